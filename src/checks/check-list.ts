@@ -2,10 +2,10 @@
 
 import { hostDiagnostic } from '../hosts/host-diagnostic.ts';
 import { nodeAddresses, nodeNames } from '../subjects/address/checks.ts';
+import { sameJobs } from '../subjects/jobs/same-jobs.ts';
 import { subjects } from '../subjects/subject-list.ts';
 import { unitAccounts } from '../subjects/websites/checks/accounts.ts';
 import { apacheAgent } from '../subjects/websites/checks/apache-agent.ts';
-import { sameJobs } from '../subjects/jobs/same-jobs.ts';
 import { siteFolders } from '../subjects/websites/checks/folders.ts';
 import { requiredUnits } from '../subjects/websites/checks/required-units.ts';
 import {

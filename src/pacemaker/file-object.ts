@@ -1,7 +1,7 @@
 /** One table for each object of Pacemaker: it gives the object's schema in the file, reads it and writes it. */
 import * as z from 'zod';
 import type { ObjectOf } from '../formats/cib/model/any-object.ts';
-import type { FromXml } from '../formats/cib/model/attributes.ts';
+import type { FromXml } from '../formats/cib/objects/tables.ts';
 import {
   type AttributeName,
   attributesOf,

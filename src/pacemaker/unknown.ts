@@ -1,7 +1,7 @@
 /** XML attributes and elements that relais does not know. The file keeps them under `xml`. */
 import * as z from 'zod';
 import { withoutSource } from '../formats/cib/cib-xml.ts';
-import type { FromXml } from '../formats/cib/model/attributes.ts';
+import type { FromXml } from '../formats/cib/objects/tables.ts';
 import type { XmlElement } from '../formats/xml/element.ts';
 import { parseXml } from '../formats/xml/parse-xml.ts';
 import { printElement } from '../formats/xml/print-xml.ts';

@@ -19,8 +19,8 @@ import { setAside } from './set-aside/set-aside.ts';
 import type { Subject } from './subject.ts';
 import { tls } from './tls/tls.ts';
 import { uploads } from './uploads/uploads.ts';
-import { websites } from './websites/websites.ts';
 import { valkey } from './valkey/valkey.ts';
+import { websites } from './websites/websites.ts';
 
 export const subjects: readonly Subject[] = [
   address,

@@ -3,8 +3,8 @@ import { type Diagnostic, fault, note, type Place, warning } from '../../diagnos
 import { nearest } from '../../diagnostic/nearest.ts';
 import type { Item } from '../../formats/cib/codec/codec.ts';
 import type { AttributeSet, NvPair } from '../../formats/cib/model/attributes.ts';
-import { OLD_PROPERTIES, type OldWord } from '../../formats/cib/schema/old-constructs.ts';
 import { attributesOf } from '../../formats/cib/objects/tables.ts';
+import { OLD_PROPERTIES, type OldWord } from '../../formats/cib/schema/old-constructs.ts';
 import { rewrite } from '../../formats/cib/version/rewrite.ts';
 import { alertMeta, clusterProperties, operationMeta, resourceMeta } from '../../formats/cib/words/known-names.ts';
 import { type KnownNames, type ValueKind, wrongValue } from '../../formats/cib/words/value-kind.ts';

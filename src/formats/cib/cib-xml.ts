@@ -5,8 +5,8 @@ import { parseXml } from '../xml/parse-xml.ts';
 import { printDocument } from '../xml/print-xml.ts';
 import { cibCodec } from './codec/cib.ts';
 import type { Finding } from './codec/codec.ts';
-import type { FromXml } from './model/attributes.ts';
 import type { Cib } from './model/cib.ts';
+import type { FromXml } from './objects/tables.ts';
 
 interface CibOutcome {
   /** Missing if the text is not a CIB. */

@@ -1,9 +1,9 @@
 /** Finds objects of a CIB without an id, or with the same id as another object. */
 import { type Diagnostic, fault, type Place } from '../../diagnostic/diagnostic.ts';
 import { placeOfAttribute } from '../xml/element.ts';
-import type { FromXml } from './model/attributes.ts';
 import type { Configuration } from './model/cib.ts';
 import type { Resource } from './model/resources.ts';
+import type { FromXml } from './objects/tables.ts';
 
 /** Reports them as errors, because one of two objects with the same id would be lost. `file` is the name for diagnostics. */
 export const indistinctObjects = (configuration: Configuration, file: string): readonly Diagnostic[] => {

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { Secret } from '../../command/secret.ts';
 import { withoutSource } from '../../formats/cib/cib-xml.ts';
-import type { FromXml } from '../../formats/cib/model/attributes.ts';
+import type { FromXml } from '../../formats/cib/objects/tables.ts';
 import { isSecretValue } from '../../formats/cib/secret-names.ts';
 
 /** Also removes the source text of objects, because it contains the secrets. */

@@ -7,6 +7,10 @@
 #   start, stop, monitor, meta-data   of Pacemaker, for the service $OCF_RESKEY_service
 use strict;
 use warnings;
+no warnings 'shadow';
+use Fcntl qw(LOCK_EX LOCK_NB);
+
+our $state;
 
 # A planned move waits so long for a job that runs, while visitors are served.
 my $patience = 30;

@@ -34,8 +34,7 @@ export const providerKinds = {
       token: ['An API token of the project that has the servers, with the right to read and write.', 'HCLOUD_TOKEN'],
     },
     rights: 'read and write',
-    opens:
-      'everything in its project, also deleting servers. Keep the servers of the cluster in a separate project',
+    opens: 'everything in its project, also deleting servers. Keep the servers of the cluster in a separate project',
     moveMs: 3000,
     privateMoveMs: 20_000,
     locksServers: true,

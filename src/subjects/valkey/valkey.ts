@@ -14,11 +14,11 @@ import { waitProgram } from '../database/postgresql/configuration.ts';
 import type { Subject } from '../subject.ts';
 import { valkeyInUse } from './checks.ts';
 
-export const valkeyProgram = '/usr/local/lib/relais/valkey';
+const valkeyProgram = '/usr/local/lib/relais/valkey';
 const linkFile = '/etc/relais/valkey-link.conf';
 
 /** The port at which a node lets the others in. The next ones, on each node, are those of the first, second, … node. */
-export const valkeyPort = 21_991;
+const valkeyPort = 21_991;
 
 /** They differ between releases of Debian. Only one of them is installed. */
 const servers = [
@@ -26,7 +26,7 @@ const servers = [
   { unit: 'redis-server.service', program: '/usr/bin/redis-server', file: '/etc/redis/redis.conf' },
 ] as const;
 
-export const valkeyService = ({ services }: Pick<ClusterConfig, 'services'>): ServiceConfig | undefined =>
+const valkeyService = ({ services }: Pick<ClusterConfig, 'services'>): ServiceConfig | undefined =>
   services.find((service) => service.valkey !== undefined);
 
 const addressesOf = ({ address, links }: Pick<NodeConfig, 'address' | 'links'>): readonly string[] => [

@@ -1,7 +1,7 @@
 /** Reads and writes XML elements. Both directions use the same description of each kind, so that nothing is forgotten. */
 import type { Draft, XmlElement } from '../../xml/element.ts';
 import type { ObjectOf } from '../model/any-object.ts';
-import type { FromXml } from '../model/attributes.ts';
+import type { FromXml } from '../objects/tables.ts';
 import { attributesOf, type Kind } from '../objects/tables.ts';
 
 /** Receives XML that the model has no field for. */

@@ -1,19 +1,5 @@
 /** Types of attribute sets and rules in the CIB. Their XML attributes are in ../objects/rules.ts. */
-import type { XmlElement } from '../../xml/element.ts';
 import type { CibObject } from '../objects/tables.ts';
-
-/** Parts of an object's XML that relais has no fields for. */
-export interface FromXml {
-  /** XML attributes without a field, by name. */
-  readonly extra?: Readonly<Record<string, string>>;
-  /** Child elements without a field. */
-  readonly others?: readonly XmlElement[];
-  /**
-   * The original element. New objects have none. A copy such as `{ ...object, field }` keeps it, so that unchanged parts are printed
-   * identically.
-   */
-  readonly source?: XmlElement;
-}
 
 /**
  * `instance_attributes`, `meta_attributes`, `utilization` or `cluster_property_set`, depending on the field that contains it.

@@ -1,7 +1,7 @@
 /** The Cluster Information Base: Pacemaker's whole configuration, and its state. The XML attributes are in ../objects/cluster.ts. */
 import type { XmlElement } from '../../xml/element.ts';
-import type { CibObject } from '../objects/tables.ts';
-import type { AttributeSet, FromXml } from './attributes.ts';
+import type { CibObject, FromXml } from '../objects/tables.ts';
+import type { AttributeSet } from './attributes.ts';
 import type { Constraint } from './constraints.ts';
 import type { Resource } from './resources.ts';
 

@@ -2,7 +2,7 @@
  * One table for each kind of object in the CIB. Its type, its XML, its keys in relais.yaml with their reference, and the checks of its
  * values are made from it.
  */
-import type { FromXml } from '../model/attributes.ts';
+import type { XmlElement } from '../../xml/element.ts';
 import type { Attribute } from './attribute.ts';
 import { cluster } from './cluster.ts';
 import { constraints } from './constraints.ts';
@@ -15,6 +15,7 @@ export type Kind = keyof typeof tables;
 
 /** `kind` is the kind of an object, and an object with a method `then` would be taken for a promise. */
 const otherNames = {
+  // biome-ignore lint/suspicious/noThenProperty: XML's own word.
   order: { kind: 'orderKind', then: 'thenRsc' },
   'resource-set': { kind: 'orderKind' },
   'acl-permission': { kind: 'permission' },
@@ -28,6 +29,19 @@ type CamelCase<Name> = Name extends `${infer First}${'-' | '_'}${infer Rest}`
 
 /** The field for an XML attribute: `with-rsc` is `withRsc`. */
 export type FieldName<K, Name> = Name extends keyof OtherNames<K> ? OtherNames<K>[Name] & string : CamelCase<Name>;
+
+/** Parts of an object's XML that relais has no fields for. */
+export interface FromXml {
+  /** XML attributes without a field, by name. */
+  readonly extra?: Readonly<Record<string, string>>;
+  /** Child elements without a field. */
+  readonly others?: readonly XmlElement[];
+  /**
+   * The original element. New objects have none. A copy such as `{ ...object, field }` keeps it, so that unchanged parts are printed
+   * identically.
+   */
+  readonly source?: XmlElement;
+}
 
 /** An object without the objects in it. */
 export type CibObject<K extends Kind> = FromXml & { readonly kind: K } & {

@@ -2,9 +2,10 @@
 import { type Diagnostic, note, type Place } from '../../../../diagnostic/diagnostic.ts';
 import { draftOf } from '../../../../formats/cib/codec/cib.ts';
 import type { Item } from '../../../../formats/cib/codec/codec.ts';
-import type { AttributeSet, FromXml } from '../../../../formats/cib/model/attributes.ts';
+import type { AttributeSet } from '../../../../formats/cib/model/attributes.ts';
 import { BOOTSTRAP_SET, type Configuration } from '../../../../formats/cib/model/cib.ts';
 import type { Resource } from '../../../../formats/cib/model/resources.ts';
+import type { FromXml } from '../../../../formats/cib/objects/tables.ts';
 import { isSecretName } from '../../../../formats/cib/secret-names.ts';
 import { escapeValue } from '../../../../formats/xml/characters.ts';
 import type { Draft, XmlElement } from '../../../../formats/xml/element.ts';

@@ -1,5 +1,5 @@
 /** Options and helpers for the conversion of a CIB to the crm language. */
-import type { FromXml } from '../../../../formats/cib/model/attributes.ts';
+import type { FromXml } from '../../../../formats/cib/objects/tables.ts';
 
 export interface Telling {
   /**
