@@ -33,7 +33,7 @@ beforeEach(async () => {
     text
       .replace('/proc/pressure/cpu', path.join(folder, 'pressure'))
       .replaceAll('/proc/[0-9]', `${folder}/proc/[0-9]`)
-      .replace('/proc/$_', `${folder}/proc/$_`)
+      .replace('/proc/$pid', `${folder}/proc/$pid`)
       .replace('/var/lib/corosync', folder)
       .replace('/etc/corosync', folder),
   );

@@ -1,17 +1,22 @@
 #!/bin/sh
 # Made by relais: a systemd unit that is healthy when its pages answer, OCF resource agent (ocf:relais:unit).
 #
-# A start succeeds when the unit runs. /usr/local/lib/relais/health checks every second whether it answers, and sets the node attribute $ready.
-# Visitors go to a node where this is 1. If it is 1 nowhere, they stay. A problem behind a server (a program, a database) never stops the server.
+# A start succeeds when the unit runs.
+# /usr/local/lib/relais/health checks every second whether it answers, and sets the node attribute $ready.
+# Visitors go to a node where this is 1. If it is 1 nowhere, they stay.
+# A problem behind a server (a program, a database) never stops the server.
 # Pacemaker restarts a unit that has ended, or that was healthy and now hangs.
 unit=$OCF_RESKEY_unit ready=$OCF_RESKEY_ready
 health=/usr/local/lib/relais/health
-# Contains starting (not healthy since its last start), well, away (its visitors were sent away), or updating (an apply restarts it).
+# Contains starting (not healthy since its last start), well, away (its visitors were sent away),
+# or updating (an apply restarts it).
 state_file=${HA_RSCTMP:-/run}/relais-$ready
-# Contains the last result of health: time, result, time of the first such result, and the pages that it checks. Times are in seconds since the boot.
+# Contains the last result of health: time, result, time of the first such result, and the pages that it checks.
+# Times are in seconds since the boot.
 seen_file=$state_file.seen
 
-# During an apply, this file has the parameters for a new version. It applies while the cluster still has the parameters in its first line.
+# During an apply, this file has the parameters for a new version.
+# It applies while the cluster still has the parameters in its first line.
 expectations=/var/lib/relais/expect-$ready
 if [ -e "$expectations" ]; then
   { read -r until; read -r pages; read -r expected; read -r listens; } <"$expectations"
@@ -22,19 +27,23 @@ if [ -e "$expectations" ]; then
   fi
 fi
 
+# ---- The state of the unit ----
 seconds() { read -r now rest </proc/uptime; now=${now%.*}; }
 set_ready() { attrd_updater --name "$ready" --update "$1" --delay 0; }
 look() { "$health" look; }
 watch() { if [ -x "$health" ]; then setsid "$health" watch </dev/null >/dev/null 2>&1 & fi; }
 
-# Sets found and since. Fails if health does not run, or checks other pages. The 2 is missing in old versions of health, which do not end after an update.
+# Sets found and since. Fails if health does not run, or checks other pages.
+# The 2 is missing in old versions of health, which do not end after an update.
 watched() {
   { read -r at found since asks <"$seen_file"; } 2>/dev/null || return 1
   seconds
-  [ $((now - at)) -le 10 ] && [ "$asks" = "$OCF_RESKEY_pages|$OCF_RESKEY_expected|$OCF_RESKEY_listens|${OCF_RESKEY_timeout:-3}|2" ]
+  [ $((now - at)) -le 10 ] &&
+    [ "$asks" = "$OCF_RESKEY_pages|$OCF_RESKEY_expected|$OCF_RESKEY_listens|${OCF_RESKEY_timeout:-3}|2" ]
 }
 
-# Sets active to the state of the unit. While systemd itself restarts (daemon-reexec, an upgrade), it does not answer, so it is asked again.
+# Sets active to the state of the unit.
+# While systemd itself restarts (daemon-reexec, an upgrade), it does not answer, so it is asked again.
 ask_systemd() {
   for turn in 1 2 3 4 5 6 7 8 9 10; do
     active=$(systemctl show --property=ActiveState --property=NeedDaemonReload "$unit" 2>/dev/null)
@@ -45,9 +54,13 @@ ask_systemd() {
   done
   active=unknown
 }
-is_running() { ask_systemd; case $active in active | activating | reloading | refreshing | unknown) ;; *) false ;; esac }
+is_running() {
+  ask_systemd
+  case $active in active | activating | reloading | refreshing | unknown) ;; *) false ;; esac
+}
 
-# Prints how the unit ended. systemd.exec(5), "Process Exit Codes", has the codes of systemd. Pacemaker keeps 128 characters.
+# Prints how the unit ended. systemd.exec(5), "Process Exit Codes", has the codes of systemd.
+# Pacemaker keeps 128 characters.
 how_ended() {
   status=$(systemctl show --property=ExecMainStatus --value "$unit")
   case $status in
@@ -57,10 +70,13 @@ how_ended() {
   esac
 }
 
+# ---- The actions ----
 start() {
   echo starting >"$state_file"
   # Tries a second time at once, because Pacemaker would wait for a minute.
-  come_up || { sleep 1; systemctl reset-failed "$unit" 2>/dev/null; come_up; } || { echo "ocf-exit-reason:$unit $(how_ended)" >&2; exit 1; }
+  come_up ||
+    { sleep 1; systemctl reset-failed "$unit" 2>/dev/null; come_up; } ||
+    { echo "ocf-exit-reason:$unit $(how_ended)" >&2; exit 1; }
   watch
 }
 # Most servers answer at once, and get visitors with the start. Others get them as soon as they answer.
@@ -99,8 +115,9 @@ stop() {
   timeout 10 systemctl stop --job-mode=ignore-dependencies "$unit"
 }
 
-# Reports whether the unit runs, not whether it answers. Sets the attribute, because a restarted Pacemaker has forgotten it. Where only the
-# controller was restarted, the CIB alone has lost it, and gets a value that has not changed only by a refresh.
+# Reports whether the unit runs, not whether it answers.
+# Sets the attribute, because a restarted Pacemaker has forgotten it. Where only the controller was restarted,
+# the CIB alone has lost it, and gets a value that has not changed only by a refresh.
 probe() {
   is_running || exit 7
   if [ "$(look)" = well ]; then
@@ -113,6 +130,7 @@ probe() {
   fi
 }
 
+# Exits with 7 if the unit does not run, and with 1 if it stays bad: Pacemaker then restarts it.
 monitor() {
   if ! watched; then
     watch
@@ -137,8 +155,11 @@ monitor() {
 }
 # Errors of a web server come from a program behind it, so a restart does not help.
 makes_no_pages() { case $unit in apache2.service | haproxy.service | nginx.service) ;; *) false ;; esac }
-serves_elsewhere() { attrd_updater --name "$ready" --query --all 2>/dev/null | grep -v "host=\"$(crm_node --name)\"" | grep -q 'value="1"'; }
+serves_elsewhere() {
+  attrd_updater --name "$ready" --query --all 2>/dev/null | grep -v "host=\"$(crm_node --name)\"" | grep -q 'value="1"'
+}
 
+# ---- The action that Pacemaker or an apply asks for ----
 case $1 in
   start) start ;;
   # Resets the attribute, so that the address returns only after the next start, not together with it.
@@ -159,19 +180,53 @@ case $1 in
 <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
 <resource-agent name="unit" version="1.0">
 <version>1.1</version>
-<longdesc lang="en">A systemd unit that is healthy when its pages answer. Where one does not, a node attribute says so within seconds, by which visitors can be led elsewhere. A unit that has ended, or that hangs, is started again.</longdesc>
+<longdesc lang="en">
+  A systemd unit that is healthy when its pages answer. Where one does not, a node attribute says so within seconds,
+  by which visitors can be led elsewhere. A unit that has ended, or that hangs, is started again.
+</longdesc>
 <shortdesc lang="en">systemd unit that answers</shortdesc>
 <parameters>
-<parameter name="unit" unique="1" required="1"><longdesc lang="en">Name of the unit.</longdesc><shortdesc lang="en">unit</shortdesc><content type="string"/></parameter>
-<parameter name="pages" reloadable="1"><longdesc lang="en">URLs, asked of this node itself by way of 127.0.0.1, whatever host they name.</longdesc><shortdesc lang="en">URLs</shortdesc><content type="string"/></parameter>
-<parameter name="expected" reloadable="1"><longdesc lang="en">Pages that have to be more than free of an error, between semicolons: the HTTP status or any, the URL, and words that stand on it.</longdesc><shortdesc lang="en">expected pages</shortdesc><content type="string"/></parameter>
-<parameter name="listens" reloadable="1"><longdesc lang="en">Where it has no pages: ports on which it listens when it is healthy, such as 53/udp.</longdesc><shortdesc lang="en">ports</shortdesc><content type="string"/></parameter>
-<parameter name="ready" unique="1" required="1"><longdesc lang="en">Node attribute that is 1 where the pages answer, and 0 where they do not.</longdesc><shortdesc lang="en">node attribute</shortdesc><content type="string"/></parameter>
-<parameter name="timeout" reloadable="1"><longdesc lang="en">Seconds that an answer may take.</longdesc><shortdesc lang="en">seconds for an answer</shortdesc><content type="integer" default="3"/></parameter>
+<parameter name="unit" unique="1" required="1">
+  <longdesc lang="en">Name of the unit.</longdesc>
+  <shortdesc lang="en">unit</shortdesc>
+  <content type="string"/>
+</parameter>
+<parameter name="pages" reloadable="1">
+  <longdesc lang="en">URLs, asked of this node itself by way of 127.0.0.1, whatever host they name.</longdesc>
+  <shortdesc lang="en">URLs</shortdesc>
+  <content type="string"/>
+</parameter>
+<parameter name="expected" reloadable="1">
+  <longdesc lang="en">
+    Pages that have to be more than free of an error, between semicolons: the HTTP status or any, the URL,
+    and words that stand on it.
+  </longdesc>
+  <shortdesc lang="en">expected pages</shortdesc>
+  <content type="string"/>
+</parameter>
+<parameter name="listens" reloadable="1">
+  <longdesc lang="en">Where it has no pages: ports on which it listens when it is healthy, such as 53/udp.</longdesc>
+  <shortdesc lang="en">ports</shortdesc>
+  <content type="string"/>
+</parameter>
+<parameter name="ready" unique="1" required="1">
+  <longdesc lang="en">Node attribute that is 1 where the pages answer, and 0 where they do not.</longdesc>
+  <shortdesc lang="en">node attribute</shortdesc>
+  <content type="string"/>
+</parameter>
+<parameter name="timeout" reloadable="1">
+  <longdesc lang="en">Seconds that an answer may take.</longdesc>
+  <shortdesc lang="en">seconds for an answer</shortdesc>
+  <content type="integer" default="3"/>
+</parameter>
 </parameters>
 <actions>
-<action name="start" timeout="40s"/><action name="stop" timeout="60s"/><action name="monitor" timeout="20s" interval="5s"/>
-<action name="reload-agent" timeout="20s"/><action name="validate-all" timeout="5s"/><action name="meta-data" timeout="5s"/>
+<action name="start" timeout="40s"/>
+<action name="stop" timeout="60s"/>
+<action name="monitor" timeout="20s" interval="5s"/>
+<action name="reload-agent" timeout="20s"/>
+<action name="validate-all" timeout="5s"/>
+<action name="meta-data" timeout="5s"/>
 </actions>
 </resource-agent>
 END

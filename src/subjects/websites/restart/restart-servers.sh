@@ -1,14 +1,21 @@
-# Starts programs of one node in a new version, or has web servers read a new configuration. Prints a sentence about the error to stderr, and the last log
-# lines of the program to stdout. Exit code 3: it changed nothing.
-# $1 `others serve` or `interrupted`, $2 `forth` or `back`, then five parameters for each server: what to do, unit, attribute, resource, expectation.
-# Above this text stand $agent (unit.sh), $expectations (where the unit agent finds what it is to expect) and the function last_words.
+# Starts programs of one node in a new version, or has web servers read a new configuration. Prints a sentence about the
+# error to stderr, and the last log lines of the program to stdout. Exit code 3: it changed nothing.
+# $1 `others serve` or `interrupted`, $2 `forth` or `back`, then five parameters for each server:
+# what to do, unit, attribute, resource, expectation.
+# Above this text stand $agent (unit.sh), $expectations (where the unit agent finds what it is to expect) and the
+# function last_words.
 #
-# Visitors are moved to other nodes first. The unit agent finds a mark file and reports the unit as healthy meanwhile, so Pacemaker does nothing.
+# Visitors are moved to other nodes first.
+# The unit agent finds a mark file and reports the unit as healthy meanwhile, so Pacemaker does nothing.
 meanwhile=$1 way=$2
 shift 2
 node=$(crm_node --name 2>/dev/null)
-# Some programs need minutes before they answer. The other nodes serve visitors meanwhile. A program that exits has failed at once.
+# Some programs need minutes before they answer. The other nodes serve visitors meanwhile.
+# A program that exits has failed at once.
 start_seconds=180
+
+# ---- One server at a time ----
+# Calls the function $1 for each server, with its five parameters as variables.
 each() {
   do=$1
   shift
@@ -40,22 +47,29 @@ failed() {
 }
 ended() { failed "$(OCF_RESKEY_unit=$unit "$agent" how-ended)"; }
 
+# ---- The steps ----
+# Refuses to restart the last server that answers.
 spare() {
   [ "$how" = restart ] && is_ready && ! is_ready_elsewhere || return 0
   echo "$unit does not answer on any other node, so it was not changed" >&2
   exit 3
 }
+# Writes what the unit agent is to expect of the new version.
 expect_anew() {
   if [ -n "$expects" ]; then printf %s "$expects" >"$expectations$ready"; else rm -f "$expectations$ready"; fi
 }
+# A web server or proxy is not restarted.
 is_front() { [ "$how" = reload ] || [ "$how" = await ]; }
+# Notes the web servers that must answer afterwards.
 note_sound() { ! is_front || { [ $way = forth ] && ! is_ready; } || sound="$sound $ready "; }
+# Sends the visitors to other nodes.
 lead_away() {
   echo updating >"/run/relais-$ready"
   ! is_ready || had_visitors=yes
   attrd_updater --name "$ready" --update 0 --delay 0
 }
 lead_away_first() { [ "$how" != restart ] || lead_away; }
+# Puts the new version in use.
 take_over() {
   case $how in
     await) ;;
@@ -68,7 +82,9 @@ take_over() {
       crm_resource --cleanup --resource "$resource" --node "$node" >/dev/null 2>&1
       timeout 60 crm_resource --wait
       # If there is no new failure, the unit must not run here, because the resource is disabled.
-      is_active || crm_failcount --query --resource "$resource" --node "$node" 2>/dev/null | grep -q 'value=0' || ended ;;
+      is_active ||
+        crm_failcount --query --resource "$resource" --node "$node" 2>/dev/null | grep -q 'value=0' ||
+        ended ;;
     *) timeout 100 systemctl restart "$unit" || ended ;;
   esac
 }
@@ -112,12 +128,14 @@ answer() {
   done
   well="$well $ready "
 }
+# Lets visitors return to the servers that answer.
 welcome() {
   case $well in *" $ready "*) ;; *) return 0 ;; esac
   echo well >"/run/relais-$ready"
   attrd_updater --name "$ready" --update 1 --delay 0
 }
 
+# ---- Their order ----
 [ "$meanwhile" = interrupted ] || each spare "$@"
 if [ $way = forth ]; then
   systemctl daemon-reload

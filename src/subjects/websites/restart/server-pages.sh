@@ -1,6 +1,7 @@
 #!/bin/sh
 # Holds what the sites of a web server answer on this node against what they answered before a change.
-# $1 `note` or `compare`, $2 the file that the answers are noted in; then in twos the URL of a page, and the log that says why it is an error.
+# $1 `note` or `compare`, $2 the file that the answers are noted in; then in twos the URL of a page,
+# and the log that says why it is an error.
 way=$1 noted=$2
 shift 2
 
