@@ -140,7 +140,7 @@ const previousNode = (
   const isGivenUp =
     known === node &&
     between.some((event) => event.by === planned?.from) &&
-    between.some(({ planned: before }) => before?.resource === resource && before.to === planned?.from);
+    between.some(({ planned: before }) => before?.resource === resource && before.from === node);
   if (isGivenUp && planned?.to === node) return node;
   if (planned?.to === node && planned.from !== undefined) return planned.from;
   const stopped = between.findLastIndex((event) => event.stopped?.resource === resource);

@@ -18,7 +18,7 @@ describe('a drill that there is not', () => {
     ['power', 'Did you mean power-off?'],
     [
       'wat',
-      'Possible commands: list, standby, stop-cluster, network-restart, kill-server, freeze-server, error-page, kill-corosync, stuck-address, power-off, freeze-node, pull-cable, isolate, fence.',
+      'Possible commands: list, standby, stop-cluster, network-restart, kill-server, freeze-server, error-page, kill-corosync, stuck-address, power-off, freeze-node, pull-cable, isolate, fence, report.',
     ],
   ])('%s: %s', async (word, hint) => {
     expect(await saidOf(word)).toContain(`error: unknown command '${word}'\n(${hint})`);
