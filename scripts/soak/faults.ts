@@ -144,6 +144,8 @@ export const faults: readonly Fault[] = [
   },
   {
     ...{ name: 'both-nodes-off', weight: 3, needs: 'database', losesNode: true, lastsS: [3, 8], mostGapS: 60 },
+    // After the boot, the web server answers before the program behind it.
+    red: noProgram,
     inject: ({ lab }) => onBoth((node) => powerOff(lab, node)),
     heal: ({ lab }) => onBoth((node) => powerOn(lab, node)),
   },

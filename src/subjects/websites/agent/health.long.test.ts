@@ -155,23 +155,26 @@ it('leads visitors away from a server that hangs, back when it answers again, an
   await ended;
 });
 
-it('leads nobody back while an address still moves away, because Pacemaker would give the move up', async () => {
-  const state = path.join(folder, 'relais-apache2-ready');
-  const sends = path.join(folder, 'relais-sends-web-ip');
-  writeFileSync(state, 'away\n');
-  writeFileSync(sends, '');
-  const before = Date.now() / 1000 - 20;
-  utimesSync(state, before, before);
-  const watch = spawn('perl', [program, 'watch'], {
-    env: environment({ OCF_RESKEY_pages: url('/') }),
-    stdio: 'inherit',
-  });
-  children.push(watch);
-  await setTimeout(4000);
-  expect(ready()).toEqual([]);
-  rmSync(sends);
-  await vi.waitFor(() => expect(ready()).toEqual(['1']), { timeout: 15_000, interval: 50 });
-});
+it.each(['away', 'starting'])(
+  'sends nobody here after "%s" while an address still moves away, because Pacemaker would give the move up',
+  async (was) => {
+    const state = path.join(folder, 'relais-apache2-ready');
+    const sends = path.join(folder, 'relais-sends-web-ip');
+    writeFileSync(state, `${was}\n`);
+    writeFileSync(sends, '');
+    const before = Date.now() / 1000 - 20;
+    utimesSync(state, before, before);
+    const watch = spawn('perl', [program, 'watch'], {
+      env: environment({ OCF_RESKEY_pages: url('/') }),
+      stdio: 'inherit',
+    });
+    children.push(watch);
+    await setTimeout(4000);
+    expect(ready()).toEqual([]);
+    rmSync(sends);
+    await vi.waitFor(() => expect(ready()).toEqual(['1']), { timeout: 15_000, interval: 50 });
+  },
+);
 
 it('leaves visitors where they are while the server only waits for a processor', async () => {
   const hanging = spawn(process.execPath, ['-e', answering], { stdio: ['ignore', 'pipe', 'inherit'] });

@@ -449,8 +449,8 @@ sub lead {
     return if $is eq 'updating' && $age_s < 120;
     if ($found eq 'well') {
         # Pacemaker gives up a move half-way when its reason is gone. That would cost visitors more than the move.
-        return if $is eq 'away' && ($age_s < 10 || is_left());
-        note('well') if $is ne 'well' && set_ready(1);
+        return if $is eq 'well' || is_left() || ($is eq 'away' && $age_s < 10);
+        note('well') if set_ready(1);
     }
     elsif ($is !~ /^(starting|away)$/) {
         return if $found =~ /^(?:errors|unavailable)$/ && has_visitors() && fails_everywhere();
