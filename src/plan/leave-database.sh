@@ -23,6 +23,7 @@ case $1 in
     name=${configuration##*/} version=${configuration%/*}
     pg_ctlcluster --skip-systemctl-redirect "${version##*/}" "$name" stop -m fast || [ $? = 2 ] || exit
     # Debian's own settings, by which somebody can look into the data later. start.conf has `manual`.
-    [ ! -e "$configuration/postgresql.base.conf" ] || mv -f "$configuration/postgresql.base.conf" "$configuration/postgresql.conf"
+    [ ! -e "$configuration/postgresql.base.conf" ] ||
+      mv -f "$configuration/postgresql.base.conf" "$configuration/postgresql.conf"
     ;;
 esac

@@ -1,5 +1,7 @@
-# Has this machine set one of its addresses at every boot, by the program that configures its network. An address that is in force stays as it is.
-# $1 look: prints the interface, that program and the file, between tabs. keep: writes the address there. $2 ADDRESS/PREFIX, $3 its interface or ''.
+# Has this machine set one of its addresses at every boot, by the program that configures its network.
+# An address that is in force stays as it is.
+# $1 look: prints the interface, that program and the file, between tabs. keep: writes the address there.
+# $2 ADDRESS/PREFIX, $3 its interface or ''.
 what=$1 ip=${2%/*} prefix=${2#*/} nic=$3
 case $ip in *:*) version=6 ;; *) version=4 ;; esac
 
@@ -7,19 +9,29 @@ case $ip in *:*) version=6 ;; *) version=4 ;; esac
 holder=$(ip -o "-$version" address show to "$ip" | awk '{ print $2; exit }')
 nic=${holder:-$nic}
 [ -n "$nic" ] || nic=$(ip -o "-$version" route show match "$ip" |
-  awk '$1 ~ "/" && $2 == "dev" { split($1, part, "/"); if (part[2] + 0 > best) { best = part[2] + 0; name = $3 } } END { print name }')
+  awk '$1 ~ "/" && $2 == "dev" { split($1, part, "/"); if (part[2] + 0 > best) { best = part[2] + 0; name = $3 } }
+    END { print name }')
 [ -n "$nic" ] || { echo "no interface of this machine is in the network of $ip" >&2; exit 1; }
 
-# Beside an address of the same network it is one more. If it came first at a boot, this machine would reach others by it, and the kernel would remove the
-# second one with it.
-[ $version = 6 ] || [ -z "$(ip -o -4 address show dev "$nic" to "$ip/$prefix" | awk -v own="$ip/" 'index($4, own) != 1 && $4 !~ /\/32$/ && !/ secondary /')" ] || prefix=32
+# Beside an address of the same network it is one more.
+# If it came first at a boot, this machine would reach others by it, and the kernel would remove the second one with it.
+[ $version = 6 ] || [ -z "$(ip -o -4 address show dev "$nic" to "$ip/$prefix" |
+  awk -v own="$ip/" 'index($4, own) != 1 && $4 !~ /\/32$/ && !/ secondary /')" ] || prefix=32
 
+# ---- The program that sets up the interface at boot ----
 of_networkmanager() {
   systemctl is-active --quiet NetworkManager.service || return
-  case $(nmcli --get-values GENERAL.STATE device show "$nic" 2>/dev/null) in 100*externally* | '') return 1 ;; 100*) ;; *) return 1 ;; esac
+  case $(nmcli --get-values GENERAL.STATE device show "$nic" 2>/dev/null) in
+    100*externally* | '') return 1 ;;
+    100*) ;;
+    *) return 1 ;;
+  esac
   connection=$(nmcli --get-values GENERAL.CON-UUID device show "$nic") && [ -n "$connection" ] || return
   # A connection that leaves this family alone accepts no address.
-  case $(nmcli --get-values "ipv$version.method" connection show "$connection") in auto | dhcp | manual) ;; *) return 1 ;; esac
+  case $(nmcli --get-values "ipv$version.method" connection show "$connection") in
+    auto | dhcp | manual) ;;
+    *) return 1 ;;
+  esac
 }
 # netplan writes such files, too.
 of_networkd() {
@@ -27,7 +39,9 @@ of_networkd() {
   network=$(networkctl --no-pager status "$nic" 2>/dev/null | sed -n 's/^ *Network File: *//p')
   case $network in *.network) ;; *) return 1 ;; esac
 }
-of_ifupdown() { grep -qsE "^[[:space:]]*iface[[:space:]]+${nic}[[:space:]]" /etc/network/interfaces /etc/network/interfaces.d/*; }
+of_ifupdown() {
+  grep -qsE "^[[:space:]]*iface[[:space:]]+${nic}[[:space:]]" /etc/network/interfaces /etc/network/interfaces.d/*
+}
 
 if of_networkmanager; then
   program=NetworkManager file="its connection $(nmcli --get-values connection.id connection show "$connection")"
@@ -35,7 +49,8 @@ elif of_networkd; then
   program=systemd-networkd file=/etc/systemd/network/${network##*/}.d/service-address.conf
 elif of_ifupdown; then
   program=ifupdown file=/etc/network/interfaces
-  ! grep -qsE '^[[:space:]]*source(-directory)?[[:space:]]+(/etc/network/)?interfaces\.d' $file || file=/etc/network/interfaces.d/service-address
+  ! grep -qsE '^[[:space:]]*source(-directory)?[[:space:]]+(/etc/network/)?interfaces\.d' $file ||
+    file=/etc/network/interfaces.d/service-address
 else
   program='a unit of its own' file=/etc/systemd/system/service-address.service
 fi
@@ -45,6 +60,7 @@ if [ "$what" = look ]; then
   exit
 fi
 
+# ---- Adding the address to its configuration ----
 # $1 the line by which the address is known to be there, $2 the head of a new file; the lines come on stdin.
 add_lines() {
   ! grep -qsxF -- "$1" "$file" || return 0
@@ -65,7 +81,10 @@ case $program in
 [Network]" ;;
   # `static` would switch off the interface's own addresses by IPv6 autoconfiguration: interfaces(5).
   ifupdown)
-    case $version in 4) method='inet static' line="    address $ip/$prefix" ;; *) method='inet6 manual' line="    up ip address replace $ip/$prefix dev $nic" ;; esac
+    case $version in
+      4) method='inet static' line="    address $ip/$prefix" ;;
+      *) method='inet6 manual' line="    up ip address replace $ip/$prefix dev $nic" ;;
+    esac
     printf '\niface %s %s\n%s\n' "$nic" "$method" "$line" | add_lines "$line" "$head" ;;
   *)
     set -- "ExecStart=/sbin/ip address replace $ip/$prefix dev $nic"

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Writes all databases of this server into one file: site-backup.timer starts it every night. /etc/site/backups has its settings.
+# Writes all databases of this server into one file: site-backup.timer starts it every night.
+# /etc/site/backups has its settings.
 # To restore all: zstdcat FILE | mariadb --max-allowed-packet=1G, or: zstdcat FILE | runuser -u postgres psql
 engine=mariadb keep=14 folder=/var/backups/site
 while read -r name value; do
@@ -7,7 +8,9 @@ while read -r name value; do
 done </etc/site/backups
 dump() {
   case $engine in
-    mariadb) mariadb-dump --all-databases --single-transaction --routines --events --hex-blob --dump-history --max-allowed-packet=1G ;;
+    mariadb)
+      mariadb-dump --all-databases --single-transaction --routines \
+        --events --hex-blob --dump-history --max-allowed-packet=1G ;;
     postgresql) (cd / && runuser -u postgres -- pg_dumpall) ;;
   esac
 }

@@ -1,19 +1,24 @@
-# On the machine that is kept, all that visitors need goes on without relais: the configuration of the web servers, the certificates with their renewal, nightly
-# backups, and what the firewall lets in at boot. Names have "site" where they had "relais". Pages, uploads and databases stay where they are.
+# On the machine that is kept, all that visitors need goes on without relais: the configuration of the web servers,
+# the certificates with their renewal, nightly backups, and what the firewall lets in at boot.
+# Names have "site" where they had "relais". Pages, uploads and databases stay where they are.
 #
-#   hand-on ROOT [UNIT TEST]...   ROOT is '' but in tests. TEST is the shell command that tests the configuration of the server UNIT
+#   hand-on ROOT [UNIT TEST]...   ROOT is '' but in tests.
+#                                 TEST is the shell command that tests the configuration of the server UNIT
 #
-# The old files go last: a run that was cut off is done again. A server that refuses its new configuration gets the old one back.
+# The old files go last: a run that was cut off is done again.
+# A server that refuses its new configuration gets the old one back.
 use strict;
 use warnings;
 
 my ($root, %tests) = @ARGV;
 
+# ---- New names in texts ----
 my $servers = '/etc/(?:apache2|nginx|haproxy)/(?:(?:conf|sites)-(?:available|enabled)/|conf\.d/)?';
 my $folders = qr{(?:$servers|/etc/systemd/system/|/etc/\*/|/etc/|/usr/local/lib/|/var/lib/|/run/)(?:000-0-)?};
 sub renamed { my ($text) = @_; $text =~ s{($folders)relais(?=[/.-])}{$1site}g; return $text }
 
-# A configuration without what only relais asked for: headers with the names of node and site, health checks that are not logged, drills.
+# A configuration without what only relais asked for: headers with the names of node and site,
+# health checks that are not logged, drills.
 sub plain {
     my ($text) = @_;
     $text =~ s/^# Made by relais from relais\.yaml: .*/# Set up by relais, which has left. Change it as you like./m;
@@ -28,7 +33,8 @@ sub plain {
     $text =~ s/^Description=Certificates of relais:/Description=Certificates of the web sites:/m;
     $text =~ s/^(Description=.*), when no other node makes one/$1/m;
     # Jobs of a service: systemd alone starts them, and makes up for one that was due while the machine was off.
-    $text =~ s/^# Made by relais(?:: runs only on the node .*)?$/# Set up by relais, which has left. Change it as you like./m;
+    $text =~ s{^# Made by relais(?:: runs only on the node .*)?$}
+              {# Set up by relais, which has left. Change it as you like.}m;
     $text =~ s{^Exec(?:Condition|StopPost)=\+/usr/lib/ocf/resource\.d/relais/jobs .*\n}{}mg;
     $text =~ s/^# At a shutdown, Pacemaker lets it end .*\nDefaultDependencies=no\n//m;
     $text =~ s/^(Description=Starts the job .*\n(?:.*\n)*?AccuracySec=1s\n)/$1Persistent=yes\n/m;
@@ -43,21 +49,38 @@ sub of_visitors {
     $text =~ s/(comment )("?)relais\2/$1$2site$2/g;
     $text =~ s/comment=72656c616973\b/comment=73697465/g;
     $text =~ s/^# relais: (begin|end) /# site: $1 /mg;
-    $text =~ s/^# Lets the cluster in, whatever the rules above say\..*/# Lets visitors in, whatever the rules above say./m;
+    $text =~
+        s/^# Lets the cluster in, whatever the rules above say\..*/# Lets visitors in, whatever the rules above say./m;
     return $text;
 }
 
-sub found { return grep { -e || -l } map { glob "$root$_" } @_ }
-sub text_of { my ($path) = @_; open my $file, '<:raw', $path or die "$path: $!\n"; local $/; return scalar(<$file>) // '' }
+# ---- Files, and the way back ----
+sub found {
+    return grep { -e || -l } map { glob "$root$_" } @_;
+}
+
+sub text_of {
+    my ($path) = @_;
+    open my $file, '<:raw', $path or die "$path: $!\n";
+    local $/;
+    return scalar(<$file>) // '';
+}
 
 # Pairs of a path and what was there. They are put back where a server refuses its configuration.
 my @before;
 sub note {
     my ($path) = @_;
     my @stat = lstat $path;
-    push @before, [$path, !@stat ? undef : -l _ ? { link => readlink $path } : { text => text_of($path), mode => $stat[2] & 07777, owner => [@stat[4, 5]] }];
+    push @before,
+        [
+            $path,
+            !@stat ? undef
+            : -l _ ? { link => readlink $path }
+            : { text => text_of($path), mode => $stat[2] & 07777, owner => [@stat[4, 5]] }
+        ];
     return;
 }
+
 sub write_text {
     my ($path, $text, $mode, $owner) = @_;
     system('mkdir', '-p', $path =~ s{/[^/]*\z}{}r) == 0 or exit 1;
@@ -71,6 +94,7 @@ sub write_text {
     rename "$path.new", $path or die "$path: $!\n";
     return;
 }
+
 sub write_link { my ($path, $to) = @_; unlink $path; symlink $to, $path or die "$path: $!\n"; return }
 sub restore {
     for (reverse @before) {
@@ -82,20 +106,28 @@ sub restore {
     return;
 }
 
+# ---- The files of relais on this machine ----
 my @old = found(
     (map { ("/etc/$_/sites-available/relais-*.conf", "/etc/$_/relais/*") } qw(apache2 nginx haproxy)),
     qw(/etc/apache2/conf-enabled/relais*.conf /etc/nginx/conf.d/relais*.conf),
-    qw(/etc/relais/certificates /etc/relais/acme-authority.pem /etc/relais/firewall /etc/relais/backups /etc/relais/*.env),
-    qw(/usr/local/lib/relais/certificates /usr/local/lib/relais/acme-http /usr/local/lib/relais/bind-acme-account /usr/local/lib/relais/firewall),
-    qw(/etc/systemd/system/relais-certificates.* /etc/systemd/system/relais-backup.* /etc/systemd/system/relais-firewall.service /etc/systemd/system/relais-job-*),
+    qw(/etc/relais/certificates /etc/relais/acme-authority.pem /etc/relais/firewall /etc/relais/backups),
+    qw(/etc/relais/*.env),
+    qw(/usr/local/lib/relais/certificates /usr/local/lib/relais/acme-http /usr/local/lib/relais/bind-acme-account),
+    qw(/usr/local/lib/relais/firewall),
+    qw(/etc/systemd/system/relais-certificates.* /etc/systemd/system/relais-backup.*),
+    qw(/etc/systemd/system/relais-firewall.service /etc/systemd/system/relais-job-*),
 );
-my @links = found(map { ("/etc/$_/sites-enabled/relais-*.conf", "/etc/$_/sites-enabled/000-0-relais-*.conf") } qw(apache2 nginx));
+my @links = found(
+    map { ("/etc/$_/sites-enabled/relais-*.conf", "/etc/$_/sites-enabled/000-0-relais-*.conf") } qw(apache2 nginx)
+);
 # relais had put nothing in the place of Debian's page, which answered for unknown names.
 my @needless = grep { (readlink // '') eq '/dev/null' } found('/etc/nginx/sites-enabled/default');
 
 # Programs of the admin's own: the cluster started them again after a failure, and gave them their environment.
-my @programs = grep { text_of($_) =~ /the cluster starts and stops this unit/ } found('/etc/systemd/system/*.service.d/relais.conf');
+my @programs = grep { text_of($_) =~ /the cluster starts and stops this unit/ }
+    found('/etc/systemd/system/*.service.d/relais.conf');
 
+# ---- Writing them under their new names ----
 for my $path (@old) {
     my $new = $root . renamed(substr $path, length $root);
     next if $path =~ m{/nginx/relais/header\.conf\z};
@@ -104,7 +136,10 @@ for my $path (@old) {
     # Keys and certificates have no names in them.
     write_text($new, $path =~ /\.pem\z/ ? text_of($path) : plain(text_of($path)), $stat[2] & 07777, [@stat[4, 5]]);
 }
-for my $path (found(qw(/etc/haproxy/haproxy.cfg /etc/nftables.conf /etc/iptables/rules.v4 /etc/iptables/rules.v6 /etc/ufw/user.rules /etc/ufw/user6.rules))) {
+for my $path (found(qw(
+    /etc/haproxy/haproxy.cfg /etc/nftables.conf /etc/iptables/rules.v4 /etc/iptables/rules.v6
+    /etc/ufw/user.rules /etc/ufw/user6.rules
+))) {
     my ($text, @stat) = (text_of($path), stat $path);
     my $new = $path =~ /haproxy/ ? renamed($text) : of_visitors($text);
     next if $new eq $text;
@@ -130,6 +165,7 @@ for my $path (@links) {
 my @active = grep { m{/(?:conf-enabled|conf\.d)/} } @old;
 for my $path (@needless, @active) { note($path); unlink $path }
 
+# ---- Each server tests its new configuration ----
 exit 0 if !@old && !@links && !@programs;
 for my $unit (sort keys %tests) {
     my $said = `exec 2>&1; $tests{$unit}`;
@@ -139,6 +175,7 @@ for my $unit (sort keys %tests) {
     exit 1;
 }
 
+# ---- Switching over ----
 # Certificates: their keys and the account move in one go, while nothing renews them.
 my @timers = map { m{([^/]+)\z} } found('/etc/systemd/system/site-*.timer');
 system "systemctl stop $_ 2>/dev/null" for map { (s/^site/relais/r, s/^site/relais/r =~ s/timer\z/service/r) } @timers;

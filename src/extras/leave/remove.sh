@@ -1,5 +1,7 @@
-# Takes relais and its cluster off a node. $1 kept: visitors go on being served here; other: nothing of the cluster's services runs here any more.
-# The other parameters are folders that were copied between the nodes. Packages stay, and everything that people and programs wrote.
+# Takes relais and its cluster off a node.
+# $1 kept: visitors go on being served here; other: nothing of the cluster's services runs here any more.
+# The other parameters are folders that were copied between the nodes.
+# Packages stay, and everything that people and programs wrote.
 role=$1
 shift
 
@@ -12,18 +14,24 @@ for file in /etc/systemd/system/*.d/relais*.conf; do
   rmdir --ignore-fail-on-non-empty "${file%/*}"
 done
 
-# The configuration of Corosync as its package has it, and nothing by which this node could find the others, or an older cluster.
-[ ! -e /etc/corosync/corosync.conf.before-relais ] || mv -f /etc/corosync/corosync.conf.before-relais /etc/corosync/corosync.conf
-rm -rf /etc/corosync/authkey /etc/corosync/authkey.* /etc/corosync/corosync.conf.left /etc/corosync/qdevice/net/nssdb /var/lib/pacemaker/cib/* /var/lib/pacemaker/pengine/*
+# The configuration of Corosync as its package has it, and nothing by which this node could find the others,
+# or an older cluster.
+[ ! -e /etc/corosync/corosync.conf.before-relais ] ||
+  mv -f /etc/corosync/corosync.conf.before-relais /etc/corosync/corosync.conf
+rm -rf /etc/corosync/authkey /etc/corosync/authkey.* /etc/corosync/corosync.conf.left \
+  /etc/corosync/qdevice/net/nssdb /var/lib/pacemaker/cib/* /var/lib/pacemaker/pengine/*
 
-rm -f /etc/apt/apt.conf.d/52relais /etc/needrestart/conf.d/relais.conf /etc/mysql/mariadb.conf.d/70-relais.cnf /etc/patroni/config.yml \
+rm -f /etc/apt/apt.conf.d/52relais /etc/needrestart/conf.d/relais.conf \
+  /etc/mysql/mariadb.conf.d/70-relais.cnf /etc/patroni/config.yml \
   /var/lib/prometheus/node-exporter/relais.prom
 ! grep -qs 'Made by relais' /usr/sbin/fence_shelly || rm -f /usr/sbin/fence_shelly
 for server in apache2 nginx haproxy; do
   rm -rf "/etc/$server/relais"
-  rm -f /etc/$server/sites-available/relais-* /etc/$server/sites-enabled/relais-* /etc/$server/sites-enabled/000-0-relais-* /etc/$server/conf-enabled/relais* /etc/$server/conf.d/relais*
+  rm -f /etc/$server/sites-available/relais-* /etc/$server/sites-enabled/relais-* \
+    /etc/$server/sites-enabled/000-0-relais-* /etc/$server/conf-enabled/relais* /etc/$server/conf.d/relais*
 done
-[ "$role" = kept ] || [ "$(readlink /etc/nginx/sites-enabled/default)" != /dev/null ] || rm -f /etc/nginx/sites-enabled/default
+[ "$role" = kept ] || [ "$(readlink /etc/nginx/sites-enabled/default)" != /dev/null ] ||
+  rm -f /etc/nginx/sites-enabled/default
 
 for folder; do
   rm -rf "$folder/.stfolder"
@@ -37,7 +45,8 @@ for state in /var/lib/relais-files/*; do
 done
 rmdir --ignore-fail-on-non-empty /var/lib/relais-files 2>/dev/null
 
-rm -rf /etc/relais /usr/local/lib/relais /var/lib/relais-due /usr/lib/ocf/resource.d/relais /var/lib/systemd/timers/stamp-relais-* /run/relais-* /run/systemd/network/*.d/relais-*
+rm -rf /etc/relais /usr/local/lib/relais /var/lib/relais-due /usr/lib/ocf/resource.d/relais \
+  /var/lib/systemd/timers/stamp-relais-* /run/relais-* /run/systemd/network/*.d/relais-*
 nft list tables 2>/dev/null | awk '$3 ~ /^relais_/ { print "delete", $0 }' | nft -f - 2>/dev/null
 rmdir /srv/relais 2>/dev/null
 # Without it, `relais twin --undo` would take this machine for a copy that nobody needs.

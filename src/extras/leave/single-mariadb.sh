@@ -1,5 +1,6 @@
 # MariaDB becomes a plain server with all its data, without Galera. It has to start again once.
-#   prepare   while visitors are served: takes the settings of the group away, and writes to the disk what the stop would have to write
+#   prepare   while visitors are served: takes the settings of the group away,
+#             and writes to the disk what the stop would have to write
 #   restart   while they wait
 #   tidy      what only Galera needs goes
 data=/var/lib/mysql note=/var/lib/relais/single-mariadb
@@ -18,7 +19,10 @@ case $1 in
     systemctl daemon-reload && systemctl --quiet enable mariadb.service || exit
     ask 'SET GLOBAL innodb_max_dirty_pages_pct = 0'
     turn=0
-    while [ "$(ask "SHOW STATUS LIKE 'Innodb_buffer_pool_pages_dirty'")" -gt 100 ] 2>/dev/null && [ $turn -lt 30 ]; do turn=$((turn + 1)); sleep 1; done ;;
+    while [ "$(ask "SHOW STATUS LIKE 'Innodb_buffer_pool_pages_dirty'")" -gt 100 ] 2>/dev/null && [ $turn -lt 30 ]; do
+      turn=$((turn + 1))
+      sleep 1
+    done ;;
   restart)
     [ -e $note ] || exit 0
     systemctl restart mariadb.service || { journalctl --quiet --unit=mariadb --output=cat --lines=12 >&2; exit 1; } ;;
@@ -26,11 +30,14 @@ case $1 in
     [ -e $note ] || exit 0
     rm -f $data/grastate.dat $data/gvwstate.dat $data/galera.cache
     # Hard links to the data, made at its last start. Data of another time are somebody's.
-    if [ "$(stat -c %i $data.relais-before/ibdata1 2>/dev/null)" = "$(stat -c %i $data/ibdata1)" ]; then rm -rf $data.relais-before; fi
+    if [ "$(stat -c %i $data.relais-before/ibdata1 2>/dev/null)" = "$(stat -c %i $data/ibdata1)" ]; then
+      rm -rf $data.relais-before
+    fi
     [ ! -e $data.relais-before ] || mv $data.relais-before "$data.kept-$(date +%Y-%m-%d-%H%M)"
     # The nodes agreed there whose turn it was to make a backup, and wrote rows to see whether entries arrive.
     [ "$(ask "SELECT COUNT(*) FROM information_schema.tables
-      WHERE table_schema = 'relais' AND table_name NOT IN ('arriving', 'backup_turn', 'events', 'given_numbers')")" != 0 ] || ask 'DROP DATABASE IF EXISTS relais'
+      WHERE table_schema = 'relais' AND table_name NOT IN ('arriving', 'backup_turn', 'events', 'given_numbers')")" \
+      != 0 ] || ask 'DROP DATABASE IF EXISTS relais'
     rm -f $note ;;
 esac
 exit 0

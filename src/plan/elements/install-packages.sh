@@ -1,6 +1,7 @@
 # Installs Debian packages. $@ are their names; "a|b c" is a if this release has it, else b and c.
 # No name of a variable may be in braces, because systemd-run(1) would insert its own variables there.
-# Above this text stand $marker, a file that is there while an installation runs, and $quiet, the units that must not start before they are configured.
+# Above this text stand $marker, a file that is there while an installation runs, and $quiet,
+# the units that must not start before they are configured.
 masked=
 cleanup() {
   [ -z "$masked" ] || { systemctl unmask --runtime --quiet $masked; systemctl disable --quiet $masked 2>/dev/null; }
@@ -32,5 +33,6 @@ done
 set -- $wanted
 : > "$marker"
 install() { $apt install --no-install-recommends -o Dpkg::Options::=--force-confold "$@"; }
-install "$@" || { [ -z "$fresh" ] && $apt update && install "$@"; } || { code=$?; dpkg --audit | grep -q . || rm -f "$marker"; exit $code; }
+install "$@" || { [ -z "$fresh" ] && $apt update && install "$@"; } ||
+  { code=$?; dpkg --audit | grep -q . || rm -f "$marker"; exit $code; }
 rm -f "$marker"

@@ -13,6 +13,7 @@ interface_file=$state/relais-interface-$OCF_RESOURCE_INSTANCE
 # While it exists, Apache ends each connection after its next answer: see src/subjects/websites/apache/apache.ts.
 closing=/run/relais-closing
 
+# ---- The addresses of the resource ----
 # $1 is address/prefix/interface, or address/prefix. The functions below use this address.
 choose() {
   ip=${1%%/*} prefix=${1#*/}
@@ -27,7 +28,8 @@ choose() {
 # Names in nftables have no dots and no colons.
 name_table() { table=relais_$(printf %s "$ip" | tr -c '[:alnum:]' _); }
 
-# Runs a function for each address. Only a failure of the first one ends the agent. The next monitor tries the others again.
+# Runs a function for each address. Only a failure of the first one ends the agent.
+# The next monitor tries the others again.
 each() {
   for address in "$first" $more; do
     choose "$address"
@@ -35,8 +37,8 @@ each() {
   done
 }
 
-# Sets nic to the interface that has the address now, and prefix to its own there: a machine that set it before the cluster may have another one. Fails if there
-# is none.
+# Sets nic to the interface that has the address now, and prefix to its own there:
+# a machine that set it before the cluster may have another one. Fails if there is none.
 held() {
   line=$(ip -o "$family" address show to "$ip/$all") && [ -n "$line" ] || return 1
   line=${line#*: }
@@ -44,7 +46,8 @@ held() {
   prefix=${line%% *}
 }
 
-# Also tells whether this node has the address, but starts no program, because a monitor runs every two seconds. The kernel lists its own IPv4 addresses here.
+# Also tells whether this node has the address, but starts no program, because a monitor runs every two seconds.
+# The kernel lists its own IPv4 addresses here.
 is_local() {
   [ "$family" = -4 ] || return 1
   network=
@@ -69,8 +72,12 @@ END
   [ -n "$nic" ] || { echo "no interface of this node is in the network of $ip" >&2; return 1; }
 }
 
+# ---- Adding an address, and announcing it ----
 # Whether an announcement is still running. A monitor can run right after a start.
-announcing() { [ -s "$announcer" ] && { read -r pid <"$announcer" || [ -n "$pid" ]; } && read -r name 2>/dev/null <"/proc/$pid/comm" && [ "$name" = "${tool##*/}" ]; }
+announcing() {
+  [ -s "$announcer" ] && { read -r pid <"$announcer" || [ -n "$pid" ]; } &&
+    read -r name 2>/dev/null <"/proc/$pid/comm" && [ "$name" = "${tool##*/}" ]
+}
 
 # $1 the number of announcements, $2 the pause between them in milliseconds.
 announce() {
@@ -82,7 +89,8 @@ announce() {
   fi
 }
 
-# When systemd-networkd restarts, it deletes addresses of others, unless the file of the interface prevents it (systemd.network(5)).
+# When systemd-networkd restarts, it deletes addresses of others, unless the file of the interface prevents it
+# (systemd.network(5)).
 networkd_keeps() {
   systemctl is-active --quiet systemd-networkd.service || return 0
   file=$(networkctl --no-pager status "$nic" | sed -n 's/^ *Network File: *//p')
@@ -111,7 +119,9 @@ settle() {
   held && announce 5 200
 }
 
-# Passes the packets of existing connections on to the old node until it releases the address. This node does not know them, and would reset them.
+# ---- A live move: visitors and their connections ----
+# Passes the packets of existing connections on to the old node until it releases the address.
+# This node does not know them, and would reset them.
 lead_on() {
   name_table
   find_nic && ip neighbour replace "$ip" dev "$nic" use || return 0
@@ -143,7 +153,8 @@ END
 hush() {
   name_table
   quiet_announcer
-  # The lifetime shows relais that this node is releasing the address. It also removes the address if this agent is killed.
+  # The lifetime shows relais that this node is releasing the address.
+  # It also removes the address if this agent is killed.
   held && ip "$family" address change "$ip/$prefix" dev "$nic" valid_lft 20 preferred_lft 0
   case $family in
     -4) nft "table arp $table {
@@ -151,14 +162,20 @@ hush() {
       chain out { type filter hook output priority 0; arp saddr ip $ip drop; }
     }" ;;
     *) nft "table ip6 $table {
-      chain out { type filter hook output priority 0; ip6 saddr $ip icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } drop; }
+      chain out {
+        type filter hook output priority 0;
+        ip6 saddr $ip icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } drop;
+      }
     }" ;;
   esac
 }
 forget_rules() { name_table; for kind in netdev arp ip6; do nft delete table "$kind" "$table"; done 2>/dev/null; true; }
-quiet_announcer() { [ ! -s "$announcer" ] || { read -r pid <"$announcer"; kill "$pid" 2>/dev/null; rm -f "$announcer"; }; }
+quiet_announcer() {
+  [ ! -s "$announcer" ] || { read -r pid <"$announcer"; kill "$pid" 2>/dev/null; rm -f "$announcer"; }
+}
 
-# Has the web servers end their connections between two requests. Otherwise a visitor's next request on an open connection would be cut off.
+# Has the web servers end their connections between two requests.
+# Otherwise a visitor's next request on an open connection would be cut off.
 end_connections() {
   [ ! -e "$closing" ] || return 0
   : >"$closing"
@@ -167,27 +184,32 @@ end_connections() {
   done
 }
 
-# Prints a line while a connection to the address is in use: there are unsent or unread bytes, or there were some in the last seconds. A request may be at work,
-# or the next one may come. Servers close a connection that nobody uses for 5 seconds.
+# Prints a line while a connection to the address is in use: there are unsent or unread bytes,
+# or there were some in the last seconds. A request may be at work, or the next one may come.
+# Servers close a connection that nobody uses for 5 seconds.
 at_work() {
   case $family in -4) from=$ip ;; *) from="[$ip]" ;; esac
   ss -HtnOi state syn-recv state established state close-wait state fin-wait-1 state last-ack src "$from" | awk '{
     sent = read = 0 # ss leaves a zero out
-    for (i = 6; i <= NF; i++) { split($i, part, ":"); if (part[1] == "lastsnd") sent = part[2]; if (part[1] == "lastrcv") read = part[2] }
+    for (i = 6; i <= NF; i++) {
+      split($i, part, ":"); if (part[1] == "lastsnd") sent = part[2]; if (part[1] == "lastrcv") read = part[2]
+    }
     if ($2 + $3 > 0 || sent < 6000 || read < 6000) { print; exit }
   }'
 }
 
 # Prints a line for each completed live move. Pacemaker records it before it stops the address on the old node.
 arrivals() {
-  cibadmin --query --xpath "//lrm_resource[@id='$OCF_RESOURCE_INSTANCE']/lrm_rsc_op[@operation='migrate_from'][@rc-code='0']" 2>/dev/null |
-    sed -n 's/.* transition-key="\([^"]*\)".*/\1/p'
+  cibadmin --query \
+    --xpath "//lrm_resource[@id='$OCF_RESOURCE_INSTANCE']/lrm_rsc_op[@operation='migrate_from'][@rc-code='0']" \
+    2>/dev/null | sed -n 's/.* transition-key="\([^"]*\)".*/\1/p'
 }
 is_leaving() { [ -n "$(find "$leaving" -mmin -2 2>/dev/null)" ]; }
 # Whether the other node has the address. A move can be cancelled, and then this node must not wait.
 is_elsewhere() { arrivals | grep -qvxFf "$leaving"; }
 
-# Silences this node as soon as the other one has the address. Pacemaker may stop it here much later, because it first waits for all running actions.
+# Silences this node as soon as the other one has the address.
+# Pacemaker may stop it here much later, because it first waits for all running actions.
 let_go() {
   until is_elsewhere; do sleep 0.5; is_leaving || return 0; done
   exec 9>"$leaving.lock"
@@ -197,6 +219,7 @@ let_go() {
 }
 end_leaving() { (flock 9; rm -f "$leaving") 9>"$leaving.lock"; }
 
+# ---- The actions ----
 # Finishes open requests, for 10 s at most.
 finish() {
   each hush
@@ -248,19 +271,21 @@ renew() {
   add && settle
 }
 
-# An address with a server moves live, because of the node attribute of that server, and stays if no node has a link. An address without a server moves after
-# its first failure (migration-threshold 1), so it must fail here.
+# An address with a server moves live, because of the node attribute of that server, and stays if no node has a link.
+# An address without a server moves after its first failure (migration-threshold 1), so it must fail here.
 has_link() {
   [ "$address" = "$first" ] || return 0
   link= && read -r nic <"$interface_file"
   { read -r link <"/sys/class/net/$nic/carrier"; } 2>/dev/null
   [ "$link" != 1 ] || return 0
-  [ "$(crm_resource --resource "$OCF_RESOURCE_INSTANCE" --meta --get-parameter migration-threshold 2>/dev/null)" = 1 ] || return 0
+  [ "$(crm_resource --resource "$OCF_RESOURCE_INSTANCE" --meta --get-parameter migration-threshold 2>/dev/null)" \
+    = 1 ] || return 0
   echo "ocf-exit-reason:$nic has no link" >&2
   return 1
 }
 
-# Before the address moves, other nodes get what programs have written: Valkey's data (src/subjects/valkey/), then files and SQLite databases (src/subjects/uploads/).
+# Before the address moves, other nodes get what programs have written: Valkey's data (src/subjects/valkey/),
+# then files and SQLite databases (src/subjects/uploads/).
 # Each program has a time limit, and never fails.
 hand_over() {
   for program in valkey hand-over; do
@@ -268,6 +293,7 @@ hand_over() {
   done
 }
 
+# ---- The action that Pacemaker asks for ----
 case $1 in
   start)
     hand_over arrive
@@ -312,15 +338,39 @@ case $1 in
 <longdesc lang="en">IPv4 and IPv6 addresses for visitors, which move together.</longdesc>
 <shortdesc lang="en">addresses for visitors</shortdesc>
 <parameters>
-<parameter name="ip" unique="1" required="1"><longdesc lang="en">The address.</longdesc><shortdesc lang="en">address</shortdesc><content type="string"/></parameter>
-<parameter name="cidr_netmask" required="1"><longdesc lang="en">Length of its network's prefix.</longdesc><shortdesc lang="en">prefix length</shortdesc><content type="integer"/></parameter>
-<parameter name="nic"><longdesc lang="en">The interface; found from the routes where it is left out.</longdesc><shortdesc lang="en">interface</shortdesc><content type="string"/></parameter>
-<parameter name="more" reloadable="1"><longdesc lang="en">Further addresses, between blanks: each with its prefix length, and its interface where that is not to be found from the routes, as 2001:db8::10/64/eth0.</longdesc><shortdesc lang="en">further addresses</shortdesc><content type="string"/></parameter>
+<parameter name="ip" unique="1" required="1">
+  <longdesc lang="en">The address.</longdesc>
+  <shortdesc lang="en">address</shortdesc>
+  <content type="string"/>
+</parameter>
+<parameter name="cidr_netmask" required="1">
+  <longdesc lang="en">Length of its network's prefix.</longdesc>
+  <shortdesc lang="en">prefix length</shortdesc>
+  <content type="integer"/>
+</parameter>
+<parameter name="nic">
+  <longdesc lang="en">The interface; found from the routes where it is left out.</longdesc>
+  <shortdesc lang="en">interface</shortdesc>
+  <content type="string"/>
+</parameter>
+<parameter name="more" reloadable="1">
+  <longdesc lang="en">
+    Further addresses, between blanks: each with its prefix length, and its interface where that is not to be found from
+    the routes, as 2001:db8::10/64/eth0.
+  </longdesc>
+  <shortdesc lang="en">further addresses</shortdesc>
+  <content type="string"/>
+</parameter>
 </parameters>
 <actions>
-<action name="start" timeout="20s"/><action name="stop" timeout="20s"/><action name="monitor" timeout="20s" interval="2s"/>
-<action name="migrate_to" timeout="20s"/><action name="migrate_from" timeout="20s"/><action name="reload-agent" timeout="20s"/>
-<action name="validate-all" timeout="5s"/><action name="meta-data" timeout="5s"/>
+<action name="start" timeout="20s"/>
+<action name="stop" timeout="20s"/>
+<action name="monitor" timeout="20s" interval="2s"/>
+<action name="migrate_to" timeout="20s"/>
+<action name="migrate_from" timeout="20s"/>
+<action name="reload-agent" timeout="20s"/>
+<action name="validate-all" timeout="5s"/>
+<action name="meta-data" timeout="5s"/>
 </actions>
 </resource-agent>
 END

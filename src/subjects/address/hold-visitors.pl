@@ -1,4 +1,5 @@
-# A part of programs that interrupt a service for some seconds: its visitors wait meanwhile, and get no error. Needs Time::HiRes.
+# A part of programs that interrupt a service for some seconds: its visitors wait meanwhile, and get no error.
+# Needs Time::HiRes.
 # Visitors are known by what they come to: addresses of this node, or ports.
 
 # Several services may be interrupted at once.
@@ -35,11 +36,13 @@ sub hold {
 
 sub add {
     my ($table, $set, @elements) = @_;
-    return nft(join '', map { "add element inet $table ${set}_" . (/:/ ? 'ip6' : /\./ ? 'ip' : 'port') . " { $_ }\n" } @elements);
+    return nft(join '',
+        map { "add element inet $table ${set}_" . (/:/ ? 'ip6' : /\./ ? 'ip' : 'port') . " { $_ }\n" } @elements);
 }
 
-# Requests under way come to their end, for 5 s at most, and downloads go on. Connections that nobody used for 3 s are closed, because their server may close them while
-# their next request waits. That is dropped first, so that none is carried out and gets no answer.
+# Requests under way come to their end, for 5 s at most, and downloads go on.
+# Connections that nobody used for 3 s are closed, because their server may close them while their next request waits.
+# That is dropped first, so that none is carried out and gets no answer.
 sub finish_requests {
     my (@visited) = @_;
     my $filter = '( ' . join(' or ', map { /:/ ? "src [$_]" : /\./ ? "src $_" : "sport = :$_" } @visited) . ' )';
@@ -60,14 +63,20 @@ sub finish_requests {
             # With TLS it has got certificates before any answer.
             my $has_answer = $answered > ($to =~ /:443\z/ ? 8000 : 0);
             # With HTTP/2 it acknowledges an answer on its arrival. Later packets are requests.
-            my $is_at_work = $unread + $unsent > 0 || $asked && !$answered || $has_spoken && $sent - $received > 2 * $trip + 20;
-            # A browser often asks for more as soon as it has an answer. With TLS 1.3 the server speaks last while it works on the first request.
+            my $is_at_work =
+                $unread + $unsent > 0 || $asked && !$answered || $has_spoken && $sent - $received > 2 * $trip + 20;
+            # A browser often asks for more as soon as it has an answer.
+            # With TLS 1.3 the server speaks last while it works on the first request.
             if ($waited < 5 && $is_at_work || $waited < 1 && ($has_spoken || $sent < 1000)) { $is_busy = 1 }
             elsif (!$is_ended{"$ip . $port"}++) { push @ending, "$ip . $port" }
-            elsif (!$has_spoken && $sent >= 3000 && $has_answer) { push @closing, 'dst ' . ($ip =~ /:/ ? "[$ip]" : $ip) . ":$port" }
+            elsif (!$has_spoken && $sent >= 3000 && $has_answer) {
+                push @closing, 'dst ' . ($ip =~ /:/ ? "[$ip]" : $ip) . ":$port";
+            }
         }
         add(table(@visited), 'ended', @ending) if @ending;
-        while (my @some = splice @closing, 0, 100) { system "ss -K state established '$filter and ( " . join(' or ', @some) . " )' >/dev/null 2>&1" }
+        while (my @some = splice @closing, 0, 100) {
+            system "ss -K state established '$filter and ( " . join(' or ', @some) . " )' >/dev/null 2>&1";
+        }
         next if @ending;
         last if !$is_busy;
         sleep 0.02;

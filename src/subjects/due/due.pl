@@ -2,18 +2,21 @@
 # Made by relais: notes when work was last done that nobody would miss at once, such as backups, copies and renewals.
 #
 #   due NAME SECONDS WHAT REMEDY         done just now, and wanted again within SECONDS
-#   due begin NAME SECONDS WHAT REMEDY   the same, but only if there is no note yet: type it before the work, or when it is set up.
-#                                        Otherwise work that never succeeds is never late
-#   due watch                            for the timer: sends a message when something becomes late, and when it works again; see troubles.pl
+#   due begin NAME SECONDS WHAT REMEDY   the same, but only if there is no note yet: type it before the work,
+#                                        or when it is set up. Otherwise work that never succeeds is never late
+#   due watch                            for the timer: sends a message when something becomes late,
+#                                        and when it works again; see troubles.pl
 #
-# NAME    the systemd unit that does the work: relais-backup.timer. If it does several things, with a word for each behind it:
-#         relais-files@www-data.service:shop.db (letters, digits, and _ . , % + -). Once the unit is gone, or is neither enabled nor
-#         running, nobody wants the work any more.
+# NAME    the systemd unit that does the work: relais-backup.timer. If it does several things, with a word for each
+#         behind it: relais-files@www-data.service:shop.db (letters, digits, and _ . , % + -).
+#         Once the unit is gone, or is neither enabled nor running, nobody wants the work any more.
 # WHAT    begins a sentence: "The backup of the database" (… on lan-master is late.)
 # REMEDY  for `relais status`: "See why: journalctl -u relais-backup -n 20. Then try it: relais backup now"
 #
-# Any user may call it. Notes of others than root are not trusted: WHAT is cut to plain words, and REMEDY is the unit's journal.
-# The age is that of the running machine, so a clock that jumps makes nothing late, and after a boot there is time to catch up.
+# Any user may call it.
+# Notes of others than root are not trusted: WHAT is cut to plain words, and REMEDY is the unit's journal.
+# The age is that of the running machine, so a clock that jumps makes nothing late,
+# and after a boot there is time to catch up.
 use strict;
 use warnings;
 
@@ -39,7 +42,8 @@ exit 0;
 sub note {
     my ($only_first, $name, $seconds, @words) = @_;
     @words == 2 or refuse('Type: due NAME SECONDS WHAT REMEDY');
-    $name =~ /\A[\w.@\\-]+\.(?:service|timer|path)(?::[\w.,%+-]+)?\z/ && length $name < 200 or refuse("$name is not the name of a unit, such as relais-backup.timer");
+    $name =~ /\A[\w.@\\-]+\.(?:service|timer|path)(?::[\w.,%+-]+)?\z/ && length $name < 200
+        or refuse("$name is not the name of a unit, such as relais-backup.timer");
     $seconds =~ /\A[1-9]\d{0,8}\z/ or refuse("$seconds is not a number of seconds");
     my $file = $> == 0 ? "$own/$name" : "$others/$>.$name";
     return if $only_first && -e $file;
@@ -49,12 +53,14 @@ sub note {
     write_text($file, join '', map { "$_\n" } time, $boot, $uptime, $seconds, @words);
 }
 
-# Sends one message when something goes wrong on this node, and one when it is over. Both count once two looks in a row have found it so.
+# Sends one message when something goes wrong on this node, and one when it is over.
+# Both count once two looks in a row have found it so.
 sub watch {
     # Each user may add notes here, and change only its own.
     mkdir $others, 0700 and chmod 01733, $others;
     return if !-x $notify;
-    my %known = map { my ($key, $state, $end) = split /\t/; ($key => [$state, $end // '']) } split /\n/, text_of("$own-told");
+    my %known = map { my ($key, $state, $end) = split /\t/; ($key => [$state, $end // '']) } split /\n/,
+        text_of("$own-told");
     my %found = map { $_->[0] => $_ } troubles($own, $others);
     my %now;
     for my $key (keys %found) {

@@ -1,9 +1,12 @@
-# Finds work that is late, by the notes of due.pl. `due` runs it, and `relais status` on each node: so it loads no module, and starts a
-# program only where something seems late. late_jobs returns a line for each: NAME, when it was last done, SECONDS, WHAT, REMEDY.
+# Finds work that is late, by the notes of due.pl. `due` runs it, and `relais status` on each node:
+# so it loads no module, and starts a program only where something seems late.
+# late_jobs returns a line for each: NAME, when it was last done, SECONDS, WHAT, REMEDY.
 
-# Returns which boot this is, and for how many seconds the machine runs. In a container both are those of its first process.
+# Returns which boot this is, and for how many seconds the machine runs.
+# In a container both are those of its first process.
 sub machine_time {
-    my ($boot, $up, $first) = map { my $file; open($file, '<', $_) && <$file> || '' } qw(/proc/sys/kernel/random/boot_id /proc/uptime /proc/1/stat);
+    my ($boot, $up, $first) = map { my $file; open($file, '<', $_) && <$file> || '' }
+        qw(/proc/sys/kernel/random/boot_id /proc/uptime /proc/1/stat);
     my $began = ($first =~ /.*\) (.*)/ ? (split / /, $1)[19] : 0) / 100;
     chomp $boot;
     return ("$boot/$began", int((split / /, $up)[0] - $began));
@@ -14,7 +17,8 @@ sub is_wanted {
     my ($unit) = split /:/, $_[0];
     open my $said, '-|', 'systemctl', 'show', '--property=LoadState,ActiveState,UnitFileState', '--', $unit or return 1;
     my %of = map { /^(\w+)=(.*)$/ ? ($1 => $2) : () } <$said>;
-    return ($of{LoadState} // '') ne 'not-found' && !(($of{UnitFileState} // '') eq 'disabled' && $of{ActiveState} eq 'inactive');
+    return ($of{LoadState} // '') ne 'not-found'
+        && !(($of{UnitFileState} // '') eq 'disabled' && $of{ActiveState} eq 'inactive');
 }
 
 sub late_jobs {

@@ -1,15 +1,37 @@
-# Finds troubles that need a message although the cluster goes on: troubles returns [key, message, message when it is over] for each.
-# $_[0] and $_[1] are the folders with the notes of root and of other users. Above this text stand late_jobs and disk_rooms.
+# Finds troubles that need a message although the cluster goes on: troubles returns [key, message,
+# message when it is over] for each.
+# $_[0] and $_[1] are the folders with the notes of root and of other users.
+# Above this text stand late_jobs and disk_rooms.
 sub troubles {
     my ($own, $others) = @_;
     my ($host) = split /\n/, text_of('/proc/sys/kernel/hostname');
     my $state = $own =~ s{/[^/]+$}{}r;
     my $more = 'For details, run: relais status';
     return (
-        (map { my ($name, undef, undef, $what) = split /\t/; [$name, "$what on $host is late. $more", "$what on $host works again."] } late_jobs($own, $others)),
-        (map { ["disk $_->[0]", "The disk of $host is full at $_->[0]: $_->[1]. $more", "The disk of $host has room again at $_->[0]."] } full_disks()),
-        (map { ["kept $_", "$host has set data aside in $_. $more", ''] } grep { -e } split /\n/, text_of("$state/set-aside")),
-        (map { ['firewall', "Firewall rules of the cluster are gone on $host. To restore them, run: relais apply", "The firewall of $host lets the cluster in again."] } grep { $_ } lost_rules($state)),
+        (
+            map {
+                my ($name, undef, undef, $what) = split /\t/;
+                [$name, "$what on $host is late. $more", "$what on $host works again."]
+            } late_jobs($own, $others)
+        ),
+        (
+            map { [
+                "disk $_->[0]",
+                "The disk of $host is full at $_->[0]: $_->[1]. $more",
+                "The disk of $host has room again at $_->[0]."
+            ] } full_disks()
+        ),
+        (
+            map { ["kept $_", "$host has set data aside in $_. $more", ''] } grep { -e } split /\n/,
+            text_of("$state/set-aside")
+        ),
+        (
+            map { [
+                'firewall',
+                "Firewall rules of the cluster are gone on $host. To restore them, run: relais apply",
+                "The firewall of $host lets the cluster in again."
+            ] } grep { $_ } lost_rules($state)
+        ),
     );
 }
 
@@ -30,9 +52,13 @@ sub lost_rules {
     my ($state) = @_;
     my $applied = (stat "$state/applied.json")[9] // return 0;
     return 0 if text_of('/run/relais/lock') =~ /^(\d+)/ && kill 0, $1;
-    my %there = map { s/^\s+|\s+$//gr => 1 } grep { /comment "relais"/ } qx(nft --stateless --terse list ruleset 2>/dev/null);
+    my %there =
+        map { s/^\s+|\s+$//gr => 1 } grep { /comment "relais"/ } qx(nft --stateless --terse list ruleset 2>/dev/null);
     return 0 if $?;
     my ($of, @before) = split /\n/, text_of("$state/firewall-rules");
-    if (($of // '') ne $applied) { write_text("$state/firewall-rules", join '', map { "$_\n" } $applied, sort keys %there); return 0 }
+    if (($of // '') ne $applied) {
+        write_text("$state/firewall-rules", join '', map { "$_\n" } $applied, sort keys %there);
+        return 0;
+    }
     return scalar grep { !$there{$_} } @before;
 }

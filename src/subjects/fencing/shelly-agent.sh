@@ -15,15 +15,18 @@ case $ip in *:*) ip="[$ip]" ;; esac
 
 fail() { echo "fence_shelly: $*" >&2; exit 1; }
 
+# ---- Asking the plug ----
 # For curl's configuration, so that no list of processes has it.
 quoted() { printf %s "$1" | sed 's/[\\"]/\\&/g'; }
 
 case $ipport in 443) base="https://$ip" ;; *) base="http://$ip:$ipport" ;; esac
 # $1 what is asked besides; sets answer, whose last line is where it leads and the HTTP status.
 request() {
-  # The first generation knows Basic alone, later ones Digest: curl takes what is asked for. Their certificates are their own.
+  # The first generation knows Basic alone, later ones Digest: curl takes what is asked for.
+  # Their certificates are their own.
   answer=$(printf 'user = "%s:%s"\n' "$(quoted "$username")" "$(quoted "$password")" |
-    curl --config - --anyauth --insecure --silent --show-error --max-time 5 --noproxy '*' --write-out '\n%{redirect_url} %{http_code}' "$base/relay/$plug$1" 2>&1)
+    curl --config - --anyauth --insecure --silent --show-error --max-time 5 --noproxy '*' \
+    --write-out '\n%{redirect_url} %{http_code}' "$base/relay/$plug$1" 2>&1)
 }
 
 # $1 what is asked besides; sets state to on or off.
@@ -58,20 +61,45 @@ turn() {
   fail "it was told to switch $1, and is $state"
 }
 
+# ---- The description for Pacemaker ----
 metadata() {
   cat <<'END'
 <?xml version="1.0"?>
 <resource-agent name="fence_shelly" shortdesc="Fence agent for switched sockets by Shelly">
-<longdesc>Switches a machine off and on at a socket by Shelly, of any generation. The machine has to start by itself when its power is back.</longdesc>
+<longdesc>
+  Switches a machine off and on at a socket by Shelly, of any generation.
+  The machine has to start by itself when its power is back.
+</longdesc>
 <vendor-url>https://shelly-api-docs.shelly.cloud</vendor-url>
 <parameters>
-<parameter name="action" unique="0" required="1"><content type="string" default="reboot"/><shortdesc lang="en">Fencing action</shortdesc></parameter>
-<parameter name="ip" unique="0" required="1"><content type="string"/><shortdesc lang="en">Address of the socket</shortdesc></parameter>
-<parameter name="ipport" unique="0" required="0"><content type="integer" default="80"/><shortdesc lang="en">Its TCP port</shortdesc></parameter>
-<parameter name="plug" unique="0" required="0"><content type="string" default="0"/><shortdesc lang="en">Number of the output, from 0</shortdesc></parameter>
-<parameter name="username" unique="0" required="0"><content type="string" default="admin"/><shortdesc lang="en">Login name</shortdesc></parameter>
-<parameter name="password" unique="0" required="0"><content type="string"/><shortdesc lang="en">Password, where it has one</shortdesc></parameter>
-<parameter name="password_script" unique="0" required="0"><content type="string"/><shortdesc lang="en">Command that prints the password</shortdesc></parameter>
+<parameter name="action" unique="0" required="1">
+  <content type="string" default="reboot"/>
+  <shortdesc lang="en">Fencing action</shortdesc>
+</parameter>
+<parameter name="ip" unique="0" required="1">
+  <content type="string"/>
+  <shortdesc lang="en">Address of the socket</shortdesc>
+</parameter>
+<parameter name="ipport" unique="0" required="0">
+  <content type="integer" default="80"/>
+  <shortdesc lang="en">Its TCP port</shortdesc>
+</parameter>
+<parameter name="plug" unique="0" required="0">
+  <content type="string" default="0"/>
+  <shortdesc lang="en">Number of the output, from 0</shortdesc>
+</parameter>
+<parameter name="username" unique="0" required="0">
+  <content type="string" default="admin"/>
+  <shortdesc lang="en">Login name</shortdesc>
+</parameter>
+<parameter name="password" unique="0" required="0">
+  <content type="string"/>
+  <shortdesc lang="en">Password, where it has one</shortdesc>
+</parameter>
+<parameter name="password_script" unique="0" required="0">
+  <content type="string"/>
+  <shortdesc lang="en">Command that prints the password</shortdesc>
+</parameter>
 </parameters>
 <actions>
 <action name="on" automatic="0"/>
@@ -85,6 +113,7 @@ metadata() {
 END
 }
 
+# ---- The action that Pacemaker asks for ----
 [ "$action" != metadata ] || { metadata; exit 0; }
 [ -n "$ip" ] || fail 'it needs the address of the socket: ip'
 [ -z "$password_script" ] || password=$(sh -c "$password_script") || fail "no password: $password_script failed"

@@ -1,7 +1,9 @@
-# Changes the rules of relais in the chain INPUT, and in the file from which netfilter-persistent loads that chain at boot.
-# $1 `check` or `do`, $2 iptables-nft, ip6tables-nft, iptables-legacy or ip6tables-legacy, $3 the rules for the chain, $4 the file, $5 the rules for the file.
-# `-` leaves the chain or the file unchanged. A rule is a line `top RULE` or `NUMBER RULE`: NUMBER rules of others stay behind it. Larger numbers come first,
-# `top` last. The old rules of relais are removed.
+# Changes the rules of relais in the chain INPUT, and in the file from which netfilter-persistent loads
+# that chain at boot.
+# $1 `check` or `do`, $2 iptables-nft, ip6tables-nft, iptables-legacy or ip6tables-legacy, $3 the rules for the chain,
+# $4 the file, $5 the rules for the file.
+# `-` leaves the chain or the file unchanged. A rule is a line `top RULE` or `NUMBER RULE`:
+# NUMBER rules of others stay behind it. Larger numbers come first, `top` last. The old rules of relais are removed.
 # Nothing is changed before all of it was tested, and the chain changes at once.
 set -eu
 act=$1 tool=$2 rules=$3 file=$4 kept=$5
@@ -23,7 +25,8 @@ if [ "$rules" != - ]; then
         split(rule[i], part, " ")
         at = part[1] == "top" ? 1 : others + added - part[1] + 1
         if (part[1] != "top") added++
-        print "-I INPUT " (at < 1 ? 1 : at) " " substr(rule[i], length(part[1]) + 2) " -m comment --comment relais -j ACCEPT"
+        print "-I INPUT " (at < 1 ? 1 : at) " " substr(rule[i], length(part[1]) + 2) \
+          " -m comment --comment relais -j ACCEPT"
       }
       print "COMMIT"
     }' "$work/rules" "$work/live" >"$work/batch"
@@ -49,7 +52,8 @@ if [ "$file" != - ]; then
         split(rule[i], part, " ")
         at = part[1] == "top" ? 1 : others - part[1] + 1
         before = at > others ? end : input[at < 1 ? 1 : at]
-        text[before] = text[before] "-A INPUT " substr(rule[i], length(part[1]) + 2) " -m comment --comment relais -j ACCEPT\n"
+        text[before] = text[before] "-A INPUT " substr(rule[i], length(part[1]) + 2) \
+          " -m comment --comment relais -j ACCEPT\n"
       }
       for (i = 1; i <= lines; i++) printf "%s%s\n", text[i], line[i]
     }' "$work/kept" "$file" >"$new"

@@ -1,4 +1,5 @@
-# Prints which firewalls are active on a host, and which openings of relais they have. Changes nothing. Each line starts with its topic: see look.ts.
+# Prints which firewalls are active on a host, and which openings of relais they have. Changes nothing.
+# Each line starts with its topic: see look.ts.
 # $1 and $2 are the marks of relais's lines in /etc/nftables.conf. Above this text stands the function without_marked.
 say() { sed "s|^|$1 |"; }
 # Reads files, because systemctl would take longer than all the rest.
@@ -12,6 +13,8 @@ has_firewalld() {
   [ -x /usr/sbin/firewalld ] && busctl --system call org.freedesktop.DBus /org/freedesktop/DBus org.freedesktop.DBus \
     NameHasOwner s org.fedoraproject.FirewallD1 2>/dev/null | grep -q true
 }
+
+# ---- Units ----
 active=inactive
 has_firewalld && active=active
 echo "unit firewalld.service $active"
@@ -19,6 +22,7 @@ for unit in nftables netfilter-persistent relais-firewall; do
   is_enabled "$unit" && echo "unit $unit.service enabled"
 done
 
+# ---- ufw ----
 ufw=off
 if [ -f /etc/ufw/ufw.conf ]; then
   grep -qi "^[[:space:]]*ENABLED=[\"']*yes" /etc/ufw/ufw.conf && ufw=on && echo 'ufw on'
@@ -27,6 +31,7 @@ if [ -f /etc/ufw/ufw.conf ]; then
   sed -n 's/^### tuple ###/ufw6 &/p' /etc/ufw/user6.rules 2>/dev/null
 fi
 
+# ---- firewalld ----
 managed='table none '
 [ $ufw = off ] || managed="$managed|table ip6? filter "
 if [ $active = active ]; then
@@ -42,6 +47,7 @@ if [ $active = active ]; then
   done
 fi
 
+# ---- nftables ----
 if command -v nft >/dev/null; then
   rules=$(nft -a -s -t list ruleset 2>/dev/null) || { echo 'nft list ruleset does not answer' >&2; exit 1; }
   # Leaves out tables that see no incoming packets, and those that have a manager of their own.
@@ -72,6 +78,7 @@ if command -v nft >/dev/null; then
   fi
 fi
 
+# ---- iptables ----
 backend=
 if command -v iptables >/dev/null; then
   case $(iptables -V) in *legacy*) backend=legacy;; *) backend=nft;; esac
@@ -96,6 +103,10 @@ if is_enabled netfilter-persistent; then
     awk '/^\*/{on=($0=="*filter")} on && /^[:[-]/' "/etc/iptables/$file" 2>/dev/null | say "$file"
   done
 fi
-awk '$4 == "0A" && $2 ~ /:01BB$/ && $2 !~ /^(0100007F|00000000000000000000000001000000):/ { print "https listened"; exit }'   /proc/net/tcp /proc/net/tcp6 2>/dev/null
+
+# ---- Whether something listens on port 443, and the openings that relais sets at boot ----
+awk '$4 == "0A" && $2 ~ /:01BB$/ && $2 !~ /^(0100007F|00000000000000000000000001000000):/ {
+  print "https listened"; exit
+}' /proc/net/tcp /proc/net/tcp6 2>/dev/null
 if [ -f /etc/relais/firewall ]; then say boot </etc/relais/firewall; fi
 echo end

@@ -1,6 +1,6 @@
 # Changes the rules of relais in chains of nftables, and its lines in /etc/nftables.conf.
-# $1 `check` or `do`, $2 and $3 the marks of its lines in that file, $4 these lines ('' for none, '-' to leave the file unchanged), $5 the new rules,
-# then the chains, `FAMILY TABLE CHAIN`, from which the old rules of relais are removed.
+# $1 `check` or `do`, $2 and $3 the marks of its lines in that file, $4 these lines ('' for none, '-' to leave the file
+# unchanged), $5 the new rules, then the chains, `FAMILY TABLE CHAIN`, from which the old rules of relais are removed.
 # Nothing is loaded or replaced before nft has checked all of it. Above this text stands the function without_marked.
 set -eu
 act=$1 begin=$2 end=$3 block=$4 rules=$5
@@ -23,7 +23,8 @@ if [ "$block" != - ]; then
   new=$(mktemp "$conf.relais.XXXXXX")
   without_marked "$begin" "$end" "$conf" >"$new"
   [ -z "$block" ] || printf '%s\n' "$begin" "$block" "$end" >>"$new"
-  (cd / && nft -c -f "$new") || { echo "relais: nft refuses $conf with relais's lines; nothing was changed" >&2; exit 1; }
+  (cd / && nft -c -f "$new") ||
+    { echo "relais: nft refuses $conf with relais's lines; nothing was changed" >&2; exit 1; }
   chmod --reference="$conf" "$new"
   chown --reference="$conf" "$new"
   sync "$new"

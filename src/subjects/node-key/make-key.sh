@@ -1,5 +1,5 @@
-# Makes the key and the certificate by which the nodes of a cluster know each other, in the folder $1. They last for 100 years: nobody else has to trust them,
-# and copies whose certificate ends stop.
+# Makes the key and the certificate by which the nodes of a cluster know each other, in the folder $1.
+# They last for 100 years: nobody else has to trust them, and copies whose certificate ends stop.
 set -e
 umask 077
 mkdir -p "$1"

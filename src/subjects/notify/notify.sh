@@ -1,7 +1,9 @@
 # shellcheck shell=sh disable=SC2154
-# Sends notices about the cluster: a sentence with the next command to type. Pacemaker calls it as an alert agent (Pacemaker Explained, "Alerts"): on every
-# remaining node for nodes and fencing, on one node for a resource. Timers call it for events without an alert.
-# Above this text stand $targets, $waiting, $downtimes, and the function certificates, which prints the certificates that visitors get.
+# Sends notices about the cluster: a sentence with the next command to type.
+# Pacemaker calls it as an alert agent (Pacemaker Explained, "Alerts"): on every remaining node for nodes and fencing,
+# on one node for a resource. Timers call it for events without an alert.
+# Above this text stand $targets, $waiting, $downtimes, and the function certificates,
+# which prints the certificates that visitors get.
 
 arbiter_state() {
   said=$(corosync-qdevice-tool -s 2>/dev/null)
@@ -17,9 +19,13 @@ arbiter_here=/run/relais-arbiter-here
 cluster=$(head -n 1 "$targets") || exit 0
 here=$(uname -n)
 
+# ---- The state of the cluster ----
 # All nodes get the same event. Only the first member in the list sends the notice, without $1: crm_node(8).
-is_ours() { [ "$(crm_node --partition 2>/dev/null | tr ' ' '\n' | grep . | grep -vxF "${1:-.}" | sort | head -n 1)" = "$here" ]; }
-# A Pacemaker that has just started sees all nodes as new. Its age is that of the parent process: proc(5), in hundredths of a second since the boot.
+is_ours() {
+  [ "$(crm_node --partition 2>/dev/null | tr ' ' '\n' | grep . | grep -vxF "${1:-.}" | sort | head -n 1)" = "$here" ]
+}
+# A Pacemaker that has just started sees all nodes as new.
+# Its age is that of the parent process: proc(5), in hundredths of a second since the boot.
 has_just_started() { [ $(($(cut -d . -f 1 /proc/uptime) - $(cut -d ' ' -f 22 "/proc/$PPID/stat") / 100)) -lt 30 ]; }
 plain() { printf '%s' "$1" | tr -cd '[:alnum:] ._:,;()/@=-' | cut -c 1-300; }
 
@@ -31,7 +37,8 @@ takeover() {
   for _ in $(seq 25); do
     sleep 1
     holders=$(for ip in $(crm_resource --list-raw 2>/dev/null | grep -e '-ip$'); do
-      node=$(crm_resource --locate --resource "$ip" 2>/dev/null | sed -n 's/.* is running on: *\([^ ]*\).*/\1/p' | grep -vxF "$1" | head -n 1)
+      node=$(crm_resource --locate --resource "$ip" 2>/dev/null |
+        sed -n 's/.* is running on: *\([^ ]*\).*/\1/p' | grep -vxF "$1" | head -n 1)
       echo "${node:-Nobody} ${ip%-ip}"
     done)
     case $holders in *Nobody*) ;; *) break ;; esac
@@ -41,8 +48,11 @@ takeover() {
       if ("Nobody" in of) printf " %s %s down.", of["Nobody"], of["Nobody"] ~ /,/ ? "are" : "is" }'
 }
 
+# ---- Sending a message only once ----
 # Prints the last notice, "TIME WHAT". All nodes share it as an attribute, so that it is sent once: attrd_updater(8).
-known() { attrd_updater --query --all --name "$1" 2>/dev/null | sed -n 's/.* value="\([^"]*\)".*/\1/p' | sort -n | tail -n 1; }
+known() {
+  attrd_updater --query --all --name "$1" 2>/dev/null | sed -n 's/.* value="\([^"]*\)".*/\1/p' | sort -n | tail -n 1
+}
 remember() { attrd_updater --name "$1" --update "$2" --private 2>/dev/null; }
 # Without this memory, a notice would be sent again by each timer. So none is sent.
 check_memory() {
@@ -52,15 +62,18 @@ check_memory() {
   [ "$(known relais-memory)" = "$probe" ] || { echo "The cluster keeps no attributes, so no message is sent."; exit 1; }
 }
 tell() { echo "$1"; runuser -u hacluster -- "$0" tell "$1"; }
-# $1 the name of the memory, $2 its value, $3 the notice. The value is stored after the notice was sent, or saved to be sent later.
+# $1 the name of the memory, $2 its value, $3 the notice.
+# The value is stored after the notice was sent, or saved to be sent later.
 tell_once() { check_memory; tell "$3" && remember "$1" "$2"; }
 
-# Whether the node $1 is away for planned work, or a service moves because of it. The admin who does this needs no notice.
+# Whether the node $1 is away for planned work, or a service moves because of it.
+# The admin who does this needs no notice.
 is_planned() {
   downtime=$(known "$downtimes")
   [ "${downtime%% *}" -gt "$(date +%s)" ] 2>/dev/null && [ "${1:-${downtime#* }}" = "${downtime#* }" ]
 }
 
+# ---- The arbiter and certificates ----
 # $1 is the address of the arbiter.
 watch_arbiter() {
   now=$(arbiter_state)
@@ -77,12 +90,15 @@ watch_arbiter() {
   sleep 5
   [ "$(arbiter_state)" = "$now" ] || exit 0
   case $now in
-    lost) tell_once relais-arbiter "$(date +%s) $now" "The arbiter $1 is lost. The services continue, but would stop if a node is lost, too. To see what to do, run: relais status" ;;
+    lost)
+      tell_once relais-arbiter "$(date +%s) $now" "The arbiter $1 is lost. \
+The services continue, but would stop if a node is lost, too. To see what to do, run: relais status" ;;
     here) tell_once relais-arbiter "$(date +%s) $now" "The arbiter $1 is back." ;;
   esac
 }
 
-# A certificate should be renewed before the last quarter of its lifetime. There is one notice before its end, and then one a month.
+# A certificate should be renewed before the last quarter of its lifetime.
+# There is one notice before its end, and then one a month.
 watch_certificates() {
   waited=
   certificates | while read -r line; do
@@ -97,17 +113,22 @@ watch_certificates() {
         last=$(known "relais-certificate-$site")
         if [ "${last:-0}" -gt "$now" ]; then remember "relais-certificate-$site" "$last"; continue; fi
         if [ "$until" -gt "$now" ]; then
-          tell_once "relais-certificate-$site" "$until" "The certificate of $site ends in $(((until - now) / 86400)) days, and was not renewed. To see what to do, run: relais status"
+          tell_once "relais-certificate-$site" "$until" "The certificate of $site ends in \
+$(((until - now) / 86400)) days, and was not renewed. To see what to do, run: relais status"
         else
-          tell_once "relais-certificate-$site" $((now + 2592000)) "The certificate of $site has ended: browsers refuse the site. To see what to do, run: relais status"
+          tell_once "relais-certificate-$site" $((now + 2592000)) \
+            "The certificate of $site has ended: browsers refuse the site. To see what to do, run: relais status"
         fi ;;
     esac
   done
 }
 
-# The target is a secret, so curl reads it from stdin, not from an argument that others could see. Only an answer with 2xx counts as sent, not a redirect or a login page.
+# ---- Sending ----
+# The target is a secret, so curl reads it from stdin, not from an argument that others could see.
+# Only an answer with 2xx counts as sent, not a redirect or a login page.
 post() {
-  status=$(printf 'url = "%s"\n' "$target" | curl --silent --show-error --max-time 8 --retry 3 --retry-all-errors --retry-max-time 10 \
+  status=$(printf 'url = "%s"\n' "$target" |
+    curl --silent --show-error --max-time 8 --retry 3 --retry-all-errors --retry-max-time 10 \
     --write-out '%{http_code}' --output /dev/null --config - "$@") || return
   case $status in 2??) ;; *) echo "It answers HTTP $status." >&2; return 1 ;; esac
 }
@@ -115,18 +136,25 @@ post() {
 send() {
   kind=${1%%	*} target=${1#*	}
   case $kind in
-    mail) printf 'To: %s\nSubject: [%s] %s\n\n%s\n' "$target" "$cluster" "${words%%. *}" "$words" | /usr/sbin/sendmail -t ;;
+    mail)
+      printf 'To: %s\nSubject: [%s] %s\n\n%s\n' "$target" "$cluster" "${words%%. *}" "$words" | /usr/sbin/sendmail -t ;;
     ntfy) post --header "Title: $cluster" --data "$words" ;;
     slack | mattermost) post --header 'Content-Type: application/json' --data "{\"text\": \"$cluster: $words\"}" ;;
-    teams) post --header 'Content-Type: application/json' --data '{"type": "message", "attachments": [{"contentType": "application/vnd.microsoft.card.adaptive", "content":
-      {"$schema": "http://adaptivecards.io/schemas/adaptive-card.json", "type": "AdaptiveCard", "version": "1.2", "body": [
-        {"type": "TextBlock", "weight": "bolder", "text": "'"$cluster"'"}, {"type": "TextBlock", "wrap": true, "text": "'"$words"'"}]}}]}' ;;
-    webhook) post --header 'Content-Type: application/json' --data "{\"cluster\": \"$cluster\", \"node\": \"$here\", \"text\": \"$words\"}" ;;
+    teams) post --header 'Content-Type: application/json' --data '{"type": "message", "attachments": [
+      {"contentType": "application/vnd.microsoft.card.adaptive", "content":
+      {"$schema": "http://adaptivecards.io/schemas/adaptive-card.json", "type": "AdaptiveCard", "version": "1.2",
+        "body": [
+          {"type": "TextBlock", "weight": "bolder", "text": "'"$cluster"'"},
+          {"type": "TextBlock", "wrap": true, "text": "'"$words"'"}]}}]}' ;;
+    webhook)
+      post --header 'Content-Type: application/json' \
+        --data "{\"cluster\": \"$cluster\", \"node\": \"$here\", \"text\": \"$words\"}" ;;
     command) "$target" "$cluster" "$words" </dev/null ;;
   esac && echo "$kind: sent" || { echo "$kind: $here could not send it" >&2; return 1; }
 }
 
-# $1 is a saved notice for one target, SECONDS-PROCESS-LINE. If it can't be sent, it is tried again twice a minute for a day.
+# $1 is a saved notice for one target, SECONDS-PROCESS-LINE.
+# If it can't be sent, it is tried again twice a minute for a day.
 deliver() {
   (
     flock --nonblock 9 && [ -s "$1" ] || exit 0
@@ -138,6 +166,7 @@ deliver() {
   ) 9<"$1"
 }
 
+# ---- The text for an event ----
 words=
 case ${1:-$CRM_alert_kind} in
   say | tell) how=$1; shift; words=$(plain "$*") ;;
@@ -156,7 +185,9 @@ case ${1:-$CRM_alert_kind} in
         is_ours || exit 0
         words="$CRM_alert_node is lost.$(takeover "$CRM_alert_node") For details, run: relais status"
         rm -f $lost ;;
-      member) has_just_started || is_planned "$CRM_alert_node" || { is_ours "$CRM_alert_node" && words="$CRM_alert_node is back."; } ;;
+      member)
+        has_just_started || is_planned "$CRM_alert_node" ||
+          { is_ours "$CRM_alert_node" && words="$CRM_alert_node is back."; } ;;
     esac ;;
   fencing)
     [ "$CRM_alert_rc" = 0 ] && follows && exit 0
@@ -164,16 +195,21 @@ case ${1:-$CRM_alert_kind} in
   resource)
     rsc=${CRM_alert_rsc%%:*}
     case $CRM_alert_task:$CRM_alert_rc in
-      start:0 | migrate_from:0) case $rsc in *-ip) follows || is_planned || words="${rsc%-ip} is served by $CRM_alert_node now." ;; esac ;;
+      start:0 | migrate_from:0)
+        case $rsc in *-ip) follows || is_planned || words="${rsc%-ip} is served by $CRM_alert_node now." ;; esac ;;
       start:* | stop:* | promote:*)
-        [ "$CRM_alert_rc" = "$CRM_alert_target_rc" ] || words="$rsc could not $CRM_alert_task on $CRM_alert_node ($(plain "$CRM_alert_desc")). To see what to do, run: relais status" ;;
+        [ "$CRM_alert_rc" = "$CRM_alert_target_rc" ] ||
+          words="$rsc could not $CRM_alert_task on $CRM_alert_node ($(plain "$CRM_alert_desc")). \
+To see what to do, run: relais status" ;;
       monitor:*)
         [ "$CRM_alert_rc" = "$CRM_alert_target_rc" ] || [ "${CRM_alert_interval:-0}" = 0 ] ||
-          words="$rsc failed on $CRM_alert_node ($(plain "$CRM_alert_desc")). The cluster is restarting it. To see why, run: relais status" ;;
+          words="$rsc failed on $CRM_alert_node ($(plain "$CRM_alert_desc")). \
+The cluster is restarting it. To see why, run: relais status" ;;
     esac ;;
 esac
 [ -n "$words" ] || exit 0
 
+# ---- Sending it to each target ----
 count=$(($(wc -l <"$targets") - 1))
 if [ "$how" != say ] && mkdir -p "$waiting" 2>/dev/null; then
   name="$waiting/$(date +%s)-$$"

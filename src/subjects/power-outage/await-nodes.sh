@@ -1,6 +1,8 @@
 #!/bin/sh
-# Made by relais: after a power outage of all machines, the first one waits here for those that boot more slowly, for two minutes at most.
-# Pacemaker switches off a node that it has not seen since its own start (pacemaker-controld(7), startup-fencing): one that boots would begin again.
+# Made by relais: after a power outage of all machines, the first one waits here for those that boot more slowly,
+# for two minutes at most.
+# Pacemaker switches off a node that it has not seen since its own start (pacemaker-controld(7), startup-fencing):
+# one that boots would begin again.
 longest=120
 
 # Since systemd began: a container has the uptime of its machine.

@@ -1,11 +1,12 @@
-# Lists and restores files that were deleted or replaced in a copied folder. Syncthing keeps them on the nodes that received the change. Runs as root, but
-# touches files only as the owner of the folder.
+# Lists and restores files that were deleted or replaced in a copied folder. Syncthing keeps them on the nodes that
+# received the change. Runs as root, but touches files only as the owner of the folder.
 #
-#   list FOLDER VERSIONS SINCE      prints `deleted|replaced|newer TIME SIZE PATH`, with times in s since the epoch: the last version of a
-#                                   deleted file, or the version of a replaced file at the time SINCE. `newer`: that one is not kept any more,
-#                                   or the file did not exist at that time
-#   restore FOLDER VERSIONS         restores the files on stdin, lines `deleted|replaced TIME PATH`. The current version of a replaced
-#                                   file is kept as another version. If there is a new file in place of a deleted one, it stays
+#   list FOLDER VERSIONS SINCE   prints `deleted|replaced|newer TIME SIZE PATH`, with times in s since the epoch:
+#                                the last version of a deleted file, or that of a replaced file at the time SINCE.
+#                                `newer`: that one is not kept any more, or the file did not exist at that time
+#   restore FOLDER VERSIONS      restores the files on stdin, lines `deleted|replaced TIME PATH`.
+#                                The current version of a replaced file is kept as another version.
+#                                If there is a new file in place of a deleted one, it stays
 #
 # USER in VERSIONS stands for the name of the owner. In a path, %XX stands for characters other than plain ASCII.
 # The name of a version is NAME~YYYYMMDD-HHMMSS.EXT, in the node's local time: lib/versioner/util.go of Syncthing.
@@ -25,74 +26,83 @@ POSIX::setuid($uid);
 $> == $uid && $< == $uid or die "relais: can't become $user\n";
 umask 022;
 
+# ---- Names of files and of their versions ----
 sub plain { return $_[0] =~ s/([^\x21-\x24\x26-\x7e])/sprintf '%%%02X', ord $1/gser }
 sub bytes { return $_[0] =~ s/%([0-9A-F]{2})/chr hex $1/ger }
 sub tag { return POSIX::strftime('%Y%m%d-%H%M%S', localtime $_[0]) }
 sub version_of {
-  my ($path, $tag) = @_;
-  my ($above, $name) = $path =~ m{^(.*/)?([^/]+)\z}s;
-  my ($stem, $ext) = $name =~ m{^(.*?)((?:\.[^.]*)?)\z}s;
-  return "$versions/" . ($above // '') . "$stem~$tag$ext";
+    my ($path, $tag) = @_;
+    my ($above, $name) = $path =~ m{^(.*/)?([^/]+)\z}s;
+    my ($stem, $ext) = $name =~ m{^(.*?)((?:\.[^.]*)?)\z}s;
+    return "$versions/" . ($above // '') . "$stem~$tag$ext";
 }
 
+# ---- list ----
 if ($what eq 'list') {
-  my @folders = ('');
-  while (defined(my $at = shift @folders)) {
-    opendir my $all, "$versions/$at" or next;
-    my %found;
-    for my $name (readdir $all) {
-      next if $name =~ /^\.\.?\z/;
-      my @seen = lstat "$versions/$at$name" or next;
-      if (-d _) { push @folders, "$at$name/"; next }
-      my ($stem, $year, $month, $day, $hour, $minute, $second, $ext) =
-        $name =~ /^(.*)~(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)((?:\.[^.]*)?)\z/s or next;
-      my $time = POSIX::mktime($second, $minute, $hour, $day, $month - 1, $year - 1900, 0, 0, -1);
-      push @{ $found{"$stem$ext"} }, [$time, $seen[7], $seen[9]] if $time >= $since;
+    my @folders = ('');
+    while (defined(my $at = shift @folders)) {
+        opendir my $all, "$versions/$at" or next;
+        my %found;
+        for my $name (readdir $all) {
+            next if $name =~ /^\.\.?\z/;
+            my @seen = lstat "$versions/$at$name" or next;
+            if (-d _) { push @folders, "$at$name/"; next }
+            my ($stem, $year, $month, $day, $hour, $minute, $second, $ext) =
+                $name =~ /^(.*)~(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)((?:\.[^.]*)?)\z/s
+                or next;
+            my $time = POSIX::mktime($second, $minute, $hour, $day, $month - 1, $year - 1900, 0, 0, -1);
+            push @{ $found{"$stem$ext"} }, [$time, $seen[7], $seen[9]] if $time >= $since;
+        }
+        for my $name (sort keys %found) {
+            my @all = sort { $a->[0] <=> $b->[0] } @{ $found{$name} };
+            my $is_there = lstat "$folder/$at$name";
+            my ($time, $size, $written) = @{ $all[$is_there ? 0 : -1] };
+            # A version has the time at which its content was written.
+            print join(' ',
+                !$is_there ? 'deleted' : $written <= $since ? 'replaced' : 'newer',
+                $time, $size, plain("$at$name")),
+                "\n";
+        }
     }
-    for my $name (sort keys %found) {
-      my @all = sort { $a->[0] <=> $b->[0] } @{ $found{$name} };
-      my $is_there = lstat "$folder/$at$name";
-      my ($time, $size, $written) = @{ $all[$is_there ? 0 : -1] };
-      # A version has the time at which its content was written.
-      print join(' ', !$is_there ? 'deleted' : $written <= $since ? 'replaced' : 'newer', $time, $size, plain("$at$name")), "\n";
-    }
-  }
-  exit 0;
+    exit 0;
 }
 
+# ---- restore ----
 my $began = time;
 my ($back, $temp, $former) = (0, map { "$folder/.syncthing.relais-$_-$$.tmp" } qw(new former));
 sub make_folders {
-  my ($file) = @_;
-  my $at = '';
-  for my $part (split m{/}, $file =~ s{/[^/]*\z}{}r) { $at .= "$part/"; mkdir $at if $at ne '/' }
+    my ($file) = @_;
+    my $at = '';
+    for my $part (split m{/}, $file =~ s{/[^/]*\z}{}r) { $at .= "$part/"; mkdir $at if $at ne '/' }
 }
+
 # If the versions are on another disk, the file is copied, with a name that Syncthing ignores until it is complete.
 sub fetch {
-  my ($from, $to) = @_;
-  return 1 if link $from, $to;
-  return 0 unless $!{EXDEV} || $!{EPERM};
-  unlink $temp;
-  system('cp', '-p', '--', $from, $temp) == 0 && link($temp, $to) or return 0;
-  return unlink $temp;
+    my ($from, $to) = @_;
+    return 1 if link $from, $to;
+    return 0 unless $!{EXDEV} || $!{EPERM};
+    unlink $temp;
+    system('cp', '-p', '--', $from, $temp) == 0 && link($temp, $to) or return 0;
+    return unlink $temp;
 }
 while (my $line = <STDIN>) {
-  my ($kind, $time, $path) = $line =~ /^(deleted|replaced) (\d+) (\S+)$/ or next;
-  $path = bytes($path);
-  next if $path =~ m{(?:^|/)\.\.?(?:/|\z)|^/|\0};
-  my ($from, $to) = (version_of($path, tag($time)), "$folder/$path");
-  make_folders($to);
-  my $done;
-  if ($kind eq 'replaced' && lstat $to) {
-    my $now = version_of($path, tag(time));
-    make_folders($now);
-    unlink $former;
-    $done = fetch($from, $former) && fetch($to, $now) && rename $former, $to;
-  }
-  else { $done = fetch($from, $to) }
-  if ($done) { unlink $from; $back++ }
-  else { print "failed ", plain($path), " $!\n" }
+    my ($kind, $time, $path) = $line =~ /^(deleted|replaced) (\d+) (\S+)$/ or next;
+    $path = bytes($path);
+    next if $path =~ m{(?:^|/)\.\.?(?:/|\z)|^/|\0};
+    my ($from, $to) = (version_of($path, tag($time)), "$folder/$path");
+    make_folders($to);
+    my $done;
+    if ($kind eq 'replaced' && lstat $to) {
+        my $now = version_of($path, tag(time));
+        make_folders($now);
+        unlink $former;
+        $done = fetch($from, $former) && fetch($to, $now) && rename $former, $to;
+    }
+    else { $done = fetch($from, $to) }
+    if ($done) { unlink $from; $back++ }
+    else { print "failed ", plain($path), " $!\n" }
 }
+
 # Tells watch-copies.py that no program wrote them.
 if ($back && $versions =~ m{^(.*?)/versions(?:/|\z)} && open my $note, '>', "$1/restored") { print $note "$began\n" }
 print "back $back\n";

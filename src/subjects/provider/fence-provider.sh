@@ -12,11 +12,19 @@ metadata() {
   cat <<'END'
 <?xml version="1.0"?>
 <resource-agent name="fence_provider" shortdesc="Fence agent for rented servers">
-<longdesc>Switches rented servers off and on by the interface of their provider. The node has its settings in /etc/relais.</longdesc>
+<longdesc>
+  Switches rented servers off and on by the interface of their provider. The node has its settings in /etc/relais.
+</longdesc>
 <vendor-url>https://www.clusterlabs.org</vendor-url>
 <parameters>
-<parameter name="action" unique="0" required="1"><content type="string" default="reboot"/><shortdesc lang="en">Fencing action</shortdesc></parameter>
-<parameter name="plug" unique="0" required="0"><content type="string"/><shortdesc lang="en">Name of the node</shortdesc></parameter>
+<parameter name="action" unique="0" required="1">
+  <content type="string" default="reboot"/>
+  <shortdesc lang="en">Fencing action</shortdesc>
+</parameter>
+<parameter name="plug" unique="0" required="0">
+  <content type="string"/>
+  <shortdesc lang="en">Name of the node</shortdesc>
+</parameter>
 </parameters>
 <actions>
 <action name="on" automatic="0"/>

@@ -1,7 +1,9 @@
 #!/bin/sh
-# Made by relais: addresses that the provider of rented servers sends to one of them, OCF resource agent (ocf:relais:provider-address).
+# Made by relais: addresses that the provider of rented servers sends to one of them,
+# OCF resource agent (ocf:relais:provider-address).
 #
-# Every node accepts visitors of these addresses at any time (relais-accept-IP.service), so a move has no gap: only the provider's route changes.
+# Every node accepts visitors of these addresses at any time (relais-accept-IP.service), so a move has no gap:
+# only the provider's route changes.
 # The node that has them also has them on an interface, for all who look there.
 addresses="$OCF_RESKEY_ip $OCF_RESKEY_more"
 state=${HA_RSCTMP:-/run}
@@ -17,6 +19,7 @@ asked=$state/relais-asked-$OCF_RESOURCE_INSTANCE
 # Pacemaker's memory of who got the address last. It lasts while that node is a member.
 last_holder=relais-route-$OCF_RESOURCE_INSTANCE
 
+# ---- The address on this machine ----
 choose() { ip=$1; case $ip in *:*) family=-6 all=128 ;; *) family=-4 all=32 ;; esac; }
 held() { [ -n "$(ip -o "$family" address show to "$ip/$all")" ]; }
 
@@ -43,7 +46,9 @@ hide() { for nic in $(interfaces); do ip "$family" address delete "$ip/$all" dev
 # Others see by its lifetime that the address is leaving. $1 seconds or forever.
 set_lifetime() {
   case $family:$1 in -4:forever) preferred=forever ;; *) preferred=0 ;; esac
-  for nic in $(interfaces); do ip "$family" address change "$ip/$all" dev "$nic" valid_lft "$1" preferred_lft "$preferred"; done
+  for nic in $(interfaces); do
+    ip "$family" address change "$ip/$all" dev "$nic" valid_lft "$1" preferred_lft "$preferred"
+  done
 }
 
 # Prints the seconds that are left of this action, but for its end; $1 at most.
@@ -62,6 +67,7 @@ remember() {
   done
 } >/dev/null 2>&1 </dev/null
 
+# ---- The address at the provider ----
 # Sets code and said where it fails. $1 seconds at most.
 route_here() { said=$(LIMIT=$(limit "$1") "$provider" take "$ip" 2>&1); code=$?; return "$code"; }
 
@@ -87,7 +93,8 @@ take() {
   remember &
 }
 
-# Asks the provider every three minutes. An answer that does not come, or an error, says nothing about who has the address: it stays.
+# Asks the provider every three minutes.
+# An answer that does not come, or an error, says nothing about who has the address: it stays.
 check_route() {
   [ -e "$elsewhere" ] || [ -z "$(find "$asked" -mmin -3 2>/dev/null)" ] || return 0
   : >"$asked"
@@ -96,7 +103,8 @@ check_route() {
 check_holder() {
   holder=$(LIMIT=5 "$provider" holder "$ip" 2>/dev/null) || return 0
   if [ "$holder" = "$(crm_node --name)" ]; then rm -f "$elsewhere"; return 0; fi
-  # A node that was frozen finds it elsewhere before it knows that it is no longer the holder. So the next monitor decides.
+  # A node that was frozen finds it elsewhere before it knows that it is no longer the holder.
+  # So the next monitor decides.
   if [ ! -e "$elsewhere" ]; then : >"$elsewhere"; return 0; fi
   echo "$ip: the provider sends it to $holder, so this node takes it back" >&2
   # If this fails, the next attempt is due in three minutes: the provider limits the number of requests.
@@ -105,7 +113,8 @@ check_holder() {
   return 0
 }
 
-# Before the address moves, other nodes get what programs have written: Valkey's data (src/subjects/valkey/), then files and SQLite databases (src/subjects/uploads/).
+# Before the address moves, other nodes get what programs have written: Valkey's data (src/subjects/valkey/),
+# then files and SQLite databases (src/subjects/uploads/).
 # Each program has a time limit, and never fails.
 hand_over() {
   for program in valkey hand-over; do
@@ -113,6 +122,7 @@ hand_over() {
   done
 }
 
+# ---- The action that Pacemaker asks for ----
 case $1 in
   start | migrate_from)
     began=$(date +%s)
@@ -160,17 +170,36 @@ case $1 in
 <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
 <resource-agent name="provider-address" version="1.0">
 <version>1.1</version>
-<longdesc lang="en">IPv4 and IPv6 addresses for visitors of rented servers, which move together by the provider's interface.</longdesc>
+<longdesc lang="en">
+  IPv4 and IPv6 addresses for visitors of rented servers, which move together by the provider's interface.
+</longdesc>
 <shortdesc lang="en">addresses for visitors of rented servers</shortdesc>
 <parameters>
-<parameter name="ip" unique="1" required="1"><longdesc lang="en">The address.</longdesc><shortdesc lang="en">address</shortdesc><content type="string"/></parameter>
-<parameter name="nic"><longdesc lang="en">The interface; found from the routes where it is left out.</longdesc><shortdesc lang="en">interface</shortdesc><content type="string"/></parameter>
-<parameter name="more" reloadable="1"><longdesc lang="en">Further addresses, between blanks.</longdesc><shortdesc lang="en">further addresses</shortdesc><content type="string"/></parameter>
+<parameter name="ip" unique="1" required="1">
+  <longdesc lang="en">The address.</longdesc>
+  <shortdesc lang="en">address</shortdesc>
+  <content type="string"/>
+</parameter>
+<parameter name="nic">
+  <longdesc lang="en">The interface; found from the routes where it is left out.</longdesc>
+  <shortdesc lang="en">interface</shortdesc>
+  <content type="string"/>
+</parameter>
+<parameter name="more" reloadable="1">
+  <longdesc lang="en">Further addresses, between blanks.</longdesc>
+  <shortdesc lang="en">further addresses</shortdesc>
+  <content type="string"/>
+</parameter>
 </parameters>
 <actions>
-<action name="start" timeout="120s"/><action name="stop" timeout="20s"/><action name="monitor" timeout="60s" interval="5s"/>
-<action name="migrate_to" timeout="20s"/><action name="migrate_from" timeout="120s"/><action name="reload-agent" timeout="60s"/>
-<action name="validate-all" timeout="5s"/><action name="meta-data" timeout="5s"/>
+<action name="start" timeout="120s"/>
+<action name="stop" timeout="20s"/>
+<action name="monitor" timeout="60s" interval="5s"/>
+<action name="migrate_to" timeout="20s"/>
+<action name="migrate_from" timeout="120s"/>
+<action name="reload-agent" timeout="60s"/>
+<action name="validate-all" timeout="5s"/>
+<action name="meta-data" timeout="5s"/>
 </actions>
 </resource-agent>
 END

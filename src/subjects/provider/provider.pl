@@ -1,8 +1,9 @@
 #!/usr/bin/perl
-# Made by relais: asks a provider of rented servers which of them has an address, moves it, and switches servers off and on.
+# Made by relais: asks a provider of rented servers which of them has an address, moves it,
+# and switches servers off and on.
 #
-#   provider holder IP [SECONDS]   prints the node that has the address; `server ID` for a server that is no node, `nobody` for none.
-#                                  An answer that is at most SECONDS old is used again.
+#   provider holder IP [SECONDS]   prints the node that has the address; `server ID` for a server that is no node,
+#                                  `nobody` for none. An answer that is at most SECONDS old is used again.
 #   provider take IP               moves the address to this node
 #   provider off|on|state NODE     state prints `on` or `off`
 #   provider servers               prints the server of each node
@@ -22,6 +23,7 @@ use List::Util qw(max min uniq);
 use Socket qw(AF_INET AF_INET6 inet_pton);
 use Time::HiRes qw(sleep time);
 
+# ---- Settings and logins ----
 my $settings = '/etc/relais';
 my $memory = '/run/relais-provider';
 my $interfaces = '/sys/class/net';
@@ -45,19 +47,22 @@ sub use_driver {
     return;
 }
 
-# Some providers block a node that tries a wrong login again and again. So it waits, or until relais apply writes another login.
+# Some providers block a node that tries a wrong login again and again.
+# So it waits, or until relais apply writes another login.
 sub refuse_login {
     return if !$driver->can('seconds_after_refusal');
     mkdir $memory, 0755;
     open my $out, '>', "$memory/$name.refused" or return;
     return;
 }
+
 sub check_login {
     my $refused = $driver->can('seconds_after_refusal') && (stat "$memory/$name.refused")[9] or return;
     return if $refused < (stat "$settings/provider-$name")[9] || time - $refused > $driver->seconds_after_refusal;
     stop(1, 'the login is wrong, so it is not tried again for some minutes');
 }
 
+# ---- Requests to the provider ----
 # Waits before something is tried again, or gives up.
 sub pause {
     my ($seconds, $why) = @_;
@@ -85,7 +90,8 @@ sub request {
     my $pid = open2(my $out, my $in, 'curl', '-q', '--config', '-');
     print {$in} $config;
     close $in;
-    my $answer = do { local $/; <$out> } // '';
+    my $answer = do { local $/; <$out> }
+        // '';
     waitpid $pid, 0;
     my $head = '';
     # A proxy and `100 Continue` have headers of their own.
@@ -98,18 +104,27 @@ sub request {
     return ($status, $head, $answer);
 }
 
-# Returns the answer as data. $data: sent as JSON, or as a form if the provider has forms. It tries again as long as it makes sense.
+# Returns the answer as data. $data: sent as JSON, or as a form if the provider has forms.
+# It tries again as long as it makes sense.
 sub call {
     my ($method, $path, $data) = @_;
-    my ($body, $type) = !defined $data ? () : $driver->can('encode') ? $driver->encode($data) : ($json->encode($data), 'application/json');
+    my ($body, $type) =
+          !defined $data ? ()
+        : $driver->can('encode') ? $driver->encode($data)
+        : ($json->encode($data), 'application/json');
     my $wait = 0.5;
     while (1) {
         my ($status, $head, $answer) = request($method, $path, $body, $type);
-        my $read = $status ? $driver->can('decode') ? $driver->decode($answer) : eval { $json->decode($answer) } : undef;
+        my $read =
+            $status ? $driver->can('decode') ? $driver->decode($answer) : eval { $json->decode($answer) } : undef;
         return $read // {} if $status =~ /^2/;
         my ($code, $text) = $status ? $driver->error($read // {}) : ('', $answer);
         my $why = join ' ', grep { length } $status || '', $code // '', $text ? "($text)" : '';
-        my $is_busy = !$status || $status == 429 || $status >= 500 || $driver->is_busy($status, $code // '', $text // '', $path, $data);
+        my $is_busy =
+              !$status
+            || $status == 429
+            || $status >= 500
+            || $driver->is_busy($status, $code // '', $text // '', $path, $data);
         if (!$is_busy) {
             refuse_login() if $status == 401;
             # Pacemaker shows only the beginning of a reason.
@@ -118,11 +133,13 @@ sub call {
         }
         my ($after) = $head =~ /^retry-after: *(\d+)/im;
         pause(max($wait, $after // 0), $status ? "its interface is busy: $why" : "its interface does not answer: $why");
-        # A server or address that is locked does something else for a second or two. A limit allows some requests again after each second.
+        # A server or address that is locked does something else for a second or two.
+        # A limit allows some requests again after each second.
         $wait = min({ 409 => 1, 423 => 1, 429 => 2 }->{$status} // 5, 2 * $wait);
     }
 }
 
+# ---- Which server is which node ----
 # Whether an address is in a network, or is the same address.
 sub is_in {
     my ($ip, $network) = @_;
@@ -133,8 +150,12 @@ sub is_in {
     return unpack("B$bits", $own) eq unpack("B$bits", $other);
 }
 
-# The provider's ids of servers and addresses, for a takeover without questions. They are forgotten when one of them is refused.
-sub ids { return eval { $json->decode(read_file("$memory/ids-$name") // '{}') } // {} }
+# The provider's ids of servers and addresses, for a takeover without questions.
+# They are forgotten when one of them is refused.
+sub ids {
+    return eval { $json->decode(read_file("$memory/ids-$name") // '{}') } // {};
+}
+
 sub id_of {
     my ($what, $ask) = @_;
     my $id = ids()->{$what};
@@ -143,6 +164,7 @@ sub id_of {
     write_memory("ids-$name", $json->encode({ %{ ids() }, $what => "$id" }));
     return $id;
 }
+
 sub forget_ids {
     my ($kind) = @_;
     my $ids = ids();
@@ -150,9 +172,9 @@ sub forget_ids {
     return write_memory("ids-$name", $json->encode($ids));
 }
 
-# The servers of all nodes: node → ids. A public address is unique. A private one may exist once more in another network of the customer, such as a
-# copy of everything for tests. So it counts only in the network of this machine, which the provider knows by the hardware address of an interface,
-# or else in a network that has all nodes.
+# The servers of all nodes: node → ids. A public address is unique. A private one may exist once more in another
+# network of the customer, such as a copy of everything for tests. So it counts only in the network of this machine,
+# which the provider knows by the hardware address of an interface, or else in a network that has all nodes.
 sub servers_of_nodes {
     my %nodes = %{ $known->{nodes} };
     my @seen = $driver->interfaces(addresses_of_nodes());
@@ -167,23 +189,32 @@ sub servers_of_nodes {
         }
     }
     my @networks = %own ? keys %own : grep { keys %{ $private{$_} } == keys %nodes } keys %private;
-    return map { my $node = $_; $node => $public{$node} // { map { %{ $private{$_}{$node} // {} } } @networks } } keys %nodes;
+    return map {
+        my $node = $_;
+        $node => $public{$node} // { map { %{ $private{$_}{$node} // {} } } @networks }
+    } keys %nodes;
 }
 
 # Undefined if the provider has no server with the addresses of this node.
 sub find_server {
     my ($node) = @_;
     my $addresses = $known->{nodes}{$node} // stop(1, "$node is not a node of this cluster");
-    return id_of("server of @$addresses", sub {
-        my %servers = servers_of_nodes();
-        my @found = sort keys %{ $servers{$node} };
-        stop(1, "$node could be any of these servers: @found. They have the same address in different networks") if @found > 1;
-        return $found[0];
-    });
+    return id_of(
+        "server of @$addresses",
+        sub {
+            my %servers = servers_of_nodes();
+            my @found = sort keys %{ $servers{$node} };
+            stop(1, "$node could be any of these servers: @found. They have the same address in different networks")
+                if @found > 1;
+            return $found[0];
+        }
+    );
 }
+
 sub server_of {
     my ($node) = @_;
-    return find_server($node) // stop(1, "no server in the network of this node has the address $known->{nodes}{$node}[0] ($node)");
+    return find_server($node)
+        // stop(1, "no server in the network of this node has the address $known->{nodes}{$node}[0] ($node)");
 }
 
 sub own_server { return server_of($known->{here}) }
@@ -203,6 +234,7 @@ sub with_ids {
     return $do->();
 }
 
+# ---- Power ----
 sub switch_power {
     my ($wanted, $node) = @_;
     use_driver($known->{fencing});
@@ -213,18 +245,25 @@ sub switch_power {
         return if $wanted eq 'on' && $driver->state($server) eq 'on';
         return if eval { $driver->switch($server, $wanted); 1 };
         my $error = $@;
-        # Some providers refuse to switch off what is off. The server may also be off because of a request whose answer was lost.
+        # Some providers refuse to switch off what is off.
+        # The server may also be off because of a request whose answer was lost.
         die $error if (eval { $driver->state($server) } // '') ne $wanted;
     });
 }
+
 # For providers whose answer comes before the server is switched.
 sub await_state {
     my ($server, $wanted) = @_;
     pause(1, "it was told to switch the server $wanted, and did not") while $driver->state($server) ne $wanted;
     return;
 }
-sub is_unknown { my ($error) = @_; return ref $error && (($error->{status} // 0) == 404 || ($error->{said} // '') =~ /NotFound/) }
 
+sub is_unknown {
+    my ($error) = @_;
+    return ref $error && (($error->{status} // 0) == 404 || ($error->{said} // '') =~ /NotFound/);
+}
+
+# ---- The node that has the address ----
 # Keeps the last answer for relais status and for the next question.
 sub remember { my ($ip, %answer) = @_; return write_memory($ip, $json->encode({ ip => $ip, at => int time, %answer })) }
 
@@ -278,12 +317,19 @@ sub provider_of {
     return $found ? $found->{provider} : stop(1, "$settings/provider.json does not have the address $ip");
 }
 
-# A refused change, for relais status: reading alone does not show that a login may not write. It counts for two minutes: while a node is lost, Pacemaker tries that often.
-sub last_refusal { my $at = (stat "$memory/refusal")[9]; return $at && time - $at < 120 ? read_file("$memory/refusal") : undef }
+# ---- Refusals, and the end of a login ----
+# A refused change, for relais status: reading alone does not show that a login may not write.
+# It counts for two minutes: while a node is lost, Pacemaker tries that often.
+sub last_refusal {
+    my $at = (stat "$memory/refusal")[9];
+    return $at && time - $at < 120 ? read_file("$memory/refusal") : undef;
+}
 
-# When the login of the driver expires; 0 if it does not, or may not ask. It is asked every six hours, and after relais apply has written another one.
+# When the login of the driver expires; 0 if it does not, or may not ask.
+# It is asked every six hours, and after relais apply has written another one.
 sub login_end {
-    my ($answer, $asked_at, $written_at) = ("$memory/login-$name", map { (stat $_)[9] // 0 } "$memory/login-$name", "$settings/provider-$name");
+    my ($answer, $asked_at, $written_at) =
+        ("$memory/login-$name", map { (stat $_)[9] // 0 } "$memory/login-$name", "$settings/provider-$name");
     if ($asked_at < $written_at || time - $asked_at > 6 * 3600) {
         my $end = eval { $driver->login_end };
         die $@ if !defined $end && (!ref $@ || $@->{code} == 75);
@@ -292,6 +338,7 @@ sub login_end {
     return read_file($answer) // 0;
 }
 
+# ---- The commands ----
 my %changes = map { $_ => 1 } qw(take off on prove ready);
 my %commands = (
     holder => sub {
@@ -305,7 +352,8 @@ my %commands = (
         with_ids(sub {
             my $own = own_server();
             while (1) {
-                # Visitors wait, so nothing is asked first, nor afterwards if the driver is sure. A refusal does not matter if the address is here already.
+                # Visitors wait, so nothing is asked first, nor afterwards if the driver is sure.
+                # A refusal does not matter if the address is here already.
                 my $is_sure;
                 my $is_taken = eval { $is_sure = $driver->take($ip, $own); 1 };
                 my $error = $@;
@@ -323,12 +371,14 @@ my %commands = (
         print $driver->state(server_of($node)), "\n";
     },
     on => sub { switch_power('on', @_) },
-    # A takeover waits for this. Pacemaker would repeat a refusal at once, so it is repeated here: the login may get its right at any moment.
+    # A takeover waits for this.
+    # Pacemaker would repeat a refusal at once, so it is repeated here: the login may get its right at any moment.
     off => sub {
         while (!eval { switch_power('off', @_); 1 }) {
             my $error = $@;
             my $seconds = ref $error && ($error->{status} // 0) == 401 ? 20 : 5;
-            die $error if !ref $error || $error->{code} == 75 || !$known->{nodes}{ $_[0] } || time + $seconds >= $until;
+            die $error
+                if !ref $error || $error->{code} == 75 || !$known->{nodes}{ $_[0] } || time + $seconds >= $until;
             write_memory('refusal', $error->{text});
             sleep $seconds;
         }
@@ -357,7 +407,8 @@ my %commands = (
     },
     logins => sub {
         $until = time + 3;
-        for my $provider (uniq grep { defined } $known->{fencing}, map { $_->{provider} } @{ $known->{addresses} }) {
+        for my $provider (uniq grep { defined } $known->{fencing}, map { $_->{provider} } @{ $known->{addresses} })
+        {
             use_driver($provider);
             my $end = $driver->can('login_end') ? login_end() : 0;
             print "$provider $end\n" if $end;
@@ -370,12 +421,14 @@ my %commands = (
         my @seen = map {
             my $ip = $_->{ip};
             eval { use_driver($_->{provider}); ask_holder($ip, seconds_between()) };
-            recall($ip, 2 * seconds_between()) // { ip => $ip, at => int time, error => ref $@ ? $@->{text} : "$@" };
+            recall($ip, 2 * seconds_between())
+                // { ip => $ip, at => int time, error => ref $@ ? $@->{text} : "$@" };
         } @{ $known->{addresses} };
         print $json->encode([map { { %$_, $refusal ? (refused => $refusal) : () } } @seen]), "\n";
     },
 );
 
+# ---- The start ----
 my ($command, @words) = @ARGV;
 my $run = $commands{ $command // '' };
 if (!$run || !@words && $command =~ /^(?:holder|take|off|on|state|ready)$/) {

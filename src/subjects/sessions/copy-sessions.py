@@ -1,8 +1,9 @@
 #!/usr/bin/python3
-# Made by relais: copies PHP's session files to the other nodes as soon as they change, so that visitors stay logged in. See docs/sessions.md
+# Made by relais: copies PHP's session files to the other nodes as soon as they change, so that visitors stay logged in.
+# See docs/sessions.md
 #
-# Each node sends what changes in its own folder, and writes what the others send. PHP is not involved: its sessions stay files, with its own locks,
-# lifetime and clean-up, also while no other node answers.
+# Each node sends what changes in its own folder, and writes what the others send. PHP is not involved:
+# its sessions stay files, with its own locks, lifetime and clean-up, also while no other node answers.
 import asyncio, ctypes, fcntl, glob, json, os, pwd, re, socket, ssl, stat, struct, sys, time
 
 SETTINGS = "/etc/relais/sessions.json"
@@ -19,7 +20,9 @@ CLOSE_WRITE, DELETE, Q_OVERFLOW = 0x8, 0x200, 0x4000
 
 
 class Folder:
-    """PHP's sessions on this node. `written` has what came from other nodes, by name and time, so that it is not sent back."""
+    """PHP's sessions on this node.
+    `written` has what came from other nodes, by name and time, so that it is not sent back.
+    """
 
     def __init__(self, path):
         self.path = path
@@ -43,7 +46,9 @@ class Folder:
         return found
 
     def read(self, name):
-        """Undefined while PHP writes it: the end of that is the next change. Any program may write into this folder, so links are not followed."""
+        """Undefined while PHP writes it: the end of that is the next change.
+        Any program may write into this folder, so links are not followed.
+        """
         try:
             file = os.open(self.at(name), os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
         except OSError:
@@ -126,7 +131,9 @@ class Changes:
             sys.exit(f"{folder.path}: {os.strerror(ctypes.get_errno())}")
 
     def read(self):
-        """Returns pairs of a name and `changed` or `ended`. Without a name, there were more changes than the kernel remembers."""
+        """Returns pairs of a name and `changed` or `ended`.
+        Without a name, there were more changes than the kernel remembers.
+        """
         found = []
         events = os.read(self.file, 1 << 16)
         at = 0
@@ -143,7 +150,11 @@ class Changes:
     def judge(self, name, mask):
         now = time.monotonic()
         if mask & CLOSE_WRITE:
-            self.closed = {each: at for each, at in self.closed.items() if at > now - 1} if len(self.closed) > 1000 else self.closed
+            self.closed = (
+                {each: at for each, at in self.closed.items() if at > now - 1}
+                if len(self.closed) > 1000
+                else self.closed
+            )
             self.closed[name] = now
             try:
                 changed = os.stat(self.folder.at(name), follow_symlinks=False).st_mtime_ns
@@ -151,8 +162,8 @@ class Changes:
                 return []
             return [] if self.folder.written.get(name) == changed else [(name, "changed")]
         self.folder.written.pop(name, None)
-        # PHP closes a session just before it ends it, as at a logout. Debian's clean-up of old sessions only deletes. Each node does that itself: one with a
-        # wrong clock must not end the sessions of all.
+        # PHP closes a session just before it ends it, as at a logout. Debian's clean-up of old sessions only deletes.
+        # Each node does that itself: one with a wrong clock must not end the sessions of all.
         return [(name, "ended")] if self.closed.pop(name, 0) > now - 1 else []
 
 
@@ -198,7 +209,13 @@ def patient(writer):
     """A node without power is noticed after 5 seconds (tcp(7))."""
     connection = writer.get_extra_info("socket")
     connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
-    for option, value in ((socket.TCP_KEEPIDLE, 2), (socket.TCP_KEEPINTVL, 1), (socket.TCP_KEEPCNT, 3), (socket.TCP_USER_TIMEOUT, 5000), (socket.TCP_NODELAY, 1)):
+    for option, value in (
+        (socket.TCP_KEEPIDLE, 2),
+        (socket.TCP_KEEPINTVL, 1),
+        (socket.TCP_KEEPCNT, 3),
+        (socket.TCP_USER_TIMEOUT, 5000),
+        (socket.TCP_NODELAY, 1),
+    ):
         connection.setsockopt(socket.IPPROTO_TCP, option, value)
 
 
@@ -329,7 +346,10 @@ def note_changes(changes, senders, ended):
 
 def report(senders):
     """For relais status."""
-    state = {each.name: {"since": int(each.since), "why": each.why, "waiting": len(each.waiting) + each.unanswered} for each in senders}
+    state = {
+        each.name: {"since": int(each.since), "why": each.why, "waiting": len(each.waiting) + each.unanswered}
+        for each in senders
+    }
     with open(f"{STATE}.new", "w") as file:
         json.dump(state, file)
     os.replace(f"{STATE}.new", STATE)

@@ -3,13 +3,13 @@
 #
 #   set-aside PATH [FOLDER]
 #
-# Renames PATH, a file or a folder, to BASENAME.kept-2026-12-23-063459, or with -2, -3, … behind it where that exists. It stays in its
-# folder, or goes to FOLDER, which has to be there and on the same file system. Prints the new path.
+# Renames PATH, a file or a folder, to BASENAME.kept-2026-12-23-063459, or with -2, -3, … behind it where that exists.
+# It stays in its folder, or goes to FOLDER, which has to be there and on the same file system. Prints the new path.
 # Exit code 0: all of it is at the new path. Any other: nothing was changed, and stderr says why.
 #
-# Root may call this, and the owner of a site in folders of its own. Stop what writes there first. A link is
-# renamed itself, not what it leads to. `relais status` names what lies there until an admin deletes it: what root has set aside, and
-# what is at one of the places that a Subject lists as `kept` (src/subjects/subject.ts).
+# Root may call this, and the owner of a site in folders of its own. Stop what writes there first.
+# A link is renamed itself, not what it leads to. `relais status` names what lies there until an admin deletes it:
+# what root has set aside, and what is at one of the places that a Subject lists as `kept` (src/subjects/subject.ts).
 use strict;
 use warnings;
 use Fcntl qw(O_WRONLY O_CREAT O_EXCL);
@@ -33,13 +33,17 @@ $folder =~ s{/*\z}{/};
 # An empty file or folder holds the new name, so that two callers never get the same. rename(2) replaces it in one step.
 my $new;
 END { my $code = $?; give_back(); $? = $code }
-$SIG{$_} = sub { exit 143 } for qw(HUP INT TERM);
+$SIG{$_} = sub { exit 143 }
+    for qw(HUP INT TERM);
 reserve();
 note($new);
-rename $path, $new or refuse(
-    $!{EXDEV} ? "$path and $folder are on different file systems. Name a folder on that of $path"
-    : $!{EBUSY} ? "$path is the top of a file system, which can't be renamed"
-    : "$path can't become $new: $!");
+rename $path,
+    $new
+    or refuse(
+          $!{EXDEV} ? "$path and $folder are on different file systems. Name a folder on that of $path"
+        : $!{EBUSY} ? "$path is the top of a file system, which can't be renamed"
+        : "$path can't become $new: $!"
+    );
 print "$new\n";
 $new = undef;
 exit 0;
@@ -51,7 +55,10 @@ sub reserve {
     my $wanted = $folder . substr($name, 0, 220) . POSIX::strftime('.kept-%Y-%m-%d-%H%M%S', localtime);
     for (my $count = 1;; $count++) {
         my $free = $count == 1 ? $wanted : "$wanted-$count";
-        if ($is_folder ? mkdir $free, 0700 : sysopen my $file, $free, O_WRONLY | O_CREAT | O_EXCL, 0600) { $new = $free; return }
+        if ($is_folder ? mkdir $free, 0700 : sysopen my $file, $free, O_WRONLY | O_CREAT | O_EXCL, 0600) {
+            $new = $free;
+            return;
+        }
         $!{EEXIST} or refuse("$free can't be made: $!");
     }
 }

@@ -1,5 +1,6 @@
-# Makes or fetches the certificates of this node, and renews them in time. $1 is `ensure` (each server has one that it can start with, be it
-# signed by the node itself) or `renew`. Each line of the input is a certificate: SERVER ISSUER PEM UNIT DIRECTORY EMAIL AUTHORITY NAMES; - is none.
+# Makes or fetches the certificates of this node, and renews them in time.
+# $1 is `ensure` (each server has one that it can start with, be it signed by the node itself) or `renew`.
+# Each line of the input is a certificate: SERVER ISSUER PEM UNIT DIRECTORY EMAIL AUTHORITY NAMES; - is none.
 # Above this text stand $authority, $acme, $hook and $list, and the function acme_answer, which writes
 # what has the server $1 answer ACME to $answer.relais-new.
 what=$1 failed=0 give_up=$(($(date +%s) + 150)) all_good=yes
@@ -8,16 +9,21 @@ fail() { echo "relais: $*" >&2; failed=1 why=$*; }
 
 # Certificate and key are one file, so that both change at once.
 put() {
-  mkdir -p "${pem%/*}" && chmod 755 "${pem%/*}" && cat "$1" "$2" >"$pem.relais-new" && chmod 0400 "$pem.relais-new" || return 1
+  mkdir -p "${pem%/*}" && chmod 755 "${pem%/*}" &&
+    cat "$1" "$2" >"$pem.relais-new" && chmod 0400 "$pem.relais-new" || return 1
   sync "$pem.relais-new"
   mv -f -- "$pem.relais-new" "$pem" && note_line
   put=yes
 }
-# What it was made for. A certificate of an ACME authority counts as made once that was asked: an apply that was cut off before asks the next time.
+
+# ---- Certificates that relais signs ----
+# What it was made for. A certificate of an ACME authority counts as made once that was asked:
+# an apply that was cut off before asks the next time.
 note_line() { [ "$what:$issuer" = ensure:auto ] || printf '%s\n' "$line" >"$pem.line"; }
 new_key() { openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$work/key" 2>"$work/said"; }
 sign_by_authority() {
-  printf '%s\n' "subjectAltName=$names" basicConstraints=CA:FALSE keyUsage=digitalSignature extendedKeyUsage=serverAuth \
+  printf '%s\n' "subjectAltName=$names" basicConstraints=CA:FALSE \
+    keyUsage=digitalSignature extendedKeyUsage=serverAuth \
     subjectKeyIdentifier=hash authorityKeyIdentifier=keyid >"$work/extensions"
   new_key && openssl req -new -key "$work/key" -subj "/CN=$first" -out "$work/request" 2>"$work/said" &&
     openssl x509 -req -in "$work/request" -CA "$authority/ca.pem" -CAkey "$authority/ca.key" -days 90 \
@@ -25,15 +31,18 @@ sign_by_authority() {
 }
 # Until the authority has answered: the server would not start without any.
 sign_itself() {
-  new_key && openssl req -x509 -key "$work/key" -subj "/CN=$first" -days 90 -addext "subjectAltName=$names" -out "$work/certificate" 2>"$work/said" &&
+  new_key && openssl req -x509 -key "$work/key" -subj "/CN=$first" -days 90 \
+    -addext "subjectAltName=$names" -out "$work/certificate" 2>"$work/said" &&
     put "$work/certificate" "$work/key"
 }
 
+# ---- Certificates of an ACME authority ----
 base64url() { openssl base64 -A | tr '+/' '-_' | tr -d '='; }
 # RFC 7638
 thumbprint() {
   openssl pkey -in "$acme/private/key.pem" -pubout -outform DER 2>/dev/null | tail -c 64 >"$work/point"
-  printf '{"crv":"P-256","kty":"EC","x":"%s","y":"%s"}' "$(head -c 32 "$work/point" | base64url)" "$(tail -c 32 "$work/point" | base64url)" |
+  printf '{"crv":"P-256","kty":"EC","x":"%s","y":"%s"}' \
+    "$(head -c 32 "$work/point" | base64url)" "$(tail -c 32 "$work/point" | base64url)" |
     openssl dgst -sha256 -binary | base64url
 }
 answer_challenges() {
@@ -53,7 +62,8 @@ reload() { ! systemctl is-active --quiet "$unit" || systemctl reload "$unit" || 
 # A third of its lifetime before its end, as authorities advise. Where uacme knows how, it asks them instead (RFC 9773).
 days_before_end() {
   dates=$(openssl x509 -in "$1" -noout -startdate -enddate 2>/dev/null) || { echo 30; return; }
-  from=$(date -d "$(echo "$dates" | sed -n 's/^notBefore=//p')" +%s) until=$(date -d "$(echo "$dates" | sed -n 's/^notAfter=//p')" +%s)
+  from=$(date -d "$(echo "$dates" | sed -n 's/^notBefore=//p')" +%s) \
+    until=$(date -d "$(echo "$dates" | sed -n 's/^notAfter=//p')" +%s)
   echo $(((until - from) / 259200))
 }
 # The same account on all nodes: another one may have registered it already.
@@ -61,7 +71,8 @@ register() {
   if [ -s "$acme/binding" ]; then
     SCRATCH=$work perl "$bind" "$acme/private/key.pem" "$acme/binding" "$directory" "$email" >"$work/said" 2>&1
   else
-    uacme -y -t EC -c "$acme" ${directory:+-a "$directory"} new $email >"$work/said" 2>&1 || grep -q 'Account already exists' "$work/said"
+    uacme -y -t EC -c "$acme" ${directory:+-a "$directory"} new $email >"$work/said" 2>&1 ||
+      grep -q 'Account already exists' "$work/said"
   fi
 }
 has_account() {
@@ -70,13 +81,15 @@ has_account() {
   : >"$acme/registered"
 }
 
-# A name that the authority refused is left out of the order, so that the others get their certificate. Authorities stop answering for a name that
-# fails again and again, so it waits: an hour after the first time, twice as long after each further one, four days at most.
+# A name that the authority refused is left out of the order, so that the others get their certificate.
+# Authorities stop answering for a name that fails again and again, so it waits: an hour after the first time,
+# twice as long after each further one, four days at most.
 # In refused/NAME: how often in a row, until when (in s), whether the name led here then.
 refusals() { cut -d ' ' -f 1 "$acme/refused/$1" 2>/dev/null || echo 0; }
 # Each node answers for all of them, so this is true whichever holds the address.
 leads_here() {
-  [ "$(curl -sLk --max-time 5 --max-redirs 3 "http://$1/.well-known/acme-challenge/relais" 2>/dev/null | head -c 200)" = "relais.$thumbprint" ]
+  [ "$(curl -sLk --max-time 5 --max-redirs 3 "http://$1/.well-known/acme-challenge/relais" 2>/dev/null |
+    head -c 200)" = "relais.$thumbprint" ]
 }
 note_refusal() {
   times=$(($(refusals "$1") + 1)) hours=96 led=no
@@ -90,7 +103,8 @@ is_due() {
   # systemd.exec(5): set where the timer has started this. Somebody who starts it by hand wants an answer.
   [ -z "$TRIGGER_UNIT" ] || [ "$(date +%s)" -ge "$until" ] || { [ "$led" = no ] && leads_here "$1"; }
 }
-# The certificate in force may go on without the name: it does not have it, or the name was refused five times, in 15 hours.
+# The certificate in force may go on without the name: it does not have it,
+# or the name was refused five times, in 15 hours.
 may_go_without() { [ "$(refusals "$1")" -ge 5 ] || ! echo "$covered" | grep -qxF "DNS:$1"; }
 names_in_force() {
   [ "$(openssl x509 -in "$pem" -noout -issuer_hash 2>&1)" = "$(openssl x509 -in "$pem" -noout -subject_hash 2>&1)" ] ||
@@ -98,12 +112,14 @@ names_in_force() {
     openssl x509 -in "$pem" -noout -ext subjectAltName | tr -d ' ' | tr , '\n'
 }
 
-# A limit is about the account, or about a whole domain with all that others have ordered there. So no name is at fault, and the certificate stays as it is.
+# A limit is about the account, or about a whole domain with all that others have ordered there.
+# So no name is at fault, and the certificate stays as it is.
 # The answer says when to ask again.
 limit=$acme/limits
 is_limited() {
   # Somebody who starts this by hand wants an answer.
-  [ -n "$TRIGGER_UNIT" ] && read -r until 2>/dev/null <"$limit/$first" && now=$(date +%s) && [ "$until" -gt "$now" ] && [ "$until" -lt $((now + 691200)) ]
+  [ -n "$TRIGGER_UNIT" ] && read -r until 2>/dev/null <"$limit/$first" &&
+    now=$(date +%s) && [ "$until" -gt "$now" ] && [ "$until" -lt $((now + 691200)) ]
 }
 note_limit() {
   grep -q rateLimited "$work/said" || return 0
@@ -111,15 +127,18 @@ note_limit() {
   mkdir -p "$limit" && date -ud "${until:-1 hour}" +%s >"$limit/$first"
 }
 
-# Orders one certificate for the names. @returns 0 where there is a new one or the one at hand is still good; the names that are refused stand in $work/refused.
+# Orders one certificate for the names. @returns 0 where there is a new one or the one at hand is still good;
+# the names that are refused stand in $work/refused.
 order() {
   for turn in 1 2 3; do
     while
       : >"$work/asked"
-      RELAIS_ASKED=$work/asked uacme -y -t EC -c "$acme" -d "$(days_before_end "$acme/$1/cert.pem")" ${directory:+-a "$directory"} -h "$hook" \
+      RELAIS_ASKED=$work/asked uacme -y -t EC -c "$acme" \
+        -d "$(days_before_end "$acme/$1/cert.pem")" ${directory:+-a "$directory"} -h "$hook" \
         issue "$@" >"$work/said" 2>&1
       code=$?
-      # uacme 1.7 stops where the first challenge is one without a token, such as dns-persist-01. Their order is another each time.
+      # uacme 1.7 stops where the first challenge is one without a token, such as dns-persist-01.
+      # Their order is another each time.
       [ $code -gt 1 ] && grep -q 'failed to parse challenge' "$work/said" && [ "$(date +%s)" -lt $give_up ]
     do :; done
     [ $code -gt 1 ] || return 0
@@ -143,8 +162,10 @@ refused() {
   done
 }
 in_words() {
-  ! grep -q 'requires external credentials' "$work/said" || { echo "it wants to know your account there: write tls: { issuer: auto, eab: … }"; return; }
-  sed -n 's/^.*"detail": *"\(.*\)",\{0,1\}$/\1/p' "$work/said" | tail -n 1 | grep . || tail -n 4 "$work/said" | tr '\n' ' '
+  ! grep -q 'requires external credentials' "$work/said" ||
+    { echo "it wants to know your account there: write tls: { issuer: auto, eab: … }"; return; }
+  sed -n 's/^.*"detail": *"\(.*\)",\{0,1\}$/\1/p' "$work/said" | tail -n 1 | grep . ||
+    tail -n 4 "$work/said" | tr '\n' ' '
 }
 fetch() {
   ! is_limited || { fail "the ACME authority has limits, and is asked again after $(date -d "@$until")"; return; }
@@ -158,10 +179,12 @@ fetch() {
     if order $wanted; then
       set -- $wanted
       for name; do rm -f "$acme/refused/$name"; done
-      cat "$acme/$1/cert.pem" "$acme/private/$1/key.pem" | cmp -s - "$pem" || put "$acme/$1/cert.pem" "$acme/private/$1/key.pem"
+      cat "$acme/$1/cert.pem" "$acme/private/$1/key.pem" | cmp -s - "$pem" ||
+        put "$acme/$1/cert.pem" "$acme/private/$1/key.pem"
       return
     fi
-    [ -s "$work/refused" ] || { note_limit; fail "the ACME authority gives no certificate for$wanted: $(in_words)"; return; }
+    [ -s "$work/refused" ] ||
+      { note_limit; fail "the ACME authority gives no certificate for$wanted: $(in_words)"; return; }
     said=$(in_words) keep=
     while read -r name; do
       note_refusal "$name"
@@ -175,6 +198,7 @@ fetch() {
   done
 }
 
+# ---- The certificate of each site ----
 while read -r line; do
   # shellcheck disable=SC2086
   set -- $line
@@ -191,7 +215,8 @@ while read -r line; do
     else
       sign_itself
     fi || fail "no certificate for $first: $(tail -n 3 "$work/said")"
-  elif [ "$issuer" = own ] && { ! openssl x509 -in "$pem" -noout -checkend 2592000 >/dev/null || ! openssl verify -CAfile "$authority/ca.pem" "$pem" >/dev/null 2>&1; }; then
+  elif [ "$issuer" = own ] && { ! openssl x509 -in "$pem" -noout -checkend 2592000 >/dev/null ||
+    ! openssl verify -CAfile "$authority/ca.pem" "$pem" >/dev/null 2>&1; }; then
     sign_by_authority || fail "the certificate for $first can't be renewed: $(tail -n 3 "$work/said")"
   fi
   [ "$what:$issuer" != renew:auto ] || fetch
@@ -202,7 +227,8 @@ while read -r line; do
 done
 # Otherwise nobody notices that renewals have ended, until the certificate does.
 due=/usr/local/lib/relais/due
-[ "$what:$all_good" != renew:yes ] || [ ! -x $due ] || $due relais-certificates.timer 259200 'The renewal of certificates' \
+[ "$what:$all_good" != renew:yes ] || [ ! -x $due ] ||
+  $due relais-certificates.timer 259200 'The renewal of certificates' \
   'See why: journalctl -u relais-certificates -n 20. Then try it: systemctl start relais-certificates'
 # Keys that no service has a use for any more.
 [ "$what" = ensure ] || for old in /etc/*/relais/*.pem.line; do

@@ -30,18 +30,24 @@ def others():
 
 def send_programs_to(port):
     """
-    Programs on this node reach the server that accepts writes at localhost:6379. None: that is their own node's. 0: they wait while another one takes over, and
-    try again after a second.
+    Programs on this node reach the server that accepts writes at localhost:6379. None: that is their own node's.
+    0: they wait while another one takes over, and try again after a second.
     """
     rules = "table inet relais_valkey\ndelete table inet relais_valkey\n"
     if port == 0:
         rules += """table inet relais_valkey {
-          chain wait { type filter hook output priority 0; oifname "lo" tcp dport 6379 tcp flags & (syn | ack) == syn ip daddr != 127.0.0.2 drop; }
+          chain wait {
+            type filter hook output priority 0;
+            oifname "lo" tcp dport 6379 tcp flags & (syn | ack) == syn ip daddr != 127.0.0.2 drop;
+          }
         }"""
     elif port:
         # A client that is refused at ::1 tries 127.0.0.1.
         rules += f"""table inet relais_valkey {{
-          chain redirect_to {{ type nat hook output priority -100; ip daddr 127.0.0.1 tcp dport 6379 redirect to :{port}; }}
+          chain redirect_to {{
+            type nat hook output priority -100;
+            ip daddr 127.0.0.1 tcp dport 6379 redirect to :{port};
+          }}
           chain refuse {{ type filter hook output priority 0; ip6 daddr ::1 tcp dport 6379 reject with tcp reset; }}
         }}"""
     file = f"{FOLDER}/writes-at"
@@ -138,7 +144,11 @@ def follow():
     with Server(OWN, 3) as own:
         replication = own.info("replication")
         port = replication.get("master_port")
-        if len(PORTS) == 2 and port == str(*(each for name, each in PORTS.items() if name != HERE)) and replication["master_link_status"] == "up":
+        if (
+            len(PORTS) == 2
+            and port == str(*(each for name, each in PORTS.items() if name != HERE))
+            and replication["master_link_status"] == "up"
+        ):
             send_programs_to(int(port))
             return
         writer = next((each for each in others() if each.accepts_writes()), None)
@@ -151,7 +161,9 @@ def follow():
 
 
 def keep_own(own, writer):
-    """Copying begins with deleting. If this node has newer data than the other one had when it took over, they are set aside before."""
+    """Copying begins with deleting.
+    If this node has newer data than the other one had when it took over, they are set aside before.
+    """
     age = age_of(own)
     if age.name == writer.age.name or age.now <= writer.age.begun + LOST_AT_MOST_MS or not own.keys():
         return

@@ -1,7 +1,9 @@
 #!/usr/bin/python3
-# Made by relais: has Valkey, or Redis, accept writes on the node that visitors use, and copy them to the others. See docs/sessions.md
+# Made by relais: has Valkey, or Redis, accept writes on the node that visitors use, and copy them to the others.
+# See docs/sessions.md
 #
-#   valkey leave     for the address agent, before the address leaves this node: another node takes over with the last writes
+#   valkey leave     for the address agent, before the address leaves this node:
+#                    another node takes over with the last writes
 #   valkey left      after it has left
 #   valkey arrive    before it comes to this node
 #   valkey watch     for as long as it runs: sees every second that all is so
@@ -52,7 +54,9 @@ class Server:
         if limit:
             self.connection.settimeout(limit)
         parts = [str(word).encode() for word in words]
-        self.connection.sendall(b"*%d\r\n" % len(parts) + b"".join(b"$%d\r\n%s\r\n" % (len(part), part) for part in parts))
+        self.connection.sendall(
+            b"*%d\r\n" % len(parts) + b"".join(b"$%d\r\n%s\r\n" % (len(part), part) for part in parts)
+        )
         return self.read()
 
     def read(self):
@@ -117,8 +121,9 @@ def note(text):
 
 class Age:
     """
-    The newest moment of a server's data, in milliseconds since 1970, and where they come from: each time that a node takes over, they get a new name, and
-    `begun`, the newest moment of the data that it had then. It is in the last database, which programs hardly use, so that it is copied with the data.
+    The newest moment of a server's data, in milliseconds since 1970, and where they come from: each time that a node
+    takes over, they get a new name, and `begun`, the newest moment of the data that it had then.
+    It is in the last database, which programs hardly use, so that it is copied with the data.
     """
 
     def __init__(self, name="", begun=0, now=0):

@@ -12,15 +12,29 @@ def leave():
     if replication["role"] != "master":
         return
     names = {str(port): name for name, port in PORTS.items()}
-    copies = [dict(part.split("=") for part in text.split(",")) for key, text in replication.items() if re.fullmatch(r"slave\d+", key)]
-    ready = [names[copy["port"]] for copy in copies if copy["state"] == "online" and int(copy["lag"]) <= 1 and copy["port"] in names]
+    copies = [
+        dict(part.split("=") for part in text.split(","))
+        for key, text in replication.items()
+        if re.fullmatch(r"slave\d+", key)
+    ]
+    ready = [
+        names[copy["port"]]
+        for copy in copies
+        if copy["state"] == "online" and int(copy["lag"]) <= 1 and copy["port"] in names
+    ]
     target = os.environ.get("OCF_RESKEY_CRM_meta_migrate_target")
     if not ready:
         give_up()
         return
     with open(LEAVING, "w"):
         pass
-    subprocess.run(["/usr/local/lib/relais/while-visitors-wait", ADDRESS, "", __file__, "hand-over", target if target in ready else ready[0]])
+    subprocess.run(
+        [
+            "/usr/local/lib/relais/while-visitors-wait",
+            ADDRESS, "", __file__, "hand-over",
+            target if target in ready else ready[0],
+        ]
+    )
 
 
 def hand_over(node):
@@ -78,7 +92,11 @@ def watch():
                 elif accepts_writes():
                     # Another node has passed its task on, and the address follows.
                     alone_since = alone_since or time.monotonic()
-                    if had_address or time.monotonic() > alone_since + 60 or any(each.accepts_writes() for each in others()):
+                    if (
+                        had_address
+                        or time.monotonic() > alone_since + 60
+                        or any(each.accepts_writes() for each in others())
+                    ):
                         give_up()
                 else:
                     alone_since = None
@@ -116,7 +134,9 @@ def keep_age(before):
 
 
 def restart_with_settings():
-    """Debian starts the server as soon as it is installed, and an admin's may have run before: without what relais needs."""
+    """Debian starts the server as soon as it is installed, and an admin's may have run before:
+    without what relais needs.
+    """
     try:
         with Server(("127.0.0.1", 6379)) as own:
             if own.setting("replica-announce-port") == str(PORTS[HERE]):
@@ -156,11 +176,18 @@ def kept(file, *command):
     name = "valkey" if shutil.which("valkey-server") else "redis"
     with tempfile.TemporaryDirectory() as folder:
         shutil.copy(file, f"{folder}/dump.rdb")
-        options = ["--port", "0", "--unixsocket", f"{folder}/socket", "--dir", folder, "--save", "", "--appendonly", "no", "--logfile", f"{folder}/log"]
+        options = [
+            "--port", "0", "--unixsocket", f"{folder}/socket", "--dir", folder, "--save", "", "--appendonly", "no",
+            "--logfile", f"{folder}/log",
+        ]
         server = subprocess.Popen([f"{name}-server", *options])
         client = [f"{name}-cli", "-s", f"{folder}/socket"]
         try:
-            wait_for(lambda: run(*client, "get", "relais") == 0 and "LOADING" not in subprocess.run([*client, "ping"], capture_output=True, text=True).stdout, 60)
+            wait_for(
+                lambda: run(*client, "get", "relais") == 0
+                and "LOADING" not in subprocess.run([*client, "ping"], capture_output=True, text=True).stdout,
+                60,
+            )
             return subprocess.run([*client, *command]).returncode
         finally:
             server.terminate()

@@ -1,6 +1,7 @@
-# Creates the folder of an apply on a node, with a backup of what it will replace. The folder gets its final name only when it is complete.
-# $1 the folder of the history, $2 the id, $3 to $5 the lengths of about.json, relais.yaml and plan.txt on stdin. The request follows them: a line
-# `KIND<TAB>WAVE<TAB>NAME` for each thing to save. Prints nothing.
+# Creates the folder of an apply on a node, with a backup of what it will replace.
+# The folder gets its final name only when it is complete.
+# $1 the folder of the history, $2 the id, $3 to $5 the lengths of about.json, relais.yaml and plan.txt on stdin.
+# The request follows them: a line `KIND<TAB>WAVE<TAB>NAME` for each thing to save. Prints nothing.
 
 # Older applies are deleted, unless their rollback timer is still set.
 most=20
@@ -19,7 +20,8 @@ head -c "$5" >plan.txt
 set +e
 
 # Saves what the apply will replace. Fails if a backup could not be made.
-# A line of the manifest is `KIND<TAB>WAVE<TAB>STATE<TAB>NAME`. STATE is `kept`, `absent` or `left`, or for a unit `ENABLED,ACTIVE`.
+# A line of the manifest is `KIND<TAB>WAVE<TAB>STATE<TAB>NAME`.
+# STATE is `kept`, `absent` or `left`, or for a unit `ENABLED,ACTIVE`.
 tab=$(printf '\t')
 mkdir -p snapshot/root
 note() { printf '%s\t%s\t%s\t%s\n' "$kind" "$wave" "$1" "$name" >>snapshot/manifest; }
@@ -27,7 +29,10 @@ keep() {
   if [ -e "$name" ] || [ -L "$name" ]; then
     # Uses tar, because cp --parents of coreutils 9.1 (Debian 12) cannot create the folders above.
     # Files that others write into a site's folder need no backup, because they always stay.
-    case $name in /srv/relais/*) set -- --exclude="${name#/}/live" --exclude="${name#/}/live.from" --exclude="${name#/}/kept" ;; *) set -- ;; esac
+    case $name in
+      /srv/relais/*) set -- --exclude="${name#/}/live" --exclude="${name#/}/live.from" --exclude="${name#/}/kept" ;;
+      *) set -- ;;
+    esac
     tar -C / -cf - "$@" -- "${name#/}" | tar -C snapshot/root -xpf - || exit 1
     [ -e "snapshot/root$name" ] || [ -L "snapshot/root$name" ] || exit 1
     note kept

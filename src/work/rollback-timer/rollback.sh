@@ -1,11 +1,13 @@
-# Undoes an apply on this node, without ssh or the controller. The node stores this program in the folder of the apply, and its timer starts it again after
-# a reboot or a kill: then it continues.
+# Undoes an apply on this node, without ssh or the controller. The node stores this program in the folder of the apply,
+# and its timer starts it again after a reboot or a kill: then it continues.
 #
 #   rollback timer      does nothing if the apply was confirmed
 #   rollback now WHY    runs at once; WHY is a JSON string
 #
-# The same folder has `put-back` (restore.sh) and `carried`: the ids of earlier applies that were not confirmed either, oldest first.
-# Above this text stand $id, $timer, $lock, $history, $cib, $sbd_unit, $sbd_settings, $maintenance_id, $without_status and the function forget_keys.
+# The same folder has `put-back` (restore.sh) and `carried`: the ids of earlier applies that were not confirmed
+# either, oldest first.
+# Above this text stand $id, $timer, $lock, $history, $cib, $sbd_unit, $sbd_settings, $maintenance_id,
+# $without_status and the function forget_keys.
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8
 export PATH LC_ALL
 umask 022
@@ -21,12 +23,16 @@ fail() { echo "relais: $*" >&2; failed="$failed $*;"; }
 tidy_up() {
   grep -qs '"failed"' "$id/outcome.json" || ( forget_keys )
   systemctl stop --no-block "$timer.timer" 2>/dev/null
-  rm -f "/etc/systemd/system/$timer.service" "/etc/systemd/system/$timer.timer" "/etc/systemd/system/timers.target.wants/$timer.timer"
+  rm -f "/etc/systemd/system/$timer.service" "/etc/systemd/system/$timer.timer" \
+    "/etc/systemd/system/timers.target.wants/$timer.timer"
 }
 end_if_over() {
   ! grep -qs '"rolled back"' "$id/outcome.json" || { tidy_up; exit 0; }
 }
-# The process that renames the file armed does the rollback. A confirmed apply has deleted it. A file fired without an outcome is an interrupted rollback.
+
+# ---- 1. Only one process does the rollback ----
+# The process that renames the file armed does the rollback. A confirmed apply has deleted it.
+# A file fired without an outcome is an interrupted rollback.
 gone_on=
 if [ "$1" = timer ]; then
   by=timer
@@ -45,8 +51,8 @@ if [ "$1" = timer ]; then
   mkdir -p -m 0700 "${lock%/*}"
   exec 9>>"$lock"
   if ! flock -n 9; then
-    # If the lock belongs to this apply, it may hang without a connection, so do not wait. Wait for any other holder: it ends when it finds
-    # this rollback, and the kernel releases the lock of a dead process.
+    # If the lock belongs to this apply, it may hang without a connection, so do not wait. Wait for any other holder:
+    # it ends when it finds this rollback, and the kernel releases the lock of a dead process.
     grep -q "$id" "$lock" || flock 9
   fi
   if flock -n 9; then
@@ -66,19 +72,22 @@ sed -i 's/^OnActiveSec=.*/OnActiveSec=5/' "/etc/systemd/system/$timer.timer" 2>/
 sync -f "$id/fired"
 echo "relais: undoing the apply $id: $why"
 
+# ---- 2. The list of saved things: the oldest copy of each ----
 chain="$(cat "$id/carried" 2>/dev/null) $id"
 for each in $chain; do sed "s/^/$each$tab/" "$each/snapshot/manifest"; done 2>/dev/null |
   awk -F "$tab" '!seen[$2, $5]++' >"$work/entries"
 put_back() { sh "$id/put-back" "$@" <"$work/entries" 2>"$work/said" || fail "$(tr '\n' ' ' <"$work/said")"; }
 is_active() { systemctl is-active --quiet "$1"; }
 
+# ---- 3. Stopping the cluster, if Corosync needs a restart ----
 # If the apply had to restart Corosync, the old configuration needs a restart too. Services keep running meanwhile.
 down='' restart='' watchdogs=''
 conf=/etc/corosync/corosync.conf key=/etc/corosync/authkey
 if grep -q "${tab}unit${tab}down${tab}.*${tab}corosync.service" "$work/entries"; then
   down=yes
   for file in $conf $key "$sbd_settings"; do
-    kept=$(awk -F "$tab" -v name="$file" '$2 == "path" && $4 == "kept" && $5 == name { print $1 "/snapshot/root" name }' "$work/entries")
+    kept=$(awk -F "$tab" -v name="$file" \
+      '$2 == "path" && $4 == "kept" && $5 == name { print $1 "/snapshot/root" name }' "$work/entries")
     [ ! -e "$kept" ] || cmp -s "$kept" "$file" || restart=yes
   done
   # Compares whether sbd is enabled now with the state before the apply.
@@ -94,7 +103,8 @@ hold() {
   timeout 20 crm_attribute --quiet --type crm_config --set-name cib-bootstrap-options --attr-id "$maintenance_id" \
     --name maintenance-mode --update true && timeout 20 crm_resource --wait --timeout 10
 }
-# Pacemaker does not start without sbd while its configuration uses watchdogs. The other changes of the CIB are undone below.
+# Pacemaker does not start without sbd while its configuration uses watchdogs.
+# The other changes of the CIB are undone below.
 property() { timeout 20 crm_attribute --quiet --type crm_config --name "$@"; }
 if [ -n "$watchdogs" ] && property stonith-watchdog-timeout --query >/dev/null 2>&1; then
   property stonith-enabled --update false
@@ -106,6 +116,7 @@ if [ -n "$restart" ] && is_active pacemaker.service; then
 fi
 [ -z "$restart" ] || timeout 60 systemctl stop corosync.service
 
+# ---- 4. Files, firewall and units ----
 put_back stop
 put_back files
 put_back firewall
@@ -114,13 +125,17 @@ put_back enable
 [ -n "$restart" ] || put_back corosync
 put_back start
 
-# Ends maintenance mode. If nodes were stopped, waits until all of them are back, because a missing node may still run services.
+# ---- 5. Maintenance mode, then the servers ----
+# Ends maintenance mode.
+# If nodes were stopped, waits until all of them are back, because a missing node may still run services.
 # This is also necessary without a restart here, because the apply may only have started maintenance mode.
 missing=$(sed -n 's/.*"missing":\[\([^]]*\)\].*/\1/p' "$id/about.json" 2>/dev/null | head -n 1)
 whole() {
   crm_mon --one-shot --output-as=xml 2>/dev/null | awk -v missing="$missing" '
     /<current_dc .*with_quorum="true"/ { quorum = 1 }
-    /<node .*(online="false"|pending="true")/ { match($0, /name="[^"]*"/); if (!index(missing, substr($0, RSTART + 5, RLENGTH - 5))) absent = 1 }
+    /<node .*(online="false"|pending="true")/ {
+      match($0, /name="[^"]*"/); if (!index(missing, substr($0, RSTART + 5, RLENGTH - 5))) absent = 1
+    }
     END { exit !(quorum && !absent) }'
 }
 in_force() { cibadmin --query --xpath "//nvpair[@id='$maintenance_id']" >/dev/null 2>&1; }
@@ -144,8 +159,10 @@ elif in_force; then
 fi
 put_back servers
 
+# ---- 6. The CIB ----
 # Undoes the apply's changes of the CIB, on the node that made them. Later changes of other objects stay.
-# A patch that the cluster accepts is no proof: it may have been made for another state. So the live CIB is compared with the saved ones, before and after.
+# A patch that the cluster accepts is no proof: it may have been made for another state.
+# So the live CIB is compared with the saved ones, before and after.
 is_live() {
   cibadmin --query 2>/dev/null >"$work/now.xml" || return 1
   awk "$without_status" "$work/now.xml" >"$work/live.xml"
@@ -163,7 +180,8 @@ replace_all() {
 undo_cib() {
   gzip -dc "$1/cib-after.xml.gz" >"$work/after.xml"
   : >"$work/between.xml"
-  # If the power failed during a commit, its new CIB is saved but may not be active. Then the one before it is active, or none.
+  # If the power failed during a commit, its new CIB is saved but may not be active.
+  # Then the one before it is active, or none.
   [ ! -s "$1/cib-between.xml.gz" ] || gzip -dc "$1/cib-between.xml.gz" >"$work/between.xml"
   for state in before after between; do
     [ -s "$work/$state.xml" ] && is_live "$work/$state.xml" || continue
@@ -178,7 +196,8 @@ reversed=
 for each in $chain; do reversed="$each $reversed"; done
 # After a reboot, the cluster may need some time.
 turn=0
-while [ -n "$gone_on" ] && [ $turn -lt 90 ] && systemctl --quiet is-enabled pacemaker.service && ! cibadmin --query >/dev/null 2>&1; do
+while [ -n "$gone_on" ] && [ $turn -lt 90 ] &&
+  systemctl --quiet is-enabled pacemaker.service && ! cibadmin --query >/dev/null 2>&1; do
   turn=$((turn + 1))
   sleep 1
 done
@@ -188,7 +207,8 @@ for each in $reversed; do
   gzip -dc "$each/cib-before.xml.gz" >"$work/before.xml"
   : >"$work/said"
   undo_cib "$each" || fail "the CIB could not be restored: $(tr '\n' ' ' <"$work/said")"
-  # A server of before may have been started while the one of the apply still had its port. Pacemaker tries it again after a cleanup.
+  # A server of before may have been started while the one of the apply still had its port.
+  # Pacemaker tries it again after a cleanup.
   timeout 70 crm_resource --wait --timeout 60 2>/dev/null
   timeout 20 crm_resource --cleanup >/dev/null 2>&1
   # A cleanup notes its time in the CIB.
@@ -196,6 +216,8 @@ for each in $reversed; do
   timeout 70 crm_resource --wait --timeout 60 2>/dev/null
   : >"$each/cib-undone"
 done
+
+# ---- 7. The outcome ----
 umask 077
 failed=$(printf '%s' "$failed" | tr -d '"\\' | tr -c '[:print:]' ' ' | cut -c 1-800)
 for each in $chain; do

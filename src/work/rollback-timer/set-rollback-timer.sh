@@ -1,6 +1,6 @@
-# Sets the timer with which this node undoes an apply unless it is confirmed. $1 the folder of the history, $2 the id of the apply, $3 the timer, $4 its
-# seconds, $5 the length of rollback.sh on stdin, which put-back follows, $6 the health of the cluster as JSON, then the ids of earlier applies that were
-# not confirmed either.
+# Sets the timer with which this node undoes an apply unless it is confirmed. $1 the folder of the history,
+# $2 the id of the apply, $3 the timer, $4 its seconds, $5 the length of rollback.sh on stdin, which put-back follows,
+# $6 the health of the cluster as JSON, then the ids of earlier applies that were not confirmed either.
 set -eu
 umask 077
 cd "$1/$2"

@@ -1,4 +1,5 @@
-# Compares a node with what applies saved there. For each entry that differs it prints `=<TAB>NUMBER<TAB>add|change|remove|gone|another`, counted from 0,
+# Compares a node with what applies saved there.
+# For each entry that differs it prints `=<TAB>NUMBER<TAB>add|change|remove|gone|another`, counted from 0,
 # and then the differing lines after a `|`. `another`: the unit runs now and ran before, but for another cluster.
 # Above this text stands kept-entries.sh, and what makes the temporary folder $work.
 number=-1
@@ -9,6 +10,7 @@ is_there() { [ -e "$1" ] || [ -L "$1" ]; }
 is_public() { [ -f "$1" ] && [ -n "$(find "$1" -prune -perm -004)" ]; }
 secret() { cmp -s -- "$1" "$2" || echo '|content *** → ***'; }
 
+# ---- A function for each kind of entry ----
 look_path() {
   kept=$id/snapshot/root$name
   if [ "$state" = absent ]; then ! is_there "$name" || told remove; return; fi
@@ -26,7 +28,12 @@ look_path() {
   # The differences of relais's own records are not shown.
   case $name in
     /var/lib/relais/*) ;;
-    *) if is_public "$name" && is_public "$kept"; then lines "$name" "$kept"; elif [ -f "$name" ]; then secret "$name" "$kept"; fi ;;
+    *)
+      if is_public "$name" && is_public "$kept"; then
+        lines "$name" "$kept"
+      elif [ -f "$name" ]; then
+        secret "$name" "$kept"
+      fi ;;
   esac
   [ ! -e "$name" ] || {
     stat -c 'mode %a, owner %U:%G' -- "$name" >"$work/now"
@@ -55,7 +62,8 @@ look_unit() {
   kept="$(word "${state%,*}"), $(runs "${state#*,}")"
   if of_another "$name" && [ "$(runs "$active") $(runs "${state#*,}")" = 'running running' ]; then
     told another
-    printf '|-%s, for the cluster %s\n|+%s, for the cluster %s\n' "$now" "$(cluster_in "$corosync_conf")" "$kept" "$(cluster_in "$kept_conf")"
+    printf '|-%s, for the cluster %s\n|+%s, for the cluster %s\n' "$now" \
+      "$(cluster_in "$corosync_conf")" "$kept" "$(cluster_in "$kept_conf")"
   elif [ "$now" != "$kept" ]; then
     told change
     printf '|-%s\n|+%s\n' "$now" "$kept"
@@ -80,6 +88,7 @@ look_rules() {
   [ ! -s "$work/lines" ] || { told change; cat "$work/lines"; }
 }
 
+# ---- All entries ----
 [ -z "$entries" ] || while IFS="$tab" read -r id kind wave state name; do
   number=$((number + 1))
   case $kind in

@@ -1,16 +1,21 @@
-# The beginning of restore.sh and of compare-with-backup.sh. Runs in the folder of the history, and reads what applies saved on this node: on stdin a line
-# for each thing, `ID<TAB>KIND<TAB>WAVE<TAB>STATE<TAB>NAME`. That is a line of a manifest after the id of its apply.
+# The beginning of restore.sh and of compare-with-backup.sh. Runs in the folder of the history,
+# and reads what applies saved on this node: on stdin a line for each thing, `ID<TAB>KIND<TAB>WAVE<TAB>STATE<TAB>NAME`.
+# That is a line of a manifest after the id of its apply.
 tab=$(printf '\t')
 entries=$(cat)
 
-# Sets $another if the saved corosync.conf names another cluster than the current one. Its units ran then as they do now, but usually for the cluster
-# that Debian's package sets up.
+# Sets $another if the saved corosync.conf names another cluster than the current one.
+# Its units ran then as they do now, but usually for the cluster that Debian's package sets up.
 corosync_conf=/etc/corosync/corosync.conf
 cluster_in() { sed -n 's/^[[:blank:]]*cluster_name[[:blank:]]*:[[:blank:]]*//p' "$1" | head -n 1; }
 kept_conf=$(printf '%s\n' "$entries" |
-  awk -F "$tab" -v name="$corosync_conf" '$2 == "path" && $4 == "kept" && $5 == name { print $1 "/snapshot/root" name }')
+  awk -F "$tab" -v name="$corosync_conf" \
+    '$2 == "path" && $4 == "kept" && $5 == name { print $1 "/snapshot/root" name }')
 another=
-if [ -f "$kept_conf" ] && [ -f "$corosync_conf" ] && [ "$(cluster_in "$kept_conf")" != "$(cluster_in "$corosync_conf")" ]; then another=yes; fi
+if [ -f "$kept_conf" ] && [ -f "$corosync_conf" ] &&
+  [ "$(cluster_in "$kept_conf")" != "$(cluster_in "$corosync_conf")" ]; then
+  another=yes
+fi
 # $1 a unit.
 of_another() { case $another$1 in yescorosync.service | yespacemaker.service) ;; *) false ;; esac; }
 
@@ -19,7 +24,8 @@ same() {
   if [ -L "$1" ] || [ -L "$2" ]; then
     [ -L "$1" ] && [ -L "$2" ] && [ "$(readlink -- "$1")" = "$(readlink -- "$2")" ]
   else
-    [ -f "$1" ] && [ -f "$2" ] && [ "$(stat -c '%a %u %g' -- "$1")" = "$(stat -c '%a %u %g' -- "$2")" ] && cmp -s -- "$1" "$2"
+    [ -f "$1" ] && [ -f "$2" ] &&
+      [ "$(stat -c '%a %u %g' -- "$1")" = "$(stat -c '%a %u %g' -- "$2")" ] && cmp -s -- "$1" "$2"
   fi
 }
 

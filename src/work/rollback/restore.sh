@@ -1,6 +1,8 @@
-# Restores on a node what applies saved before they replaced it. $@ are the phases, in order. `relais rollback` and the node's own timer run the same text,
-# so it needs only what every node has. It continues after an error, prints it, and exits with 1 at the end.
-# Above this text stand kept-entries.sh, $sbd_unit, $database_conf, and the functions content (site-content.pl) and servers_reread.
+# Restores on a node what applies saved before they replaced it. $@ are the phases, in order.
+# `relais rollback` and the node's own timer run the same text, so it needs only what every node has.
+# It continues after an error, prints it, and exits with 1 at the end.
+# Above this text stand kept-entries.sh, $sbd_unit, $database_conf, and the functions content (site-content.pl)
+# and servers_reread.
 failed=0
 fail() { echo "relais: $*" >&2; failed=1; }
 
@@ -16,6 +18,7 @@ END
 
 is_active() { systemctl is-active --quiet -- "$1"; }
 
+# ---- Files and folders ----
 # Whether $1 is a link to a version of a site's content that no longer exists.
 gone() {
   [ -L "$1" ] && case $(readlink -- "$1") in /*) false ;; *) [ ! -e "${name%/*}/$(readlink -- "$1")" ] ;; esac
@@ -24,15 +27,23 @@ gone() {
 path_back() {
   kept=$id/snapshot/root$name
   if [ "$state" = absent ]; then
-    if [ -d "$name" ] && ! [ -L "$name" ]; then fail "$name is a folder now, and stays"; else rm -f -- "$name" || failed=1; fi
+    if [ -d "$name" ] && ! [ -L "$name" ]; then
+      fail "$name is a folder now, and stays"
+    else
+      rm -f -- "$name" || failed=1
+    fi
     return
   fi
   ! same "$kept" "$name" || return 0
   # The history has no old keys of confirmed applies, so the current key stays.
   case $name in */authkey | */authkey.relais-next) [ -e "$kept" ] || return 0 ;; esac
-  case $name in /srv/relais/*) if gone "$kept"; then fail "the content of ${name%/*} from then is not there any more"; return; fi ;; esac
+  case $name in
+    /srv/relais/*) if gone "$kept"; then fail "the content of ${name%/*} from then is not there any more"; return; fi ;;
+  esac
   mkdir -p -- "${name%/*}"
-  if ! cp -a -- "$kept" "$name.relais-back"; then fail "$name can't be put back"; rm -f -- "$name.relais-back"; return; fi
+  if ! cp -a -- "$kept" "$name.relais-back"; then
+    fail "$name can't be put back"; rm -f -- "$name.relais-back"; return
+  fi
   [ -L "$kept" ] || sync -- "$name.relais-back"
   if ! mv -fT -- "$name.relais-back" "$name" 2>/dev/null; then
     # A file that is a mount point can't be replaced, only overwritten.
@@ -70,7 +81,8 @@ folder_back() {
   [ ! -e "$name" ] || mv -T -- "$name" "$name.relais-gone"
   mv -T -- "$name.relais-back" "$name"
   rm -rf -- "$name.relais-gone"
-  # The copy is newer than its mark, which would mean that it was changed. So the mark is renewed, unless the version was changed before.
+  # The copy is newer than its mark, which would mean that it was changed.
+  # So the mark is renewed, unless the version was changed before.
   for mark in "$name"/versions/*.complete; do
     version=${mark%.complete}
     [ -d "$version" ] && [ -z "$(find "$version" -newer "$mark" -print -quit)" ] && touch -c -- "$mark"
@@ -79,10 +91,14 @@ folder_back() {
 
 new_folder_back() {
   [ "$state" = absent ] || return 0
-  case $name in */..*) ;; /srv/relais/?*) content away "$name/current" || failed=1; rmdir /srv/relais 2>/dev/null ;; esac
+  case $name in
+    */..*) ;;
+    /srv/relais/?*) content away "$name/current" || failed=1; rmdir /srv/relais 2>/dev/null ;;
+  esac
   return 0
 }
 
+# ---- Units and addresses ----
 # sbd starts and stops with Corosync. systemd refuses to start it alone.
 by_itself() { [ "$name" = "$sbd_unit" ]; }
 stopping() {
@@ -95,11 +111,15 @@ starting() {
   case $state in *,active | *,activating | *,reloading) is_active "$name" || units="$units $name" ;; esac
 }
 
-# Without a cluster, this node has again what it had set itself: see subjects/address/boot-address.ts. Pacemaker has removed it at its stop.
+# Without a cluster, this node has again what it had set itself: see subjects/address/boot-address.ts.
+# Pacemaker has removed it at its stop.
 own_addresses_back() {
   own=/var/lib/relais/own-addresses
-  [ -s "$own" ] && ! is_active pacemaker.service && ! systemctl --quiet is-enabled pacemaker.service 2>/dev/null || return 0
-  while read -r address nic; do ip address replace "$address" dev "$nic" || fail "$address can't be put back"; done <"$own"
+  [ -s "$own" ] && ! is_active pacemaker.service &&
+    ! systemctl --quiet is-enabled pacemaker.service 2>/dev/null || return 0
+  while read -r address nic; do
+    ip address replace "$address" dev "$nic" || fail "$address can't be put back"
+  done <"$own"
   rm -f "$own"
 }
 
@@ -113,6 +133,7 @@ enabling() {
   esac
 }
 
+# ---- The firewall ----
 rules_back() {
   for kept in "$id"/snapshot/firewall/nft.*; do
     [ -f "$kept" ] || continue
@@ -130,30 +151,40 @@ rules_back() {
     [ "$("$tool-save" 2>/dev/null | grep -v '^#' | plain)" != "$(plain <"$kept")" ] || continue
     "$tool-restore" <"$kept" || fail "$tool-restore does not take back its rules"
   done
-  if is_active firewalld.service; then firewall-cmd --quiet --reload || fail 'firewalld does not read its zones anew'; fi
+  if is_active firewalld.service; then
+    firewall-cmd --quiet --reload || fail 'firewalld does not read its zones anew'
+  fi
 }
 
+# ---- Servers that read their configuration again ----
 has() { printf '%s\n' "$entries" | grep -q "^[^$tab]*$tab$1$tab.*$tab$2"; }
 
 # $1 the name of a server for people, $2 the folder of its configuration, $3 its unit, $4 the command that tests it.
 rereads() {
   has path "$2/" || return 0
   is_active "$3" || return 0
-  if said=$(eval "$4" 2>&1); then systemctl reload "$3" || fail "$1 does not read its configuration anew"; else fail "$1 does not take its configuration: $said"; fi
+  if said=$(eval "$4" 2>&1); then
+    systemctl reload "$3" || fail "$1 does not read its configuration anew"
+  else
+    fail "$1 does not take its configuration: $said"
+  fi
 }
 
 # A quorum device reads its settings only when it starts.
 device_restarts() {
   has "unit$tab"device corosync-qdevice.service || return 0
-  ! is_active corosync-qdevice.service || systemctl restart corosync-qdevice.service || fail 'corosync-qdevice does not start anew'
+  ! is_active corosync-qdevice.service || systemctl restart corosync-qdevice.service ||
+    fail 'corosync-qdevice does not start anew'
 }
 
 corosync_rereads() {
   has path /etc/corosync/corosync.conf || return 0
   # The second call applies the timers of the new token: see corosync-reload.ts.
-  ! is_active corosync.service || corosync-cfgtool -R >/dev/null 2>&1 || corosync-cfgtool -R >/dev/null || fail 'Corosync does not read its configuration anew'
+  ! is_active corosync.service || corosync-cfgtool -R >/dev/null 2>&1 ||
+    corosync-cfgtool -R >/dev/null || fail 'Corosync does not read its configuration anew'
 }
 
+# ---- The phases ----
 for phase; do
   case $phase in
     stop)

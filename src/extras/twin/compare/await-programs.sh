@@ -1,4 +1,5 @@
-# Waits until this machine has all files and the units "$@" run, for two minutes at most. Prints the units that do not, and how many files are missing.
+# Waits until this machine has all files and the units "$@" run, for two minutes at most.
+# Prints the units that do not, and how many files are missing.
 turn=0
 missing() {
   [ -x /usr/local/lib/relais/files ] || { echo 0; return; }

@@ -1,5 +1,7 @@
-# Gives relais the certificate that the sites have, so that visitors see no other one. $1 and $2 are certificate and key, $3 is relais's file for both.
-# $4 is "rests" if certbot has nothing else to renew. $5 is the program mail-certificate.sh where mail has the same certificate, or ''.
+# Gives relais the certificate that the sites have, so that visitors see no other one.
+# $1 and $2 are certificate and key, $3 is relais's file for both.
+# $4 is "rests" if certbot has nothing else to renew.
+# $5 is the program mail-certificate.sh where mail has the same certificate, or ''.
 [ -s "$1" ] && [ -s "$2" ] || exit 0
 if [ "$4" = rests ]; then
   # Debian's package, and the snap.
@@ -14,7 +16,8 @@ END
 fi
 if [ -n "$5" ]; then
   program=/usr/local/lib/relais/mail-certificate unit=/etc/systemd/system/relais-mail-certificate
-  mkdir -p "${program%/*}" && printf '%s\n' "$5" >$program && cat >$unit.path <<END && cat >$unit.service <<END_OF_SERVICE || exit
+  mkdir -p "${program%/*}" && printf '%s\n' "$5" >$program &&
+    cat >$unit.path <<END && cat >$unit.service <<END_OF_SERVICE || exit
 # Made by relais twin.
 [Unit]
 Description=Notices a new certificate of the sites

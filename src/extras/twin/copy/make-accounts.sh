@@ -1,21 +1,29 @@
-# Makes the groups and users that this machine lacks, with the numbers that they have on the other one. They come as lines:
-# group:NAME:ID, user:NAME:ID:GROUP:HOME:SHELL:MODE OF ITS HOME, member:USER:GROUP. Prints those that got another number.
+# Makes the groups and users that this machine lacks, with the numbers that they have on the other one.
+# They come as lines:
+# group:NAME:ID, user:NAME:ID:GROUP:HOME:SHELL:MODE OF ITS HOME, member:USER:GROUP.
+# Prints those that got another number.
 while IFS=: read -r kind name id group home shell mode; do
   case $kind in
     group)
-      getent group "$name" >/dev/null || groupadd --gid "$id" -- "$name" 2>/dev/null || { groupadd -- "$name" && echo "$name"; } || exit
+      getent group "$name" >/dev/null || groupadd --gid "$id" -- "$name" 2>/dev/null ||
+        { groupadd -- "$name" && echo "$name"; } || exit
       ;;
     user)
       getent passwd "$name" >/dev/null && continue
       useradd --no-create-home --uid "$id" --gid "$group" --home-dir "$home" --shell "$shell" -- "$name" 2>/dev/null ||
-        { useradd --no-create-home --gid "$group" --home-dir "$home" --shell "$shell" -- "$name" && echo "$name"; } || exit
+        { useradd --no-create-home --gid "$group" --home-dir "$home" --shell "$shell" -- "$name" && echo "$name"; } ||
+        exit
       case $mode:$home in
         0000:*) ;;
-        *:/home/*) [ -e "$home" ] || { install -d -m "$mode" -o "$name" -g "$group" -- "$home" && echo "$home" >>/var/lib/before-copy/folders; } ;;
+        *:/home/*)
+          [ -e "$home" ] || { install -d -m "$mode" -o "$name" -g "$group" -- "$home" &&
+            echo "$home" >>/var/lib/before-copy/folders; } ;;
       esac
       ;;
     # Those of packages that come later are not there yet: this program runs again after them.
-    member) ! getent group "$id" >/dev/null || ! getent passwd "$name" >/dev/null || usermod --append --groups "$id" -- "$name" ;;
+    member)
+      ! getent group "$id" >/dev/null || ! getent passwd "$name" >/dev/null ||
+        usermod --append --groups "$id" -- "$name" ;;
   esac
 done
 exit 0

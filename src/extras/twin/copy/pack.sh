@@ -10,9 +10,12 @@ while read -r path; do
 done
 # tar refuses to make an empty archive. This is one.
 [ -s "$list" ] || { head -c 10240 /dev/zero; exit 0; }
-set -- ionice -c 3 nice -n 19 tar --create --directory=/ --sparse --one-file-system --no-wildcards --anchored --exclude-from="$without" --verbatim-files-from \
-  --warning=no-file-changed --warning=no-file-removed --warning=no-file-ignored --ignore-failed-read --files-from="$list"
-# nice(1) counts only within a login. The group beside those of the servers also keeps their files in the memory: systemd.resource-control(5).
+set -- ionice -c 3 nice -n 19 tar --create --directory=/ --sparse --one-file-system \
+  --no-wildcards --anchored --exclude-from="$without" --verbatim-files-from \
+  --warning=no-file-changed --warning=no-file-removed \
+  --warning=no-file-ignored --ignore-failed-read --files-from="$list"
+# nice(1) counts only within a login.
+# The group beside those of the servers also keeps their files in the memory: systemd.resource-control(5).
 in_group() { systemd-run --quiet --scope --collect -p CPUWeight=1 -p IOWeight=1 -p MemoryHigh=256M -- "$@"; }
 if in_group true 2>/dev/null; then in_group "$@"; else "$@"; fi
 code=$?

@@ -1,4 +1,5 @@
-# Before the first copy: what this machine was like, so that somebody can bring that back. relais leave does not delete it.
+# Before the first copy: what this machine was like, so that somebody can bring that back.
+# relais leave does not delete it.
 folder=/var/lib/before-copy
 [ -e "$folder/complete" ] && exit 0
 [ ! -e /etc/corosync/authkey ] || { echo "this machine is a member of a cluster already" >&2; exit 3; }

@@ -1,5 +1,6 @@
-# Sets aside what people had on this machine in the places of a copy. Stands above unpack.sh, which sets $folder and $packaged, and calls
-# `hold` before the archive, and `keep_replaced` after it. tar(1) replaces a file by a new one, so hard links hold the former ones meanwhile.
+# Sets aside what people had on this machine in the places of a copy. Stands above unpack.sh,
+# which sets $folder and $packaged, and calls `hold` before the archive, and `keep_replaced` after it.
+# tar(1) replaces a file by a new one, so hard links hold the former ones meanwhile.
 tab=$(printf '\t')
 
 # Files in $1 that no package and no copy has brought.
@@ -29,7 +30,8 @@ hold() {
     xargs -0 cp --archive --parents --no-clobber --target-directory="$kept" <"$copied"; })
 }
 
-# $1 and the others are the paths of the archive. A copy that was cut off has replaced some files already: what it held stays.
+# $1 and the others are the paths of the archive.
+# A copy that was cut off has replaced some files already: what it held stays.
 hold_all() {
   own=$(mktemp) copied=$(mktemp) || return
   # Nothing is replaced before all is held, so an unfinished folder has nothing that is not in its place.
@@ -48,8 +50,11 @@ unchanged='root=$1 kept=$2
 shift 2
 for file; do
   now=$root${file#"$kept"}
-  if [ -L "$file" ]; then [ -L "$now" ] && [ "$(readlink "$now")" = "$(readlink "$file")" ]; else [ "$file" -ef "$now" ] || cmp -s "$file" "$now"; fi &&
-    printf "%s\n" "$file"
+  if [ -L "$file" ]; then
+    [ -L "$now" ] && [ "$(readlink "$now")" = "$(readlink "$file")" ]
+  else
+    [ "$file" -ef "$now" ] || cmp -s "$file" "$now"
+  fi && printf "%s\n" "$file"
 done
 :'
 
@@ -57,10 +62,13 @@ done
 keep_replaced() {
   while IFS=$tab read -r path root kept; do
     [ -d "$kept" ] || continue
-    find "$kept" \( -type f -o -type l \) -exec sh -c "$unchanged" sh "$root" "$kept" {} + | tr '\n' '\0' | xargs -0 -r rm -f --
+    find "$kept" \( -type f -o -type l \) -exec sh -c "$unchanged" sh "$root" "$kept" {} + |
+      tr '\n' '\0' | xargs -0 -r rm -f --
     find "$kept" -depth -type d -empty -delete
     [ -d "$kept" ] || continue
-    find "$kept" \( -type f -o -type l \) | cut -c "$((${#kept} + 1))-" | while read -r file; do printf '%s\n' "$root$file"; done >>"$folder/replaced"
+    find "$kept" \( -type f -o -type l \) | cut -c "$((${#kept} + 1))-" | while read -r file; do
+      printf '%s\n' "$root$file"
+    done >>"$folder/replaced"
     printf '%s\t%s\n' "$root" "$kept" >>"$folder/set-aside"
     mkdir -p /var/lib/relais && printf '%s\n' "$kept" >>/var/lib/relais/set-aside
     printf 'replaced %s\n' "$kept"

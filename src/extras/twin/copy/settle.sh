@@ -1,11 +1,13 @@
 # After a copy. $1 is this machine's name, $2 a program, the others are units that it starts later: start-programs.sh.
 name=$1 program=$2
 shift 2
-# Whatever is written here from now on is this machine's own. A later copy does not make that its own: the first mark stays.
+# Whatever is written here from now on is this machine's own.
+# A later copy does not make that its own: the first mark stays.
 if [ -d /var/lib/before-copy ]; then
   touch /var/lib/before-copy/copied
   # After an apply, there is data that no copy brought.
-  [ -e /var/lib/before-copy/first-copied ] || [ -e /var/lib/pacemaker/cib/cib.xml ] || touch /var/lib/before-copy/first-copied
+  [ -e /var/lib/before-copy/first-copied ] ||
+    [ -e /var/lib/pacemaker/cib/cib.xml ] || touch /var/lib/before-copy/first-copied
 fi
 systemctl daemon-reload
 [ ! -d /usr/local/share/ca-certificates ] || update-ca-certificates >/dev/null 2>&1
@@ -20,25 +22,32 @@ if [ -f /etc/postfix/main.cf ] && command -v postconf >/dev/null; then
   ! systemctl is-active --quiet postfix || systemctl restart postfix
 fi
 [ ! -f /etc/aliases ] || ! command -v newaliases >/dev/null || newaliases
-# Services that came with the copied packages have started without their configuration. An apply starts web servers and databases.
+# Services that came with the copied packages have started without their configuration.
+# An apply starts web servers and databases.
 if [ ! -e /var/lib/pacemaker/cib/cib.xml ]; then
   for service in $(systemctl list-units --type=service --state=running --plain --no-legend | cut -d ' ' -f 1); do
     case $service in
       php*-fpm.service) systemctl restart "$service" ;;
-      postfix* | apache2.* | nginx.* | haproxy.* | lighttpd.* | caddy.* | mariadb* | mysql* | postgresql* | dbus* | systemd-* | [Nn]etwork*) ;;
+      postfix* | apache2.* | nginx.* | haproxy.* | lighttpd.* | caddy.* | mariadb* | mysql* | postgresql* | \
+        dbus* | systemd-* | [Nn]etwork*) ;;
       *)
-        package=$(dpkg-query --search "*/systemd/system/$(echo "$service" | sed 's/@.*/@.service/')" 2>/dev/null | sed 's/[:,].*//; q')
+        package=$(dpkg-query --search "*/systemd/system/$(echo "$service" | sed 's/@.*/@.service/')" 2>/dev/null |
+          sed 's/[:,].*//; q')
         [ -z "$package" ] || grep -qxF -- "$package" /var/lib/before-copy/packages || systemctl restart "$service"
         ;;
     esac
   done
 fi
-# A site whose pool of PHP does not run answers 502. In a cluster, this machine may be serving: PHP starts again only for a new pool.
-sed -n 's,^ *listen *= *\(/[^ ;]*\).*,\1,p' /etc/php/*/fpm/pool.d/*.conf 2>/dev/null | while read -r socket; do [ -S "$socket" ] || echo "$socket"; done | grep -q . &&
-  systemctl list-unit-files --state=enabled --plain --no-legend 'php*-fpm.service' | cut -d ' ' -f 1 | xargs -r systemctl reload-or-restart
+# A site whose pool of PHP does not run answers 502.
+# In a cluster, this machine may be serving: PHP starts again only for a new pool.
+sed -n 's,^ *listen *= *\(/[^ ;]*\).*,\1,p' /etc/php/*/fpm/pool.d/*.conf 2>/dev/null |
+  while read -r socket; do [ -S "$socket" ] || echo "$socket"; done | grep -q . &&
+  systemctl list-unit-files --state=enabled --plain --no-legend 'php*-fpm.service' |
+    cut -d ' ' -f 1 | xargs -r systemctl reload-or-restart
 [ $# -gt 0 ] || exit 0
 folder=/usr/local/lib/relais unit=relais-programs.service
-mkdir -p "$folder" && printf '%s\n' "$program" >"$folder/start-programs" && printf '%s\n' "$@" >"$folder/start-programs.units" || exit
+mkdir -p "$folder" && printf '%s\n' "$program" >"$folder/start-programs" &&
+  printf '%s\n' "$@" >"$folder/start-programs.units" || exit
 cat >"/etc/systemd/system/$unit" <<END
 # Made by relais twin. It ends with the first start of these programs: $*
 [Unit]

@@ -1,11 +1,13 @@
-# Made by relais twin: starts the programs that came with the copy once this machine is in the cluster and has all files. Earlier they would begin with new, empty ones.
+# Made by relais twin: starts the programs that came with the copy once this machine is in the cluster and has all
+# files. Earlier they would begin with new, empty ones.
 list=/usr/local/lib/relais/start-programs.units
 has_all() {
   [ -e /var/lib/pacemaker/cib/cib.xml ] || return
   [ -e /etc/relais/hand-over ] || return 0
   /usr/local/lib/relais/files state | python3 -c 'import json, sys
 state = json.load(sys.stdin)
-sys.exit(any(each["missing"] for each in state["folders"]) or any(each["kind"] in ("stopped", "unconnected") for each in state["troubles"]))' || return
+sys.exit(any(each["missing"] for each in state["folders"])
+    or any(each["kind"] in ("stopped", "unconnected") for each in state["troubles"]))' || return
   for service in $(cut -d ' ' -f 1 /etc/relais/hand-over | sort -u); do
     [ "$(crm_attribute --quiet --query --lifetime reboot --name "files-complete-$service" 2>/dev/null)" = 1 ] || return
   done
@@ -26,7 +28,8 @@ while [ $calm -lt 12 ] && [ $turn -lt 720 ]; do
   calm=$((calm + 1)) turn=$((turn + 1))
   sleep 5
   for unit; do
-    ! systemctl is-failed --quiet "$unit" || { calm=0; systemctl reset-failed "$unit"; systemctl start --no-block "$unit"; }
+    ! systemctl is-failed --quiet "$unit" ||
+      { calm=0; systemctl reset-failed "$unit"; systemctl start --no-block "$unit"; }
   done
 done
 systemctl --quiet disable relais-programs.service

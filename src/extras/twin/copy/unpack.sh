@@ -1,10 +1,13 @@
 # Puts the archive on stdin in place. $1 is the service address, the others are the paths of the archive.
-# It leaves alone what this machine has written itself since the last copy, and folders that are copied all the time. Prints such files.
-# Files from before the copies are set aside where it replaces them: replaced.sh, which stands above this. Prints `replaced` and their folder.
+# It leaves alone what this machine has written itself since the last copy, and folders that are copied all the time.
+# Prints such files.
+# Files from before the copies are set aside where it replaces them: replaced.sh, which stands above this.
+# Prints `replaced` and their folder.
 folder=/var/lib/before-copy
 address=$1
 shift
-[ -z "$(ip -o address show to "$address")" ] || { echo "visitors are served here at this moment ($address)" >&2; exit 3; }
+[ -z "$(ip -o address show to "$address")" ] ||
+  { echo "visitors are served here at this moment ($address)" >&2; exit 3; }
 stays=$(mktemp) changed=$(mktemp) packaged=$(mktemp) || exit
 trap 'rm -f "$stays" "$changed" "$packaged"' EXIT
 
@@ -21,21 +24,25 @@ if [ -e "$since" ]; then
   done
   sort -u /var/lib/dpkg/info/*.list >"$packaged"
   # A file that stayed at an earlier copy is older than its mark.
-  [ ! -e "$folder/own" ] || while read -r path; do [ ! -e "$path" ] || printf '%s\n' "$path"; done <"$folder/own" >>"$changed"
+  [ ! -e "$folder/own" ] || while read -r path; do
+    [ ! -e "$path" ] || printf '%s\n' "$path"
+  done <"$folder/own" >>"$changed"
   sort -u "$changed" | comm -23 - "$packaged" >"$stays"
   cp "$stays" "$folder/own.new" && mv "$folder/own.new" "$folder/own" || exit
 fi
 # Folders that are copied all the time stay anyway.
 [ ! -e /etc/relais/hand-over ] || cut -d ' ' -f 3- /etc/relais/hand-over >"$packaged"
 [ -e /etc/relais/hand-over ] || : >"$packaged"
-awk 'FILENAME == ARGV[1] { folders[$0 "/"]; next } { for (folder in folders) if (index($0, folder) == 1) next; print }' "$packaged" "$stays"
+awk 'FILENAME == ARGV[1] { folders[$0 "/"]; next }
+  { for (folder in folders) if (index($0, folder) == 1) next; print }' "$packaged" "$stays"
 # SQLite has changes in files beside the database: they belong together.
 sed -i -E 's/^\/?(.*)$/\1/; s/^(.*)-(wal|shm|journal)$/\1/; s/^.*$/&\n&-wal\n&-shm\n&-journal/' "$stays"
 [ ! -e /etc/relais/hand-over ] || cut -d ' ' -f 3- /etc/relais/hand-over | sed 's/^\///' >>"$stays"
 
 # A link changes the time by which the files above were found.
 sort -u /var/lib/dpkg/info/*.list >"$packaged"
-hold_all "$@" || { echo "files that this machine has in the same places can't be set aside, so nothing was copied" >&2; exit 1; }
+hold_all "$@" ||
+  { echo "files that this machine has in the same places can't be set aside, so nothing was copied" >&2; exit 1; }
 
 # Files and folders that were not here before are noted beside what remember.sh kept, which has /etc.
 list() { while read -r path; do find "$path" -xdev; done <"$folder/filled" | sort; }
@@ -45,12 +52,18 @@ if [ ! -e "$folder/present" ]; then
   for path; do
     case $path in
       /etc/*) ;;
-      *) if [ -e "$path" ]; then printf '%s\n' "$path" >>"$folder/filled"; else printf '%s\n' "$path" >>"$folder/folders"; fi ;;
+      *)
+        if [ -e "$path" ]; then
+          printf '%s\n' "$path" >>"$folder/filled"
+        else
+          printf '%s\n' "$path" >>"$folder/folders"
+        fi ;;
     esac
   done
   list >"$folder/present.new" && mv "$folder/present.new" "$folder/present" || exit
 fi
-tar --extract --directory=/ --preserve-permissions --no-overwrite-dir --keep-directory-symlink --anchored --no-wildcards --exclude-from="$stays" || exit
+tar --extract --directory=/ --preserve-permissions --no-overwrite-dir \
+  --keep-directory-symlink --anchored --no-wildcards --exclude-from="$stays" || exit
 list | comm -13 "$folder/present" - >>"$folder/folders"
 rm -f "$folder/present" "$folder/filled"
 keep_replaced

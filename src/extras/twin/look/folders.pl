@@ -7,69 +7,88 @@ while (my ($name, undef, $id) = getgrent) { $group{$id} //= $name }
 for (glob '/proc/[0-9]*') { my $id = (stat)[4]; $running{$id} = 1 if defined $id }
 # Files on other machines are not looked at.
 for (split /\n/, text_of('/proc/mounts')) {
-  my ($source, $folder, $type) = split / /;
-  $folder =~ s/\\([0-7]{3})/chr oct $1/ge;
-  if ($type =~ /^(nfs|cifs|smb|ceph|gluster|fuse\.(?!lxcfs))/) { $file_system{$folder} = $type; row('mount', $folder, $type, $source) }
+    my ($source, $folder, $type) = split / /;
+    $folder =~ s/\\([0-7]{3})/chr oct $1/ge;
+    if ($type =~ /^(nfs|cifs|smb|ceph|gluster|fuse\.(?!lxcfs))/) {
+        $file_system{$folder} = $type;
+        row('mount', $folder, $type, $source);
+    }
 }
-my %left_out = map { ("/var/lib/$_" => 1) } qw(apt aptitude dpkg systemd private docker containerd containers lxc mysql mariadb postgresql redis
-  valkey mongodb ldap influxdb elasticsearch opensearch clickhouse couchdb rabbitmq etcd cassandra relais relais-files pacemaker corosync ucf chrony
-  ntpsec postfix exim4 nginx php dhcp logrotate NetworkManager colord polkit-1 snapd sudo udisks2 unattended-upgrades AccountsService fwupd man-db
-  dbus lightdm gdm3 letsencrypt initramfs-tools python shim-signed swcatalog usbutils vim xfonts grub misc os-prober pam sgml-base xml-core
-  apache2 tpm2-tss emacsen-common polkit upower geoclue saned wtmpdb sddm rtkit avahi-autoipd nfs mlocate plocate clamav);
+my %left_out = map { ("/var/lib/$_" => 1) } qw(
+    apt aptitude dpkg systemd private docker containerd containers lxc mysql mariadb postgresql redis
+    valkey mongodb ldap influxdb elasticsearch opensearch clickhouse couchdb rabbitmq etcd cassandra
+    relais relais-files pacemaker corosync ucf chrony ntpsec postfix exim4 nginx php dhcp logrotate NetworkManager
+    colord polkit-1 snapd sudo udisks2 unattended-upgrades AccountsService fwupd man-db dbus lightdm gdm3 letsencrypt
+    initramfs-tools python shim-signed swcatalog usbutils vim xfonts grub misc os-prober pam sgml-base xml-core
+    apache2 tpm2-tss emacsen-common polkit upower geoclue saned wtmpdb sddm rtkit avahi-autoipd nfs mlocate plocate
+    clamav
+);
 my ($files, @folders) = (0);
 # The programs of a person are folders in a home.
 for my $root (qw(/var/www /srv /opt), glob('/home/*'), qw(/root /usr/local /var/lib /data /app /apps /var/vmail)) {
-  next if -l $root || $file_system{$root};
-  opendir my $in, $root or next;
-  my @names = sort grep { $_ ne '.' && $_ ne '..' } readdir $in;
-  # Loose files there belong to packages.
-  my $about = $root eq '/var/lib' ? {} : part($root, lstat $root);
-  for my $name (@names) {
-    my $path = "$root/$name";
-    next if $left_out{$path} || ($root =~ m{^/(root|home/)} && $name =~ /^\./);
-    # The data of MariaDB or PostgreSQL, moved to a larger disk: the database replicates them.
-    next if -e "$path/ibdata1" && -d "$path/mysql" || -e "$path/PG_VERSION";
-    my @stat = lstat $path or next;
-    if (-d _) { walk($path, part($path, @stat)) } else { count($path, $about, @stat) }
-  }
+    next if -l $root || $file_system{$root};
+    opendir my $in, $root or next;
+    my @names = sort grep { $_ ne '.' && $_ ne '..' } readdir $in;
+    # Loose files there belong to packages.
+    my $about = $root eq '/var/lib' ? {} : part($root, lstat $root);
+    for my $name (@names) {
+        my $path = "$root/$name";
+        next if $left_out{$path} || ($root =~ m{^/(root|home/)} && $name =~ /^\./);
+        # The data of MariaDB or PostgreSQL, moved to a larger disk: the database replicates them.
+        next if -e "$path/ibdata1" && -d "$path/mysql" || -e "$path/PG_VERSION";
+        my @stat = lstat $path or next;
+        if (-d _) { walk($path, part($path, @stat)) }
+        else { count($path, $about, @stat) }
+    }
 }
 for (@folders) { row('folder', @$_{qw(path user group mode files bytes newest running)}) if $$_{files} || $$_{running} }
 row('incomplete') if time > $end;
 
 sub part {
-  my ($path, @stat) = @_;
-  my $about = { path => $path, id => $stat[4], user => $user{$stat[4]} // $stat[4], group => $group{$stat[5]} // $stat[5],
-    mode => sprintf('%04o', $stat[2] & 07777), files => 0, bytes => 0, newest => 0, running => $stat[4] != 0 && $running{$stat[4]} ? 1 : 0 };
-  push @folders, $about;
-  return $about;
+    my ($path, @stat) = @_;
+    my $about = {
+        path => $path,
+        id => $stat[4],
+        user => $user{ $stat[4] } // $stat[4],
+        group => $group{ $stat[5] } // $stat[5],
+        mode => sprintf('%04o', $stat[2] & 07777),
+        files => 0,
+        bytes => 0,
+        newest => 0,
+        running => $stat[4] != 0 && $running{ $stat[4] } ? 1 : 0
+    };
+    push @folders, $about;
+    return $about;
 }
+
 sub count {
-  my ($path, $about, @stat) = @_;
-  $files++;
-  $$about{files}++;
-  $$about{bytes} += $stat[7];
-  $$about{newest} = $stat[9] if $stat[9] > $$about{newest};
-  # Its size is a multiple of the page size: https://sqlite.org/fileformat.html
-  return unless -f _ && $stat[7] >= 512 && $stat[7] % 512 == 0;
-  open my $file, '<', $path or return;
-  my $head = '';
-  read $file, $head, 16;
-  row('sqlite', $path, $user{$stat[4]} // $stat[4], $stat[7], $stat[9]) if $head eq "SQLite format 3\0";
+    my ($path, $about, @stat) = @_;
+    $files++;
+    $$about{files}++;
+    $$about{bytes} += $stat[7];
+    $$about{newest} = $stat[9] if $stat[9] > $$about{newest};
+    # Its size is a multiple of the page size: https://sqlite.org/fileformat.html
+    return unless -f _ && $stat[7] >= 512 && $stat[7] % 512 == 0;
+    open my $file, '<', $path or return;
+    my $head = '';
+    read $file, $head, 16;
+    row('sqlite', $path, $user{ $stat[4] } // $stat[4], $stat[7], $stat[9]) if $head eq "SQLite format 3\0";
 }
+
 # A folder of another owner than the one around it is counted by itself.
 sub walk {
-  my ($folder, $about) = @_;
-  my @left = ([$folder, $about]);
-  while (my $next = pop @left) {
-    return if time > $end || @folders > 2000;
-    my ($path, $part) = @$next;
-    opendir my $in, $path or next;
-    for my $name (readdir $in) {
-      next if $name eq '.' || $name eq '..';
-      my @stat = lstat "$path/$name" or next;
-      if (!-d _) { count("$path/$name", $part, @stat); next }
-      next if $file_system{"$path/$name"};
-      push @left, ["$path/$name", $stat[4] == $$part{id} ? $part : part("$path/$name", @stat)];
+    my ($folder, $about) = @_;
+    my @left = ([$folder, $about]);
+    while (my $next = pop @left) {
+        return if time > $end || @folders > 2000;
+        my ($path, $part) = @$next;
+        opendir my $in, $path or next;
+        for my $name (readdir $in) {
+            next if $name eq '.' || $name eq '..';
+            my @stat = lstat "$path/$name" or next;
+            if (!-d _) { count("$path/$name", $part, @stat); next }
+            next if $file_system{"$path/$name"};
+            push @left, ["$path/$name", $stat[4] == $$part{id} ? $part : part("$path/$name", @stat)];
+        }
     }
-  }
 }

@@ -1,25 +1,32 @@
 # Versions of PHP with their modules, pools, and the settings that are not as in Debian.
 for my $folder (glob '/etc/php/*') {
-  my ($version) = $folder =~ m{/(\d[\d.]*)$} or next;
-  for my $way (grep { -d "$folder/$_" } qw(apache2 fpm cgi cli)) {
-    next unless -f "$folder/$way/php.ini";
-    my $active = $way eq 'fpm' ? (lines_of('systemctl', 'is-active', "php$version-fpm.service"))[0]
-      : $way eq 'apache2' && -e "/etc/apache2/mods-enabled/php$version.load" ? 'active' : '';
-    row('runs', $version, $way, $active);
-    for (glob "$folder/$way/conf.d/*.ini") { row('module', $version, $way, $1) if m{/(?:\d+-)?([^/]+)\.ini$} }
-    my $usual = settings($way eq 'cli' ? "/usr/lib/php/$version/php.ini-production.cli" : "/usr/lib/php/$version/php.ini-production");
-    my $own = settings("$folder/$way/php.ini");
-    next unless %$usual;
-    for (sort keys %$own) { row('setting', $version, $way, $_, $$own{$_}) if ($$usual{$_} // '') ne $$own{$_} }
-  }
-  for my $pool (glob "$folder/fpm/pool.d/*.conf") {
-    my $text = text_of($pool);
-    my ($name) = $text =~ /^\s*\[([^\]]+)\]/m;
-    my %set = $text =~ /^\s*(user|listen)\s*=\s*(\S+)/mg;
-    row('pool', $version, $name, $set{user}, $set{listen}) if defined $name;
-  }
+    my ($version) = $folder =~ m{/(\d[\d.]*)$} or next;
+    for my $way (grep { -d "$folder/$_" } qw(apache2 fpm cgi cli)) {
+        next unless -f "$folder/$way/php.ini";
+        my $active =
+              $way eq 'fpm' ? (lines_of('systemctl', 'is-active', "php$version-fpm.service"))[0]
+            : $way eq 'apache2' && -e "/etc/apache2/mods-enabled/php$version.load" ? 'active'
+            : '';
+        row('runs', $version, $way, $active);
+        for (glob "$folder/$way/conf.d/*.ini") { row('module', $version, $way, $1) if m{/(?:\d+-)?([^/]+)\.ini$} }
+        my $usual = settings(
+            $way eq 'cli'
+            ? "/usr/lib/php/$version/php.ini-production.cli"
+            : "/usr/lib/php/$version/php.ini-production"
+        );
+        my $own = settings("$folder/$way/php.ini");
+        next unless %$usual;
+        for (sort keys %$own) { row('setting', $version, $way, $_, $$own{$_}) if ($$usual{$_} // '') ne $$own{$_} }
+    }
+    for my $pool (glob "$folder/fpm/pool.d/*.conf") {
+        my $text = text_of($pool);
+        my ($name) = $text =~ /^\s*\[([^\]]+)\]/m;
+        my %set = $text =~ /^\s*(user|listen)\s*=\s*(\S+)/mg;
+        row('pool', $version, $name, $set{user}, $set{listen}) if defined $name;
+    }
 }
+
 sub settings {
-  my %set = text_of($_[0]) =~ /^\s*([A-Za-z][\w.]*)\s*=[ \t]*(.*?)\s*$/mg;
-  return \%set;
+    my %set = text_of($_[0]) =~ /^\s*([A-Za-z][\w.]*)\s*=[ \t]*(.*?)\s*$/mg;
+    return \%set;
 }

@@ -1,9 +1,13 @@
-# Exchanges this machine's own address for another one, while visitors and open connections go on: the former one stays beside it, free to move to another
-# machine. After a boot it is the same. Unless this is confirmed within two minutes, the machine undoes it.
-#   look | try | exchange | confirm | undo    $2 the address with its prefix, $3 the new one. `restore` is for the timer.
-# $exchange is this text, $keep that of address-at-boot.sh, and $boot_addresses that of boot-addresses.pl. The timer finds them in the folder.
+# Exchanges this machine's own address for another one, while visitors and open connections go on:
+# the former one stays beside it, free to move to another machine. After a boot it is the same.
+# Unless this is confirmed within two minutes, the machine undoes it.
+#   look | try | exchange | confirm | undo    $2 the address with its prefix, $3 the new one.
+#   restore                                   for the timer
+# $exchange is this text, $keep that of address-at-boot.sh, and $boot_addresses that of boot-addresses.pl.
+# The timer finds them in the folder.
 folder=/var/lib/own-address
-[ -n "$exchange" ] || { exchange=$(cat "$folder/exchange") keep=$(cat "$folder/keep") boot_addresses=$(cat "$folder/boot-addresses"); }
+[ -n "$exchange" ] ||
+  { exchange=$(cat "$folder/exchange") keep=$(cat "$folder/keep") boot_addresses=$(cat "$folder/boot-addresses"); }
 what=$1 old=${2%/*} prefix=${2#*/} new=${3%/*}
 timer=/etc/systemd/system/own-address-restore
 
@@ -16,24 +20,34 @@ IFS=$(printf '\t') read -r _ program entry <<END_OF_LOOK
 $(sh -c "$keep" keep look "$old/$prefix" "$nic")
 END_OF_LOOK
 
-# Prints the files in which people write the addresses of that interface. netplan makes those of systemd-networkd in /run.
+# ---- Where the address is configured ----
+# Prints the files in which people write the addresses of that interface.
+# netplan makes those of systemd-networkd in /run.
 files() {
   case $program in
     ifupdown) find /etc/network/interfaces /etc/network/interfaces.d -type f ! -name service-address 2>/dev/null ;;
     systemd-networkd)
       network=${entry%.d/*}
-      if [ -e "$network" ]; then find "$network" "$network.d" -type f ! -name service-address.conf 2>/dev/null; else find /etc/netplan -name '*.yaml' 2>/dev/null; fi ;;
+      if [ -e "$network" ]; then
+        find "$network" "$network.d" -type f ! -name service-address.conf 2>/dev/null
+      else
+        find /etc/netplan -name '*.yaml' 2>/dev/null
+      fi ;;
   esac
 }
 # Prints FILE:NUMBER:LINE for each line with the address $1, except comments.
-lines_with() { files | tr '\n' '\0' | xargs -0 -r grep -HnE "^([^#]*[^#0-9.])?$(printf %s "$1" | sed 's/\./\\./g')([^0-9.]|\$)"; }
+lines_with() {
+  files | tr '\n' '\0' | xargs -0 -r grep -HnE "^([^#]*[^#0-9.])?$(printf %s "$1" | sed 's/\./\\./g')([^0-9.]|\$)"
+}
 connection() { nmcli --get-values GENERAL.CON-UUID device show "$nic"; }
 of_connection() { nmcli --escape no --get-values "$1" connection show "$(connection)"; }
 
 look() {
-  printf 'interface\t%s\t%s\t%s\n' "$nic" "$program" "$(ip -o -4 address show to "$old" | grep -q ' dynamic ' && echo dynamic || echo static)"
+  printf 'interface\t%s\t%s\t%s\n' "$nic" "$program" \
+    "$(ip -o -4 address show to "$old" | grep -q ' dynamic ' && echo dynamic || echo static)"
   lines_with "$old" | sed 's/^\([^:]*\):[0-9]*:[[:space:]]*/line\t\1\t/'
-  [ "$program" != NetworkManager ] || printf 'line\t%s\taddresses: %s\nmethod\t%s\n' "$entry" "$(of_connection ipv4.addresses)" "$(of_connection ipv4.method)"
+  [ "$program" != NetworkManager ] || printf 'line\t%s\taddresses: %s\nmethod\t%s\n' \
+    "$entry" "$(of_connection ipv4.addresses)" "$(of_connection ipv4.method)"
   files | tr '\n' '\0' | xargs -0 -r grep -ls 'cloud-init' | while read -r file; do
     grep -qrs '^network:.*disabled' /etc/cloud/cloud.cfg.d || printf 'generated\t%s\n' "$file"
   done
@@ -46,12 +60,15 @@ look() {
   fi
 }
 
+# ---- Changing the address ----
 # Writes $2 in place of $1 as the machine's own address.
 configure() {
   if [ "$program" = NetworkManager ]; then
     addresses=$(of_connection ipv4.addresses)
     case "$addresses, " in
-      *"$1/$prefix, "*) nmcli connection modify "$(connection)" ipv4.addresses "$(printf '%s, ' "$addresses" | sed "s|$1/$prefix, |$2/$prefix, |; s/, \$//")" || return ;;
+      *"$1/$prefix, "*)
+        nmcli connection modify "$(connection)" ipv4.addresses \
+          "$(printf '%s, ' "$addresses" | sed "s|$1/$prefix, |$2/$prefix, |; s/, \$//")" || return ;;
     esac
     return 0
   fi
@@ -60,17 +77,22 @@ configure() {
   done
 }
 
-# The names of this machine lead to $2 instead of $1, because another machine may have that. Its sites keep their address.
+# The names of this machine lead to $2 instead of $1, because another machine may have that.
+# Its sites keep their address.
 name_self() {
   host=$(uname -n)
   awk -v from="$1" -v to="$2" -v host="${host%%.*}" '
-    $1 == from { own = 1; for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i != host && index($i, host ".") != 1) own = 0; if (own) sub(/^[^ \t]+/, to) }
+    $1 == from {
+      own = 1
+      for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i != host && index($i, host ".") != 1) own = 0
+      if (own) sub(/^[^ \t]+/, to)
+    }
     { print }' /etc/hosts >"$folder/hosts" && { cmp -s "$folder/hosts" /etc/hosts || cat "$folder/hosts" >/etc/hosts; }
   rm -f "$folder/hosts"
 }
 
-# $1 becomes the machine's own address, and $2 one beside it. The interface has both at every moment, so that open connections stay: one program, because the
-# kernel may remove the other addresses of a network with the first one.
+# $1 becomes the machine's own address, and $2 one beside it. The interface has both at every moment, so that open
+# connections stay: one program, because the kernel may remove the other addresses of a network with the first one.
 exchange() {
   ip -force -batch - 2>/dev/null <<END_OF_BATCH
 address replace $2/32 dev $nic
@@ -79,7 +101,8 @@ address replace $1/$prefix brd + dev $nic
 address delete $1/32 dev $nic
 END_OF_BATCH
   # Connections of this machine begin at its own address, also where a route names the other one.
-  ip -4 route show table all | grep " src $2\( \|\$\)" | grep -v ' table local ' | sed "s/ src $2/ src $1/; s/ linkdown//" | while read -r route; do
+  ip -4 route show table all | grep " src $2\( \|\$\)" | grep -v ' table local ' |
+    sed "s/ src $2/ src $1/; s/ linkdown//" | while read -r route; do
     # shellcheck disable=SC2086 # words of ip(8)
     ip route replace $route
   done
@@ -94,6 +117,7 @@ tell() {
   esac
 }
 
+# ---- The timer that restores the former address ----
 # Without this timer, nothing is changed.
 arm() {
   mkdir -p "$folder" &&
@@ -101,8 +125,10 @@ arm() {
     printf '%s\n' "$keep" >"$folder/keep" &&
     printf '%s\n' "$boot_addresses" >"$folder/boot-addresses" &&
     echo "$old $prefix $new $nic" >"$folder/addresses" &&
-    printf '[Unit]\nDescription=Gives this machine its former address back\n[Service]\nType=oneshot\nExecStart=/bin/sh %s/exchange restore\n' "$folder" >"$timer.service" &&
-    printf '[Unit]\nDescription=Waits for the new address to be confirmed\n[Timer]\nOnActiveSec=120\nAccuracySec=1s\n[Install]\nWantedBy=timers.target\n' >"$timer.timer" &&
+    printf '%s\n' '[Unit]' 'Description=Gives this machine its former address back' \
+      '[Service]' Type=oneshot "ExecStart=/bin/sh $folder/exchange restore" >"$timer.service" &&
+    printf '%s\n' '[Unit]' 'Description=Waits for the new address to be confirmed' \
+      '[Timer]' OnActiveSec=120 AccuracySec=1s '[Install]' WantedBy=timers.target >"$timer.timer" &&
     : >"$folder/armed" &&
     sync -f "$folder/armed" &&
     systemctl daemon-reload &&
@@ -129,6 +155,7 @@ back() {
   return $code
 }
 
+# ---- The commands ----
 case $what in
   look) look ;;
   # It does no harm beside the present one.
@@ -136,16 +163,19 @@ case $what in
   forget) [ -e "$folder/addresses" ] || ip address delete "$new/$prefix" dev "$nic" ;;
   exchange)
     arm || exit
-    configure "$old" "$new" && name_self "$old" "$new" && exchange "$new" "$old" && sh -c "$keep" keep keep "$old/$prefix" "$nic" && tell && exchange "$new" "$old" ;;
+    configure "$old" "$new" && name_self "$old" "$new" && exchange "$new" "$old" &&
+      sh -c "$keep" keep keep "$old/$prefix" "$nic" && tell && exchange "$new" "$old" ;;
   confirm)
-    mv "$folder/armed" "$folder/confirmed" 2>/dev/null || [ -e "$folder/confirmed" ] || { echo 'the machine has already taken its former address back' >&2; exit 1; }
+    mv "$folder/armed" "$folder/confirmed" 2>/dev/null || [ -e "$folder/confirmed" ] ||
+      { echo 'the machine has already taken its former address back' >&2; exit 1; }
     disarm ;;
   restore)
     mv "$folder/armed" "$folder/restoring" 2>/dev/null || [ -e "$folder/restoring" ] || exit 0
     back && rm -rf "$folder"
     disarm ;;
   undo)
-    [ ! -e /etc/corosync/authkey ] || { echo 'it is a member of a cluster: end that first, by relais leave' >&2; exit 3; }
+    [ ! -e /etc/corosync/authkey ] ||
+      { echo 'it is a member of a cluster: end that first, by relais leave' >&2; exit 3; }
     [ -n "$(ip -o -4 address show to "$old")" ] || { echo "another machine has $old now" >&2; exit 3; }
     back && rm -rf "$folder" ;;
 esac

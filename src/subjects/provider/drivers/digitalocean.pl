@@ -56,7 +56,9 @@ sub finish {
 sub take {
     my ($self, $ip, $server) = @_;
     my $kind = reserved($ip);
-    my $is_assigned = eval { finish(main::call(POST => "/$kind/$ip/actions", { type => 'assign', droplet_id => 0 + $server })->{action}) };
+    my $is_assigned = eval {
+        finish(main::call(POST => "/$kind/$ip/actions", { type => 'assign', droplet_id => 0 + $server })->{action});
+    };
     return $is_assigned if defined $is_assigned;
     my $error = $@;
     # A droplet refuses a second reserved IP, also if it is the same one.
@@ -64,7 +66,15 @@ sub take {
     return 1;
 }
 
-sub state { my (undef, $server) = @_; return main::call(GET => "/droplets/$server")->{droplet}{status} eq 'off' ? 'off' : 'on' }
-sub switch { my (undef, $server, $to) = @_; 1 while !finish(main::call(POST => "/droplets/$server/actions", { type => "power_$to" })->{action}); return }
+sub state {
+    my (undef, $server) = @_;
+    return main::call(GET => "/droplets/$server")->{droplet}{status} eq 'off' ? 'off' : 'on';
+}
+
+sub switch {
+    my (undef, $server, $to) = @_;
+    1 while !finish(main::call(POST => "/droplets/$server/actions", { type => "power_$to" })->{action});
+    return;
+}
 
 1;

@@ -17,7 +17,8 @@ sub seconds_after_refusal { return 600 }
 
 sub encode {
     my (undef, $data) = @_;
-    my $form = join '&', map { my $value = $data->{$_}; $value =~ s/([^\w.-])/sprintf '%%%02X', ord $1/ge; "$_=$value" } sort keys %$data;
+    my $form = join '&', map { my $value = $data->{$_}; $value =~ s/([^\w.-])/sprintf '%%%02X', ord $1/ge; "$_=$value" }
+        sort keys %$data;
     return ($form, 'application/x-www-form-urlencoded');
 }
 
@@ -25,8 +26,8 @@ sub encode {
 sub interfaces {
     return map {
         my $server = $_->{server};
-        map { { server => $server->{server_ip}, ip => $_ } }
-            $server->{server_ip}, @{ $server->{ip} // [] }, map { "$_->{ip}/$_->{mask}" } @{ $server->{subnet} // [] };
+        map { { server => $server->{server_ip}, ip => $_ } } $server->{server_ip}, @{ $server->{ip} // [] },
+            map { "$_->{ip}/$_->{mask}" } @{ $server->{subnet} // [] };
     } @{ main::call(GET => '/server') };
 }
 
@@ -34,7 +35,8 @@ sub interfaces {
 sub failover {
     my ($ip) = @_;
     return main::call(GET => "/failover/$ip")->{failover} if $ip !~ /:/;
-    my ($found) = grep { main::is_in($ip, "$_->{ip}/64") } grep { $_->{ip} =~ /:/ } map { $_->{failover} } @{ main::call(GET => '/failover') };
+    my ($found) = grep { main::is_in($ip, "$_->{ip}/64") }
+        grep { $_->{ip} =~ /:/ } map { $_->{failover} } @{ main::call(GET => '/failover') };
     return $found // main::stop(1, "there is no failover IP $ip");
 }
 
@@ -51,7 +53,10 @@ sub take {
 sub reset_of { my ($server) = @_; return main::call(GET => "/reset/$server")->{reset} }
 
 # Some models do not report it.
-sub state { my (undef, $server) = @_; return (reset_of($server)->{operating_status} // '') eq 'shut off' ? 'off' : 'on' }
+sub state {
+    my (undef, $server) = @_;
+    return (reset_of($server)->{operating_status} // '') eq 'shut off' ? 'off' : 'on';
+}
 
 # A server without a long press of its power button is reset: nothing that ran there runs on.
 sub switch {

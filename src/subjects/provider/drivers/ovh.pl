@@ -5,8 +5,12 @@ use warnings;
 use Digest::SHA qw(sha1_hex);
 use Time::Local qw(timegm);
 
+# ---- Requests to the API ----
 sub title { return 'OVHcloud' }
-sub url { my (undef, $login) = @_; return $login->{region} eq 'us' ? 'https://api.us.ovhcloud.com/1.0' : "https://$login->{region}.api.ovh.com/1.0" }
+sub url {
+    my (undef, $login) = @_;
+    return $login->{region} eq 'us' ? 'https://api.us.ovhcloud.com/1.0' : "https://$login->{region}.api.ovh.com/1.0";
+}
 
 # Each request is signed with the provider's time, because the clock of this node may be wrong after a power cut.
 my $ahead;
@@ -25,19 +29,27 @@ sub login {
     return join '', map { main::option(header => "X-Ovh-$_: $headers{$_}") } sort keys %headers;
 }
 
-# When the login expires, in seconds since 1970; 0 for one that does not. A validity has to be chosen with each consumer key, and is a day by default.
+# When the login expires, in seconds since 1970; 0 for one that does not.
+# A validity has to be chosen with each consumer key, and is a day by default.
 sub login_end {
-    my ($year, $month, $day, $hour, $minute, $second, $sign, $hours, $minutes) = (main::call(GET => '/auth/currentCredential')->{expiration} // '')
-        =~ /^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:\.\d+)?(?:([+-])(\d\d):?(\d\d)|Z)$/ or return 0;
-    return timegm($second, $minute, $hour, $day, $month - 1, $year) - ($sign ? "${sign}1" * ($hours * 3600 + $minutes * 60) : 0);
+    my ($year, $month, $day, $hour, $minute, $second, $sign, $hours, $minutes) =
+        (main::call(GET => '/auth/currentCredential')->{expiration} // '') =~
+        /^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:\.\d+)?(?:([+-])(\d\d):?(\d\d)|Z)$/
+        or return 0;
+    return timegm($second, $minute, $hour, $day, $month - 1, $year) -
+        ($sign ? "${sign}1" * ($hours * 3600 + $minutes * 60) : 0);
 }
 
 sub error { my (undef, $answer) = @_; return ref $answer eq 'HASH' ? @{$answer}{qw(errorCode message)} : () }
-# A task for this address or server is running. A refusal to stop may also mean that the server is off: the caller looks.
+# A task for this address or server is running.
+# A refusal to stop may also mean that the server is off: the caller looks.
 sub is_busy { my (undef, $status, undef, undef, $path) = @_; return $status == 409 && $path !~ m{/stop$} }
 
-# The service to which an address is routed. So a server is found by its own address, and the holder by the one that moves.
+# The service to which an address is routed.
+# So a server is found by its own address, and the holder by the one that moves.
 my %blocks;
+
+# ---- The address ----
 sub service_of {
     my ($ip) = @_;
     $blocks{$ip} //= (grep { main::is_in($ip, $_) } @{ main::call(GET => "/ip?ip=$ip") })[0] // return;
@@ -50,6 +62,7 @@ sub interfaces {
     my (undef, @addresses) = @_;
     return map { my $service = service_of($_); $service ? { server => $service, ip => $_ } : () } @addresses;
 }
+
 sub holder { my (undef, $ip) = @_; return service_of($ip) }
 
 sub finish {
@@ -65,14 +78,19 @@ sub finish {
 
 sub take {
     my (undef, $ip, $server) = @_;
-    my $block = ($blocks{$ip} // (service_of($ip), $blocks{$ip})[-1] // main::stop(1, "there is no address $ip")) =~ s{/}{%2F}r;
+    my $block =
+        ($blocks{$ip} // (service_of($ip), $blocks{$ip})[-1] // main::stop(1, "there is no address $ip")) =~ s{/}{%2F}r;
     finish("/ip/$block/task", main::call(POST => "/ip/$block/move", { to => $server }), 'status');
     return;
 }
 
+# ---- Power ----
 sub is_vps { my ($server) = @_; return $server =~ /^vps/ }
 # Dedicated servers do not report it.
-sub state { my (undef, $server) = @_; return is_vps($server) && main::call(GET => "/vps/$server")->{state} eq 'stopped' ? 'off' : 'on' }
+sub state {
+    my (undef, $server) = @_;
+    return is_vps($server) && main::call(GET => "/vps/$server")->{state} eq 'stopped' ? 'off' : 'on';
+}
 
 # A dedicated server is reset: nothing that ran there runs on.
 sub switch {
@@ -82,7 +100,8 @@ sub switch {
         main::await_state($server, $to);
         return;
     }
-    finish("/dedicated/server/$server/task", main::call(POST => "/dedicated/server/$server/reboot"), 'status') if $to eq 'off';
+    finish("/dedicated/server/$server/task", main::call(POST => "/dedicated/server/$server/reboot"), 'status')
+        if $to eq 'off';
     return;
 }
 
