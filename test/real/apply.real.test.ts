@@ -7,6 +7,7 @@ import { runOn } from '../../src/extras/lab/log-in.ts';
 import { clusterXmlAnswer } from '../../src/facts/cib.ts';
 import { clusterView } from '../../src/work/status/queries/cluster-view.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
+import { adminOf } from './admin.ts';
 import { visit } from './ask-page.ts';
 import { nodeState } from './node-state.ts';
 import { runRelais } from './run-relais.ts';
@@ -17,10 +18,9 @@ const impossible = await realHostsImpossible();
 describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('relais apply on Debian %s', (debian) => {
   const { lab } = labForTests({ name: 'apply', debian, nodes: ['one', 'two'] });
   let project: Project;
+  const { run, tryOn } = adminOf(lab, () => project.folder);
   const relaisYaml = (): string => path.join(project.folder, 'relais.yaml');
   let yaml: string;
-  const onNode = async (host: string, script: string): Promise<string> =>
-    (await runOn(lab(), host, ['sh', '-c', script])).stdout.trim();
 
   const lineOf = (words: string): number =>
     readFileSync(relaisYaml(), 'utf8')
@@ -45,12 +45,12 @@ describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('relais ap
   it('lets Pacemaker check the CIB before anything is started with it, and names the line', async () => {
     const twice = '        - { interval: 10s }\n        - { interval: 10s, id: db-again }\n';
     withMore(`  db:\n    agent: ocf:pacemaker:Dummy\n    operations:\n      monitor:\n${twice}`);
-    const { exitCode, stderr } = await runRelais(project.folder, ['apply', '--output', 'plain']);
+    const { exitCode, stderr } = await run('apply', '--output', 'plain');
     expect(exitCode).toBe(1);
     expect(stderr).toMatch(/relais\.yaml:\d+:11: \[\w+\] error\[apply\/refused-by-pacemaker\]/);
     expect(stderr).toContain(`relais.yaml:${lineOf('db-again')}: Operation db-again is duplicate`);
     for (const host of ['one', 'two']) {
-      expect(await onNode(host, 'ls /var/lib/pacemaker/cib; systemctl is-active corosync pacemaker')).toBe(
+      expect(await tryOn(host, 'ls /var/lib/pacemaker/cib; systemctl is-active corosync pacemaker')).toBe(
         'inactive\ninactive',
       );
     }
@@ -58,7 +58,7 @@ describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('relais ap
   });
 
   it('makes two bare hosts a cluster whose page answers at the address', async () => {
-    const { exitCode, stderr } = await runRelais(project.folder, ['apply', '--output', 'plain']);
+    const { exitCode, stderr } = await run('apply', '--output', 'plain');
     expect(exitCode, stderr).toBe(0);
     const answer = await visit(project.ip);
     expect(answer).toMatchObject({ kind: 'answered', status: 200, node: 'one', bytes: project.page.length });
@@ -67,7 +67,7 @@ describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('relais ap
   it('orders nothing in a circle: where the nodes change places, Pacemaker finds a way', async () => {
     const standby = (host: string, value: string): string =>
       `crm_attribute --type nodes --node ${host} --name standby --update ${value}`;
-    const said = await onNode(
+    const said = await tryOn(
       'one',
       `export CIB_file=/tmp/places.xml; env -u CIB_file cibadmin --query >$CIB_file
        ${standby('two', 'on')}; crm_simulate --simulate --xml-file $CIB_file --save-output $CIB_file >/dev/null
@@ -80,31 +80,31 @@ describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('relais ap
 
   it('never let the one-node cluster of the packages start', async () => {
     for (const host of ['one', 'two']) {
-      expect(await onNode(host, 'grep -c . /var/lib/pacemaker/cib/cib.xml')).not.toBe('0');
+      expect(await tryOn(host, 'grep -c . /var/lib/pacemaker/cib/cib.xml')).not.toBe('0');
       expect(
-        await onNode(host, 'journalctl -q -u corosync -o cat | grep -c "Corosync Cluster Engine.*starting up"'),
+        await tryOn(host, 'journalctl -q -u corosync -o cat | grep -c "Corosync Cluster Engine.*starting up"'),
       ).toBe('1');
-      expect(await onNode(host, 'cibadmin --query | grep -c node1; :')).toBe('0');
+      expect(await tryOn(host, 'cibadmin --query | grep -c node1; :')).toBe('0');
     }
   });
 
   it('writes what this Pacemaker knows, by its names, and says what it does not know', async () => {
     const properties = (names: readonly string[]) => names.map((line) => `  ${line}\n`).join('');
     withMore(`properties:\n${properties(['fencing-timeout: 70s', 'node-pending-timeout: 2h'])}`);
-    const { exitCode, stderr } = await runRelais(project.folder, ['apply', '--yes', '--output', 'plain']);
+    const { exitCode, stderr } = await run('apply', '--yes', '--output', 'plain');
     expect(exitCode, stderr).toBe(0);
     const isTooNew = stderr.includes(
       `relais.yaml:${lineOf('node-pending')}:3: warning[cib/property-too-new]: Pacemaker 2.1.5`,
     );
     expect(isTooNew).toBe(debian === '12');
-    expect(await onNode('one', 'cibadmin --query --scope crm_config')).toContain('name="stonith-timeout" value="70s"');
+    expect(await tryOn('one', 'cibadmin --query --scope crm_config')).toContain('name="stonith-timeout" value="70s"');
     withMore(`properties:\n${properties(['stonith-timeout: 70s', 'node-pending-timeout: 2h'])}`);
-    expect((await runRelais(project.folder, ['plan', '--detailed-exitcode'])).exitCode).toBe(0);
+    expect((await run('plan', '--detailed-exitcode')).exitCode).toBe(0);
 
     // What came to be stays in the file.
     yaml = readFileSync(relaisYaml(), 'utf8');
     withMore('templates:\n  job: { agent: upstart:job }\n');
-    const job = await runRelais(project.folder, ['plan']);
+    const job = await run('plan');
     expect(job.stderr.includes(`relais.yaml:${lineOf('upstart')}:3: error[cib/gone-in-3.0]`)).toBe(debian === '13');
     withMore('');
   });
@@ -112,7 +112,7 @@ describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('relais ap
   it('gives every node the same key, which root alone may read', async () => {
     const keys = await Promise.all(
       ['one', 'two'].map((host) =>
-        onNode(host, 'stat -c "%a %U" /etc/corosync/authkey; sha256sum < /etc/corosync/authkey'),
+        tryOn(host, 'stat -c "%a %U" /etc/corosync/authkey; sha256sum < /etc/corosync/authkey'),
       ),
     );
     expect(keys[0]).toMatch(/^400 root\n/);
@@ -120,7 +120,7 @@ describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('relais ap
   });
 
   it('gave a resource that states no operations those that its agent advises', async () => {
-    const operations = await onNode('one', 'cibadmin --query --xpath "//primitive[@id=\'files\']/operations"');
+    const operations = await tryOn('one', 'cibadmin --query --xpath "//primitive[@id=\'files\']/operations"');
     expect(operations).toContain('name="stop" interval="0s" timeout="15s"');
     expect(operations).toContain('name="monitor" interval="60s" timeout="15s"');
   });
@@ -152,22 +152,22 @@ describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('relais ap
 
   it('changes nothing the second time, and says so', async () => {
     const before = await nodeState(lab(), 'one');
-    const epoch = await onNode('one', 'cibadmin --query | head -n 1 | grep -o " epoch=.[0-9]*"');
-    const { exitCode, stderr } = await runRelais(project.folder, ['apply', '--output', 'plain']);
+    const epoch = await tryOn('one', 'cibadmin --query | head -n 1 | grep -o " epoch=.[0-9]*"');
+    const { exitCode, stderr } = await run('apply', '--output', 'plain');
     expect(exitCode).toBe(0);
     expect(stderr).toContain('nothing to change');
-    expect(await onNode('one', 'cibadmin --query | head -n 1 | grep -o " epoch=.[0-9]*"')).toBe(epoch);
+    expect(await tryOn('one', 'cibadmin --query | head -n 1 | grep -o " epoch=.[0-9]*"')).toBe(epoch);
     expect(await nodeState(lab(), 'one')).toBe(before);
   });
 
   it('asks every host once to find that nothing is to be changed, and how the services are', async () => {
-    const { stdout } = await runRelais(project.folder, ['apply', '--output', 'json']);
+    const { stdout } = await run('apply', '--output', 'json');
     expect(JSON.parse(stdout)).toMatchObject({
       outcome: 'unchanged',
       verdict: 'green',
       roundTrips: { one: 1, two: 1 },
     });
-    const plan = await runRelais(project.folder, ['plan', '--output', 'json']);
+    const plan = await run('plan', '--output', 'json');
     // An older Pacemaker has more to be warned of.
     const unfenced: unknown = expect.objectContaining({ severity: 'warning', code: 'config/no-fencing' });
     expect(JSON.parse(plan.stdout)).toMatchObject({ differences: [], diagnostics: expect.arrayContaining([unfenced]) });
@@ -198,65 +198,65 @@ describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('relais ap
     };
     await servedBy('one');
     const broken = '/etc/apache2/conf-enabled/broken.conf';
-    await onNode('one', `echo 'Redirect 500 /' > ${broken}; apache2ctl graceful`);
+    await tryOn('one', `echo 'Redirect 500 /' > ${broken}; apache2ctl graceful`);
     await servedBy('two');
-    const status = await runRelais(project.folder, ['status']);
+    const status = await run('status');
     expect(status.stdout).toContain('Apache runs on one, but does not answer as expected');
-    await onNode('one', `rm ${broken}; apache2ctl graceful`);
+    await tryOn('one', `rm ${broken}; apache2ctl graceful`);
     await servedBy('one');
-    await onNode('one', 'crm_resource --cleanup >/dev/null 2>&1; crm_resource --wait --timeout 30s');
+    await tryOn('one', 'crm_resource --cleanup >/dev/null 2>&1; crm_resource --wait --timeout 30s');
   });
 
   it('has Apache write to the new log once logrotate has turned it, and not of its own health', async () => {
-    await onNode('one', 'command -v logrotate >/dev/null || apt-get install -qq logrotate >/dev/null 2>&1');
+    await tryOn('one', 'command -v logrotate >/dev/null || apt-get install -qq logrotate >/dev/null 2>&1');
     const log = '/var/log/apache2/inform.test-access.log';
     for (const turn of ['first', 'second']) {
-      await onNode('one', 'logrotate --force /etc/logrotate.d/apache2; sleep 0.5');
+      await tryOn('one', 'logrotate --force /etc/logrotate.d/apache2; sleep 0.5');
       expect(await visit(project.ip), turn).toMatchObject({ status: 200, node: 'one' });
-      const lines = (await onNode('one', `cat ${log}`)).split('\n');
+      const lines = (await tryOn('one', `cat ${log}`)).split('\n');
       expect(lines, turn).toHaveLength(1);
     }
   });
 
   it('shows what was changed by hand, and mends it', async () => {
-    await onNode('two', 'echo "# by hand" >> /etc/apache2/sites-available/relais-inform.test.conf');
-    expect((await runRelais(project.folder, ['status'])).stdout).toContain(
+    await tryOn('two', 'echo "# by hand" >> /etc/apache2/sites-available/relais-inform.test.conf');
+    expect((await run('status')).stdout).toContain(
       'Changed on two since the last finished apply: /etc/apache2/sites-available/relais-inform.test.conf.',
     );
-    await onNode('two', 'echo oops > /srv/relais/inform.test/current/index.html; systemctl -q disable pacemaker');
-    await onNode('one', 'crm_attribute --name dc-deadtime --update 7s');
-    expect((await runRelais(project.folder, ['status'])).stdout).toContain(
+    await tryOn('two', 'echo oops > /srv/relais/inform.test/current/index.html; systemctl -q disable pacemaker');
+    await tryOn('one', 'crm_attribute --name dc-deadtime --update 7s');
+    expect((await run('status')).stdout).toContain(
       'Changed in the CIB since the last finished apply: property dc-deadtime.',
     );
-    const { stdout } = await runRelais(project.folder, ['plan', '--detailed-exitcode', '--verbose']);
+    const { stdout } = await run('plan', '--detailed-exitcode', '--verbose');
     expect(stdout).toContain('-# by hand');
     expect(stdout).toContain('changed by hand on the node');
     expect(stdout).toContain('-    dc-deadtime = 7s');
     expect(stdout).toContain('enable pacemaker.service');
-    const { exitCode, stderr } = await runRelais(project.folder, ['apply', '--output', 'plain']);
+    const { exitCode, stderr } = await run('apply', '--output', 'plain');
     expect(exitCode, stderr).toBe(0);
-    expect((await runRelais(project.folder, ['plan', '--detailed-exitcode'])).exitCode).toBe(0);
-    expect((await runRelais(project.folder, ['status'])).stdout).not.toContain('since the last finished apply');
-    expect(await onNode('two', 'cat /srv/relais/inform.test/current/index.html')).toContain('It is here.');
+    expect((await run('plan', '--detailed-exitcode')).exitCode).toBe(0);
+    expect((await run('status')).stdout).not.toContain('since the last finished apply');
+    expect(await tryOn('two', 'cat /srv/relais/inform.test/current/index.html')).toContain('It is here.');
   });
 
   it('is not done while nobody serves, run again or not, and names the hand that keeps Pacemaker from it', async () => {
     const standby = (how: string): string => `for node in one two; do crm_standby --node $node ${how}; done`;
     const settled = 'crm_resource --wait --timeout 60';
-    await onNode('one', `${standby('--update on')}; ${settled}`);
-    await onNode('one', `crm_attribute --name maintenance-mode --update true; ${standby('--delete')}; ${settled}`);
+    await tryOn('one', `${standby('--update on')}; ${settled}`);
+    await tryOn('one', `crm_attribute --name maintenance-mode --update true; ${standby('--delete')}; ${settled}`);
     writeFileSync(relaisYaml(), yaml.replace(/^failover: .*/m, 'failover: patient'));
     for (const turn of [1, 2]) {
-      const { exitCode, stderr } = await runRelais(project.folder, ['apply', '--yes', '--output', 'plain']);
+      const { exitCode, stderr } = await run('apply', '--yes', '--output', 'plain');
       expect(exitCode, stderr).toBe(1);
       expect(stderr).toContain('because the cluster is in maintenance mode');
       expect(stderr).toContain('relais maintenance off');
       expect(stderr, `apply ${turn}`).not.toContain(': applied, ');
     }
-    expect((await runRelais(project.folder, ['status'])).stdout).toContain('RED');
-    await onNode('one', `crm_attribute --name maintenance-mode --delete; ${settled}`);
+    expect((await run('status')).stdout).toContain('RED');
+    await tryOn('one', `crm_attribute --name maintenance-mode --delete; ${settled}`);
     writeFileSync(relaisYaml(), yaml);
-    const { exitCode, stderr } = await runRelais(project.folder, ['apply', '--yes', '--output', 'plain']);
+    const { exitCode, stderr } = await run('apply', '--yes', '--output', 'plain');
     expect(exitCode, stderr).toBe(0);
     expect(await visit(project.ip)).toMatchObject({ kind: 'answered', status: 200, node: 'one' });
   });

@@ -6,10 +6,9 @@ import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { heal, isolate } from '../../src/extras/lab/cut-cable.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
-import type { ClusterStatus } from '../../src/work/status/cluster-status.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
+import { adminOf } from './admin.ts';
 import { cutOff } from './cut-off.ts';
-import { runRelais } from './run-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 import { longestGapMs } from './watch-page.ts';
 
@@ -19,6 +18,7 @@ const nodes = ['one', 'two'] as const;
 describe.skipIf(impossible !== undefined)('an arbiter', () => {
   const { lab } = labForTests({ name: 'arbiter', nodes: [...nodes, 'arbiter'], hosts: 'furnished' });
   let project: Project;
+  const { run, status } = adminOf(lab, () => project.folder);
   let without: string;
   let arbiter: string;
 
@@ -34,13 +34,8 @@ describe.skipIf(impossible !== undefined)('an arbiter', () => {
     );
   const applied = async (text: string): Promise<void> => {
     writeFileSync(path.join(project.folder, 'relais.yaml'), text);
-    const { exitCode, stderr } = await runRelais(project.folder, ['apply', '--yes', '--output', 'plain']);
+    const { exitCode, stderr } = await run('apply', '--yes', '--output', 'plain');
     expect(exitCode, stderr).toBe(0);
-  };
-  const status = async (): Promise<ClusterStatus> => {
-    const { stdout, stderr } = await runRelais(project.folder, ['status', '--output', 'json']);
-    expect(stdout, stderr).not.toBe('');
-    return JSON.parse(stdout) as ClusterStatus;
   };
   const findings = async (): Promise<readonly string[]> => (await status()).findings.map(({ code }) => code);
   const patiently = { timeout: 90_000, interval: 500 };
@@ -65,13 +60,13 @@ describe.skipIf(impossible !== undefined)('an arbiter', () => {
       await votes(3);
       await applied(without);
       await votes(2);
-      expect((await runRelais(project.folder, ['rollback', '--yes'])).exitCode).toBe(0);
+      expect((await run('rollback', '--yes')).exitCode).toBe(0);
       await votes(3);
     });
     process.stderr.write(`arbiter added, taken away, added: longest gap ${Math.round(gapMs)} ms\n`);
     expect(gapMs).toBeLessThan(3000);
     writeFileSync(path.join(project.folder, 'relais.yaml'), `arbiter: ${arbiter}\n${without}`);
-    expect((await runRelais(project.folder, ['plan', '--detailed-exitcode'])).exitCode).toBe(0);
+    expect((await run('plan', '--detailed-exitcode')).exitCode).toBe(0);
   });
 
   it('that an apply was cut off from is there after the next one', async () => {
@@ -86,7 +81,7 @@ describe.skipIf(impossible !== undefined)('an arbiter', () => {
   it.each(nodes)('has %s go on where it serves, and the two lose each other', async (holder) => {
     await vi.waitFor(async () => expect((await status()).verdict).toBe('green'), patiently);
     if (!(await holders()).includes(holder)) {
-      const { exitCode, stderr } = await runRelais(project.folder, ['move', 'web', holder, '--yes']);
+      const { exitCode, stderr } = await run('move', 'web', holder, '--yes');
       expect(exitCode, stderr).toBe(0);
     }
     await isolate(lab(), 'one');
@@ -103,7 +98,7 @@ describe.skipIf(impossible !== undefined)('an arbiter', () => {
     await powerOff(lab(), 'arbiter');
     await vi.waitFor(async () => expect(await findings()).toEqual(['status/arbiter-silent']), patiently);
     expect(await holders()).toHaveLength(1);
-    const { exitCode, stderr } = await runRelais(project.folder, ['apply', '--yes', '--output', 'plain']);
+    const { exitCode, stderr } = await run('apply', '--yes', '--output', 'plain');
     expect([exitCode, stderr]).toEqual([0, expect.stringContaining("arbiter can't be reached by ssh")]);
     await powerOn(lab(), 'arbiter');
     await votes(3);

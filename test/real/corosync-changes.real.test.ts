@@ -3,8 +3,8 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
-import { runOn } from '../../src/extras/lab/log-in.ts';
 import { labForTests, networksForTests } from '../support/lab-for-tests.ts';
+import { adminOf } from './admin.ts';
 import { runRelais } from './run-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 import { longestGapMs } from './watch-page.ts';
@@ -23,9 +23,8 @@ describe.skipIf(impossible !== undefined)('what Corosync goes by, changed under 
     hosts: 'furnished',
   });
   let project: Project;
+  const { run, tryOn } = adminOf(lab, () => project.folder);
   let yaml: string;
-  const onNode = async (host: string, script: string): Promise<string> =>
-    (await runOn(lab(), host, ['sh', '-c', script])).stdout.trim();
   /** @param links of each node. */
   const write = (links: (name: (typeof names)[number]) => readonly string[]): void => {
     const text = names.reduce(
@@ -39,7 +38,7 @@ describe.skipIf(impossible !== undefined)('what Corosync goes by, changed under 
     writeFileSync(path.join(project.folder, 'relais.yaml'), text);
   };
   const relais = async (...words: readonly string[]): Promise<void> => {
-    const { exitCode, stderr } = await runRelais(project.folder, [...words, '--output', 'plain']);
+    const { exitCode, stderr } = await run(...words, '--output', 'plain');
     expect(exitCode, stderr).toBe(0);
   };
   const measured = async (what: string, work: () => Promise<void>): Promise<void> => {
@@ -47,9 +46,9 @@ describe.skipIf(impossible !== undefined)('what Corosync goes by, changed under 
     process.stderr.write(`${what}: longest gap ${Math.round(gapMs)} ms\n`);
     expect(gapMs).toBeLessThan(3000);
   };
-  const links = (host: string): Promise<string> => onNode(host, 'corosync-cfgtool -s');
+  const links = (host: string): Promise<string> => tryOn(host, 'corosync-cfgtool -s');
   const isEmpty = async (): Promise<void> => {
-    expect((await runRelais(project.folder, ['plan', '--detailed-exitcode'])).exitCode).toBe(0);
+    expect((await run('plan', '--detailed-exitcode')).exitCode).toBe(0);
   };
 
   beforeAll(async () => {
@@ -60,24 +59,24 @@ describe.skipIf(impossible !== undefined)('what Corosync goes by, changed under 
   afterAll(() => rmSync(project.folder, { recursive: true }));
 
   it('gets a second link, which is connected, without a restart', async () => {
-    const pid = await onNode('one', 'pidof corosync');
+    const pid = await tryOn('one', 'pidof corosync');
     write((name) => [first[name], second[name]]);
     await measured('a second link', () => relais('apply', '--yes'));
     const said = await links('one');
     expect(said).toContain(second.one);
     expect(said.match(/: +connected$|\tconnected$/gm)).toHaveLength(2);
-    expect(await onNode('one', 'pidof corosync')).toBe(pid);
+    expect(await tryOn('one', 'pidof corosync')).toBe(pid);
   });
 
   it('moves to other addresses by a restart that no service notices', async () => {
-    const before = await onNode('one', 'pidof corosync; cat /run/apache2/apache2.pid');
+    const before = await tryOn('one', 'pidof corosync; cat /run/apache2/apache2.pid');
     write((name) => [second[name]]);
     await measured('other addresses', () => relais('apply', '--yes'));
-    const [corosync, apache] = (await onNode('one', 'pidof corosync; cat /run/apache2/apache2.pid')).split('\n');
+    const [corosync, apache] = (await tryOn('one', 'pidof corosync; cat /run/apache2/apache2.pid')).split('\n');
     expect(corosync).not.toBe(before.split('\n')[0]);
     expect(apache).toBe(before.split('\n')[1]);
     expect(await links('two')).toMatch(/connected/);
-    expect(await onNode('one', 'cibadmin --query | grep -c maintenance-mode; :')).toBe('0');
+    expect(await tryOn('one', 'cibadmin --query | grep -c maintenance-mode; :')).toBe('0');
     await isEmpty();
   });
 
@@ -89,7 +88,7 @@ describe.skipIf(impossible !== undefined)('what Corosync goes by, changed under 
     });
     expect(killed.exitCode).toBe(137);
     await measured('after a kill', () => relais('apply', '--yes', '--wait', '30'));
-    expect(await onNode('two', 'cibadmin --query | grep -c maintenance-mode; :')).toBe('0');
+    expect(await tryOn('two', 'cibadmin --query | grep -c maintenance-mode; :')).toBe('0');
     await isEmpty();
   });
 
@@ -99,34 +98,34 @@ describe.skipIf(impossible !== undefined)('what Corosync goes by, changed under 
     writeFileSync(path.join(project.folder, 'relais.yaml'), `${before}\ncorosync: { totem: { link_mode: active } }\n`);
     // What is under way in the cluster takes long: the hold waits for it.
     const tool = '/usr/sbin/crm_resource';
-    await onNode('one', `mv ${tool} ${tool}.slow; printf '#!/bin/sh\\nsleep 8\\n' >${tool}; chmod 755 ${tool}`);
+    await tryOn('one', `mv ${tool} ${tool}.slow; printf '#!/bin/sh\\nsleep 8\\n' >${tool}; chmod 755 ${tool}`);
     const cut = await runRelais(project.folder, ['apply', '--yes', '--output', 'ndjson'], {
       when: (stdout) =>
         stdout.split('\n').some((line) => line.includes('"kind":"started"') && line.includes('cluster/hold')),
       signal: 'SIGINT',
     });
-    await onNode('one', `mv -f ${tool}.slow ${tool}`);
+    await tryOn('one', `mv -f ${tool}.slow ${tool}`);
     expect(cut.exitCode, cut.stderr).toBe(130);
-    expect(await onNode('two', 'cibadmin --query | grep -c maintenance-mode; :')).toBe('0');
-    expect(await onNode('two', mode)).not.toContain('active');
+    expect(await tryOn('two', 'cibadmin --query | grep -c maintenance-mode; :')).toBe('0');
+    expect(await tryOn('two', mode)).not.toContain('active');
 
     await measured('a setting that was interrupted', () => relais('apply', '--yes', '--wait', '30'));
-    for (const name of names) expect(await onNode(name, mode)).toContain('= active');
+    for (const name of names) expect(await tryOn(name, mode)).toContain('= active');
     await isEmpty();
     writeFileSync(path.join(project.folder, 'relais.yaml'), before);
     await measured('the same taken away', () => relais('apply', '--yes'));
-    for (const name of names) expect(await onNode(name, mode)).not.toContain('active');
+    for (const name of names) expect(await tryOn(name, mode)).not.toContain('active');
     await isEmpty();
   });
 
   it('gets a new key, and hears no host any more that has the old one', async () => {
     const key = 'sha256sum < /etc/corosync/authkey';
-    const before = await onNode('two', `cp -p /etc/corosync/authkey /root/old-key; ${key}`);
-    const planned = await runRelais(project.folder, ['rotate-key', '--plan']);
+    const before = await tryOn('two', `cp -p /etc/corosync/authkey /root/old-key; ${key}`);
+    const planned = await run('rotate-key', '--plan');
     expect(planned).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('/etc/corosync/authkey') });
-    expect(await onNode('two', key)).toBe(before);
+    expect(await tryOn('two', key)).toBe(before);
     await measured('a new key', () => relais('rotate-key'));
-    const [one, two] = await Promise.all(names.map((name) => onNode(name, key)));
+    const [one, two] = await Promise.all(names.map((name) => tryOn(name, key)));
     expect(one).toBe(two);
     expect(one).not.toBe(before);
     expect(await links('one')).toMatch(/\tconnected$/m);
@@ -135,11 +134,11 @@ describe.skipIf(impossible !== undefined)('what Corosync goes by, changed under 
     const start =
       'systemctl start corosync && for turn in $(seq 30); do corosync-cfgtool -s | grep -q "\\bconnected$" && break; sleep 0.1; done; corosync-cfgtool -s';
     const stop = 'systemctl stop pacemaker corosync';
-    const said = await onNode(
+    const said = await tryOn(
       'two',
       `${stop}; cp -p /etc/corosync/authkey /root/new-key; cp -p /root/old-key /etc/corosync/authkey; ${start}`,
     );
-    await onNode('two', `${stop}; cp -p /root/new-key /etc/corosync/authkey; systemctl start pacemaker`);
+    await tryOn('two', `${stop}; cp -p /root/new-key /etc/corosync/authkey; systemctl start pacemaker`);
     expect(said).toContain('disconnected');
   });
 });

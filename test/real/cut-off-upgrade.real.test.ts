@@ -3,9 +3,8 @@ import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
-import type { ClusterStatus } from '../../src/work/status/cluster-status.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
-import { runRelais } from './run-relais.ts';
+import { adminOf } from './admin.ts';
 import { startRelais } from './start-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 
@@ -25,6 +24,7 @@ echo 'deb [trusted=yes] file:/srv/archive ./' >/etc/apt/sources.list.d/slow.list
 describe.skipIf(impossible !== undefined)('an upgrade that was cut off', () => {
   const { lab } = labForTests({ name: 'cut-upgrade', nodes: [...nodes], hosts: 'furnished' });
   let project: Project;
+  const { run, status } = adminOf(lab, () => project.folder);
 
   const on = async (host: string, ...argv: readonly string[]): Promise<string> => {
     const { exitCode, stdout, stderr } = await runOn(lab(), host, argv, { timeoutMs: 180_000 });
@@ -33,8 +33,6 @@ describe.skipIf(impossible !== undefined)('an upgrade that was cut off', () => {
   };
   const onAll = async (text: string, ...words: readonly string[]): Promise<readonly string[]> =>
     await Promise.all(nodes.map((node) => on(node, 'sh', '-c', text, 'sh', ...words)));
-  const status = async (): Promise<ClusterStatus> =>
-    JSON.parse((await runRelais(project.folder, ['status', '--output', 'json'])).stdout) as ClusterStatus;
   /** Where one node was left behind; the other serves, and was not touched. */
   const isToldAndEnds = async (version: string): Promise<void> => {
     const { findings, services, verdict } = await status();
@@ -44,7 +42,7 @@ describe.skipIf(impossible !== undefined)('an upgrade that was cut off', () => {
     expect(verdict).toBe('yellow');
     expect(services[0]?.pages[0]?.answer).toMatchObject({ kind: 'answered', status: 200 });
     await onAll('rm -f /run/slow-*');
-    const { exitCode, stderr } = await runRelais(project.folder, ['upgrade', '--yes']);
+    const { exitCode, stderr } = await run('upgrade', '--yes');
     expect(exitCode, stderr).toBe(0);
     expect(await onAll("dpkg --list slow | awk 'END { print $1, $3 }'")).toEqual(nodes.map(() => `ii ${version}\n`));
     expect((await status()).verdict).toBe('green');
@@ -52,7 +50,7 @@ describe.skipIf(impossible !== undefined)('an upgrade that was cut off', () => {
 
   beforeAll(async () => {
     project = twoNodes(lab());
-    const { exitCode, stderr } = await runRelais(project.folder, ['apply', '--yes', '--output', 'plain']);
+    const { exitCode, stderr } = await run('apply', '--yes', '--output', 'plain');
     expect(exitCode, stderr).toBe(0);
     await onAll(publish, '1');
     await onAll('apt-get -qq update && apt-get -qqy install slow');
@@ -62,7 +60,7 @@ describe.skipIf(impossible !== undefined)('an upgrade that was cut off', () => {
   it('by a package that can not be configured', async () => {
     await onAll(publish, '2');
     await onAll(': >/run/slow-fails');
-    const { exitCode, stderr } = await runRelais(project.folder, ['upgrade', '--yes']);
+    const { exitCode, stderr } = await run('upgrade', '--yes');
     expect(exitCode).toBe(1);
     expect(stderr).toContain('upgrade/packages-failed');
     await isToldAndEnds('2');

@@ -3,8 +3,8 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
-import { runOn } from '../../src/extras/lab/log-in.ts';
 import { labForTests, networksForTests } from '../support/lab-for-tests.ts';
+import { adminOf } from './admin.ts';
 import { type Ended, runRelais } from './run-relais.ts';
 import { startRelais } from './start-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
@@ -56,12 +56,11 @@ for (const debian of ['13', '12'] as const) {
       hosts: 'furnished',
     });
     let project: Project;
+    const { tryOn } = adminOf(lab, () => project.folder);
     let yaml: string;
     const table: string[] = [];
-    const onNode = async (host: string, script: string): Promise<string> =>
-      (await runOn(lab(), host, ['sh', '-c', script], { timeoutMs: 120_000 })).stdout.trim();
     const state = async (): Promise<string> =>
-      (await Promise.all(names.map(async (name) => `${name}\n${await onNode(name, look)}`))).join('\n');
+      (await Promise.all(names.map(async (name) => `${name}\n${await tryOn(name, look)}`))).join('\n');
     const write = (edit: (text: string) => string): void =>
       writeFileSync(path.join(project.folder, 'relais.yaml'), edit(yaml));
     const withLinks =
@@ -175,7 +174,7 @@ for (const debian of ['13', '12'] as const) {
     it.each(refusals.filter(({ isAlsoPure }) => isAll || isAlsoPure === undefined))(
       'refuses beforehand $name',
       async ({ name, edit, byHand: [make, undo] = ['', ''], says }) => {
-        if (make !== '') await onNode('two', make);
+        if (make !== '') await tryOn('two', make);
         try {
           const before = await state();
           write(edit);
@@ -186,17 +185,17 @@ for (const debian of ['13', '12'] as const) {
           expect(await state()).toBe(before);
           expect(seen.gapMs).toBeLessThan(unnoticedMs);
         } finally {
-          if (undo !== '') await onNode('two', undo);
+          if (undo !== '') await tryOn('two', undo);
         }
       },
     );
 
     it('has the status name a file of Apache that somebody broke, while the site still answers', async () => {
       write((text) => text);
-      await onNode('two', `echo Nonsense > ${broken}`);
+      await tryOn('two', `echo Nonsense > ${broken}`);
       const { stdout } = await runRelais(project.folder, ['status', '--output', 'json']);
       const check = await runRelais(project.folder, ['check', '--output', 'plain']);
-      await onNode('two', `rm ${broken}`);
+      await tryOn('two', `rm ${broken}`);
       const { verdict, findings } = JSON.parse(stdout) as {
         verdict: string;
         findings: { code: string; host: string }[];
@@ -238,10 +237,10 @@ for (const debian of ['13', '12'] as const) {
       await comesBack('a ring that does not form', 300_000, async () => {
         const run = startRelais(project.folder, ['apply', '--yes', '--output', 'ndjson', '--confirm-timeout', '60']);
         await run.says('"started"', '/cluster down');
-        await onNode('two', away(second)[0]);
+        await tryOn('two', away(second)[0]);
         return await run.ended;
       });
-      await onNode('two', away(second)[1]);
+      await tryOn('two', away(second)[1]);
     });
 
     it.runIf(isAll)('puts back a firewall whose reload has shut ssh out', async () => {
@@ -250,12 +249,12 @@ apt-get -q update >/dev/null; apt-get -q -y install --no-install-recommends ufw 
 ufw allow 22/tcp; ufw allow 80/tcp; ufw allow 5404:5407/udp; ufw --force enable`;
       // Somebody took ssh out of the file and has not loaded it: the next rule that is added does.
       const latent = `sed -i '/### tuple ### allow tcp 22 /,+1d' /etc/ufw/user.rules /etc/ufw/user6.rules`;
-      await onNode('one', `${ufw}; ${latent}`);
-      expect(await onNode('one', 'iptables-save')).toMatch(/ufw-user-input .*--dport 22 /);
+      await tryOn('one', `${ufw}; ${latent}`);
+      expect(await tryOn('one', 'iptables-save')).toMatch(/ufw-user-input .*--dport 22 /);
       write((text) => text);
       await comesBack('a firewall whose reload shuts ssh out', 120_000, () => apply('--confirm-timeout', '15'));
-      expect(await onNode('one', 'iptables-save')).toMatch(/ufw-user-input .*--dport 22 /);
-      await onNode('one', 'ufw disable; apt-get -q -y purge ufw >/dev/null');
+      expect(await tryOn('one', 'iptables-save')).toMatch(/ufw-user-input .*--dport 22 /);
+      await tryOn('one', 'ufw disable; apt-get -q -y purge ufw >/dev/null');
     });
   });
 }

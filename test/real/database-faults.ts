@@ -10,6 +10,7 @@ import type { Lab } from '../../src/extras/lab/lab.ts';
 import { hostOfLab, runOn } from '../../src/extras/lab/log-in.ts';
 import { freeze, powerOff, powerOn, thaw } from '../../src/extras/lab/power.ts';
 import { printRows, type RowsSite, writeRowsWhile } from '../support/numbered-rows.ts';
+import { on } from './admin.ts';
 
 export interface DatabaseSite {
   /** Two nodes and `arbiter`. */
@@ -62,14 +63,6 @@ export const findLostWhile = async (site: DatabaseSite, name: string, fault: Fau
   // At once, since a run may be cut short.
   process.stderr.write(`   ${lost.length} acknowledged rows are lost\n`);
   return lost;
-};
-
-export const on = async (lab: Lab, host: string, text: string, ...words: readonly string[]): Promise<string> => {
-  const { exitCode, stdout, stderr } = await runOn(lab, host, ['sh', '-c', text, 'sh', ...words], {
-    timeoutMs: 300_000,
-  });
-  expect(exitCode, `${host}: ${text}: ${stderr}`).toBe(0);
-  return stdout.trim();
 };
 
 /** The machine reaches none of these for so long. */

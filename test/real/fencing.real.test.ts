@@ -9,10 +9,9 @@ import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { labBmcLogin } from '../../src/extras/lab/lab.ts';
 import { labFolder } from '../../src/extras/lab/lab-folder.ts';
 import type { DrillResult } from '../../src/work/drill-result.ts';
-import type { ClusterStatus } from '../../src/work/status/cluster-status.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
+import { adminOf } from './admin.ts';
 import { releases } from './releases.ts';
-import { runRelais } from './run-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 
 const impossible = await realHostsImpossible();
@@ -62,9 +61,9 @@ describe.skipIf(impossible !== undefined).each(releases)('two nodes that lose ea
     watchdogs: true,
   });
   let project: Project;
+  const { run, status } = adminOf(lab, () => project.folder);
   const table: string[] = [];
 
-  const relais = (...words: readonly string[]) => runRelais(project.folder, words);
   const write = ({ fencing, arbiter, more = '' }: Omit<Configuration, 'holders'>): void => {
     const { networks, hosts } = lab();
     const [cluster, services] = readFileSync(path.join(project.folder, 'plain.yaml'), 'utf8').split('fencing: none\n');
@@ -83,13 +82,8 @@ describe.skipIf(impossible !== undefined).each(releases)('two nodes that lose ea
     writeFileSync(path.join(project.folder, 'relais.yaml'), text.join(''));
   };
   const apply = async (): Promise<void> => {
-    const { exitCode, stderr } = await relais('apply', '--yes', '--output', 'plain', '--allow', 'lose:fencing');
+    const { exitCode, stderr } = await run('apply', '--yes', '--output', 'plain', '--allow', 'lose:fencing');
     expect(exitCode, stderr).toBe(0);
-  };
-  const status = async (): Promise<ClusterStatus> => {
-    const { stdout, stderr } = await relais('status', '--output', 'json');
-    expect(stdout, stderr).not.toBe('');
-    return JSON.parse(stdout) as ClusterStatus;
   };
   const settled = (): Promise<void> =>
     vi.waitFor(
@@ -115,11 +109,11 @@ describe.skipIf(impossible !== undefined).each(releases)('two nodes that lose ea
   const drill = async (name: string, holder: string): Promise<DrillResult> => {
     await settled();
     if ((await status()).services[0]?.carriers[0] !== holder) {
-      const moved = await relais('move', 'web', holder, '--yes');
+      const moved = await run('move', 'web', holder, '--yes');
       expect(moved.exitCode, moved.stderr).toBe(0);
     }
     const before = cuts();
-    const { stdout, stderr } = await relais('drill', name, '--output', 'json');
+    const { stdout, stderr } = await run('drill', name, '--output', 'json');
     const result = JSON.parse(stdout === '' ? `"${stderr}"` : stdout) as DrillResult;
     expect(result, stdout + stderr).toMatchObject({ node: holder, restored: { outcome: 'as-before' } });
     const after = cuts();
@@ -147,7 +141,7 @@ describe.skipIf(impossible !== undefined).each(releases)('two nodes that lose ea
     // The drills' records are kept under the cluster's name. Without a preference the address stays where a drill has brought it.
     const plain = yaml.replace(/^cluster: .*/, `cluster: ${lab().name}`).replace(/ +prefer: .*\n/, '');
     writeFileSync(path.join(project.folder, 'plain.yaml'), plain);
-    const { exitCode, stderr } = await relais('lab', 'bmc', '--name', lab().name);
+    const { exitCode, stderr } = await run('lab', 'bmc', '--name', lab().name);
     expect(exitCode, stderr).toBe(0);
   });
   afterAll(() => {
@@ -171,7 +165,7 @@ describe.skipIf(impossible !== undefined).each(releases)('two nodes that lose ea
   });
 
   const ofLab = async (...words: readonly string[]): Promise<void> => {
-    const { exitCode, stderr } = await relais('lab', ...words, '--name', lab().name);
+    const { exitCode, stderr } = await run('lab', ...words, '--name', lab().name);
     expect(exitCode, stderr).toBe(0);
   };
   /** Waits for the worst finding to be this, then types what it says at its end, and what that asks for. */
@@ -185,16 +179,16 @@ describe.skipIf(impossible !== undefined).each(releases)('two nodes that lose ea
       { timeout: 150_000, interval: 2000 },
     );
     const typed = (text = ''): readonly string[] => /type: relais (.*)$/m.exec(text)?.[1]?.split(' ') ?? [];
-    const asked = await relais(...typed(worst?.remedy));
+    const asked = await run(...typed(worst?.remedy));
     expect(asked.exitCode, asked.stderr).toBe(2);
-    const ended = await relais(...typed(asked.stderr));
+    const ended = await run(...typed(asked.stderr));
     expect(ended.exitCode, ended.stderr).toBe(0);
     expect((await status()).services[0]?.carriers).toEqual(['one']);
   };
   const mend = async (): Promise<void> => {
     await ofLab('bmc', 'two', 'ok');
     await ofLab('power', 'on', 'two');
-    await vi.waitFor(async () => expect((await relais('apply', '--yes')).exitCode).toBe(0), { timeout: 120_000 });
+    await vi.waitFor(async () => expect((await run('apply', '--yes')).exitCode).toBe(0), { timeout: 120_000 });
     await settled();
   };
 
@@ -202,7 +196,7 @@ describe.skipIf(impossible !== undefined).each(releases)('two nodes that lose ea
     write({ fencing: 'a BMC each', arbiter: 'named' });
     await apply();
     await settled();
-    await relais('move', 'web', 'two', '--yes');
+    await run('move', 'web', 'two', '--yes');
     await ofLab('bmc', 'two', 'hang');
     await ofLab('power', 'off', 'two');
     await leadsOut(/^two is lost and could not be switched off/);

@@ -5,10 +5,9 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { cutCable, healCable } from '../../src/extras/lab/cut-cable.ts';
-import { runOn } from '../../src/extras/lab/log-in.ts';
 import { labForTests, networksForTests } from '../support/lab-for-tests.ts';
+import { adminOf } from './admin.ts';
 import { visit } from './ask-page.ts';
-import { runRelais } from './run-relais.ts';
 import { visitWhile } from './visitors.ts';
 
 const impossible = await realHostsImpossible();
@@ -36,10 +35,9 @@ describe.skipIf(impossible !== undefined)('a healthy service', async () => {
     nodes: names.map((name, at) => ({ name, addresses: [`${cluster}.${11 + at}`, `${visitors}.${11 + at}`] })),
   });
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-health-'));
-  const on = async (host: string, words: string): Promise<string> =>
-    (await runOn(lab(), host, ['sh', '-c', words])).stdout.trim();
-  const onBoth = (words: string) => Promise.all(names.map((name) => on(name, words)));
-  const ready = (): Promise<string> => on('two', 'crm_mon -1A | grep -c "apache2-ready.*: 1"');
+  const { run, tryOn } = adminOf(lab, () => folder);
+  const onBoth = (words: string) => Promise.all(names.map((name) => tryOn(name, words)));
+  const ready = (): Promise<string> => tryOn('two', 'crm_mon -1A | grep -c "apache2-ready.*: 1"');
   const within = { timeout: 90_000, interval: 500 };
   /** What Pacemaker did to servers since the last time. */
   const interventions = async (): Promise<string> =>
@@ -68,7 +66,7 @@ services:
 ${program}
 END
 systemd-run --unit program perl /srv/program`);
-    const { exitCode, stderr } = await runRelais(folder, ['apply', '--yes', '--output', 'plain']);
+    const { exitCode, stderr } = await run('apply', '--yes', '--output', 'plain');
     expect(exitCode, stderr).toBe(0);
   });
   afterAll(() => rmSync(folder, { recursive: true }));
@@ -98,12 +96,12 @@ systemd-run --unit program perl /srv/program`);
       await onBoth('for turn in 1 2 3 4 5 6 7 8 9 10 11 12; do systemctl daemon-reexec; done');
     });
     expect([unserved, await interventions()]).toEqual([0, '']);
-    expect(await on('one', 'crm_mon -1rf | grep -ciE "blocked|fail-count"')).toBe('0');
+    expect(await tryOn('one', 'crm_mon -1rf | grep -ciE "blocked|fail-count"')).toBe('0');
   });
 
   it('is answered by the other node while a server hangs', async () => {
     const { longestGapMs } = await visitWhile(ip, async () => {
-      await on('one', 'pkill -STOP apache2');
+      await tryOn('one', 'pkill -STOP apache2');
       await expect.poll(() => visit(ip), within).toMatchObject({ kind: 'answered', node: 'two' });
     });
     process.stderr.write(`a server hangs: longest gap ${Math.round(longestGapMs)} ms\n`);
@@ -114,16 +112,16 @@ systemd-run --unit program perl /srv/program`);
 
   it('stays whole when one of two links is cut', async () => {
     await cutCable(lab(), 'one', 0);
-    await expect.poll(() => on('two', 'corosync-cfgtool -s | grep -c disconnected'), within).toBe('1');
+    await expect.poll(() => tryOn('two', 'corosync-cfgtool -s | grep -c disconnected'), within).toBe('1');
     await healCable(lab(), 'one', 0);
-    await expect.poll(() => on('two', 'corosync-cfgtool -s | grep -c disconnected'), within).toBe('0');
-    expect(await on('two', 'journalctl -q -u corosync | grep -c "Members left"')).toBe('0');
+    await expect.poll(() => tryOn('two', 'corosync-cfgtool -s | grep -c disconnected'), within).toBe('0');
+    expect(await tryOn('two', 'journalctl -q -u corosync | grep -c "Members left"')).toBe('0');
   });
 
   it('moves where the interface of its visitors has no link, and goes home when that is back', async () => {
     await cutCable(lab(), 'one', 1);
     await expect.poll(() => visit(ip), within).toMatchObject({ kind: 'answered', node: 'two' });
-    expect((await runRelais(folder, ['check', '--output', 'plain'])).stderr).toContain('eth1 of one');
+    expect((await run('check', '--output', 'plain')).stderr).toContain('eth1 of one');
     await healCable(lab(), 'one', 1);
     await expect.poll(() => visit(ip), within).toMatchObject({ kind: 'answered', node: 'one' });
   });

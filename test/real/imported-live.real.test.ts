@@ -7,10 +7,10 @@ import { parse, stringify } from 'yaml';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
+import { adminOf } from './admin.ts';
 import { visit } from './ask-page.ts';
 import type { RelaisFile } from './relais-file.ts';
 import { releases } from './releases.ts';
-import { type Ended, runRelais } from './run-relais.ts';
 
 const impossible = await realHostsImpossible();
 
@@ -51,6 +51,7 @@ logging {
 describe.skipIf(impossible !== undefined).each(releases)('a cluster made by hand on Debian %s', (debian) => {
   const { lab } = labForTests({ name: `by-hand-${debian}`, debian, nodes });
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-by-hand-'));
+  const { run } = adminOf(lab, () => folder);
   const file = path.join(folder, 'relais.yaml');
   let addresses: readonly string[];
   let vip: string;
@@ -64,7 +65,6 @@ describe.skipIf(impossible !== undefined).each(releases)('a cluster made by hand
   const onBoth = (script: string, stdin = ''): Promise<readonly string[]> =>
     Promise.all(nodes.map((node) => on(node, script, stdin)));
   const crm = (words: string): Promise<string> => on('lan-master', `crm configure ${words}`);
-  const relais = (...words: readonly string[]): Promise<Ended> => runRelais(folder, words);
 
   beforeAll(async () => {
     addresses = nodes.map((node) => lab().hosts.find(({ name }) => name === node)?.address ?? '');
@@ -96,16 +96,16 @@ describe.skipIf(impossible !== undefined).each(releases)('a cluster made by hand
   afterAll(() => rmSync(folder, { recursive: true }));
 
   it('is imported as it is: its plan is empty, and its check names what is wrong with it', async () => {
-    const imported = await relais('import', '--from', 'live', ...addresses);
+    const imported = await run('import', '--from', 'live', ...addresses);
     expect(imported.exitCode, imported.stderr).toBe(0);
     tutorial = imported.stdout;
     writeFileSync(file, tutorial);
     // Nothing differs, and its httpd does not run: that is told, too.
-    const plan = await relais('plan', '--output', 'json');
+    const plan = await run('plan', '--output', 'json');
     expect(plan.exitCode, plan.stderr).toBe(1);
     expect(JSON.parse(plan.stdout)).toMatchObject({ differences: [] });
     expect(plan.stderr).toContain('httpd does not run');
-    const check = await relais('check', '--offline', '--output', 'plain');
+    const check = await run('check', '--offline', '--output', 'plain');
     const lines = imported.stdout.split('\n');
     const at = (words: string): number => lines.findIndex((line) => line.includes(words)) + 1;
     for (const [line, code] of [
@@ -123,7 +123,7 @@ describe.skipIf(impossible !== undefined).each(releases)('a cluster made by hand
     await crm(`set failover-ip.ip ${other}`);
     await crm('property cluster-delay=61s');
     await crm('primitive queue ocf:pacemaker:Dummy');
-    const plan = await relais('plan', '--detailed-exitcode');
+    const plan = await run('plan', '--detailed-exitcode');
     expect(plan.exitCode, plan.stdout + plan.stderr).toBe(2);
     const both = ['primitive failover-ip', `- params ip = ${other}`, `+ params ip = ${vip}`];
     expect(plan.stdout.replaceAll(/ +/g, ' ')).toMatch(new RegExp(both.map(escaped).join('\\s+'), 'm'));
@@ -140,21 +140,21 @@ describe.skipIf(impossible !== undefined).each(releases)('a cluster made by hand
     // One that was in the CIB, one that never was.
     await crm('set httpd.statusurl http://user:canary-one@192.0.2.1/');
     await on('lan-master', 'cibsecret stash httpd statusurl; cibsecret set failover-ip passwd canary-two');
-    const imported = await relais('import', '--from', 'live', ...addresses);
+    const imported = await run('import', '--from', 'live', ...addresses);
     expect(imported.exitCode, imported.stderr).toBe(0);
     expect(imported.stdout).toContain('statusurl: lrm://');
     expect(imported.stdout).toContain('passwd: lrm://');
     writeFileSync(file, imported.stdout);
-    const same = await relais('plan', '--detailed-exitcode');
+    const same = await run('plan', '--detailed-exitcode');
     expect(same.exitCode, same.stdout + same.stderr).toBe(0);
     writeFileSync(
       file,
       imported.stdout.replace(', passwd: lrm://', '').replace('statusurl: lrm://', 'statusurl: http://canary-three/'),
     );
-    const refused = await relais('plan');
+    const refused = await run('plan');
     expect(refused.exitCode).toBe(1);
     expect(refused.stderr.match(/error\[plan\/secret-would-be-lost\]/g)).toHaveLength(2);
-    const status = await relais('status', '--output', 'json');
+    const status = await run('status', '--output', 'json');
     for (const { stdout, stderr } of [imported, same, refused, status]) expect(stdout + stderr).not.toContain('canary');
     expect(await on('lan-slave', 'cat /var/lib/pacemaker/lrm/secrets/failover-ip/passwd')).toContain('canary-two');
   });
@@ -162,13 +162,13 @@ describe.skipIf(impossible !== undefined).each(releases)('a cluster made by hand
   it.skipIf(process.env.RELAIS_TESTS !== 'all')('changes its corosync.conf, and keeps the comments in it', async () => {
     // It can't start, and its fault would be told as one of the apply.
     await on('lan-master', 'crm -F configure delete httpd; crm -F configure delete queue || true');
-    const imported = await relais('import', '--from', 'live', ...addresses);
+    const imported = await run('import', '--from', 'live', ...addresses);
     const slower = imported.stdout.replace('failover: patient', 'failover: { token: 4s, consensus: 5s }');
     writeFileSync(file, slower);
-    const hidden = await relais('check', '--offline');
+    const hidden = await run('check', '--offline');
     expect(hidden.stderr).toContain('warning[config/failover-hidden]');
     writeFileSync(file, slower.replaceAll(/^ +(token|consensus): null\n/gm, ''));
-    const applied = await relais('apply', '--yes', '--output', 'plain');
+    const applied = await run('apply', '--yes', '--output', 'plain');
     expect(applied.exitCode, applied.stdout + applied.stderr).toBe(0);
     for (const conf of await onBoth('cat /etc/corosync/corosync.conf')) {
       expect(conf).toContain('# by hand\n');
@@ -176,7 +176,7 @@ describe.skipIf(impossible !== undefined).each(releases)('a cluster made by hand
       expect(conf).toContain('token: 4000\n');
     }
     for (const token of await onBoth('corosync-cmapctl -g runtime.config.totem.token')) expect(token).toContain('4000');
-    const again = await relais('plan', '--detailed-exitcode');
+    const again = await run('plan', '--detailed-exitcode');
     expect(again.exitCode, again.stdout + again.stderr).toBe(0);
   });
 
@@ -186,15 +186,15 @@ describe.skipIf(impossible !== undefined).each(releases)('a cluster made by hand
     const params = { ...httpd?.params, statusurl: 'http://127.0.0.1/server-status', testregex: 'Server uptime' };
     const web = { group: ['failover-ip', 'httpd'] };
     writeFileSync(file, stringify({ ...rest, resources: { ...others, httpd: { ...httpd, params }, web } }));
-    const check = await relais('check', '--output', 'plain');
+    const check = await run('check', '--output', 'plain');
     expect((check.stdout + check.stderr).match(/\[check\/apache-agent-lacks\]/g)).toHaveLength(2);
     await onBoth(
       'DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends apache2 curl; systemctl disable --now apache2',
     );
-    const applied = await relais('apply', '--yes', '--output', 'plain');
+    const applied = await run('apply', '--yes', '--output', 'plain');
     expect(applied.exitCode, applied.stdout + applied.stderr).toBe(0);
     expect(await visit(vip)).toMatchObject({ kind: 'answered', status: 200 });
-    expect((await relais('check', '--output', 'plain')).exitCode).toBe(0);
+    expect((await run('check', '--output', 'plain')).exitCode).toBe(0);
   });
 });
 

@@ -6,9 +6,9 @@ import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import type { DrillResult } from '../../src/work/drill-result.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
+import { adminOf } from './admin.ts';
 import { visit } from './ask-page.ts';
 import { nodeState } from './node-state.ts';
-import { runRelais } from './run-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 import { visitWhile } from './visitors.ts';
 
@@ -21,14 +21,10 @@ const unplannedMs = 6000;
 describe.skipIf(impossible !== undefined)('from bare hosts to a cluster that lives', () => {
   const { lab } = labForTests({ name: 'journey', nodes: ['one', 'two', 'three'] });
   let project: Project;
+  const { run, relais } = adminOf(lab, () => project.folder);
   let whole: string;
   const write = (text: string): void => writeFileSync(path.join(project.folder, 'relais.yaml'), text);
   const withoutThree = (): string => whole.replace(/^ {2}three: .*\n/m, '');
-  const relais = async (...words: readonly string[]): Promise<string> => {
-    const { exitCode, stdout, stderr } = await runRelais(project.folder, words);
-    expect(exitCode, stderr).toBe(0);
-    return stdout;
-  };
   /** The newest versions of a site's content are kept beside the one that is served. */
   const state = async (): Promise<string> =>
     (await Promise.all(['one', 'two'].map((host) => nodeState(lab(), host))))
@@ -80,7 +76,7 @@ describe.skipIf(impossible !== undefined)('from bare hosts to a cluster that liv
   it('refuses what Corosync would not start with, before anything is touched', async () => {
     const before = await state();
     write(`${withoutThree()}\ncorosync:\n  totem: { hold: 1 }\n`);
-    const { exitCode, stderr } = await runRelais(project.folder, ['apply', '--yes', '--output', 'plain']);
+    const { exitCode, stderr } = await run('apply', '--yes', '--output', 'plain');
     expect(exitCode).toBe(1);
     expect(stderr).toMatch(/error\[apply\/refused-beforehand\].*token hold timeout/s);
     expect(await state()).toBe(before);
@@ -91,7 +87,7 @@ describe.skipIf(impossible !== undefined)('from bare hosts to a cluster that liv
     ['stop-cluster', plannedMs],
     ['power-off', unplannedMs],
   ])('lives through a drill: %s', async (name, limitMs) => {
-    const { stdout, stderr } = await runRelais(project.folder, ['drill', name, '--yes', '--output', 'json']);
+    const { stdout, stderr } = await run('drill', name, '--yes', '--output', 'json');
     expect(stdout, stderr).not.toBe('');
     const result = JSON.parse(stdout) as DrillResult;
     expect(result, result.reasons.join('\n')).toMatchObject({

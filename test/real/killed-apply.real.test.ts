@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
+import { adminOf } from './admin.ts';
 import { clusterState, cutAndAgain } from './cut-and-again.ts';
 import { type Cut, cuts } from './cut-off.ts';
 import { keepFirstState, toFirstState } from './first-state.ts';
@@ -49,14 +50,10 @@ const started = (title: string) => (stdout: string) =>
 describe.skipIf(impossible !== undefined || !takesAll).each(releases)('an apply cut off on Debian %s', (debian) => {
   const { lab } = labForTests({ name: `killed-${debian}`, debian, nodes: ['one', 'two'] });
   let project: Project;
+  const { relais } = adminOf(lab, () => project.folder);
   let one: string;
   let other: string;
   let wanted: string;
-  const relais = async (...words: readonly string[]): Promise<string> => {
-    const { exitCode, stdout, stderr } = await runRelais(project.folder, words);
-    expect(exitCode, stderr).toBe(0);
-    return stdout;
-  };
   const write = (yaml: string): void => {
     writeFileSync(path.join(project.folder, 'relais.yaml'), yaml);
     writeFileSync(path.join(project.folder, 'site', 'index.html'), yaml === one ? project.page : '<p>another\n');

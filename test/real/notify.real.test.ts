@@ -6,7 +6,7 @@ import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
-import { runRelais } from './run-relais.ts';
+import { adminOf } from './admin.ts';
 import { type Project, serverName, twoNodes } from './two-nodes.ts';
 
 const impossible = await realHostsImpossible();
@@ -32,15 +32,11 @@ $serve->(8025, sub { my $from = shift; my ($length, $body) = (0, '');
 describe.skipIf(impossible !== undefined)('people are told', () => {
   const { lab } = labForTests({ name: 'notify', nodes: [...nodes, 'arbiter'], hosts: 'furnished' });
   let project: Project;
+  const { relais } = adminOf(lab, () => project.folder);
 
   const on = async (host: string, ...argv: readonly string[]): Promise<string> => {
     const { exitCode, stdout, stderr } = await runOn(lab(), host, argv, { timeoutMs: 180_000 });
     expect(exitCode, `${host}: ${argv.join(' ')}: ${stderr}`).toBe(0);
-    return stdout;
-  };
-  const relais = async (...words: readonly string[]): Promise<string> => {
-    const { exitCode, stdout, stderr } = await runRelais(project.folder, words);
-    expect(exitCode, stderr + stdout).toBe(0);
     return stdout;
   };
   const told = async (): Promise<readonly string[]> =>

@@ -4,12 +4,11 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import type { DebianRelease } from '../../src/extras/lab/lab.ts';
-import { runOn } from '../../src/extras/lab/log-in.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
+import { adminOf } from './admin.ts';
 import { clusterChanges } from './cluster-changes.ts';
 import { firstFile, type RelaisFile } from './relais-file.ts';
 import { resourceChanges } from './resource-changes.ts';
-import { type Ended, runRelais } from './run-relais.ts';
 import { serviceChanges } from './service-changes.ts';
 import { type Tried, triedTable, tryChange, writeFile } from './try-change.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
@@ -29,18 +28,16 @@ describe.each(releases)('on Debian %s', (debian) => {
   describe.skipIf(impossible !== undefined)('what an apply is said to do', () => {
     const { lab } = labForTests({ name: `predicted-${debian}`, debian, nodes: ['one', 'two'], hosts: 'furnished' });
     let project: Project;
+    const { run, tryOn } = adminOf(lab, () => project.folder);
     let file: RelaisFile;
     const rows: Tried[] = [];
-    const onNode = async (host: string, script: string): Promise<string> =>
-      (await runOn(lab(), host, ['sh', '-c', script])).stdout;
-    const relais = (...words: readonly string[]): Promise<Ended> => runRelais(project.folder, words);
     const write = (): void => writeFile(project.folder, file);
 
     beforeAll(async () => {
       project = twoNodes(lab());
       file = firstFile(lab(), project.ip);
       write();
-      const { exitCode, stderr } = await relais('apply', '--output', 'plain');
+      const { exitCode, stderr } = await run('apply', '--output', 'plain');
       expect(exitCode, stderr).toBe(0);
     }, 900_000);
     afterAll(() => {
@@ -68,24 +65,24 @@ describe.each(releases)('on Debian %s', (debian) => {
         ['resources', '<primitive id="queue" class="ocf" provider="pacemaker" type="Dummy"/>'],
         ['constraints', '<rsc_location id="queue-there" rsc="queue" node="two" score="7"/>'],
       ];
-      for (const [scope, xml] of theirs) await onNode('one', `cibadmin --create --scope ${scope} --xml-text '${xml}'`);
-      await onNode('one', 'crm_resource --wait --timeout 30');
-      expect((await relais('plan')).stdout).toContain('left alone\n    primitive queue, location queue-there');
-      expect((await relais('status')).stdout).toContain('not in the file');
+      for (const [scope, xml] of theirs) await tryOn('one', `cibadmin --create --scope ${scope} --xml-text '${xml}'`);
+      await tryOn('one', 'crm_resource --wait --timeout 30');
+      expect((await run('plan')).stdout).toContain('left alone\n    primitive queue, location queue-there');
+      expect((await run('status')).stdout).toContain('not in the file');
       file.resources = { ...own, queue: { agent: 'ocf:pacemaker:Dummy' } };
       write();
-      const refused = await relais('plan');
+      const refused = await run('plan');
       expect(refused.exitCode).toBe(1);
       expect(refused.stderr).toContain('--adopt queue');
-      const adopted = await relais('apply', '--adopt', 'queue', '--yes', '--output', 'plain');
+      const adopted = await run('apply', '--adopt', 'queue', '--yes', '--output', 'plain');
       expect(adopted.exitCode, adopted.stderr).toBe(0);
-      expect(await onNode('one', 'cibadmin --query --scope tags')).toContain('obj_ref id="queue"');
+      expect(await tryOn('one', 'cibadmin --query --scope tags')).toContain('obj_ref id="queue"');
       file.resources = own;
       write();
-      expect((await relais('apply', '--allow', 'stop:queue', '--output', 'plain')).stderr).toContain('names queue');
-      await onNode('one', `cibadmin --delete --xpath "//*[@id='queue-there']"`);
-      expect((await relais('apply', '--allow', 'stop:queue', '--output', 'plain')).exitCode).toBe(0);
-      expect(await onNode('one', 'crm_resource --wait --timeout 30; cibadmin --query')).not.toContain('"queue"');
+      expect((await run('apply', '--allow', 'stop:queue', '--output', 'plain')).stderr).toContain('names queue');
+      await tryOn('one', `cibadmin --delete --xpath "//*[@id='queue-there']"`);
+      expect((await run('apply', '--allow', 'stop:queue', '--output', 'plain')).exitCode).toBe(0);
+      expect(await tryOn('one', 'crm_resource --wait --timeout 30; cibadmin --query')).not.toContain('"queue"');
     });
 
     it('is run from a file exactly so, or not at all', async () => {
@@ -93,31 +90,31 @@ describe.each(releases)('on Debian %s', (debian) => {
       const was = file.failover;
       file.failover = was === 'patient' ? 'balanced' : 'patient';
       write();
-      expect((await relais('plan', '--out', 'kept.plan')).exitCode).toBe(0);
+      expect((await run('plan', '--out', 'kept.plan')).exitCode).toBe(0);
       expect(statSync(kept).mode & 0o777).toBe(0o600);
 
-      await onNode('one', 'crm_attribute --name cluster-delay --update 62s');
-      const stale = await relais('apply', 'kept.plan', '--output', 'plain');
+      await tryOn('one', 'crm_attribute --name cluster-delay --update 62s');
+      const stale = await run('apply', 'kept.plan', '--output', 'plain');
       expect(stale.exitCode).toBe(1);
       expect(stale.stderr).toContain("the cluster's configuration has changed since then");
-      expect(await onNode('one', 'grep token: /etc/corosync/corosync.conf')).toContain(
+      expect(await tryOn('one', 'grep token: /etc/corosync/corosync.conf')).toContain(
         tokens[was === 'patient' ? 'patient' : 'balanced'],
       );
 
-      expect((await relais('plan', '--out', 'kept.plan')).exitCode).toBe(0);
+      expect((await run('plan', '--out', 'kept.plan')).exitCode).toBe(0);
       const text = readFileSync(path.join(project.folder, 'site', 'index.html'), 'utf8');
       writeFileSync(path.join(project.folder, 'site', 'index.html'), `${text}<p>new`);
-      expect((await relais('apply', 'kept.plan', '--output', 'plain')).stderr).toMatch(
+      expect((await run('apply', 'kept.plan', '--output', 'plain')).stderr).toMatch(
         /the content of \S+ has changed since then/,
       );
       writeFileSync(path.join(project.folder, 'site', 'index.html'), text);
 
-      const run = await relais('apply', 'kept.plan', '--output', 'plain');
-      expect(run.exitCode, run.stderr).toBe(0);
-      expect(await onNode('two', 'grep token: /etc/corosync/corosync.conf')).toContain(
+      const applied = await run('apply', 'kept.plan', '--output', 'plain');
+      expect(applied.exitCode, applied.stderr).toBe(0);
+      expect(await tryOn('two', 'grep token: /etc/corosync/corosync.conf')).toContain(
         tokens[file.failover === 'patient' ? 'patient' : 'balanced'],
       );
-      const again = await relais('apply', 'kept.plan', '--output', 'plain');
+      const again = await run('apply', 'kept.plan', '--output', 'plain');
       expect(again.exitCode, again.stderr).toBe(0);
       expect(again.stderr).toContain('nothing to change');
     });
@@ -128,21 +125,21 @@ describe.each(releases)('on Debian %s', (debian) => {
       delete sites[gone ?? ''];
       write();
       const { unserved } = await visitWhile(project.ip, async () => {
-        const { exitCode, stderr } = await relais('apply', '--allow', `stop:${gone}`, '--output', 'plain');
+        const { exitCode, stderr } = await run('apply', '--allow', `stop:${gone}`, '--output', 'plain');
         expect(exitCode, stderr).toBe(0);
       });
       expect(unserved).toBe(0);
       for (const host of ['one', 'two']) {
-        expect(await onNode(host, `ls -d /etc/apache2/*/*${gone}* /srv/relais/${gone} 2>/dev/null`)).toBe('');
-        expect(await onNode(host, 'ls /srv/relais')).toBe('inform.test\n');
+        expect(await tryOn(host, `ls -d /etc/apache2/*/*${gone}* /srv/relais/${gone} 2>/dev/null`)).toBe('');
+        expect(await tryOn(host, 'ls /srv/relais')).toBe('inform.test');
       }
-      expect((await relais('plan', '--detailed-exitcode')).exitCode).toBe(0);
+      expect((await run('plan', '--detailed-exitcode')).exitCode).toBe(0);
     });
 
     it.runIf(isAll)('names what takes quorum away, and does not begin it unnamed', async () => {
       file.corosync = { quorum: { expected_votes: 5, two_node: 0 } };
       write();
-      const refused = await relais('apply', '--yes', '--output', 'plain');
+      const refused = await run('apply', '--yes', '--output', 'plain');
       file.corosync = {};
       expect(refused.exitCode).toBe(1);
       expect(refused.stderr).toContain('one, two have no quorum (2 of 5 votes, 3 needed)');
@@ -152,7 +149,7 @@ describe.each(releases)('on Debian %s', (debian) => {
     it.runIf(isAll)('deletes nothing that could not be stopped, and says so', async () => {
       const agents = '/usr/lib/ocf/resource.d';
       for (const host of ['one', 'two']) {
-        await onNode(
+        await tryOn(
           host,
           `mkdir -p ${agents}/test && touch /run/stuck &&
            sed 's/^dummy_stop() {/&\\n[ ! -e \\/run\\/stuck ] || return 1/' ${agents}/pacemaker/Dummy >${agents}/test/Stuck && chmod 755 ${agents}/test/Stuck`,
@@ -161,13 +158,13 @@ describe.each(releases)('on Debian %s', (debian) => {
       const own = file.resources;
       file.resources = { ...own, stuck: { agent: 'ocf:test:Stuck' } };
       write();
-      expect((await relais('apply', '--output', 'plain')).exitCode).toBe(0);
+      expect((await run('apply', '--output', 'plain')).exitCode).toBe(0);
       file.resources = own;
       write();
-      const failed = await relais('apply', '--allow', 'stop:stuck', '--output', 'plain');
+      const failed = await run('apply', '--allow', 'stop:stuck', '--output', 'plain');
       expect(failed.exitCode).toBe(1);
       expect(failed.stderr).toMatch(/stuck on (one|two) could not be stopped, so it was not deleted/);
-      expect(await onNode('one', 'crm_resource --resource stuck --query-xml')).toContain('<primitive id="stuck"');
+      expect(await tryOn('one', 'crm_resource --resource stuck --query-xml')).toContain('<primitive id="stuck"');
     });
   });
 });

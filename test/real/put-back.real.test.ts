@@ -3,11 +3,11 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
-import { runOn } from '../../src/extras/lab/log-in.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
+import { adminOf } from './admin.ts';
 import { visit } from './ask-page.ts';
 import { releases } from './releases.ts';
-import { runRelais } from './run-relais.ts';
+import type { runRelais } from './run-relais.ts';
 import { startRelais } from './start-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 import { longestGapMs } from './watch-page.ts';
@@ -47,18 +47,12 @@ systemctl -q enable nftables; nft -f /etc/nftables.conf`;
 describe.skipIf(impossible !== undefined).each(releases)('an apply and what it replaces, on Debian %s', (debian) => {
   const { lab } = labForTests({ name: `back-${debian}`, debian, nodes, hosts: 'furnished' });
   let project: Project;
+  const { run, relais, tryOn } = adminOf(lab, () => project.folder);
   let yaml: string;
-  const onNode = async (host: string, script: string): Promise<string> =>
-    (await runOn(lab(), host, ['sh', '-c', script])).stdout.trim();
   const state = async (): Promise<string> =>
-    (await Promise.all(nodes.map(async (node) => `${node}\n${await onNode(node, look)}`))).join('\n');
+    (await Promise.all(nodes.map(async (node) => `${node}\n${await tryOn(node, look)}`))).join('\n');
   const write = (change: (text: string) => string): void =>
     writeFileSync(path.join(project.folder, 'relais.yaml'), change(yaml));
-  const relais = async (...words: readonly string[]): Promise<string> => {
-    const { exitCode, stdout, stderr } = await runRelais(project.folder, words);
-    expect(exitCode, stderr).toBe(0);
-    return stdout;
-  };
   const otherSite = (text: string): string =>
     text
       .replace('token: 10s', 'token: 12s')
@@ -77,7 +71,7 @@ describe.skipIf(impossible !== undefined).each(releases)('an apply and what it r
   it('takes two hosts that had nothing back to that, packages aside, and can be undone as well', async () => {
     const bare = await state();
     await relais('apply', '--output', 'plain');
-    const refused = await runRelais(project.folder, ['rollback', '--yes', '--output', 'plain']);
+    const refused = await run('rollback', '--yes', '--output', 'plain');
     expect(refused.stderr).toContain('--allow stop:cluster');
     await relais('rollback', '--yes', '--allow', 'stop:cluster', '--output', 'plain');
     // Folders that packages brought are theirs.
@@ -93,7 +87,7 @@ describe.skipIf(impossible !== undefined).each(releases)('an apply and what it r
     const first = startRelais(project.folder, ['apply', '--output', 'ndjson']);
     await first.says('"started"', 'copy the content');
     first.kill('SIGSTOP');
-    const second = await runRelais(project.folder, ['apply', '--output', 'plain']);
+    const second = await run('apply', '--output', 'plain');
     // Whatever the first has done of it already, there is its record to write, or its wait.
     expect(second.exitCode, second.stderr).toBe(1);
     expect(second.stderr).toMatch(/apply\/locked/);
@@ -127,7 +121,7 @@ describe.skipIf(impossible !== undefined).each(releases)('an apply and what it r
     expect(await state()).not.toBe(before);
     await relais('rollback', '--yes', '--output', 'plain');
     expect(await state()).toBe(before);
-    expect((await runRelais(project.folder, ['plan', '--detailed-exitcode'])).exitCode).toBe(2);
+    expect((await run('plan', '--detailed-exitcode')).exitCode).toBe(2);
   });
 
   it('leaves no configuration on the disk that Apache refuses, though it took it just before', async () => {
@@ -138,10 +132,10 @@ describe.skipIf(impossible !== undefined).each(releases)('an apply and what it r
     const apply = startRelais(project.folder, ['apply', '--yes', '--output', 'ndjson']);
     await apply.says('"started"', 'two/file /etc/apache2/sites-available/');
     apply.kill('SIGSTOP');
-    await onNode('two', `echo Nonsense > ${broken}`);
+    await tryOn('two', `echo Nonsense > ${broken}`);
     apply.kill('SIGCONT');
     const { exitCode, stderr } = await apply.ended;
-    await onNode('two', `rm ${broken}`);
+    await tryOn('two', `rm ${broken}`);
     expect(exitCode).toBe(1);
     expect(stderr).toContain('Nonsense');
     expect(stderr).toContain('apply/files-back');
@@ -151,13 +145,13 @@ describe.skipIf(impossible !== undefined).each(releases)('an apply and what it r
   it('is put back by the node itself when it cuts off the way in, the site answering all the while', async () => {
     write((text) => text);
     await relais('apply', '--yes', '--output', 'plain');
-    for (const node of nodes) await onNode(node, firewall);
+    for (const node of nodes) await tryOn(node, firewall);
     const before = await state();
     let ended: Awaited<ReturnType<typeof runRelais>> | undefined;
     const gapMs = await longestGapMs(project.ip, async () => {
       const apply = startRelais(project.folder, ['apply', '--yes', '--output', 'ndjson', '--confirm-timeout', '15']);
       await apply.says('"started"', 'one/firewall');
-      await onNode('one', 'nft insert rule inet filter input tcp dport 22 drop');
+      await tryOn('one', 'nft insert rule inet filter input tcp dport 22 drop');
       ended = await apply.ended;
     });
     process.stderr.write(
@@ -167,13 +161,13 @@ describe.skipIf(impossible !== undefined).each(releases)('an apply and what it r
     expect(ended?.stderr).toContain('apply/rolled-back');
     expect(await state()).toBe(before);
     expect(gapMs).toBeLessThan(3000);
-    expect((await runRelais(project.folder, ['status'])).stdout).toContain('was rolled back');
+    expect((await run('status')).stdout).toContain('was rolled back');
     await relais('apply', '--yes', '--output', 'plain');
-    expect(await onNode('one', 'nft list ruleset')).toContain('tcp dport 80 accept comment "relais"');
+    expect(await tryOn('one', 'nft list ruleset')).toContain('tcp dport 80 accept comment "relais"');
   });
 
   it('leaves what others made as it is, byte for byte, while a service beside it comes, moves, changes, is renamed and goes', async () => {
-    for (const node of nodes) await onNode(node, 'systemctl -q disable --now nftables; nft flush ruleset');
+    for (const node of nodes) await tryOn(node, 'systemctl -q disable --now nftables; nft flush ruleset');
     write((text) => text);
     await relais('apply', '--yes', '--output', 'plain');
     const objects = [
@@ -182,13 +176,13 @@ describe.skipIf(impossible !== undefined).each(releases)('an apply and what it r
       ['constraints', '<rsc_location id="queue-there" rsc="queue" node="two" score="7"/>'],
       ['constraints', '<rsc_colocation id="pair-apart" rsc="pair" with-rsc="web-ip" score="-5"/>'],
     ];
-    for (const [scope, xml] of objects) await onNode('one', `cibadmin --create --scope ${scope} --xml-text '${xml}'`);
-    await onNode(
+    for (const [scope, xml] of objects) await tryOn('one', `cibadmin --create --scope ${scope} --xml-text '${xml}'`);
+    await tryOn(
       'two',
       'echo "# mine" > /etc/apache2/sites-available/mine.conf; a2ensite -q mine; crm_resource --wait --timeout 30',
     );
     const theirs = async (): Promise<string> =>
-      onNode(
+      tryOn(
         'two',
         `for id in queue pair queue-there pair-apart; do cibadmin --query --xpath "//*[@id='$id']"; done
          crm_resource --resource queue --locate; crm_resource --resource left --locate
@@ -218,11 +212,11 @@ describe.skipIf(impossible !== undefined).each(releases)('an apply and what it r
       await relais('apply', '--yes', '--output', 'plain', ...(allow === undefined ? [] : ['--allow', allow]));
       expect(await theirs(), beside).toBe(before);
       if (prefer !== undefined) {
-        expect(await onNode(prefer, 'ip -brief address show dev eth0')).toContain(`${network}.${last}/`);
-        expect(await onNode('one', `crm_resource --resource ${name}-ip --locate`)).toContain(`on: ${prefer}`);
+        expect(await tryOn(prefer, 'ip -brief address show dev eth0')).toContain(`${network}.${last}/`);
+        expect(await tryOn('one', `crm_resource --resource ${name}-ip --locate`)).toContain(`on: ${prefer}`);
       }
     }
-    expect(await onNode('one', 'cibadmin --query --scope configuration | grep -c "mail\\|post"; :')).toBe('0');
-    expect((await runRelais(project.folder, ['plan', '--detailed-exitcode'])).exitCode).toBe(0);
+    expect(await tryOn('one', 'cibadmin --query --scope configuration | grep -c "mail\\|post"; :')).toBe('0');
+    expect((await run('plan', '--detailed-exitcode')).exitCode).toBe(0);
   });
 });

@@ -6,10 +6,8 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
-import { runOn } from '../../src/extras/lab/log-in.ts';
-import type { ClusterStatus } from '../../src/work/status/cluster-status.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
-import { runRelais } from './run-relais.ts';
+import { adminOf } from './admin.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 
 const impossible = await realHostsImpossible();
@@ -29,21 +27,13 @@ table inet filter {
 describe.skipIf(impossible !== undefined)('troubles that no visitor notices', () => {
   const { lab } = labForTests({ name: 'quiet', nodes: ['one', 'two'], hosts: 'furnished' });
   let project: Project;
+  const { run, status, on } = adminOf(lab, () => project.folder);
 
-  const on = async (host: string, text: string): Promise<string> => {
-    const { exitCode, stdout, stderr } = await runOn(lab(), host, ['sh', '-c', text], { timeoutMs: 180_000 });
-    expect(exitCode, `${host}: ${text}: ${stderr}`).toBe(0);
-    return stdout;
-  };
-  const status = async (): Promise<ClusterStatus> => {
-    const { stdout } = await runRelais(project.folder, ['status', '--output', 'json']);
-    return JSON.parse(stdout) as ClusterStatus;
-  };
   const codes = async (): Promise<readonly string[]> => (await status()).findings.map(({ code }) => code).toSorted();
   const messages = async (): Promise<string> =>
-    `${await on('one', 'cat /tmp/told')}${await on('two', 'cat /tmp/told')}`;
+    `${await on('one', 'cat /tmp/told')}\n${await on('two', 'cat /tmp/told')}`;
   const apply = async (): Promise<void> => {
-    const { exitCode, stdout, stderr } = await runRelais(project.folder, ['apply', '--yes', '--output', 'plain']);
+    const { exitCode, stdout, stderr } = await run('apply', '--yes', '--output', 'plain');
     expect(exitCode, stderr + stdout).toBe(0);
   };
 

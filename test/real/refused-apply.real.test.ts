@@ -4,10 +4,9 @@ import path from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
-import { runOn } from '../../src/extras/lab/log-in.ts';
 import { powerOff } from '../../src/extras/lab/power.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
-import { runRelais } from './run-relais.ts';
+import { adminOf } from './admin.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 
 const impossible = await realHostsImpossible();
@@ -15,15 +14,12 @@ const impossible = await realHostsImpossible();
 describe.skipIf(impossible !== undefined)('relais apply changes nothing and says why', () => {
   const { lab } = labForTests({ name: 'refused', nodes: ['one', 'two'] });
   let project: Project;
+  const { run, tryOn } = adminOf(lab, () => project.folder);
   let yaml: string;
-  const onHost = async (host: string, script: string): Promise<string> => {
-    const { stdout } = await runOn(lab(), host, ['sh', '-c', script]);
-    return stdout.trim();
-  };
   const look = (): Promise<readonly string[]> =>
     Promise.all(
       ['one', 'two'].map((host) =>
-        onHost(host, 'dpkg -l | sha256sum; find /etc /srv /var/lib/relais -newer /root/began 2>/dev/null; :'),
+        tryOn(host, 'dpkg -l | sha256sum; find /etc /srv /var/lib/relais -newer /root/began 2>/dev/null; :'),
       ),
     );
   const at = (name: string): string => path.join(project.folder, name);
@@ -40,7 +36,7 @@ describe.skipIf(impossible !== undefined)('relais apply changes nothing and says
   };
   const refusal = async (): Promise<string> => {
     const before = await look();
-    const { exitCode, stderr } = await runRelais(project.folder, ['apply', '--output', 'plain']);
+    const { exitCode, stderr } = await run('apply', '--output', 'plain');
     expect(exitCode, stderr).toBe(1);
     expect(await look()).toEqual(before);
     return stderr;
@@ -49,7 +45,7 @@ describe.skipIf(impossible !== undefined)('relais apply changes nothing and says
   beforeAll(async () => {
     project = twoNodes(lab());
     yaml = readFileSync(at('relais.yaml'), 'utf8');
-    await Promise.all(['one', 'two'].map((host) => onHost(host, 'touch /root/began; sleep 0.1')));
+    await Promise.all(['one', 'two'].map((host) => tryOn(host, 'touch /root/began; sleep 0.1')));
   });
   afterAll(() => rmSync(project.folder, { recursive: true }));
 
@@ -69,7 +65,7 @@ describe.skipIf(impossible !== undefined)('relais apply changes nothing and says
   });
 
   it('when the user may not become root', async () => {
-    await onHost(
+    await tryOn(
       'two',
       'useradd -m -s /bin/sh plain; cp -r ~admin/.ssh ~plain/; chown -R plain ~plain/.ssh; touch /root/began',
     );
@@ -79,9 +75,9 @@ describe.skipIf(impossible !== undefined)('relais apply changes nothing and says
   });
 
   it('when somebody else has the address', async () => {
-    await onHost('client', `ip address add ${project.ip}/24 dev eth0`);
+    await tryOn('client', `ip address add ${project.ip}/24 dev eth0`);
     const said = await refusal();
-    await onHost('client', `ip address del ${project.ip}/24 dev eth0`);
+    await tryOn('client', `ip address del ${project.ip}/24 dev eth0`);
     expect(said).toContain('error[check/address-in-use]');
     expect(said).toMatch(/([0-9a-f]{2}:){5}[0-9a-f]{2}/);
   });
@@ -89,14 +85,14 @@ describe.skipIf(impossible !== undefined)('relais apply changes nothing and says
   it("when somebody holds dpkg's lock", async () => {
     const hold =
       'open(F, ">>", "/var/lib/dpkg/lock-frontend"); my $l = pack("ssx4qqlx4", 1, 0, 0, 0, 0); fcntl(F, 6, $l) or die; open(U, ">", "/run/held"); sleep 300';
-    await onHost(
+    await tryOn(
       'two',
       `setsid perl -e '${hold}' </dev/null >/dev/null 2>&1 & echo $! > /run/holder; for turn in $(seq 100); do [ -e /run/held ] && break; sleep 0.1; done`,
     );
     const said = await refusal();
     // To plan is not to change: what it would be is shown all the same.
-    const plan = await runRelais(project.folder, ['plan', '--verbose', '--out', 'kept.plan']);
-    await onHost('two', 'kill $(cat /run/holder)');
+    const plan = await run('plan', '--verbose', '--out', 'kept.plan');
+    await tryOn('two', 'kill $(cat /run/holder)');
     expect(plan).toMatchObject({
       exitCode: 1,
       stdout: expect.stringContaining('steps, in this order'),
@@ -109,9 +105,9 @@ describe.skipIf(impossible !== undefined)('relais apply changes nothing and says
 
   it('when a host is dead', async () => {
     await powerOff(lab(), 'two');
-    const { exitCode, stderr } = await runRelais(project.folder, ['apply', '--output', 'plain']);
+    const { exitCode, stderr } = await run('apply', '--output', 'plain');
     expect(exitCode).toBe(1);
     expect(stderr).toContain('[two] error[host/unreachable]');
-    expect(await onHost('one', 'find /etc /srv -newer /root/began')).toBe('');
+    expect(await tryOn('one', 'find /etc /srv -newer /root/began')).toBe('');
   });
 });

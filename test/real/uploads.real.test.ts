@@ -7,9 +7,8 @@ import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
 import { watchHolders } from '../../src/extras/lab/watch-holders.ts';
-import type { ClusterStatus } from '../../src/work/status/cluster-status.ts';
 import { labForTests, networksForTests } from '../support/lab-for-tests.ts';
-import { runRelais } from './run-relais.ts';
+import { adminOf } from './admin.ts';
 import { findLost, type Written, writeWhile } from './uploads-visitors.ts';
 
 const impossible = await realHostsImpossible();
@@ -31,22 +30,15 @@ describe.skipIf(impossible !== undefined)('the entries of a guestbook', () => {
     { name: 'lan-master', addresses: [`${network}.133`] },
     { name: 'lan-slave', addresses: [`${network}.134`] },
   ];
-  const { lab } = labForTests({ name: 'uploads', nodes, hosts: 'furnished' });
+  const { lab } = labForTests({ name: 'uploads', nodes, hosts: 'uploads' });
+  const { relais, status, serving } = adminOf(lab, () => folder);
   const accepted: string[] = [];
 
-  const relais = async (...words: readonly string[]): Promise<string> => {
-    const { exitCode, stdout, stderr } = await runRelais(folder, words);
-    expect(exitCode, `${words.join(' ')}: ${stdout}${stderr}`).toBe(0);
-    return stdout;
-  };
-  const status = async (): Promise<ClusterStatus> =>
-    JSON.parse((await runRelais(folder, ['status', '--output', 'json'])).stdout) as ClusterStatus;
   const isUp = (node: string): Promise<boolean> =>
     runOn(lab(), node, ['true']).then(
       ({ exitCode }) => exitCode === 0,
       () => false,
     );
-  const holder = async (): Promise<string> => (await status()).services[0]?.carriers[0] ?? '';
   const addressOf = (name: string): string => nodes.find((node) => node.name === name)?.addresses[0] ?? '';
   const report = (what: string, { accepted: all, refused, longestMs }: Written, lost: readonly string[]): void => {
     process.stderr.write(
@@ -67,7 +59,7 @@ describe.skipIf(impossible !== undefined)('the entries of a guestbook', () => {
     [
       'relais standby, relais resume',
       async () => {
-        const node = await holder();
+        const node = await serving();
         await relais('standby', node, '--yes');
         await relais('resume', node, '--yes');
       },
@@ -83,20 +75,20 @@ describe.skipIf(impossible !== undefined)('the entries of a guestbook', () => {
     [
       'an admin who moves it with Pacemaker’s own tool',
       async () => {
-        const node = await holder();
+        const node = await serving();
         const other = nodes.find(({ name }) => name !== node)?.name ?? '';
         const move =
           'crm_resource --move --resource web-ip --node "$1" && crm_resource --wait; crm_resource --clear --resource web-ip';
         await runOn(lab(), node, ['sh', '-c', move, 'sh', other], { timeoutMs: 300_000 });
-        expect(await holder()).toBe(other);
+        expect(await serving()).toBe(other);
       },
     ],
     [
       'a shutdown',
       async () => {
-        const node = await holder();
+        const node = await serving();
         await runOn(lab(), node, ['systemctl', '--no-block', 'poweroff']);
-        await vi.waitFor(async () => expect(await holder()).not.toBe(node), patience);
+        await vi.waitFor(async () => expect(await serving()).not.toBe(node), patience);
         // It takes its time after the address has left: switched on before it is off, it would stay off.
         await vi.waitFor(async () => expect(await isUp(node)).toBe(false), patience);
         await vi.waitFor(() => powerOn(lab(), addressOf(node)), patience);
@@ -117,10 +109,10 @@ describe.skipIf(impossible !== undefined)('the entries of a guestbook', () => {
 
   it('lack those of the last seconds after a power cut, and status names them when the machine is back', async () => {
     await vi.waitFor(async () => expect((await status()).verdict).toBe('green'), { timeout: 180_000, interval: 2000 });
-    const node = await holder();
+    const node = await serving();
     const written = await writeWhile(ip, 'power-cut', async () => {
       await powerOff(lab(), addressOf(node));
-      await vi.waitFor(async () => expect(await holder()).not.toBe(node), patience);
+      await vi.waitFor(async () => expect(await serving()).not.toBe(node), patience);
     });
     accepted.push(...written.accepted);
     const lost = await findLost(ip, accepted);

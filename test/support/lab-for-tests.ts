@@ -4,9 +4,10 @@ import { afterAll, beforeAll } from 'vitest';
 import { needPackage } from '../../src/extras/lab/choose-engine.ts';
 import { takenSubnets } from '../../src/extras/lab/choose-subnets.ts';
 import { downLab } from '../../src/extras/lab/down-lab.ts';
-import { clusterPackages, type DebianRelease, type HostPlan, type Lab } from '../../src/extras/lab/lab.ts';
+import type { DebianRelease, HostPlan, Lab } from '../../src/extras/lab/lab.ts';
 import { raiseLab } from '../../src/extras/lab/raise-lab.ts';
 import { overlap, parseSubnet } from '../../src/net/ip.ts';
+import { type HostKind, packagesOf } from './host-kinds.ts';
 
 interface TestLabPlan {
   /** Shows in the lab's name, before what makes it unlike any other. */
@@ -14,8 +15,8 @@ interface TestLabPlan {
   readonly debian?: DebianRelease;
   /** Names, or hosts with addresses. */
   readonly nodes: readonly (string | HostPlan)[];
-  /** `bare`, as without it: as Debian's installer leaves them. `furnished`: with the packages of a cluster, for tests that are not of their installation. */
-  readonly hosts?: 'bare' | 'furnished';
+  /** The packages that the hosts come with. Default: `bare`. */
+  readonly hosts?: HostKind;
   /** Each host has a watchdog, as with `fencing: watchdog`. */
   readonly watchdogs?: true;
 }
@@ -35,7 +36,7 @@ export const labForTests = ({
       name: unique,
       debian,
       hosts: nodes.map((node) => (typeof node === 'string' ? { name: node } : node)),
-      packages: hosts === 'furnished' ? clusterPackages : [],
+      packages: packagesOf(hosts),
       watchdogs,
     });
   });

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pass } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runRelais } from '../../../test/real/run-relais.ts';
+import { adminOf } from '../../../test/real/admin.ts';
 import { twoNodes } from '../../../test/real/two-nodes.ts';
 import { labForTests } from '../../../test/support/lab-for-tests.ts';
 import type { DrillResult } from '../../work/drill-result.ts';
@@ -23,18 +23,13 @@ const main = join(import.meta.dirname, '../../main.ts');
 
 describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('on Debian %s', (debian) => {
   const { lab } = labForTests({ name: `drills-${debian}`, debian, nodes: ['one', 'two'], hosts: 'furnished' });
+  const { run, status } = adminOf(lab, () => folder);
   const state = join(process.env.XDG_STATE_HOME ?? join(homedir(), '.local/state'), 'relais/drills');
   let folder = '';
 
-  const relais = (...words: readonly string[]) => runRelais(folder, words);
-  const status = async (): Promise<ClusterStatus> => {
-    const { stdout, stderr } = await relais('status', '--output', 'json');
-    expect(stdout, stderr).not.toBe('');
-    return JSON.parse(stdout) as ClusterStatus;
-  };
   const codes = (found: ClusterStatus): string[] => found.findings.map(({ code }) => code);
   const drill = async (name: string) => {
-    const { stdout, stderr, exitCode } = await relais('drill', name, '--output', 'json');
+    const { stdout, stderr, exitCode } = await run('drill', name, '--output', 'json');
     expect(stdout, stderr).not.toBe('');
     const result = JSON.parse(stdout) as DrillResult & { readonly records: string };
     process.stderr.write(
@@ -60,7 +55,7 @@ describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('on Debian
     const file = join(folder, 'relais.yaml');
     // The drills' records are kept under the cluster's name.
     await writeFile(file, (await readFile(file, 'utf8')).replace(/^cluster: .*/, `cluster: ${lab().name}`));
-    const applied = await relais('apply', '--output', 'plain');
+    const applied = await run('apply', '--output', 'plain');
     expect(applied.exitCode, applied.stderr).toBe(0);
   });
 
@@ -74,7 +69,7 @@ describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('on Debian
     const found = await until(30_000, isGreen);
     expect(found.services[0]).toMatchObject({ holders: ['one'], carriers: ['one'] });
     expect(found.services[0]?.pages[0]?.answer).toMatchObject({ kind: 'answered', status: 200, node: 'one' });
-    const shown = await relais('status');
+    const shown = await run('status');
     expect(shown.exitCode).toBe(0);
     expect(shown.stdout).toMatch(/GREEN {2}web is on one; both nodes are online\./);
   });
@@ -138,10 +133,10 @@ describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('on Debian
         stdio: ['ignore', 'pipe', 'pipe'],
       });
       let said = '';
-      let second: ReturnType<typeof relais> | undefined;
+      let second: ReturnType<typeof run> | undefined;
       child.stderr.on('data', (bytes: Buffer) => {
         said += bytes.toString();
-        if (said.includes('check the cluster … done')) second ??= relais('drill', 'standby');
+        if (said.includes('check the cluster … done')) second ??= run('drill', 'standby');
         if (said.includes('stop the cluster on one … done') && !child.killed) child.kill('SIGINT');
       });
       const [out, [exitCode]] = await Promise.all([text(child.stdout), once(child, 'close')]);
@@ -172,7 +167,7 @@ describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('on Debian
     await powerOff(lab(), 'two');
     try {
       await until(60_000, (seen) => codes(seen).includes('status/node-offline') && seen.verdict === 'yellow');
-      const refused = await relais('drill', 'stop-cluster');
+      const refused = await run('drill', 'stop-cluster');
       expect(refused.exitCode).toBe(1);
       expect(refused.stderr).toContain('drill/nobody-to-take-over');
     } finally {

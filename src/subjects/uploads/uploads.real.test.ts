@@ -3,11 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { runRelais } from '../../../test/real/run-relais.ts';
+import { adminOf } from '../../../test/real/admin.ts';
 import { labForTests } from '../../../test/support/lab-for-tests.ts';
 import { realHostsImpossible } from '../../extras/lab/choose-engine.ts';
-import { runOn } from '../../extras/lab/log-in.ts';
-import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 
 const impossible = await realHostsImpossible();
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-copied-'));
@@ -23,21 +21,13 @@ members.executemany('insert into members values (?)', [(n,) for n in range(1000)
 members.commit()`;
 
 describe.skipIf(impossible !== undefined)('folders that programs write into', () => {
-  const { lab } = labForTests({ name: 'copied', nodes: ['one', 'two'], hosts: 'furnished' });
+  const { lab } = labForTests({ name: 'copied', nodes: ['one', 'two'], hosts: 'uploads' });
+  const { relais, status, tryOn } = adminOf(lab, () => folder);
 
-  const on = async (node: string, script: string): Promise<string> =>
-    (await runOn(lab(), node, ['sh', '-c', script])).stdout;
   const filesOn = async (node: string): Promise<readonly string[]> =>
-    (await on(node, `ls ${uploads}`)).trim().split('\n');
+    (await tryOn(node, `ls ${uploads}`)).trim().split('\n');
   const write = (node: string, name: string): Promise<string> =>
-    on(node, `runuser -u www-data -- sh -c 'echo ${name} >${uploads}/${name}'`);
-  const relais = async (...words: readonly string[]): Promise<string> => {
-    const { exitCode, stdout, stderr } = await runRelais(folder, words);
-    expect(exitCode, `${words.join(' ')}: ${stdout}${stderr}`).toBe(0);
-    return stdout;
-  };
-  const status = async (): Promise<ClusterStatus> =>
-    JSON.parse((await runRelais(folder, ['status', '--output', 'json'])).stdout) as ClusterStatus;
+    tryOn(node, `runuser -u www-data -- sh -c 'echo ${name} >${uploads}/${name}'`);
   const haveAll = (names: readonly string[]): Promise<void> =>
     vi.waitFor(async () => {
       for (const node of ['one', 'two']) expect(await filesOn(node)).toEqual(expect.arrayContaining([...names]));
@@ -68,7 +58,7 @@ services:
     // As clusters that an earlier version made have it: both sides with files, and a timer that copies with --delete.
     await Promise.all(
       ['one', 'two'].map((node) =>
-        on(
+        tryOn(
           node,
           `mkdir -p ${uploads} && echo ${node} >${uploads}/only-on-${node} && echo same >${uploads}/on-both && chown -R www-data: ${uploads}
 printf '[Service]\\nType=oneshot\\nExecStart=/bin/rm -rf ${uploads}/.stfolder\\n' >/etc/systemd/system/relais-sync.service
@@ -78,30 +68,30 @@ systemctl daemon-reload; systemctl --quiet enable --now relais-sync.timer`,
       ),
     );
     // The address begins on either node.
-    await on('two', `python3 -c "${makeMembers}" && chown www-data: ${uploads}/members.db`);
+    await tryOn('two', `python3 -c "${makeMembers}" && chown www-data: ${uploads}/members.db`);
     await relais('apply', '--yes', '--output', 'plain');
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
   it('have the files of both sides after the change from rsync, which has ended', async () => {
     await haveAll(['only-on-one', 'only-on-two', 'on-both']);
-    expect(await on('one', 'systemctl is-active relais-sync.timer; :')).toBe('inactive\n');
+    expect(await tryOn('one', 'systemctl is-active relais-sync.timer; :')).toBe('inactive');
     expect(await relais('plan')).toContain('Nothing to do');
   });
 
   it('have on both nodes an SQLite database that only one had', async () => {
     const count = `python3 -c "import sqlite3; print(sqlite3.connect('${uploads}/members.db').execute('select count(*) from members').fetchone()[0])"`;
     await vi.waitFor(
-      async () => expect([await on('one', count), await on('two', count)]).toEqual(['1000\n', '1000\n']),
+      async () => expect([await tryOn('one', count), await tryOn('two', count)]).toEqual(['1000', '1000']),
       patience,
     );
   });
 
   it('are copied without ssh between the nodes', async () => {
-    await on('one', 'systemctl stop ssh.socket ssh 2>/dev/null; :');
+    await tryOn('one', 'systemctl stop ssh.socket ssh 2>/dev/null; :');
     await write('one', 'without-ssh');
     await vi.waitFor(async () => expect(await filesOn('two')).toContain('without-ssh'), patience);
-    await on('one', 'systemctl start ssh');
+    await tryOn('one', 'systemctl start ssh');
   });
 
   it.each([
@@ -110,7 +100,7 @@ systemctl daemon-reload; systemctl --quiet enable --now relais-sync.timer`,
     ['from an older backup', `cp -a ${uploads}.away ${uploads} && rm ${uploads}/only-on-one`],
   ])('lose nothing where a disk is %s: status names it, and an apply fills it', async (_, replace) => {
     const before = await filesOn('one');
-    await on(
+    await tryOn(
       'two',
       `systemctl stop relais-files@www-data; rm -rf ${uploads}.away; mv ${uploads} ${uploads}.away; ${replace}; chown www-data: ${uploads}; systemctl start relais-files@www-data`,
     );
@@ -123,7 +113,7 @@ systemctl daemon-reload; systemctl --quiet enable --now relais-sync.timer`,
 
   it('are red where a node was reinstalled, and copied again after an apply', async () => {
     const before = await filesOn('one');
-    await on(
+    await tryOn(
       'two',
       `systemctl disable --now relais-files@www-data; rm -rf /var/lib/relais-files /etc/relais/files ${uploads}`,
     );

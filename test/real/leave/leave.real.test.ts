@@ -14,6 +14,7 @@ import { powerOff, powerOn } from '../../../src/extras/lab/power.ts';
 import { labForTests } from '../../support/lab-for-tests.ts';
 import { findLostRows, makeRowsTable, pagesForRows, printRows, writeRowsWhile } from '../../support/numbered-rows.ts';
 import { findLostInPostgresql, makeRowsInPostgresql, pagesForPostgresql } from '../../support/rows-in-postgresql.ts';
+import { adminOf } from '../admin.ts';
 import { dateBack, raisePebble } from '../pebble.ts';
 import { runRelais } from '../run-relais.ts';
 import { type Role, unexplained } from './explained.ts';
@@ -60,6 +61,7 @@ const cases = [
 
 describe.skipIf(impossible !== undefined).each(cases)('relais leaves a site with $engine, $way', ({ engine, way }) => {
   const { lab } = labForTests({ name: `leave-${engine}`, nodes: machines, hosts: 'furnished' });
+  const { run, relais, readAll } = adminOf(lab, () => folder);
   const { pages, module, findLost, makeTable } = databases[engine];
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-leave-'));
   const before = new Map<string, Awaited<ReturnType<typeof stateOf>>>();
@@ -74,11 +76,6 @@ describe.skipIf(impossible !== undefined).each(cases)('relais leaves a site with
     });
     expect(exitCode, `${host}: ${script}: ${stdout}${stderr}`).toBe(0);
     return stdout.trim();
-  };
-  const relais = async (...words: readonly string[]): Promise<string> => {
-    const { exitCode, stdout, stderr } = await runRelais(folder, words);
-    expect(exitCode, `${words.join(' ')}: ${stdout}${stderr}`).toBe(0);
-    return `${stdout}${stderr}`;
   };
   const leave = ['leave', '--keep', 'one', '--yes', '--wait', '60'];
   const leaveCutOff = async (): Promise<string> => {
@@ -138,18 +135,17 @@ services:
     // One of them accepts writes.
     for (const name of ['one', 'two']) await runOn(lab(), name, ['sh', '-c', makeTable]);
     await on('one', `runuser -u www-data -- sh -c 'echo a picture >${uploads}/picture'`);
-    const verdict = async (): Promise<string> =>
-      JSON.parse((await runRelais(folder, ['status', '--output', 'json'])).stdout).verdict;
+    const verdict = async (): Promise<string> => JSON.parse((await run('status', '--output', 'json')).stdout).verdict;
     await vi.waitFor(async () => expect(await verdict()).not.toBe('red'), { timeout: 180_000 });
-    expect(await relais('leave', '--keep', 'one', '--dry-run')).toContain('one goes on as a plain server');
+    expect(await readAll('leave', '--keep', 'one', '--dry-run')).toContain('one goes on as a plain server');
     const rows = await writeRowsWhile({ ip, site }, async () => {
-      process.stderr.write(await (way === 'in one go' ? relais(...leave) : leaveCutOff()));
+      process.stderr.write(await (way === 'in one go' ? readAll(...leave) : leaveCutOff()));
     });
     acknowledged = rows.acknowledged;
     process.stderr.write(printRows(`relais leave with ${engine}`, rows));
     expect(await findLost(lab(), 'one', rows.acknowledged)).toEqual([]);
     expect(rows.errors).toEqual(new Map());
-    expect(await relais('leave', '--yes')).toContain('nothing to do');
+    expect(await readAll('leave', '--yes')).toContain('nothing to do');
   });
 
   it.each(machines)('and nothing on %s that the manual does not name', async (name) => {

@@ -4,9 +4,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
-import { runOn } from '../../../src/extras/lab/log-in.ts';
 import { labForTests } from '../../support/lab-for-tests.ts';
-import { runRelais } from '../run-relais.ts';
+import { adminOf } from '../admin.ts';
 
 const impossible = await realHostsImpossible();
 const [live, files] = ['/srv/relais/blog.test/live', 1000];
@@ -25,15 +24,10 @@ foreach (glob("$folder/*.txt") as $file) echo htmlspecialchars(file_get_contents
 `;
 
 describe.skipIf(impossible !== undefined)('a site whose program writes into its own folder', () => {
-  const { lab } = labForTests({ name: 'program-data', nodes: ['one', 'two'], hosts: 'furnished' });
+  const { lab } = labForTests({ name: 'program-data', nodes: ['one', 'two'], hosts: 'uploads' });
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-blog-'));
+  const { run, relais, tryOn } = adminOf(lab, () => folder);
   const site = (name: string): string => path.join(folder, 'blog', name);
-  const onNode = async (host: string, script: string): Promise<string> =>
-    (await runOn(lab(), host, ['sh', '-c', script])).stdout.trim();
-  const relais = async (...words: string[]): Promise<void> => {
-    const { exitCode, stderr } = await runRelais(folder, words);
-    expect(exitCode, stderr).toBe(0);
-  };
   const apply = async (page: string): Promise<void> => {
     writeFileSync(site('page.html'), page);
     await relais('apply', '--yes', '--output', 'plain');
@@ -43,7 +37,7 @@ describe.skipIf(impossible !== undefined)('a site whose program writes into its 
     for (const host of ['one', 'two']) {
       const look = `cd ${live} && cat page.html && cat code.php && find uploads/pictures -type f | wc -l && cat uploads/pictures/* | md5sum`;
       await vi.waitFor(
-        async () => expect(await onNode(host, look), host).toBe(`${page}\n<?php // updated\n${files}\n${sum}`),
+        async () => expect(await tryOn(host, look), host).toBe(`${page}\n<?php // updated\n${files}\n${sum}`),
         {
           timeout: 120_000,
           interval: 1000,
@@ -80,11 +74,11 @@ services:
 
   it('keeps it through two applies, a rollback and five more applies', async () => {
     await apply('first\n');
-    await onNode(
+    await tryOn(
       'one',
       `cd ${live} && runuser -u www-data -- sh -c 'mkdir -p uploads/pictures && for each in $(seq ${files}); do echo "picture $each" >uploads/pictures/$each.jpg; done; echo "<?php // updated" >code.php'`,
     );
-    sum = await onNode('one', `cat ${live}/uploads/pictures/* | md5sum`);
+    sum = await tryOn('one', `cat ${live}/uploads/pictures/* | md5sum`);
     await expectAll('first');
     await apply('second\n');
     await expectAll('second');
@@ -97,7 +91,7 @@ services:
 
   it('loses no entry in a planned move, and names one that is lost', async () => {
     const drill = async (): Promise<{ readonly verdict: string; readonly entries: Record<string, unknown> }> =>
-      JSON.parse((await runRelais(folder, ['drill', 'standby', '--yes', '--output', 'json'])).stdout);
+      JSON.parse((await run('drill', 'standby', '--yes', '--output', 'json')).stdout);
     expect(await drill()).toMatchObject({ entries: { lost: [] } });
     // The 30th entry of each drill is answered as if it were stored.
     const broken = readFileSync(site('index.php'), 'utf8').replace(
@@ -110,8 +104,8 @@ services:
   });
 
   it('brings back what a person deleted', async () => {
-    await onNode('one', `rm -r ${live}/uploads/pictures`);
-    await vi.waitFor(async () => expect(await onNode('two', `ls ${live}/uploads`)).not.toContain('pictures'), {
+    await tryOn('one', `rm -r ${live}/uploads/pictures`);
+    await vi.waitFor(async () => expect(await tryOn('two', `ls ${live}/uploads`)).not.toContain('pictures'), {
       timeout: 120_000,
       interval: 1000,
     });

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runRelais } from '../../../../test/real/run-relais.ts';
+import { adminOf } from '../../../../test/real/admin.ts';
 import { labForTests } from '../../../../test/support/lab-for-tests.ts';
 import { findLostRows, makeRowsTable, pagesForRows, writeRowsWhile } from '../../../../test/support/numbered-rows.ts';
 import { realHostsImpossible } from '../../../extras/lab/choose-engine.ts';
@@ -14,13 +14,9 @@ const folder = mkdtempSync(path.join(tmpdir(), 'relais-backups-'));
 const nodes = ['one', 'two'] as const;
 
 describe.skipIf(impossible !== undefined)('backups of a database', () => {
-  const { lab } = labForTests({ name: 'backups', nodes: [...nodes, 'arbiter'], hosts: 'furnished' });
+  const { lab } = labForTests({ name: 'backups', nodes: [...nodes, 'arbiter'], hosts: 'mariadb' });
+  const { run, relais } = adminOf(lab, () => folder);
 
-  const relais = async (...words: readonly string[]): Promise<string> => {
-    const { exitCode, stdout, stderr } = await runRelais(folder, words);
-    expect(exitCode, `${words.join(' ')}: ${stdout}${stderr}`).toBe(0);
-    return stdout;
-  };
   const sql = async (node: string, statement: string): Promise<string> => {
     const { exitCode, stdout, stderr } = await runOn(lab(), node, ['mariadb', '--no-defaults', '-NBe', statement]);
     expect(exitCode, stderr).toBe(0);
@@ -92,7 +88,7 @@ services:
         '-c',
         'for file in /var/backups/relais/*/data.xb.zst; do [ ! -e "$file" ] || truncate -s -1 "$file"; done',
       ]);
-    const { exitCode, stderr } = await runRelais(folder, ['backup', 'restore', 'relais_rows.orders', '--yes']);
+    const { exitCode, stderr } = await run('backup', 'restore', 'relais_rows.orders', '--yes');
     expect(exitCode).toBe(1);
     expect(stderr).toContain('backup/none');
     expect(await countBackups()).toBe(before);

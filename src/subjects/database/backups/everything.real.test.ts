@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runRelais } from '../../../../test/real/run-relais.ts';
+import { adminOf } from '../../../../test/real/admin.ts';
 import { labForTests } from '../../../../test/support/lab-for-tests.ts';
 import { realHostsImpossible } from '../../../extras/lab/choose-engine.ts';
 import { runOn } from '../../../extras/lab/log-in.ts';
@@ -24,7 +24,7 @@ interface Server {
 const mariadb = 'mariadb --no-defaults --default-character-set=utf8mb4 -NB';
 const psql = 'psql -XAtq -h /run/postgresql -U postgres';
 
-const servers: Readonly<Record<string, Server>> = {
+const servers: Readonly<Record<'mariadb' | 'postgresql', Server>> = {
   mariadb: {
     client: ['mariadb', '--no-defaults', '--default-character-set=utf8mb4', '-NB'],
     wipe: `${mariadb} <<'END'
@@ -64,15 +64,12 @@ SELECT max(id) FROM orders;`,
   },
 };
 
-describe.skipIf(impossible !== undefined).each(Object.entries(servers))('%s', (engine, server) => {
+describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as const)('%s', (engine) => {
+  const server = servers[engine];
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-everything-'));
-  const { lab } = labForTests({ name: `all-${engine}`, nodes: ['one', 'two', 'arbiter'], hosts: 'furnished' });
+  const { lab } = labForTests({ name: `all-${engine}`, nodes: ['one', 'two', 'arbiter'], hosts: engine });
+  const { relais, readAll } = adminOf(lab, () => folder);
 
-  const relais = async (...words: readonly string[]): Promise<string> => {
-    const { exitCode, stdout, stderr } = await runRelais(folder, words);
-    expect(exitCode, `${words.join(' ')}: ${stdout}${stderr}`).toBe(0);
-    return `${stdout}${stderr}`;
-  };
   const run = async (argv: readonly string[], stdin = ''): Promise<string> => {
     const input = stdin === '' ? {} : { stdin };
     const { exitCode, stdout, stderr } = await runOn(lab(), 'one', argv, { ...input, timeoutMs: 120_000 });
@@ -106,7 +103,7 @@ services:
     const before = await run(['sh', '-c', server.print]);
     await relais('backup', 'now');
     await run(['sh', '-c', server.wipe]);
-    expect(await relais('backup', 'restore', 'all', '--yes')).toContain('all is back, on every node.');
+    expect(await readAll('backup', 'restore', 'all', '--yes')).toContain('all is back, on every node.');
     expect(await run(['sh', '-c', server.print])).toBe(before);
   });
 

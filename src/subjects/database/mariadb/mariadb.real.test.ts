@@ -3,22 +3,15 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { adminOf } from '../../../../test/real/admin.ts';
 import { cutOff } from '../../../../test/real/cut-off.ts';
-import {
-  type DatabaseSite,
-  databaseFaults,
-  findLostWhile,
-  on as onHost,
-  pass,
-} from '../../../../test/real/database-faults.ts';
+import { type DatabaseSite, databaseFaults, findLostWhile, pass } from '../../../../test/real/database-faults.ts';
 import { releases } from '../../../../test/real/releases.ts';
-import { runRelais } from '../../../../test/real/run-relais.ts';
 import { labForTests } from '../../../../test/support/lab-for-tests.ts';
 import { findLostRows, makeRowsTable, pagesForRows, writeRowsWhile } from '../../../../test/support/numbered-rows.ts';
 import { realHostsImpossible } from '../../../extras/lab/choose-engine.ts';
 import { hostOfLab } from '../../../extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../../extras/lab/power.ts';
-import type { ClusterStatus } from '../../../work/status/cluster-status.ts';
 
 const impossible = await realHostsImpossible();
 const nodes = ['one', 'two'] as const;
@@ -34,16 +27,10 @@ mariadb -e "${makeRowsTable} INSERT INTO relais_rows.numbered SELECT seq, 'one' 
 
 describe.skipIf(impossible !== undefined).each(releases)('a site with MariaDB on Debian %s', (debian) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-mariadb-'));
-  const { lab } = labForTests({ name: 'mariadb', debian, nodes: [...nodes, 'arbiter', 'spare'], hosts: 'furnished' });
+  const { lab } = labForTests({ name: 'mariadb', debian, nodes: [...nodes, 'arbiter', 'spare'], hosts: 'mariadb' });
+  const { run, relais, readAll, remedyFor, on } = adminOf(lab, () => folder);
   let site: DatabaseSite;
 
-  const on = (host: string, text: string, ...words: readonly string[]): Promise<string> =>
-    onHost(lab(), host, text, ...words);
-  const relais = async (...words: readonly string[]): Promise<string> => {
-    const { exitCode, stdout, stderr } = await runRelais(folder, words);
-    expect(exitCode, `${words.join(' ')}: ${stdout}${stderr}`).toBe(0);
-    return stdout + stderr;
-  };
   const reportOf = async (node: string): Promise<{ state?: string; members?: string; serving?: boolean }> =>
     JSON.parse((await on(node, '/usr/local/lib/relais/database state').catch(() => '')) || '{}');
   const untilWhole = (): Promise<readonly [string, string]> =>
@@ -57,17 +44,6 @@ describe.skipIf(impossible !== undefined).each(releases)('a site with MariaDB on
       ]);
       return isFirst ? (['one', 'two'] as const) : (['two', 'one'] as const);
     }, patience);
-  /** Waits until `relais status` reports this, and returns its remedy. */
-  const remedyFor = async (message: string): Promise<string> => {
-    const finding = await vi.waitFor(async () => {
-      const { stdout } = await runRelais(folder, ['status', '--output', 'json']);
-      const { findings } = JSON.parse(stdout) as ClusterStatus;
-      const found = findings.find((each) => each.message.includes(message));
-      expect(found, JSON.stringify(findings)).toBeDefined();
-      return found;
-    }, patience);
-    return finding?.remedy ?? '';
-  };
   const writeFile = (failover: 'balanced' | 'patient', third = 'arbiter'): void => {
     const [one, two, arbiter] = [...nodes, third].map((name) => hostOfLab(lab(), name).address);
     writeFileSync(
@@ -109,7 +85,7 @@ services:
   it('has all earlier rows on both nodes after an apply that was cut off at each of them', async () => {
     await untilWhole();
     for (const node of nodes) expect(await site.findLost(node, earlier), node).toEqual([]);
-    expect(await relais('plan')).toContain('Nothing to do');
+    expect(await readAll('plan')).toContain('Nothing to do');
   });
 
   const faults: typeof databaseFaults = {
@@ -162,9 +138,9 @@ services:
     await Promise.all([other, 'arbiter'].map((host) => powerOff(lab(), host)));
     expect(await remedyFor(`${serving} waits for ${other}`)).toContain('name another one in the file');
     writeFile('balanced', 'spare');
-    const { stderr } = await runRelais(folder, ['apply', '--allow-missing', '--yes']);
+    const { stderr } = await run('apply', '--allow-missing', '--yes');
     expect(stderr).toContain('If it is lost for good: relais recover');
-    expect(await relais('recover', '--off', other)).toContain(`entered only on ${other} will be missing`);
+    expect(await readAll('recover', '--off', other)).toContain(`entered only on ${other} will be missing`);
     const { acknowledged } = await writeRowsWhile(site.rows, () => pass(5));
     expect(acknowledged.length).toBeGreaterThan(10);
   });

@@ -3,12 +3,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { on as onHost } from '../../../../test/real/database-faults.ts';
-import { runRelais } from '../../../../test/real/run-relais.ts';
+import { adminOf } from '../../../../test/real/admin.ts';
 import { labForTests } from '../../../../test/support/lab-for-tests.ts';
 import { realHostsImpossible } from '../../../extras/lab/choose-engine.ts';
 import { hostOfLab } from '../../../extras/lab/log-in.ts';
-import type { ClusterStatus } from '../../../work/status/cluster-status.ts';
 
 const impossible = await realHostsImpossible();
 const patience = { timeout: 300_000, interval: 1000 };
@@ -34,12 +32,9 @@ sed -i 's/^uuid:.*/uuid:    11111111-fe9d-11f1-880f-efcdc938a4a2/; s/^seqno:.*/s
 describe.skipIf(impossible !== undefined)('a MariaDB that was there before', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-mariadb-own-'));
   const { lab } = labForTests({ name: 'mariadb-own', nodes: ['one', 'two', 'arbiter'], hosts: 'furnished' });
-  const on = (host: string, text: string, ...words: readonly string[]): Promise<string> =>
-    onHost(lab(), host, text, ...words);
+  const { run, status, on } = adminOf(lab, () => folder);
   const orders = (node: string): Promise<string> =>
     on(node, `${program} sql 'SELECT COUNT(*) FROM \`www.shop.test\`.orders'`);
-  const status = async (): Promise<ClusterStatus> =>
-    JSON.parse((await runRelais(folder, ['status', '--output', 'json'])).stdout) as ClusterStatus;
   const serving = async (): Promise<string> => (await status()).database?.writesOn ?? '';
 
   beforeAll(async () => {
@@ -60,14 +55,7 @@ services:
 `,
     );
     await on('two', makeData);
-    const { exitCode, stdout, stderr } = await runRelais(folder, [
-      'apply',
-      '--yes',
-      '--output',
-      'plain',
-      '--wait',
-      '60',
-    ]);
+    const { exitCode, stdout, stderr } = await run('apply', '--yes', '--output', 'plain', '--wait', '60');
     expect(exitCode, stdout + stderr).toBe(0);
   }, 1_200_000);
   afterAll(() => rmSync(folder, { recursive: true }));

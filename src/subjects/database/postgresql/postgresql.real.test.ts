@@ -3,16 +3,15 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { adminOf } from '../../../../test/real/admin.ts';
 import {
   type DatabaseSite,
   databaseFaults,
   dieAlone,
   findLostWhile,
-  on as onHost,
   pass,
 } from '../../../../test/real/database-faults.ts';
 import { releases } from '../../../../test/real/releases.ts';
-import { runRelais } from '../../../../test/real/run-relais.ts';
 import { labForTests } from '../../../../test/support/lab-for-tests.ts';
 import {
   findLostInPostgresql,
@@ -22,7 +21,6 @@ import {
 import { realHostsImpossible } from '../../../extras/lab/choose-engine.ts';
 import { hostOfLab } from '../../../extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../../extras/lab/power.ts';
-import type { ClusterStatus } from '../../../work/status/cluster-status.ts';
 
 const impossible = await realHostsImpossible();
 const nodes = ['one', 'two'] as const;
@@ -66,19 +64,13 @@ describe.skipIf(impossible !== undefined).each(releases)('a site with PostgreSQL
     name: 'postgresql',
     debian,
     nodes: [...nodes, 'arbiter'],
-    hosts: 'furnished',
+    hosts: 'postgresql',
     watchdogs: true,
   } as const;
   const { lab } = labForTests(plan);
+  const { run, relais, readAll, remedyFor, on } = adminOf(lab, () => folder);
   let site: DatabaseSite;
 
-  const on = (host: string, text: string, ...words: readonly string[]): Promise<string> =>
-    onHost(lab(), host, text, ...words);
-  const relais = async (...words: readonly string[]): Promise<string> => {
-    const { exitCode, stdout, stderr } = await runRelais(folder, words);
-    expect(exitCode, `${words.join(' ')}: ${stdout}${stderr}`).toBe(0);
-    return stdout + stderr;
-  };
   const reportOf = async (node: string): Promise<{ state?: string; serving?: boolean }> =>
     JSON.parse((await on(node, '/usr/local/lib/relais/database state').catch(() => '')) || '{}');
   const untilWhole = (): Promise<readonly [string, string]> =>
@@ -96,17 +88,6 @@ describe.skipIf(impossible !== undefined).each(releases)('a site with PostgreSQL
     );
   const sql = (node: string, text: string): Promise<string> =>
     on(node, 'cd /; runuser -u postgres -- psql -XAtqc "$1" relais_rows', text);
-  /** Waits until relais reports this, and returns what it says to do. */
-  const remedyFor = async (message: RegExp): Promise<string> => {
-    const finding = await vi.waitFor(async () => {
-      const { stdout } = await runRelais(folder, ['status', '--output', 'json']);
-      const { findings } = JSON.parse(stdout) as ClusterStatus;
-      const found = findings.find((each) => message.test(each.message));
-      expect(found, JSON.stringify(findings)).toBeDefined();
-      return found;
-    }, patience);
-    return finding?.remedy ?? '';
-  };
   const writeFile = (fencing: 'none' | 'watchdog'): void => {
     const [one, two, arbiter] = [...nodes, 'arbiter'].map((name) => hostOfLab(lab(), name).address);
     writeFileSync(
@@ -140,7 +121,7 @@ services:
   afterAll(() => rmSync(folder, { recursive: true }));
 
   it('is set up by one apply', async () => {
-    expect(await relais('plan')).toContain('Nothing to do');
+    expect(await readAll('plan')).toContain('Nothing to do');
     const [leader] = await untilWhole();
     await on(leader, makeRowsInPostgresql);
   });
@@ -174,7 +155,7 @@ services:
         gone = serving;
         await dieAlone(site, serving, other);
         expect(await remedyFor(new RegExp(`${serving} has the newest data, and is lost`))).toContain('relais recover');
-        const asked = await runRelais(folder, ['recover']);
+        const asked = await run('recover');
         expect([asked.exitCode, asked.stderr]).toEqual([2, expect.stringContaining(`relais recover --off ${serving}`)]);
         await relais('recover', '--off', serving);
         await pass(5);
@@ -279,7 +260,7 @@ services:
   });
 
   it('reports the pause of a move before and after it', async () => {
-    const said = await relais('move', '--yes');
+    const said = await readAll('move', '--yes');
     expect(said).toContain('nothing can be entered until PostgreSQL has moved');
     expect(said).toMatch(/nothing could be entered for \d+\.\d s/);
   });

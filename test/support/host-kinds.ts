@@ -1,0 +1,28 @@
+/**
+ * The packages that hosts of a test come with. The image of each kind is built once on a machine, and saves each test its installations. That relais installs
+ * all that it needs is proven by the tests that begin with less: `journey`, `leave`, `twin`, `fencing`, and every test with RELAIS_TESTS=all.
+ */
+import { clusterPackages } from '../../src/extras/lab/lab.ts';
+import { qdevicePackage, qnetdPackage } from '../../src/subjects/arbiter/arbiter-names.ts';
+import * as mariadb from '../../src/subjects/database/mariadb/elements.ts';
+import * as postgresql from '../../src/subjects/database/postgresql/elements.ts';
+import { isAll } from '../real/extent.ts';
+
+const withPhpAndFiles = [...clusterPackages, 'php-fpm', 'syncthing', 'sqlite3', 'python3', 'perl'];
+const withDatabase = [...withPhpAndFiles, qdevicePackage, qnetdPackage, 'zstd'];
+
+const kinds = {
+  /** As Debian's installer leaves them. */
+  bare: [],
+  /** For a cluster with Apache. */
+  furnished: clusterPackages,
+  uploads: [...withPhpAndFiles, 'php-sqlite3'],
+  mariadb: [...withDatabase, ...mariadb.packages, ...mariadb.votePackages, 'php-mysql'],
+  postgresql: [...withDatabase, ...postgresql.packages, ...postgresql.storePackages, 'php-pgsql'],
+} as const;
+
+export type HostKind = keyof typeof kinds;
+
+export const hostKinds = Object.keys(kinds) as readonly HostKind[];
+
+export const packagesOf = (kind: HostKind): readonly string[] => kinds[isAll && kind !== 'bare' ? 'furnished' : kind];
