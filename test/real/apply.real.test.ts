@@ -1,4 +1,5 @@
 /** From bare hosts to the page at the address, on each Debian. */
+
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -9,13 +10,17 @@ import { clusterView } from '../../src/work/status/queries/cluster-view.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
 import { adminOf } from './admin.ts';
 import { visit } from './ask-page.ts';
+import { isAll } from './extent.ts';
 import { nodeState } from './node-state.ts';
 import { runRelais } from './run-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 
 const impossible = await realHostsImpossible();
 
-describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('relais apply on Debian %s', (debian) => {
+/** The journey begins with bare hosts of Debian 13, and most other files have that release. */
+const tried = isAll ? (['13', '12'] as const) : (['12'] as const);
+
+describe.skipIf(impossible !== undefined).each(tried)('relais apply on Debian %s', (debian) => {
   const { lab } = labForTests({ name: 'apply', debian, nodes: ['one', 'two'] });
   let project: Project;
   const { run, tryOn } = adminOf(lab, () => project.folder);

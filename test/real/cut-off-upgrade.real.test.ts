@@ -1,10 +1,12 @@
 /** An upgrade that ended at a package's failure, by Ctrl-C or by a kill: status says what to type, and that goes on to the end, at the node that was left first. */
+
 import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
 import { adminOf } from './admin.ts';
+import { isAll } from './extent.ts';
 import { startRelais } from './start-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 
@@ -66,17 +68,22 @@ describe.skipIf(impossible !== undefined)('an upgrade that was cut off', () => {
     await isToldAndEnds('2');
   });
 
-  it.each([
+  const signals = [
     ['SIGINT', 130, '3'],
     ['SIGKILL', 137, '4'],
-  ] as const)('by %s while apt is at work', async (signal, exitCode, version) => {
-    await onAll(publish, version);
-    await onAll(': >/run/slow-waits');
-    const upgrade = startRelais(project.folder, ['upgrade', '--yes']);
-    // The node that serves nobody is upgraded first.
-    await vi.waitFor(() => on('two', 'test', '-e', '/run/slow-is-waiting'), { timeout: 240_000, interval: 1000 });
-    upgrade.kill(signal);
-    expect((await upgrade.ended).exitCode).toBe(exitCode);
-    await isToldAndEnds(version);
-  });
+  ] as const;
+
+  it.each(signals.filter(([signal]) => isAll || signal === 'SIGKILL'))(
+    'by %s while apt is at work',
+    async (signal, exitCode, version) => {
+      await onAll(publish, version);
+      await onAll(': >/run/slow-waits');
+      const upgrade = startRelais(project.folder, ['upgrade', '--yes']);
+      // The node that serves nobody is upgraded first.
+      await vi.waitFor(() => on('two', 'test', '-e', '/run/slow-is-waiting'), { timeout: 240_000, interval: 1000 });
+      upgrade.kill(signal);
+      expect((await upgrade.ended).exitCode).toBe(exitCode);
+      await isToldAndEnds(version);
+    },
+  );
 });

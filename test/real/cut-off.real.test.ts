@@ -1,17 +1,18 @@
 /** What would cut off the admin, the cluster or the visitors: refused beforehand where that can be known, else put back. */
+
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { labForTests, networksForTests } from '../support/lab-for-tests.ts';
 import { adminOf } from './admin.ts';
+import { isAll } from './extent.ts';
 import { type Ended, runRelais } from './run-relais.ts';
 import { startRelais } from './start-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 import { longestGapMs } from './watch-page.ts';
 
 const impossible = await realHostsImpossible();
-const isAll = process.env.RELAIS_TESTS === 'all';
 const names = ['one', 'two'] as const;
 type Name = (typeof names)[number];
 const last = { one: '11', two: '12' } as const;

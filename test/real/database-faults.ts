@@ -2,6 +2,7 @@
  * Faults that a site with a database has to survive without losing an acknowledged row, whatever its engine. Visitors write numbered rows through the
  * service's address meanwhile. For how long nobody could write depends on the machine's load, so both are printed, and not judged.
  */
+
 import { readFileSync } from 'node:fs';
 import { expect, vi } from 'vitest';
 import { openEngine } from '../../src/extras/lab/choose-engine.ts';
@@ -11,6 +12,7 @@ import { hostOfLab, runOn } from '../../src/extras/lab/log-in.ts';
 import { freeze, powerOff, powerOn, thaw } from '../../src/extras/lab/power.ts';
 import { printRows, type RowsSite, writeRowsWhile } from '../support/numbered-rows.ts';
 import { on } from './admin.ts';
+import { isAll } from './extent.ts';
 
 export interface DatabaseSite {
   /** Two nodes and `arbiter`. */
@@ -30,7 +32,12 @@ export interface DatabaseSite {
   readonly findLost: (node: string, acknowledged: readonly number[]) => Promise<readonly number[]>;
 }
 
-type Fault = (site: DatabaseSite, serving: string, other: string) => Promise<unknown>;
+interface VisitedSite extends DatabaseSite {
+  /** Resolves when this node has acknowledged five more rows. Fails where it does not take over. */
+  readonly untilWritesOn: (node: string) => Promise<void>;
+}
+
+type Fault = (site: VisitedSite, serving: string, other: string) => Promise<unknown>;
 
 export const pass = (seconds: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, seconds * 1000));
 
@@ -40,13 +47,20 @@ const untilNoticed = (): Promise<void> => pass(10);
 /** @returns acknowledged rows that are missing on a node, once both have all data again */
 export const findLostWhile = async (site: DatabaseSite, name: string, fault: Fault): Promise<readonly number[]> => {
   const pair = await site.untilWhole();
+  const writers: string[] = [];
+  const untilWritesOn = async (node: string): Promise<void> => {
+    const from = writers.length;
+    const count = (): number => writers.slice(from).filter((writer) => writer === node).length;
+    await vi.waitFor(() => expect(count(), `rows written on ${node}`).toBeGreaterThanOrEqual(5), { timeout: 180_000 });
+  };
   const work = async (): Promise<void> => {
     await pass(3);
-    await fault(site, ...pair);
+    await fault({ ...site, untilWritesOn }, ...pair);
     await site.untilWhole();
     await pass(2);
   };
-  const rows = await writeRowsWhile(site.rows, work, { everyMs: 500, timeoutMs: 5000 });
+  const onAcknowledged = (_: number, node: string): void => void writers.push(node);
+  const rows = await writeRowsWhile(site.rows, work, { everyMs: 500, timeoutMs: 5000, onAcknowledged });
   const load = readFileSync('/proc/loadavg', 'utf8').split(' ')[0];
   process.stderr.write(printRows(`${site.label}, ${name} (load ${load})`, rows));
   expect(rows.acknowledged.length).toBeGreaterThan(10);
@@ -87,7 +101,7 @@ const cutOff = async (
 };
 
 /** The other node is cut off from all, so that only this one has the newest rows. Then it loses its power, and the other one is back. */
-export const dieAlone: Fault = ({ lab }, serving, other) =>
+export const dieAlone = ({ lab }: DatabaseSite, serving: string, other: string): Promise<void> =>
   cutOff(lab, other, [serving, 'arbiter'], async () => {
     await pass(25);
     await powerOff(lab, serving);
@@ -115,9 +129,9 @@ export const databaseFaults: Readonly<Record<string, Fault>> = {
     await signalServer(serving, 'STOP');
     await untilNoticed();
   },
-  'the node that serves loses its power': async ({ lab }, serving) => {
+  'the node that serves loses its power': async ({ lab, untilWritesOn }, serving, other) => {
     await powerOff(lab, serving);
-    await pass(30);
+    await untilWritesOn(other);
     await powerOn(lab, serving);
   },
   'the node that serves freezes for half a minute': async ({ lab }, serving) => {
@@ -191,3 +205,16 @@ export const databaseFaults: Readonly<Record<string, Fault>> = {
   'the service is moved': ({ relais }) => relais('move', '--yes'),
   'the node that serves is rebooted': ({ relais }, serving) => relais('reboot', serving, '--yes'),
 };
+
+/** One of each kind: a server fails, a node fails, a node with old data is left alone, all fail, and planned work. */
+const alwaysTried: readonly string[] = [
+  'the server is killed',
+  'the node that serves loses its power',
+  'the other node is cut off from all, and the one that went on dies',
+  'both nodes lose their power',
+  'the service is moved',
+];
+
+/** Returns the faults of this run, with their names: all of them with RELAIS_TESTS=all. */
+export const triedFaults = (faults: typeof databaseFaults): readonly (readonly [name: string, Fault])[] =>
+  Object.entries(faults).filter(([name]) => isAll || alwaysTried.includes(name));

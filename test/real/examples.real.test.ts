@@ -1,4 +1,5 @@
 /** The examples as they stand, but for their addresses, one after the other on the same hosts: each answers, and lives through a drill. */
+
 import { Resolver } from 'node:dns/promises';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,6 +13,7 @@ import { servedByHeader } from '../../src/subjects/websites/sites.ts';
 import type { DrillResult } from '../../src/work/drill-result.ts';
 import type { ClusterStatus } from '../../src/work/status/cluster-status.ts';
 import { labForTests, networksForTests } from '../support/lab-for-tests.ts';
+import { isAll } from './extent.ts';
 import { runRelais } from './run-relais.ts';
 
 const impossible = await realHostsImpossible();
@@ -28,11 +30,12 @@ const page = (site: string, scheme?: 'https') =>
     port: scheme === undefined ? 80 : 443,
   });
 
+/** `always` is the drill that is tried without RELAIS_TESTS=all, too. */
 const withPages = [
-  { name: 'two-nodes', ask: () => page('inform.test', 'https') },
-  { name: 'php', ask: () => page('shop.test') },
-  { name: 'proxy-to-app', ask: () => page('app.test', 'https') },
-  { name: 'haproxy', ask: () => page(ip) },
+  { name: 'two-nodes', always: 'power-off', ask: () => page('inform.test', 'https') },
+  { name: 'php', always: 'freeze-server', ask: () => page('shop.test') },
+  { name: 'proxy-to-app', always: 'stop-cluster', ask: () => page('app.test', 'https') },
+  { name: 'haproxy', always: 'freeze-server', ask: () => page(ip) },
 ] as const;
 const drills = ['stop-cluster', 'freeze-server', 'power-off'] as const;
 
@@ -64,24 +67,21 @@ describe.skipIf(impossible !== undefined)('the example', () => {
     return { at, tookS: Math.round(elapsedMs / 1000) };
   };
 
-  it.each(withPages)(
-    '$name gives its page, and lives through a stop, a frozen server and a power cut',
-    async ({ name, ask }) => {
-      const { at, tookS } = await apply(name);
-      process.stderr.write(`${name}: applied in ${tookS} s\n`);
-      expect(await ask()).toMatchObject({ kind: 'answered', status: 200, node: expect.stringMatching(/^lan-/) });
-      expect((await runRelais(at, ['plan', '--detailed-exitcode'])).exitCode).toBe(0);
-      for (const drill of drills) {
-        const { stdout, stderr } = await runRelais(at, ['drill', drill, '--yes', '--output', 'json']);
-        expect(stdout, `${drill}: ${stderr}`).not.toBe('');
-        const { takeover, restored, budgetMs, reasons } = JSON.parse(stdout) as DrillResult;
-        process.stderr.write(`${name}, ${drill}: ${takeover?.longestGapMs} ms, budget ${budgetMs} ms\n`);
-        expect(restored?.outcome, `${drill}: ${reasons.join('\n')}`).toBe('as-before');
-        expect(takeover, drill).toMatchObject({ gapEnded: 'answered' });
-        expect(takeover?.longestGapMs, drill).toBeLessThan(Math.max(2000, patience * budgetMs));
-      }
-    },
-  );
+  it.each(withPages)('$name gives its page, and lives through its drills', async ({ name, always, ask }) => {
+    const { at, tookS } = await apply(name);
+    process.stderr.write(`${name}: applied in ${tookS} s\n`);
+    expect(await ask()).toMatchObject({ kind: 'answered', status: 200, node: expect.stringMatching(/^lan-/) });
+    expect((await runRelais(at, ['plan', '--detailed-exitcode'])).exitCode).toBe(0);
+    for (const drill of isAll ? drills : [always]) {
+      const { stdout, stderr } = await runRelais(at, ['drill', drill, '--yes', '--output', 'json']);
+      expect(stdout, `${drill}: ${stderr}`).not.toBe('');
+      const { takeover, restored, budgetMs, reasons } = JSON.parse(stdout) as DrillResult;
+      process.stderr.write(`${name}, ${drill}: ${takeover?.longestGapMs} ms, budget ${budgetMs} ms\n`);
+      expect(restored?.outcome, `${drill}: ${reasons.join('\n')}`).toBe('as-before');
+      expect(takeover, drill).toMatchObject({ gapEnded: 'answered' });
+      expect(takeover?.longestGapMs, drill).toBeLessThan(Math.max(2000, patience * budgetMs));
+    }
+  });
 
   it('dns gives its names, and goes on when the node that answers hangs or goes', async () => {
     const { at } = await apply('dns');

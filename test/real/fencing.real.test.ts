@@ -2,6 +2,7 @@
  * Two nodes that lose each other, in each configuration that people have: an eye outside of them sees who has the address at every moment.
  * RELAIS_ROUNDS=5 tries each fault that often, on either holder in turn.
  */
+
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -11,6 +12,7 @@ import { labFolder } from '../../src/extras/lab/lab-folder.ts';
 import type { DrillResult } from '../../src/work/drill-result.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
 import { adminOf } from './admin.ts';
+import { isAll } from './extent.ts';
 import { releases } from './releases.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 
@@ -19,6 +21,7 @@ const rounds = Number(process.env.RELAIS_ROUNDS ?? 1);
 /** A round takes two or three minutes, and several times that on a busy machine. */
 const limitMs = (1 + rounds) * 600_000;
 const nodes = ['one', 'two'] as const;
+const faults = ['isolate', 'pull-cable'] as const;
 
 interface Configuration {
   readonly fencing: 'a BMC each' | 'watchdog' | 'none';
@@ -27,12 +30,14 @@ interface Configuration {
   readonly more?: string;
   /** What the eye has to see; `either` where nothing rules two holders out, and nothing makes them sure. */
   readonly holders: 'one at a time' | 'two at once' | 'either';
+  /** The fault that is tried without RELAIS_TESTS=all, too. */
+  readonly always?: (typeof faults)[number];
 }
 
 const configurations: Readonly<Record<string, Configuration>> = {
-  'BMC and arbiter': { fencing: 'a BMC each', arbiter: 'named', holders: 'one at a time' },
-  'BMC alone': { fencing: 'a BMC each', arbiter: 'none', holders: 'one at a time' },
-  'watchdog and arbiter': { fencing: 'watchdog', arbiter: 'named', holders: 'one at a time' },
+  'BMC and arbiter': { fencing: 'a BMC each', arbiter: 'named', holders: 'one at a time', always: 'pull-cable' },
+  'BMC alone': { fencing: 'a BMC each', arbiter: 'none', holders: 'one at a time', always: 'isolate' },
+  'watchdog and arbiter': { fencing: 'watchdog', arbiter: 'named', holders: 'one at a time', always: 'isolate' },
   'arbiter alone': { fencing: 'none', arbiter: 'named', holders: 'either' },
   // The control: an eye that sees no second holder here is blind.
   'as the tutorials have it': {
@@ -40,6 +45,7 @@ const configurations: Readonly<Record<string, Configuration>> = {
     arbiter: 'none',
     more: 'properties: { no-quorum-policy: ignore }',
     holders: 'two at once',
+    always: 'isolate',
   },
 };
 
@@ -149,13 +155,16 @@ describe.skipIf(impossible !== undefined).each(releases)('two nodes that lose ea
     process.stderr.write(`Debian ${debian}\n${table.map((line) => `  ${line}\n`).join('')}`);
   });
 
-  it.each(Object.entries(configurations))('%s', { timeout: limitMs }, async (name, configuration) => {
+  const tried = Object.entries(configurations).filter(([, { always }]) => isAll || always !== undefined);
+
+  it.each(tried)('%s', { timeout: limitMs }, async (name, configuration) => {
     write(configuration);
     await apply();
     table.push(name);
     const seen: string[] = [];
     for (let round = 0; round < rounds; round++) {
-      for (const [at, fault] of ['isolate', 'pull-cable'].entries()) {
+      for (const [at, fault] of faults.entries()) {
+        if (!isAll && fault !== configuration.always) continue;
         const { oneHolder } = await drill(fault, nodes[(round + at) % 2] ?? 'one');
         seen.push(oneHolder.verdict);
       }
@@ -203,14 +212,17 @@ describe.skipIf(impossible !== undefined).each(releases)('two nodes that lose ea
     await mend();
   });
 
-  it('both lose their power, and one is back: status says how to have it serve alone, and that does', async () => {
-    write({ fencing: 'a BMC each', arbiter: 'none' });
-    await apply();
-    await settled();
-    await ofLab('bmc', 'two', 'hang');
-    await Promise.all(nodes.map((node) => ofLab('power', 'off', node)));
-    await ofLab('power', 'on', 'one');
-    await leadsOut(/one waits until it has seen two/);
-    await mend();
-  });
+  it.runIf(isAll)(
+    'both lose their power, and one is back: status says how to have it serve alone, and that does',
+    async () => {
+      write({ fencing: 'a BMC each', arbiter: 'none' });
+      await apply();
+      await settled();
+      await ofLab('bmc', 'two', 'hang');
+      await Promise.all(nodes.map((node) => ofLab('power', 'off', node)));
+      await ofLab('power', 'on', 'one');
+      await leadsOut(/one waits until it has seen two/);
+      await mend();
+    },
+  );
 });

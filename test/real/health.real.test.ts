@@ -1,4 +1,5 @@
 /** Trouble beside, behind and before a server: healthy services go on, and visitors are led to where they are answered. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -8,6 +9,7 @@ import { cutCable, healCable } from '../../src/extras/lab/cut-cable.ts';
 import { labForTests, networksForTests } from '../support/lab-for-tests.ts';
 import { adminOf } from './admin.ts';
 import { visit } from './ask-page.ts';
+import { isAll } from './extent.ts';
 import { visitWhile } from './visitors.ts';
 
 const impossible = await realHostsImpossible();
@@ -71,7 +73,7 @@ systemd-run --unit program perl /srv/program`);
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it.each(['500', '503', 'hang'])(
+  it.each(isAll ? ['500', '503', 'hang'] : ['500', 'hang'])(
     'goes on while the program behind another site is in trouble on all nodes: %s',
     async (trouble) => {
       await expect.poll(ready, within).toBe('2');

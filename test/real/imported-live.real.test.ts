@@ -1,4 +1,5 @@
 /** A cluster made by hand, as tutorials have it: imported while it runs, its file changes nothing, and later changes by hand show. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -9,6 +10,7 @@ import { runOn } from '../../src/extras/lab/log-in.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
 import { adminOf } from './admin.ts';
 import { visit } from './ask-page.ts';
+import { isAll } from './extent.ts';
 import type { RelaisFile } from './relais-file.ts';
 import { releases } from './releases.ts';
 
@@ -131,7 +133,7 @@ describe.skipIf(impossible !== undefined).each(releases)('a cluster made by hand
   });
 
   /** Held by test/plans/secrets-kept-elsewhere too: with the true cibsecret(8) only where all is tried. */
-  it.skipIf(process.env.RELAIS_TESTS !== 'all')('keeps what cibsecret keeps, and shows it nowhere', async () => {
+  it.skipIf(!isAll)('keeps what cibsecret keeps, and shows it nowhere', async () => {
     const publicKey = await on(
       'lan-master',
       'test -e ~/.ssh/id_ed25519 || ssh-keygen -q -t ed25519 -N "" -f ~/.ssh/id_ed25519; cat ~/.ssh/id_ed25519.pub',
@@ -159,7 +161,7 @@ describe.skipIf(impossible !== undefined).each(releases)('a cluster made by hand
     expect(await on('lan-slave', 'cat /var/lib/pacemaker/lrm/secrets/failover-ip/passwd')).toContain('canary-two');
   });
 
-  it.skipIf(process.env.RELAIS_TESTS !== 'all')('changes its corosync.conf, and keeps the comments in it', async () => {
+  it.skipIf(!isAll)('changes its corosync.conf, and keeps the comments in it', async () => {
     // It can't start, and its fault would be told as one of the apply.
     await on('lan-master', 'crm -F configure delete httpd; crm -F configure delete queue || true');
     const imported = await run('import', '--from', 'live', ...addresses);

@@ -2,6 +2,7 @@
  * An apply is cut off at each of its steps, by a kill, a broken connection or a loss of power, and run again: it has to end as
  * one that never was. For hours, so with RELAIS_TESTS=all alone; RELAIS_CUTS=20 takes twenty places of each kind.
  */
+
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -11,6 +12,7 @@ import { labForTests } from '../support/lab-for-tests.ts';
 import { adminOf } from './admin.ts';
 import { clusterState, cutAndAgain } from './cut-and-again.ts';
 import { type Cut, cuts } from './cut-off.ts';
+import { isAll } from './extent.ts';
 import { keepFirstState, toFirstState } from './first-state.ts';
 import { releases } from './releases.ts';
 import { runRelais } from './run-relais.ts';
@@ -28,7 +30,6 @@ interface PlannedStep {
   readonly node: string;
 }
 
-const takesAll = process.env.RELAIS_TESTS === 'all';
 const most = Number(process.env.RELAIS_CUTS ?? Number.POSITIVE_INFINITY);
 
 /** The service moves, a site and a resource come, content and token change. */
@@ -47,7 +48,7 @@ const willing = ['--yes', '--allow', 'stop:other.test', '--allow', 'stop:dummy']
 const started = (title: string) => (stdout: string) =>
   stdout.split('\n').some((line) => line.includes('"kind":"started"') && line.includes(title));
 
-describe.skipIf(impossible !== undefined || !takesAll).each(releases)('an apply cut off on Debian %s', (debian) => {
+describe.skipIf(impossible !== undefined || !isAll).each(releases)('an apply cut off on Debian %s', (debian) => {
   const { lab } = labForTests({ name: `killed-${debian}`, debian, nodes: ['one', 'two'] });
   let project: Project;
   const { relais } = adminOf(lab, () => project.folder);

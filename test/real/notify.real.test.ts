@@ -43,15 +43,15 @@ describe.skipIf(impossible !== undefined)('people are told', () => {
     (await on('client', 'cat', '/root/told')).split('\n').filter((line) => line !== '');
   const quiet = async (seconds: number): Promise<void> => {
     // Nothing is to come: there is no event to wait for.
-    let before = -1;
-    for (let now = (await told()).length; now !== before; now = (await told()).length) {
-      before = now;
-      await new Promise((resolve) => setTimeout(resolve, seconds * 1000));
+    let [count, lastMs] = [-1, 0];
+    while (count === -1 || performance.now() - lastMs < seconds * 1000) {
+      const now = (await told()).length;
+      if (now !== count) [count, lastMs] = [now, performance.now()];
+      await new Promise((resolve) => setTimeout(resolve, 2000));
     }
   };
   /** What people hear of it: its words from each of the two, and after how many seconds. */
   const heardOf = async (what: string, happens: () => Promise<unknown>): Promise<readonly string[]> => {
-    await quiet(8);
     await on('client', 'sh', '-c', ': >/root/told');
     const began = Date.now() / 1000;
     await happens();
@@ -108,6 +108,7 @@ describe.skipIf(impossible !== undefined)('people are told', () => {
   it('by every node when it is tried', async () => {
     const lines = (await relais('notify', '--test')).trim().split('\n');
     expect(lines.toSorted()).toEqual(nodes.flatMap((node) => [`${node}: mail: sent`, `${node}: webhook: sent`]));
+    await quiet(8);
   });
 
   it('of a certificate near its end by one node', async () => {
@@ -130,7 +131,6 @@ describe.skipIf(impossible !== undefined)('people are told', () => {
   });
 
   it('of nothing while the node that serves is rebooted on purpose', async () => {
-    await quiet(8);
     await on('client', 'sh', '-c', ': >/root/told');
     await relais('reboot', 'one', '--yes');
     await quiet(8);

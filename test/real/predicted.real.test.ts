@@ -1,13 +1,15 @@
 /** What relais says that an apply will do, held against what Pacemaker then did; and what it takes away and leaves alone. */
+
 import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
-import type { DebianRelease } from '../../src/extras/lab/lab.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
 import { adminOf } from './admin.ts';
 import { clusterChanges } from './cluster-changes.ts';
+import { isAll } from './extent.ts';
 import { firstFile, type RelaisFile } from './relais-file.ts';
+import { releases } from './releases.ts';
 import { resourceChanges } from './resource-changes.ts';
 import { serviceChanges } from './service-changes.ts';
 import { type Tried, triedTable, tryChange, writeFile } from './try-change.ts';
@@ -16,10 +18,8 @@ import { visitWhile } from './visitors.ts';
 
 const impossible = await realHostsImpossible();
 
-/** All of the changes take a quarter of an hour on each release (RELAIS_TESTS=all). */
-const isAll = process.env.RELAIS_TESTS === 'all';
-const releases: readonly DebianRelease[] = isAll ? ['13', '12'] : ['13'];
 const tokens = { patient: '3000', balanced: '1000' };
+/** All of the changes take a quarter of an hour on each release. */
 const tried = [...serviceChanges, ...resourceChanges, ...clusterChanges].filter(
   ({ always }) => isAll || always === true,
 );

@@ -2,6 +2,7 @@
  * Two rented servers: the lab answers for their provider, which moves the address and cuts their power. RELAIS_ROUNDS=7 tries each fault that
  * often, on either node in turn.
  */
+
 import { randomBytes, randomInt } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
@@ -13,6 +14,7 @@ import type { DrillResult } from '../../src/work/drill-result.ts';
 import type { ClusterStatus } from '../../src/work/status/cluster-status.ts';
 import { networksForTests } from '../support/lab-for-tests.ts';
 import { visit } from './ask-page.ts';
+import { isAll } from './extent.ts';
 import { type Ended, runRelais } from './run-relais.ts';
 import { serverName } from './two-nodes.ts';
 import { visitWhile } from './visitors.ts';
@@ -100,8 +102,9 @@ describe.skipIf(impossible !== undefined)('two servers at a provider', () => {
   });
 
   const arbiter = (): string => `arbiter: ${network}.13`;
-  const tryFaults = (votes: string): void =>
-    it.each(['power-off', 'freeze-node', 'pull-cable'])(
+  /** @param always the fault that is tried without RELAIS_TESTS=all, too */
+  const tryFaults = (votes: string, always: string): void =>
+    it.each(isAll ? ['power-off', 'freeze-node', 'pull-cable'] : [always])(
       `have one holder at a time, and the page is back ${votes}: %s`,
       { timeout: (1 + rounds) * 600_000 },
       async (fault) => {
@@ -122,7 +125,7 @@ describe.skipIf(impossible !== undefined)('two servers at a provider', () => {
         }
       },
     );
-  tryFaults('without an arbiter');
+  tryFaults('without an arbiter', 'power-off');
 
   /** Visits the page meanwhile. */
   const timed = async (what: string, work: () => Promise<void>): Promise<number> => {
@@ -133,12 +136,14 @@ describe.skipIf(impossible !== undefined)('two servers at a provider', () => {
     return longestGapMs;
   };
 
-  it.each<readonly [ProviderMode, string | undefined]>([
+  const modes: readonly (readonly [ProviderMode, why: string | undefined])[] = [
     ['slow', undefined],
     ['limit', undefined],
     ['down', 'status/provider-silent'],
     ['readonly', 'status/provider-refused'],
-  ])(
+  ];
+
+  it.each(modes.filter(([mode]) => isAll || mode === 'down'))(
     'apply a login, move and take over while the API is %s, or wait and say why',
     { timeout: 1_800_000 },
     async (mode, why) => {
@@ -183,7 +188,7 @@ describe.skipIf(impossible !== undefined)('two servers at a provider', () => {
     await settled();
     await applyFile(moving(ip), arbiter());
   });
-  tryFaults('with an arbiter');
+  tryFaults('with an arbiter', 'pull-cable');
 
   it('move an IPv6 address with its IPv4 address, and a private one', { timeout: 1_800_000 }, async () => {
     const inside = `${network}.100`;

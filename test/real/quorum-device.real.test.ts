@@ -1,4 +1,5 @@
 /** A quorum device that an admin set up votes on, whatever becomes of Corosync: an apply, what puts it back, a drill. */
+
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
@@ -7,6 +8,7 @@ import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
 import { cutOff } from './cut-off.ts';
+import { isAll } from './extent.ts';
 import { type Ended, runRelais } from './run-relais.ts';
 import { startRelais } from './start-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
@@ -14,8 +16,6 @@ import { longestGapMs } from './watch-page.ts';
 
 const impossible = await realHostsImpossible();
 const nodes = ['one', 'two'] as const;
-/** A drill takes most of a minute. */
-const isAll = process.env.RELAIS_TESTS === 'all';
 
 describe.skipIf(impossible !== undefined)('a quorum device', () => {
   const { lab } = labForTests({ name: 'device', nodes: [...nodes, 'server'], hosts: 'furnished' });

@@ -2,6 +2,7 @@
  * The CIBs of Pacemaker's own scheduler tests through the product: as a relais.yaml and back, as crm commands and back; and what
  * Pacemaker's scheduler makes of them then.
  */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -20,10 +21,10 @@ import type { Cib, Configuration } from '../../src/formats/cib/model/cib.ts';
 import { packTar } from '../../src/hosts/tar.ts';
 import { printedBy } from '../printed-by.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
+import { isAll } from './extent.ts';
 import { cibCount, schedulerCibs, triedOf } from './scheduler-cibs.ts';
 
 const impossible = await realHostsImpossible();
-const isAll = process.env.RELAIS_TESTS === 'all';
 const everyNth = 40;
 /** Of the real crm shell, which takes a second for each. */
 const everyNthLoaded = 20;

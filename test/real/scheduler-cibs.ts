@@ -1,8 +1,10 @@
 /** The CIBs of Pacemaker's own scheduler tests, as Debian ships them. */
+
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import type { DebianRelease } from '../../src/extras/lab/lab.ts';
+import { isAll } from './extent.ts';
 
 const suites: Readonly<Record<DebianRelease, string>> = { '12': 'bookworm', '13': 'trixie' };
 
@@ -44,6 +46,4 @@ const always: readonly string[] = [
 
 /** All of them with RELAIS_TESTS=all; else a share, the same each time. */
 export const triedOf = (names: readonly string[], everyNth: number): readonly string[] =>
-  process.env.RELAIS_TESTS === 'all'
-    ? names
-    : names.filter((name, index) => index % everyNth === 0 || always.includes(name));
+  isAll ? names : names.filter((name, index) => index % everyNth === 0 || always.includes(name));

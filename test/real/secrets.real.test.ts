@@ -31,7 +31,7 @@ const isLeak = (find: Find): boolean =>
   !places.some((each) => each.path.test(find.path) && each.modes.includes(find.mode) && each.owner.test(find.owner));
 
 describe.skipIf(impossible !== undefined).each(releases)('secrets on Debian %s', (debian) => {
-  const { lab } = labForTests({ name: 'secrets', debian, nodes: ['one', 'two'] });
+  const { lab } = labForTests({ name: 'secrets', debian, nodes: ['one', 'two'], hosts: 'furnished' });
   const [first, second] = [newSecrets(), newSecrets()];
   const secrets = [...first, ...second];
   const sinceS = Math.floor(Date.now() / 1000) - 1;
@@ -100,7 +100,7 @@ journalctl --sync`;
     expect((await huntHere(onThisMachine(), [planted], sinceS)).map((find) => find.path)).toEqual([leak]);
   });
 
-  it('make bare hosts a cluster, are changed by a plan in a file, and put back', { timeout: 900_000 }, async () => {
+  it('make two hosts a cluster, are changed by a plan in a file, and put back', { timeout: 900_000 }, async () => {
     await done('apply', '--output', 'ndjson');
     writeSecrets(project, second);
     expect((await done('plan', '--verbose')).stdout).toMatch(/password.*\*\*\*/);

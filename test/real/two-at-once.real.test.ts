@@ -3,6 +3,7 @@
  * afterwards, what was not says why, and what belongs to others is as they wrote it.
  * Seeded; RELAIS_TESTS=all takes a hundred rounds of commits and twenty of whole applies, about fifteen minutes.
  */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -22,14 +23,14 @@ import { openSshHost } from '../../src/hosts/ssh.ts';
 import { configurationDigest } from '../../src/plan/live-cib.ts';
 import { commit } from '../../src/work/steps/commit.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
+import { isAll } from './extent.ts';
 import { releases } from './releases.ts';
 import { type Ended, runRelais } from './run-relais.ts';
 import { startRelais } from './start-relais.ts';
 
 const impossible = await realHostsImpossible();
-const takesAll = process.env.RELAIS_TESTS === 'all';
-const commitRounds = takesAll ? 100 : 10;
-const applyRounds = takesAll ? 20 : 1;
+const commitRounds = isAll ? 100 : 10;
+const applyRounds = isAll ? 20 : 1;
 
 /** The same numbers in each run: mulberry32. */
 const randomFrom = (seed: number) => (): number => {
@@ -157,7 +158,7 @@ describe.skipIf(impossible !== undefined).each(releases)('several at once on Deb
     const { exitCode, stderr } = await runRelais(folderWith(['base']), ['apply', '--output', 'plain']);
     expect(exitCode, stderr).toBe(0);
     for (const { name } of lab().hosts) hosts.set(name, await openSshHost(name, sshOfLab(lab(), name)));
-    if (takesAll) {
+    if (isAll) {
       const install = script('apt-get -q update && apt-get install -y -q --no-install-recommends crmsh');
       hasCrm = (await host('two').run({ ...install, timeoutMs: 240_000 })).exitCode === 0;
     }
@@ -243,7 +244,7 @@ describe.skipIf(impossible !== undefined).each(releases)('several at once on Deb
     expect((await runRelais(last, ['plan', '--detailed-exitcode'])).exitCode).toBe(0);
     await expectUnmanagedKept();
     expect((await host('one').run(command('crm_verify', '--live-check'))).exitCode).toBe(0);
-    if (takesAll) expect(count.done).toBeGreaterThan(0);
+    if (isAll) expect(count.done).toBeGreaterThan(0);
     process.stderr.write(
       `${applyRounds} rounds of two applies on Debian ${debian}: ${count.done} done, ${count.refused} refused, ${unmanaged.size} objects of admins\n`,
     );
@@ -273,7 +274,7 @@ describe.skipIf(impossible !== undefined).each(releases)('several at once on Deb
     await said('two', 'crm_attribute', '--type', 'nodes', '--node', 'two', '--name', 'standby', '--delete');
   });
 
-  it.skipIf(!takesAll)('go on where one froze, who then does nothing more', async () => {
+  it.skipIf(!isAll)('go on where one froze, who then does nothing more', async () => {
     const frozen = startRelais(folderWith([...kept, 'frozen']), ['apply', '--yes', '--output', 'ndjson']);
     await frozen.says('"kind":"started"', '"id":"cluster/commit"');
     frozen.kill('SIGSTOP');

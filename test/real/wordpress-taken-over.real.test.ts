@@ -1,7 +1,8 @@
 /**
- * A WordPress that one machine has served for years, with 500 MB of entries and pictures, gets a second machine. Its author goes on writing meanwhile:
+ * A WordPress that one machine has served for years, with 500 MB of entries and pictures (a tenth without RELAIS_TESTS=all), gets a second machine. Its author goes on writing meanwhile:
  * every entry, picture and plugin is on both machines afterwards. The gaps are printed; they depend on the machine's load.
  */
+
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,6 +12,7 @@ import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { hostOfLab, runOn, wordsOn } from '../../src/extras/lab/log-in.ts';
 import { powerOff } from '../../src/extras/lab/power.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
+import { isAll } from './extent.ts';
 import { runRelais } from './run-relais.ts';
 import { type Entry, findMissing, installWordPress, publish } from './wordpress-author.ts';
 
@@ -41,13 +43,16 @@ a2ensite -q blog
 a2enmod -q rewrite
 systemctl restart apache2`;
 
-/** 300 MB of entries, 200 MB of pictures, and a plugin that greets below each page. */
+/** An entry has 10 kB. */
+const [oldEntries, picturesMb] = isAll ? [30_000, 200] : [3000, 20];
+
+/** Entries, pictures, and a plugin that greets below each page. */
 const yearsOfWork = `set -e
 mariadb blog -e "INSERT INTO wp_posts (post_author, post_date, post_date_gmt, post_modified, post_modified_gmt, post_title, post_name, post_content, post_excerpt, to_ping, pinged, post_content_filtered, post_status)
-  SELECT 1, '2024-01-01', '2024-01-01', '2024-01-01', '2024-01-01', CONCAT('Old entry ', seq), CONCAT('old-', seq), REPEAT(SHA2(seq, 512), 75), '', '', '', '', 'publish' FROM seq_1_to_30000"
+  SELECT 1, '2024-01-01', '2024-01-01', '2024-01-01', '2024-01-01', CONCAT('Old entry ', seq), CONCAT('old-', seq), REPEAT(SHA2(seq, 512), 75), '', '', '', '', 'publish' FROM seq_1_to_${oldEntries}"
 cd /var/www/blog/wp-content
 mkdir -p uploads/2024/01 plugins/greeting
-head -c 200M /dev/urandom | split -b 500K -a 3 --additional-suffix=.jpg - uploads/2024/01/old-
+head -c ${picturesMb}M /dev/urandom | split -b 500K -a 3 --additional-suffix=.jpg - uploads/2024/01/old-
 cat >plugins/greeting/greeting.php <<'END'
 <?php
 /* Plugin Name: Greeting */
@@ -169,6 +174,6 @@ describe.skipIf(impossible !== undefined)('a WordPress of one machine gets a sec
     expect(await on('lan-slave', `curl -s -H 'Host: ${site}' http://127.0.0.1/`)).toContain('a greeting by the plugin');
     expect(
       await on('lan-slave', 'mariadb blog -NBe "SELECT COUNT(*) FROM wp_posts WHERE post_title LIKE \'Old entry %\'"'),
-    ).toBe('30000');
+    ).toBe(String(oldEntries));
   });
 });

@@ -26,3 +26,8 @@ export type HostKind = keyof typeof kinds;
 export const hostKinds = Object.keys(kinds) as readonly HostKind[];
 
 export const packagesOf = (kind: HostKind): readonly string[] => kinds[isAll && kind !== 'bare' ? 'furnished' : kind];
+
+/** sh: a MariaDB that runs, as an admin has installed it, on a host of any kind. */
+export const startMariadb = `export DEBIAN_FRONTEND=noninteractive
+[ -e /usr/sbin/mariadbd ] || { apt-get -qq update && apt-get -qq install --no-install-recommends mariadb-server >/dev/null; }
+systemctl --quiet enable --now mariadb`;

@@ -21,8 +21,8 @@ interface WriterOptions {
   readonly everyMs?: number;
   /** After that long without an answer a visitor gives up: the row may be there or not. */
   readonly timeoutMs?: number;
-  /** Called at each acknowledged number. */
-  readonly onAcknowledged?: (number: number) => void;
+  /** Called at each acknowledged number, with the node that has acknowledged it. */
+  readonly onAcknowledged?: (number: number, node: string) => void;
 }
 
 export interface RowsWritten {
@@ -74,13 +74,13 @@ export const writeRowsWhile = async (
   const [written, read]: [Answered[], Answered[]] = [[], []];
   const errors = new Map<string, number>();
   const open = new Set<Promise<void>>();
-  const ask = (page: string, into: Answered[], number: number, onAnswer = (_: number): void => {}): void => {
+  const ask = (page: string, into: Answered[], number: number, onAnswer?: typeof onAcknowledged): void => {
     const one = get(site, page, timeoutMs).then((text) => {
       open.delete(one);
       const [, acknowledged, node = ''] = /^ok (\d+) (\S+)$/.exec(text) ?? [];
       if (acknowledged !== undefined) {
         into.push({ number, node, atMs: performance.now() });
-        onAnswer(number);
+        onAnswer?.(number, node);
       } else errors.set(`${page.split('?')[0]}: ${text}`, (errors.get(`${page.split('?')[0]}: ${text}`) ?? 0) + 1);
     });
     open.add(one);

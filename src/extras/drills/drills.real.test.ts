@@ -1,4 +1,5 @@
 /** Status and drills as people call them, on real hosts: bare machines are applied to, struck, and must come back as they were. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile, rm, writeFile } from 'node:fs/promises';
@@ -8,6 +9,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as pass } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { adminOf } from '../../../test/real/admin.ts';
+import { releases } from '../../../test/real/releases.ts';
 import { twoNodes } from '../../../test/real/two-nodes.ts';
 import { labForTests } from '../../../test/support/lab-for-tests.ts';
 import type { DrillResult } from '../../work/drill-result.ts';
@@ -21,7 +23,7 @@ if (impossible !== undefined) process.stderr.write(`left out: ${impossible}\n`);
 
 const main = join(import.meta.dirname, '../../main.ts');
 
-describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('on Debian %s', (debian) => {
+describe.skipIf(impossible !== undefined).each(releases)('on Debian %s', (debian) => {
   const { lab } = labForTests({ name: `drills-${debian}`, debian, nodes: ['one', 'two'], hosts: 'furnished' });
   const { run, status } = adminOf(lab, () => folder);
   const state = join(process.env.XDG_STATE_HOME ?? join(homedir(), '.local/state'), 'relais/drills');

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { isAll } from '../../../test/real/extent.ts';
 import { echoProgram, portProbeProgram } from '../../../test/support/knock.ts';
 import { labForTests } from '../../../test/support/lab-for-tests.ts';
 import { type SampleFirewall, sampleFirewalls } from '../../../test/support/sample-firewalls.ts';
@@ -18,7 +19,7 @@ import { firewallKind } from './firewall-kind.ts';
 const isTried =
   (debian: '12' | '13') =>
   ({ name, onBoth }: SampleFirewall): boolean => {
-    if (process.env.RELAIS_TESTS === 'all') return debian === '13' || onBoth === true;
+    if (isAll) return debian === '13' || onBoth === true;
     return debian === '13' ? onBoth === true : name === sampleFirewalls[0]?.name;
   };
 

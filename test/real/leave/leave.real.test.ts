@@ -2,6 +2,7 @@
  * A cluster ends, and one node goes on as a plain web server: with its certificate from an ACME authority, uploads and a database, also after a boot.
  * Everything that differs from the machines as they were before relais is explained by a line in explained.ts.
  */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -15,6 +16,7 @@ import { labForTests } from '../../support/lab-for-tests.ts';
 import { findLostRows, makeRowsTable, pagesForRows, printRows, writeRowsWhile } from '../../support/numbered-rows.ts';
 import { findLostInPostgresql, makeRowsInPostgresql, pagesForPostgresql } from '../../support/rows-in-postgresql.ts';
 import { adminOf } from '../admin.ts';
+import { isAll } from '../extent.ts';
 import { dateBack, raisePebble } from '../pebble.ts';
 import { runRelais } from '../run-relais.ts';
 import { type Role, unexplained } from './explained.ts';
@@ -51,7 +53,7 @@ const places = [
 const cases = [
   { engine: 'mariadb', way: 'in one go' },
   { engine: 'postgresql', way: 'cut off at each step' },
-  ...(process.env.RELAIS_TESTS === 'all'
+  ...(isAll
     ? ([
         { engine: 'mariadb', way: 'cut off at each step' },
         { engine: 'postgresql', way: 'in one go' },

@@ -1,4 +1,5 @@
 /** Verbs in any order on real hosts, with changes of the file in between: status names what leads out. test/verbs/ tries many more on a model. */
+
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -7,6 +8,7 @@ import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
 import type { ClusterStatus } from '../../../src/work/status/cluster-status.ts';
 import { labForTests } from '../../support/lab-for-tests.ts';
 import { type Admin, leadOut } from '../../verbs/lead-out.ts';
+import { isAll } from '../extent.ts';
 import { runRelais } from '../run-relais.ts';
 import { type Project, twoNodes } from '../two-nodes.ts';
 
@@ -48,7 +50,7 @@ describe.skipIf(impossible !== undefined)('there is a way out on real hosts', ()
   });
   afterAll(() => rmSync(project.folder, { recursive: true, force: true }));
 
-  it.each([1, 2])('whatever was typed before, seed %i', async (seed) => {
+  it.each(isAll ? [1, 2] : [1])('whatever was typed before, seed %i', async (seed) => {
     const admin = adminOn(project);
     const chance = chanceOf(seed);
     const text = readFileSync(path.join(project.folder, 'relais.yaml'), 'utf8');

@@ -2,6 +2,7 @@
  * Three servers as people have them, made by ordinary instructions: from `relais twin` to a drill that passes, while visitors read and write, and back to a
  * plain server. Nobody loses a request or an entry, and each difference that stays on a machine is explained.
  */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import path from 'node:path';
@@ -9,6 +10,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../../src/extras/lab/log-in.ts';
 import { labForTests, networksForTests } from '../../support/lab-for-tests.ts';
+import { isAll } from '../extent.ts';
 import { type Role, unexplained } from '../leave/explained.ts';
 import { differences, stateOf } from '../leave/machine-state.ts';
 import { raisePebble } from '../pebble.ts';
@@ -35,7 +37,10 @@ const isProgress = / … (running|done|failed|cut short|unchanged)\b/;
 
 const numberOf = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;
 
-describe.skipIf(impossible !== undefined).each(ordinaryServers)('a running server: $name', (server) => {
+/** WordPress has the most to copy: a database, uploads and a certificate. */
+const tried = ordinaryServers.filter(({ name }) => isAll || name === 'wordpress');
+
+describe.skipIf(impossible !== undefined).each(tried)('a running server: $name', (server) => {
   const { name, site, scheme, everyMs, writeEveryMs } = server;
   const network = networks[ordinaryServers.indexOf(server)];
   const [own, floating] = [
@@ -121,7 +126,10 @@ describe.skipIf(impossible !== undefined).each(ordinaryServers)('a running serve
 
   it('becomes two, and nobody loses a request or an entry', async () => {
     const visitors = { ip: own.ip, name: site, scheme, everyMs };
-    const alone = await visitWhile(visitors, () => new Promise((resolve) => setTimeout(resolve, 20_000)));
+    const alone = await visitWhile(
+      visitors,
+      () => new Promise((resolve) => setTimeout(resolve, isAll ? 20_000 : 3000)),
+    );
     say(
       `before: ${alone.requests} requests, ${alone.lost.length} lost, the longest took ${(alone.longestMs / 1000).toFixed(1)} s`,
     );

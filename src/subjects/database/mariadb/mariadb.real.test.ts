@@ -1,12 +1,21 @@
 /** MariaDB on real hosts: visitors write numbered rows while something fails, and none that was acknowledged is missing afterwards. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { adminOf } from '../../../../test/real/admin.ts';
 import { cutOff } from '../../../../test/real/cut-off.ts';
-import { type DatabaseSite, databaseFaults, findLostWhile, pass } from '../../../../test/real/database-faults.ts';
+import {
+  type DatabaseSite,
+  databaseFaults,
+  findLostWhile,
+  pass,
+  triedFaults,
+} from '../../../../test/real/database-faults.ts';
+import { isAll } from '../../../../test/real/extent.ts';
 import { releases } from '../../../../test/real/releases.ts';
+import { startMariadb } from '../../../../test/support/host-kinds.ts';
 import { labForTests } from '../../../../test/support/lab-for-tests.ts';
 import { findLostRows, makeRowsTable, pagesForRows, writeRowsWhile } from '../../../../test/support/numbered-rows.ts';
 import { realHostsImpossible } from '../../../extras/lab/choose-engine.ts';
@@ -21,13 +30,13 @@ const patience = { timeout: 400_000, interval: 1000 };
 const earlier = Array.from({ length: 1000 }, (_, at) => at + 1);
 
 /** sh: a server with these rows. */
-const makeEarlierRows = `export DEBIAN_FRONTEND=noninteractive
-apt-get -qq update && apt-get -qq install --no-install-recommends mariadb-server >/dev/null
+const makeEarlierRows = `${startMariadb}
 mariadb -e "${makeRowsTable} INSERT INTO relais_rows.numbered SELECT seq, 'one' FROM relais_rows.seq_1_to_${earlier.length}"`;
 
 describe.skipIf(impossible !== undefined).each(releases)('a site with MariaDB on Debian %s', (debian) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-mariadb-'));
-  const { lab } = labForTests({ name: 'mariadb', debian, nodes: [...nodes, 'arbiter', 'spare'], hosts: 'mariadb' });
+  const machines = [...nodes, 'arbiter', ...(isAll ? ['spare'] : [])];
+  const { lab } = labForTests({ name: 'mariadb', debian, nodes: machines, hosts: 'mariadb' });
   const { run, relais, readAll, remedyFor, on } = adminOf(lab, () => folder);
   let site: DatabaseSite;
 
@@ -108,7 +117,7 @@ services:
       await relais('apply', '--yes');
     },
   };
-  it.each(Object.entries(faults))('keeps every acknowledged row when %s', async (name, fault) => {
+  it.each(triedFaults(faults))('keeps every acknowledged row when %s', async (name, fault) => {
     expect(await findLostWhile(site, name, fault)).toEqual([]);
   });
 
@@ -133,7 +142,7 @@ services:
     await vi.waitFor(() => on(gone, 'ls -d /var/lib/mysql.relais-before.kept-*'), patience);
   });
 
-  it('goes on with another arbiter where the old one and a node are lost for good', async () => {
+  it.runIf(isAll)('goes on with another arbiter where the old one and a node are lost for good', async () => {
     const [serving, other] = await untilWhole();
     await Promise.all([other, 'arbiter'].map((host) => powerOff(lab(), host)));
     expect(await remedyFor(`${serving} waits for ${other}`)).toContain('name another one in the file');

@@ -1,9 +1,11 @@
 /** MariaDB as admins have it: data on another disk, a password for root, a name with dots, settings that refuse entries. No row is lost, and each remedy is typed. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { adminOf } from '../../../../test/real/admin.ts';
+import { startMariadb } from '../../../../test/support/host-kinds.ts';
 import { labForTests } from '../../../../test/support/lab-for-tests.ts';
 import { realHostsImpossible } from '../../../extras/lab/choose-engine.ts';
 import { hostOfLab } from '../../../extras/lab/log-in.ts';
@@ -13,8 +15,7 @@ const patience = { timeout: 300_000, interval: 1000 };
 const program = '/usr/local/lib/relais/database';
 
 /** The second node of the file has the data, behind a link. */
-const makeData = `export DEBIAN_FRONTEND=noninteractive
-apt-get -qq update && apt-get -qq install --no-install-recommends mariadb-server >/dev/null
+const makeData = `${startMariadb}
 systemctl stop mariadb && mv /var/lib/mysql /srv/data && ln -s /srv/data /srv/mysql
 printf '[mysqld]\\ndatadir=/srv/mysql\\n' >/etc/mysql/mariadb.conf.d/60-own.cnf
 systemctl start mariadb && mariadb -e 'CREATE DATABASE \`www.shop.test\`; CREATE TABLE \`www.shop.test\`.orders (id INT AUTO_INCREMENT PRIMARY KEY, t TEXT);
@@ -31,7 +32,7 @@ sed -i 's/^uuid:.*/uuid:    11111111-fe9d-11f1-880f-efcdc938a4a2/; s/^seqno:.*/s
 
 describe.skipIf(impossible !== undefined)('a MariaDB that was there before', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-mariadb-own-'));
-  const { lab } = labForTests({ name: 'mariadb-own', nodes: ['one', 'two', 'arbiter'], hosts: 'furnished' });
+  const { lab } = labForTests({ name: 'mariadb-own', nodes: ['one', 'two', 'arbiter'], hosts: 'mariadb' });
   const { run, status, on } = adminOf(lab, () => folder);
   const orders = (node: string): Promise<string> =>
     on(node, `${program} sql 'SELECT COUNT(*) FROM \`www.shop.test\`.orders'`);

@@ -1,4 +1,5 @@
 /** PostgreSQL on real hosts: visitors write numbered rows while something fails, and none that was acknowledged is missing afterwards. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -10,7 +11,9 @@ import {
   dieAlone,
   findLostWhile,
   pass,
+  triedFaults,
 } from '../../../../test/real/database-faults.ts';
+import { isAll } from '../../../../test/real/extent.ts';
 import { releases } from '../../../../test/real/releases.ts';
 import { labForTests } from '../../../../test/support/lab-for-tests.ts';
 import {
@@ -126,16 +129,19 @@ services:
     await on(leader, makeRowsInPostgresql);
   });
 
-  it('goes on with all rows where the arbiter loses its disk, and gets a new vote by an apply', async () => {
-    const lost = await findLostWhile(site, 'the arbiter loses its disk', async () => {
-      await on('arbiter', 'systemctl stop relais-etcd-rows; rm -r /var/lib/relais-etcd/rows');
-      expect(await remedyFor(/^The arbiter does not answer PostgreSQL/)).toContain('relais apply');
-      await relais('apply', '--yes');
-    });
-    expect(lost).toEqual([]);
-  });
+  it.runIf(isAll)(
+    'goes on with all rows where the arbiter loses its disk, and gets a new vote by an apply',
+    async () => {
+      const lost = await findLostWhile(site, 'the arbiter loses its disk', async () => {
+        await on('arbiter', 'systemctl stop relais-etcd-rows; rm -r /var/lib/relais-etcd/rows');
+        expect(await remedyFor(/^The arbiter does not answer PostgreSQL/)).toContain('relais apply');
+        await relais('apply', '--yes');
+      });
+      expect(lost).toEqual([]);
+    },
+  );
 
-  it('goes on with all rows where the arbiter loses its disk while both nodes are off', async () => {
+  it.runIf(isAll)('goes on with all rows where the arbiter loses its disk while both nodes are off', async () => {
     const lost = await findLostWhile(site, 'the arbiter loses its disk, both nodes their power', async () => {
       await Promise.all(nodes.map((node) => powerOff(lab(), node)));
       await on('arbiter', 'systemctl stop relais-etcd-rows; rm -r /var/lib/relais-etcd/rows');
@@ -211,24 +217,27 @@ services:
     expect(lost.length).toBeGreaterThan(0);
   });
 
-  it.each(Object.entries(databaseFaults))('keeps every acknowledged row when %s', async (name, fault) => {
+  it.each(triedFaults(databaseFaults))('keeps every acknowledged row when %s', async (name, fault) => {
     expect(await findLostWhile(site, name, fault)).toEqual([]);
   });
 
-  it('still waits for the other node with each row when Patroni has started again beside PostgreSQL', async () => {
-    const lost = await findLostWhile(site, 'Patroni is killed', async (_, serving, other) => {
-      const started = (): Promise<string> => on(serving, 'systemctl show --property=MainPID --value patroni.service');
-      const before = await started();
-      await on(serving, 'systemctl kill --signal=KILL --kill-whom=main patroni.service');
-      await vi.waitFor(async () => expect(['0', before]).not.toContain(await started()), patience);
-      // Its first turns, in which it writes PostgreSQL's settings.
-      await pass(10);
-      expect(await sql(serving, 'SHOW synchronous_standby_names')).toBe(other);
-    });
-    expect(lost).toEqual([]);
-  });
+  it.runIf(isAll)(
+    'still waits for the other node with each row when Patroni has started again beside PostgreSQL',
+    async () => {
+      const lost = await findLostWhile(site, 'Patroni is killed', async (_, serving, other) => {
+        const started = (): Promise<string> => on(serving, 'systemctl show --property=MainPID --value patroni.service');
+        const before = await started();
+        await on(serving, 'systemctl kill --signal=KILL --kill-whom=main patroni.service');
+        await vi.waitFor(async () => expect(['0', before]).not.toContain(await started()), patience);
+        // Its first turns, in which it writes PostgreSQL's settings.
+        await pass(10);
+        expect(await sql(serving, 'SHOW synchronous_standby_names')).toBe(other);
+      });
+      expect(lost).toEqual([]);
+    },
+  );
 
-  it('lets the other node take over where it lacks only rows that nobody acknowledged', async () => {
+  it.runIf(isAll)('lets the other node take over where it lacks only rows that nobody acknowledged', async () => {
     const lost = await findLostWhile(site, 'cut off, then without power', async (_, serving, other) => {
       const { address } = hostOfLab(lab(), serving);
       await on(other, 'ip route add blackhole "$1/32"', address);
@@ -242,14 +251,14 @@ services:
     expect(lost).toEqual([]);
   });
 
-  it('keeps every row while all nodes get a newer PostgreSQL', async () => {
+  it.runIf(isAll)('keeps every row while all nodes get a newer PostgreSQL', async () => {
     await Promise.all(nodes.map((node) => on(node, publishNewer)));
     const lost = await findLostWhile(site, 'upgrade', () => relais('upgrade', '--yes'));
     expect(lost).toEqual([]);
     for (const node of nodes) await on(node, runsInstalled);
   });
 
-  it('keeps every row with `fencing: watchdog`', async () => {
+  it.runIf(isAll)('keeps every row with `fencing: watchdog`', async () => {
     writeFile('watchdog');
     await relais('apply', '--yes', '--output', 'plain');
     for (const name of ['the node that serves loses its power', 'its cable is pulled']) {

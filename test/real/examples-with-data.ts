@@ -1,0 +1,90 @@
+/** The examples with a database, and how somebody writes on their sites. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import http from 'node:http';
+import path from 'node:path';
+import { expect, vi } from 'vitest';
+import type { HostKind } from '../support/host-kinds.ts';
+import { type Blog, type Entry, findMissing, installWordPress, publish } from './wordpress-author.ts';
+
+interface ExampleWithData {
+  /** Its folder in examples/. */
+  readonly name: string;
+  readonly site: string;
+  readonly hosts: HostKind;
+  /** How many are written before the first fault. */
+  readonly entries: number;
+  /** What a person does in the example's folder before the first apply. */
+  readonly prepare?: (folder: string) => void;
+  /** What a person does after it. `onServing` runs a script on the node that has the address. */
+  readonly begin?: (
+    place: Blog,
+    folder: string,
+    onServing: (script: string, ...words: readonly string[]) => Promise<unknown>,
+  ) => Promise<unknown>;
+  /** Rejects where the site does not confirm it. */
+  readonly write: (place: Blog, title: string) => Promise<Entry>;
+  /** Returns the entries that a visitor does not find. */
+  readonly findMissing: (place: Blog, entries: readonly Entry[]) => Promise<readonly string[]>;
+}
+
+/** Sends the form, or requests the page. @returns the answer; undefined for an error, and where there is none */
+const ask = ({ ip, site }: Blog, page: string, form?: Readonly<Record<string, string>>): Promise<string | undefined> =>
+  new Promise((resolve) => {
+    const headers = { host: site, 'content-type': 'application/x-www-form-urlencoded' };
+    const [method, signal] = [form === undefined ? 'GET' : 'POST', AbortSignal.timeout(10_000)];
+    const request = http.request({ host: ip, path: page, method, headers, agent: false, signal }, (response) => {
+      let text = '';
+      response.setEncoding('utf8');
+      response.on('data', (part: string) => (text += part));
+      response.on('end', () => resolve((response.statusCode ?? 500) < 400 ? text : undefined));
+    });
+    request.on('error', () => resolve(undefined));
+    request.end(form && new URLSearchParams(form).toString());
+  });
+
+const wordpress: ExampleWithData = {
+  ...{ name: 'wordpress', site: 'blog.test', hosts: 'mariadb', entries: 10 },
+  prepare: (folder) => {
+    execFileSync('sh', ['get-wordpress.sh'], { cwd: folder, stdio: 'ignore' });
+    const settings = path.join(folder, 'wordpress', 'wp-config.php');
+    // Hosts of a lab have no way out: WordPress would wait for wordpress.org.
+    const blocked = "<?php\ndefine('WP_HTTP_BLOCK_EXTERNAL', true);\n";
+    writeFileSync(settings, readFileSync(settings, 'utf8').replace('<?php\n', blocked));
+  },
+  begin: (place) => installWordPress(place),
+  write: publish,
+  findMissing,
+};
+
+const mediawiki: ExampleWithData = {
+  ...{ name: 'mediawiki', site: 'wiki.test', hosts: 'mariadb', entries: 5 },
+  begin: (_, folder, onServing) =>
+    onServing(readFileSync(path.join(folder, 'make-wiki.sh'), 'utf8'), 'a-long-password'),
+  write: async (place, title) => {
+    const form = { action: 'edit', format: 'json', title, text: `This is ${title}.`, token: '+\\' };
+    // MediaWiki accepts only a few pages a minute from somebody who has not logged in.
+    await vi.waitFor(async () => expect(await ask(place, '/api.php', form)).toContain('"result":"Success"'), {
+      ...{ timeout: 120_000, interval: 2000 },
+    });
+    return { title, picture: '' };
+  },
+  findMissing: async (place, entries) => {
+    const found = await Promise.all(entries.map(({ title }) => ask(place, `/index.php?title=${title}&action=raw`)));
+    return entries.flatMap(({ title }, at) => (found[at] === `This is ${title}.` ? [] : [title]));
+  },
+};
+
+const nodeProgram: ExampleWithData = {
+  ...{ name: 'node-postgresql', site: 'entries.test', hosts: 'postgresql', entries: 10 },
+  write: async (place, title) => {
+    expect(await ask(place, '/', { text: title })).toBeDefined();
+    return { title, picture: '' };
+  },
+  findMissing: async (place, entries) => {
+    const page = (await ask(place, '/')) ?? '';
+    return entries.flatMap(({ title }) => (page.includes(`<li>${title}</li>`) ? [] : [title]));
+  },
+};
+
+export const examplesWithData: readonly ExampleWithData[] = [wordpress, mediawiki, nodeProgram];
