@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import { LongestFirst } from './test/longest-first.ts';
 
 const pure = {
   include: ['src/**/*.test.ts', 'test/**/*.test.ts'],
@@ -10,20 +11,22 @@ const pure = {
   hookTimeout: 30_000,
 };
 const hosts = {
-  // Hosts wait for packages and for each other more than they compute.
-  maxWorkers: 2,
+  // Hosts wait for each other more than they compute: a lab needs about half a processor.
+  maxWorkers: 4,
   // Minutes where the machine is quiet; several times that where others have its processors.
   testTimeout: 900_000,
   hookTimeout: 900_000,
 };
 const journey = 'test/real/journey.real.test.ts';
 
-// pure: no root, no network, within a minute. quick: those of them that npm run check has.
-// journey: one lab, what every change has to leave well. hosts: all else that wants real hosts, in an hour.
+// pure: no root, no network, within minutes. quick: those of them that npm run check has.
+// journey: one lab, what every change has to leave well. hosts: all else that wants real hosts.
 export default defineConfig({
   test: {
+    sequence: { sequencer: LongestFirst },
     projects: [
-      { test: { ...pure, name: 'pure' } },
+      // The long ones wait for programs more than they compute.
+      { test: { ...pure, name: 'pure', maxWorkers: 4 } },
       { test: { ...pure, name: 'quick', exclude: [...pure.exclude, '**/*.long.test.ts'] } },
       { test: { ...hosts, name: 'journey', include: [journey] } },
       {

@@ -25,6 +25,7 @@ interface Report {
 const run = (project: string, folder: string, names: readonly string[] = []): Counts => {
   const file = path.join(folder, `${project}.json`);
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${file}`];
+  if (project === 'hosts') reporters.push('--reporter=./scripts/file-seconds.ts');
   const { status } = spawnSync('vitest', ['run', '--project', project, ...reporters, ...names], { stdio: 'inherit' });
   try {
     const report = JSON.parse(readFileSync(file, 'utf8')) as Report;
@@ -45,7 +46,8 @@ const folder = mkdtempSync(path.join(tmpdir(), 'relais-test-'));
 const impossible = await realHostsImpossible();
 const counts = which === 'hosts' ? [] : [run('pure', folder)];
 if (impossible === undefined) {
-  // Once, before two files at a time need it.
+  // Once, before several files at a time need them: the built program, and the engine.
+  spawnSync(path.resolve('bin', 'relais'), ['--version'], { stdio: ['ignore', 'ignore', 'inherit'] });
   await chooseEngine((event) => event.kind === 'started' && console.log(`${event.title} …`)).catch(console.error);
   counts.push(which === 'hosts' ? run('hosts', folder, names) : run('journey', folder));
 } else {

@@ -1,4 +1,5 @@
 /** `tls: auto` with an ACME authority of one's own (pebble, on the lab's client): fetched through the address by either node, renewed unnoticed. */
+
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { get } from 'node:https';
 import path from 'node:path';
@@ -8,6 +9,7 @@ import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import type { ClusterStatus } from '../../src/work/status/cluster-status.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
+import { patiently } from './admin.ts';
 import { dateBack, raisePebble } from './pebble.ts';
 import { type Ended, runRelais } from './run-relais.ts';
 import { huntHere, huntOn } from './secret-hunt.ts';
@@ -135,14 +137,11 @@ describe.skipIf(impossible !== undefined)('certificates of an ACME authority', (
     const applied = await relais('apply', '--yes', ...allowed, '--output', 'plain');
     expect(applied.exitCode, applied.stderr).toBe(0);
     // Apache shows a new certificate some moments after it was told to.
-    const seen = await vi.waitFor(
-      async () => {
-        const { verdict, nodes: now, findings } = await status();
-        expect([verdict, findings.map(({ message }) => message)], applied.stderr).toEqual(['green', []]);
-        return now;
-      },
-      { timeout: 30_000 },
-    );
+    const seen = await vi.waitFor(async () => {
+      const { verdict, nodes: now, findings } = await status();
+      expect([verdict, findings.map(({ message }) => message)], applied.stderr).toEqual(['green', []]);
+      return now;
+    }, patiently(30_000));
     for (const { certificates } of seen) {
       expect(certificates).toMatchObject([{ site: serverName, issuer: expect.stringMatching(/^Pebble/) }]);
       expect(certificates[0]?.daysLeft).toBeGreaterThan(30);
@@ -202,12 +201,12 @@ describe.skipIf(impossible !== undefined)('certificates of an ACME authority', (
     await vi.waitFor(async () => expect(await names()).toEqual(four), { timeout: 30_000 });
     // One for both nodes, once the other one shows the new certificate, too.
     const found = async (): Promise<readonly string[]> => (await status()).findings.map(({ code }) => code);
-    await vi.waitFor(async () => expect(await found()).toEqual(['status/certificate-lacks-name']), { timeout: 60_000 });
+    await vi.waitFor(async () => expect(await found()).toEqual(['status/certificate-lacks-name']), patiently(60_000));
     // The timer leaves the name alone until it leads here.
     await dns('clear-a', {});
     for (const node of nodes) await on(node, 'systemctl', 'start', 'relais-certificates.service');
     await vi.waitFor(async () => expect(await names()).toEqual([away, ...four].toSorted()), { timeout: 30_000 });
-    await vi.waitFor(async () => expect(await found()).toEqual([]), { timeout: 60_000 });
+    await vi.waitFor(async () => expect(await found()).toEqual([]), patiently(60_000));
   });
 
   it('leave their keys where they belong', async () => {

@@ -23,6 +23,12 @@ interface Admin {
   readonly tryOn: (host: string, script: string, ...words: readonly string[]) => Promise<string>;
 }
 
+/**
+ * For `vi.waitFor` around a run of relais. Each run needs the processors of this machine and of all nodes for about a second: without a pause it takes them
+ * from the cluster that it waits for, and from other labs.
+ */
+export const patiently = (timeout: number) => ({ timeout, interval: 2000 });
+
 /** A script may install packages on a busy machine. */
 const timeoutMs = 600_000;
 
@@ -46,17 +52,14 @@ export const adminOf = (lab: () => Lab, folder: () => string): Admin => {
     status,
     serving: async () => (await status()).services[0]?.carriers[0] ?? '',
     remedyFor: (wanted) =>
-      vi.waitFor(
-        async () => {
-          const { findings } = await status();
-          const found = findings.find(({ message }) =>
-            typeof wanted === 'string' ? message.includes(wanted) : wanted.test(message),
-          );
-          expect(found, `${wanted} is not among ${JSON.stringify(findings)}`).toBeDefined();
-          return found?.remedy ?? '';
-        },
-        { timeout: 400_000, interval: 2000 },
-      ),
+      vi.waitFor(async () => {
+        const { findings } = await status();
+        const found = findings.find(({ message }) =>
+          typeof wanted === 'string' ? message.includes(wanted) : wanted.test(message),
+        );
+        expect(found, `${wanted} is not among ${JSON.stringify(findings)}`).toBeDefined();
+        return found?.remedy ?? '';
+      }, patiently(400_000)),
     on: (host, script, ...words) => on(lab(), host, script, ...words),
     tryOn: async (host, script, ...words) =>
       (await runOn(lab(), host, ['sh', '-c', script, 'sh', ...words], { timeoutMs })).stdout.trim(),

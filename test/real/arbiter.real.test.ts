@@ -1,4 +1,5 @@
 /** A third machine, named in one line: it comes to a cluster that runs and goes again while visitors read on, and of two halves one goes on. */
+
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -7,7 +8,7 @@ import { heal, isolate } from '../../src/extras/lab/cut-cable.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
-import { adminOf } from './admin.ts';
+import { adminOf, patiently } from './admin.ts';
 import { cutOff } from './cut-off.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 import { longestGapMs } from './watch-page.ts';
@@ -38,7 +39,6 @@ describe.skipIf(impossible !== undefined)('an arbiter', () => {
     expect(exitCode, stderr).toBe(0);
   };
   const findings = async (): Promise<readonly string[]> => (await status()).findings.map(({ code }) => code);
-  const patiently = { timeout: 90_000, interval: 500 };
   const holders = async (): Promise<readonly string[]> => {
     const seen = await Promise.all(nodes.map((node) => on(node, 'ip', '-brief', 'address')));
     return nodes.filter((_, at) => seen[at]?.includes(`${project.ip}/`));
@@ -79,24 +79,24 @@ describe.skipIf(impossible !== undefined)('an arbiter', () => {
   });
 
   it.each(nodes)('has %s go on where it serves, and the two lose each other', async (holder) => {
-    await vi.waitFor(async () => expect((await status()).verdict).toBe('green'), patiently);
+    await vi.waitFor(async () => expect((await status()).verdict).toBe('green'), patiently(90_000));
     if (!(await holders()).includes(holder)) {
       const { exitCode, stderr } = await run('move', 'web', holder, '--yes');
       expect(exitCode, stderr).toBe(0);
     }
     await isolate(lab(), 'one');
     try {
-      await vi.waitFor(async () => expect(await findings()).toContain('status/apart'), patiently);
+      await vi.waitFor(async () => expect(await findings()).toContain('status/apart'), patiently(90_000));
       for (let look = 0; look < 10; look++) expect(await holders()).toEqual([holder]);
     } finally {
       await heal(lab(), 'one');
     }
-    await vi.waitFor(async () => expect((await status()).verdict).toBe('green'), patiently);
+    await vi.waitFor(async () => expect((await status()).verdict).toBe('green'), patiently(90_000));
   });
 
   it('is missed by status as soon as it is away, and by nobody else', async () => {
     await powerOff(lab(), 'arbiter');
-    await vi.waitFor(async () => expect(await findings()).toEqual(['status/arbiter-silent']), patiently);
+    await vi.waitFor(async () => expect(await findings()).toEqual(['status/arbiter-silent']), patiently(90_000));
     expect(await holders()).toHaveLength(1);
     const { exitCode, stderr } = await run('apply', '--yes', '--output', 'plain');
     expect([exitCode, stderr]).toEqual([0, expect.stringContaining("arbiter can't be reached by ssh")]);

@@ -13,6 +13,7 @@ import { servedByHeader } from '../../src/subjects/websites/sites.ts';
 import type { DrillResult } from '../../src/work/drill-result.ts';
 import type { ClusterStatus } from '../../src/work/status/cluster-status.ts';
 import { labForTests, networksForTests } from '../support/lab-for-tests.ts';
+import { patiently } from './admin.ts';
 import { isAll } from './extent.ts';
 import { runRelais } from './run-relais.ts';
 
@@ -114,7 +115,7 @@ describe.skipIf(impossible !== undefined)('the example', () => {
               ({ severity, code }) => severity !== 'note' && code !== 'status/failed-action',
             ),
           ).toEqual([]),
-        { timeout: 120_000 },
+        patiently(120_000),
       );
     }
   });

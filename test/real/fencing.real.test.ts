@@ -11,7 +11,7 @@ import { labBmcLogin } from '../../src/extras/lab/lab.ts';
 import { labFolder } from '../../src/extras/lab/lab-folder.ts';
 import type { DrillResult } from '../../src/work/drill-result.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
-import { adminOf } from './admin.ts';
+import { adminOf, patiently } from './admin.ts';
 import { isAll } from './extent.ts';
 import { releases } from './releases.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
@@ -94,10 +94,7 @@ describe.skipIf(impossible !== undefined).each(releases)('two nodes that lose ea
   const settled = (): Promise<void> =>
     vi.waitFor(
       async () => expect((await status()).findings.filter(({ severity }) => severity !== 'note')).toEqual([]),
-      {
-        timeout: 120_000,
-        interval: 500,
-      },
+      patiently(120_000),
     );
   /** How often a node's power was cut, by the records of its BMC and its watchdog. */
   const cuts = (): Readonly<Record<string, number>> => {
@@ -197,7 +194,7 @@ describe.skipIf(impossible !== undefined).each(releases)('two nodes that lose ea
   const mend = async (): Promise<void> => {
     await ofLab('bmc', 'two', 'ok');
     await ofLab('power', 'on', 'two');
-    await vi.waitFor(async () => expect((await run('apply', '--yes')).exitCode).toBe(0), { timeout: 120_000 });
+    await vi.waitFor(async () => expect((await run('apply', '--yes')).exitCode).toBe(0), patiently(120_000));
     await settled();
   };
 

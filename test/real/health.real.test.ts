@@ -40,7 +40,7 @@ describe.skipIf(impossible !== undefined)('a healthy service', async () => {
   const { run, tryOn } = adminOf(lab, () => folder);
   const onBoth = (words: string) => Promise.all(names.map((name) => tryOn(name, words)));
   const ready = (): Promise<string> => tryOn('two', 'crm_mon -1A | grep -c "apache2-ready.*: 1"');
-  const within = { timeout: 90_000, interval: 500 };
+  const within = { timeout: 90_000, interval: 1000 };
   /** What Pacemaker did to servers since the last time. */
   const interventions = async (): Promise<string> =>
     (

@@ -28,7 +28,7 @@ describe.skipIf(impossible !== undefined).each(releases)('a node that is missing
   const until = async (what: string, isSo: () => Promise<boolean>): Promise<void> => {
     for (const began = performance.now(); !(await isSo()); ) {
       if (performance.now() - began > 60_000) throw new Error(`after a minute: not yet ${what}`);
-      await new Promise((resolve) => setTimeout(resolve, 250));
+      await new Promise((resolve) => setTimeout(resolve, 1000));
     }
   };
   const runsOn = (host: string): Promise<string> => tryOn(host, 'ip -4 -o address');

@@ -13,6 +13,7 @@ import type { ProviderMode } from '../../src/extras/lab/providers/provider-api.t
 import type { DrillResult } from '../../src/work/drill-result.ts';
 import type { ClusterStatus } from '../../src/work/status/cluster-status.ts';
 import { networksForTests } from '../support/lab-for-tests.ts';
+import { patiently } from './admin.ts';
 import { visit } from './ask-page.ts';
 import { isAll } from './extent.ts';
 import { type Ended, runRelais } from './run-relais.ts';
@@ -49,7 +50,7 @@ describe.skipIf(impossible !== undefined)('two servers at a provider', () => {
   const settled = (): Promise<void> =>
     vi.waitFor(
       async () => expect((await status()).findings.filter(({ severity }) => severity !== 'note')).toEqual([]),
-      { timeout: 180_000, interval: 1000 },
+      patiently(180_000),
     );
   const servedBy = async (address = ip): Promise<string | undefined> => {
     const answer = await visit(address);
@@ -153,9 +154,10 @@ describe.skipIf(impossible !== undefined)('two servers at a provider', () => {
         expect(exitCode === 0, `relais ${words.join(' ')}\n${stdout}${stderr}`).toBe(why === undefined);
       };
       const statusSaysWhy = (): Promise<void> =>
-        vi.waitFor(async () => expect((await status()).findings.map(({ code }) => code)).toContain(why), {
-          ...{ timeout: 120_000, interval: 1000 },
-        });
+        vi.waitFor(
+          async () => expect((await status()).findings.map(({ code }) => code)).toContain(why),
+          patiently(120_000),
+        );
       await settled();
       const first = await servedBy();
       const second = first === 'one' ? 'two' : 'one';

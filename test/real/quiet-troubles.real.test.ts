@@ -2,12 +2,13 @@
  * Troubles that no visitor notices: firewall rules are gone, no new file can be made, work is late, data were set aside. Each is named by `relais status` and by
  * a message, and is over once somebody has typed the named command.
  */
+
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
-import { adminOf } from './admin.ts';
+import { adminOf, patiently } from './admin.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 
 const impossible = await realHostsImpossible();
@@ -72,7 +73,7 @@ cd /var/lib/php/sessions && i=0 && while touch sess_$i 2>/dev/null; do i=$((i + 
         expect(await codes()).toEqual([
           ...['status/changed-by-hand', 'status/late', 'status/no-inodes', 'status/set-aside'],
         ]),
-      { timeout: 60_000, interval: 1000 },
+      patiently(60_000),
     );
     expect((await status()).verdict).toBe('red');
   });

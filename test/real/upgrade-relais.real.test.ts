@@ -24,7 +24,7 @@ const keysIn = (value: unknown, at = ''): readonly string[] => {
 const uploads = `install -d -o www-data /srv/uploads && echo kept >/srv/uploads/order && chown www-data /srv/uploads/order`;
 
 describe.skipIf(impossible !== undefined)('a cluster of an earlier relais', () => {
-  const { lab } = labForTests({ name: 'upgrade', nodes: ['one', 'two'], hosts: 'uploads' });
+  const { lab } = labForTests({ name: 'upgrade', nodes: ['one', 'two'], hosts: 'furnished' });
   let project: Project;
   let earlier: EarlierRelais;
 

@@ -41,9 +41,12 @@ export const writeWhile = async (ip: string, label: string, work: () => Promise<
 
 /** Those that a visitor does not find: their text is not on the page, or their picture can't be fetched. Files follow a move within seconds. */
 export const findLost = async (ip: string, accepted: readonly string[]): Promise<readonly string[]> => {
-  let missing = accepted;
+  let missing = await findMissing(ip, accepted);
   const endMs = performance.now() + 30_000;
-  while (missing.length > 0 && performance.now() < endMs) missing = await findMissing(ip, missing);
+  while (missing.length > 0 && performance.now() < endMs) {
+    await new Promise((resolve) => setTimeout(resolve, 1000));
+    missing = await findMissing(ip, missing);
+  }
   return missing;
 };
 

@@ -1,4 +1,5 @@
 /** Visitors of examples/guestbook write five entries with pictures a second while its service moves: how many that were accepted are gone? */
+
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -8,7 +9,7 @@ import { runOn } from '../../src/extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
 import { watchHolders } from '../../src/extras/lab/watch-holders.ts';
 import { labForTests, networksForTests } from '../support/lab-for-tests.ts';
-import { adminOf } from './admin.ts';
+import { adminOf, patiently } from './admin.ts';
 import { findLost, type Written, writeWhile } from './uploads-visitors.ts';
 
 const impossible = await realHostsImpossible();
@@ -17,7 +18,7 @@ const folder = path.join(mkdtempSync(path.join(tmpdir(), 'relais-guestbook-')), 
 const ip = `${network}.139`;
 
 /** Files follow within a second; on a busy machine it takes longer. */
-const patience = { timeout: 60_000, interval: 1000 };
+const patience = patiently(60_000);
 
 /** As in drills: see handOverUs in src/extras/drills/make-result.ts. */
 const longestOverlapMs = 2000;

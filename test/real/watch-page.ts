@@ -14,7 +14,7 @@ export const longestGapMs = async (ip: string, work: () => Promise<void>): Promi
         longest = Math.max(longest, last === undefined ? 0 : now - last);
         last = now;
       }
-      await new Promise((resolve) => setTimeout(resolve, 10));
+      await new Promise((resolve) => setTimeout(resolve, 20));
     }
     longest = Math.max(longest, performance.now() - (last ?? 0));
   };

@@ -23,8 +23,6 @@ const kinds = {
 
 export type HostKind = keyof typeof kinds;
 
-export const hostKinds = Object.keys(kinds) as readonly HostKind[];
-
 export const packagesOf = (kind: HostKind): readonly string[] => kinds[isAll && kind !== 'bare' ? 'furnished' : kind];
 
 /** sh: a MariaDB that runs, as an admin has installed it, on a host of any kind. */

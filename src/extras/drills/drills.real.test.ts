@@ -47,7 +47,7 @@ describe.skipIf(impossible !== undefined).each(releases)('on Debian %s', (debian
       const found = await status();
       if (there(found)) return found;
       if (performance.now() > lateMs) throw new Error(`Not within ${limitMs} ms: ${JSON.stringify(found.findings)}`);
-      await pass(300);
+      await pass(2000);
     }
   };
   const isGreen = (found: ClusterStatus): boolean => found.verdict === 'green';

@@ -1,9 +1,10 @@
 /** Copied folders on real hosts: nothing is deleted for a disk that is missing, empty or old, and status says within a minute what keeps a file from the others. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { adminOf } from '../../../test/real/admin.ts';
+import { adminOf, patiently } from '../../../test/real/admin.ts';
 import { labForTests } from '../../../test/support/lab-for-tests.ts';
 import { realHostsImpossible } from '../../extras/lab/choose-engine.ts';
 
@@ -12,7 +13,7 @@ const folder = mkdtempSync(path.join(tmpdir(), 'relais-copied-'));
 const uploads = '/var/www/uploads';
 
 /** What the manual promises for a finding; copies are there after a second, on a busy machine later. */
-const patience = { timeout: 60_000, interval: 1000 };
+const patience = patiently(60_000);
 
 const makeMembers = `import sqlite3
 members = sqlite3.connect('${uploads}/members.db')

@@ -15,7 +15,7 @@ import { powerOff, powerOn } from '../../../src/extras/lab/power.ts';
 import { labForTests } from '../../support/lab-for-tests.ts';
 import { findLostRows, makeRowsTable, pagesForRows, printRows, writeRowsWhile } from '../../support/numbered-rows.ts';
 import { findLostInPostgresql, makeRowsInPostgresql, pagesForPostgresql } from '../../support/rows-in-postgresql.ts';
-import { adminOf } from '../admin.ts';
+import { adminOf, patiently } from '../admin.ts';
 import { isAll } from '../extent.ts';
 import { dateBack, raisePebble } from '../pebble.ts';
 import { runRelais } from '../run-relais.ts';
@@ -138,7 +138,7 @@ services:
     for (const name of ['one', 'two']) await runOn(lab(), name, ['sh', '-c', makeTable]);
     await on('one', `runuser -u www-data -- sh -c 'echo a picture >${uploads}/picture'`);
     const verdict = async (): Promise<string> => JSON.parse((await run('status', '--output', 'json')).stdout).verdict;
-    await vi.waitFor(async () => expect(await verdict()).not.toBe('red'), { timeout: 180_000 });
+    await vi.waitFor(async () => expect(await verdict()).not.toBe('red'), patiently(180_000));
     expect(await readAll('leave', '--keep', 'one', '--dry-run')).toContain('one goes on as a plain server');
     const rows = await writeRowsWhile({ ip, site }, async () => {
       process.stderr.write(await (way === 'in one go' ? readAll(...leave) : leaveCutOff()));

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { adminOf } from '../../../../test/real/admin.ts';
+import { adminOf, patiently } from '../../../../test/real/admin.ts';
 import { cutOff } from '../../../../test/real/cut-off.ts';
 import {
   type DatabaseSite,
@@ -24,7 +24,7 @@ import { powerOff, powerOn } from '../../../extras/lab/power.ts';
 
 const impossible = await realHostsImpossible();
 const nodes = ['one', 'two'] as const;
-const patience = { timeout: 400_000, interval: 1000 };
+const patience = patiently(400_000);
 
 /** Rows that `one` had before relais came. */
 const earlier = Array.from({ length: 1000 }, (_, at) => at + 1);

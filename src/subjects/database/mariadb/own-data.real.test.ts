@@ -4,14 +4,14 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { adminOf } from '../../../../test/real/admin.ts';
+import { adminOf, patiently } from '../../../../test/real/admin.ts';
 import { startMariadb } from '../../../../test/support/host-kinds.ts';
 import { labForTests } from '../../../../test/support/lab-for-tests.ts';
 import { realHostsImpossible } from '../../../extras/lab/choose-engine.ts';
 import { hostOfLab } from '../../../extras/lab/log-in.ts';
 
 const impossible = await realHostsImpossible();
-const patience = { timeout: 300_000, interval: 1000 };
+const patience = patiently(300_000);
 const program = '/usr/local/lib/relais/database';
 
 /** The second node of the file has the data, behind a link. */

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { adminOf } from '../../../../test/real/admin.ts';
+import { adminOf, patiently } from '../../../../test/real/admin.ts';
 import {
   type DatabaseSite,
   databaseFaults,
@@ -27,7 +27,7 @@ import { powerOff, powerOn } from '../../../extras/lab/power.ts';
 
 const impossible = await realHostsImpossible();
 const nodes = ['one', 'two'] as const;
-const patience = { timeout: 180_000, interval: 1000 };
+const patience = patiently(180_000);
 
 /** The server that Debian has made. */
 const data = '/var/lib/postgresql/*/main';
@@ -77,18 +77,15 @@ describe.skipIf(impossible !== undefined).each(releases)('a site with PostgreSQL
   const reportOf = async (node: string): Promise<{ state?: string; serving?: boolean }> =>
     JSON.parse((await on(node, '/usr/local/lib/relais/database state').catch(() => '')) || '{}');
   const untilWhole = (): Promise<readonly [string, string]> =>
-    vi.waitFor(
-      async () => {
-        const [one, two] = await Promise.all(nodes.map(reportOf));
-        const isFirst = one?.state === 'ready';
-        expect(isFirst ? [one, two] : [two, one]).toMatchObject([
-          { state: 'ready', serving: true },
-          { state: 'standby' },
-        ]);
-        return isFirst ? (['one', 'two'] as const) : (['two', 'one'] as const);
-      },
-      { timeout: 400_000, interval: 1000 },
-    );
+    vi.waitFor(async () => {
+      const [one, two] = await Promise.all(nodes.map(reportOf));
+      const isFirst = one?.state === 'ready';
+      expect(isFirst ? [one, two] : [two, one]).toMatchObject([
+        { state: 'ready', serving: true },
+        { state: 'standby' },
+      ]);
+      return isFirst ? (['one', 'two'] as const) : (['two', 'one'] as const);
+    }, patiently(400_000));
   const sql = (node: string, text: string): Promise<string> =>
     on(node, 'cd /; runuser -u postgres -- psql -XAtqc "$1" relais_rows', text);
   const writeFile = (fencing: 'none' | 'watchdog'): void => {
