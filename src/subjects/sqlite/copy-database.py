@@ -1,23 +1,27 @@
 #!/usr/bin/python3
-# Made by relais: copies an SQLite database while programs read and write it. Runs as its owner, for the program `databases` beside it.
+# Made by relais: copies an SQLite database while programs read and write it.
+# Runs as its owner, for the program `databases` beside it.
 #
-#   copy-database take DATABASE BASE COPY        compares it with an earlier copy, BASE, and prints what is in COPY: `part`, the pages that
-#                                                differ, or `whole`, the database. Without BASE ('') it is the latter
-#   copy-database place BASE PART DATABASE SEEN  gives the database the content of BASE, and of PART if there is one (''). If a program
-#                                                writes the database, or has written it since SEEN (sizes and times of its files), it
-#                                                stays as it is. The exit code is 3 then
+#   copy-database take DATABASE BASE COPY        compares it with an earlier copy, BASE, and prints what is in COPY:
+#                                                `part`, the pages that differ, or `whole`, the database.
+#                                                Without BASE ('') it is the latter
+#   copy-database place BASE PART DATABASE SEEN  gives the database the content of BASE, and of PART if there is one
+#                                                (''). If a program writes the database, or has written it since SEEN
+#                                                (sizes and times of its files), it stays as it is: exit code 3
 #   copy-database keep DATABASE COPY             copies all of it
-#   copy-database hold MARK DATABASE...          has programs wait before they write, in the background: until MARK is gone
+#   copy-database hold MARK DATABASE...          has programs wait before they write, in the background:
+#                                                until MARK is gone
 #
-# .backup of the shell copies in steps, and begins again whenever a program has written (sqlite.org/c3ref/backup_finish.html). With two
-# entries a second it never ends. So a copy is one read here.
+# .backup of the shell copies in steps, and begins again whenever a program has written
+# (sqlite.org/c3ref/backup_finish.html). With two entries a second it never ends. So a copy is one read here.
 import fcntl, os, signal, sqlite3, struct, sys, time, urllib.parse
 
 BLOCK = 1 << 20
 PAGE = 4096
 # Without a write-ahead log, programs wait while somebody reads: at most this long, in seconds.
 LONGEST_WAIT = 2
-# A transaction that is under way when writes are held has this long, in seconds. Nobody holds them for longer than visitors wait.
+# A transaction that is under way when writes are held has this long, in seconds.
+# Nobody holds them for longer than visitors wait.
 LONGEST_TRANSACTION = 5
 LONGEST_HOLD = 150
 NO_LIMIT = float("inf")
@@ -30,7 +34,9 @@ UNTOUCHED = 3
 
 
 class Image:
-    """The content of a database at one moment: a file, and newer pages from elsewhere, as (offset, length, file, position)."""
+    """The content of a database at one moment: a file, and newer pages from elsewhere, as (offset, length,
+    file, position).
+    """
 
     def __init__(self, file, size, newer=()):
         self.file, self.size, self.newer = file, size, {}
@@ -57,7 +63,9 @@ def image_of(file):
 
 
 def live_image(path):
-    """Needs an open read transaction: until its end, neither the file nor the log loses what is read here (sqlite.org/walformat.html)."""
+    """Needs an open read transaction: until its end, neither the file nor the log loses what is read here
+    (sqlite.org/walformat.html).
+    """
     file = os.open(path, os.O_RDONLY)
     try:
         index, log = (os.open(path + ending, os.O_RDONLY) for ending in ("-shm", "-wal"))
@@ -83,7 +91,9 @@ def live_image(path):
 
 
 def work_on(path, make_image, work, limit):
-    """In a process of its own: SQLite's locks are gone when their process closes the file (sqlite.org/howtocorrupt.html, 2.2)."""
+    """In a process of its own: SQLite's locks are gone when their process closes the file
+    (sqlite.org/howtocorrupt.html, 2.2).
+    """
     child = os.fork()
     if child == 0:
         code = FAILED
@@ -103,7 +113,8 @@ def read(path, work, is_whole=False):
     has_log = source.execute("pragma journal_mode").fetchone()[0] == "wal"
     for turn in range(4):
         if not has_log and (is_whole or turn > 0):
-            # What is read here is worth nothing yet, but then most of it is in memory, and in the copy: programs wait for a comparison alone.
+            # What is read here is worth nothing yet, but then most of it is in memory, and in the copy:
+            # programs wait for a comparison alone.
             work_on(path, lambda _: image_of(os.open(path, os.O_RDONLY)), work, NO_LIMIT)
         source.execute("begin")
         source.execute("select count(*) from sqlite_master").fetchone()
@@ -111,7 +122,10 @@ def read(path, work, is_whole=False):
         source.execute("commit")
         if code != LATE:
             return code
-    sys.exit(f"{path} takes more than {LONGEST_WAIT} s to read, and its programs would have to wait. With a write-ahead log they need not.")
+    sys.exit(
+        f"{path} takes more than {LONGEST_WAIT} s to read, and its programs would have to wait. "
+        "With a write-ahead log they need not."
+    )
 
 
 def write(image, copy, end=NO_LIMIT):
@@ -197,7 +211,9 @@ def hold(mark, *databases):
 
 def lock(database, limit, saying):
     try:
-        source = sqlite3.connect(f"file:{urllib.parse.quote(os.fsencode(database))}?mode=rw", uri=True, timeout=limit, isolation_level=None)
+        source = sqlite3.connect(
+            f"file:{urllib.parse.quote(os.fsencode(database))}?mode=rw", uri=True, timeout=limit, isolation_level=None
+        )
         source.execute("begin immediate")
         return source
     except sqlite3.Error as error:
@@ -238,7 +254,9 @@ def place(base, part, database, seen):
 
 
 def write_alone(image, database, seen):
-    """While no program has the file open. With a lease on it, a program that opens it waits until this is done (fcntl(2), F_SETLEASE)."""
+    """While no program has the file open.
+    With a lease on it, a program that opens it waits until this is done (fcntl(2), F_SETLEASE).
+    """
     file = os.open(database, os.O_RDWR)
     differing = sum(len(block) for at, block in image.blocks() if os.pread(file, len(block), at) != block)
     signal.signal(signal.SIGIO, signal.SIG_IGN)
@@ -260,7 +278,9 @@ def write_alone(image, database, seen):
 
 
 def restore(copy, database, seen):
-    """SQLite itself does it, so that a program with an open file sees the new content. Returns whether the file could be written as a database."""
+    """SQLite itself does it, so that a program with an open file sees the new content.
+    Returns whether the file could be written as a database.
+    """
     source = sqlite3.connect(f"file:{urllib.parse.quote(os.fsencode(copy))}?immutable=1", uri=True)
     target = sqlite3.connect(os.fsencode(database), timeout=5, isolation_level=None)
     looks = []
@@ -309,7 +329,10 @@ tasks = {"take": (take, 3), "place": (place, 4), "keep": (keep, 2), "hold": (hol
 if __name__ == "__main__":
     task, count = tasks.get(sys.argv[1] if len(sys.argv) > 1 else "", (None, 0))
     if task is None or len(sys.argv) < 4 or count not in (None, len(sys.argv) - 2):
-        sys.exit("usage: copy-database take DATABASE BASE COPY | place BASE PART DATABASE SEEN | keep DATABASE COPY | hold MARK DATABASE...")
+        sys.exit(
+            "usage: copy-database take DATABASE BASE COPY "
+            "| place BASE PART DATABASE SEEN | keep DATABASE COPY | hold MARK DATABASE..."
+        )
     try:
         task(*sys.argv[2:])
     except (sqlite3.Error, OSError) as error:

@@ -1,5 +1,7 @@
-# The second half of databases.pl; both are one file on a node. Finds the databases, watches them, and compares what was set aside.
+# The second half of databases.pl; both are one file on a node.
+# Finds the databases, watches them, and compares what was set aside.
 
+# ---- Which databases there are ----
 # The names that the file leaves out by `except:`, as one pattern for each folder.
 sub read_exceptions {
     my %parts;
@@ -13,24 +15,36 @@ sub read_exceptions {
     return { map { my $all = join '|', @{ $parts{$_} }; $_ => qr{^\Q$_\E/(?:$all)\z}s } keys %parts };
 }
 
-# Returns what the folders have, by path: `database`; `other` for a file or folder that only has the name of one; `store` for a folder of LevelDB
-# or RocksDB, whose files are copied one by one.
+# Returns what the folders have, by path: `database`; `other` for a file or folder that only has the name of one;
+# `store` for a folder of LevelDB or RocksDB, whose files are copied one by one.
 sub find_databases {
     my (@folders) = @_;
     my %found;
     my $exceptions = read_exceptions();
     for my $folder (@folders) {
         my $except = $exceptions->{$folder};
-        File::Find::find({ no_chdir => 1, wanted => sub {
-            return if -l $_ || /(?:-wal|-shm|-journal|\.relais-new)\z/ || m{/\.st(?:folder|versions)(?:/|\z)|/\.syncthing\.};
-            if ($except && $_ =~ $except) { $File::Find::prune = 1; return }
-            my $is_named = /\.$usual\z/i;
-            if (-d _) { $found{$_} = 'other' if $is_named }
-            elsif (!-f _) { return }
-            elsif (m{^(.*)/CURRENT\z}s) { my $store = $1; $found{$store} = 'store' if grep { m{/MANIFEST-\d+\z} } names($store) }
-            elsif (is_database($_)) { $found{$_} = 'database' }
-            elsif ($is_named && -s _) { $found{$_} = 'other' }
-        } }, $folder);
+        File::Find::find(
+            {
+                no_chdir => 1,
+                wanted => sub {
+                    return
+                           if -l $_
+                        || /(?:-wal|-shm|-journal|\.relais-new)\z/
+                        || m{/\.st(?:folder|versions)(?:/|\z)|/\.syncthing\.};
+                    if ($except && $_ =~ $except) { $File::Find::prune = 1; return }
+                    my $is_named = /\.$usual\z/i;
+                    if (-d _) { $found{$_} = 'other' if $is_named }
+                    elsif (!-f _) { return }
+                    elsif (m{^(.*)/CURRENT\z}s) {
+                        my $store = $1;
+                        $found{$store} = 'store' if grep { m{/MANIFEST-\d+\z} } names($store);
+                    }
+                    elsif (is_database($_)) { $found{$_} = 'database' }
+                    elsif ($is_named && -s _) { $found{$_} = 'other' }
+                }
+            },
+            $folder
+        );
         # One that was deleted is still looked after.
         $found{$_} //= 'database' for grep { index($_, "$folder/") == 0 && !($except && $_ =~ $except) } keys %$known;
     }
@@ -40,7 +54,9 @@ sub find_databases {
 # A line each. In a name with a line break, that is written as in a URL, and the word ends with %.
 sub list_text {
     my ($found) = @_;
-    return join '', map { /\n/ ? "$found->{$_}% " . s/([%\n])/sprintf '%%%02X', ord $1/ger . "\n" : "$found->{$_} $_\n" } sort keys %$found;
+    return join '',
+        map { /\n/ ? "$found->{$_}% " . s/([%\n])/sprintf '%%%02X', ord $1/ger . "\n" : "$found->{$_} $_\n" }
+        sort keys %$found;
 }
 
 sub read_list {
@@ -65,7 +81,8 @@ sub known_anywhere {
     return { map { $_ => $paths{$_} } within([keys %paths], @folders) };
 }
 
-# A path as a pattern of Syncthing (docs: Ignoring Files; lib/ignore/ignore.go). A line cannot have a line break, nor a blank at its end.
+# A path as a pattern of Syncthing (docs: Ignoring Files; lib/ignore/ignore.go).
+# A line cannot have a line break, nor a blank at its end.
 sub pattern_of {
     my ($path, $folder, $ending) = @_;
     my $name = substr($path, length $folder) . $ending;
@@ -79,15 +96,20 @@ sub write_ignores {
     # With (?d), what is left out does not keep a folder that was deleted on another node.
     my @lines = map { /^\Q$folder\E\t(.+)/ ? "(?d)$1" : () } split /\n/, slurp("$etc/files/except") // '';
     push @lines, '// Written by relais: SQLite databases are copied as snapshots, never as live files.';
-    for my $path (grep { $paths->{$_} eq 'database' } @own) { push @lines, map { pattern_of($path, $folder, $_) } '', '-wal', '-shm', '-journal' }
+    for my $path (grep { $paths->{$_} eq 'database' } @own) {
+        push @lines, map { pattern_of($path, $folder, $_) } '', '-wal', '-shm', '-journal';
+    }
     push @lines, map { '!' . pattern_of($_, $folder, '') } grep { $paths->{$_} eq 'other' } @own;
-    for my $ending (qw(db db3 sqlite sqlite3)) { push @lines, map { "(?i)*.$ending$_" } '', '-wal', '-shm', '-journal' }
+    for my $ending (qw(db db3 sqlite sqlite3)) {
+        push @lines, map { "(?i)*.$ending$_" } '', '-wal', '-shm', '-journal';
+    }
     my $text = join "\n", @lines, '*.relais-new', '';
     spew("$folder/.stignore", $text) if $text ne (slurp("$folder/.stignore") // '');
     return;
 }
 
-# Searches the folders, shares the list with the other nodes, and lets Syncthing ignore all databases that any node has found.
+# Searches the folders, shares the list with the other nodes, and lets Syncthing ignore all databases that
+# any node has found.
 sub survey {
     my (@folders) = @_;
     $known = read_known();
@@ -100,12 +122,25 @@ sub survey {
     return databases_known(@folders);
 }
 
-sub databases_known { my $paths = known_anywhere(@_); return [sort grep { $paths->{$_} eq 'database' } keys %$paths] }
+sub databases_known {
+    my $paths = known_anywhere(@_);
+    return [sort grep { $paths->{$_} eq 'database' } keys %$paths];
+}
 
 # Returns the folders with Syncthing's marker. Without it, the disk may not be mounted.
-sub mounted { return grep { -e "$_/.stfolder" } @_ }
-sub within { my ($paths, @folders) = @_; return grep { my $path = $_; grep { index($path, "$_/") == 0 } @folders } @$paths }
+sub mounted {
+    return grep { -e "$_/.stfolder" } @_;
+}
 
+sub within {
+    my ($paths, @folders) = @_;
+    return grep {
+        my $path = $_;
+        grep { index($path, "$_/") == 0 } @folders
+    } @$paths;
+}
+
+# ---- The watch ----
 # Whether this node has an address: otherwise a socket can't bind to it.
 sub is_here {
     my ($ip) = @_;
@@ -118,11 +153,13 @@ sub is_here {
 # Tells Syncthing about a new snapshot, which it would otherwise find a second later.
 sub send_now {
     my $socket = IO::Socket::UNIX->new(Peer => '/run/relais-files/' . getpwuid($>) . '/api.sock') or return;
-    print {$socket} "POST /rest/db/scan?folder=relais-databases&sub=$node HTTP/1.0\r\nHost: localhost\r\nX-API-Key: relais\r\nContent-Length: 0\r\n\r\n";
+    print {$socket} "POST /rest/db/scan?folder=relais-databases&sub=$node HTTP/1.0\r\n"
+        . "Host: localhost\r\nX-API-Key: relais\r\nContent-Length: 0\r\n\r\n";
     return scalar <$socket>;
 }
 
-# Whether this node alone has a database: from before its folder was copied, or because an admin restored it with `relais files restore`.
+# Whether this node alone has a database: from before its folder was copied,
+# or because an admin restored it with `relais files restore`.
 sub is_only_here {
     my ($path, $entry, $best) = @_;
     return 0 if is_absent($path) || $best && !$best->{gone};
@@ -151,7 +188,9 @@ sub look_after {
     my ($ip, $path) = @_;
     task_for($path, is_here($ip)) && !is_held($path) or return;
     my $task;
-    locked(sub { $task = !is_held($path) && task_for($path, is_here($ip)); $task && $task->($path) }) && $task == \&take && send_now();
+    locked(sub { $task = !is_held($path) && task_for($path, is_here($ip)); $task && $task->($path) })
+        && $task == \&take
+        && send_now();
     return 1;
 }
 
@@ -186,9 +225,15 @@ sub watch {
             my @pauses = (10 * (work_done() - $worked), now() - $start);
             $not_before{$path} = now() + ($pauses[0] > $pauses[1] ? $pauses[0] : $pauses[1]);
         }
-        # Where this does not come round any more, `relais status` says so. A database that fails has a finding of its own.
+        # Where this does not come round any more, `relais status` says so.
+        # A database that fails has a finding of its own.
         if (now() >= $note_at) {
-            run(10, 'due', 'relais-files@' . getpwuid($>) . '.service:databases', 900, 'The copying of SQLite databases', 'See why: journalctl -u relais-hand-over -n 20');
+            run(
+                10, 'due', 'relais-files@' . getpwuid($>) . '.service:databases',
+                900,
+                'The copying of SQLite databases',
+                'See why: journalctl -u relais-hand-over -n 20'
+            );
             $note_at = now() + 60;
         }
         sleep 1;
@@ -196,9 +241,14 @@ sub watch {
     return;
 }
 
+# ---- Holding writes while the address moves ----
 # The name of the mark that shows that nothing was written after a snapshot.
 sub last_mark { my ($file) = @_; return $file =~ s/\.(?:db|gone|part)$/.last/r }
-sub mark_last { my ($path) = @_; spew(last_mark($_), '') for grep { /\.(?:db|gone|part)$/ } names("$snapshots/$node/" . key($path)); return }
+sub mark_last {
+    my ($path) = @_;
+    spew(last_mark($_), '') for grep { /\.(?:db|gone|part)$/ } names("$snapshots/$node/" . key($path));
+    return;
+}
 
 # Requests that were under way may come to write after the last snapshot, as long as this node can still answer them.
 sub hold_writes {
@@ -211,7 +261,8 @@ sub hold_writes {
     return;
 }
 
-# Whether nobody can write a database now, because its address is just leaving this node. `left` still needs it as it is.
+# Whether nobody can write a database now, because its address is just leaving this node.
+# `left` still needs it as it is.
 sub is_held {
     my ($path) = @_;
     for my $mark (grep { m{/writes-held-[^/.]+\z} } names($state)) {
@@ -233,6 +284,7 @@ sub release_writes {
     return;
 }
 
+# ---- Notes for relais status ----
 # Without that mark, the node failed, and later changes are only on its disk. `relais status` reports this.
 sub note_behind {
     my ($path, $entry) = @_;
@@ -246,8 +298,9 @@ sub note_behind {
     return;
 }
 
-# Finds out what only the databases in `kept` have. The rows go to a file beside them, as SQL, and to all nodes, because they are entered where
-# the visitors are. `relais status` names that file with the command, which deletes it. A database of which the live one has everything is not needed.
+# Finds out what only the databases in `kept` have. The rows go to a file beside them, as SQL, and to all nodes,
+# because they are entered where the visitors are. `relais status` names that file with the command, which deletes it.
+# A database of which the live one has everything is not needed.
 sub compare_kept {
     my ($is_first) = @_;
     $known = read_known();
@@ -258,10 +311,14 @@ sub compare_kept {
         my $list = list_of($file);
         next if is_absent($path) || -e $list;
         my $is_entered = -e "$file.sql";
-        my $rows = run(600, 'missing-rows', $is_entered ? 'entered' : 'all', $file, $path, grep { -e } former_of($file));
+        my $rows =
+            run(600, 'missing-rows', $is_entered ? 'entered' : 'all', $file, $path, grep { -e } former_of($file));
         if (!defined $rows) { warn "$file: not compared with $path: $@\n"; next }
         if ($rows eq '') { unlink $file, "$file.sql", former_of($file); next }
-        if ($file =~ m{/without-address/}) { add_to("$kept/without-address/" . key($path) . '.sql', $rows) && unlink $file; next }
+        if ($file =~ m{/without-address/}) {
+            add_to("$kept/without-address/" . key($path) . '.sql', $rows) && unlink $file;
+            next;
+        }
         # Entries that were entered on another node arrive here a moment later.
         next if $is_entered && now() < ($look_again_at{$file} //= now() + 60);
         delete $look_again_at{$file};
@@ -279,9 +336,12 @@ sub add_to {
     return close $out;
 }
 
+# ---- The commands ----
 my ($what, @folders) = @ARGV;
 if ($what eq 'watch') { watch(@folders) }
-elsif ($what eq 'ignore') { survey(grep { -d && -o } map { /^\S+ \S+ (.+)/ ? $1 : () } split /\n/, slurp("$etc/hand-over") // '') }
+elsif ($what eq 'ignore') {
+    survey(grep { -d && -o } map { /^\S+ \S+ (.+)/ ? $1 : () } split /\n/, slurp("$etc/hand-over") // '');
+}
 elsif ($what eq 'compare') { compare_kept() }
 elsif ($what eq 'first') {
     my $ip = shift @folders;

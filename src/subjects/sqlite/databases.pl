@@ -2,21 +2,26 @@
 # Made by relais: copies SQLite databases that a program writes, as snapshots. Runs as the owner of their folders.
 #
 #   databases ignore                      tells Syncthing to ignore the live files, before it starts
-#   databases watch ADDRESS FOLDER...     runs all the time: takes snapshots on the node with ADDRESS, and places them on the others
-#   databases first ADDRESS FOLDER...     the same once, before ADDRESS starts for the first time: what only this node has goes to the others
+#   databases watch ADDRESS FOLDER...     runs all the time: takes snapshots on the node with ADDRESS,
+#                                         and places them on the others
+#   databases first ADDRESS FOLDER...     the same once, before ADDRESS starts for the first time:
+#                                         what only this node has goes to the others
 #   databases take FOLDER...              takes snapshots before ADDRESS leaves, while visitors are served
-#   databases last FOLDER...              takes the last snapshots, while visitors wait. From then on, programs here can't write until `left` or `place`:
-#                                         a late request fails, instead of being told that its entry is stored
+#   databases last FOLDER...              takes the last snapshots, while visitors wait. From then on, programs here
+#                                         can't write until `left` or `place`: a late request fails,
+#                                         instead of being told that its entry is stored
 #   databases left FOLDER...              after it has left: finds databases that were written nevertheless
 #   databases place FOLDER...             places the newest snapshots before ADDRESS arrives
 #   databases compare                     writes down which rows only the databases in `kept` have
 #
-# A live file is never copied, because 18 of 20 such copies were corrupt. Syncthing copies the snapshots; each node has its own folder for them:
+# A live file is never copied, because 18 of 20 such copies were corrupt.
+# Syncthing copies the snapshots; each node has its own folder for them:
 #   VERSION.db             the whole database
 #   VERSION~BASE.part      the pages that differ from BASE.db: what changes in a large database is sent alone
 #   VERSION.gone           the database was deleted
-# The version says how many snapshots each node had made of this database (lan-master=812,lan-slave=40). A snapshot replaces a live file only
-# if it includes everything in there. Otherwise the live file is first copied to the folder `kept`, where nothing is ever overwritten.
+# The version says how many snapshots each node had made of this database (lan-master=812,lan-slave=40).
+# A snapshot replaces a live file only if it includes everything in there.
+# Otherwise the live file is first copied to the folder `kept`, where nothing is ever overwritten.
 use strict;
 use warnings;
 use Digest::SHA;
@@ -39,10 +44,12 @@ my $usual = '(?:db|db3|sqlite|sqlite3)';
 my $programs = File::Basename::dirname($0);
 my $etc = '/etc/relais';
 
-# Path of a database => version (a number for each node), seen (size and time of its files), served (1: the programs of visitors write here, so
-# nothing may get lost), gone (1: deleted), failing (since when there is no snapshot, and why), placing (1: its content is just being replaced).
+# Path of a database => version (a number for each node), seen (size and time of its files), served (1:
+# the programs of visitors write here, so nothing may get lost), gone (1:
+# deleted), failing (since when there is no snapshot, and why), placing (1: its content is just being replaced).
 my $known = {};
 
+# ---- Files and locks ----
 sub slurp { my ($file) = @_; open my $in, '<:raw', $file or return; local $/; return scalar <$in> }
 
 sub spew {
@@ -53,8 +60,15 @@ sub spew {
     return;
 }
 
-sub read_known { return eval { $json->decode(slurp("$state/databases.json")) } || {} }
-sub write_known { my $text = $json->encode($known); spew("$state/databases.json", $text) if $text ne (slurp("$state/databases.json") // ''); return }
+sub read_known {
+    return eval { $json->decode(slurp("$state/databases.json")) } || {};
+}
+
+sub write_known {
+    my $text = $json->encode($known);
+    spew("$state/databases.json", $text) if $text ne (slurp("$state/databases.json") // '');
+    return;
+}
 
 # Runs $work while no other process does the same, with the current notes.
 sub locked {
@@ -85,6 +99,7 @@ sub run {
     return;
 }
 
+# ---- The state of a database ----
 # Returns size and time of SQLite's files. An empty write-ahead log counts as missing.
 sub look {
     my ($path) = @_;
@@ -92,9 +107,17 @@ sub look {
 }
 
 # Whether there was a write just now. Another one within the same tick of the clock would not change the time.
-sub is_recent { my ($path) = @_; return grep { my @s = stat $_; @s && abs(time - $s[9]) < 0.1 } $path, "$path-wal" }
+sub is_recent {
+    my ($path) = @_;
+    return grep { my @s = stat $_; @s && abs(time - $s[9]) < 0.1 } $path, "$path-wal";
+}
 
-sub is_database { my ($file) = @_; open my $in, '<:raw', $file or return; read $in, my $head, 16; return ($head // '') eq "SQLite format 3\0" }
+sub is_database {
+    my ($file) = @_;
+    open my $in, '<:raw', $file or return;
+    read $in, my $head, 16;
+    return ($head // '') eq "SQLite format 3\0";
+}
 
 # Whether there is no such file. No answer, such as that of a disk with errors, is not a no.
 sub is_absent { my ($path) = @_; return !lstat $path && ($!{ENOENT} || $!{ENOTDIR}) }
@@ -106,7 +129,9 @@ sub is_mounted {
     return 0;
 }
 
-# Makes a file name of a path, with / and % as in a URL. Syncthing copies no names that are not UTF-8. A long name ends with a digest.
+# ---- Versions and their snapshots ----
+# Makes a file name of a path, with / and % as in a URL. Syncthing copies no names that are not UTF-8.
+# A long name ends with a digest.
 sub key {
     my ($path) = @_;
     my $special = utf8::decode(my $text = $path) ? qr{[/%\x00-\x1f]} : qr{[/%\x00-\x1f\x80-\xff]};
@@ -117,14 +142,25 @@ sub key {
     return $start . Digest::SHA::sha256_hex($path);
 }
 
-sub version_text { my ($version) = @_; return join ',', map { "$_=$version->{$_}" } sort keys %$version }
+sub version_text {
+    my ($version) = @_;
+    return join ',', map { "$_=$version->{$_}" } sort keys %$version;
+}
 
 # Whether the first version includes everything of the other one.
-sub covers { my ($one, $other) = @_; return !grep { ($one->{$_} // 0) < $other->{$_} } keys %$other }
+sub covers {
+    my ($one, $other) = @_;
+    return !grep { ($one->{$_} // 0) < $other->{$_} } keys %$other;
+}
 
-sub names { my ($folder) = @_; opendir my $in, $folder or return; return map { "$folder/$_" } grep { !/^\./ } sort readdir $in }
+sub names {
+    my ($folder) = @_;
+    opendir my $in, $folder or return;
+    return map { "$folder/$_" } grep { !/^\./ } sort readdir $in;
+}
 
-# Finds the newest snapshot of a database from the other nodes. If two exclude each other, it is the one with more changes: no clock decides.
+# Finds the newest snapshot of a database from the other nodes.
+# If two exclude each other, it is the one with more changes: no clock decides.
 sub newest {
     my ($path) = @_;
     my ($best, $most);
@@ -135,9 +171,21 @@ sub newest {
         my %version = map { /^(.+)=(\d+)$/ ? ($1, $2) : () } split /,/, $text;
         my $changes = 0;
         $changes += $_ for values %version;
-        next if $best && !covers(\%version, $best->{version}) && (covers($best->{version}, \%version) || $changes <= $most);
+        next
+            if $best
+            && !covers(\%version, $best->{version})
+            && (covers($best->{version}, \%version) || $changes <= $most);
         my @content = $kind eq 'part' ? ("$folder/$base.db", $file) : ($file, '');
-        ($best, $most) = ({ file => $file, content => \@content, version => \%version, gone => $kind eq 'gone', at => (stat $file)[9] // 0 }, $changes);
+        ($best, $most) = (
+            {
+                file => $file,
+                content => \@content,
+                version => \%version,
+                gone => $kind eq 'gone',
+                at => (stat $file)[9] // 0
+            },
+            $changes
+        );
     }
     return $best;
 }
@@ -153,6 +201,7 @@ sub own_snapshot {
 # How many snapshots this node had made, by the name of one.
 sub number_of { my ($file) = @_; return $file =~ m{[/,]\Q$node\E=(\d+)[^/~]*(?:~[^/]*)?\z} ? $1 : 0 }
 
+# ---- Taking a snapshot ----
 # Takes a snapshot if the database was written since the last one. Returns whether there is a new one.
 sub take {
     my ($path) = @_;
@@ -206,11 +255,13 @@ sub publish {
     $entry->{version}{$node} = $entry->{count} = $count + 1;
     $entry->{served} = 1;
     delete $entry->{gone};
-    rename $draft, "$folder/" . version_text($entry->{version}) . ($base eq '' ? '' : "~$base") . ".$kind" or die "$folder: $!\n";
+    rename $draft, "$folder/" . version_text($entry->{version}) . ($base eq '' ? '' : "~$base") . ".$kind"
+        or die "$folder: $!\n";
     unlink grep { !$is_needed{$_} } @former;
     return;
 }
 
+# ---- Placing a snapshot ----
 # Gives the live file the content of the newest snapshot. Returns whether there was a newer one.
 sub place {
     my ($path) = @_;
@@ -234,7 +285,8 @@ sub place {
         write_known();
         if (!defined run(1800, 'copy-database', 'place', @{ $best->{content} }, $path, $seen)) {
             my $why = $@;
-            # A program writes it, and nothing was changed. The next attempt has to look at what is new, and keeps all of it.
+            # A program writes it, and nothing was changed.
+            # The next attempt has to look at what is new, and keeps all of it.
             if ($? >> 8 == 3) {
                 delete $entry->{placing};
                 unlink $file, former_of($file), "$file.sql", list_of($file) if defined $file;
@@ -243,7 +295,12 @@ sub place {
         }
         chmod +(stat $best->{file})[2] & 0777, $path if $is_new;
     }
-    $known->{$path} = { version => $best->{version}, seen => look($path), count => $entry->{count} // 0, $best->{gone} ? (gone => 1) : () };
+    $known->{$path} = {
+        version => $best->{version},
+        seen => look($path),
+        count => $entry->{count} // 0,
+        $best->{gone} ? (gone => 1) : ()
+    };
     # The snapshots of this node are outdated, and other nodes must not take them for new ones.
     unlink names("$snapshots/$node/" . key($path));
     return 1;
@@ -258,7 +315,8 @@ sub make_folders {
     return;
 }
 
-# Puts a database that was deleted on another node where Syncthing puts deleted files: `relais files restore` finds it there.
+# Puts a database that was deleted on another node where Syncthing puts deleted files:
+# `relais files restore` finds it there.
 sub set_aside_deleted {
     my ($path, $seen) = @_;
     return if is_absent($path);
@@ -271,7 +329,9 @@ sub set_aside_deleted {
     return;
 }
 
-# Copies a live file that has something of its own, before it is replaced. Entries from a time when another node had the visitors are kept apart.
+# ---- Keeping what would be replaced ----
+# Copies a live file that has something of its own, before it is replaced.
+# Entries from a time when another node had the visitors are kept apart.
 sub keep {
     my ($path, $entry) = @_;
     my $is_visitors = $entry->{served} || !%{ $entry->{version} };

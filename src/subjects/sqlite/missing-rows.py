@@ -4,7 +4,8 @@
 #   missing-rows all KEPT DATABASE [BEFORE]       BEFORE: what both had last, so that only what was written since counts
 #   missing-rows entered KEPT DATABASE [BEFORE]   what is left after that SQL was run: rows may have another number then
 #
-# It prints nothing if DATABASE has everything. All are only read. Runs as their owner, for the program `databases` beside it.
+# It prints nothing if DATABASE has everything. All are only read.
+# Runs as their owner, for the program `databases` beside it.
 import os, sqlite3, sys, urllib.parse
 
 
@@ -28,7 +29,11 @@ class Table:
         self.columns = [named(row[1]) for row in info]
         self.keys = [named(row[1]) for row in info if row[5]]
         # SQLite itself numbers the rows of such a column.
-        self.number = self.keys[0] if len(self.keys) == 1 and any(row[5] and row[2].upper() == "INTEGER" for row in info) else None
+        self.number = (
+            self.keys[0]
+            if len(self.keys) == 1 and any(row[5] and row[2].upper() == "INTEGER" for row in info)
+            else None
+        )
 
     def is_in(self, schema, columns):
         """SQL for: the row of `own` is in that schema, judged by these columns. `=` finds keys by their index."""
@@ -45,7 +50,9 @@ def print_missing(mode, kept, database, before=None):
     source.execute("attach ? as live", [address(database, "mode=ro")])
     if before:
         source.execute("attach ? as before", [address(before, "immutable=1")])
-    tables = source.execute("select name, sql from main.sqlite_master where type = 'table' and name not like 'sqlite_%' order by rowid").fetchall()
+    tables = source.execute(
+        "select name, sql from main.sqlite_master where type = 'table' and name not like 'sqlite_%' order by rowid"
+    ).fetchall()
     searches = [name for name, sql in tables if sql.lower().startswith("create virtual")]
     for name, sql in tables:
         # A search index is filled by triggers or by its program. Rows in the tables behind it would damage it.
@@ -59,7 +66,10 @@ def print_missing(mode, kept, database, before=None):
 
 
 def has_table(source, schema, name):
-    return source.execute(f"select 1 from {schema}.sqlite_master where type = 'table' and name = ?", [name]).fetchone() is not None
+    return (
+        source.execute(f"select 1 from {schema}.sqlite_master where type = 'table' and name = ?", [name]).fetchone()
+        is not None
+    )
 
 
 def statements(source, table, mode):
@@ -71,9 +81,17 @@ def statements(source, table, mode):
     else:
         # With another number it is looked for only if nothing else has it: there is no index for that.
         others = [each for each in table.columns if each != table.number]
-        tests = [table.is_in("before", table.columns), table.is_in("live", table.columns), table.is_in("live", others) if mode == "entered" else "false"]
+        tests = [
+            table.is_in("before", table.columns),
+            table.is_in("live", table.columns),
+            table.is_in("live", others) if mode == "entered" else "false",
+        ]
         is_known = "case " + " ".join(f"when {test} then true" for test in tests) + " else false end"
-        has_changed = table.is_in("before", table.keys) if "before" in table.schemas or table.number else table.is_in("live", table.keys)
+        has_changed = (
+            table.is_in("before", table.keys)
+            if "before" in table.schemas or table.number
+            else table.is_in("live", table.keys)
+        )
         rows = source.execute(f"select {quoted}, {has_changed} from main.{table.name} own where not {is_known}")
     for *values, has_changed in rows:
         if not has_changed:
@@ -95,10 +113,14 @@ def change(source, table, values):
     key = " AND ".join(f"{name} = {values[name]}" for name in table.keys)
     if "before" not in table.schemas:
         return
-    former = source.execute(f"select {', '.join(f'quote({name})' for name in table.columns)} from before.{table.name} where {key}").fetchone()
+    former = source.execute(
+        f"select {', '.join(f'quote({name})' for name in table.columns)} from before.{table.name} where {key}"
+    ).fetchone()
     changed = [(name, then) for name, then in zip(table.columns, former) if then != values[name]]
     new = ", ".join(f"{name} = {values[name]}" for name, _ in changed)
-    yield f"UPDATE {table.name} SET {new} WHERE {key} AND {' AND '.join(f'{name} IS {then}' for name, then in changed)};"
+    yield (
+        f"UPDATE {table.name} SET {new} WHERE {key} AND {' AND '.join(f'{name} IS {then}' for name, then in changed)};"
+    )
 
 
 if __name__ == "__main__":

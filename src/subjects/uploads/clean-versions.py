@@ -1,8 +1,10 @@
 #!/usr/bin/python3
-# Made by relais: deletes the deleted and replaced files that this node has kept for long enough. Runs as the owner of the copied folders, once for each
-# day that the machine has run (watch-copies.py counts them). Syncthing would go by the date: a clock that is a year ahead for a minute would delete all.
+# Made by relais: deletes the deleted and replaced files that this node has kept for long enough.
+# Runs as the owner of the copied folders, once for each day that the machine has run (watch-copies.py counts them).
+# Syncthing would go by the date: a clock that is a year ahead for a minute would delete all.
 #
-#   clean-versions CONFIGURATION STATE      of Syncthing; in STATE is the note on which of these days each file was first seen
+#   clean-versions CONFIGURATION STATE      of Syncthing;
+#                                           in STATE is the note on which of these days each file was first seen
 import json, os, sys
 import xml.etree.ElementTree as xml
 
@@ -17,7 +19,9 @@ def clean(configuration, state):
     today += 1
     kept = {}
     for versioning in xml.parse(configuration).getroot().iter("versioning"):
-        days = next((int(each.get("val")) for each in versioning.findall("param") if each.get("key") == "keepDays"), None)
+        days = next(
+            (int(each.get("val")) for each in versioning.findall("param") if each.get("key") == "keepDays"), None
+        )
         folder = versioning.findtext("fsPath")
         if days is None or not folder:
             continue

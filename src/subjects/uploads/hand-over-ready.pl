@@ -1,11 +1,16 @@
-# The second half of hand-over.pl, which it follows in one file: whether other nodes have everything, and whether this one has.
+# The second half of hand-over.pl, which it follows in one file: whether other nodes have everything,
+# and whether this one has.
 
-# Fails where the cluster does not run. Nodes that lose each other for a moment take each other's attributes out of the CIB: then all are written again.
+# Fails where the cluster does not run.
+# Nodes that lose each other for a moment take each other's attributes out of the CIB: then all are written again.
 sub mark {
     my ($service, $value) = @_;
     my $name = "files-complete-$service->{name}";
-    return system("{ attrd_updater --name '$name' --update $value --delay 0 &&
-        { crm_attribute --quiet --query --lifetime reboot --name '$name' || attrd_updater --refresh; }; } >/dev/null 2>&1") == 0;
+    return system(
+        "{ attrd_updater --name '$name' --update $value --delay 0 &&
+        { crm_attribute --quiet --query --lifetime reboot --name '$name' ||
+        attrd_updater --refresh; }; } >/dev/null 2>&1"
+    ) == 0;
 }
 
 # A line whenever there is news: `waiting FILES BYTES NODE`. Then `complete`, or why it can not be: `refused REASON`.
@@ -20,7 +25,9 @@ sub prepare {
             my $why = trouble($user, @folders);
             $refuse->($why) if defined $why;
             my $peers = peers($user);
-            $refuse->("no other node is connected by TCP port 22000 and up, or relais-files\@$user.service does not run there") if !%$peers;
+            $refuse->(
+                "no other node is connected by TCP port 22000 and up, or relais-files\@$user.service does not run there"
+            ) if !%$peers;
             scan_changed($user, $_) for @folders;
             my $began = time;
             my ($least, $last, $since) = (9**20, '', $began);
@@ -42,7 +49,8 @@ sub prepare {
     return;
 }
 
-# Nodes that do not have them would begin with empty databases, and what is here would have to give way. Where the address is here already, it stays.
+# Nodes that do not have them would begin with empty databases, and what is here would have to give way.
+# Where the address is here already, it stays.
 sub first {
     my (@nodes) = @_;
     for my $service (services(sub { 1 })) {
@@ -56,12 +64,17 @@ sub first {
                 my %connected = map { $_ => 1 } values %{ peers($user) };
                 delete @missing{ grep { $connected{$_} && -e "$state/$_/list" } keys %missing };
                 last if !%missing;
-                die join(', ', sort keys %missing), " can't be reached on TCP port 22000 and up, and does not get the SQLite databases of $service->{name}\n" if time > $began + 60;
+                die join(', ', sort keys %missing),
+                    " can't be reached on TCP port 22000 and up, "
+                    . "and does not get the SQLite databases of $service->{name}\n"
+                    if time > $began + 60;
                 sleep 0.2;
             }
-            run_databases($user, 'first', $service->{ip}, @{ $service->{folders}{$user} }) or die "$service->{name}: its SQLite databases can't be copied\n";
+            run_databases($user, 'first', $service->{ip}, @{ $service->{folders}{$user} })
+                or die "$service->{name}: its SQLite databases can't be copied\n";
             api($user, 'POST', "db/scan?folder=$snapshots");
-            await_complete($user, peers($user), 3600, 0, $snapshots) or die "$service->{name}: its SQLite databases did not arrive within an hour\n";
+            await_complete($user, peers($user), 3600, 0, $snapshots)
+                or die "$service->{name}: its SQLite databases did not arrive within an hour\n";
         }
     }
     return;
@@ -76,7 +89,8 @@ sub trouble {
         return "$folder: $state->{error}" if $state->{error};
         next if !$state->{errors};
         my ($first) = @{ (api($user, 'GET', 'folder/errors?folder=' . encode($folder)) // {})->{errors} // [] };
-        return "$folder: $state->{errors} files are not copied" . ($first ? ", such as $first->{path}: $first->{error}" : '');
+        return "$folder: $state->{errors} files are not copied"
+            . ($first ? ", such as $first->{path}: $first->{error}" : '');
     }
     return;
 }
@@ -93,10 +107,14 @@ sub is_here {
 sub has_all {
     my ($user, @folders) = @_;
     return 0 if defined trouble($user, @folders) || !%{ peers($user) };
-    return !grep { my $s = api($user, 'GET', 'db/status?folder=' . encode($_)); !$s || $s->{needTotalItems} || $s->{state} =~ /scan/ } @folders;
+    return !grep {
+        my $s = api($user, 'GET', 'db/status?folder=' . encode($_));
+        !$s || $s->{needTotalItems} || $s->{state} =~ /scan/
+    } @folders;
 }
 
-# A node that misses something for half a minute is no home for the address, but stays one for what was written this second.
+# A node that misses something for half a minute is no home for the address,
+# but stays one for what was written this second.
 sub watch {
     my (%children, %marked, %complete_at);
     my $program_at = (stat $0)[9];
@@ -121,7 +139,9 @@ sub watch {
             $complete_at{$name} = time if $is_complete;
             my $value = $is_complete || time < ($complete_at{$name} // 0) + 30 ? 1 : 0;
             my ($last, $at) = @{ $marked{$name} // ['', 0] };
-            if ($value ne $last || time > $at + 30) { $marked{$name} = mark($service, $value) ? [$value, time] : ['', 0] }
+            if ($value ne $last || time > $at + 30) {
+                $marked{$name} = mark($service, $value) ? [$value, time] : ['', 0];
+            }
         }
         sleep 5;
     }
@@ -131,12 +151,16 @@ sub watch {
 
 chdir '/';
 my ($what, @names) = @ARGV;
-my %work = (first => \&first, leave => \&leave, left => \&left, arrive => \&arrive, prepare => \&prepare, watch => \&watch);
-my $work = $work{ $what // '' } or die "usage: hand-over first NODE... | leave | left | arrive | prepare SERVICE... | watch\n";
-# Seconds. Whatever hangs, Pacemaker gets its answer: these are less than the limits in src/subjects/address/address-resource.ts.
+my %work =
+    (first => \&first, leave => \&leave, left => \&left, arrive => \&arrive, prepare => \&prepare, watch => \&watch);
+my $work = $work{ $what // '' }
+    or die "usage: hand-over first NODE... | leave | left | arrive | prepare SERVICE... | watch\n";
+# Seconds.
+# Whatever hangs, Pacemaker gets its answer: these are less than the limits in src/subjects/address/address-resource.ts.
 my $limit = { leave => 200, left => 60, arrive => 60 }->{$what};
 if ($limit && (my $pid = fork)) {
-    local $SIG{ALRM} = sub { kill 'TERM', $pid; note("hand-over $what took more than $limit s: it was given up"); exit 0 };
+    local $SIG{ALRM} =
+        sub { kill 'TERM', $pid; note("hand-over $what took more than $limit s: it was given up"); exit 0 };
     alarm $limit;
     waitpid $pid, 0;
     exit 0;

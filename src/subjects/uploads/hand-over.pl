@@ -1,15 +1,20 @@
 #!/usr/bin/perl
 # Made by relais: has a service's files and SQLite databases arrive on the other nodes before its address does.
 #
-#   hand-over leave     before the address leaves this node: new visitors wait, last snapshots and files go over
-#   hand-over left      after it has left: what late requests wrote goes over
-#   hand-over arrive    before it comes to this node: the newest snapshots are put in place
-#   hand-over first NODE...        before the address starts for the first time: the other nodes, these, get the databases that only this one has
-#   hand-over prepare SERVICE...   for relais: waits until the other nodes have all, while visitors are served; says what is missing
-#   hand-over watch     for as long as it runs: takes and places snapshots, and keeps the node attribute files-complete-SERVICE
+#   hand-over leave                before the address leaves this node:
+#                                  new visitors wait, last snapshots and files go over
+#   hand-over left                 after it has left: what late requests wrote goes over
+#   hand-over arrive               before it comes to this node: the newest snapshots are put in place
+#   hand-over first NODE...        before the address starts for the first time:
+#                                  the other nodes, these, get the databases that only this one has
+#   hand-over prepare SERVICE...   for relais: waits until the other nodes have all, while visitors are served;
+#                                  says what is missing
+#   hand-over watch                for as long as it runs: takes and places snapshots,
+#                                  and keeps the node attribute files-complete-SERVICE
 #
-# The first three are for the address agent, which has the address in OCF_RESKEY_ip. They are over within some minutes at worst, and never fail: a stop that fails
-# would cost the node its power. Whoever moves a service, an admin with crm or a shutdown too, gets the same order that way.
+# The first three are for the address agent, which has the address in OCF_RESKEY_ip.
+# They are over within some minutes at worst, and never fail: a stop that fails would cost the node its power.
+# Whoever moves a service, an admin with crm or a shutdown too, gets the same order that way.
 use strict;
 use warnings;
 use IO::Socket::UNIX;
@@ -24,7 +29,13 @@ my $list = '/etc/relais/hand-over';
 my $databases = '/usr/local/lib/relais/databases';
 my $snapshots = 'relais-databases';
 
-sub note { my ($text) = @_; Sys::Syslog::openlog('relais', '', 'daemon'); Sys::Syslog::syslog('notice', '%s', $text); return }
+# ---- The services, and Syncthing ----
+sub note {
+    my ($text) = @_;
+    Sys::Syslog::openlog('relais', '', 'daemon');
+    Sys::Syslog::syslog('notice', '%s', $text);
+    return;
+}
 
 # Lines of the list: a service, its address, a folder. The folder's owner runs the Syncthing that copies it.
 sub services {
@@ -50,7 +61,8 @@ sub api {
         local $SIG{ALRM} = sub { die "no answer\n" };
         alarm 30;
         my $socket = IO::Socket::UNIX->new(Peer => "/run/relais-files/$user/api.sock") or die "$!\n";
-        print {$socket} "$method /rest/$path HTTP/1.0\r\nHost: localhost\r\nX-API-Key: relais\r\nContent-Length: 0\r\n\r\n";
+        print {$socket}
+            "$method /rest/$path HTTP/1.0\r\nHost: localhost\r\nX-API-Key: relais\r\nContent-Length: 0\r\n\r\n";
         local $/;
         my ($head, $body) = split /\r\n\r\n/, scalar <$socket>, 2;
         alarm 0;
@@ -72,19 +84,25 @@ sub peers {
 # When the folder was looked at before by this process: visitors do not wait for the same files twice.
 my %scanned_at;
 
-# Has Syncthing look at what changed since its last full scan: it may not have been told of it, and all else would take it long.
+# Has Syncthing look at what changed since its last full scan: it may not have been told of it,
+# and all else would take it long.
 sub scan_changed {
     my ($user, $folder) = @_;
     my $now = time;
     my $last = ((api($user, 'GET', 'stats/folder') // {})->{$folder} // {})->{lastScan} // '';
-    my ($y, $mo, $d, $h, $mi, $s, $sign, $zh, $zm) = $last =~ /^(\d+)-(\d+)-(\d+)T(\d+):(\d+):(\d+)[.\d]*(?:Z|([+-])(\d+):(\d+))$/;
+    my ($y, $mo, $d, $h, $mi, $s, $sign, $zh, $zm) =
+        $last =~ /^(\d+)-(\d+)-(\d+)T(\d+):(\d+):(\d+)[.\d]*(?:Z|([+-])(\d+):(\d+))$/;
     my @subs;
-    my $since = $scanned_at{$folder} ? $scanned_at{$folder} - 2
-        : $y && $y > 2000 ? Time::Local::timegm($s, $mi, $h, $d, $mo - 1, $y) - ($sign ? "${sign}1" * ($zh * 3600 + $zm * 60) : 0) - 60
+    my $since =
+          $scanned_at{$folder}
+        ? $scanned_at{$folder} - 2
+        : $y && $y > 2000
+        ? Time::Local::timegm($s, $mi, $h, $d, $mo - 1, $y) - ($sign ? "${sign}1" * ($zh * 3600 + $zm * 60) : 0) - 60
         : $now;
     # Where the clock was set back, nothing would be new.
     if ($since < $now) {
-        open my $found, '-|', as($user, 'find', $folder, '-type', 'f', '-newerct', "\@$since", '-printf', '%P\\0') or return;
+        open my $found, '-|', as($user, 'find', $folder, '-type', 'f', '-newerct', "\@$since", '-printf', '%P\\0')
+            or return;
         local $/ = "\0";
         while (defined(my $name = <$found>)) {
             chomp $name;
@@ -99,7 +117,10 @@ sub scan_changed {
     return $answer;
 }
 
-sub as { my ($user, @command) = @_; return ('setpriv', '--reuid', $user, '--regid', (getpwnam $user)[3], '--init-groups', '--', @command) }
+sub as {
+    my ($user, @command) = @_;
+    return ('setpriv', '--reuid', $user, '--regid', (getpwnam $user)[3], '--init-groups', '--', @command);
+}
 
 sub run_databases {
     my ($user, @words) = @_;
@@ -139,6 +160,7 @@ sub await_complete {
 
 my @ips = map { m{^([^/]+)} ? $1 : () } $ENV{OCF_RESKEY_ip} // '', split ' ', $ENV{OCF_RESKEY_more} // '';
 
+# ---- The commands of the address agent ----
 # Snapshots and files of these services go to the others.
 sub hand_over {
     my ($what, $limit_s, @services) = @_;
@@ -147,7 +169,8 @@ sub hand_over {
         for my $user (sort keys %{ $service->{folders} }) {
             my @folders = @{ $service->{folders}{$user} };
             my $peers = peers($user, $ENV{OCF_RESKEY_CRM_meta_migrate_target});
-            run_databases($user, $what, @folders) or note("$service->{name}: not all SQLite databases of $user went over");
+            run_databases($user, $what, @folders)
+                or note("$service->{name}: not all SQLite databases of $user went over");
             next if !%$peers;
             api($user, 'POST', "db/scan?folder=$snapshots");
             scan_changed($user, $_) for @folders;
@@ -181,14 +204,19 @@ sub left {
     return;
 }
 
-# After a split or a freeze two nodes have the address: one of them is to let go at once. Its files follow, and its databases are kept.
+# After a split or a freeze two nodes have the address: one of them is to let go at once.
+# Its files follow, and its databases are kept.
 sub others_with_it {
     my $own = $ENV{OCF_RESKEY_CRM_meta_on_node} // return 0;
-    my @nodes = map { /is running on: (\S+)/ ? $1 : () } `timeout 5 crm_resource --locate --resource '$ENV{OCF_RESOURCE_INSTANCE}' 2>/dev/null`;
+    my @nodes = map { /is running on: (\S+)/ ? $1 : () }
+        `timeout 5 crm_resource --locate --resource '$ENV{OCF_RESOURCE_INSTANCE}' 2>/dev/null`;
     return grep { $_ ne $own } @nodes;
 }
 
-sub own_services { return services(sub { $_[1] eq ($ips[0] // '') }) }
+sub own_services {
+    return services(sub { $_[1] eq ($ips[0] // '') });
+}
+
 sub mark_file { return '/run/' . table($ips[0]) }
 
 sub arrive {

@@ -1,4 +1,5 @@
-# Ends the copy by rsync that earlier versions of relais set up. stop: no node copies from this one any more, nor this one from others. tidy: its key goes.
+# Ends the copy by rsync that earlier versions of relais set up.
+# stop: no node copies from this one any more, nor this one from others. tidy: its key goes.
 case $1 in
   stop)
     systemctl --quiet disable --now relais-sync.timer

@@ -1,9 +1,13 @@
-# Makes what Syncthing needs before it starts: the user's key and folders. $1 the user, then pairs of what to do and a folder:
-# make: it is there, and the user's. aside: what is there is moved out of the way first. index: what Syncthing knows of the folders is forgotten, so that
-# nothing counts as deleted. refill: both of make and index.
+# Makes what Syncthing needs before it starts: the user's key and folders.
+# $1 the user, then pairs of what to do and a folder:
+#   make     it is there, and the user's
+#   aside    what is there is moved out of the way first
+#   index    what Syncthing knows of the folders is forgotten, so that nothing counts as deleted
+#   refill   both of make and index
 user=$1 state=/var/lib/relais-files
 shift
-group=$(id -gn -- "$user") || { echo "There is no user $user here. Make one: adduser --system --group $user" >&2; exit 1; }
+group=$(id -gn -- "$user") ||
+  { echo "There is no user $user here. Make one: adduser --system --group $user" >&2; exit 1; }
 as_user() { (cd / && runuser -u "$user" -- env HOME="$state/$user" STNOUPGRADE=1 STNODEFAULTFOLDER=1 "$@"); }
 own() {
   [ -d "$1" ] || { mkdir -p -- "${1%/*}" && mkdir -- "$1"; } || exit

@@ -1,5 +1,6 @@
 #!/usr/bin/python3
-# Made by relais: says how the copies of folders stand on this node. Python, since Pacemaker brings it and Syncthing answers in JSON.
+# Made by relais: says how the copies of folders stand on this node.
+# Python, since Pacemaker brings it and Syncthing answers in JSON.
 #   state   prints it as JSON, for relais status
 #   watch   notes what Syncthing forgets, wakes a folder whose disk is back, and tells people (a timer calls it)
 #   guard   before Syncthing starts, as its user: sees that the folders are those that it knows
@@ -18,6 +19,7 @@ PASSING = {"stopped": 60, "unconnected": 60, "missing": 300}
 MANY = 100
 
 
+# ---- Syncthing and its folders ----
 class Api:
     def __init__(self, user):
         self.socket = f"/run/relais-files/{user}/api.sock"
@@ -27,7 +29,11 @@ class Api:
         connection.sock = socket.socket(socket.AF_UNIX)
         connection.sock.settimeout(limit)
         connection.sock.connect(self.socket)
-        connection.request(method, f"/rest/{path}?{urllib.parse.urlencode(query, doseq=True, errors='surrogateescape')}", headers={"X-API-Key": "relais"})
+        connection.request(
+            method,
+            f"/rest/{path}?{urllib.parse.urlencode(query, doseq=True, errors='surrogateescape')}",
+            headers={"X-API-Key": "relais"},
+        )
         answer = connection.getresponse()
         body = answer.read()
         if answer.status != 200:
@@ -40,7 +46,9 @@ def copies():
     for file in sorted(glob.glob("/etc/relais/files/*.xml")):
         root = xml.parse(file).getroot()
         peers = {each.get("id"): each.get("name") for each in root.findall("device")}
-        yield os.path.basename(file)[:-4], [each.get("id") for each in root.findall("folder") if each.get("id") == each.get("path")], peers
+        yield os.path.basename(file)[:-4], [
+            each.get("id") for each in root.findall("folder") if each.get("id") == each.get("path")
+        ], peers
 
 
 def read_json(path):
@@ -63,14 +71,19 @@ def marker_of(folder):
 
 
 def guard():
-    """What a folder from a backup lacks would count as deleted, on all nodes. Without its marker Syncthing leaves it alone, and relais apply has it filled."""
+    """What a folder from a backup lacks would count as deleted, on all nodes.
+    Without its marker Syncthing leaves it alone, and relais apply has it filled.
+    """
     user = pwd.getpwuid(os.getuid()).pw_name
     file = f"/var/lib/relais-files/{user}/markers.json"
     known = read_json(file)
     for folder in [folder for owner, folders, _ in copies() if owner == user for folder in folders]:
         marker = marker_of(folder)
         if marker and known.setdefault(folder, marker) != marker:
-            print(f"{folder} is not the folder that was copied before: it came from a backup, or is on another disk.", file=sys.stderr)
+            print(
+                f"{folder} is not the folder that was copied before: it came from a backup, or is on another disk.",
+                file=sys.stderr,
+            )
             shutil.rmtree(f"{folder}/.stfolder")
     write_json(file, known)
 
@@ -82,11 +95,16 @@ def holds(folder):
             addresses = [line.split()[0] for line in file if line.split()[1] == folder]
     except OSError:
         return None
-    return any(subprocess.run(["ip", "-o", "address", "show", "to", each], capture_output=True).stdout for each in addresses)
+    return any(
+        subprocess.run(["ip", "-o", "address", "show", "to", each], capture_output=True).stdout for each in addresses
+    )
 
 
+# ---- The state of the copies ----
 def members():
-    """Names of the nodes that are in the cluster; none where that does not run here. Syncthing itself notices a dead node only after five minutes."""
+    """Names of the nodes that are in the cluster; none where that does not run here.
+    Syncthing itself notices a dead node only after five minutes.
+    """
     return subprocess.run(["crm_node", "--partition"], capture_output=True, text=True).stdout.split()
 
 
@@ -110,7 +128,11 @@ def key_of(trouble):
 
 def may_pass(trouble):
     if trouble["kind"] == "stopped":
-        shown = subprocess.run(["systemctl", "show", "--property=ActiveState", f"relais-files@{trouble['user']}.service"], capture_output=True, text=True)
+        shown = subprocess.run(
+            ["systemctl", "show", "--property=ActiveState", f"relais-files@{trouble['user']}.service"],
+            capture_output=True,
+            text=True,
+        )
         return shown.stdout.strip() in ("ActiveState=active", "ActiveState=activating")
     return not trouble.get("strangers")
 
@@ -126,7 +148,11 @@ def mark_passing(troubles, record):
 def note_since(record, troubles):
     """When each was seen first. For a lost node, that counts from its return on."""
     before, there = record.get("since", {}), members()
-    seen = [key_of(each) for each in troubles if each["kind"] in PASSING and (each["kind"] != "unconnected" or each["peer"] in there)]
+    seen = [
+        key_of(each)
+        for each in troubles
+        if each["kind"] in PASSING and (each["kind"] != "unconnected" or each["peer"] in there)
+    ]
     record["since"] = {key: before.get(key, time.time()) for key in seen}
 
 
@@ -145,13 +171,23 @@ def look_at_user(user, folders, peers, record):
     connections = api.ask("system/connections")["connections"]
     there = members()
     others = {id: name for id, name in peers.items() if id != own}
-    away = [name for id, name in others.items() if not connections.get(id, {}).get("connected") or (there and name not in there)]
+    away = [
+        name
+        for id, name in others.items()
+        if not connections.get(id, {}).get("connected") or (there and name not in there)
+    ]
     troubles = []
     if own not in peers:
         troubles.append({"kind": "new-key", "user": user, "folders": folders})
     strangers = [each.get("address", "") for each in (api.ask("cluster/pending/devices") or {}).values()]
     for name in away:
-        trouble = {"kind": "unconnected", "user": user, "folders": folders, "peer": name, "said": why_unreachable(user, name) if name in there else ""}
+        trouble = {
+            "kind": "unconnected",
+            "user": user,
+            "folders": folders,
+            "peer": name,
+            "said": why_unreachable(user, name) if name in there else "",
+        }
         troubles.append({**trouble, "strangers": strangers} if strangers else trouble)
     seen = []
     for folder in folders:
@@ -162,12 +198,28 @@ def look_at_user(user, folders, peers, record):
             missing = api.ask("db/need", folder=folder, perpage=20)
             names = [each["name"] for part in ("progress", "queued", "rest") for each in missing.get(part) or []]
         errors = api.ask("folder/errors", folder=folder, perpage=20).get("errors") or []
-        seen.append({"folder": folder, "user": user, "state": now["state"], "items": now["globalTotalItems"], "missing": need, "names": names})
+        seen.append(
+            {
+                "folder": folder,
+                "user": user,
+                "state": now["state"],
+                "items": now["globalTotalItems"],
+                "missing": need,
+                "names": names,
+            }
+        )
         if now.get("error"):
             troubles.append({"kind": "folder-error", "folders": [folder], "said": now["error"]})
         if errors:
             said = [f'{each["path"]} ({each["error"].split(": ")[-1]})' for each in errors[:3]]
-            troubles.append({"kind": "not-copied", "folders": [folder], "count": max(now["errors"], now.get("pullErrors", 0), len(errors)), "names": said})
+            troubles.append(
+                {
+                    "kind": "not-copied",
+                    "folders": [folder],
+                    "count": max(now["errors"], now.get("pullErrors", 0), len(errors)),
+                    "names": said,
+                }
+            )
         if now.get("watchError"):
             troubles.append({"kind": "unwatched", "folders": [folder], "said": now["watchError"]})
         if need and away:
@@ -179,9 +231,19 @@ def look_at_user(user, folders, peers, record):
                 continue
             reason = why_unreachable(user, name)
             if reason:
-                troubles.append({"kind": "unconnected", "user": user, "folders": [folder], "peer": name, "said": reason})
+                troubles.append(
+                    {"kind": "unconnected", "user": user, "folders": [folder], "peer": name, "said": reason}
+                )
             else:
-                troubles.append({"kind": "incomplete", "folders": [folder], "peer": name, "count": lacks, "items": now["globalTotalItems"]})
+                troubles.append(
+                    {
+                        "kind": "incomplete",
+                        "folders": [folder],
+                        "peer": name,
+                        "count": lacks,
+                        "items": now["globalTotalItems"],
+                    }
+                )
         conflicts = [path for path in noted.get("conflicts", []) if os.path.lexists(os.path.join(folder, path))]
         if conflicts:
             troubles.append({"kind": "conflicts", "folders": [folder], "count": len(conflicts), "names": conflicts[:3]})
@@ -206,7 +268,9 @@ def databases(user, away):
         path, count = read_entries(file)
         if count:
             peer = file.split("/")[-3]
-            troubles.append({"kind": "rows-kept", "user": user, "folders": [path], "peer": peer, "count": count, "names": [file]})
+            troubles.append(
+                {"kind": "rows-kept", "user": user, "folders": [path], "peer": peer, "count": count, "names": [file]}
+            )
     stores = [line[6:].rstrip("\n") for line in lines_of(f"{own}/databases/{HERE}/list") if line.startswith("store ")]
     if stores:
         troubles.append({"kind": "store", "folders": stores})
@@ -221,7 +285,15 @@ def databases(user, away):
             troubles.append({"kind": "rows-away", "folders": [path], "peer": behind["node"], "at": behind["at"]})
         failing = entry.get("failing")
         if failing:
-            troubles.append({"kind": "no-snapshot", "user": user, "folders": [path], "at": failing["since"], "said": failing["said"]})
+            troubles.append(
+                {
+                    "kind": "no-snapshot",
+                    "user": user,
+                    "folders": [path],
+                    "at": failing["since"],
+                    "said": failing["said"],
+                }
+            )
     return troubles
 
 
@@ -234,7 +306,9 @@ def lines_of(file):
 
 
 def read_entries(file):
-    """A list of entries begins with the path of its database. The owner of the folders writes it, so it may be anything."""
+    """A list of entries begins with the path of its database.
+    The owner of the folders writes it, so it may be anything.
+    """
     if not stat.S_ISREG(os.lstat(file).st_mode):
         return "", 0
     with open(file, errors="replace") as lines:
@@ -245,10 +319,20 @@ def read_entries(file):
 def state(record):
     all = [look_at_user(*each, record) for each in copies()]
     # What the copy by rsync, which earlier versions of relais had, kept beside a folder.
-    aside = [path for _, folders, _ in copies() for folder in folders for path in sorted(glob.glob(f"{glob.escape(folder)}.????-??-??T??-??-??"))]
-    return {"troubles": mark_passing([one for each in all for one in each["troubles"]], record), "folders": [one for each in all for one in each["folders"]], "aside": aside}
+    aside = [
+        path
+        for _, folders, _ in copies()
+        for folder in folders
+        for path in sorted(glob.glob(f"{glob.escape(folder)}.????-??-??T??-??-??"))
+    ]
+    return {
+        "troubles": mark_passing([one for each in all for one in each["troubles"]], record),
+        "folders": [one for each in all for one in each["folders"]],
+        "aside": aside,
+    }
 
 
+# ---- Changes and deletions that were not copied ----
 def walk(folder):
     """Conflict copies in all of a folder: the events of Syncthing are only the last 1000."""
     found = []
@@ -268,7 +352,9 @@ def restored(user):
 
 
 def is_new(folder, path, since, back):
-    """What the first look of Syncthing finds was not written just now; nor did a program write what relais itself brings to a site, or restores."""
+    """What the first look of Syncthing finds was not written just now;
+    nor did a program write what relais itself brings to a site, or restores.
+    """
     site, _, inner = f"{folder}/{path}".partition("/live/")
     if site.startswith("/srv/relais/") and glob.glob(f"{glob.escape(site)}/brought/*/{glob.escape(inner)}"):
         return False
@@ -308,7 +394,12 @@ def note_changes(record):
                     noted.pop("written", None)
                 # On a busy node Syncthing finds the last uploads some time after the address has left.
                 since_left = noted.get("heldAt", 0) + 2 * PERIOD
-                local = [path for kind, path in changed if kind == "LocalChangeDetected" and is_new(folder, path, max(since_start, since_left), restored(user))]
+                local = [
+                    path
+                    for kind, path in changed
+                    if kind == "LocalChangeDetected"
+                    and is_new(folder, path, max(since_start, since_left), restored(user))
+                ]
                 if local and is_held is False and noted.get("held") is False:
                     noted["written"] = {"at": now, "names": local[-1:]}
                 noted["held"] = is_held
@@ -333,18 +424,27 @@ def note_deletions(noted, status, now):
     gone = counts[-1][1] - least
     if gone >= MANY and gone >= status["globalFiles"] / 10:
         before = noted.get("deleted", {})
-        noted["deleted"] = {"at": before["at"] if now - before.get("at", 0) < 600 else max(at for at, count in counts if count == least), "count": gone}
+        noted["deleted"] = {
+            "at": before["at"]
+            if now - before.get("at", 0) < 600
+            else max(at for at, count in counts if count == least),
+            "count": gone,
+        }
     noted["counts"] = counts
 
 
 def note_late(noted, late, now):
-    """Once, and a minute late, is not much: Syncthing may just have started, or a folder been new. What it is not told of again, it will go on to miss."""
+    """Once, and a minute late, is not much: Syncthing may just have started, or a folder been new.
+    What it is not told of again, it will go on to miss.
+    """
     again = now - noted.get("late", {}).get("at", 0) < 3600
     noted["late"] = {"at": now, "count": len(late), "names": late[:3], "again": again}
 
 
 def find_late(api, folder):
-    """Files that visitors wrote a look ago, and that Syncthing does not know: it was not told of them. It is told here, so they are sent at once."""
+    """Files that visitors wrote a look ago, and that Syncthing does not know: it was not told of them.
+    It is told here, so they are sent at once.
+    """
     end = time.time() - PERIOD
     hidden = ["(", "-name", ".st*", "-o", "-name", ".syncthing.*", ")", "-prune", "-o"]
     recent = ["-type", "f", "-newerct", f"@{end - 4 * PERIOD}", "!", "-newerct", f"@{end}", "-printf", "%T@ %P\\0"]
@@ -364,12 +464,15 @@ def find_late(api, folder):
 def is_known(api, folder, name, changed):
     try:
         local = api.ask("db/file", folder=folder, file=name)["local"]
-        seen = datetime.datetime.fromisoformat(re.sub(r"\.\d+", "", local["modified"]).replace("Z", "+00:00")).timestamp()
+        seen = datetime.datetime.fromisoformat(
+            re.sub(r"\.\d+", "", local["modified"]).replace("Z", "+00:00")
+        ).timestamp()
         return not local.get("ignored") and seen >= int(changed)
     except (OSError, KeyError, TypeError, ValueError):
         return False
 
 
+# ---- The watch, and its messages ----
 def wake(api, user, folder, status):
     """By itself Syncthing looks again once an hour."""
     if "marker" in (status.get("error") or "") and marker_of(folder):
@@ -379,7 +482,9 @@ def wake(api, user, folder, status):
 
 
 def look_again(api, folder):
-    """Syncthing misses what is written while it looks through a folder for the first time, and does not watch all of it yet. It would find that after an hour."""
+    """Syncthing misses what is written while it looks through a folder for the first time,
+    and does not watch all of it yet. It would find that after an hour.
+    """
     try:
         api.ask("db/scan", "POST", limit=1, folder=folder)
     except TimeoutError:
@@ -394,8 +499,14 @@ def sentence(trouble):
         "unconnected": f"{folder} is not copied between {HERE} and {trouble.get('peer')}.",
         "folder-error": f"{folder} on {HERE} is empty or not mounted. Nothing was deleted elsewhere.",
         "not-copied": f"{trouble.get('count')} files of {folder} are not copied to {HERE}: {names}.",
-        "incomplete": f"{trouble.get('peer')} does not have {trouble.get('count')} of {trouble.get('items')} files of {folder} yet.",
-        "missing": f"{trouble.get('count')} files of {folder} are only on {', '.join(trouble.get('peers', []))}, which is down: {names}.",
+        "incomplete": (
+            f"{trouble.get('peer')} does not have {trouble.get('count')} "
+            f"of {trouble.get('items')} files of {folder} yet."
+        ),
+        "missing": (
+            f"{trouble.get('count')} files of {folder} are only on {', '.join(trouble.get('peers', []))}, "
+            f"which is down: {names}."
+        ),
         "conflicts": f"Files in {folder} were changed on two nodes: {names}.",
         "deleted": f"{trouble.get('count')} files in {folder} were deleted. The other nodes still have them.",
         "unwatched": f"New files in {folder} may be copied late: {trouble.get('said')}",
@@ -413,10 +524,17 @@ def tell(troubles, record):
     told = record.get("told", {})
     there = members()
     for key, trouble in seen.items():
-        if told.get(key) != "seen" or (trouble["kind"] == "unconnected" and (trouble["peer"] not in there or HERE != min(there))):
+        if told.get(key) != "seen" or (
+            trouble["kind"] == "unconnected" and (trouble["peer"] not in there or HERE != min(there))
+        ):
             continue
         if os.access(NOTIFY, os.X_OK):
-            subprocess.run(["runuser", "-u", "hacluster", "--", NOTIFY, "say", f"{sentence(trouble)} See what to do: relais status"])
+            subprocess.run(
+                [
+                    "runuser", "-u", "hacluster", "--", NOTIFY, "say",
+                    f"{sentence(trouble)} See what to do: relais status",
+                ]
+            )
         told[key] = "told"
     record["told"] = {key: told.get(key, "seen") for key in seen}
 
@@ -427,7 +545,12 @@ def clean_versions(record):
     if record["looks"] % (DAY // PERIOD) == 0:
         for user, _, _ in copies():
             state = f"/var/lib/relais-files/{user}"
-            subprocess.run(["runuser", "-u", user, "--", "/usr/local/lib/relais/clean-versions", f"/etc/relais/files/{user}.xml", state])
+            subprocess.run(
+                [
+                    "runuser", "-u", user, "--", "/usr/local/lib/relais/clean-versions",
+                    f"/etc/relais/files/{user}.xml", state,
+                ]
+            )
 
 
 def watch():

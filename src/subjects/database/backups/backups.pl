@@ -1,14 +1,18 @@
 #!/usr/bin/perl
 # Made by relais: backups of the database on this node.
 #
-#   backups nightly   for the timer, on every node: each makes tonight's backup, one after the other, those without visitors first
+#   backups nightly   for the timer, on every node: each makes tonight's backup, one after the other,
+#                     those without visitors first
 #   backups now       makes one here
 #   backups state     prints as JSON what is there, and what failed last
 #   backups role      prints standby, serving, or why none can be made here
 #
-# A backup is a folder with the data and about.json. It gets its name only after everything was written, read again and is on the disk.
-# The clock may be wrong after a boot, by years: it never decides alone what is deleted, and a backup with a date in the future counts as an old one.
-# /etc/relais/backups has the settings. The program "backup-database" beside this one knows the database server. Restoring: relais backup restore
+# A backup is a folder with the data and about.json.
+# It gets its name only after everything was written, read again and is on the disk.
+# The clock may be wrong after a boot, by years: it never decides alone what is deleted,
+# and a backup with a date in the future counts as an old one.
+# /etc/relais/backups has the settings. The program "backup-database" beside this one knows the database server.
+# Restoring: relais backup restore
 use strict;
 use warnings;
 use Fcntl ();
@@ -21,7 +25,9 @@ use Sys::Hostname ();
 my $json = JSON::PP->new->canonical;
 my %settings = (engine => 'mariadb', keep => 14, at => '04:30', folder => '/var/backups/relais');
 my $settings_file = '/etc/relais/backups';
-if (open my $in, '<', $settings_file) { while (<$in>) { $settings{$1} = $2 if /^(engine|keep|at|folder) (.+)$/ } }
+if (open my $in, '<', $settings_file) {
+    while (<$in>) { $settings{$1} = $2 if /^(engine|keep|at|folder) (.+)$/ }
+}
 my $folder = $settings{folder};
 my $engine = $ENV{RELAIS_BACKUP_DATABASE} // '/usr/local/lib/relais/backup-database';
 my $node = Sys::Hostname::hostname();
@@ -47,9 +53,11 @@ my %commands = (nightly => \&nightly, now => \&now, state => \&state, role => \&
 my $command = $commands{ $ARGV[0] // '' } or die "Usage: backups nightly|now|state|role\n";
 exit $command->();
 
+# ---- The commands ----
 sub nightly {
     note_age('begin', $patience_s);
-    # As long as the database waits for the other nodes, after a power failure for instance. The clock may be set meanwhile.
+    # As long as the database waits for the other nodes, after a power failure for instance.
+    # The clock may be set meanwhile.
     for (my $waited_s = 0; $waited_s < 6 * 3600; $waited_s += 10) {
         my $due = last_due();
         my $state = database_state();
@@ -80,6 +88,7 @@ sub last_due {
     return $due <= time ? $due : POSIX::mktime(0, $minute, $hour, $now[3] - 1, @now[4, 5], 0, 0, -1);
 }
 
+# ---- Whose turn it is ----
 sub database_state {
     my $answer = eval { JSON::PP::decode_json(scalar qx(/usr/local/lib/relais/database state)) } // {};
     return { state => 'absent', %$answer };
@@ -88,8 +97,8 @@ sub database_state {
 # Whether visitors' entries go to this node or to another one.
 sub has_all_data { my ($database) = @_; return $database->{state} =~ /^(?:ready|standby)$/ }
 
-# The database itself decides whose turn it is: of two nodes that change the row at once, one fails or finds it changed. These statements are the same for
-# MariaDB and PostgreSQL.
+# The database itself decides whose turn it is: of two nodes that change the row at once, one fails or finds it changed.
+# These statements are the same for MariaDB and PostgreSQL.
 sub sql {
     my ($text, $limit) = @_;
     open my $out, '-|', 'timeout', '-s', 'KILL', $limit // 30, $engine, 'sql', $text or return;
@@ -98,21 +107,31 @@ sub sql {
 }
 
 sub turn {
-    my $isMade = sql("SELECT COUNT(*) FROM information_schema.columns WHERE table_schema = 'relais' AND table_name = 'backup_turn' AND column_name = 'good_on'") // return;
+    my $isMade = sql("SELECT COUNT(*) FROM information_schema.columns "
+            . "WHERE table_schema = 'relais' AND table_name = 'backup_turn' AND column_name = 'good_on'") // return;
     my $make = $isMade > 0 ? '' : <<'SQL';
 CREATE SCHEMA IF NOT EXISTS relais;
-CREATE TABLE IF NOT EXISTS relais.backup_turn (id INT PRIMARY KEY, node VARCHAR(255) NOT NULL, seen_at BIGINT NOT NULL, good_at BIGINT NOT NULL);
+CREATE TABLE IF NOT EXISTS relais.backup_turn
+  (id INT PRIMARY KEY, node VARCHAR(255) NOT NULL, seen_at BIGINT NOT NULL, good_at BIGINT NOT NULL);
 ALTER TABLE relais.backup_turn ADD COLUMN IF NOT EXISTS good_on VARCHAR(255) NOT NULL DEFAULT '';
-INSERT INTO relais.backup_turn (id, node, seen_at, good_at) SELECT 1, '', 0, 0 FROM (SELECT 1 AS one) AS always WHERE NOT EXISTS (SELECT 1 FROM relais.backup_turn);
+INSERT INTO relais.backup_turn (id, node, seen_at, good_at)
+  SELECT 1, '', 0, 0 FROM (SELECT 1 AS one) AS always WHERE NOT EXISTS (SELECT 1 FROM relais.backup_turn);
 SQL
-    my ($owner, $good_on, $seen_at, $good_at) = split /\t/, sql($make . 'SELECT node, good_on, seen_at, good_at FROM relais.backup_turn WHERE id = 1') // return;
-    return { node => $owner, good_on => $good_on, is_taken => ($owner // '') ne '' && abs($seen_at - time) < $turn_ends_s, good_at => is_in_future($good_at // 0) ? 0 : $good_at // 0 };
+    my ($owner, $good_on, $seen_at, $good_at) = split /\t/,
+        sql($make . 'SELECT node, good_on, seen_at, good_at FROM relais.backup_turn WHERE id = 1') // return;
+    return {
+        node => $owner,
+        good_on => $good_on,
+        is_taken => ($owner // '') ne '' && abs($seen_at - time) < $turn_ends_s,
+        good_at => is_in_future($good_at // 0) ? 0 : $good_at // 0
+    };
 }
 
 sub take_turn {
     my $at = time;
     my $free = "(node = '' OR ABS(seen_at - $at) >= $turn_ends_s)";
-    my $has = sql("UPDATE relais.backup_turn SET node = '$node', seen_at = $at WHERE id = 1 AND $free; SELECT node, seen_at FROM relais.backup_turn WHERE id = 1");
+    my $has = sql("UPDATE relais.backup_turn SET node = '$node', seen_at = $at WHERE id = 1 AND $free; "
+            . "SELECT node, seen_at FROM relais.backup_turn WHERE id = 1");
     return ($has // '') eq "$node\t$at\n";
 }
 
@@ -129,6 +148,7 @@ sub make_in_turn {
     return 0;
 }
 
+# ---- Making a backup ----
 # `relais status` reports it until a backup is good again.
 sub fail {
     my ($why) = @_;
@@ -142,7 +162,10 @@ sub fail {
 
 sub note_age {
     my ($seconds, @begin) = reverse @_;
-    system($due, @begin, 'relais-backup.timer', $seconds, 'The backup of the database', 'See why: journalctl -u relais-backup -n 20') if -x $due;
+    system($due, @begin, 'relais-backup.timer', $seconds,
+        'The backup of the database',
+        'See why: journalctl -u relais-backup -n 20'
+    ) if -x $due;
     return;
 }
 
@@ -174,7 +197,15 @@ sub make {
         copy($making, "$folder/.log");
         my $version = sql('SELECT VERSION()') // '';
         chomp $version;
-        my %about = (engine => $settings{engine}, name => $name, at => $at, seconds => time - $at, bytes => length_of($making), dataBytes => $data_bytes, version => $version);
+        my %about = (
+            engine => $settings{engine},
+            name => $name,
+            at => $at,
+            seconds => time - $at,
+            bytes => length_of($making),
+            dataBytes => $data_bytes,
+            version => $version
+        );
         write_file("$making/about.json", $json->encode(\%about));
         \%about;
     };
@@ -216,7 +247,8 @@ sub make_room {
         push @deleted, shift @old;
         $freed += length_of("$folder/$deleted[-1]{name}");
     }
-    die sprintf "%s has %s free, and a backup needs %s beside the %s that stay free for the database.\n", $folder, map { in_words($_) } $free, $needed - $spare, $spare
+    die sprintf "%s has %s free, and a backup needs %s beside the %s that stay free for the database.\n", $folder,
+        map { in_words($_) } $free, $needed - $spare, $spare
         if $free + $freed < $needed;
     for my $old (@deleted) {
         File::Path::remove_tree("$folder/$old->{name}");
@@ -234,7 +266,10 @@ sub needed_bytes {
 
 sub free_bytes { my ($bytes) = qx(df -B1 --output=avail -- '$folder') =~ /(\d+)\s*$/; return 0 + ($bytes // 0) }
 
-sub in_words { my ($bytes) = @_; return $bytes >= 1e9 ? sprintf '%.1f GB', $bytes / 1e9 : sprintf '%.0f MB', $bytes / 1e6 }
+sub in_words {
+    my ($bytes) = @_;
+    return $bytes >= 1e9 ? sprintf '%.1f GB', $bytes / 1e9 : sprintf '%.0f MB', $bytes / 1e6;
+}
 
 # The turn is renewed meanwhile, and the copy ended before it fills the disk.
 sub copy {
@@ -248,7 +283,10 @@ sub copy {
     my $renewed_at = time;
     while (waitpid($copier, POSIX::WNOHANG()) == 0) {
         if (!$is_full && free_bytes() < $spare / 2) { $is_full = 1; kill 'TERM', -$copier }
-        if (time - $renewed_at >= 20) { $renewed_at = time; sql("UPDATE relais.backup_turn SET seen_at = " . time . " WHERE id = 1 AND node = '$node'") }
+        if (time - $renewed_at >= 20) {
+            $renewed_at = time;
+            sql("UPDATE relais.backup_turn SET seen_at = " . time . " WHERE id = 1 AND node = '$node'");
+        }
         select undef, undef, undef, 0.5;
     }
     return if $? == 0 && !$is_full;
@@ -259,7 +297,9 @@ sub copy {
 
 sub read_lines { my ($file) = @_; open my $in, '<', $file or return; my @lines = <$in>; chomp @lines; return @lines }
 
-# Newest first. One whose data is not as long as it was then is none. One with a date in the future comes last: nobody knows when it was made.
+# ---- The backups that are here ----
+# Newest first. One whose data is not as long as it was then is none.
+# One with a date in the future comes last: nobody knows when it was made.
 sub backups {
     my @found;
     opendir my $entries, $folder or return;
@@ -267,7 +307,14 @@ sub backups {
         my $about = eval { JSON::PP::decode_json(join '', read_lines("$folder/$name/about.json")) } // {};
         my $bytes = length_of("$folder/$name");
         my $at = $about->{at} // (stat "$folder/$name")[9];
-        push @found, { %$about, at => $at, name => $name, isGood => truth($bytes > 0 && $bytes == ($about->{bytes} // -1)), isInFuture => truth(is_in_future($at)) };
+        push @found,
+            {
+                %$about,
+                at => $at,
+                name => $name,
+                isGood => truth($bytes > 0 && $bytes == ($about->{bytes} // -1)),
+                isInFuture => truth(is_in_future($at))
+            };
     }
     return sort { $a->{isInFuture} <=> $b->{isInFuture} || $b->{at} <=> $a->{at} || $b->{name} cmp $a->{name} } @found;
 }
@@ -276,7 +323,8 @@ sub is_in_future { my ($at) = @_; return $at > time + $clock_slack_s }
 
 sub truth { my ($is_so) = @_; return $is_so ? JSON::PP::true : JSON::PP::false }
 
-# There is one backup a night: as many good ones as `keep` has days stay whatever their age, so that a wrong clock deletes none of them.
+# There is one backup a night: as many good ones as `keep` has days stay whatever their age,
+# so that a wrong clock deletes none of them.
 sub remove_old {
     my @all = backups();
     my @good = grep { $_->{isGood} } @all or return;
@@ -287,6 +335,7 @@ sub remove_old {
     return;
 }
 
+# ---- Files, and the state ----
 sub write_file {
     my ($file, $text) = @_;
     open my $out, '>', "$file.new" or die "$file: $!\n";
@@ -306,22 +355,30 @@ sub role {
 sub is_locked { open my $lock, '<', "$folder/.lock" or return 0; return !flock $lock, Fcntl::LOCK_SH | Fcntl::LOCK_NB }
 
 sub state {
-    my ($failure) = sort { $b->{at} <=> $a->{at} } map { eval { JSON::PP::decode_json($_) } // () } map { read_lines($_) } @failure_files;
+    my ($failure) = sort { $b->{at} <=> $a->{at} } map {
+        eval { JSON::PP::decode_json($_) }
+            // ()
+    } map { read_lines($_) } @failure_files;
     # All nodes know who made the last one, also where that node is away.
-    my ($last_at, $last_on) = split /\s/, sql("SELECT good_at, good_on FROM relais.backup_turn WHERE id = 1 AND good_on <> ''", 2) // '';
+    my ($last_at, $last_on) = split /\s/,
+        sql("SELECT good_at, good_on FROM relais.backup_turn WHERE id = 1 AND good_on <> ''", 2) // '';
     my @all = backups();
     my ($last) = grep { $_->{isGood} } @all;
     my $free = -d $folder ? free_bytes() : undef;
     print $json->encode({
         last => $last_on && !is_in_future($last_at) ? { at => 0 + $last_at, node => $last_on } : undef,
-        %settings, keep => 0 + $settings{keep}, node => $node,
+        %settings,
+        keep => 0 + $settings{keep},
+        node => $node,
         setUpAt => (stat $settings_file)[9],
         freeBytes => $free,
         hasRoom => truth(!$last || !defined $free || $free > 1.3 * $last->{bytes} + $spare),
         backups => \@all,
         failure => $failure,
         isRunning => truth(is_locked()),
-        isDue => truth(qx(systemctl show --property=ActiveState relais-backup.service 2>/dev/null) =~ /=activating/),
-    }), "\n";
+        isDue =>
+            truth(qx(systemctl show --property=ActiveState relais-backup.service 2>/dev/null) =~ /=activating/),
+    }),
+        "\n";
     return 0;
 }

@@ -1,4 +1,5 @@
-# Asks the MariaDB that is in use, @here, and the second one that has the backup, @there. relais sends it before restore-backup.pl, which uses it.
+# Asks the MariaDB that is in use, @here, and the second one that has the backup, @there.
+# relais sends it before restore-backup.pl, which uses it.
 use strict;
 use warnings;
 
@@ -10,12 +11,20 @@ our @there = ('mariadb', @utf8, "--socket=$trial/socket");
 my $scratch = "/run/relais-restore-$$";
 
 sub quoted { my ($name) = @_; return '`' . ($name =~ s/`/``/gr) . '`' }
-sub path_of { return join '.', map { quoted($_) } @_ }
+sub path_of {
+    return join '.', map { quoted($_) } @_;
+}
+
 sub literal { my ($text) = @_; return "'" . ($text =~ s/(['\\])/\\$1/gr) . "'" }
-sub literals { return join ', ', map { literal($_) } @_ }
+sub literals {
+    return join ', ', map { literal($_) } @_;
+}
 
 # The same login for mariadb-dump.
-sub dump_of { my ($server, @options) = @_; return ((map { $_ eq 'mariadb' ? 'mariadb-dump' : $_ } @$server), @options) }
+sub dump_of {
+    my ($server, @options) = @_;
+    return ((map { $_ eq 'mariadb' ? 'mariadb-dump' : $_ } @$server), @options);
+}
 
 # Rows, each a list of its columns.
 sub rows {
@@ -27,7 +36,10 @@ sub rows {
 }
 
 # The first column.
-sub column { return map { $_->[0] } rows(@_) }
+sub column {
+    return map { $_->[0] } rows(@_);
+}
+
 sub value { my ($first) = column(@_); return $first }
 sub statement { my ($text) = @_; rows(\@here, $text); return }
 
@@ -46,7 +58,9 @@ sub run_sql {
 sub pipe_sql {
     my ($from, $into) = @_;
     my $script = 'exec 2>"$0.errors"; n=$1; shift; "${@:1:n}" | "${@:n+1}" >/dev/null';
-    return system('bash', '-o', 'pipefail', '-c', $script, $scratch, scalar @$from, @$from, @$into) == 0 ? undef : first_error();
+    return system('bash', '-o', 'pipefail', '-c', $script, $scratch, scalar @$from, @$from, @$into) == 0
+        ? undef
+        : first_error();
 }
 
 sub first_error {

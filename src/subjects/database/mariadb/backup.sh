@@ -13,12 +13,14 @@ case $1 in
   size)
     data=$(ask 'SELECT @@datadir') || exit
     # Redo logs and Galera's cache are not part of a backup.
-    du -sb --exclude='ib_logfile*' --exclude='galera.cache' --exclude='gcache.page.*' --exclude='ibtmp*' -- "$data" | cut -f 1
+    du -sb --exclude='ib_logfile*' --exclude='galera.cache' --exclude='gcache.page.*' --exclude='ibtmp*' -- "$data" |
+      cut -f 1
     ;;
   copy)
     # It wants a folder of its own, and writes nothing there.
     scratch=$(as_server mktemp -d) || exit
-    as_server mariadb-backup --backup --galera-info --user=mysql --stream=xbstream --target-dir="$scratch" 2>"$3" | zstd -q -3 >"$2/data.xb.zst"
+    as_server mariadb-backup --backup --galera-info --user=mysql --stream=xbstream --target-dir="$scratch" 2>"$3" |
+      zstd -q -3 >"$2/data.xb.zst"
     rm -rf "$scratch"
     tail -n 1 "$3" | grep -q 'completed OK!' && zstd -q -t "$2/data.xb.zst" && sync "$2/data.xb.zst"
     ;;

@@ -4,13 +4,20 @@ my ($part, $cluster, $keys, $conf) = @ARGV;
 my $text = sub { open my $file, "<", $_[0] or return ""; local $/; <$file> // "" };
 my $key = $text->("$keys/node.key") . $text->("$keys/node.pem");
 # A bare Debian has perl-base alone, without Digest::SHA, and no keys.
-if ($key =~ /PRIVATE KEY.*BEGIN CERTIFICATE/s) { require Digest::SHA; print "keys ", Digest::SHA::sha256_hex($key), "\n" }
+if ($key =~ /PRIVATE KEY.*BEGIN CERTIFICATE/s) {
+    require Digest::SHA;
+    print "keys ", Digest::SHA::sha256_hex($key), "\n";
+}
 my $unit = $part eq "vote" ? "relais-garbd-$cluster.service" : "mariadb.service";
 print "enabled\n" if -l "/etc/systemd/system/multi-user.target.wants/$unit";
-my $runs_here = -e "/etc/systemd/system/$unit" || -e "/usr/lib/systemd/system/$unit" || -e "/lib/systemd/system/$unit" ? qx(systemctl is-active $unit) =~ /^(activ|reload|refresh)/ : 0;
+my $runs_here =
+       -e "/etc/systemd/system/$unit"
+    || -e "/usr/lib/systemd/system/$unit"
+    || -e "/lib/systemd/system/$unit" ? qx(systemctl is-active $unit) =~ /^(activ|reload|refresh)/ : 0;
 print "runs\n" if $runs_here;
 # A note of an earlier start says nothing of the server that runs now.
-my ($started) = $text->($part eq "vote" ? "/run/relais-garbd-$cluster/started" : "/run/relais-database.started") =~ /^(.+)$/m;
+my ($started) =
+    $text->($part eq "vote" ? "/run/relais-garbd-$cluster/started" : "/run/relais-database.started") =~ /^(.+)$/m;
 my $invocation = readlink("/run/systemd/units/invocation:$unit") // "";
 print "started $started\n" if $runs_here && defined $started && ($part eq "vote" || $started =~ / \Q$invocation\E$/);
 return if $part eq "vote";
@@ -26,7 +33,10 @@ my $saved = $text->("$data/grastate.dat");
 my $history = history_of($data);
 print "history $history\n" if $history;
 print "position $1\n" if $saved =~ /^seqno:\s*(\d+)/m;
-if ($text->("/run/relais-database.json") =~ /"state":"(\w+)"/ && time - (stat "/run/relais-database.json")[9] < 20) { print "state $1\n" }
+if ($text->("/run/relais-database.json") =~ /"state":"(\w+)"/ && time - (stat "/run/relais-database.json")[9] < 20) {
+    print "state $1\n";
+}
+
 # A copy that was cut off has left nothing of anybody's.
 my @databases = is_half_copied($data) ? () : databases_in($data);
 my $changed = 0;

@@ -1,10 +1,13 @@
 # Tries a backup in a second database server on its node, and brings back from there what is wanted.
 #
-#   try NAME WHAT           starts that server with the backup; prints as JSON its tables with their rows, there and in the database that runs
-#   restore WHAT [AS]       replaces by SQL; with AS, into a new database of that name; prints as JSON what was kept, and what is missing
+#   try NAME WHAT           starts that server with the backup;
+#                           prints as JSON its tables with their rows, there and in the database that runs
+#   restore WHAT [AS]       replaces by SQL; with AS, into a new database of that name;
+#                           prints as JSON what was kept, and what is missing
 #   end                     ends that server, and deletes its data
 #
-# WHAT: all, a database, or DATABASE.TABLE. relais sends this program with the others that it uses, and gives the backups' folder as $ARGV[0].
+# WHAT: all, a database, or DATABASE.TABLE.
+# relais sends this program with the others that it uses, and gives the backups' folder as $ARGV[0].
 use strict;
 use warnings;
 use Fcntl ();
@@ -27,7 +30,8 @@ exit 1;
 sub try {
     my ($name, $what) = @_;
     open my $lock, '>', '/run/relais-trial.lock' or die "/run/relais-trial.lock: $!\n";
-    die "Another restore is under way here. If it was cut off, end it there: systemctl stop $unit\n" if !flock($lock, Fcntl::LOCK_EX | Fcntl::LOCK_NB) || is_active();
+    die "Another restore is under way here. If it was cut off, end it there: systemctl stop $unit\n"
+        if !flock($lock, Fcntl::LOCK_EX | Fcntl::LOCK_NB) || is_active();
     return if eval { start($name); show($name, $what); 1 };
     my $why = $@;
     end();
@@ -40,24 +44,39 @@ sub start {
     my ($name) = @_;
     my $backup = "$folder/$name";
     my $about = JSON::PP::decode_json(read_file("$backup/about.json"));
-    die "$name is damaged: its data is shorter than when it was made.\n" if (-s "$backup/data.xb.zst" // 0) != $about->{bytes};
+    die "$name is damaged: its data is shorter than when it was made.\n"
+        if (-s "$backup/data.xb.zst" // 0) != $about->{bytes};
     end();
     mkdir $trial or die "$trial: $!\n";
     my ($free) = qx(df -B1 --output=avail -- '$trial') =~ /(\d+)\s*$/;
-    die sprintf "The backup needs %.1f GB to be tried, and %s has %.1f GB free. 1 GB stays free for the database.\n", $about->{dataBytes} / 1e9, $trial, $free / 1e9
+    die sprintf "The backup needs %.1f GB to be tried, and %s has %.1f GB free. 1 GB stays free for the database.\n",
+        $about->{dataBytes} / 1e9, $trial, $free / 1e9
         if $free < 1.1 * $about->{dataBytes} + $spare;
     run_shell('zstd -q -dc "$1" | mbstream -x -C "$2"', "$backup/data.xb.zst", $trial);
-    run_shell('mariadb-backup --prepare --target-dir="$1" >"$1/relais.log" 2>&1 || { tail -n 3 "$1/relais.log" >&2; exit 1; }', $trial);
+    run_shell(
+        'mariadb-backup --prepare --target-dir="$1" >"$1/relais.log" 2>&1 || { tail -n 3 "$1/relais.log" >&2; '
+            . 'exit 1; }',
+        $trial
+    );
     # Root may have had a password when the backup was made.
-    write_file("$trial/relais.sql", "CREATE OR REPLACE USER root\@localhost IDENTIFIED VIA unix_socket;\nGRANT ALL ON *.* TO root\@localhost WITH GRANT OPTION;\n");
+    write_file("$trial/relais.sql",
+              "CREATE OR REPLACE USER root\@localhost IDENTIFIED VIA unix_socket;\n"
+            . "GRANT ALL ON *.* TO root\@localhost WITH GRANT OPTION;\n");
     run('chown', '-R', 'mysql:mysql', $trial);
     # It ends after 6 hours, whatever becomes of who started it.
-    run('systemd-run', '--quiet', '--collect', "--unit=$unit", '--property=RuntimeMaxSec=6h', '--property=User=mysql', '--property=Nice=10', "--property=ExecStopPost=+/bin/rm -rf $trial",
-        'mariadbd', "--defaults-file=$trial/backup-my.cnf", "--datadir=$trial", "--socket=$trial/socket", "--pid-file=$trial/pid", "--log-error=$trial/relais.log", "--init-file=$trial/relais.sql",
-        qw(--skip-networking --wsrep-on=OFF --skip-log-bin --skip-slave-start --event-scheduler=OFF --innodb-buffer-pool-size=128M --max-allowed-packet=1G));
+    run(
+        'systemd-run', '--quiet', '--collect', "--unit=$unit", '--property=RuntimeMaxSec=6h',
+        '--property=User=mysql', '--property=Nice=10',
+        "--property=ExecStopPost=+/bin/rm -rf $trial",
+        'mariadbd', "--defaults-file=$trial/backup-my.cnf", "--datadir=$trial", "--socket=$trial/socket",
+        "--pid-file=$trial/pid", "--log-error=$trial/relais.log", "--init-file=$trial/relais.sql",
+        qw(--skip-networking --wsrep-on=OFF --skip-log-bin --skip-slave-start --event-scheduler=OFF
+            --innodb-buffer-pool-size=128M --max-allowed-packet=1G)
+    );
     my $until = time + 600;
     until (-S "$trial/socket" && eval { value(\@there, 'SELECT 1') }) {
-        die "The backup does not start:\n" . join '', grep { /ERROR/ } split /^/, read_file("$trial/relais.log") if time > $until || !is_active();
+        die "The backup does not start:\n" . join '', grep { /ERROR/ } split /^/, read_file("$trial/relais.log")
+            if time > $until || !is_active();
         select undef, undef, undef, 0.3;
     }
     return;
@@ -72,7 +91,10 @@ sub end {
 # ---- What the backup has. ----
 sub show {
     my ($name, $what) = @_;
-    my @tables = map { my $database = $_; map { table($database->{name}, $_) } tables(\@there, @$database{qw(name table)}) } wanted($what, $name);
+    my @tables = map {
+        my $database = $_;
+        map { table($database->{name}, $_) } tables(\@there, @$database{qw(name table)})
+    } wanted($what, $name);
     print JSON::PP->new->canonical->encode({ tables => \@tables }), "\n";
     return;
 }
@@ -80,11 +102,20 @@ sub show {
 # CHECK TABLE reads every row and every index.
 sub table {
     my ($database, $table) = @_;
-    my ($fault) = map { $_->[3] } grep { $_->[2] =~ /^error$/i && $_->[3] !~ /upgrade|rebuild/i } rows(\@there, 'CHECK TABLE ' . path_of($database, $table));
+    my ($fault) =
+        map { $_->[3] }
+        grep { $_->[2] =~ /^error$/i && $_->[3] !~ /upgrade|rebuild/i }
+        rows(\@there, 'CHECK TABLE ' . path_of($database, $table));
     my (undef, $rows) = eval { counts(\@there, $database, $table) };
     $fault //= $@ =~ s/\n$//r if !defined $rows;
     my (undef, $now) = tables(\@here, $database, $table) ? counts(\@here, $database, $table) : ();
-    return { database => $database, table => $table, rows => defined $rows ? 0 + $rows : undef, rowsNow => defined $now ? 0 + $now : undef, defined $fault ? (fault => $fault) : () };
+    return {
+        database => $database,
+        table => $table,
+        rows => defined $rows ? 0 + $rows : undef,
+        rowsNow => defined $now ? 0 + $now : undef,
+        defined $fault ? (fault => $fault) : ()
+    };
 }
 
 # Databases as { name }, or one table as { name, table }. Names may have dots.
@@ -104,14 +135,22 @@ sub wanted {
 # All but the server's own, and those of relais.
 sub databases {
     my ($server) = @_;
-    return column($server, "SELECT schema_name FROM information_schema.schemata WHERE schema_name NOT IN ('mysql', 'sys', 'performance_schema', 'information_schema', 'relais')
-        AND schema_name NOT REGEXP '^$stage(_[0-9]+)?\$' ORDER BY 1");
+    return column(
+        $server,
+        "SELECT schema_name FROM information_schema.schemata
+        WHERE schema_name NOT IN ('mysql', 'sys', 'performance_schema', 'information_schema', 'relais')
+        AND schema_name NOT REGEXP '^$stage(_[0-9]+)?\$' ORDER BY 1"
+    );
 }
 
 sub tables {
     my ($server, $database, $table) = @_;
     my $one = defined $table ? ' AND table_name = ' . literal($table) : '';
-    return column($server, "SELECT table_name FROM information_schema.tables WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema = " . literal($database) . "$one ORDER BY 1");
+    return column($server,
+              "SELECT table_name FROM information_schema.tables "
+            . "WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema = "
+            . literal($database)
+            . "$one ORDER BY 1");
 }
 
 # ---- Bringing it back. ----
@@ -131,11 +170,13 @@ sub restore {
 sub copy {
     my ($from, $as) = @_;
     my ($name, $table) = @$from{qw(name table)};
-    die "The database $as is there already. Give another name.\n" if value(\@here, 'SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = ' . literal($as));
+    die "The database $as is there already. Give another name.\n"
+        if value(\@here, 'SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = ' . literal($as));
     my @tables = tables(\@there, $name, $table);
     make_database($name, $as);
     make_sequences($name, $as);
-    load($name, $as, $as, sub { ($_[0] // path_of($name) . '.') eq path_of($name) . '.' ? $_[1] : $_[0] . $_[1] }, @tables);
+    load($name, $as, $as, sub { ($_[0] // path_of($name) . '.') eq path_of($name) . '.' ? $_[1] : $_[0] . $_[1] },
+        @tables);
     make_triggers($name, $as, @tables);
     if (!defined $table) {
         make_programs($name, $as);
@@ -145,7 +186,18 @@ sub copy {
     return;
 }
 
-sub write_file { my ($file, $text) = @_; open my $out, '>', $file or die "$file: $!\n"; print {$out} $text; close $out or die "$file: $!\n"; return }
+sub write_file {
+    my ($file, $text) = @_;
+    open my $out, '>', $file or die "$file: $!\n";
+    print {$out} $text;
+    close $out or die "$file: $!\n";
+    return;
+}
+
 sub read_file { my ($file) = @_; open my $in, '<', $file or die "$file: $!\n"; local $/; return scalar <$in> }
 sub run { system(@_) == 0 or die "$_[0] failed.\n"; return }
-sub run_shell { my ($script, @values) = @_; system('bash', '-o', 'pipefail', '-c', $script, 'relais', @values) == 0 or die "The backup can't be unpacked.\n"; return }
+sub run_shell {
+    my ($script, @values) = @_;
+    system('bash', '-o', 'pipefail', '-c', $script, 'relais', @values) == 0 or die "The backup can't be unpacked.\n";
+    return;
+}

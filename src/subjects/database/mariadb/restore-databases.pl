@@ -1,7 +1,9 @@
 # Brings databases or a table back from the second server. relais sends it before restore-backup.pl, which uses it.
 #
-# Everything is loaded beside the tables that are in use. Then one statement exchanges them, so that visitors see the old or the new ones.
-# A restore of several databases has a place for each: relais_restored_1, and so on. The database relais_restored shows all nodes that one is under way.
+# Everything is loaded beside the tables that are in use.
+# Then one statement exchanges them, so that visitors see the old or the new ones.
+# A restore of several databases has a place for each: relais_restored_1, and so on.
+# The database relais_restored shows all nodes that one is under way.
 use strict;
 use warnings;
 use JSON::PP ();
@@ -10,7 +12,8 @@ use Sys::Hostname ();
 
 our (@here, @there, $folder);
 our $stage = 'relais_restored';
-my @dump = dump_of(\@there, qw(--single-transaction --skip-add-locks --skip-dump-date --hex-blob --dump-history --skip-no-autocommit));
+my @dump = dump_of(\@there,
+    qw(--single-transaction --skip-add-locks --skip-dump-date --hex-blob --dump-history --skip-no-autocommit));
 
 # Replaces what is there. Each database is { name, table }, without a table if it is wanted whole.
 sub replace {
@@ -20,7 +23,7 @@ sub replace {
     my @accounts;
     my $is_loaded = eval {
         for my $number (1 .. @databases) {
-            my $database = $databases[ $number - 1 ];
+            my $database = $databases[$number - 1];
             $database->{stage} = "${stage}_$number";
             $database->{tables} = [tables(\@there, @$database{qw(name table)})];
             my %is_there = map { $_ => 1 } @{ $database->{tables} };
@@ -36,7 +39,10 @@ sub replace {
         1;
     };
     my $why = $@;
-    if (!$is_loaded) { eval { drop_stage() }; die $why =~ s/\.?\n$/. Nothing was replaced.\n/r }
+    if (!$is_loaded) {
+        eval { drop_stage() };
+        die $why =~ s/\.?\n$/. Nothing was replaced.\n/r;
+    }
     exchange(@databases);
     check_counting(@databases);
     make_triggers(@$_{qw(name name)}, @{ $_->{tables} }) for @databases;
@@ -60,15 +66,21 @@ sub replace {
 sub take_stage {
     my $node = Sys::Hostname::hostname();
     my ($by) = eval { column(\@here, "SELECT node FROM $stage.restored_by") };
-    die "Another restore is under way, on $by. If it was cut off: mariadb -e 'DROP DATABASE $stage'\n" if defined $by && $by ne $node;
+    die "Another restore is under way, on $by. If it was cut off: mariadb -e 'DROP DATABASE $stage'\n"
+        if defined $by && $by ne $node;
     # Remains of one that was cut off here.
     drop_stage();
-    statement("CREATE DATABASE $stage; CREATE TABLE $stage.restored_by (node VARCHAR(255) PRIMARY KEY) SELECT " . literal($node) . ' AS node');
+    statement("CREATE DATABASE $stage; CREATE TABLE $stage.restored_by (node VARCHAR(255) PRIMARY KEY) SELECT "
+            . literal($node)
+            . ' AS node');
     return;
 }
 
 sub drop_stage {
-    statement("SET foreign_key_checks = 0; DROP DATABASE " . quoted($_)) for column(\@here, "SELECT schema_name FROM information_schema.schemata WHERE schema_name REGEXP '^$stage(_[0-9]+)?\$' ORDER BY 1 DESC");
+    statement("SET foreign_key_checks = 0; DROP DATABASE " . quoted($_))
+        for column(\@here,
+              "SELECT schema_name FROM information_schema.schemata "
+            . "WHERE schema_name REGEXP '^$stage(_[0-9]+)?\$' ORDER BY 1 DESC");
     return;
 }
 
@@ -84,18 +96,21 @@ sub load_tables {
     my @databases = @_;
     # A foreign key has to lead to the table that is loaded with it, and otherwise to the one in use.
     my %place;
-    for my $database (@databases) { $place{ path_of($database->{name}, $_) } = path_of($database->{stage}, $_) for @{ $database->{tables} } }
+    for my $database (@databases) {
+        $place{ path_of($database->{name}, $_) } = path_of($database->{stage}, $_) for @{ $database->{tables} };
+    }
     for my $database (@databases) {
         my ($name, $into) = @$database{qw(name stage)};
         make_database($name, $into);
-        my $lead = sub { my $path = path_of($name) . ".$_[1]"; $path = $_[0] . $_[1] if $_[0]; return $place{$path} // $path };
+        my $lead =
+            sub { my $path = path_of($name) . ".$_[1]"; $path = $_[0] . $_[1] if $_[0]; return $place{$path} // $path };
         load($name, $into, $name, $lead, @{ $database->{tables} });
     }
     return;
 }
 
-# $sequences is the database whose sequences the tables use. $lead returns the place of a table that a foreign key names, from its database with a dot, or
-# nothing, and its name.
+# $sequences is the database whose sequences the tables use.
+# $lead returns the place of a table that a foreign key names, from its database with a dot, or nothing, and its name.
 sub load {
     my ($from, $into, $sequences, $lead, @tables) = @_;
     return if !@tables;
@@ -112,7 +127,9 @@ sub load {
     die "$why\n" if defined $why;
     my %wanted = counts(\@there, $from, @tables);
     my %loaded = counts(\@here, $into, @tables);
-    for (@tables) { die "$from.$_ has $wanted{$_} rows in the backup, and $loaded{$_} arrived.\n" if $wanted{$_} != $loaded{$_} }
+    for (@tables) {
+        die "$from.$_ has $wanted{$_} rows in the backup, and $loaded{$_} arrived.\n" if $wanted{$_} != $loaded{$_};
+    }
     return;
 }
 
@@ -120,9 +137,17 @@ sub load {
 sub widen_numbers {
     my ($database, @tables) = @_;
     my %of;
-    push @{ $of{ $_->[0] } }, 'MODIFY ' . quoted($_->[1]) . ' DOUBLE' for rows(\@there, "SELECT table_name, column_name FROM information_schema.columns
-        WHERE data_type = 'float' AND generation_expression IS NULL AND table_schema = " . literal($database) . ' AND table_name IN (' . literals(@tables) . ')');
-    rows(\@there, 'SET system_versioning_alter_history = KEEP; ALTER TABLE ' . path_of($database, $_) . ' ' . join ', ', @{ $of{$_} }) for sort keys %of;
+    push @{ $of{ $_->[0] } }, 'MODIFY ' . quoted($_->[1]) . ' DOUBLE'
+        for rows(
+            \@there, "SELECT table_name, column_name FROM information_schema.columns
+        WHERE data_type = 'float' AND generation_expression IS NULL AND table_schema = "
+            . literal($database) . ' AND table_name IN (' . literals(@tables) . ')'
+        );
+    rows(
+        \@there,
+        'SET system_versioning_alter_history = KEEP; ALTER TABLE ' . path_of($database, $_) . ' ' . join ', ',
+        @{ $of{$_} }
+    ) for sort keys %of;
     return;
 }
 
@@ -130,8 +155,20 @@ sub widen_numbers {
 sub counts {
     my ($server, $database, @tables) = @_;
     return if !@tables;
-    my %is_versioned = map { $_ => 1 } column($server, "SELECT table_name FROM information_schema.tables WHERE table_type = 'SYSTEM VERSIONED' AND table_schema = " . literal($database));
-    return map { @$_ } rows($server, join ";\n", map { 'SELECT ' . literal($_) . ', COUNT(*) FROM ' . path_of($database, $_) . ($is_versioned{$_} ? ' FOR SYSTEM_TIME ALL' : '') } @tables);
+    my %is_versioned = map { $_ => 1 } column($server,
+        "SELECT table_name FROM information_schema.tables WHERE table_type = 'SYSTEM VERSIONED' AND table_schema = "
+            . literal($database));
+    return map { @$_ } rows(
+        $server,
+        join ";\n",
+        map {
+                  'SELECT '
+                . literal($_)
+                . ', COUNT(*) FROM '
+                . path_of($database, $_)
+                . ($is_versioned{$_} ? ' FOR SYSTEM_TIME ALL' : '')
+        } @tables
+    );
 }
 
 # ---- The exchange. ----
@@ -140,20 +177,22 @@ sub exchange {
     my $time = POSIX::strftime('_before_%Y%m%d_%H%M%S', localtime);
     my @renames;
     for my $number (1 .. @databases) {
-        my $database = $databases[ $number - 1 ];
+        my $database = $databases[$number - 1];
         my ($name, $place) = @$database{qw(name stage)};
         if (@{ $database->{replaced} }) {
             # A name has 64 letters at most.
             $database->{kept} = length $name <= 41 ? "$name$time" : "relais_$number$time";
             make_database($name, $database->{kept});
-            push @renames, map { path_of($name, $_) . ' TO ' . path_of($database->{kept}, $_) } @{ $database->{replaced} };
+            push @renames,
+                map { path_of($name, $_) . ' TO ' . path_of($database->{kept}, $_) } @{ $database->{replaced} };
         }
         push @renames, map { path_of($place, $_) . ' TO ' . path_of($name, $_) } @{ $database->{tables} };
     }
     set_programs_aside($_) for @databases;
     if (@renames && !eval { statement('SET foreign_key_checks = 0; RENAME TABLE ' . join ', ', @renames); 1 }) {
         my $why = $@;
-        run_sql([@here, '--force', "--database=$_->{name}"], read_file($_->{programs})) for grep { $_->{programs} } @databases;
+        run_sql([@here, '--force', "--database=$_->{name}"], read_file($_->{programs}))
+            for grep { $_->{programs} } @databases;
         drop_stage();
         die $why =~ s/\.?\n$/. Nothing was replaced.\n/r;
     }
@@ -167,13 +206,39 @@ sub set_programs_aside {
     my ($name, @tables) = ($database->{name}, @{ $database->{replaced} });
     my $is_whole = !defined $database->{table};
     my $here = literal($name);
-    my @triggers = @tables ? column(\@here, "SELECT trigger_name FROM information_schema.triggers WHERE event_object_schema = $here AND event_object_table IN (" . literals(@tables) . ')') : ();
-    my $others = value(\@here, "SELECT (SELECT COUNT(*) FROM information_schema.routines WHERE routine_schema = $here)
-        + (SELECT COUNT(*) FROM information_schema.events WHERE event_schema = $here) + (SELECT COUNT(*) FROM information_schema.views WHERE table_schema = $here)");
+    my @triggers =
+        @tables
+        ? column(\@here,
+              "SELECT trigger_name FROM information_schema.triggers "
+            . "WHERE event_object_schema = $here AND event_object_table IN ("
+            . literals(@tables) . ')')
+        : ();
+    my $others = value(
+        \@here, "SELECT (SELECT COUNT(*) FROM information_schema.routines WHERE routine_schema = $here)
+        + (SELECT COUNT(*) FROM information_schema.events WHERE event_schema = $here)
+        + (SELECT COUNT(*) FROM information_schema.views WHERE table_schema = $here)"
+    );
     return if !@triggers && !($is_whole && $others);
-    my $file = "$folder/" . (($database->{kept} // "$name" . POSIX::strftime('_before_%Y%m%d_%H%M%S', localtime)) =~ s/[^\w.-]/_/gr) . '.programs.sql';
-    my ($text, $why) = run_sql([programs_of(\@here, $name, $is_whole ? [qw(--triggers --routines --events)] : ['--triggers'], $is_whole ? () : @tables)], '');
-    my @views = $is_whole ? map { 'CREATE OR REPLACE ' . ((rows([@here, "--database=$name"], 'SHOW CREATE VIEW ' . quoted($_)))[0][1] =~ s/^CREATE //r) . ';' } views(\@here, $name) : ();
+    my $file =
+          "$folder/"
+        . (($database->{kept} // "$name" . POSIX::strftime('_before_%Y%m%d_%H%M%S', localtime)) =~ s/[^\w.-]/_/gr)
+        . '.programs.sql';
+    my ($text, $why) = run_sql(
+        [
+            programs_of(
+                \@here, $name,
+                $is_whole ? [qw(--triggers --routines --events)] : ['--triggers'],
+                $is_whole ? () : @tables
+            )
+        ],
+        ''
+    );
+    my @views = $is_whole
+        ? map {
+            'CREATE OR REPLACE '
+            . ((rows([@here, "--database=$name"], 'SHOW CREATE VIEW ' . quoted($_)))[0][1] =~ s/^CREATE //r) . ';'
+        } views(\@here, $name)
+        : ();
     write_file($file, join "\n", @$text, @views, '');
     $database->{programs} = $file;
     statement('DROP TRIGGER ' . path_of($name, $_)) for @triggers;
@@ -184,13 +249,23 @@ sub set_programs_aside {
 # Tables that are not replaced would lose their parent: their foreign key follows the table that is set aside.
 sub refuse_references {
     my @databases = @_;
-    my %is_replaced = map { my $name = $_->{name}; map { ("$name\0$_" => 1) } @{ $_->{replaced} } } @databases;
+    my %is_replaced = map {
+        my $name = $_->{name};
+        map { ("$name\0$_" => 1) } @{ $_->{replaced} }
+    } @databases;
     my @others;
-    for (rows(\@here, 'SELECT DISTINCT table_schema, table_name, referenced_table_schema, referenced_table_name FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL ORDER BY 1, 2')) {
+    for (rows(
+        \@here,
+        'SELECT DISTINCT table_schema, table_name, referenced_table_schema, referenced_table_name '
+            . 'FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL ORDER BY 1, 2'
+    )) {
         my ($schema, $table, $parent_schema, $parent) = @$_;
-        push @others, "$schema.$table refers to $parent" if $is_replaced{"$parent_schema\0$parent"} && !$is_replaced{"$schema\0$table"};
+        push @others, "$schema.$table refers to $parent"
+            if $is_replaced{"$parent_schema\0$parent"} && !$is_replaced{"$schema\0$table"};
     }
-    die join(', ', @others) . ", so it can't be replaced alone. Restore all, or restore into a new database: --as NAME\n" if @others;
+    die join(', ', @others)
+        . ", so it can't be replaced alone. Restore all, or restore into a new database: --as NAME\n"
+        if @others;
     return;
 }
 
@@ -198,13 +273,21 @@ sub refuse_references {
 # Next numbers in use, by table.
 sub counters {
     my @databases = @_;
-    return map { my $name = $_->{name}; map { ("$name\0$_->[0]" => $_->[1]) } next_numbers(\@here, $name) } @databases;
+    return map {
+        my $name = $_->{name};
+        map { ("$name\0$_->[0]" => $_->[1]) } next_numbers(\@here, $name)
+    } @databases;
 }
 
 sub next_numbers {
     my ($server, $database) = @_;
-    return rows($server, 'SELECT table_name, auto_increment, column_type FROM information_schema.tables JOIN information_schema.columns USING (table_schema, table_name)
-        WHERE auto_increment IS NOT NULL AND extra LIKE \'%auto_increment%\' AND table_schema = ' . literal($database) . ' ORDER BY 1');
+    return rows(
+        $server,
+        'SELECT table_name, auto_increment, column_type
+        FROM information_schema.tables JOIN information_schema.columns USING (table_schema, table_name)
+        WHERE auto_increment IS NOT NULL AND extra LIKE \'%auto_increment%\' AND table_schema = '
+            . literal($database) . ' ORDER BY 1'
+    );
 }
 
 sub go_on_counting {
@@ -223,7 +306,15 @@ sub go_on_counting {
             next if $next <= $first;
             count_from($place, $table, $next);
             note_given($name, $table, $next);
-            report('numbers', { table => "$name.$table", from => 0 + $first, to => $next - 1, isKnown => defined $present ? JSON::PP::true : JSON::PP::false });
+            report(
+                'numbers',
+                {
+                    table => "$name.$table",
+                    from => 0 + $first,
+                    to => $next - 1,
+                    isKnown => defined $present ? JSON::PP::true : JSON::PP::false
+                }
+            );
         }
     }
     return;
@@ -233,7 +324,10 @@ sub go_on_counting {
 sub given_numbers {
     my %given;
     for my $server (\@here, \@there) {
-        next if !value($server, "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = 'relais' AND table_name = 'given_numbers'");
+        next
+            if !value($server,
+                  "SELECT COUNT(*) FROM information_schema.tables "
+                . "WHERE table_schema = 'relais' AND table_name = 'given_numbers'");
         for (rows($server, 'SELECT database_name, table_name, next_number FROM relais.given_numbers')) {
             $given{"$_->[0]\0$_->[1]"} = most($_->[2], $given{"$_->[0]\0$_->[1]"});
         }
@@ -243,14 +337,21 @@ sub given_numbers {
 
 sub note_given {
     my ($database, $table, $next) = @_;
-    return statement('CREATE DATABASE IF NOT EXISTS relais;
-        CREATE TABLE IF NOT EXISTS relais.given_numbers (database_name VARCHAR(64), table_name VARCHAR(64), next_number BIGINT UNSIGNED NOT NULL, PRIMARY KEY (database_name, table_name));
-        REPLACE INTO relais.given_numbers VALUES (' . join(', ', literals($database, $table), $next) . ')');
+    return statement(
+        'CREATE DATABASE IF NOT EXISTS relais;
+        CREATE TABLE IF NOT EXISTS relais.given_numbers (database_name VARCHAR(64), table_name VARCHAR(64),
+            next_number BIGINT UNSIGNED NOT NULL, PRIMARY KEY (database_name, table_name));
+        REPLACE INTO relais.given_numbers VALUES (' . join(', ', literals($database, $table), $next) . ')'
+    );
 }
 
-sub most { my ($most) = sort { $b <=> $a } grep { defined } @_; return $most }
+sub most {
+    my ($most) = sort { $b <=> $a } grep { defined } @_;
+    return $most;
+}
 
-# Nobody knows how many rows a deleted table got after the backup: as many as ever before, but not all that the column has left.
+# Nobody knows how many rows a deleted table got after the backup: as many as ever before,
+# but not all that the column has left.
 sub unknown_numbers {
     my ($first, $type) = @_;
     my %bytes = (tinyint => 1, smallint => 2, mediumint => 3, int => 4, bigint => 8);
@@ -261,7 +362,9 @@ sub unknown_numbers {
 
 sub count_from {
     my ($database, $table, $next) = @_;
-    return statement('SET system_versioning_alter_history = KEEP; ALTER TABLE ' . path_of($database, $table) . " AUTO_INCREMENT = $next");
+    return statement('SET system_versioning_alter_history = KEEP; ALTER TABLE '
+            . path_of($database, $table)
+            . " AUTO_INCREMENT = $next");
 }
 
 # Rows that came in the moment before the exchange.

@@ -1,7 +1,8 @@
 #!/bin/sh
 # Made by relais: the program "backups" beside it asks PostgreSQL by this one.
 #
-#   backup-database sql TEXT          runs statements, on the node that accepts writes unless they only read; prints rows with tabs between the columns
+#   backup-database sql TEXT          runs statements, on the node that accepts writes unless they only read;
+#                                     prints rows with tabs between the columns
 #   backup-database size              bytes of the data
 #   backup-database copy FOLDER LOG   writes a copy into the folder, and reads it again; messages go to the file LOG
 export PGSERVICEFILE=/etc/relais/database/pg_service.conf PGOPTIONS='-c client_min_messages=warning'
@@ -14,13 +15,15 @@ case $1 in
   size)
     data=$(psql -XAtqc 'SHOW data_directory' "$here") || exit
     # The write-ahead log is kept for the other node; a backup has the little that was written meanwhile.
-    du -sbD --exclude=pg_wal --exclude=pgsql_tmp -- "$data" "$data"/pg_tblspc/* 2>/dev/null | awk '{ all += $1 } END { printf "%d\n", all }'
+    du -sbD --exclude=pg_wal --exclude=pgsql_tmp -- "$data" "$data"/pg_tblspc/* 2>/dev/null |
+      awk '{ all += $1 } END { printf "%d\n", all }'
     ;;
   copy)
     exec 2>"$3" >&2
     set -e
     # From this node itself, also where it only follows the other one.
-    pg_basebackup --dbname='host=/run/postgresql user=relais_replication' --no-password --pgdata="$2" --format=tar --compress=client-zstd:3 --wal-method=stream --checkpoint=fast
+    pg_basebackup --dbname='host=/run/postgresql user=relais_replication' --no-password \
+      --pgdata="$2" --format=tar --compress=client-zstd:3 --wal-method=stream --checkpoint=fast
     zstd -q --rm "$2/pg_wal.tar"
     zstd -q -t "$2"/*.zst
     sync "$2"/* "$2"

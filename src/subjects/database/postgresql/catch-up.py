@@ -1,6 +1,6 @@
 # ---- A node that was away for so long that the others no longer have the log it needs. ----
-# Patroni makes a new copy where a rewind failed, or the folder is empty. A node that only lacks a piece of the log asks for it for ever
-# (Patroni's documentation, "patronictl reinit").
+# Patroni makes a new copy where a rewind failed, or the folder is empty.
+# A node that only lacks a piece of the log asks for it for ever (Patroni's documentation, "patronictl reinit").
 
 BLOCKED = f"{RUN}/needs-copy"
 
@@ -20,8 +20,9 @@ def catch_up():
 
 def can_not_start():
     """
-    It reads its log from the last checkpoint on, and a file is missing there that the others have removed, too. So it ends for a server that accepted
-    writes, was rewound to follow the others, and has to read their log from then on.
+    It reads its log from the last checkpoint on, and a file is missing there that the others have removed, too.
+    So it ends for a server that accepted writes, was rewound to follow the others,
+    and has to read their log from then on.
     """
     folder = data_folder()
 
@@ -46,7 +47,9 @@ def can_not_start():
 
 
 def names_from(name):
-    """Names of the log's files without the timeline: two halves, of which the second one has as many values as files make 4 GB."""
+    """Names of the log's files without the timeline: two halves, of which the second one has as many values as
+    files make 4 GB.
+    """
     high, low = int(name[:8], 16), int(name[8:], 16)
     each = 2**32 // file_bytes()
     while True:
@@ -64,7 +67,9 @@ def oldest_file():
 
 
 def lacks_log():
-    """Nothing arrives here any more, and the oldest file of the other server's log begins after the end of this node's data."""
+    """Nothing arrives here any more, and the oldest file of the other server's log begins after the end of
+    this node's data.
+    """
     end = "SELECT pg_wal_lsn_diff(greatest(pg_last_wal_replay_lsn(), pg_last_wal_receive_lsn()), '0/0')::numeric(30)"
     receives = "SELECT count(*) FROM pg_stat_wal_receiver WHERE status = 'streaming'"
     try:
@@ -86,10 +91,14 @@ STANDS_STILL_S = 40
 
 
 def copy_again(cluster, leader):
-    """Looks once more at what would be replaced: rows that no other node has are kept, and a copy that can't fit is not begun."""
+    """Looks once more at what would be replaced: rows that no other node has are kept,
+    and a copy that can't fit is not begun.
+    """
     folder = data_folder()
     try:
-        needed = (int(rows("SELECT sum(pg_database_size(oid)) FROM pg_database", WRITER, limit=60)[0]) >> 20) + ROOM_MB * 10
+        needed = (
+            int(rows("SELECT sum(pg_database_size(oid)) FROM pg_database", WRITER, limit=60)[0]) >> 20
+        ) + ROOM_MB * 10
         drop_slot(cluster.own)
     except (OSError, ValueError, IndexError) as error:
         return blocked(f"{leader} does not answer ({error})")
@@ -113,21 +122,29 @@ def blocked(why):
 
 
 def drop_slot(node):
-    """Patroni before 4.1.4 keeps one that has lost its log, and the new copy could not follow by it. It makes another one."""
+    """Patroni before 4.1.4 keeps one that has lost its log, and the new copy could not follow by it.
+    It makes another one.
+    """
     name = re.sub("[^a-z0-9_]", lambda found: "_" if found[0] in "-." else f"u{ord(found[0]):04d}", node.lower())[:63]
     lost = f"slot_name = '{name}' AND wal_status = 'lost' AND NOT active"
     rows(f"SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE {lost}", WRITER)
 
 
 def has_own_rows(folder):
-    """Whether there are commits after the place where the others went on without this node. Data that can't be read may have some."""
+    """Whether there are commits after the place where the others went on without this node.
+    Data that can't be read may have some.
+    """
     try:
         timeline, write = write_position(folder)
         now = int(rows("SELECT timeline_id FROM pg_control_checkpoint()", WRITER)[0])
         if timeline == now:
             return False
         lines = rows(f"SELECT pg_read_file('pg_wal/{now:08X}.history')", WRITER)
-        ends = {int(found[1]): found[2] for found in (re.match(r"(\d+)\s+([0-9A-F]+/[0-9A-F]+)", line) for line in lines) if found}
+        ends = {
+            int(found[1]): found[2]
+            for found in (re.match(r"(\d+)\s+([0-9A-F]+/[0-9A-F]+)", line) for line in lines)
+            if found
+        }
         high, low = ends[timeline].split("/")
         return write >= (int(high, 16) << 32) + int(low, 16)
     except (OSError, ValueError, LookupError, AttributeError):

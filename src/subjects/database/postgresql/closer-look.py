@@ -7,10 +7,13 @@ CLOSER = f"{RUN}/closer.json"
 # Entries are refused by a setting: for everybody, for one database, or for the user that a database belongs to.
 READ_ONLY = """
 SELECT CASE WHEN sourcefile LIKE '%postgresql.auto.conf' THEN 'server' ELSE 'patroni' END
-  FROM pg_settings WHERE name = 'default_transaction_read_only' AND setting = 'on' AND source IN ('configuration file', 'command line')
+  FROM pg_settings WHERE name = 'default_transaction_read_only' AND setting = 'on'
+    AND source IN ('configuration file', 'command line')
 UNION ALL SELECT CASE setrole WHEN 0 THEN 'database ' || datname ELSE 'user ' || rolname END
-  FROM pg_db_role_setting LEFT JOIN pg_database ON pg_database.oid = setdatabase LEFT JOIN pg_roles ON pg_roles.oid = setrole, unnest(setconfig) AS said
-  WHERE said ~* '^default_transaction_read_only=(on|true|yes|1)$' AND (setrole = 0 OR setrole IN (SELECT datdba FROM pg_database))
+  FROM pg_db_role_setting LEFT JOIN pg_database ON pg_database.oid = setdatabase
+    LEFT JOIN pg_roles ON pg_roles.oid = setrole, unnest(setconfig) AS said
+  WHERE said ~* '^default_transaction_read_only=(on|true|yes|1)$'
+    AND (setrole = 0 OR setrole IN (SELECT datdba FROM pg_database))
 """
 
 
@@ -20,7 +23,9 @@ def keep_looking(cluster, watcher):
         state = watcher.seen.get("state")
         try:
             if state:
-                found = look_as_leader() if state in ("ready", "full") else look_as_follower(state, began - watcher.entered)
+                found = (
+                    look_as_leader() if state in ("ready", "full") else look_as_follower(state, began - watcher.entered)
+                )
                 config = cluster.ask("/config")
                 lacks = [*found.pop("lacks", []), *closed_to(cluster, config)]
                 write_text(CLOSER, json.dumps({**found, "lacks": lacks}))
@@ -68,10 +73,12 @@ def closed_to(cluster, config):
 
 
 def asked_for(server):
-    """Lines of database-needs: all that the databases use of their machine. Raises OSError where it does not say all."""
+    """Lines of database-needs: all that the databases use of their machine. Raises OSError if it does not say all."""
     environment = {**os.environ, "PGSERVICEFILE": "/etc/relais/database/pg_service.conf"}
     try:
-        asked = subprocess.run([NEEDS, "list", server], capture_output=True, text=True, env=environment, cwd="/", timeout=120)
+        asked = subprocess.run(
+            [NEEDS, "list", server], capture_output=True, text=True, env=environment, cwd="/", timeout=120
+        )
     except subprocess.TimeoutExpired as error:
         raise OSError("no answer for 120 s") from error
     if asked.returncode != 0:
@@ -95,9 +102,13 @@ def own_version():
 
 # ---- The archive of the log, where the admin has one (archive_command). ----
 def look_at_archive():
-    """How many files wait because the last try failed, or for longer than 5 minutes. They stay on the disk, until that is full."""
+    """How many files wait because the last try failed, or for longer than 5 minutes.
+    They stay on the disk, until that is full.
+    """
     waits = "last_failed_time > coalesce(last_archived_time, '-infinity') OR modification < now() - interval '5 min'"
-    waiting = f"SELECT count(*) FROM pg_ls_archive_statusdir(), pg_stat_archiver WHERE name LIKE '%.ready' AND ({waits})"
+    waiting = (
+        f"SELECT count(*) FROM pg_ls_archive_statusdir(), pg_stat_archiver WHERE name LIKE '%.ready' AND ({waits})"
+    )
     if rows("SHOW archive_mode") == ["off"]:
         return {}
     if free_mb() < ROOM_MB * 10:
@@ -114,7 +125,12 @@ def note_archive(config, waiting):
     if mode in ("off", False) or time.monotonic() - NOTED[0] < 300:
         return
     NOTED[0] = time.monotonic()
-    words = ("relais-database.service:archive", "3600", "The archive of PostgreSQL's log", "See why: journalctl -u patroni -n 50")
+    words = (
+        "relais-database.service:archive",
+        "3600",
+        "The archive of PostgreSQL's log",
+        "See why: journalctl -u patroni -n 50",
+    )
     output("/usr/local/lib/relais/due", *(["begin"] if waiting else []), *words)
 
 
@@ -124,7 +140,9 @@ GAP = "/var/lib/relais/archive-gap"
 
 def release_log():
     """With a full disk nobody can enter anything. All that is in the log is in the data, too, and on the other node."""
-    given = output("runuser", "-u", "postgres", "--", "sh", "-c", RELEASE, "sh", f"{data_folder()}/pg_wal/archive_status", limit=60)
+    given = output(
+        "runuser", "-u", "postgres", "--", "sh", "-c", RELEASE, "sh", f"{data_folder()}/pg_wal/archive_status", limit=60
+    )
     if given.strip():
         write_text(GAP, time.strftime("%Y-%m-%d %H:%M\n"))
         note(f"The disk is almost full of log that could not be archived: {given.strip()} files are given up")

@@ -1,6 +1,8 @@
 #!/bin/sh
-# Made by relais: Pacemaker calls it when a node was switched off for certain. A machine without power has no use for the key that makes it the primary:
-# taking that away at once saves some 12 seconds without writes. The program that looks after PostgreSQL does it, as root.
+# Made by relais: Pacemaker calls it when a node was switched off for certain.
+# A machine without power has no use for the key that makes it the primary:
+# taking that away at once saves some 12 seconds without writes.
+# The program that looks after PostgreSQL does it, as root.
 case "$CRM_alert_kind:$CRM_alert_rc:$CRM_alert_desc" in
   'fencing:0:Operation reboot of '* | 'fencing:0:Operation off of '*) ;;
   *) exit 0 ;;

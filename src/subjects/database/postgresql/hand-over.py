@@ -1,7 +1,7 @@
 # ---- Another node accepts writes from now on, while visitors wait. ----
 def hand_over(to=None):
     cluster = Cluster()
-    if (cluster.leads(to) if to else not cluster.leads()):
+    if cluster.leads(to) if to else not cluster.leads():
         return
     sync = []
 
@@ -22,16 +22,34 @@ WAIT = "/usr/local/lib/relais/while-visitors-wait"
 
 
 def uses():
-    """Prints something as long as requests use it. A connection that rests for longer belongs to a program that keeps it."""
-    clients = "backend_type = 'client backend' AND usename <> 'postgres' AND (state <> 'idle' OR state_change > now() - interval '2 s')"
-    print(output("runuser", "-u", "postgres", "--", "psql", "-XAtqc", f"SELECT pid FROM pg_stat_activity WHERE {clients}", limit=3), end="")
+    """Prints something as long as requests use it.
+    A connection that rests for longer belongs to a program that keeps it.
+    """
+    clients = (
+        "backend_type = 'client backend' AND usename <> 'postgres' "
+        "AND (state <> 'idle' OR state_change > now() - interval '2 s')"
+    )
+    print(
+        output(
+            "runuser", "-u", "postgres", "--", "psql", "-XAtqc",
+            f"SELECT pid FROM pg_stat_activity WHERE {clients}",
+            limit=3,
+        ),
+        end="",
+    )
 
 
 def missing_on(cluster, to):
     """It changes as long as a node gets what it lacks."""
-    lags = {each["name"]: each.get("lag") for each in cluster.ask("/cluster").get("members", []) if each["name"] != cluster.own}
+    lags = {
+        each["name"]: each.get("lag")
+        for each in cluster.ask("/cluster").get("members", [])
+        if each["name"] != cluster.own
+    }
     lag = lags.get(to) if to else next(iter(lags.values()), None)
-    return f"waits until {to or 'another node'} has all data" + (f": {lag >> 20} MB are missing" if isinstance(lag, int) and lag >> 20 else "")
+    return f"waits until {to or 'another node'} has all data" + (
+        f": {lag >> 20} MB are missing" if isinstance(lag, int) and lag >> 20 else ""
+    )
 
 
 def address_for_writes():
@@ -48,7 +66,9 @@ def switch_over(cluster, leader, to):
 
     def ask():
         try:
-            answer.append(cluster.patroni("POST", "/switchover", {"leader": leader, "candidate": to}, limit=120, node=leader))
+            answer.append(
+                cluster.patroni("POST", "/switchover", {"leader": leader, "candidate": to}, limit=120, node=leader)
+            )
         except OSError as error:
             answer.append((0, str(error)))
 

@@ -9,15 +9,39 @@ def kept(folder, database="", table=""):
     with tempfile.TemporaryDirectory(prefix="relais-kept-", dir="/run") as own:
         os.chown(own, owner.st_uid, owner.st_gid)
         # Nothing of the settings that it had: they name files of the server that runs.
-        run("sh", "-c", 'cd "$1" && : >postgresql.conf && : >pg_ident.conf && echo "local all all trust" >pg_hba.conf', "sh", own, **as_owner)
-        settings = {"listen_addresses": "", "unix_socket_directories": own, "ssl": "off", "archive_mode": "off", "shared_preload_libraries": ""}
-        files = {"config_file": f"{own}/postgresql.conf", "hba_file": f"{own}/pg_hba.conf", "ident_file": f"{own}/pg_ident.conf"}
+        run(
+            "sh",
+            "-c",
+            'cd "$1" && : >postgresql.conf && : >pg_ident.conf && echo "local all all trust" >pg_hba.conf',
+            "sh",
+            own,
+            **as_owner,
+        )
+        settings = {
+            "listen_addresses": "",
+            "unix_socket_directories": own,
+            "ssl": "off",
+            "archive_mode": "off",
+            "shared_preload_libraries": "",
+        }
+        files = {
+            "config_file": f"{own}/postgresql.conf",
+            "hba_file": f"{own}/pg_hba.conf",
+            "ident_file": f"{own}/pg_ident.conf",
+        }
         words = " ".join(f"-c {name}='{value}'" for name, value in {**settings, **files, "port": "5432"}.items())
         run(f"{programs}/pg_ctl", "-D", folder, "-l", f"{own}/log", "-o", words, "-t", "600", "-w", "start", **as_owner)
         try:
             server = f"host={own} user=postgres"
             if table:
-                print(run(f"{programs}/pg_dump", "--data-only", "--inserts", "--on-conflict-do-nothing", "-t", table, "-d", f"{server} dbname={database}"), end="")
+                print(
+                    run(
+                        f"{programs}/pg_dump", "--data-only", "--inserts", "--on-conflict-do-nothing", "-t", table,
+                        "-d",
+                        f"{server} dbname={database}",
+                    ),
+                    end="",
+                )
             else:
                 list_rows(server)
         finally:
@@ -31,7 +55,10 @@ WHERE relkind = 'r' AND nspname !~ '^(pg_|information_schema$)' ORDER BY 1"""
 def list_rows(server):
     """Tables with another number of rows than now come first."""
     found = []
-    for name in rows("SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate ORDER BY 1", f"{server} dbname=postgres"):
+    for name in rows(
+        "SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate ORDER BY 1",
+        f"{server} dbname=postgres",
+    ):
         quoted = name.replace("\\", "\\\\").replace("'", "\\'")
         for table in rows(TABLES, f"{server} dbname='{quoted}'"):
             there = rows(f"SELECT count(*) FROM {table}", f"{server} dbname='{quoted}'", limit=600)[0]

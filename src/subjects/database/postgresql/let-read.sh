@@ -1,4 +1,5 @@
-# Lets the database's own user read the certificates in the folder $1, and its key $3; $2 is that user's group. Nobody else may.
+# Lets the database's own user read the certificates in the folder $1, and its key $3; $2 is that user's group.
+# Nobody else may.
 set -e
 # The folders above may be root's alone.
 above=${1%/*}

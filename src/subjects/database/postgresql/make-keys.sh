@@ -1,6 +1,7 @@
-# Makes what the machines of a database know each other by, in the folder $1: the cluster's own authority, and a key with its certificate for each machine.
-# The other parameters are NAME=ADDRESS; a machine that has its key already keeps it. All last for 100 years: there is no other holder who would have to trust
-# them, and a database whose certificates end stops.
+# Makes what the machines of a database know each other by, in the folder $1: the cluster's own authority,
+# and a key with its certificate for each machine.
+# The other parameters are NAME=ADDRESS; a machine that has its key already keeps it. All last for 100 years:
+# there is no other holder who would have to trust them, and a database whose certificates end stops.
 set -e
 umask 077
 folder=$1
@@ -9,7 +10,10 @@ mkdir -p "$folder"
 cd "$folder"
 days=36500
 
-new_key() { openssl genpkey -quiet -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$1" 2>/dev/null || openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$1" 2>/dev/null; }
+new_key() {
+  openssl genpkey -quiet -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$1" 2>/dev/null ||
+    openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$1" 2>/dev/null
+}
 
 # Python 3.13 refuses an authority without keyUsage, and certificates without authorityKeyIdentifier.
 if [ ! -s ca.key ] || [ ! -s ca.pem ]; then
@@ -44,7 +48,8 @@ subjectAltName = IP:$address, IP:127.0.0.1
 subjectKeyIdentifier = hash
 authorityKeyIdentifier = keyid
 END
-  openssl x509 -req -days $days -in machine.csr -CA ca.pem -CAkey ca.key -set_serial "0x$(openssl rand -hex 16)" -extfile machine.ext -out machine.crt 2>/dev/null
+  openssl x509 -req -days $days -in machine.csr -CA ca.pem -CAkey ca.key \
+    -set_serial "0x$(openssl rand -hex 16)" -extfile machine.ext -out machine.crt 2>/dev/null
   # The certificate first: what reads only a key finds it all the same.
   cat machine.crt machine.key >machine.new
   mv machine.new "$address.pem"

@@ -17,30 +17,39 @@ ask() { psql -XAtq -v ON_ERROR_STOP=1 -d "$1 dbname='$2'" -c "$3"; }
 in_all="SELECT 'locale ' || datcollate FROM pg_database UNION SELECT 'locale ' || datctype FROM pg_database
   UNION SELECT 'folder ' || pg_tablespace_location(oid) FROM pg_tablespace WHERE pg_tablespace_location(oid) <> ''
   UNION SELECT 'library ' || trim(loaded, ' \"') FROM pg_settings, regexp_split_to_table(setting, ',') AS loaded
-    WHERE name IN ('shared_preload_libraries', 'session_preload_libraries', 'archive_library') AND trim(loaded, ' \"') <> ''"
-in_each="SELECT 'locale ' || collcollate FROM pg_collation WHERE collprovider = 'c' AND oid IN (SELECT attcollation FROM pg_attribute WHERE attrelid >= 16384)
+    WHERE name IN ('shared_preload_libraries', 'session_preload_libraries', 'archive_library')
+      AND trim(loaded, ' \"') <> ''"
+in_each="SELECT 'locale ' || collcollate FROM pg_collation
+    WHERE collprovider = 'c' AND oid IN (SELECT attcollation FROM pg_attribute WHERE attrelid >= 16384)
   UNION SELECT 'library ' || probin FROM pg_proc WHERE probin IS NOT NULL AND oid >= 16384
-  UNION SELECT 'dictionary ' || said[2] || CASE said[1] WHEN 'dictfile' THEN CASE tmplname WHEN 'thesaurus' THEN '.ths' ELSE '.dict' END
+  UNION SELECT 'dictionary ' || said[2] ||
+    CASE said[1] WHEN 'dictfile' THEN CASE tmplname WHEN 'thesaurus' THEN '.ths' ELSE '.dict' END
       WHEN 'afffile' THEN '.affix' WHEN 'stopwords' THEN '.stop' WHEN 'synonyms' THEN '.syn' ELSE '.rules' END
     FROM pg_ts_dict JOIN pg_ts_template ON pg_ts_template.oid = dicttemplate,
       regexp_matches(dictinitoption, '(dictfile|afffile|stopwords|synonyms|rules) *= *''([^'']+)''', 'gi') AS said
     WHERE pg_ts_dict.oid >= 16384
-  UNION SELECT format('unlogged %I %I.%I', current_database(), nspname, relname) FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
+  UNION SELECT format('unlogged %I %I.%I', current_database(), nspname, relname)
+    FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
     WHERE relpersistence = 'u' AND relkind = 'r'"
 
-archive="SELECT setting FROM pg_settings WHERE name = 'archive_command' AND current_setting('archive_mode') <> 'off' AND setting <> '(disabled)'"
+archive="SELECT setting FROM pg_settings
+  WHERE name = 'archive_command' AND current_setting('archive_mode') <> 'off' AND setting <> '(disabled)'"
 
 # Each program of a command line, and the paths that it names up to the first %.
 parts_of() {
   echo "$1" | tr -d "\"'(){}" | sed 's/[|&;][|&;]*/\n/g' | awk '
-    NF { print "program " $1; for (n = 2; n <= NF; n++) if ($n ~ /^\//) { sub(/%.*/, "", $n); sub(/\/$/, "", $n); print "path " $n } }'
+    NF {
+      print "program " $1
+      for (n = 2; n <= NF; n++) if ($n ~ /^\//) { sub(/%.*/, "", $n); sub(/\/$/, "", $n); print "path " $n }
+    }'
 }
 
 list() {
   ask "$1" postgres "$in_all" || exit
   command=$(ask "$1" postgres "$archive") || exit
   parts_of "$command"
-  names=$(ask "$1" postgres "SELECT replace(replace(datname, '\\', '\\\\'), '''', '\\''') FROM pg_database WHERE datallowconn AND datname <> 'template0'") || exit
+  names=$(ask "$1" postgres "SELECT replace(replace(datname, '\\', '\\\\'), '''', '\\''')
+    FROM pg_database WHERE datallowconn AND datname <> 'template0'") || exit
   echo "$names" | while IFS= read -r name; do ask "$1" "$name" "$in_each" || exit; done || exit
 }
 
@@ -72,7 +81,9 @@ case $1 in
       package=
       case $path in
         # Packages of Debian 12 still have some programs in /bin.
-        /*) package=$(dpkg-query --search "$(readlink -f "$path")" "$path" "${path#/usr}" 2>/dev/null | sed -n '1s/:.*//p') ;;
+        /*)
+          package=$(dpkg-query --search "$(readlink -f "$path")" "$path" "${path#/usr}" 2>/dev/null |
+            sed -n '1s/:.*//p') ;;
       esac
       # A path that a command only mentions is no need.
       [ "$kind" != path ] || [ -e "$name" ] || continue

@@ -1,7 +1,9 @@
 #!/usr/bin/python3
-# Made by relais, called by the program "database" beside it: looks after PostgreSQL on this node. Patroni keeps the copies, and decides which node accepts writes. See docs/databases.md
+# Made by relais, called by the program "database" beside it: looks after PostgreSQL on this node.
+# Patroni keeps the copies, and decides which node accepts writes. See docs/databases.md
 #
-#   database watch           for as long as it runs: keeps the node attribute database-ready, by which visitors find the node that accepts writes
+#   database watch           for as long as it runs: keeps the node attribute database-ready,
+#                            by which visitors find the node that accepts writes
 #   database state           prints how PostgreSQL is here, as JSON
 #   database hand-over NODE  makes that node accept writes, or any other one
 #   database uses            prints something as long as requests of visitors use PostgreSQL
@@ -16,9 +18,11 @@
 #   database follow          for relais recover: it starts, and follows that node
 #   database alone           for relais recover: this node goes on with what it has
 #   database keep            before Patroni starts: moves rows aside that no other node has
-#   database kept FOLDER     lists what is in such a folder; with a database and a table, prints its rows as INSERT statements
+#   database kept FOLDER     lists what is in such a folder;
+#                            with a database and a table, prints its rows as INSERT statements
 #   database catch-up        a new copy for this node, if the others no longer have the log that it needs
-import base64, glob, grp, hashlib, http.client, json, os, re, select, shutil, socket, ssl, struct, subprocess, sys, syslog, tempfile, threading, time
+import base64, glob, grp, hashlib, http.client, json, os, re, select, shutil, socket, ssl, struct, subprocess
+import sys, syslog, tempfile, threading, time
 
 # systemd starts it with the machine's own language, in which PostgreSQL's programs would answer.
 os.environ["LC_ALL"] = "C.UTF-8"
@@ -58,15 +62,25 @@ def output(*words, limit=10):
 
 def give_up(why, journal="patroni.service"):
     """PostgreSQL's own complaints come first: Patroni says much after them."""
-    said = (server_messages() or output("journalctl", "--quiet", f"--unit={journal}", "--output=cat", "--lines=12")) if journal else ""
+    said = (
+        (server_messages() or output("journalctl", "--quiet", f"--unit={journal}", "--output=cat", "--lines=12"))
+        if journal
+        else ""
+    )
     print(f"{why}:" if said else why, said, sep="\n", file=sys.stderr)
     sys.exit(1)
 
 
 def server_messages():
     """Complaints of PostgreSQL in the last minutes: it did not start, or refused somebody."""
-    said = output("journalctl", "--quiet", "--unit=patroni.service", "--output=cat", "--since=-3min", "--lines=400").splitlines()
-    found = [re.sub(r"^.*?(FATAL|PANIC|DETAIL|HINT): +", r"\1: ", line) for line in said if re.search("(FATAL|PANIC|DETAIL|HINT): ", line)]
+    said = output(
+        "journalctl", "--quiet", "--unit=patroni.service", "--output=cat", "--since=-3min", "--lines=400"
+    ).splitlines()
+    found = [
+        re.sub(r"^.*?(FATAL|PANIC|DETAIL|HINT): +", r"\1: ", line)
+        for line in said
+        if re.search("(FATAL|PANIC|DETAIL|HINT): ", line)
+    ]
     return "\n".join(list(dict.fromkeys(found))[-12:])
 
 
@@ -104,7 +118,9 @@ class Cluster:
             self.context.load_cert_chain(f"{keys}/{self.nodes[self.own]}.pem")
         connection = http.client.HTTPSConnection(host, port, timeout=limit, context=self.context)
         try:
-            connection.request(method, path, None if body is None else json.dumps(body), {"Content-Type": "application/json"})
+            connection.request(
+                method, path, None if body is None else json.dumps(body), {"Content-Type": "application/json"}
+            )
             answer = connection.getresponse()
             return answer.status, answer.read().decode(errors="replace")
         except http.client.HTTPException as error:
@@ -222,7 +238,9 @@ def free_mb():
     """On the fullest disk that has some of the data. Without a free inode there is no room for a new file either."""
     try:
         folder = data_folder()
-        disks = [os.statvfs(each) for each in (folder, *glob.glob(f"{folder}/pg_wal"), *glob.glob(f"{folder}/pg_tblspc/*"))]
+        disks = [
+            os.statvfs(each) for each in (folder, *glob.glob(f"{folder}/pg_wal"), *glob.glob(f"{folder}/pg_tblspc/*"))
+        ]
     except OSError:
         return ROOM_MB * 10
     return min(0 if disk.f_files and disk.f_favail < 100 else disk.f_bavail * disk.f_frsize >> 20 for disk in disks)
@@ -232,13 +250,17 @@ IS_FULL = [False]
 
 
 def has_room():
-    """PostgreSQL goes on with a full disk, and refuses every row. A little more room is wanted before it is used again."""
+    """PostgreSQL goes on with a full disk, and refuses every row.
+    A little more room is wanted before it is used again.
+    """
     IS_FULL[0] = free_mb() < ROOM_MB * (1.5 if IS_FULL[0] else 1)
     return not IS_FULL[0]
 
 
 def answers(limit):
-    """Whether the server itself says anything. It has to answer this question before any login (protocol 3, SSLRequest)."""
+    """Whether the server itself says anything.
+    It has to answer this question before any login (protocol 3, SSLRequest).
+    """
     with socket.socket(socket.AF_UNIX) as asked:
         asked.settimeout(limit)
         try:
@@ -251,12 +273,19 @@ def answers(limit):
 
 # ---- What Pacemaker knows. ----
 def set_attribute(name, value):
-    return subprocess.run(["attrd_updater", "--name", name, "--update", str(value), "--delay", "0"], capture_output=True).returncode == 0
+    return (
+        subprocess.run(
+            ["attrd_updater", "--name", name, "--update", str(value), "--delay", "0"], capture_output=True
+        ).returncode
+        == 0
+    )
 
 
 def attributes(name):
     """By node."""
-    return dict(re.findall(r'host="([^"]+)".* value="([^"]*)"', output("attrd_updater", "--name", name, "--query", "--all")))
+    return dict(
+        re.findall(r'host="([^"]+)".* value="([^"]*)"', output("attrd_updater", "--name", name, "--query", "--all"))
+    )
 
 
 def serves(cluster):

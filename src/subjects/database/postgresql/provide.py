@@ -12,7 +12,11 @@ def install_or_give_up(version):
     missing = what_is_missing(version)
     others = [" ".join(each) for each in missing if each[0] not in ("locale", "folder")]
     if others:
-        give_up(f"PostgreSQL could not serve the databases here: this machine lacks {', '.join(others)}. relais check names the commands", journal="")
+        give_up(
+            f"PostgreSQL could not serve the databases here: this machine lacks {', '.join(others)}. "
+            "relais check names the commands",
+            journal="",
+        )
     install(missing)
 
 
@@ -30,7 +34,10 @@ def install(missing):
 def install_locales(names):
     """Debian generates those that /etc/locale.gen has."""
     if shutil.which("locale-gen") is None:
-        run("apt-get", "-qq", "install", "--yes", "--no-install-recommends", "locales", env={**os.environ, "DEBIAN_FRONTEND": "noninteractive"})
+        run(
+            "apt-get", "-qq", "install", "--yes", "--no-install-recommends", "locales",
+            env={**os.environ, "DEBIAN_FRONTEND": "noninteractive"},
+        )
     with open("/usr/share/i18n/SUPPORTED") as file:
         known = {plain_name(line.split()[0]): line.strip() for line in file if line.strip()}
     unknown = [name for name in names if plain_name(name) not in known]

@@ -1,8 +1,8 @@
 # ---- After a loss. ----
 def write_position(folder):
     """
-    How far the data of a server go, whether it runs or not: the timeline, and the last commit in its log. Of two nodes the greater one has every acknowledged
-    write: a timeline begins only on a node that had all of them.
+    How far the data of a server go, whether it runs or not: the timeline, and the last commit in its log.
+    Of two nodes the greater one has every acknowledged write: a timeline begins only on a node that had all of them.
     """
     programs = server_setting("BIN_DIR")
     logs = sorted(each for each in os.listdir(f"{folder}/pg_wal") if re.fullmatch(r"[0-9A-F]{24}", each))
@@ -11,7 +11,13 @@ def write_position(folder):
     control = output(f"{programs}/pg_controldata", folder)
     last, start = re.search(r"REDO location:\s*(\S+)\n.*REDO WAL file:\s*(\w+)", control).groups()
     # Without a last file it would read the first one alone. It fails where the log ends.
-    words = (f"{programs}/pg_waldump", "--rmgr=Transaction", f"--path={folder}/pg_wal", start if start in newest else newest[0], newest[-1])
+    words = (
+        f"{programs}/pg_waldump",
+        "--rmgr=Transaction",
+        f"--path={folder}/pg_wal",
+        start if start in newest else newest[0],
+        newest[-1],
+    )
     commit = ""
     with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as reading:
         for commit in reading.stdout:
@@ -35,7 +41,9 @@ def follow():
 
 
 def alone():
-    """Only when the admin has said that what other nodes have beyond this one's data may be lost, or when this one has the newest."""
+    """Only when the admin has said that what other nodes have beyond this one's data may be lost,
+    or when this one has the newest.
+    """
     cluster = Cluster()
     own = json.dumps(write_position(data_folder()))
     for node in cluster.nodes:
@@ -43,14 +51,21 @@ def alone():
         if node != cluster.own and not cluster.ask("/patroni", node=node):
             cluster.put(f"kept/{node}", own)
     if cluster.stored("initialize"):
-        run("runuser", "-u", "postgres", "--", "patronictl", "-c", "/etc/patroni/config.yml", "failover", cluster.name, "--candidate", cluster.own, "--force", cwd="/")
+        run(
+            "runuser", "-u", "postgres", "--", "patronictl", "-c", "/etc/patroni/config.yml", "failover",
+            cluster.name,
+            "--candidate",
+            cluster.own,
+            "--force",
+            cwd="/",
+        )
     else:
         begin_again(cluster)
     wait_until(lambda: look(cluster)["state"] == "ready", 60, "PostgreSQL accepts no writes")
 
 
 def begin_again(cluster):
-    """The arbiter has a new store: Patroni's settings come from its copy beside the data, and this node is the first."""
+    """The arbiter has a new store: Patroni's settings come from its copy beside the data. This node is the first."""
     folder = data_folder()
     run("systemctl", "stop", "patroni.service")
     cluster.store_first("config", json.dumps(read_json(f"{folder}/patroni.dynamic.json") or cluster.settings["shared"]))
@@ -60,8 +75,9 @@ def begin_again(cluster):
 
 def keep():
     """
-    Before Patroni starts. A node that was given up by `relais recover` may come back, with rows that no other one has: Patroni would take them away, to follow
-    the others. Its data are moved aside first, and it gets a copy. One that only followed has nothing of its own.
+    Before Patroni starts. A node that was given up by `relais recover` may come back, with rows that no other one has:
+    Patroni would take them away, to follow the others. Its data are moved aside first, and it gets a copy.
+    One that only followed has nothing of its own.
     """
     folder = data_folder()
     cluster = Cluster()
@@ -89,7 +105,11 @@ def folder_mb(folder):
 def set_aside(folder):
     """A new copy wants the same folders, those of tablespaces included."""
     if free_mb() < folder_mb(folder) + ROOM_MB * 10:
-        give_up(f"This node has rows in {folder} that no other one has, and no room for a copy of the others' data beside them. Move that folder to another disk.", journal="")
+        give_up(
+            f"This node has rows in {folder} that no other one has, "
+            "and no room for a copy of the others' data beside them. Move that folder to another disk.",
+            journal="",
+        )
     owner = os.stat(folder)
     for link in [f"{folder}/pg_wal", *glob.glob(f"{folder}/pg_tblspc/*")]:
         if os.path.islink(link):

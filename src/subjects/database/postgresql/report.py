@@ -18,10 +18,23 @@ def state():
 def report(cluster, seen):
     said = cluster.ask("/cluster")
     members = [
-        {"name": each["name"], "role": each.get("role", ""), "state": each.get("state", ""), **({"lag": each["lag"]} if isinstance(each.get("lag"), int) else {})}
+        {
+            "name": each["name"],
+            "role": each.get("role", ""),
+            "state": each.get("state", ""),
+            **({"lag": each["lag"]} if isinstance(each.get("lag"), int) else {}),
+        }
         for each in said.get("members", [])
     ]
-    found = {"engine": "postgresql", **read_json(CLOSER), **seen, "serving": serves(cluster), "paused": bool(said.get("pause")), "group": members, "free": free_mb()}
+    found = {
+        "engine": "postgresql",
+        **read_json(CLOSER),
+        **seen,
+        "serving": serves(cluster),
+        "paused": bool(said.get("pause")),
+        "group": members,
+        "free": free_mb(),
+    }
     try:
         sync, system = cluster.stored("sync"), cluster.stored("initialize")
         return {**found, "complete": complete(json.loads(sync or "{}")), "arbiter": "reached" if system else "empty"}

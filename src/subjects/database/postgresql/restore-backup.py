@@ -1,11 +1,15 @@
 # Tries a backup in a second PostgreSQL on its node, and brings back from there what is wanted.
 #
-#   try NAME WHAT           starts that server with the backup; prints as JSON its tables with their rows, there and in the database that runs
-#   restore WHAT [AS]       replaces databases or a table on the node that accepts writes; with AS, into a new database of that name
+#   try NAME WHAT           starts that server with the backup;
+#                           prints as JSON its tables with their rows, there and in the database that runs
+#   restore WHAT [AS]       replaces databases or a table on the node that accepts writes;
+#                           with AS, into a new database of that name
 #   end                     ends that server, and deletes its data
 #
-# WHAT: all, a database, or DATABASE.TABLE, or DATABASE.SCHEMA.TABLE. relais sends this program with the others that it uses, and gives the backups' folder as the first parameter.
-# The second server is there for this alone: what is not wanted from it is deleted in it, and what is left is copied whole.
+# WHAT: all, a database, or DATABASE.TABLE, or DATABASE.SCHEMA.TABLE.
+# relais sends this program with the others that it uses, and gives the backups' folder as the first parameter.
+# The second server is there for this alone: what is not wanted from it is deleted in it,
+# and what is left is copied whole.
 
 UNIT = "relais-backup-trial"
 SPARE = 1 << 30
@@ -38,27 +42,45 @@ def is_active():
 def start(backup):
     with open(f"{backup}/about.json") as file:
         about = json.load(file)
-    if sum(os.path.getsize(path) for path in glob.glob(f"{backup}/*") if not path.endswith("/about.json")) != about["bytes"]:
+    if (
+        sum(os.path.getsize(path) for path in glob.glob(f"{backup}/*") if not path.endswith("/about.json"))
+        != about["bytes"]
+    ):
         raise Refused(f"{os.path.basename(backup)} is damaged: its data is shorter than when it was made.")
     end()
     os.mkdir(TRIAL, 0o700)
     free = shutil.disk_usage(TRIAL).free
     if free < 1.1 * about["dataBytes"] + SPARE:
-        raise Refused(f"The backup needs {about['dataBytes'] / 1e9:.1f} GB to be tried, and {TRIAL} has {free / 1e9:.1f} GB free. 1 GB stays free for the database.")
+        raise Refused(
+            f"The backup needs {about['dataBytes'] / 1e9:.1f} GB to be tried, "
+            f"and {TRIAL} has {free / 1e9:.1f} GB free. 1 GB stays free for the database."
+        )
     data = unpack(backup)
     with open(f"{data}/PG_VERSION") as file:
         version = file.read().strip()
     program = f"/usr/lib/postgresql/{version}/bin/postgres"
     if not os.path.exists(program):
-        raise Refused(f"The backup is of PostgreSQL {version}, which is not installed here: apt-get install postgresql-{version}")
+        raise Refused(
+            f"The backup is of PostgreSQL {version}, which is not installed here: apt-get install postgresql-{version}"
+        )
     settings(data)
     subprocess.run(["chown", "-R", "postgres:postgres", TRIAL], check=True)
     start_server([program, "-D", data, f"--config-file={TRIAL}/postgresql.conf"])
     until = time.monotonic() + 600
     while subprocess.run([*PSQL, "-c", "SELECT 1", on(THERE, "postgres")], capture_output=True).returncode != 0:
         if time.monotonic() > until or not is_active():
-            said = subprocess.run(["journalctl", "--quiet", f"--unit={UNIT}", "--output=cat", "--lines=20"], capture_output=True, text=True).stdout
-            raise Refused("The backup does not start: " + next((line for line in reversed(said.splitlines()) if "FATAL" in line or "PANIC" in line), "it takes too long."))
+            said = subprocess.run(
+                ["journalctl", "--quiet", f"--unit={UNIT}", "--output=cat", "--lines=20"],
+                capture_output=True,
+                text=True,
+            ).stdout
+            raise Refused(
+                "The backup does not start: "
+                + next(
+                    (line for line in reversed(said.splitlines()) if "FATAL" in line or "PANIC" in line),
+                    "it takes too long.",
+                )
+            )
         time.sleep(0.3)
 
 
@@ -73,7 +95,11 @@ def unpack(backup):
         os.makedirs(into, 0o700, exist_ok=True)
         if part.isdigit():
             places.append(f"{part} {into}\n")
-        done = subprocess.run(["bash", "-o", "pipefail", "-c", 'zstd -q -dc "$1" | tar -x -C "$2"', "unpack", path, into], capture_output=True, text=True)
+        done = subprocess.run(
+            ["bash", "-o", "pipefail", "-c", 'zstd -q -dc "$1" | tar -x -C "$2"', "unpack", path, into],
+            capture_output=True,
+            text=True,
+        )
         if done.returncode != 0:
             raise Refused(f"The backup can't be unpacked: {reason(done.stderr)}")
     # Without the map PostgreSQL would follow the links to the places in use.
@@ -99,8 +125,18 @@ def settings(data):
     with open(f"{TRIAL}/pg_ident.conf", "w"):
         pass
     wanted = {
-        **{"listen_addresses": "", "unix_socket_directories": TRIAL, "hba_file": f"{TRIAL}/pg_hba.conf", "ident_file": f"{TRIAL}/pg_ident.conf"},
-        **{"shared_preload_libraries": libraries, "shared_buffers": "128MB", "max_connections": "50", "max_prepared_transactions": "200"},
+        **{
+            "listen_addresses": "",
+            "unix_socket_directories": TRIAL,
+            "hba_file": f"{TRIAL}/pg_hba.conf",
+            "ident_file": f"{TRIAL}/pg_ident.conf",
+        },
+        **{
+            "shared_preload_libraries": libraries,
+            "shared_buffers": "128MB",
+            "max_connections": "50",
+            "max_prepared_transactions": "200",
+        },
         # Its data are deleted at the end.
         **{"fsync": "off", "full_page_writes": "off", "autovacuum": "off"},
     }
@@ -110,10 +146,22 @@ def settings(data):
 
 def start_server(words):
     """It ends after 6 hours, whatever becomes of who started it."""
-    # The log may have a new tablespace, which PostgreSQL makes again where the server in use has it: nothing can be written there.
+    # The log may have a new tablespace, which PostgreSQL makes again where the server in use has it:
+    # nothing can be written there.
     jail = ["ProtectSystem=strict", f"ReadWritePaths={TRIAL}"]
-    properties = ["RuntimeMaxSec=6h", "User=postgres", "Nice=10", "KillSignal=SIGINT", f"ExecStopPost=+/bin/rm -rf {TRIAL}", *jail]
-    subprocess.run(["systemd-run", "--quiet", "--collect", f"--unit={UNIT}", *(f"--property={each}" for each in properties), *words], check=True)
+    properties = [
+        "RuntimeMaxSec=6h", "User=postgres", "Nice=10", "KillSignal=SIGINT",
+        f"ExecStopPost=+/bin/rm -rf {TRIAL}",
+        *jail,
+    ]
+    subprocess.run(
+        [
+            "systemd-run", "--quiet", "--collect", f"--unit={UNIT}",
+            *(f"--property={each}" for each in properties),
+            *words,
+        ],
+        check=True,
+    )
 
 
 def end():
@@ -130,11 +178,16 @@ def wanted_of(what, backup="The backup"):
     for database in sorted((each for each in there if what.startswith(f"{each}.")), key=len, reverse=True):
         found = tables(THERE, database)
         asked = what[len(database) + 1 :]
-        same = [each for each in found if each["label"] == asked] or [each for each in found if each["name"] == asked or f"{each['schema']}.{each['name']}" == asked]
+        same = [each for each in found if each["label"] == asked] or [
+            each for each in found if each["name"] == asked or f"{each['schema']}.{each['name']}" == asked
+        ]
         if len(same) == 1:
             return database, same[0]
         if same:
-            raise Refused(f"{database} has several tables {asked}: {', '.join(each['label'] for each in same)}. Name one with its schema.")
+            raise Refused(
+                f"{database} has several tables {asked}: {', '.join(each['label'] for each in same)}. "
+                "Name one with its schema."
+            )
     raise Refused(f"{backup} has no {what}. It has: {', '.join(there)}")
 
 
@@ -150,7 +203,15 @@ def show(backup, what):
         now = tables(WRITER, database) if database in present else []
         rows_now = counted(WRITER, database, [each for each in now if each["path"] in {one["path"] for one in found}])
         for each, read in zip(found, read_all(database, found)):
-            shown.append({"database": database, "table": each["label"], "rows": read["rows"], "rowsNow": rows_now.get(each["path"]), **({"fault": read["fault"]} if read["fault"] else {})})
+            shown.append(
+                {
+                    "database": database,
+                    "table": each["label"],
+                    "rows": read["rows"],
+                    "rowsNow": rows_now.get(each["path"]),
+                    **({"fault": read["fault"]} if read["fault"] else {}),
+                }
+            )
     return shown
 
 
@@ -168,8 +229,13 @@ def read_all(database, found):
             THERE,
             database,
             f"""CREATE FUNCTION pg_temp.read_all(path text, OUT n bigint, OUT why text) LANGUAGE plpgsql AS $$
-BEGIN EXECUTE 'COPY ' || path || ' TO ''/dev/null'''; GET DIAGNOSTICS n = ROW_COUNT; EXCEPTION WHEN OTHERS THEN why := SQLERRM; END $$;
-SELECT json_agg(json_build_object('rows', n, 'fault', why) ORDER BY place) FROM unnest(ARRAY[{paths}]) WITH ORDINALITY AS each(path, place), pg_temp.read_all(path);""",
+BEGIN
+  EXECUTE 'COPY ' || path || ' TO ''/dev/null''';
+  GET DIAGNOSTICS n = ROW_COUNT;
+EXCEPTION WHEN OTHERS THEN why := SQLERRM;
+END $$;
+SELECT json_agg(json_build_object('rows', n, 'fault', why) ORDER BY place)
+FROM unnest(ARRAY[{paths}]) WITH ORDINALITY AS each(path, place), pg_temp.read_all(path);""",
         )
     )
 

@@ -13,7 +13,9 @@ def restore(what, into=None):
 
 def take_turn():
     """One restore at a time for all nodes: the lock ends with its connection."""
-    turn = subprocess.Popen([*PSQL, "-f", "-", on(WRITER, "postgres")], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+    turn = subprocess.Popen(
+        [*PSQL, "-f", "-", on(WRITER, "postgres")], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+    )
     turn.stdin.write("SELECT pg_try_advisory_lock(hashtext('relais backup restore'));\n")
     turn.stdin.flush()
     if turn.stdout.readline().strip() != "t":
@@ -43,7 +45,10 @@ def bring_back(what, into):
         return
     if into is None and table is None:
         if database == "postgres":
-            raise Refused("PostgreSQL needs the database postgres for itself. Restore its tables one by one, or all into a new database: --as NAME")
+            raise Refused(
+                "PostgreSQL needs the database postgres for itself. "
+                "Restore its tables one by one, or all into a new database: --as NAME"
+            )
         replace_database(database)
         return
     new = into or database
@@ -64,21 +69,42 @@ def restored_with_all():
 def check_extensions(found):
     """Tables that use the types of one would be missing."""
     there = {each["name"] for each in rows(WRITER, "postgres", "SELECT name FROM pg_available_extensions")}
-    wanted = {each["extname"] for database in found for each in rows(THERE, database, "SELECT extname FROM pg_extension")}
+    wanted = {
+        each["extname"] for database in found for each in rows(THERE, database, "SELECT extname FROM pg_extension")
+    }
     if wanted - there:
-        raise Refused(f"The backup needs the extension {', '.join(sorted(wanted - there))}, which the new server lacks. Install its package on every node. To find it: apt-cache search postgresql. Nothing was replaced.")
+        raise Refused(
+            f"The backup needs the extension {', '.join(sorted(wanted - there))}, which the new server lacks. "
+            "Install its package on every node. To find it: apt-cache search postgresql. Nothing was replaced."
+        )
 
 
 # ---- Accounts. ----
 def make_roles(database):
-    """Accounts that are there stay as they are. With one database come those that own something in it, or have rights there."""
+    """Accounts that are there stay as they are.
+    With one database come those that own something in it, or have rights there.
+    """
     present = {each["rolname"] for each in rows(WRITER, "postgres", "SELECT rolname FROM pg_roles")}
-    of = "" if database is None else f"""WHERE oid IN (SELECT refobjid FROM pg_shdepend, pg_database WHERE datname = {literal(database)} AND refclassid = 'pg_authid'::regclass
+    of = (
+        ""
+        if database is None
+        else f"""WHERE oid IN (SELECT refobjid FROM pg_shdepend, pg_database
+      WHERE datname = {literal(database)} AND refclassid = 'pg_authid'::regclass
       AND (dbid = pg_database.oid OR classid = 'pg_database'::regclass AND objid = pg_database.oid))"""
-    made = {each["name"]: each["rolname"] for each in rows(THERE, "postgres", f"SELECT rolname, quote_ident(rolname) AS name FROM pg_roles {of}") if each["rolname"] not in present}
+    )
+    made = {
+        each["name"]: each["rolname"]
+        for each in rows(THERE, "postgres", f"SELECT rolname, quote_ident(rolname) AS name FROM pg_roles {of}")
+        if each["rolname"] not in present
+    }
     if not made:
         return
-    dump = subprocess.run(["pg_dumpall", "--roles-only", "--no-comments", f"--dbname={on(THERE, 'postgres')}"], capture_output=True, text=True, check=True).stdout
+    dump = subprocess.run(
+        ["pg_dumpall", "--roles-only", "--no-comments", f"--dbname={on(THERE, 'postgres')}"],
+        capture_output=True,
+        text=True,
+        check=True,
+    ).stdout
     identifier = r'("(?:[^"]|"")+"|[^\s;]+)'
     for line in dump.splitlines():
         found = re.match(rf"(?:CREATE ROLE|ALTER ROLE) {identifier}|GRANT {identifier} TO {identifier}", line)
@@ -86,14 +112,21 @@ def make_roles(database):
             said = first_error("postgres", line)
             if said:
                 missing(line.rstrip(";"), said)
-    for each in rows(THERE, "postgres", "SELECT quote_ident(rolname) AS name, shobj_description(oid, 'pg_authid') AS text FROM pg_roles WHERE shobj_description(oid, 'pg_authid') <> ''"):
+    for each in rows(
+        THERE,
+        "postgres",
+        "SELECT quote_ident(rolname) AS name, shobj_description(oid, 'pg_authid') AS text "
+        "FROM pg_roles WHERE shobj_description(oid, 'pg_authid') <> ''",
+    ):
         if each["name"] in made:
             sql(WRITER, "postgres", f"COMMENT ON ROLE {each['name']} IS {literal(each['text'])};")
 
 
 # ---- Databases. ----
 def replace_database(database):
-    """Everything is loaded beside the database in use. Then the two change their names: new connections wait meanwhile, and open ones end."""
+    """Everything is loaded beside the database in use.
+    Then the two change their names: new connections wait meanwhile, and open ones end.
+    """
     is_there = database in databases(WRITER)
     began = counters(WRITER, database) if is_there else {}
     drop_stage()
@@ -130,7 +163,9 @@ def drop_stage():
 
 
 def load_database(database, new, must_be_whole=False):
-    """With its owner, rights and settings. pg_dump writes the name that a database has, so it gets the new one there, too, for that time."""
+    """With its owner, rights and settings.
+    pg_dump writes the name that a database has, so it gets the new one there, too, for that time.
+    """
     make_roles(database)
     sql(THERE, "postgres", f"ALTER DATABASE {name(database)} RENAME TO {name(new)};")
     try:
@@ -141,7 +176,9 @@ def load_database(database, new, must_be_whole=False):
 
 def load_renamed(database, new, must_be_whole):
     # A tablespace is a folder on each machine, which new ones may lack.
-    places = {each["spcname"] for each in rows(THERE, "postgres", "SELECT spcname FROM pg_tablespace")} - {each["spcname"] for each in rows(WRITER, "postgres", "SELECT spcname FROM pg_tablespace")}
+    places = {each["spcname"] for each in rows(THERE, "postgres", "SELECT spcname FROM pg_tablespace")} - {
+        each["spcname"] for each in rows(WRITER, "postgres", "SELECT spcname FROM pg_tablespace")
+    }
     said = copy(["--create", *(["--no-tablespaces"] if places else [])], new, "postgres")
     if not has_database(new):
         raise Refused(f"{said} Nothing was replaced.")
@@ -170,26 +207,51 @@ def add_to_postgres():
         wanted = parts(THERE, "postgres")
         copy(["--exclude-schema=relais"], "postgres", "postgres")
         go_on_counting("postgres", "postgres", {}, {})
-        report_missing("postgres", "postgres", {key: part for key, part in wanted.items() if "relais" not in key}, make_missing("postgres", wanted))
+        report_missing(
+            "postgres",
+            "postgres",
+            {key: part for key, part in wanted.items() if "relais" not in key},
+            make_missing("postgres", wanted),
+        )
 
 
 def drop_kept(database):
-    schemas = {each["schema"] for each in tables(THERE, database)} - {each["schema"] for each in in_use(tables(THERE, database))}
+    schemas = {each["schema"] for each in tables(THERE, database)} - {
+        each["schema"] for each in in_use(tables(THERE, database))
+    }
     sql(THERE, database, "\n".join(f"DROP SCHEMA {schema} CASCADE;" for schema in schemas))
 
 
 def keep_only(database, table):
     """Types and functions that the table needs stay."""
     others = [each["path"] for each in tables(THERE, database, "r,p") if each["path"] != table["path"]]
-    parents = rows(THERE, database, f"SELECT inhparent::regclass::text AS path, relispartition AS is_partition FROM pg_inherits JOIN pg_class ON pg_class.oid = inhrelid WHERE inhrelid = {literal(table['path'])}::regclass")
-    apart = [f"ALTER TABLE {each['path']} DETACH PARTITION {table['path']};" if each["is_partition"] else f"ALTER TABLE {table['path']} NO INHERIT {each['path']};" for each in parents]
+    parents = rows(
+        THERE,
+        database,
+        "SELECT inhparent::regclass::text AS path, relispartition AS is_partition FROM pg_inherits "
+        f"JOIN pg_class ON pg_class.oid = inhrelid WHERE inhrelid = {literal(table['path'])}::regclass",
+    )
+    apart = [
+        f"ALTER TABLE {each['path']} DETACH PARTITION {table['path']};"
+        if each["is_partition"]
+        else f"ALTER TABLE {table['path']} NO INHERIT {each['path']};"
+        for each in parents
+    ]
     sql(THERE, database, "\n".join([*apart, *(f"DROP TABLE IF EXISTS {path} CASCADE;" for path in others)]))
 
 
 def copy(what, database, into):
     """Returns the first error. It goes on after one: what is missing is found afterwards."""
-    dump = subprocess.Popen(["pg_dump", *what, f"--dbname={on(THERE, database)}"], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-    load = subprocess.run(["psql", "-XAtq", "-f", "-", on(WRITER, into)], stdin=dump.stdout, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
+    dump = subprocess.Popen(
+        ["pg_dump", *what, f"--dbname={on(THERE, database)}"], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+    )
+    load = subprocess.run(
+        ["psql", "-XAtq", "-f", "-", on(WRITER, into)],
+        stdin=dump.stdout,
+        stdout=subprocess.DEVNULL,
+        stderr=subprocess.PIPE,
+        text=True,
+    )
     dump.stdout.close()
     said = dump.stderr.read()
     if dump.wait() != 0:
@@ -214,9 +276,11 @@ def counters(server, database, schema=None, home=None):
     found = rows(
         server,
         database,
-        f"""SELECT format('%I.%I', nspname, c.relname) AS path, format('%I.%I', {'nspname' if home is None else literal(home)}, c.relname) AS at_home,
+        f"""SELECT format('%I.%I', nspname, c.relname) AS path,
+          format('%I.%I', {'nspname' if home is None else literal(home)}, c.relname) AS at_home,
           coalesce((SELECT refobjid::regclass::text FROM pg_depend WHERE classid = 'pg_class'::regclass
-          AND objid = c.oid AND refclassid = 'pg_class'::regclass AND deptype IN ('a', 'i') LIMIT 1), c.oid::regclass::text) AS of,
+          AND objid = c.oid AND refclassid = 'pg_class'::regclass AND deptype IN ('a', 'i') LIMIT 1),
+          c.oid::regclass::text) AS of,
           coalesce(pg_sequence_last_value(c.oid), seqstart - seqincrement) AS last, seqmax AS max
         FROM pg_sequence JOIN pg_class AS c ON c.oid = seqrelid JOIN pg_namespace ON pg_namespace.oid = relnamespace
         WHERE seqincrement > 0 AND NOT seqcycle {'' if schema is None else f'AND nspname = {literal(schema)}'}""",
@@ -234,7 +298,8 @@ def go_on_counting(database, loaded, began, now, schema=None, home=None):
             # Visitors go on writing until the exchange.
             last = present["last"] + 10 * (present["last"] - began.get(at_home, present)["last"])
         else:
-            # Nobody knows how many rows a deleted table got after the backup: as many as ever before, but not all that are left.
+            # Nobody knows how many rows a deleted table got after the backup: as many as ever before,
+            # but not all that are left.
             last = max(each["last"], given.get(at_home, 0))
             last += max(0, min(10_000_000, max(10_000, last), (each["max"] - last) // 4))
         last = min(last, each["max"])
@@ -242,7 +307,9 @@ def go_on_counting(database, loaded, began, now, schema=None, home=None):
             sql(WRITER, loaded, f"SELECT setval({literal(path)}, {last});")
             note_given(database, at_home, last)
             table = (present or each)["of"].replace(f"{STAGE}.", "" if home == "public" else f"{home}.")
-            REPORT["numbers"].append({"table": f"{database}.{table}", "from": each["last"] + 1, "to": last, "isKnown": present is not None})
+            REPORT["numbers"].append(
+                {"table": f"{database}.{table}", "from": each["last"] + 1, "to": last, "isKnown": present is not None}
+            )
 
 
 def given_numbers(database):
@@ -251,7 +318,9 @@ def given_numbers(database):
     for server in (THERE, WRITER):
         if not rows(server, "postgres", "SELECT WHERE to_regclass('relais.given_numbers') IS NOT NULL"):
             continue
-        for each in rows(server, "postgres", f"SELECT sequence, last FROM relais.given_numbers WHERE database = {literal(database)}"):
+        for each in rows(
+            server, "postgres", f"SELECT sequence, last FROM relais.given_numbers WHERE database = {literal(database)}"
+        ):
             given[each["sequence"]] = max(each["last"], given.get(each["sequence"], 0))
     return given
 
@@ -262,6 +331,7 @@ def note_given(database, sequence, last):
         WRITER,
         "postgres",
         f"""CREATE SCHEMA IF NOT EXISTS relais;
-CREATE TABLE IF NOT EXISTS relais.given_numbers (database text, sequence text, last bigint NOT NULL, PRIMARY KEY (database, sequence));
+CREATE TABLE IF NOT EXISTS relais.given_numbers
+  (database text, sequence text, last bigint NOT NULL, PRIMARY KEY (database, sequence));
 INSERT INTO relais.given_numbers VALUES ({values}) ON CONFLICT (database, sequence) DO UPDATE SET last = {last};""",
     )

@@ -1,4 +1,5 @@
-# Brings a single table back from the second server into its database. relais sends it before restore-backup.py, which uses it.
+# Brings a single table back from the second server into its database.
+# relais sends it before restore-backup.py, which uses it.
 
 
 def replace_table(database, table):
@@ -9,9 +10,26 @@ def replace_table(database, table):
         refuse_references(database, path)
     oid = f"{literal(path)}::regclass"
     # Rows that they refer to may be gone since.
-    keys = rows(THERE, database, f"SELECT quote_ident(conname) AS name, pg_get_constraintdef(oid) AS text FROM pg_constraint WHERE contype = 'f' AND conrelid = {oid} AND conparentid = 0")
-    owner = rows(THERE, database, f"SELECT quote_ident(pg_get_userbyid(relowner)) AS name FROM pg_class WHERE oid = {oid}")[0]["name"]
-    sql(THERE, database, "\n".join([*(f"ALTER TABLE {path} DROP CONSTRAINT {key['name']};" for key in keys), f"CREATE SCHEMA {STAGE} AUTHORIZATION {owner};", f"ALTER TABLE {path} SET SCHEMA {STAGE};"]))
+    keys = rows(
+        THERE,
+        database,
+        "SELECT quote_ident(conname) AS name, pg_get_constraintdef(oid) AS text "
+        f"FROM pg_constraint WHERE contype = 'f' AND conrelid = {oid} AND conparentid = 0",
+    )
+    owner = rows(
+        THERE, database, f"SELECT quote_ident(pg_get_userbyid(relowner)) AS name FROM pg_class WHERE oid = {oid}"
+    )[0]["name"]
+    sql(
+        THERE,
+        database,
+        "\n".join(
+            [
+                *(f"ALTER TABLE {path} DROP CONSTRAINT {key['name']};" for key in keys),
+                f"CREATE SCHEMA {STAGE} AUTHORIZATION {owner};",
+                f"ALTER TABLE {path} SET SCHEMA {STAGE};",
+            ]
+        ),
+    )
     began = counters(WRITER, database, table["schema"])
     sql(WRITER, database, f"DROP SCHEMA IF EXISTS {STAGE} CASCADE;")
     staged = {"path": f"{STAGE}.{name(table['name'])}"}
@@ -29,7 +47,14 @@ def replace_table(database, table):
         database,
         "\n".join(
             [
-                *("SET lock_timeout = '20s';", "BEGIN;", *aside, f"CREATE SCHEMA IF NOT EXISTS {schema};", f"ALTER TABLE {staged['path']} SET SCHEMA {schema};", f"DROP SCHEMA {STAGE};"),
+                *(
+                    "SET lock_timeout = '20s';",
+                    "BEGIN;",
+                    *aside,
+                    f"CREATE SCHEMA IF NOT EXISTS {schema};",
+                    f"ALTER TABLE {staged['path']} SET SCHEMA {schema};",
+                    f"DROP SCHEMA {STAGE};",
+                ),
                 *(f"ALTER TABLE {path} ADD CONSTRAINT {key} {text} NOT VALID;" for key, text in keys),
                 "COMMIT;",
             ]
@@ -61,14 +86,27 @@ def load_table(database, staged):
 
 def load_large_objects(database, path):
     """Those that rows of the table name, where they are gone: pg_dump leaves them out of a single table."""
-    columns = rows(THERE, database, f"SELECT quote_ident(attname) AS name FROM pg_attribute WHERE attrelid = {literal(path)}::regclass AND attnum > 0 AND atttypid::regtype::text ~ '^(oid|lo|.*[.]lo)$'")
+    columns = rows(
+        THERE,
+        database,
+        "SELECT quote_ident(attname) AS name FROM pg_attribute "
+        f"WHERE attrelid = {literal(path)}::regclass AND attnum > 0 AND atttypid::regtype::text ~ '^(oid|lo|.*[.]lo)$'",
+    )
     if not columns:
         return
     named = " UNION ".join(f"SELECT {each['name']}::oid FROM {path}" for each in columns)
-    wanted = {each["oid"] for each in rows(THERE, database, f"SELECT oid::bigint FROM pg_largeobject_metadata WHERE oid IN ({named})")}
-    missing = wanted - {each["oid"] for each in rows(WRITER, database, "SELECT oid::bigint FROM pg_largeobject_metadata")}
+    wanted = {
+        each["oid"]
+        for each in rows(THERE, database, f"SELECT oid::bigint FROM pg_largeobject_metadata WHERE oid IN ({named})")
+    }
+    missing = wanted - {
+        each["oid"] for each in rows(WRITER, database, "SELECT oid::bigint FROM pg_largeobject_metadata")
+    }
     for each in sorted(missing):
-        made = "format('SELECT lo_from_bytea(%s, %L); ALTER LARGE OBJECT %s OWNER TO %I;', oid, lo_get(oid), oid, pg_get_userbyid(lomowner))"
+        made = (
+            "format('SELECT lo_from_bytea(%s, %L); "
+            "ALTER LARGE OBJECT %s OWNER TO %I;', oid, lo_get(oid), oid, pg_get_userbyid(lomowner))"
+        )
         sql(WRITER, database, sql(THERE, database, f"SELECT {made} FROM pg_largeobject_metadata WHERE oid = {each};"))
 
 
@@ -78,11 +116,20 @@ def refuse_references(database, path):
     others = rows(
         WRITER,
         database,
-        f"""SELECT DISTINCT coalesce('view ' || ev_class::regclass, 'table ' || nullif(conrelid, 0)::regclass, pg_describe_object(classid, objid, 0)) AS it
-        FROM pg_depend LEFT JOIN pg_rewrite ON classid = 'pg_rewrite'::regclass AND pg_rewrite.oid = objid LEFT JOIN pg_constraint ON classid = 'pg_constraint'::regclass AND pg_constraint.oid = objid
-        WHERE deptype = 'n' AND (refclassid = 'pg_class'::regclass AND refobjid = {oid} OR refclassid = 'pg_type'::regclass AND refobjid = (SELECT reltype FROM pg_class WHERE oid = {oid}))
-          AND classid IN ('pg_rewrite'::regclass, 'pg_constraint'::regclass, 'pg_proc'::regclass, 'pg_class'::regclass) AND coalesce(ev_class, conrelid, 0) <> {oid}
+        f"""SELECT DISTINCT coalesce('view ' || ev_class::regclass, 'table ' || nullif(conrelid, 0)::regclass,
+          pg_describe_object(classid, objid, 0)) AS it
+        FROM pg_depend
+          LEFT JOIN pg_rewrite ON classid = 'pg_rewrite'::regclass AND pg_rewrite.oid = objid
+          LEFT JOIN pg_constraint ON classid = 'pg_constraint'::regclass AND pg_constraint.oid = objid
+        WHERE deptype = 'n'
+          AND (refclassid = 'pg_class'::regclass AND refobjid = {oid}
+            OR refclassid = 'pg_type'::regclass AND refobjid = (SELECT reltype FROM pg_class WHERE oid = {oid}))
+          AND classid IN ('pg_rewrite'::regclass, 'pg_constraint'::regclass, 'pg_proc'::regclass, 'pg_class'::regclass)
+          AND coalesce(ev_class, conrelid, 0) <> {oid}
         UNION SELECT 'table ' || inhparent::regclass FROM pg_inherits WHERE inhrelid = {oid} ORDER BY 1""",
     )
     if others:
-        raise Refused(f"{', '.join(each['it'] for each in others)} belongs to {path}, so it can't be replaced alone. Restore all of the database, or restore the table into a new one: --as NAME")
+        raise Refused(
+            f"{', '.join(each['it'] for each in others)} belongs to {path}, so it can't be replaced alone. "
+            "Restore all of the database, or restore the table into a new one: --as NAME"
+        )

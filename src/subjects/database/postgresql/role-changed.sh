@@ -1,5 +1,6 @@
 #!/bin/sh
-# Made by relais: Patroni calls it when PostgreSQL starts, stops, or is about to accept writes here, so that the service's address follows at once.
+# Made by relais: Patroni calls it when PostgreSQL starts, stops, or is about to accept writes here,
+# so that the service's address follows at once.
 # A promotion ends where this fails: so it never does.
 pipe=${RELAIS_DATABASE_RUN:-/run/relais-database}/role
 [ ! -p "$pipe" ] || echo changed 1<>"$pipe"

@@ -1,9 +1,10 @@
 #!/usr/bin/python3 -I
-# Made by relais: starts Patroni. Debian 12 has its version 3.0.2, which can lose entries in two ways. `correct` replaces what does, much as later versions have it:
+# Made by relais: starts Patroni. Debian 12 has its version 3.0.2, which can lose entries in two ways.
+# `correct` replaces what does, much as later versions have it:
 # - A node that was frozen, or had no processor for 20 s, takes the lock back from the one that has taken over since.
 #   https://github.com/patroni/patroni/pull/2693 and https://github.com/patroni/patroni/pull/2787
-# - Where Patroni starts again while PostgreSQL runs on, commits do not wait for the other node any more. https://github.com/patroni/patroni/pull/2876
-#   and https://github.com/patroni/patroni/pull/2877
+# - Where Patroni starts again while PostgreSQL runs on, commits do not wait for the other node any more.
+#   https://github.com/patroni/patroni/pull/2876 and https://github.com/patroni/patroni/pull/2877
 #
 # -I: beside this file is a patroni.py, which would be imported as Patroni.
 import os, re, sys, time
@@ -34,7 +35,11 @@ def correct():
             raise Etcd3Error("update_leader timeout")
         key, own = base64_encode(self.leader_path), base64_encode(self._name)
         is_own = {"key": key, "target": "VALUE", "value": own}
-        return bool(self._run_and_handle_exceptions(self._client.txn, is_own, {"request_put": {"key": key, "value": own, "lease": self._lease}}, retry=again))
+        return bool(
+            self._run_and_handle_exceptions(
+                self._client.txn, is_own, {"request_put": {"key": key, "value": own, "lease": self._lease}}, retry=again
+            )
+        )
 
     plain_txn = PatroniEtcd3Client.txn
 
@@ -50,7 +55,12 @@ def correct():
     def is_healthiest_node(self):
         """A server that still accepts writes may have slept while another one took over, whose lock has ended since."""
         sync = self.cluster.sync
-        if self.state_handler.is_leader() and not self.is_paused() and not sync.is_empty and not sync.matches(self.state_handler.name):
+        if (
+            self.state_handler.is_leader()
+            and not self.is_paused()
+            and not sync.is_empty
+            and not sync.matches(self.state_handler.name)
+        ):
             return False
         return plain_is_healthiest_node(self)
 
@@ -59,7 +69,12 @@ def correct():
     def write_postgresql_conf(self, configuration=None):
         """The first time, Patroni does not know yet for which node the server waits."""
         server = self._postgresql
-        if not hasattr(self, "has_written") and self._synchronous_standby_names is None and server.state == "running" and server.role in ("master", "primary"):
+        if (
+            not hasattr(self, "has_written")
+            and self._synchronous_standby_names is None
+            and server.state == "running"
+            and server.role in ("master", "primary")
+        ):
             names = server.query("SHOW synchronous_standby_names").fetchone()[0]
             if names:
                 self._synchronous_standby_names = self._server_parameters["synchronous_standby_names"] = names
@@ -70,11 +85,14 @@ def correct():
 
     def process_sync_replication(self):
         """
-        The store must always name who has every write, which is this node alone at first, and no node for which the server does not wait. The next turn has the
-        server wait for others. https://github.com/patroni/patroni/pull/2820
+        The store must always name who has every write, which is this node alone at first,
+        and no node for which the server does not wait. The next turn has the server wait for others.
+        https://github.com/patroni/patroni/pull/2820
         """
         sync = self.cluster.sync
-        if self.is_synchronous_mode() and (sync.is_empty or sync.members and not self.state_handler.synchronous_standby_names()):
+        if self.is_synchronous_mode() and (
+            sync.is_empty or sync.members and not self.state_handler.synchronous_standby_names()
+        ):
             self.dcs.write_sync_state(self.state_handler.name, None, index=sync.index)
         else:
             plain_process_sync_replication(self)

@@ -42,10 +42,18 @@ class Server:
     def has_data(self):
         """Somebody's: what every new server has got numbers below 16384 (FirstNormalObjectId)."""
         databases = [*glob.glob(f"{self.folder}/base/*"), *glob.glob(f"{self.folder}/pg_tblspc/*/*/*")]
-        return any(is_own(each) for each in databases) or any(is_own(file) for each in databases for file in glob.glob(f"{each}/[0-9]*"))
+        return any(is_own(each) for each in databases) or any(
+            is_own(file) for each in databases for file in glob.glob(f"{each}/[0-9]*")
+        )
 
     def sql(self, text):
-        return run("runuser", "-u", "postgres", "--", "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-p", self.port, "postgres", input=text, cwd="/")
+        return run(
+            "runuser", "-u", "postgres", "--", "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-p",
+            self.port,
+            "postgres",
+            input=text,
+            cwd="/",
+        )
 
 
 def is_own(path):
@@ -82,7 +90,8 @@ def hand_to_patroni(cluster, server):
     keep_former(os.path.dirname(conf))
     write_as_owner(f"{server.configuration}/start.conf", "# relais: Patroni starts this server.\nmanual\n")
     write_environment(cluster, server, json.loads(cluster.stored("config") or "{}"))
-    # When the server that Debian's unit started ends, the unit would stop the one that Patroni has started since (systemd.service(5), ExecStop=).
+    # When the server that Debian's unit started ends, the unit would stop the one that Patroni has started since
+    # (systemd.service(5), ExecStop=).
     os.makedirs(unit_folder(server), exist_ok=True)
     write_text(f"{unit_folder(server)}/relais.conf", "[Service]\nExecStop=\n")
     run("systemctl", "daemon-reload")

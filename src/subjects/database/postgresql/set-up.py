@@ -1,36 +1,62 @@
 # ---- For relais apply. ----
+# A first apply calls begin and begin-restart on the node with the data, then join on each other node.
+# A later apply calls settle where the settings have changed, and make for new databases.
+
+# Databases that an apply made here.
+MADE = "/var/lib/relais/databases"
+
+# Made by the unit: what Patroni read when it started.
+STARTED = "/run/relais-patroni.started"
+
+# The accounts with which other nodes copy from this one, and go back to a common point: pg_rewind(1).
 ROLES = """
 DO $$ BEGIN
-  IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = 'relais_replication') THEN CREATE ROLE relais_replication REPLICATION LOGIN; END IF;
-  IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = 'relais_rewind') THEN CREATE ROLE relais_rewind LOGIN; END IF;
+  IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = 'relais_replication') THEN
+    CREATE ROLE relais_replication REPLICATION LOGIN;
+  END IF;
+  IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = 'relais_rewind') THEN
+    CREATE ROLE relais_rewind LOGIN;
+  END IF;
 END $$;
 GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),
   pg_read_binary_file(text, bigint, bigint, boolean) TO relais_rewind;
 """
 
 
+# ---- The first node: begin, begin-restart ----
 def begin():
+    """Patroni takes over the PostgreSQL of this node, while it runs. Does nothing if that is done already."""
     cluster = Cluster()
-    if not cluster.leads():
-        server = choose_server()
-        if server.port != "5432":
-            give_up(f"PostgreSQL listens on port {server.port} here, and not on 5432. Set it in {server.configuration}/postgresql.conf", journal="")
-        if not server.is_running:
-            run("systemctl", "start", server.unit)
-        server.sql(ROLES)
-        cluster.store_first("config", json.dumps(shared_settings(cluster, own_settings(server), *(own_lines(f"{server.configuration}/{name}") for name in ("pg_hba.conf", "pg_ident.conf")))))
-        hand_to_patroni(cluster, server)
-        run("systemctl", "--quiet", "enable", "--now", "patroni.service")
-        # An apply that is cut off here settles it the next time.
-        write_text(STARTED, "")
-        wait_until(cluster.leads, 60, "Patroni did not take over PostgreSQL")
+    if cluster.leads():
+        return
+    server = choose_server()
+    if server.port != "5432":
+        give_up(
+            f"PostgreSQL listens on port {server.port} here, and not on 5432. "
+            f"Set it in {server.configuration}/postgresql.conf",
+            journal="",
+        )
+    if not server.is_running:
+        run("systemctl", "start", server.unit)
+    server.sql(ROLES)
+    share_own_settings(cluster, server)
+    hand_to_patroni(cluster, server)
+    start_patroni()
+    # An apply that is cut off here settles it the next time.
+    write_text(STARTED, "")
+    wait_until(cluster.leads, 60, "Patroni did not take over PostgreSQL")
 
 
-def own_server():
-    return next(each for each in servers() if os.path.realpath(each.folder) == os.path.realpath(data_folder()))
+def share_own_settings(cluster, server):
+    """The settings and login rules of this server become those of all nodes, unless the store has some already."""
+    settings = own_settings(server)
+    access = own_lines(f"{server.configuration}/pg_hba.conf")
+    names = own_lines(f"{server.configuration}/pg_ident.conf")
+    cluster.store_first("config", json.dumps(shared_settings(cluster, settings, access, names)))
 
 
 def begin_restart():
+    """PostgreSQL starts again under Patroni, so that the other nodes reach it."""
     cluster, server = Cluster(), own_server()
     print("PostgreSQL starts again", flush=True)
     restart(cluster)
@@ -41,50 +67,45 @@ def begin_restart():
     wait_until(lambda: look(cluster)["state"] == "ready", 60, "PostgreSQL accepts no writes")
 
 
-# Databases that an apply made here.
-MADE = "/var/lib/relais/databases"
-
-# Made by the unit: what Patroni read when it started.
-STARTED = "/run/relais-patroni.started"
-
-
-def digest():
-    texts = hashlib.sha256()
-    for path in ("/etc/patroni/config.yml", SETTINGS):
-        with open(path, "rb") as file:
-            texts.update(file.read())
-    return texts.hexdigest() + "\n"
-
-
-def restart(cluster):
-    status, text = cluster.patroni("POST", "/restart", {}, limit=600)
-    if status != 200:
-        give_up(f"PostgreSQL did not start again ({text})")
-
-
+# ---- Each other node: join ----
 def join():
+    """This node gets a copy of the data, and keeps it up to date."""
     cluster = Cluster()
     leader = next((node for node in cluster.nodes if node != cluster.own and cluster.leads(node)), None)
     if leader is None:
-        # All were off, or a rollback gave the server back to Debian: Patroni knows which node has the newest data.
-        for server in servers():
-            if str(server.system()) == cluster.stored("initialize"):
-                hand_to_patroni(cluster, server)
-        run("systemctl", "--quiet", "enable", "--now", "patroni.service")
-        wait_until(lambda: look(cluster)["state"] in ("ready", "standby"), 120, "No node accepts writes")
-        restart_pending(cluster)
+        join_without_leader(cluster)
         return
     if look(cluster)["state"] in ("silent", "stopped"):
         make_room(cluster, leader)
-        run("systemctl", "--quiet", "enable", "--now", "patroni.service")
-    wait_until(lambda: look(cluster)["state"] in ("ready", "standby"), 180, f"PostgreSQL did not get all data of {leader}", lambda: copied(cluster))
+        start_patroni()
+    wait_until(
+        lambda: look(cluster)["state"] in ("ready", "standby"),
+        180,
+        f"PostgreSQL did not get all data of {leader}",
+        lambda: copied(cluster),
+    )
+
+
+def join_without_leader(cluster):
+    """All were off, or a rollback gave the server back to Debian. Patroni knows which node has the newest data."""
+    for server in servers():
+        if str(server.system()) == cluster.stored("initialize"):
+            hand_to_patroni(cluster, server)
+    start_patroni()
+    wait_until(lambda: look(cluster)["state"] in ("ready", "standby"), 120, "No node accepts writes")
+    restart_pending(cluster)
 
 
 def make_room(cluster, leader):
-    """Patroni copies into an empty folder alone. Nobody's data are deleted, and neither are rows that only this node has."""
+    """Patroni copies into an empty folder alone.
+    Nobody's data are deleted, and neither are rows that only this node has.
+    """
     version = str(cluster.ask("/patroni", node=leader).get("server_version", 0) // 10000)
     if not os.path.isdir(f"/usr/lib/postgresql/{version}/bin"):
-        give_up(f"{leader} has PostgreSQL {version}, which is not installed here: apt-get install postgresql-{version}", journal="")
+        give_up(
+            f"{leader} has PostgreSQL {version}, which is not installed here: apt-get install postgresql-{version}",
+            journal="",
+        )
     install_or_give_up(version)
     same = [each for each in servers() if each.version == version]
     if not same:
@@ -92,13 +113,20 @@ def make_room(cluster, leader):
         same = [each for each in servers() if each.version == version]
     server = max(same, key=lambda each: each.has_data())
     run("systemctl", "stop", server.unit)
+    # "initialize" is the system identifier of the cluster's data. With another one, this server is not a copy of them.
     if str(server.system()) != cluster.stored("initialize"):
         if server.has_data():
-            give_up(f"PostgreSQL has databases of its own here ({server.folder}), which a copy of {leader}'s would delete", journal="")
+            give_up(
+                f"PostgreSQL has databases of its own here ({server.folder}), which a copy of {leader}'s would delete",
+                journal="",
+            )
         run("install", "-d", "-o", "postgres", "-g", "postgres", "-m", "700", server.folder)
         for each in os.listdir(server.folder):
             path = f"{server.folder}/{each}"
-            shutil.rmtree(path) if os.path.isdir(path) and not os.path.islink(path) else os.remove(path)
+            if os.path.isdir(path) and not os.path.islink(path):
+                shutil.rmtree(path)
+            else:
+                os.remove(path)
     hand_to_patroni(cluster, server)
     # It was a member before, and may have run alone since.
     if server.system() and has_own_rows(server.folder):
@@ -106,6 +134,7 @@ def make_room(cluster, leader):
 
 
 def copied(cluster):
+    """Returns a line about the progress of the copy."""
     state = look(cluster)["state"]
     if state != "copying":
         return f"PostgreSQL is {state}"
@@ -113,6 +142,7 @@ def copied(cluster):
     return f"copies the data: {size[0]} MB" if size else "copies the data"
 
 
+# ---- Changed settings: settle ----
 def settle():
     """Patroni reads its file when it starts. Killed, it leaves PostgreSQL running, and is back after two seconds."""
     cluster = Cluster()
@@ -122,6 +152,7 @@ def settle():
         write_environment(cluster, own_server(), config)
     run("systemctl", "kill", "--signal=KILL", "--kill-whom=main", "patroni.service")
     wait_until(lambda: look(cluster)["state"] in ("ready", "standby", "full"), 90, "Patroni did not start again")
+    # The settings that all nodes have in common.
     now = cluster.ask("/config")
     wanted = settings_now(cluster, now)
     if now and wanted != {name: now.get(name) for name in wanted}:
@@ -140,16 +171,46 @@ def restart_pending(cluster):
     time.sleep(5)
     if cluster.ask("/patroni").get("pending_restart"):
         restart(cluster)
-        wait_until(lambda: look(cluster)["state"] in ("ready", "standby", "full"), 120, "PostgreSQL did not start again")
+        wait_until(
+            lambda: look(cluster)["state"] in ("ready", "standby", "full"), 120, "PostgreSQL did not start again"
+        )
+
+
+def digest():
+    """Returns the digest of the files that Patroni reads when it starts."""
+    texts = hashlib.sha256()
+    for path in ("/etc/patroni/config.yml", SETTINGS):
+        with open(path, "rb") as file:
+            texts.update(file.read())
+    return texts.hexdigest() + "\n"
+
+
+# ---- Patroni and its server ----
+def own_server():
+    """Returns the server of Debian whose data Patroni uses."""
+    return next(each for each in servers() if os.path.realpath(each.folder) == os.path.realpath(data_folder()))
+
+
+def start_patroni():
+    run("systemctl", "--quiet", "enable", "--now", "patroni.service")
+
+
+def restart(cluster):
+    """Has Patroni restart PostgreSQL on this node."""
+    status, text = cluster.patroni("POST", "/restart", {}, limit=600)
+    if status != 200:
+        give_up(f"PostgreSQL did not start again ({text})")
 
 
 def pause(is_paused):
+    """While Patroni is paused, it changes nothing on any node."""
     cluster = Cluster()
     status, text = cluster.patroni("PATCH", "/config", {"pause": is_paused or None})
     if status != 200:
         give_up(f"Patroni refuses it ({text})")
 
 
+# ---- New databases: make ----
 def make(user, *names):
     """The node that accepts writes makes them; the others get them as they get all else."""
     server = own_server()
@@ -170,12 +231,27 @@ def make(user, *names):
         file.writelines(f"{name}\n" for name in names)
 
 
+# ---- The commands. The head of this program describes them. ----
 VERBS = {
-    **{"watch": watch, "state": state, "begin": begin, "begin-restart": begin_restart, "join": join, "settle": settle, "hand-over": hand_over, "make": make},
-    **{"catch-up": catch_up, "kept": kept},
-    **{"position": position, "stand-aside": stand_aside, "follow": follow, "alone": alone, "keep": keep},
-    **{"uses": uses, "switch-over": lambda leader, to: switch_over(Cluster(), leader, to)},
-    **{"pause": lambda: pause(True), "resume": lambda: pause(False)},
+    "watch": watch,
+    "state": state,
+    "begin": begin,
+    "begin-restart": begin_restart,
+    "join": join,
+    "settle": settle,
+    "hand-over": hand_over,
+    "make": make,
+    "catch-up": catch_up,
+    "kept": kept,
+    "position": position,
+    "stand-aside": stand_aside,
+    "follow": follow,
+    "alone": alone,
+    "keep": keep,
+    "uses": uses,
+    "switch-over": lambda leader, to: switch_over(Cluster(), leader, to),
+    "pause": lambda: pause(True),
+    "resume": lambda: pause(False),
 }
 
 if __name__ == "__main__":

@@ -1,16 +1,18 @@
 # ---- Settings that all nodes have in common. Patroni keeps them in the arbiter's store. ----
-# Settings of one machine, or of Patroni itself. The command that archives the log goes with archive_mode: alone, that keeps all of the log
-# until the disk is full.
+# Settings of one machine, or of Patroni itself.
+# The command that archives the log goes with archive_mode: alone, that keeps all of the log until the disk is full.
 NOT_SHARED = re.compile(
     r"(?<!^archive)_command$|_(file|directory|directories)$"
-    r"|^(listen_addresses|port|cluster_name|ssl.*|synchronous_standby_names|primary_.*|recovery_.*|lc_.*|config_file|include.*)$"
+    r"|^(listen_addresses|port|cluster_name|ssl.*|synchronous_standby_names"
+    r"|primary_.*|recovery_.*|lc_.*|config_file|include.*)$"
 )
 
 
 def own_settings(server):
     """Settings of the admin, the same on every node from now on."""
     lines = server.sql(
-        "SELECT json_build_object(name, current_setting(name)) FROM pg_settings WHERE source = 'configuration file' AND setting IS DISTINCT FROM boot_val"
+        "SELECT json_build_object(name, current_setting(name)) FROM pg_settings "
+        "WHERE source = 'configuration file' AND setting IS DISTINCT FROM boot_val"
     ).splitlines()
     settings = {name: value for line in lines for name, value in json.loads(line).items()}
     return with_archive({name: value for name, value in settings.items() if not NOT_SHARED.search(name)}, "")
@@ -18,7 +20,11 @@ def own_settings(server):
 
 def with_archive(settings, command):
     """Both or neither. @param command: where the settings have none."""
-    if settings.get("archive_mode", "off") in ("off", False) or settings.get("archive_command") or settings.get("archive_library"):
+    if (
+        settings.get("archive_mode", "off") in ("off", False)
+        or settings.get("archive_command")
+        or settings.get("archive_library")
+    ):
         return settings
     return {**settings, "archive_command": command} if command else {**settings, "archive_mode": "off"}
 
@@ -44,7 +50,9 @@ def shared_settings(cluster, settings, access, names):
 
 
 def settings_now(cluster, now):
-    """From what all nodes have: that of an earlier version, too, which left out names of accounts and the command of the archive."""
+    """From what all nodes have: that of an earlier version, too, which left out names of accounts and the
+    command of the archive.
+    """
     own = now.get("postgresql", {})
     settings = own.get("parameters", {})
     commands = [command for node in cluster.nodes for command in archive_commands(cluster, node)]
@@ -59,9 +67,14 @@ def settings_now(cluster, now):
 
 
 def listen(cluster, config):
-    """Addresses on which PostgreSQL listens: the nodes and this machine need no more. An admin's line of pg_hba.conf for others says that they come here."""
+    """Addresses on which PostgreSQL listens: the nodes and this machine need no more.
+    An admin's line of pg_hba.conf for others says that they come here.
+    """
     lines = [line.split() for line in config.get("postgresql", {}).get("pg_hba", []) if not is_ours(line)]
-    is_open = any(line[0].startswith("host") and len(line) > 4 and "reject" not in line and not HERE_ONLY.match(line[3]) for line in lines)
+    is_open = any(
+        line[0].startswith("host") and len(line) > 4 and "reject" not in line and not HERE_ONLY.match(line[3])
+        for line in lines
+    )
     own = cluster.nodes[cluster.own]
     return "*:5432" if is_open else f"localhost,{f'[{own}]' if ':' in own else own}:5432"
 
@@ -71,7 +84,10 @@ HERE_ONLY = re.compile("(127[.]|::1|localhost$|samehost$)")
 
 def archive_commands(cluster, node):
     try:
-        said = rows("SELECT setting FROM pg_settings WHERE name = 'archive_command'", f"service=relais host={cluster.nodes[node]} target_session_attrs=any")
+        said = rows(
+            "SELECT setting FROM pg_settings WHERE name = 'archive_command'",
+            f"service=relais host={cluster.nodes[node]} target_session_attrs=any",
+        )
     except OSError:
         return []
     return [line for line in said if line not in ("", "(disabled)")]

@@ -31,7 +31,9 @@ def watch():
         for file, _ in woken.poll(max(left, 0) * 1000):
             said = os.read(file, 4096).decode(errors="replace").split()
             if file == fenced:
-                watcher.dead.update({node: time.monotonic() for node in said if node in cluster.nodes and node != cluster.own})
+                watcher.dead.update(
+                    {node: time.monotonic() for node in said if node in cluster.nodes and node != cluster.own}
+                )
 
 
 class Watcher:
@@ -82,7 +84,8 @@ class Watcher:
     def tell(self, value):
         if value != self.told:
             self.told = value if set_attribute("database-ready", value) else None
-        # Nodes that lose each other for a moment take each other's attributes out of the CIB, and it may stay without (Pacemaker 3.0.0).
+        # Nodes that lose each other for a moment take each other's attributes out of the CIB,
+        # and it may stay without (Pacemaker 3.0.0).
         if time.monotonic() - self.confirmed > 60:
             self.confirmed = time.monotonic()
             if not output("crm_attribute", "--quiet", "--query", "--lifetime", "reboot", "--name", "database-ready"):
@@ -99,7 +102,9 @@ class Watcher:
                     del self.dead[node]
 
     def end_frozen(self):
-        """One that hangs can only be killed, and is there again after some seconds; the others would wait until its lock ends. Patroni hangs with PostgreSQL."""
+        """One that hangs can only be killed, and is there again after some seconds;
+        the others would wait until its lock ends. Patroni hangs with PostgreSQL.
+        """
         if answers(5 if is_busy() else 2):
             note("Patroni does not answer: killed, while PostgreSQL runs on")
             output("systemctl", "kill", "--signal=KILL", "--kill-whom=main", "patroni.service")
@@ -112,7 +117,9 @@ class Watcher:
         self.silent = 0
 
     def step_back(self):
-        """This node's server is dead, and needs some 10 seconds until it accepts writes again. A node that has them all is faster."""
+        """This node's server is dead, and needs some 10 seconds until it accepts writes again.
+        A node that has them all is faster.
+        """
         try:
             if self.cluster.others_complete() and self.cluster.release(self.cluster.own):
                 note("Another node takes over PostgreSQL")
@@ -130,7 +137,7 @@ class Watcher:
             subprocess.Popen([PROGRAM, "hand-over"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
     def leave_full(self):
-        """Reads go on with a full disk, so Patroni sees nothing wrong. Where the others are full too, nothing is won."""
+        """Reads go on with a full disk, so Patroni sees nothing wrong. If the others are full too, nothing is won."""
         if "1" not in [value for node, value in attributes("database-room").items() if node != self.cluster.own]:
             return
         if time.monotonic() - self.handed_over > 90 or not self.handed_over:

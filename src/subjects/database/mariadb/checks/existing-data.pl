@@ -1,12 +1,29 @@
-# Prints what a node has of MariaDB before relais sets it up, a line for each fact, its parts separated by tabs. The last line says that it came to its end.
+# Prints what a node has of MariaDB before relais sets it up, a line for each fact, its parts separated by tabs.
+# The last line says that it came to its end.
 # The functions of node/data-folder.pl and node/log-in.pl stand before it. Changes nothing.
 use strict;
 use warnings;
 
 $| = 1;
-sub tell_fact { my @parts = map { my $part = $_ // ''; $part =~ s/[\t\n]/ /g; $part } @_; print join("\t", @parts), "\n"; return }
-sub lines_of { my @command = @_; open my $out, '-|', 'timeout', '-s', 'KILL', '10', @command or return; my @lines = <$out>; close $out; chomp @lines; return @lines }
-sub has { my ($program) = @_; return grep { -x "$_/$program" } qw(/usr/sbin /usr/bin /usr/local/sbin /usr/local/bin) }
+sub tell_fact {
+    my @parts = map { my $part = $_ // ''; $part =~ s/[\t\n]/ /g; $part } @_;
+    print join("\t", @parts), "\n";
+    return;
+}
+
+sub lines_of {
+    my @command = @_;
+    open my $out, '-|', 'timeout', '-s', 'KILL', '10', @command or return;
+    my @lines = <$out>;
+    close $out;
+    chomp @lines;
+    return @lines;
+}
+
+sub has {
+    my ($program) = @_;
+    return grep { -x "$_/$program" } qw(/usr/sbin /usr/bin /usr/local/sbin /usr/local/bin);
+}
 open STDERR, '>', '/dev/null';
 
 my $ours = '70-relais.cnf';
@@ -18,7 +35,9 @@ tell_fact('elsewhere', $in_use) if defined $in_use && $in_use ne $folder;
 
 my $version = has('mariadbd') ? (lines_of('mariadbd', '--version'))[0] // '' : '';
 ($version) = $version =~ /Ver (\S+)/;
-if (!$version) { ($version) = map { /^\s+Candidate: (?:\d+:)?(\d\S*)/ ? $1 : () } lines_of('apt-cache', 'policy', 'mariadb-server') }
+if (!$version) {
+    ($version) = map { /^\s+Candidate: (?:\d+:)?(\d\S*)/ ? $1 : () } lines_of('apt-cache', 'policy', 'mariadb-server');
+}
 tell_fact('version', $version) if $version;
 tell_fact('mysql', $folder) if -e "$folder/mysql.ibd";
 
@@ -37,8 +56,13 @@ tell_fact('ours') if -e "/etc/mysql/mariadb.conf.d/$ours";
 
 # Options that are read after those of relais, and lose rows or keep Galera from working.
 my %safe = (
-    innodb_flush_log_at_trx_commit => qr/^1$/, innodb_doublewrite => qr/^(?:1|ON|TRUE|fast)$/i, binlog_format => qr/^ROW$/i,
-    innodb_autoinc_lock_mode => qr/^2$/, wsrep_on => qr/^(?:1|ON|TRUE)$/i, wsrep_cluster_address => qr/(?!)/, wsrep_provider => qr/(?!)/,
+    innodb_flush_log_at_trx_commit => qr/^1$/,
+    innodb_doublewrite => qr/^(?:1|ON|TRUE|fast)$/i,
+    binlog_format => qr/^ROW$/i,
+    innodb_autoinc_lock_mode => qr/^2$/,
+    wsrep_on => qr/^(?:1|ON|TRUE)$/i,
+    wsrep_cluster_address => qr/(?!)/,
+    wsrep_provider => qr/(?!)/,
 );
 my @files = grep { (split m{/})[-1] gt $ours } glob '/etc/mysql/mariadb.conf.d/*.cnf';
 for my $file (@files) {
@@ -49,15 +73,19 @@ for my $file (@files) {
         tell_fact('option', $file, $., $name, $value) if $safe{$name} && $value !~ $safe{$name};
     }
 }
+
 # A Galera group that somebody else set up.
-for my $option (-e "/etc/mysql/mariadb.conf.d/$ours" ? () : @options) { tell_fact('member', $1) if $option =~ /^--wsrep[-_]cluster[-_]address=(gcomm:\S+)/ }
+for my $option (-e "/etc/mysql/mariadb.conf.d/$ours" ? () : @options) {
+    tell_fact('member', $1) if $option =~ /^--wsrep[-_]cluster[-_]address=(gcomm:\S+)/;
+}
 
 if (has('cibadmin')) {
     for (lines_of('cibadmin', '--query', '--scope', 'resources')) {
         next if !/<primitive /;
         my ($id) = /\bid="([^"]+)"/;
         my ($type) = /\btype="([^"]+)"/;
-        tell_fact('resource', $id, $type) if ($type // '') =~ /^(?:galera|garbd|mariadb|mysql|mysql-proxy|mysqld)(?:\.service)?$/;
+        tell_fact('resource', $id, $type)
+            if ($type // '') =~ /^(?:galera|garbd|mariadb|mysql|mysql-proxy|mysqld)(?:\.service)?$/;
     }
 }
 
@@ -69,18 +97,29 @@ if (!$is_open) {
     tell_fact('end');
     exit 0;
 }
-sub rows_of { my ($is_done, $rows) = run_sql($_[0], 30); if (!$is_done) { tell_fact('closed', $rows); exit 0 } return split /\n/, $rows }
+
+sub rows_of {
+    my ($is_done, $rows) = run_sql($_[0], 30);
+    if (!$is_done) { tell_fact('closed', $rows); exit 0 }
+    return split /\n/, $rows;
+}
 tell_fact('running');
 tell_fact('replica', (split /\t/)[3]) for grep { /\S/ } rows_of('SHOW ALL SLAVES STATUS');
 # A table has one AUTO_INCREMENT column at most: where there is one, it becomes the key.
 tell_fact('table', split /\t/) for rows_of(<<'SQL');
-SELECT t.table_schema, t.table_name, t.engine, IF(k.constraint_name IS NULL, 'keyless', 'keyed'), IFNULL(c.column_name, '')
+SELECT t.table_schema, t.table_name, t.engine,
+  IF(k.constraint_name IS NULL, 'keyless', 'keyed'), IFNULL(c.column_name, '')
 FROM information_schema.tables t
-LEFT JOIN information_schema.table_constraints k ON k.table_schema = t.table_schema AND k.table_name = t.table_name AND k.constraint_type = 'PRIMARY KEY'
-LEFT JOIN information_schema.columns c ON c.table_schema = t.table_schema AND c.table_name = t.table_name AND c.extra LIKE '%auto_increment%'
-WHERE t.table_type = 'BASE TABLE' AND t.table_schema NOT IN ('mysql', 'sys', 'performance_schema', 'information_schema', 'relais')
+LEFT JOIN information_schema.table_constraints k
+  ON k.table_schema = t.table_schema AND k.table_name = t.table_name AND k.constraint_type = 'PRIMARY KEY'
+LEFT JOIN information_schema.columns c
+  ON c.table_schema = t.table_schema AND c.table_name = t.table_name AND c.extra LIKE '%auto_increment%'
+WHERE t.table_type = 'BASE TABLE'
+  AND t.table_schema NOT IN ('mysql', 'sys', 'performance_schema', 'information_schema', 'relais')
 AND (t.engine <> 'InnoDB' OR k.constraint_name IS NULL) ORDER BY 1, 2
 SQL
 # Galera refuses one that keeps numbers in reserve, as CREATE SEQUENCE makes it.
-tell_fact('sequence', split /\t/) for rows_of("SELECT table_schema, table_name FROM information_schema.tables WHERE table_type = 'SEQUENCE' ORDER BY 1, 2");
+tell_fact('sequence', split /\t/)
+    for rows_of(
+        "SELECT table_schema, table_name FROM information_schema.tables WHERE table_type = 'SEQUENCE' ORDER BY 1, 2");
 tell_fact('end');

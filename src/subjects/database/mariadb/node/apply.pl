@@ -1,7 +1,9 @@
+# ==== apply ====
 # For relais apply, relais recover, and planned work.
 use strict;
 use warnings;
 
+# ---- The commands ----
 sub hand_over {
     my ($to) = @_;
     my ($said, $since) = ('', now());
@@ -14,7 +16,10 @@ sub hand_over {
         print "waits until $whom has all data of the database\n" if !$said++;
         # While it gets a copy it is not ready, and this node says that it gives one.
         $since = now() if (run_sql("SHOW STATUS LIKE 'wsrep_local_state_comment'", 3))[1] =~ /Donor/;
-        if (now() - $since > 120) { print STDERR "$whom does not have all data of the database, and gets none\n"; exit 1 }
+        if (now() - $since > 120) {
+            print STDERR "$whom does not have all data of the database, and gets none\n";
+            exit 1;
+        }
         select undef, undef, undef, 0.5;
     }
 }
@@ -47,10 +52,13 @@ sub join_group {
     refuse_unknown_data(@_);
     my $data = folder_of_server();
     # Settings that came from another machine may name a folder that this one does not have yet.
-    system(qw(install -d -o mysql -g mysql -m 700), $data) == 0 or give_up("The folder $data can't be made") if !-e $data;
+    system(qw(install -d -o mysql -g mysql -m 700), $data) == 0
+        or give_up("The folder $data can't be made")
+        if !-e $data;
     my @own = grep { $_->{bytes} > 0 } databases_in($data);
     if (@own && has_run_alone($data, @own)) {
-        replace_all('MariaDB has run here without the group', '') or give_up("The data in $data can't be kept beside a copy, so nothing was replaced");
+        replace_all('MariaDB has run here without the group', '')
+            or give_up("The data in $data can't be kept beside a copy, so nothing was replaced");
     }
     else {
         # It may run by itself, without the group.
@@ -65,7 +73,8 @@ sub start_again {
     folder_of_server();
     refuse_closed();
     if (state()->{state} !~ /^(ready|full|refusing)$/ && !ready_elsewhere()) {
-        # Nobody takes writes, and this one may wait for a lost node afterwards, too: relais recover is the way out. It would ignore a stop.
+        # Nobody takes writes, and this one may wait for a lost node afterwards, too: relais recover is the way out.
+        # It would ignore a stop.
         print "MariaDB starts again, and waits for other nodes as before\n";
         system qw(systemctl kill --signal=KILL mariadb.service);
         system qw(systemctl --no-block restart mariadb.service);
@@ -81,11 +90,14 @@ sub start_again {
     return;
 }
 
+# ---- The account of relais ----
 # A server that lets relais in no more can't be looked after once it has started again.
 sub refuse_closed {
     my $seen = look();
     return if $seen->{state} ne 'closed';
-    print STDERR "MariaDB does not let relais log in: $seen->{why}\nNothing was changed. Type this on this node, with the password of MariaDB's root:\n", account_statement('-p'), "\n";
+    print STDERR "MariaDB does not let relais log in: $seen->{why}\nNothing was changed. "
+        . "Type this on this node, with the password of MariaDB's root:\n",
+        account_statement('-p'), "\n";
     exit 1;
 }
 
@@ -100,18 +112,26 @@ sub prepare_account {
 
 sub account_statement {
     my ($option) = @_;
-    return "mariadb $option -e \"CREATE USER IF NOT EXISTS mysql\@localhost; ALTER USER mysql\@localhost IDENTIFIED VIA unix_socket ACCOUNT UNLOCK; GRANT ALL ON *.* TO mysql\@localhost WITH GRANT OPTION\"";
+    return "mariadb $option -e \"CREATE USER IF NOT EXISTS mysql\@localhost; ALTER USER mysql\@localhost "
+        . "IDENTIFIED VIA unix_socket ACCOUNT UNLOCK; GRANT ALL ON *.* TO mysql\@localhost WITH GRANT OPTION\"";
 }
 
+# ---- Waiting, and why it fails ----
 # $_[0] seconds without any progress.
 sub await {
     my ($patience) = @_;
     my ($said, $size, $since) = ('', -1, now());
     while ((my $seen = look())->{state} ne 'ready') {
         my $state = $seen->{state};
-        my $now = $state eq 'copying' ? (qx(du -sm '@{[ data_folder() // '/var/lib/mysql' ]}' 2>/dev/null) =~ /^(\d+)/)[0] // 0 : 0;
+        my $now =
+            $state eq 'copying'
+            ? (qx(du -sm '@{[ data_folder() // '/var/lib/mysql' ]}' 2>/dev/null) =~ /^(\d+)/)[0] // 0
+            : 0;
         ($size, $since) = ($now, now()) if $now != $size;
-        my $words = $state eq 'copying' ? sprintf('copies the data: %d MB', $now) : "MariaDB is $state" . (defined $seen->{why} ? ": $seen->{why}" : '');
+        my $words =
+            $state eq 'copying'
+            ? sprintf('copies the data: %d MB', $now)
+            : "MariaDB is $state" . (defined $seen->{why} ? ": $seen->{why}" : '');
         print "$words\n" if $words ne $said;
         $said = $words;
         if ($state =~ /^(?:closed|refusing)$/ && now() - $since > 10) { give_up($words) }
@@ -129,7 +149,8 @@ sub give_up {
     exit 1;
 }
 
-# Small packets arrive and large ones don't: the members see each other, and no data comes. Interfaces of rented networks often promise more than the network carries.
+# Small packets arrive and large ones don't: the members see each other, and no data comes.
+# Interfaces of rented networks often promise more than the network carries.
 sub small_packets {
     my ($members) = (join '', text_lines(configuration())) =~ m{^wsrep_cluster_address=gcomm://(\S+)}m or return '';
     for my $address (map { /^\[(.+)\]/ || /^([\d.]+)/ ? $1 : () } split /,/, $members) {
@@ -137,11 +158,20 @@ sub small_packets {
         my ($device) = $route =~ / dev (\S+)/ or next;
         next if $device eq 'lo';
         my ($mtu) = $route =~ / mtu (\d+)/ ? $1 : first_line("/sys/class/net/$device/mtu") // 1500;
-        my $arrives = sub { my ($bytes) = @_; $bytes -= $address =~ /:/ ? 48 : 28; return system("ping -n -q -M do -c 2 -i 0.3 -W 1 -s $bytes $address >/dev/null 2>&1") == 0 };
+        my $arrives = sub {
+            my ($bytes) = @_;
+            $bytes -= $address =~ /:/ ? 48 : 28;
+            return system("ping -n -q -M do -c 2 -i 0.3 -W 1 -s $bytes $address >/dev/null 2>&1") == 0;
+        };
         next if $arrives->($mtu) || !$arrives->(576);
         my ($low, $high) = (576, $mtu);
-        while ($high - $low > 8) { my $middle = int(($low + $high) / 2); if ($arrives->($middle)) { $low = $middle } else { $high = $middle } }
-        return "Packets of $mtu bytes do not reach $address, and $device promises them; $low bytes do. On each node: ip link set dev $device mtu $low\n";
+        while ($high - $low > 8) {
+            my $middle = int(($low + $high) / 2);
+            if ($arrives->($middle)) { $low = $middle }
+            else { $high = $middle }
+        }
+        return "Packets of $mtu bytes do not reach $address, and $device promises them; "
+            . "$low bytes do. On each node: ip link set dev $device mtu $low\n";
     }
     return '';
 }

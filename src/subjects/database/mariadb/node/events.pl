@@ -1,7 +1,9 @@
+# ==== events ====
 # Events (CREATE EVENT) run beside the service's address alone.
-# Galera copies the events of a server with its data, and then every node would run them. One that is made later is SLAVESIDE_DISABLED on all other nodes, and would run
-# nowhere without the node on which it was made. So the scheduler is on beside the address alone, and the table relais.events says which events are to run there. Its row
-# without a name says that the scheduler is on.
+# Galera copies the events of a server with its data, and then every node would run them. One that is made later
+# is SLAVESIDE_DISABLED on all other nodes, and would run nowhere without the node on which it was made.
+# So the scheduler is on beside the address alone, and the table relais.events says which events are to run there.
+# Its row without a name says that the scheduler is on.
 use strict;
 use warnings;
 
@@ -36,7 +38,8 @@ sub keep_events {
 
 # relais's own line, in 70-relais.cnf, begins with loose.
 sub wants_events {
-    my ($value) = reverse qx(my_print_defaults --mysqld galera 2>/dev/null) =~ /^--event[-_]scheduler(?:=(\S+))?$/mg or return 0;
+    my ($value) = reverse qx(my_print_defaults --mysqld galera 2>/dev/null) =~ /^--event[-_]scheduler(?:=(\S+))?$/mg
+        or return 0;
     return ($value // 'ON') =~ /^(?:ON|1|TRUE)$/i;
 }
 
@@ -44,18 +47,28 @@ sub wants_events {
 sub note_events {
     my ($is_done, $count) = run_sql('SELECT COUNT(*) FROM information_schema.events');
     my ($is_known, $enable) = run_sql(<<'SQL');
-SELECT CONCAT('ALTER DEFINER=`', REPLACE(SUBSTRING_INDEX(definer, '@', 1), '`', '``'), '`@`', REPLACE(SUBSTRING_INDEX(definer, '@', -1), '`', '``'), '` EVENT `',
+SELECT CONCAT('ALTER DEFINER=`', REPLACE(SUBSTRING_INDEX(definer, '@', 1), '`', '``'), '`@`',
+  REPLACE(SUBSTRING_INDEX(definer, '@', -1), '`', '``'), '` EVENT `',
   REPLACE(event_schema, '`', '``'), '`.`', REPLACE(event_name, '`', '``'), '` ENABLE;')
-FROM information_schema.events JOIN relais.events ON BINARY event_schema = BINARY of_database AND BINARY event_name = BINARY name WHERE status = 'SLAVESIDE_DISABLED'
+FROM information_schema.events
+JOIN relais.events ON BINARY event_schema = BINARY of_database AND BINARY event_name = BINARY name
+WHERE status = 'SLAVESIDE_DISABLED'
 SQL
     return if !$is_done || !$is_known && ($count == 0 || $enable !~ /^ERROR 1146 /m);
     if (!$is_known) {
-        run_sql('CREATE TABLE IF NOT EXISTS relais.events (of_database VARCHAR(64), name VARCHAR(64), PRIMARY KEY (of_database, name)) ENGINE=InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin');
+        run_sql('CREATE TABLE IF NOT EXISTS relais.events (of_database VARCHAR(64), name VARCHAR(64), '
+                . 'PRIMARY KEY (of_database, name)) ENGINE=InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin');
     }
     elsif ($enable ne '') { run_sql($enable) }
-    my $on = "SELECT event_schema, event_name FROM information_schema.events WHERE status = 'ENABLED' UNION ALL SELECT '', '' FROM DUAL WHERE @\@global.event_scheduler = 'ON'";
-    my $digest = sub { "SELECT MD5(GROUP_CONCAT(HEX($_[0]), '.', HEX($_[1]) ORDER BY HEX($_[0]), HEX($_[1]))) FROM $_[2]" };
-    my $is_same = $digest->('event_schema', 'event_name', "($on) AS present") . ' UNION ' . $digest->('of_database', 'name', 'relais.events');
+    my $on =
+          "SELECT event_schema, event_name FROM information_schema.events WHERE status = 'ENABLED' "
+        . "UNION ALL SELECT '', '' FROM DUAL WHERE @\@global.event_scheduler = 'ON'";
+    my $digest =
+        sub { "SELECT MD5(GROUP_CONCAT(HEX($_[0]), '.', HEX($_[1]) ORDER BY HEX($_[0]), HEX($_[1]))) FROM $_[2]" };
+    my $is_same =
+          $digest->('event_schema', 'event_name', "($on) AS present")
+        . ' UNION '
+        . $digest->('of_database', 'name', 'relais.events');
     # One line: both are the same.
     return if (run_sql($is_same))[1] =~ /\A.*\n\z/;
     run_sql("START TRANSACTION; DELETE FROM relais.events; INSERT INTO relais.events $on; COMMIT");
@@ -64,7 +77,11 @@ SQL
 
 # One that was made or turned on here, beside no address, is to run there.
 sub offer_events {
-    run_sql("INSERT INTO relais.events SELECT event_schema, event_name FROM information_schema.events WHERE status = 'ENABLED'
-        AND NOT EXISTS (SELECT 1 FROM relais.events WHERE BINARY of_database = BINARY event_schema AND BINARY name = BINARY event_name)");
+    run_sql(
+        "INSERT INTO relais.events SELECT event_schema, event_name FROM information_schema.events
+        WHERE status = 'ENABLED' AND NOT EXISTS
+            (SELECT 1 FROM relais.events WHERE BINARY of_database = BINARY event_schema
+            AND BINARY name = BINARY event_name)"
+    );
     return;
 }

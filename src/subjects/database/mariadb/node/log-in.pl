@@ -1,9 +1,11 @@
+# ==== log-in ====
 # How relais logs in to MariaDB on its own machine. The program "database" and checks have it from here.
 use strict;
 use warnings;
 use IPC::Open3;
 
-# Debian's own account mysql@localhost first, which full copies need as well: no password for root@localhost ends it. Then root, on a server that lacks that account.
+# Debian's own account mysql@localhost first, which full copies need as well: no password for root@localhost ends it.
+# Then root, on a server that lacks that account.
 sub accounts {
     return (
         [qw(setpriv --reuid=mysql --regid=mysql --clear-groups mariadb --no-defaults --user=mysql)],
@@ -11,15 +13,18 @@ sub accounts {
     );
 }
 
-# The server's own words when it refused something, with their number; undefined for an error of the client, such as 2002: nobody listens.
+# The server's own words when it refused something, with their number; undefined for an error of the client,
+# such as 2002: nobody listens.
 sub refusal_in { my ($text) = @_; return $text =~ /^ERROR ((?!2\d{3} )\d{4,} \(\w+\).*)/m ? $1 : undef }
 
-# Runs statements by the first account that gets in. Returns whether all of them were carried out, and the rows, or what the server said.
+# Runs statements by the first account that gets in.
+# Returns whether all of them were carried out, and the rows, or what the server said.
 sub run_sql {
     my ($text, $seconds) = @_;
     my ($is_done, $said) = (0, '');
     for my $account (accounts()) {
-        my $pid = open3(my $in, my $out, undef, 'timeout', '-s', 'KILL', $seconds // 10, @$account, qw(--batch --skip-column-names --default-character-set=utf8mb4));
+        my $pid = open3(my $in, my $out, undef, 'timeout', '-s', 'KILL', $seconds // 10,
+            @$account, qw(--batch --skip-column-names --default-character-set=utf8mb4));
         { local $SIG{PIPE} = 'IGNORE'; print $in $text; close $in }
         $said = join '', <$out>;
         waitpid $pid, 0;
@@ -29,5 +34,6 @@ sub run_sql {
     return ($is_done, $said);
 }
 
-# 1045 and 1698: a wrong account; 1524: its way to log in is switched off; 4151: it is locked; 1862 and 1820: its password has expired.
+# 1045 and 1698: a wrong account; 1524: its way to log in is switched off; 4151: it is locked; 1862 and 1820:
+# its password has expired.
 sub is_locked_out { my ($said) = @_; return (refusal_in($said // '') // '') =~ /^(?:1045|1698|1524|4151|1862|1820) / }

@@ -1,11 +1,16 @@
+# ==== own-data ====
 # Data that only this node may have: a full copy of another node's data would delete them.
 use strict;
 use warnings;
 
-# Hard links cost no room, and keep what a full copy deletes. They can't leave a disk: where the data have one of their own, the links are on it, in a folder that
-# Galera's script leaves alone by its name (cpat in wsrep_sst_mariabackup: .*\.sst$).
+# Hard links cost no room, and keep what a full copy deletes.
+# They can't leave a disk: where the data have one of their own, the links are on it,
+# in a folder that Galera's script leaves alone by its name (cpat in wsrep_sst_mariabackup: .*\.sst$).
 sub is_own_disk { my ($data) = @_; return ((stat $data)[0] // 0) != ((stat "$data/..")[0] // 0) }
-sub copy_folder { my ($data) = @_; return is_own_disk($data) ? "$data/relais-kept.sst/mysql.relais-before" : "$data.relais-before" }
+sub copy_folder {
+    my ($data) = @_;
+    return is_own_disk($data) ? "$data/relais-kept.sst/mysql.relais-before" : "$data.relais-before";
+}
 
 # ---- Before each start. ----
 sub keep {
@@ -41,7 +46,8 @@ sub hard_link {
     my $making = "$copy.new";
     system 'rm', '-rf', $making;
     my $is_made = system('mkdir', '-p', '-m', '700', $making) == 0
-        && system('find', $data, qw(-mindepth 1 -maxdepth 1 ! -name relais-kept.sst -exec cp -al -t), $making, '{}', '+') == 0
+        && system('find', $data, qw(-mindepth 1 -maxdepth 1 ! -name relais-kept.sst -exec cp -al -t), $making, '{}',
+            '+') == 0
         && write_file("$making/relais-history", ($history || 'none') . "\n")
         && rename $making, $copy;
     # MariaDB's own user has to get there when it is looked into: see missing.pl.
@@ -53,15 +59,17 @@ sub hard_link {
 # InnoDB's own files on another disk: Galera's script empties these folders as well.
 sub outside_of {
     my ($data) = @_;
-    for my $folder (qx(my_print_defaults --mysqld galera 2>/dev/null) =~ /^--innodb[-_](?:data[-_]home[-_]dir|log[-_]group[-_]home[-_]dir|undo[-_]directory)=(.+?)\/*$/mg) {
+    for my $folder (qx(my_print_defaults --mysqld galera 2>/dev/null) =~
+        /^--innodb[-_](?:data[-_]home[-_]dir|log[-_]group[-_]home[-_]dir|undo[-_]directory)=(.+?)\/*$/mg)
+    {
         my $real = Cwd::abs_path($folder =~ m{^/} ? $folder : "$data/$folder") // next;
         return "InnoDB has files in $folder, which can't be kept beside a copy" if $real ne $data;
     }
     return;
 }
 
-# A node that reaches the arbiter, and not the other node, would break their group up: Galera wants each member to reach all others. So it starts once this node
-# is among the majority. One that begins a new group asks nobody.
+# A node that reaches the arbiter, and not the other node, would break their group up: Galera wants each member to reach
+# all others. So it starts once this node is among the majority. One that begins a new group asks nobody.
 sub await_majority {
     return if $ENV{_WSREP_NEW_CLUSTER};
     my $said = 0;
@@ -75,7 +83,8 @@ sub await_majority {
 # Without Corosync nobody knows, unless it is about to start.
 sub has_majority {
     return $1 eq 'Yes' if qx(corosync-quorumtool -s 2>/dev/null) =~ /^Quorate:\s+(\w+)/m;
-    return qx(systemctl show --property=Job,ActiveState corosync.service 2>/dev/null) !~ /^(Job=[1-9]|ActiveState=activating)/m;
+    return qx(systemctl show --property=Job,ActiveState corosync.service 2>/dev/null) !~
+        /^(Job=[1-9]|ActiveState=activating)/m;
 }
 
 # ---- Once the group is known. ----
@@ -90,7 +99,8 @@ sub release {
     return;
 }
 
-# Deletes the links where the group $history has these data, too, or where they are still the ones in use; else they stay for good.
+# Deletes the links where the group $history has these data, too, or where they are still the ones in use;
+# else they stay for good.
 sub settle {
     my ($data, $copy, $history) = @_;
     my $is_needless = (first_line("$copy/relais-history") // 'none') eq $history || is_in_use($data, $copy);
@@ -111,7 +121,8 @@ sub group_in_journal {
     return if !-e copy_folder($data);
     # Only this start counts: an earlier one may have met the group that has only this node's data.
     my $start = readlink('/run/systemd/units/invocation:mariadb.service') // return;
-    my ($group) = reverse map { /Group state: ([\da-f-]{36})/ } qx(journalctl --quiet --output=cat _SYSTEMD_INVOCATION_ID=$start 2>/dev/null);
+    my ($group) = reverse map { /Group state: ([\da-f-]{36})/ }
+        qx(journalctl --quiet --output=cat _SYSTEMD_INVOCATION_ID=$start 2>/dev/null);
     return $group;
 }
 
@@ -124,8 +135,11 @@ sub refuse_unknown_data {
     return if !@own || is_half_copied($data);
     my $history = history_of($data);
     return if $history ne '' && $known{$history};
-    my $list = join ', ', map { sprintf '%s (%d MB, last changed %s)', $_->{name}, $_->{bytes} / 1e6 + 1, scalar localtime $_->{changed} } @own;
-    print STDERR "MariaDB on this node has databases that the other nodes do not have: $list. They are in $data, and a copy would replace them. Nothing was changed.\n",
+    my $list = join ', ',
+        map { sprintf '%s (%d MB, last changed %s)', $_->{name}, $_->{bytes} / 1e6 + 1, scalar localtime $_->{changed} }
+        @own;
+    print STDERR "MariaDB on this node has databases that the other nodes do not have: $list. "
+        . "They are in $data, and a copy would replace them. Nothing was changed.\n",
         "relais check says what to do.\n";
     exit 1;
 }
@@ -134,9 +148,13 @@ sub refuse_unknown_data {
 sub folder_of_server {
     my $data = data_folder();
     my $in_use = folder_in_use();
-    if (!defined $data) { print STDERR "The settings of MariaDB can't be read: my_print_defaults --mysqld\nNothing was changed.\n"; exit 1 }
+    if (!defined $data) {
+        print STDERR "The settings of MariaDB can't be read: my_print_defaults --mysqld\nNothing was changed.\n";
+        exit 1;
+    }
     return $data if !defined $in_use || $in_use eq $data;
-    print STDERR "MariaDB runs with the data in $in_use, and its settings name $data: after a start its databases would not be there. Nothing was changed.\n",
+    print STDERR "MariaDB runs with the data in $in_use, and its settings name $data: "
+        . "after a start its databases would not be there. Nothing was changed.\n",
         "Correct datadir in the files below /etc/mysql: grep -rn datadir /etc/mysql\n";
     exit 1;
 }
@@ -147,14 +165,17 @@ sub damage {
     return if unit('NRestarts') < 3;
     my @said = qx(journalctl --quiet --unit=mariadb.service --output=cat --since=-3min 2>/dev/null);
     return if grep { /Can't lock|Permission denied|No space left|err(?:no|code): (?:13|28)\b/i } @said;
-    my ($line) = grep { /Aria recovery failed|Aria engine: log initialization failed|Aria engine.*(?:corrupt|damaged)|InnoDB:.*corrupt/i } @said;
+    my ($line) = grep {
+        /Aria recovery failed|Aria engine: log initialization failed|Aria engine.*(?:corrupt|damaged)|InnoDB:.*corrupt/i
+    } @said;
     return if !defined $line;
     chomp $line;
     return $line =~ s/^\S+ +\S+ +\d+ //r;
 }
 
-# Has it get everything from the other nodes: by the position that is in its tables, Galera would send it only what it "missed". Its own data are kept first, as before any
-# full copy. $_[1] the group that has them, too; '' where nobody has.
+# Has it get everything from the other nodes: by the position that is in its tables,
+# Galera would send it only what it "missed". Its own data are kept first, as before any full copy.
+# $_[1] the group that has them, too; '' where nobody has.
 sub replace_all {
     my ($why, $history) = @_;
     my $data = data_folder() // return 0;
@@ -162,7 +183,8 @@ sub replace_all {
     return 0 if defined outside_of($data);
     note("$why: it gets all data from the other nodes");
     system qw(systemctl stop mariadb.service);
-    my $is_kept = -e $copy && is_half_copied($data) || (!-e $copy || settle($data, $copy, history_of($data))) && hard_link($data, $copy, $history);
+    my $is_kept = -e $copy && is_half_copied($data)
+        || (!-e $copy || settle($data, $copy, history_of($data))) && hard_link($data, $copy, $history);
     return 0 if !$is_kept;
     system 'find', $data, qw(-mindepth 1 -maxdepth 1 ! -name relais-kept.sst -exec rm -rf {} +);
     system qw(systemctl start --no-block mariadb.service);

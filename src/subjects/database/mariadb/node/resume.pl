@@ -1,16 +1,28 @@
-# When no node accepts writes and all are here. Galera goes on by its own notes (gvwstate.dat) when all members of the last group are back. Where those do not match, as
-# after all were stopped in order, it waits for ever. When every node is here and waits, the one with the newest data begins again. The others hold still first, so that
-# there is never a second group.
+# ==== resume ====
+# When no node accepts writes and all are here.
+# Galera goes on by its own notes (gvwstate.dat) when all members of the last group are back.
+# Where those do not match, as after all were stopped in order, it waits for ever. When every node is here and waits,
+# the one with the newest data begins again. The others hold still first, so that there is never a second group.
 use strict;
 use warnings;
 
 my $positions_at = 0;
-my ($held, $held_at);                           # its position, where it holds still for another node
-my $others_held_at;                             # since when all others hold still for this one
+my ($held, $held_at);    # its position, where it holds still for another node
+my $others_held_at;      # since when all others hold still for this one
 
 sub is_holding { return defined $held }
-sub resume_at_times { my ($seen) = @_; return if now() - $positions_at < 3; $positions_at = now(); return resume($seen) }
-sub forget_position { return if !$positions_at; ($positions_at, $others_held_at) = (0) if set_attribute('database-position', ''); return }
+sub resume_at_times {
+    my ($seen) = @_;
+    return if now() - $positions_at < 3;
+    $positions_at = now();
+    return resume($seen);
+}
+
+sub forget_position {
+    return if !$positions_at;
+    ($positions_at, $others_held_at) = (0) if set_attribute('database-position', '');
+    return;
+}
 
 sub resume {
     my ($seen) = @_;
@@ -42,8 +54,8 @@ sub resume {
     $others_held_at //= now();
     return if now() - $others_held_at < 4;
     end_waiting('All nodes wait: this one has the newest data, and goes on') or return;
-    # The arbiter does not listen to a member that starts again before it has noticed its end (handle_foreign in evs_proto.cpp). If the member begins a group
-    # meanwhile, the two break it up again and again.
+    # The arbiter does not listen to a member that starts again before it has noticed its end (handle_foreign in
+    # evs_proto.cpp). If the member begins a group meanwhile, the two break it up again and again.
     sleep until_noticed();
     my $data = data_folder() // return;
     unlink "$data/gvwstate.dat";
@@ -52,7 +64,8 @@ sub resume {
     return;
 }
 
-# One that waits ignores a stop. Looks once more, at the last moment: a server that answers otherwise by now is not ended.
+# One that waits ignores a stop.
+# Looks once more, at the last moment: a server that answers otherwise by now is not ended.
 sub end_waiting {
     my ($why) = @_;
     my $seen = look();
@@ -75,7 +88,8 @@ sub release_hold {
     return;
 }
 
-# A server that answers may have written for days since its start. Before that, it has what galera_recovery found in the tables.
+# A server that answers may have written for days since its start.
+# Before that, it has what galera_recovery found in the tables.
 sub position_of {
     my ($seen) = @_;
     my $data = data_folder() // return '';

@@ -1,3 +1,4 @@
+# ==== server ====
 # Asks MariaDB how it is. One client asks again and again: a new connection costs more, and may find no place.
 use strict;
 use warnings;
@@ -5,28 +6,36 @@ use IPC::Open3;
 
 my ($client, $in, $out);
 
-# Returns its variables; none where nobody listens; `is_silent` where no answer comes in time; `refused` with its own words where it lets nobody in.
+# Returns its variables; none where nobody listens; `is_silent` where no answer comes in time;
+# `refused` with its own words where it lets nobody in.
 sub ask {
     my $said = $client ? ask_client() : undef;
     # A connection that somebody ended says nothing of the server.
     return $said if $said && !defined $said->{refused};
     for my $account (accounts()) {
         ($in, $out) = (undef, undef);
-        $client = eval { open3($in, $out, undef, @$account, qw(--no-auto-rehash --batch --skip-column-names --unbuffered)) } or return { refused => "$@" };
+        $client =
+            eval { open3($in, $out, undef, @$account, qw(--no-auto-rehash --batch --skip-column-names --unbuffered)) }
+            or return { refused => "$@" };
         $said = ask_client();
         return $said // {} if !is_locked_out('ERROR ' . ($said ? $said->{refused} // '' : ''));
     }
     return $said;
 }
 
-# Undefined where the connection ended without a word of the server. One that gets no work done at all hangs; where it does, and the machine is busy, it gets longer.
+# Undefined where the connection ended without a word of the server.
+# One that gets no work done at all hangs; where it does, and the machine is busy, it gets longer.
 sub ask_client {
     my ($began, $worked) = (now(), worked());
     local $SIG{PIPE} = 'IGNORE';
-    my $status = join ',', map { "'$_'" } qw(Threads_connected), map { "wsrep_$_" } qw(ready connected cluster_status cluster_size cluster_state_uuid last_committed local_state_comment);
+    my $status = join ',', map { "'$_'" } qw(Threads_connected),
+        map { "wsrep_$_" }
+        qw(ready connected cluster_status cluster_size cluster_state_uuid last_committed local_state_comment);
     my $settings = join ',', map { "'$_'" } qw(read_only max_connections wsrep_on event_scheduler);
     # SHOW is answered without a majority, too. The last line ends the answer.
-    my $is_sent = syswrite $in, "SHOW GLOBAL STATUS WHERE Variable_name IN ($status);\nSHOW GLOBAL VARIABLES WHERE Variable_name IN ($settings);\nSHOW GLOBAL STATUS LIKE 'Uptime';\n";
+    my $is_sent = syswrite $in,
+        "SHOW GLOBAL STATUS WHERE Variable_name IN ($status);\n"
+        . "SHOW GLOBAL VARIABLES WHERE Variable_name IN ($settings);\nSHOW GLOBAL STATUS LIKE 'Uptime';\n";
     my $text = '';
     while ($text !~ /^Uptime\t\d+\n/m) {
         my $waiting = '';
@@ -41,7 +50,8 @@ sub ask_client {
     }
     return { $text =~ /^(?:wsrep_)?(\w+)\t(.*)$/mg } if $text =~ /^Uptime\t\d+\n/m;
     hang_up();
-    # 2002 and the like: nobody listens. All else is an answer, or a client that can't ask: neither says that there is no server.
+    # 2002 and the like: nobody listens.
+    # All else is an answer, or a client that can't ask: neither says that there is no server.
     return if $text !~ /\S/ || $text =~ /^ERROR 2\d{3} /m;
     chomp $text;
     return { refused => refusal_in($text) // $text };
@@ -68,22 +78,31 @@ sub hang_up {
 sub look {
     my $said = ask();
     return { state => 'silent' } if $said->{is_silent};
-    return { state => $said->{refused} =~ /^1040 / ? 'refusing' : 'closed', why => $said->{refused} } if defined $said->{refused};
+    return { state => $said->{refused} =~ /^1040 / ? 'refusing' : 'closed', why => $said->{refused} }
+        if defined $said->{refused};
     if (!%$said) {
         # It is not started at all, since a copy would delete what can't be kept: see keep().
         my $why = first_line(run_file('.refused'));
         return defined $why ? { state => 'stopped', why => $why } : { state => without_answer() };
     }
-    my %seen = (members => $said->{cluster_size} // 0, history => $said->{cluster_state_uuid} // '', position => $said->{last_committed} // -1, scheduler => $said->{event_scheduler} // '');
+    my %seen = (
+        members => $said->{cluster_size} // 0,
+        history => $said->{cluster_state_uuid} // '',
+        position => $said->{last_committed} // -1,
+        scheduler => $said->{event_scheduler} // ''
+    );
     my $is_member = ($said->{ready} // '') eq 'ON' && ($said->{cluster_status} // '') eq 'Primary';
     my $comment = $said->{local_state_comment} // '';
     my $why = $is_member ? refusal($said) : undef;
     return { %seen, state => 'refusing', why => $why } if defined $why;
-    my $state = $is_member ? (has_room() ? 'ready' : 'full')
+    my $state =
+          $is_member ? (has_room() ? 'ready' : 'full')
         : !is_started_as_member() ? 'outside'
         : $comment =~ /Inconsistent/ || ($said->{connected} // '') eq 'OFF' ? 'dropped'
-        # While it gets what it missed, it says non-Primary, too (log_state_change in wsrep_server_service.cc). Galera says which one it is.
-        : ($said->{cluster_status} // '') eq 'Primary' || $comment =~ /^(Join|Synced|Donor)/ && $comment !~ /failed/ ? 'joining'
+        # While it gets what it missed, it says non-Primary, too (log_state_change in wsrep_server_service.cc).
+        # Galera says which one it is.
+        : ($said->{cluster_status} // '') eq 'Primary'
+        || $comment =~ /^(Join|Synced|Donor)/ && $comment !~ /failed/ ? 'joining'
         : 'waiting';
     return { %seen, state => $state };
 }
@@ -105,9 +124,13 @@ sub without_answer {
     return (free_mb() // 100) < 12 ? 'full' : 'joining';
 }
 
-sub is_copying { return -d (data_folder() // '') . '/.sst' || grep { (first_line($_) // '') =~ /wsrep_sst_/ } glob '/proc/[0-9]*/cmdline' }
+sub is_copying {
+    return -d (data_folder() // '') . '/.sst'
+        || grep { (first_line($_) // '') =~ /wsrep_sst_/ } glob '/proc/[0-9]*/cmdline';
+}
 
-# MariaDB calls itself ready while its disk is full, and refuses every row. A little more room is wanted before it is used again.
+# MariaDB calls itself ready while its disk is full, and refuses every row.
+# A little more room is wanted before it is used again.
 my $is_full = 0;
 sub has_room {
     my $free = free_mb() // return 1;
@@ -115,15 +138,27 @@ sub has_room {
     return !$is_full;
 }
 
-sub free_mb { my $data = data_folder() // return; return (qx(df --output=avail --block-size=1M '$data' 2>/dev/null) =~ /(\d+)\s*$/)[0] }
+sub free_mb {
+    my $data = data_folder() // return;
+    return (qx(df --output=avail --block-size=1M '$data' 2>/dev/null) =~ /(\d+)\s*$/)[0];
+}
 
 # ---- With what it was started. ----
 # A plan compares it. Without relais's configuration it starts outside of the group.
 sub note_start {
     my ($keys) = map { m{^tkey=(.+)/node\.key$} } text_lines(configuration()) or return unlink run_file('.started');
     require Digest::SHA;
-    my $digest = sub { Digest::SHA::sha256_hex(join '', map { text_lines($_) } @_) };
-    return write_file(run_file('.started'), join(' ', $digest->(configuration()), $digest->("$keys/node.key", "$keys/node.pem"), $ENV{INVOCATION_ID} // '') . "\n");
+    my $digest = sub {
+        Digest::SHA::sha256_hex(join '', map { text_lines($_) } @_);
+    };
+    return write_file(
+        run_file('.started'),
+        join(' ',
+            $digest->(configuration()),
+            $digest->("$keys/node.key", "$keys/node.pem"),
+            $ENV{INVOCATION_ID} // '')
+            . "\n"
+    );
 }
 
 # Whether the server that runs now was started with relais's configuration.
@@ -132,7 +167,8 @@ sub is_started_as_member {
     return ($start // '') eq (readlink('/run/systemd/units/invocation:mariadb.service') // 'none');
 }
 
-# Ends a server that can't be stopped; systemd starts it again. One that stops in order is left alone: it writes its pages for as long as it needs.
+# Ends a server that can't be stopped; systemd starts it again.
+# One that stops in order is left alone: it writes its pages for as long as it needs.
 sub kill_server {
     my ($why) = @_;
     return 0 if is_leaving() || unit('ActiveState') eq 'deactivating';

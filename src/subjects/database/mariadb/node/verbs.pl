@@ -1,3 +1,4 @@
+# ==== verbs ====
 # The last part: what comes before it is there by now.
 use strict;
 use warnings;
@@ -10,7 +11,11 @@ my %verbs = (
     leave => \&leave,
     stopped => sub { unlink run_file('.leaving'); set_attribute('database-ready', 0) },
     kept => \&print_missing,
-    sql => sub { my ($is_done, $said) = run_sql($_[0], 600); print { $is_done ? *STDOUT : *STDERR } $said; exit !$is_done },
+    sql => sub {
+        my ($is_done, $said) = run_sql($_[0], 600);
+        print { $is_done ? *STDOUT : *STDERR } $said;
+        exit !$is_done;
+    },
     'hand-over' => \&hand_over,
     pause => sub { },
     resume => sub { },

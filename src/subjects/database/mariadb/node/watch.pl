@@ -1,28 +1,34 @@
-# Looks every second for as long as it runs, tells the cluster where entries are accepted, and helps a server that does not find back by itself.
+# ==== watch ====
+# Looks every second for as long as it runs, tells the cluster where entries are accepted,
+# and helps a server that does not find back by itself.
 use strict;
 use warnings;
 
-my $memory = '/var/lib/relais/database';        # when this node was a member last, through a reboot
+my $memory = '/var/lib/relais/database';    # when this node was a member last, through a reboot
 my ($restarted_at, $renewed_at) = (-1000, -10000);
-my $elsewhere_at;                               # since when another node takes writes, while this one waits
+my $elsewhere_at;                           # since when another node takes writes, while this one waits
 
 sub watch {
     my ($last, $since, $confirmed_at, $told, $told_history) = ('', time, 0, '', '');
     my $program_at = (stat $0)[9];
     my $member_at = first_line($memory) // 0;
     my ($refuses_since, $copies_alone_since);
-    my $ready_start = '';                       # the start of the server that took writes when relais last could see that
+    # The start of the server that took writes when relais last could see that.
+    my $ready_start = '';
     # This program was started again while MariaDB held still for another node.
     release_hold() if -e run_file('.held');
     while (((stat $0)[9] // 0) == $program_at) {
         my $began = now();
         my $seen = look();
-        if ($seen->{state} eq 'ready' && defined(my $why = refused_rows())) { $seen = { %$seen, state => 'refusing', why => $why } }
+        if ($seen->{state} eq 'ready' && defined(my $why = refused_rows())) {
+            $seen = { %$seen, state => 'refusing', why => $why };
+        }
         # For a moment there may be no place for a further connection.
         if ($seen->{state} ne 'refusing') { undef $refuses_since }
         elsif (now() - ($refuses_since //= now()) < 3 && $last eq 'ready') { $seen->{state} = 'ready' }
         my $state = is_holding() ? 'waiting' : $seen->{state};
-        # The copy of a node that died: its server waits for as long as that one does, and both have to find each other again.
+        # The copy of a node that died: its server waits for as long as that one does,
+        # and both have to find each other again.
         if ($state ne 'copying' || ready_elsewhere()) { undef $copies_alone_since }
         elsif (now() - ($copies_alone_since //= now()) > 60) { $state = 'waiting' }
         # MariaDB itself may need half a minute to say that it has no majority: it ends, and is started again.
@@ -35,19 +41,37 @@ sub watch {
             # It counts as waiting since it left the group.
             $since = time if !($last =~ /^(joining|waiting|damaged)$/ && $state =~ /^(joining|waiting|damaged)$/);
             # `relais why` reads the first of these: see src/work/journal-events.ts.
-            note($last eq 'ready' ? "mariadb.service: $state; writes go to another node" : "MariaDB is $state here") if $last ne '';
+            note($last eq 'ready' ? "mariadb.service: $state; writes go to another node" : "MariaDB is $state here")
+                if $last ne '';
             $last = $state;
         }
-        if ($seen->{members} && $state =~ /^(ready|full)$/ && time - $member_at > 30) { write_file($memory, time . "\n"); $member_at = time }
-        write_file(run_file('.json'), json({ %$seen, engine => 'mariadb', state => $state, since => $since, member => $member_at + 0, arrived => arrived() }));
+        if ($seen->{members} && $state =~ /^(ready|full)$/ && time - $member_at > 30) {
+            write_file($memory, time . "\n");
+            $member_at = time;
+        }
+        write_file(
+            run_file('.json'),
+            json({
+                %$seen,
+                engine => 'mariadb',
+                state => $state,
+                since => $since,
+                member => $member_at + 0,
+                arrived => arrived()
+            })
+        );
         my $start = readlink('/run/systemd/units/invocation:mariadb.service') // '';
         $ready_start = $start if $state eq 'ready';
-        # A server that lets relais in no more goes on as it was: its visitors have accounts of their own. Nor is there a better one while the rows of all nodes wait.
+        # A server that lets relais in no more goes on as it was: its visitors have accounts of their own.
+        # Nor is there a better one while the rows of all nodes wait.
         my $is_as_before = $state eq 'closed' || ($seen->{why} // '') eq 'stalled';
         my $value = ($state eq 'ready' || $is_as_before && $ready_start eq $start) && !is_leaving() ? 1 : 0;
         if ($value ne $told) { $told = set_attribute('database-ready', $value) ? $value : '' }
-        if ($state eq 'ready' && ($seen->{history} // $told_history) ne $told_history) { $told_history = $seen->{history} if set_attribute('database-history', $seen->{history}) }
-        # Nodes that lose each other for a moment take each other's attributes out of the CIB, and it may stay without (Pacemaker 3.0.0).
+        if ($state eq 'ready' && ($seen->{history} // $told_history) ne $told_history) {
+            $told_history = $seen->{history} if set_attribute('database-history', $seen->{history});
+        }
+        # Nodes that lose each other for a moment take each other's attributes out of the CIB,
+        # and it may stay without (Pacemaker 3.0.0).
         # A Pacemaker that was started again has none at all.
         if (now() - $confirmed_at > 60) { $confirmed_at = now(); confirm() or ($told, $told_history) = ('', '') }
         # A server that somebody runs without the group is left alone.
@@ -80,16 +104,18 @@ sub help {
     }
     elsif ($state eq 'damaged' && ready_elsewhere() && now() - $renewed_at > 3600) {
         $renewed_at = now();
-        replace_all('The data of MariaDB are damaged here', history_of(data_folder() // '')) or system qw(systemctl start --no-block mariadb.service);
+        replace_all('The data of MariaDB are damaged here', history_of(data_folder() // ''))
+            or system qw(systemctl start --no-block mariadb.service);
     }
     elsif (is_holding()) { resume($seen) }
     elsif ($state eq 'waiting') {
         if (remembers_too_much($seen)) {
-            kill_server('MariaDB waits for a node that may have newer data: started again, so that it does not take its own for the newest');
+            kill_server('MariaDB waits for a node that may have newer data: '
+                    . 'started again, so that it does not take its own for the newest');
         }
         elsif ($seen->{members} && defined $elsewhere_at && now() - $elsewhere_at > 15) {
-            # It found the arbiter, and both missed the node that goes on. When a cable is back, the group needs some seconds to take it in, and a member that ends
-            # meanwhile would break it up.
+            # It found the arbiter, and both missed the node that goes on. When a cable is back,
+            # the group needs some seconds to take it in, and a member that ends meanwhile would break it up.
             kill_server('MariaDB waits, while another node takes writes: started again');
         }
         elsif ($seconds > (is_busy() ? 30 : 20)) { resume_at_times($seen) }
@@ -100,9 +126,10 @@ sub help {
     return;
 }
 
-# A server that lost the others, and finds some of them again, remembers the last group that it was in. When the node comes back that went on without it, Galera
-# takes the oldest memory for the state of all, since that node remembers nothing, and its rows are given up (state_quorum_remerge in gcs_state_msg.cpp). Started
-# again, every node has its position alone, and the newest wins. One that is alone goes on answering reads.
+# A server that lost the others, and finds some of them again, remembers the last group that it was in.
+# When the node comes back that went on without it, Galera takes the oldest memory for the state of all,
+# since that node remembers nothing, and its rows are given up (state_quorum_remerge in gcs_state_msg.cpp).
+# Started again, every node has its position alone, and the newest wins. One that is alone goes on answering reads.
 sub remembers_too_much {
     my ($seen) = @_;
     return if ($seen->{members} // 0) < 2;
@@ -113,7 +140,8 @@ sub remembers_too_much {
 }
 
 # ---- Before and after a stop. ----
-# Runs at every stop: an update of the package, a reboot, an admin. It does not wait where no other node could take over.
+# Runs at every stop: an update of the package, a reboot, an admin.
+# It does not wait where no other node could take over.
 sub leave {
     write_file(run_file('.leaving'), '');
     set_attribute('database-ready', 0);
@@ -124,7 +152,8 @@ sub leave {
     # When all machines are shut down at once, the other nodes say so within a moment.
     $until = now() + ($is_shutdown ? 2 : 0);
     while (others_stay()) { return if now() >= $until; select undef, undef, undef, 0.2 }
-    # The last one that leaves in order takes its group along: nobody could begin it again. One that is killed finds the arbiter's vote again.
+    # The last one that leaves in order takes its group along: nobody could begin it again.
+    # One that is killed finds the arbiter's vote again.
     note('No other node has this data now: MariaDB is killed, so that it can go on alone');
     run_sql('FLUSH LOCAL TABLES', 5);
     system qw(systemctl kill --signal=KILL mariadb.service);
