@@ -43,8 +43,8 @@ const addLogins = async (config: ClusterConfig, { labs }: ActionEnvironment): Pr
 
 /** A missing address is a fault, unless a lab of this file provides it. */
 const readForLab = async (source: string, file: string, context: ActionEnvironment): Promise<ReadConfig> => {
-  const read = readConfig(source, file);
+  const read = readConfig(source, file, undefined, context.cwd);
   if (read.config !== undefined || file === '-') return read;
   const given = await context.labs?.addressesFor(path.resolve(context.cwd, file));
-  return given === undefined ? read : readConfig(source, file, given);
+  return given === undefined ? read : readConfig(source, file, given, context.cwd);
 };

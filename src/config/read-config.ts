@@ -1,5 +1,6 @@
 /** Reads relais.yaml. Returns a ClusterConfig, or all faults with their places. */
 
+import path from 'node:path';
 import * as z from 'zod';
 import { type Diagnostic, inOrder, isFault, note, warning } from '../diagnostic/diagnostic.ts';
 import { readSections, type SectionsValue, sectionShape } from '../pacemaker/read-sections.ts';
@@ -26,15 +27,16 @@ export interface ReadConfig {
  * @param text the file's content.
  * @param file its path as the user gave it, `-` for standard input. Folders in the file are relative to it.
  * @param given addresses for nodes and services without one, as in a file for a lab.
+ * @param cwd the folder that `file` is relative to; default: that of the process.
  */
-export const readConfig = (text: string, file: string, given?: GivenAddresses): ReadConfig => {
-  const { diagnostics, ...read } = readWhole(text, file, given);
+export const readConfig = (text: string, file: string, given?: GivenAddresses, cwd = '.'): ReadConfig => {
+  const { diagnostics, ...read } = readWhole(text, file, given, cwd);
   const explained = inOrder(withTypingFaults(text, file, diagnostics));
   if (read.config === undefined || !explained.some(isFault)) return { ...read, diagnostics: explained };
   return { faulty: read.config, diagnostics: explained };
 };
 
-const readWhole = (text: string, file: string, given: GivenAddresses | undefined): ReadConfig => {
+const readWhole = (text: string, file: string, given: GivenAddresses | undefined, cwd: string): ReadConfig => {
   const written = readYaml(text, file);
   if (written.value === undefined) return { diagnostics: inOrder(written.diagnostics) };
   const yaml = given === undefined ? written : { ...written, value: withGiven(written.value, given) };
@@ -50,7 +52,8 @@ const readWhole = (text: string, file: string, given: GivenAddresses | undefined
     ...(pacemaker === undefined ? [] : configurationRules.flatMap((rule) => rule(pacemaker, draft, yaml))),
   ]);
   if (content === undefined || pacemaker === undefined) return { diagnostics: abridged(found) };
-  const config = makeConfig(content, pacemaker, yaml, file);
+  // Paths in the file start at its real place. Messages name it as the user did.
+  const config = { ...makeConfig(content, pacemaker, yaml, path.resolve(cwd, file)), file };
   const diagnostics = inOrder([...found, ...corosyncTogether(config, yaml.keyPlace)]);
   return diagnostics.some(isFault)
     ? { faulty: config, diagnostics: abridged(diagnostics) }
