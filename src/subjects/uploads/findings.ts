@@ -84,136 +84,134 @@ interface Words {
   readonly remedy: string;
 }
 
-const wordsFor = (trouble: CopyTrouble, { host, online, serving }: Seen): Words | undefined => {
-  const { kind, user = '', peer = '', said = '', count = 0, items = 0 } = trouble;
-  const folder = trouble.folders.map(visible).join(', ');
-  const names = (trouble.names ?? []).map(visible).join(', ') + (count > 3 ? ', …' : '');
-  switch (kind) {
-    case 'stopped':
-      if (trouble.passing)
-        return {
-          severity: 'yellow',
-          message: `${folder} is not copied to and from ${host} at the moment: ${copyUnit(user)} is starting there.`,
-          remedy: waitAMinute,
-        };
-      return {
-        severity: 'red',
-        message: `${folder} is not copied to and from ${host}: ${copyUnit(user)} does not run there.`,
-        remedy: `See why on ${host}: journalctl -u ${copyUnit(user)} -n 20. Start it there: systemctl restart ${copyUnit(user)}`,
-      };
-    case 'new-key':
-      return newKey(folder, host);
-    case 'unconnected':
-      if (!online.has(peer)) return undefined;
-      if ((trouble.strangers ?? []).length > 0) return newKey(folder, peer);
-      if (trouble.passing)
-        return {
-          severity: 'yellow',
-          message: `${folder} is not copied between ${[host, peer].toSorted().join(' and ')} at the moment: they are connecting again.`,
-          remedy: waitAMinute,
-        };
-      return {
-        severity: 'red',
-        message: `${folder} is not copied between ${[host, peer].toSorted().join(' and ')}: they have no connection${said === '' ? '' : ` (${visible(said)})`}.`,
-        remedy: `The nodes must reach each other on TCP port 22000: check firewalls between them. ${copyUnit(user)} must run on both: relais apply starts it.`,
-      };
-    case 'folder-error':
-      return /marker|path missing|no such file/i.test(said)
-        ? {
-            severity: 'red',
-            message: `${folder} on ${host} is empty or not mounted, so it is not copied. Nothing was deleted on the other nodes.`,
-            remedy: `Mount its disk on ${host}: mount -a. If the disk is new, relais apply copies the files from the other nodes.`,
-          }
-        : {
-            severity: 'red',
-            message: `${folder} is not copied to ${host}: ${visible(said)}.`,
-            remedy: `Correct this on ${host}. relais tries again within a minute.`,
-          };
-    case 'not-copied':
+const wordsFor = (trouble: CopyTrouble, seen: Seen): Words | undefined =>
+  Object.hasOwn(wordsByKind, trouble.kind) ? wordsByKind[trouble.kind]?.(partsOf(trouble, seen)) : undefined;
+
+/** Returns the parts of the sentences: `folder` and `names` are ready to print, `file` is the first name as it is. */
+const partsOf = (trouble: CopyTrouble, seen: Seen) => {
+  const { user = '', peer = '', said = '', count = 0, items = 0, names = [] } = trouble;
+  return {
+    ...{ ...trouble, ...seen, user, peer, said, count, items },
+    folder: trouble.folders.map(visible).join(', '),
+    names: names.map(visible).join(', ') + (count > 3 ? ', …' : ''),
+    file: names[0] ?? '',
+  };
+};
+
+/** The words for each kind of trouble that watch-copies.py reports. */
+const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) => Words | undefined>> = {
+  stopped: ({ folder, host, user, passing }) => {
+    if (passing)
       return {
         severity: 'yellow',
-        message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} not copied to ${host}: ${names}.`,
-        remedy: `Give files that ${user === '' ? 'the folder’s owner' : user} may not read to that user, and see that the disk is not full: df -h ${quote(trouble.folders[0] ?? '/')}`,
+        message: `${folder} is not copied to and from ${host} at the moment: ${copyUnit(user)} is starting there.`,
+        remedy: waitAMinute,
       };
-    case 'missing': {
-      const peers = (trouble.peers ?? []).join(', ');
-      return {
-        severity: trouble.passing ? 'yellow' : 'red',
-        message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} only on ${peers}, which cannot be reached: ${names}.`,
-        remedy: `Start ${peers}: the files are then copied automatically. Do not erase its disk before.`,
-      };
-    }
-    case 'incomplete':
-      return {
-        severity: 'yellow',
-        message: `${peer} does not have all of ${folder} yet: ${count} of ${items} files are missing.`,
-        remedy: `Wait until they are there, before you move the services or stop a node: relais status --watch. If the number does not fall, see why on ${peer}: journalctl -u 'relais-files@*' -n 20`,
-      };
-    case 'conflicts':
+    return {
+      severity: 'red',
+      message: `${folder} is not copied to and from ${host}: ${copyUnit(user)} does not run there.`,
+      remedy: `See why on ${host}: journalctl -u ${copyUnit(user)} -n 20. Start it there: systemctl restart ${copyUnit(user)}`,
+    };
+  },
+  'new-key': ({ folder, host }) => newKey(folder, host),
+  unconnected: ({ folder, host, peer, strangers = [], user, said, passing, online }) => {
+    if (!online.has(peer)) return undefined;
+    if (strangers.length > 0) return newKey(folder, peer);
+    if (passing)
       return {
         severity: 'yellow',
-        message: `${folder} has files that were changed on two nodes: ${names}. Visitors get the newer version. The older one is next to it.`,
-        remedy: `Compare both versions, and keep the better one under the normal name. Then delete the file with “sync-conflict” in its name.`,
+        message: `${folder} is not copied between ${[host, peer].toSorted().join(' and ')} at the moment: they are connecting again.`,
+        remedy: waitAMinute,
       };
-    case 'deleted':
-      return {
-        severity: 'yellow',
-        message: `${count} files of ${folder} were deleted at ${timeOf(trouble.at)}. The other nodes still have them.`,
-        remedy: `If this was a mistake, restore them: relais files restore ${quote(trouble.folders[0] ?? '')} --since ${timeOf(trouble.at)}`,
-      };
-    case 'store':
-      return {
-        severity: 'note',
-        message: `${folder} on ${host} has a database of LevelDB or RocksDB. Its files are copied one by one, so after a takeover it may be damaged.`,
-        remedy: 'Leave the folder out with except:, and have its program make copies in a folder that is copied.',
-      };
-    case 'unwatched':
-      return {
-        severity: 'yellow',
-        message: `Syncthing on ${host} is not told of all new files in ${folder}: ${visible(said)}. They are copied up to two minutes late.`,
-        remedy: /inotify|no space left|too many/i.test(said)
-          ? `Let it watch more folders. Type on ${host}: sysctl fs.inotify.max_user_watches=4194304; systemctl restart ${copyUnit('*')}`
-          : `See why on ${host}: journalctl -u 'relais-files@*' -n 20`,
-      };
-    case 'late':
-      return {
-        severity: 'yellow',
-        message: `${count} new ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'was' : 'were'} copied late, because Syncthing on ${host} was not told of ${count === 1 ? 'it' : 'them'}: ${names}.`,
-        remedy: `They are being copied now. If this stays, restart it on ${host}: systemctl restart ${copyUnit('*')}`,
-      };
-    case 'written-here':
-      return {
-        severity: 'yellow',
-        message: `A program on ${host} writes into ${folder}, but visitors use ${serving ?? 'another node'}: ${names}.`,
-        remedy:
-          'Find the cron job or script. It must run only on the node with the address: docs/programs.md has a condition for its command, under “Cron jobs and timers”.',
-      };
-    case 'rows-kept': {
-      const [file = ''] = trouble.names ?? [];
-      const enter = `runuser -u ${user} -- sqlite3 ${quote(trouble.folders[0] ?? '')} <${quote(file)} && rm ${quote(file)}`;
-      return {
-        severity: 'yellow',
-        message: `${count} ${count === 1 ? 'entry' : 'entries'} of ${folder} ${count === 1 ? 'is' : 'are'} missing on the site: only ${peer} had ${count === 1 ? 'it' : 'them'}. They are in ${visible(file)}, on each node.`,
-        remedy: `Read them there. Then enter them. Type on ${serving ?? 'the node with the address'}: ${enter}`,
-      };
-    }
-    case 'no-snapshot':
-      return {
-        severity: 'yellow',
-        message: `${folder} on ${host} is not copied since ${timeOf(trouble.at)}: ${visible(said)}`,
-        remedy: /write-ahead log/.test(said)
-          ? `Give it one. Type on ${host}: runuser -u ${user} -- sqlite3 ${quote(trouble.folders[0] ?? '')} 'pragma journal_mode = wal'`
-          : `See whether its program has locked it, and whether the disk is full: journalctl -u relais-hand-over -n 20`,
-      };
-    case 'rows-away':
-      return {
-        severity: 'yellow',
-        message: `Entries of visitors on ${peer} after ${timeOf(trouble.at, 'seconds')} may be missing in ${folder}. They are still on the disk of ${peer}, which cannot be reached.`,
-        remedy: `Start ${peer}. Do not erase its disk before. relais status then shows the missing entries.`,
-      };
-    default:
-      return undefined;
-  }
+    return {
+      severity: 'red',
+      message: `${folder} is not copied between ${[host, peer].toSorted().join(' and ')}: they have no connection${said === '' ? '' : ` (${visible(said)})`}.`,
+      remedy: `The nodes must reach each other on TCP port 22000: check firewalls between them. ${copyUnit(user)} must run on both: relais apply starts it.`,
+    };
+  },
+  'folder-error': ({ folder, host, said }) =>
+    /marker|path missing|no such file/i.test(said)
+      ? {
+          severity: 'red',
+          message: `${folder} on ${host} is empty or not mounted, so it is not copied. Nothing was deleted on the other nodes.`,
+          remedy: `Mount its disk on ${host}: mount -a. If the disk is new, relais apply copies the files from the other nodes.`,
+        }
+      : {
+          severity: 'red',
+          message: `${folder} is not copied to ${host}: ${visible(said)}.`,
+          remedy: `Correct this on ${host}. relais tries again within a minute.`,
+        },
+  'not-copied': ({ folder, folders, host, user, count, names }) => ({
+    severity: 'yellow',
+    message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} not copied to ${host}: ${names}.`,
+    remedy: `Give files that ${user === '' ? 'the folder’s owner' : user} may not read to that user, and see that the disk is not full: df -h ${quote(folders[0] ?? '/')}`,
+  }),
+  missing: ({ folder, peers = [], count, names, passing }) => {
+    const holders = peers.join(', ');
+    return {
+      severity: passing ? 'yellow' : 'red',
+      message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} only on ${holders}, which cannot be reached: ${names}.`,
+      remedy: `Start ${holders}: the files are then copied automatically. Do not erase its disk before.`,
+    };
+  },
+  incomplete: ({ folder, peer, count, items }) => ({
+    severity: 'yellow',
+    message: `${peer} does not have all of ${folder} yet: ${count} of ${items} files are missing.`,
+    remedy: `Wait until they are there, before you move the services or stop a node: relais status --watch. If the number does not fall, see why on ${peer}: journalctl -u 'relais-files@*' -n 20`,
+  }),
+  conflicts: ({ folder, names }) => ({
+    severity: 'yellow',
+    message: `${folder} has files that were changed on two nodes: ${names}. Visitors get the newer version. The older one is next to it.`,
+    remedy: `Compare both versions, and keep the better one under the normal name. Then delete the file with “sync-conflict” in its name.`,
+  }),
+  deleted: ({ folder, folders, count, at }) => ({
+    severity: 'yellow',
+    message: `${count} files of ${folder} were deleted at ${timeOf(at)}. The other nodes still have them.`,
+    remedy: `If this was a mistake, restore them: relais files restore ${quote(folders[0] ?? '')} --since ${timeOf(at)}`,
+  }),
+  store: ({ folder, host }) => ({
+    severity: 'note',
+    message: `${folder} on ${host} has a database of LevelDB or RocksDB. Its files are copied one by one, so after a takeover it may be damaged.`,
+    remedy: 'Leave the folder out with except:, and have its program make copies in a folder that is copied.',
+  }),
+  unwatched: ({ folder, host, said }) => ({
+    severity: 'yellow',
+    message: `Syncthing on ${host} is not told of all new files in ${folder}: ${visible(said)}. They are copied up to two minutes late.`,
+    remedy: /inotify|no space left|too many/i.test(said)
+      ? `Let it watch more folders. Type on ${host}: sysctl fs.inotify.max_user_watches=4194304; systemctl restart ${copyUnit('*')}`
+      : `See why on ${host}: journalctl -u 'relais-files@*' -n 20`,
+  }),
+  late: ({ folder, host, count, names }) => ({
+    severity: 'yellow',
+    message: `${count} new ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'was' : 'were'} copied late, because Syncthing on ${host} was not told of ${count === 1 ? 'it' : 'them'}: ${names}.`,
+    remedy: `They are being copied now. If this stays, restart it on ${host}: systemctl restart ${copyUnit('*')}`,
+  }),
+  'written-here': ({ folder, host, names, serving }) => ({
+    severity: 'yellow',
+    message: `A program on ${host} writes into ${folder}, but visitors use ${serving ?? 'another node'}: ${names}.`,
+    remedy:
+      'Find the cron job or script. It must run only on the node with the address: docs/programs.md has a condition for its command, under “Cron jobs and timers”.',
+  }),
+  'rows-kept': ({ folder, folders, peer, user, count, file, serving }) => {
+    const enter = `runuser -u ${user} -- sqlite3 ${quote(folders[0] ?? '')} <${quote(file)} && rm ${quote(file)}`;
+    return {
+      severity: 'yellow',
+      message: `${count} ${count === 1 ? 'entry' : 'entries'} of ${folder} ${count === 1 ? 'is' : 'are'} missing on the site: only ${peer} had ${count === 1 ? 'it' : 'them'}. They are in ${visible(file)}, on each node.`,
+      remedy: `Read them there. Then enter them. Type on ${serving ?? 'the node with the address'}: ${enter}`,
+    };
+  },
+  'no-snapshot': ({ folder, folders, host, user, said, at }) => ({
+    severity: 'yellow',
+    message: `${folder} on ${host} is not copied since ${timeOf(at)}: ${visible(said)}`,
+    remedy: /write-ahead log/.test(said)
+      ? `Give it one. Type on ${host}: runuser -u ${user} -- sqlite3 ${quote(folders[0] ?? '')} 'pragma journal_mode = wal'`
+      : `See whether its program has locked it, and whether the disk is full: journalctl -u relais-hand-over -n 20`,
+  }),
+  'rows-away': ({ folder, peer, at }) => ({
+    severity: 'yellow',
+    message: `Entries of visitors on ${peer} after ${timeOf(at, 'seconds')} may be missing in ${folder}. They are still on the disk of ${peer}, which cannot be reached.`,
+    remedy: `Start ${peer}. Do not erase its disk before. relais status then shows the missing entries.`,
+  }),
 };
 
 const waitAMinute = 'Wait a minute before you move the services or stop a node: relais status --watch';
