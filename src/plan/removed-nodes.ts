@@ -12,13 +12,12 @@ import { engineOf } from '../subjects/database/engines.ts';
 import { sbdUnit } from '../subjects/fencing/watchdog.ts';
 import { acmeFolder, authorityFolder } from '../subjects/tls/program.ts';
 import { configuredKinds } from '../subjects/websites/service-kinds.ts';
-import type { Comparison } from './compare.ts';
+import type { Comparison, FoundCluster } from './compare.ts';
 import { corosyncMembers, type Member, ownership } from './corosync-members.ts';
 import type { Change } from './element-kind.ts';
 import { goneChanges } from './gone-changes.ts';
 import { nothingStays } from './gone-sites.ts';
-import { type LiveCib, liveCib } from './live-cib.ts';
-import { knownMembers } from './node-ids.ts';
+import type { LiveCib } from './live-cib.ts';
 import type { Observed, ObservedNode } from './observed.ts';
 import type { BackupTarget, Step } from './step.ts';
 
@@ -30,8 +29,9 @@ interface Leave {
 }
 
 /** @param seen the observed state of reachable removed nodes */
-export const planRemoval = ({ config, observed, running, live, there }: Comparison, seen: Observed): Leave => {
-  const leaving = removedMembers(config, observed);
+export const planRemoval = (compared: Comparison, seen: Observed): Leave => {
+  const { config, observed, running, live, there } = compared;
+  const leaving = removedMembers(config, observed, compared);
   const changes = removalChanges(config, leaving, seen, there.find((name) => running.has(name)) ?? there[0]);
   return {
     changes,
@@ -284,21 +284,28 @@ export interface RemovedNode extends Omit<Member, 'address'> {
 }
 
 /** Returns the removed members, because an apply must also connect to them. */
-export const removedMembers = (config: ClusterConfig, observed: Observed): readonly RemovedNode[] => {
-  const owners = new Map([...observed].map(([node, seen]) => [node, ownership(seen.corosyncConf, config.cluster)]));
+export const removedMembers = (
+  config: ClusterConfig,
+  observed: Observed,
+  cluster: FoundCluster,
+): readonly RemovedNode[] => {
   const named = new Set(config.nodes.map(({ name }) => name));
-  const members = [...knownMembers(observed, owners).values()].filter(({ name }) => !named.has(name));
-  return [...members, ...leftBehind(config, observed).filter(({ name }) => members.every((one) => one.name !== name))];
+  const members = [...cluster.members.values()].filter(({ name }) => !named.has(name));
+  const left = leftBehind(config, observed, cluster).filter(({ name }) => members.every((one) => one.name !== name));
+  return [...members, ...left];
 };
 
 /**
  * Finds nodes that an interrupted apply has left in the cluster. Only if relais wrote corosync.conf, because in others members may have
  * no names.
  */
-const leftBehind = (config: ClusterConfig, observed: Observed): readonly RemovedNode[] => {
-  const live = liveCib(config, observed);
+const leftBehind = (
+  config: ClusterConfig,
+  observed: Observed,
+  { live, owners }: FoundCluster,
+): readonly RemovedNode[] => {
   const conf = live && observed.get(live.node)?.corosyncConf;
-  if (live === undefined || conf === undefined || ownership(conf, config.cluster).kind !== 'ours') return [];
+  if (live === undefined || conf === undefined || owners.get(live.node)?.kind !== 'ours') return [];
   const members = corosyncMembers(conf);
   const named = new Set([...config.nodes, ...members].map(({ name }) => name));
   const ids = new Set(members.map(({ nodeid }) => nodeid));

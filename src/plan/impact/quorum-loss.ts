@@ -28,12 +28,9 @@ interface Seen {
 /** Returns nothing if there is no quorum now. */
 export const quorumLoss = ({ cluster, desired, observed, steps, live, next }: Seen): QuorumLoss | undefined => {
   const running = [...observed].filter(([, { units }]) => units.corosync);
-  const text = running.find(([, seen]) => ownership(seen.corosyncConf, cluster).kind !== 'debian-default')?.[1]
-    .corosyncConf;
-  const wanted = [...desired.nodes.values()][0]?.get(`file ${corosyncConfFile}`);
-  if (text === undefined || wanted === undefined) return undefined;
-  const before = quorumRules(text);
-  const after = quorumRules(textOf(wanted));
+  const rules = bothRules(cluster, desired, observed);
+  if (rules === undefined) return undefined;
+  const { before, after } = rules;
   const stay = running.map(([node]) => node).filter((node) => before.votes.has(node));
   // Where the device is lost, too, its restart can only help.
   const isLost = running.every(([, { cib }]) => /<cib\b[^>]*\bhave-quorum="0"/.test(cib));
@@ -116,20 +113,21 @@ export interface MembershipChange {
   readonly after: QuorumRules;
 }
 
-/** Returns undefined if no node joins or leaves, or if no cluster runs yet. */
-export const membershipChange = (
-  cluster: string,
-  { nodes }: State,
-  observed: Observed,
-): MembershipChange | undefined => {
-  const running = [...observed.values()].filter(({ units }) => units.corosync);
-  const text = running.find(
-    ({ corosyncConf }) => ownership(corosyncConf, cluster).kind !== 'debian-default',
+/** Returns the rules for quorum that are in force, and those after the apply. Undefined if no cluster runs yet. */
+const bothRules = (cluster: string, { nodes }: State, observed: Observed) => {
+  const text = [...observed.values()].find(
+    ({ units, corosyncConf }) => units.corosync && ownership(corosyncConf, cluster).kind !== 'debian-default',
   )?.corosyncConf;
   const wanted = [...nodes.values()][0]?.get(`file ${corosyncConfFile}`);
   if (text === undefined || wanted === undefined) return undefined;
-  const before = quorumRules(text);
-  const after = quorumRules(textOf(wanted));
+  return { before: quorumRules(text), after: quorumRules(textOf(wanted)) };
+};
+
+/** Returns undefined if no node joins or leaves, or if no cluster runs yet. */
+export const membershipChange = (cluster: string, desired: State, observed: Observed): MembershipChange | undefined => {
+  const rules = bothRules(cluster, desired, observed);
+  if (rules === undefined) return undefined;
+  const { before, after } = rules;
   const joining = [...after.votes.keys()].filter((name) => !before.votes.has(name));
   const leaving = [...before.votes.keys()].filter((name) => !after.votes.has(name));
   return joining.length + leaving.length === 0 ? undefined : { joining, leaving, before, after };

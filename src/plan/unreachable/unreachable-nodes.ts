@@ -16,7 +16,7 @@ import type { UnreachableNode } from '../difference.ts';
 import type { Change } from '../element-kind.ts';
 import { onlineNodes } from '../impact/with-nodes-moving.ts';
 import type { LiveCib } from '../live-cib.ts';
-import { namesThere, namesUnreachable, type Observed } from '../observed.ts';
+import { namesUnreachable, type Observed } from '../observed.ts';
 import type { State } from '../state.ts';
 import type { Wave } from '../step.ts';
 import { clearPendingStandby, pendingNodes, setPendingStandby } from './pending-standby.ts';
@@ -53,6 +53,8 @@ interface Without {
   readonly config: ClusterConfig;
   readonly observed: Observed;
   readonly live: LiveCib | undefined;
+  /** Names of the reachable nodes. */
+  readonly there: readonly string[];
   /** The members in the nodes' corosync.conf. */
   readonly members: ReadonlyMap<string, Member>;
   /** The text of the desired corosync.conf, and of the active one. */
@@ -93,13 +95,12 @@ const servesAlone = ({ config, corosyncConf, configuration }: Without): boolean 
 
 /** A running cluster must keep its quorum. A new one must be able to reach quorum. */
 const quorumFaults = (
-  { config, observed, live, corosyncConf, corosyncConfInForce }: Without,
+  { config, there, live, corosyncConf, corosyncConfInForce }: Without,
   missing: readonly string[],
 ) => {
   // If the arbiter was lost before the node, the remaining nodes get quorum when the arbiter is removed, because a running Corosync does not wait for others.
   const losesDevice = namesDevice(corosyncConfInForce) && !namesDevice(corosyncConf);
   if (live?.state === 'running' && (losesDevice || hasQuorum(live.text))) return [];
-  const there = namesThere(config, observed);
   if (waitsForAll(corosyncConf)) return [startsWithAll(config, missing, live?.state === 'running' ? 'runs' : 'starts')];
   const votes = there.length * 2 + (namesDevice(corosyncConf) ? 1 : 0);
   return votes > config.nodes.length ? [] : [tooFew(config, there.length)];
