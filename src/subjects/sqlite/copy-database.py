@@ -239,7 +239,10 @@ def image_with_part(base, part):
 
 
 def place(base, part, database, seen):
-    image = image_with_part(base, part)
+    try:
+        image = image_with_part(base, part)
+    except FileNotFoundError:
+        leave("A newer snapshot has just replaced this one.")
     if os.path.exists(database) and write_alone(image, database, seen):
         return
     whole = f"{database}.relais-new"

@@ -307,6 +307,7 @@ sub compare_kept {
     my %paths = map { key($_) => $_ } keys %$known;
     for my $file (grep { is_database($_) } names($kept), names("$kept/without-address")) {
         my $path = $paths{ $file =~ m{/[^/.]+\.([^/]+)\z} ? $1 : '' } // next;
+        my $version = whole_version($path) // next;
         next if $is_compared{$file}++ && $is_first;
         my $list = list_of($file);
         next if is_absent($path) || -e $list;
@@ -314,6 +315,8 @@ sub compare_kept {
         my $rows =
             run(600, 'missing-rows', $is_entered ? 'entered' : 'all', $file, $path, grep { -e } former_of($file));
         if (!defined $rows) { warn "$file: not compared with $path: $@\n"; next }
+        # The result is worth nothing if another process has replaced the live file during the comparison.
+        next if locked(sub { whole_version($path) // 'none' }) ne $version;
         if ($rows eq '') { unlink $file, "$file.sql", former_of($file); next }
         if ($file =~ m{/without-address/}) {
             add_to("$kept/without-address/" . key($path) . '.sql', $rows) && unlink $file;
@@ -327,6 +330,14 @@ sub compare_kept {
         spew($list, "-- $path\n$rows");
     }
     return;
+}
+
+# Returns the version of a live file. It has none while it is being replaced: then it may still have the rows that
+# were set aside, and lose them a moment later.
+sub whole_version {
+    my ($path) = @_;
+    my $entry = $known->{$path};
+    return $entry->{placing} ? undef : version_text($entry->{version});
 }
 
 sub add_to {

@@ -105,6 +105,30 @@ describe.skipIf(!hasSqlite)('SQLite databases on two nodes', () => {
     expect([...kept('one'), ...kept('two')]).toEqual([]);
   });
 
+  it.each([
+    ['could not begin', 3],
+    ['was cut off', 1],
+  ])('keep the last entries of a node that failed, though their replacement %s', (_, exitCode) => {
+    write('one', 'a');
+    run('one', 'take');
+    write('one', 'last');
+    run('two', 'place');
+    write('two', 'b');
+    run('two', 'take');
+    const program = path.join(root, 'one', 'copy-database');
+    renameSync(program, `${program}.real`);
+    const failing = `#!/bin/sh\n[ "$1 $4" != 'place ${live()}/book.db' ] || exit ${exitCode}\nexec "$0.real" "$@"\n`;
+    writeFileSync(program, failing, { mode: 0o755 });
+    expect(run('one', 'first', elsewhere)).toContain('not replaced');
+    // The live file still has everything that was set aside.
+    run('one', 'compare');
+    renameSync(`${program}.real`, program);
+    run('one', 'first', elsewhere);
+    run('one', 'compare');
+    expect(entries('one')).toBe('a,b');
+    expect(keptRows('one')).toEqual([expect.stringContaining("'last'")]);
+  });
+
   it('are on both nodes where only the one without the address had them before the first apply', () => {
     write('one', 'member');
     run('one', 'ignore');

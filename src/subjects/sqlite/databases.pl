@@ -254,7 +254,8 @@ sub publish {
     my %is_needed = map { $_ => 1 } own_snapshot($path), "$folder/$base.db";
     $entry->{version}{$node} = $entry->{count} = $count + 1;
     $entry->{served} = 1;
-    delete $entry->{gone};
+    # Programs have written it since a replacement failed: it must not be overwritten without a look.
+    delete @$entry{qw(gone placing)};
     rename $draft, "$folder/" . version_text($entry->{version}) . ($base eq '' ? '' : "~$base") . ".$kind"
         or die "$folder: $!\n";
     unlink grep { !$is_needed{$_} } @former;
@@ -281,14 +282,14 @@ sub place {
     else {
         my $is_new = is_absent($path);
         make_folders($path) if $is_new;
+        my $was_cut_off = $entry->{placing};
         $entry->{placing} = 1;
         write_known();
         if (!defined run(1800, 'copy-database', 'place', @{ $best->{content} }, $path, $seen)) {
             my $why = $@;
-            # A program writes it, and nothing was changed.
-            # The next attempt has to look at what is new, and keeps all of it.
+            # Nothing was changed: a program writes it, or the snapshot is gone. The next attempt looks at it again.
             if ($? >> 8 == 3) {
-                delete $entry->{placing};
+                delete $entry->{placing} if !$was_cut_off || look($path) ne $seen;
                 unlink $file, former_of($file), "$file.sql", list_of($file) if defined $file;
             }
             die "$path: not replaced: $why\n";
