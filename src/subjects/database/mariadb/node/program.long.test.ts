@@ -95,6 +95,7 @@ const makeNode = (name: string, plan: NodePlan): string => {
   const replaced: readonly (readonly [string, string])[] = [
     ['/usr/local/lib/relais/set-aside', `RELAIS_SET_ASIDE=${node}/list perl ${setAside}`],
     ['/run/relais-database', `${node}/run`],
+    ['/run/relais-sends-', `${node}/sends-`],
     ['/var/lib/relais/database', `${node}/memory`],
     ['/etc/relais/database/members', `${node}/members`],
     ['/etc/mysql/mariadb.conf.d/70-relais.cnf', `${node}/conf`],
@@ -142,6 +143,20 @@ it('leads visitors to a node that accepts writes, and leaves a server alone that
   await soon(() => expect(read(two, 'database-ready')).toBe('0\n'));
   await soon(() => expect(read(two, 'run.json')).toContain('"state":"outside"'));
   expect(read(two, 'log')).not.toContain('kill');
+}, 60_000);
+
+it('calls no visitors back while their address is on its way to a node that accepts writes', async () => {
+  const one = makeNode('one', { status: `${status('ready')}read_only\tON\n` });
+  watch(one);
+  watch(makeNode('two', { status: status('ready') }));
+  await soon(() => expect([read(one, 'database-ready'), read(one, '../two/database-ready')]).toEqual(['0\n', '1\n']));
+  writeFileSync(path.join(one, 'sends-web-ip'), '');
+  writeFileSync(path.join(one, 'status'), status('ready'));
+  // The history is set after the decision.
+  await soon(() => expect(read(one, 'database-history')).toBe(`${own}\n`));
+  expect(read(one, 'database-ready')).toBe('0\n');
+  rmSync(path.join(one, 'sends-web-ip'));
+  await soon(() => expect(read(one, 'database-ready')).toBe('1\n'));
 }, 60_000);
 
 it('says it again to a Pacemaker that was started again, and takes no ended connection for a dead server', async () => {

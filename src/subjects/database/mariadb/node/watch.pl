@@ -66,6 +66,8 @@ sub watch {
         # Nor is there a better one while the rows of all nodes wait.
         my $is_as_before = $state eq 'closed' || ($seen->{why} // '') eq 'stalled';
         my $value = ($state eq 'ready' || $is_as_before && $ready_start eq $start) && !is_leaving() ? 1 : 0;
+        # Pacemaker gives up a move half-way when its reason is gone. Then no node has the address for a while.
+        $value = 0 if $value && $told eq '0' && is_address_leaving() && ready_elsewhere();
         if ($value ne $told) { $told = set_attribute('database-ready', $value) ? $value : '' }
         if ($state eq 'ready' && ($seen->{history} // $told_history) ne $told_history) {
             $told_history = $seen->{history} if set_attribute('database-history', $seen->{history});
@@ -168,5 +170,8 @@ sub others_stay {
     my %node = map { $_ => 1 } listed('node');
     return grep { $node{$_} && $_ ne own_name() && ($ready{$_} // '1') ne '0' } split /\n/, $members;
 }
+
+# The address agent makes these marks during a live move.
+sub is_address_leaving { return grep { time - ((stat)[9] // 0) < 300 } glob '/run/relais-sends-*' }
 
 sub is_leaving { return -e run_file('.leaving') && time - (stat _)[9] < 90 }
