@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { aStatus } from '../../../test/support/sample-cluster.ts';
+import { warning } from '../../diagnostic/diagnostic.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 import { notAsBefore } from './restore.ts';
 
@@ -34,4 +35,18 @@ test('with prefer the address must be home again; without it either node is righ
   expect(
     notAsBefore({ ...aStatus, services: [free] }, { ...away, services: [{ ...free, carriers: ['lan-slave'] }] }),
   ).toEqual([]);
+});
+
+test('a node that is online is not back while its database catches up, or its page has errors', () => {
+  const withDatabase = (state: string): ClusterStatus => ({
+    ...aStatus,
+    database: { engine: 'mariadb', nodes: [{ node: 'lan-master', state }] },
+  });
+  expect(notAsBefore(withDatabase('ready'), withDatabase('copying'))).toEqual([
+    'the database on lan-master is copying',
+  ]);
+  expect(notAsBefore(withDatabase('ready'), aStatus)).toEqual(['the database on lan-master is unknown']);
+  expect(notAsBefore(withDatabase('ready'), withDatabase('ready'))).toEqual([]);
+  const silent = warning('status/instance-silent', { message: 'The page has errors.', remedy: 'Read the log.' });
+  expect(notAsBefore(aStatus, { ...aStatus, findings: [silent] })).toEqual(['The page has errors.']);
 });

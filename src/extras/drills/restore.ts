@@ -14,6 +14,9 @@ const pollMs = 250;
 /** Repairs again after this time, because the first repair may have run before the fault was complete. */
 const againAfterMs = 15_000;
 
+/** A node that boots must not delay the first looks. Later ones wait longer, because busy nodes may never answer that fast. */
+const answerLimitAfter = (tookMs: number): number => Math.min(30_000, Math.max(4000, Math.round(tookMs / 4)));
+
 /** Never rejects because of a host: the result contains what could not be repaired. The drill's signal does not interrupt it. */
 export const restore = async (
   drill: Drill,
@@ -26,7 +29,8 @@ export const restore = async (
   let complaint = await attempt(() => drill.restore(context, node));
   let triedMs = performance.now();
   for (;;) {
-    const now = await observeStatus(context.config, context.hosts, { limits: { loginMs: 4000, answerMs: 4000 } });
+    const answerMs = answerLimitAfter(performance.now() - startMs);
+    const now = await observeStatus(context.config, context.hosts, { limits: { loginMs: answerMs, answerMs } });
     const missing = notAsBefore(before, now);
     const tookMs = Math.round(performance.now() - startMs);
     if (missing.length === 0) {
@@ -101,5 +105,16 @@ export const notAsBefore = (before: ClusterStatus, now: ClusterStatus): readonly
     const home = prefer !== undefined && carriers[0] === prefer;
     return home && service.carriers[0] !== prefer ? [`${name} is on ${service.carriers[0]}, but was on ${prefer}`] : [];
   });
-  return [...nodes, ...resources, ...services, ...newFailures(before, now)];
+  // The next drill would be refused.
+  const silent = now.findings.flatMap(({ code, message }) => (code === 'status/instance-silent' ? [message] : []));
+  return [...nodes, ...resources, ...services, ...databasesBehind(before, now), ...silent, ...newFailures(before, now)];
+};
+
+/** A node is online long before its database has caught up, and can't take over until then. */
+const databasesBehind = (before: ClusterStatus, now: ClusterStatus): readonly string[] => {
+  const isCurrent = (state = 'unknown'): boolean => state === 'ready' || state === 'standby';
+  return (before.database?.nodes ?? []).flatMap(({ node, state: was }) => {
+    const state = now.database?.nodes.find((one) => one.node === node)?.state;
+    return isCurrent(was) && !isCurrent(state) ? [`the database on ${node} is ${state ?? 'unknown'}`] : [];
+  });
 };

@@ -46,7 +46,8 @@ export type DrillOutcome =
   | { readonly kind: 'refused'; readonly diagnostics: readonly Diagnostic[] };
 
 const shortestWaitMs = 60_000;
-const restoreLimitMs = 180_000;
+/** A database may need a full copy after the fault. */
+const restoreLimitOf = ({ database }: DrillContext['service']): number => (database === undefined ? 180_000 : 600_000);
 const everyMs = 10;
 
 export const runDrill = (options: DrillOptions): AsyncGenerator<Progress, DrillOutcome, void> =>
@@ -91,7 +92,7 @@ const hold = async (options: DrillOptions, report: Report): Promise<DrillOutcome
     {
       everyMs,
       timeoutMs: requestTimeoutMs,
-      spanMs: waitMs + restoreLimitMs + 60_000,
+      spanMs: waitMs + restoreLimitOf(service) + 60_000,
       arp: 'watch',
       onLine: options.onLine,
     },
@@ -218,7 +219,7 @@ const run = async ({
     log.restoreUs = probe.nowUs();
     mark('start of the repair');
     restored = await step(report, 'restore', `repair ${holder}`, () =>
-      restore(drill, context, holder, before, restoreLimitMs),
+      restore(drill, context, holder, before, restoreLimitOf(context.service)),
     );
     mark(restored.outcome === 'as-before' ? 'earlier state restored' : 'earlier state not restored');
   }
