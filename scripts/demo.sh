@@ -1,4 +1,4 @@
 #!/bin/sh
-# npm run demo: from two bare Debian hosts to a highly available site, and the proof that it is one.
+# npm run demo: a shop that keeps its orders while its machines fail, next to one that is set up as in tutorials.
 . "$(dirname "$0")/set-up.sh"
 exec node scripts/demo.ts "$@"

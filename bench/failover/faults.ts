@@ -21,6 +21,24 @@ const errorText = ['/srv/relais', siteRoot]
 /** As apachectl graceful does, whoever has started Apache. */
 const readAgain = 'pkill -USR1 --oldest --exact apache2';
 
+export const powerCut: Fault = {
+  name: 'power-off',
+  title: 'Its power cut',
+  returns: 'its return',
+  inject: powerOff,
+  undo: async (lab, host) => {
+    await powerOn(lab, host);
+    await waitForLogin(lab, host, 60_000);
+  },
+};
+
+export const apacheFrozen: Fault = {
+  name: 'apache-frozen',
+  title: 'Apache frozen (SIGSTOP)',
+  inject: (lab, host) => onHost(lab, host, 'pkill -STOP --exact apache2'),
+  undo: (lab, host, { afterRepair }) => onHost(lab, host, `pkill -CONT --exact apache2; ${afterRepair}`),
+};
+
 export const faults: readonly Fault[] = [
   {
     name: 'planned-stop',
@@ -29,28 +47,14 @@ export const faults: readonly Fault[] = [
     inject: (lab, host, { units }) => onHost(lab, host, 'systemctl stop "$@"', ...units),
     undo: (lab, host, { units }) => onHost(lab, host, 'systemctl start "$@"', ...units.toReversed()),
   },
-  {
-    name: 'power-off',
-    title: 'Its power cut',
-    returns: 'its return',
-    inject: powerOff,
-    undo: async (lab, host) => {
-      await powerOn(lab, host);
-      await waitForLogin(lab, host, 60_000);
-    },
-  },
+  powerCut,
   {
     name: 'apache-killed',
     title: 'Apache killed (-9)',
     inject: (lab, host) => onHost(lab, host, 'pkill -KILL --exact apache2'),
     undo: (lab, host, { afterRepair }) => onHost(lab, host, afterRepair),
   },
-  {
-    name: 'apache-frozen',
-    title: 'Apache frozen (SIGSTOP)',
-    inject: (lab, host) => onHost(lab, host, 'pkill -STOP --exact apache2'),
-    undo: (lab, host, { afterRepair }) => onHost(lab, host, `pkill -CONT --exact apache2; ${afterRepair}`),
-  },
+  apacheFrozen,
   {
     name: 'error-page',
     title: 'The site answers 500',

@@ -94,7 +94,7 @@ systemctl daemon-reload
 systemctl enable --quiet --now apache2.service
 `;
 
-const tutorial: Setup = {
+export const tutorial: Setup = {
   name: 'tutorial',
   configured:
     "Corosync's own timings (token 3 s), stonith-enabled=false, no-quorum-policy=ignore, IPaddr2 with a monitor every 10 s; Apache outside of the cluster",
