@@ -1,5 +1,6 @@
-# Prints the admin's cron jobs and timers of this machine: FILE, WHEN, USER, COMMAND, with tabs between. Leaves out those of Debian's packages and of relais,
-# and those that ask first whether the machine has an address: they run beside that address alone.
+# Prints the admin's cron jobs and timers of this machine: FILE, WHEN, USER, COMMAND, with tabs between. Leaves out
+# those of Debian's packages and of relais, and those that ask first whether the machine has an address: they run
+# beside that address alone.
 use strict;
 use warnings;
 
@@ -9,6 +10,7 @@ for my $list (glob '/var/lib/dpkg/info/*.list') {
     while (<$files>) { chomp; $is_of_package{$_} = 1 if m{^/etc/cron\.d/} }
 }
 my $asks_first = qr/address show to|only-beside/;
+sub text_of { open my $file, '<', $_[0] or return ''; local $/; return scalar(<$file>) // '' }
 sub row { print join("\t", map { substr s/\s+/ /gr, 0, 300 } @_), "\n" }
 
 for my $file ('/etc/crontab', glob('/etc/cron.d/*'), glob('/var/spool/cron/crontabs/*')) {
@@ -29,9 +31,9 @@ for my $wanted (glob '/etc/systemd/system/*.wants/*.timer') {
     my ($name) = $wanted =~ m{/([^/]+)\.timer$};
     my $file = "/etc/systemd/system/$name.timer";
     next if $name =~ /^relais-/ || -l $file || !-f $file;
-    my ($timer, $service) = map { open my $in, '<', $_ or (); local $/; <$in> // '' } $file, "/etc/systemd/system/$name.service";
+    my ($timer, $service) = map { text_of($_) } $file, "/etc/systemd/system/$name.service";
     my ($starts) = $timer =~ /^\s*Unit\s*=\s*(\S+)/m;
     my ($when) = $timer =~ /^\s*OnCalendar\s*=\s*(.+?)\s*$/m or next;
-    next if ($service // '') =~ $asks_first || glob "/etc/systemd/system/$name.service.d/relais-beside.conf";
+    next if $service =~ $asks_first || -e "/etc/systemd/system/$name.service.d/relais-beside.conf";
     row($file, $when, 'root', 'systemctl start ' . ($starts // "$name.service"));
 }

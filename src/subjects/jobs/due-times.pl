@@ -1,4 +1,5 @@
-# When a job is due: after its last run, or after its timer was written if it has not run yet. So a run that was missed is made up for once.
+# When a job is due: after its last run, or after its timer was written if it has not run yet. So a run that was
+# missed is made up for once.
 
 # The next times after $base, by systemd itself: it knows time zones and summer time.
 sub next_times {
@@ -7,7 +8,8 @@ sub next_times {
     open my $answer, '-|', @command or return;
     local $ENV{TZ} = 'UTC0';
     POSIX::tzset();
-    return map { /(\d{4})-(\d\d)-(\d\d) (\d\d):(\d\d):(\d\d) UTC$/ ? POSIX::mktime($6, $5, $4, $3, $2 - 1, $1 - 1900) : () } <$answer>;
+    my $time = qr/(\d{4})-(\d\d)-(\d\d) (\d\d):(\d\d):(\d\d) UTC$/;
+    return map { /$time/ ? POSIX::mktime($6, $5, $4, $3, $2 - 1, $1 - 1900) : () } <$answer>;
 }
 
 # $run is from the record, and undef if the job has not run yet.
@@ -15,8 +17,8 @@ sub due_time {
     my ($service, $job, $calendar, $run) = @_;
     my $written = (stat "/etc/systemd/system/relais-job-$service:$job.timer")[9] // time;
     my $base = $run && $run->{begun} > $written ? $run->{begun} : $written;
-    # The clock was set back. A run that comes again within half the time between two runs has been done. Otherwise the clock was wrong before, and a job
-    # would wait until the clock gets there.
+    # The clock was set back. A run that comes again within half the time between two runs has been done. Otherwise
+    # the clock was wrong before, and a job would wait until the clock gets there.
     if ($base > time) {
         my ($first, $second) = next_times($calendar, time, 2);
         $base = time if !$second || $base - time >= ($second - $first) / 2;

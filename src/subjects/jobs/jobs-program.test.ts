@@ -33,9 +33,13 @@ const tools = {
 for word; do case $last in --name) name=$word ;; --update) value=$word ;; --node) host=$word ;; esac; last=$word; done
 case $* in
   *--query*) cd ${'@'}/attrd; for host in *; do [ ! -e "$host" ] || echo "name=\\"$name\\" host=\\"$host\\" value=\\"$(cat $host)\\""; done ;;
-  *) echo "$value" >${'@'}/attrd/$host ;;
+  *) echo "$value" >${'@'}/attrd/$host
+     # The node loses its network at this value. It still gets its own values, the next one only in a new ring.
+     if [ -e ${'@'}/alone ]; then echo new >${'@'}/ringid_1; fi
+     case $host:$value in $NODE:*:running:*) [ ! -e ${'@'}/cut ] || touch ${'@'}/alone ;; esac ;;
 esac`,
   crm_node: `case $1 in --partition) ls ${'@'}/members | tr '\\n' ' ' ;; --quorum) echo 1 ;; esac`,
+  logger: `echo "$4 $5" >>${'@'}/journal`,
   systemctl: `case $1 in is-active) cat ${'@'}/active-$NODE 2>/dev/null || echo inactive ;; start) echo "$3" >>${'@'}/started-$NODE ;; esac`,
 };
 
@@ -52,6 +56,8 @@ beforeEach(() => {
       .replace('/var/lib/relais/jobs /run/relais-jobs', `${at(node, 'disk')} ${at(node, 'run')}`)
       .replace('/etc/relais/jobs', at('list'))
       .replace('/etc/systemd/system', folder)
+      .replace('/var/lib/corosync', folder)
+      .replace('uptime() + 15', 'uptime() + 2')
       .replace('(POSIX::uname())[1]', '$ENV{NODE}')
       .replace('{ select undef, undef, undef, $_[0] }', '{}')
       .replace('exec $0, $command, $service', 'exit 0')
@@ -159,6 +165,7 @@ it('runs what a power cut ended again only where the file allows it', () => {
   call('two', ['start']);
   expect([startedOn('two'), known('two', 'mail'), known('two', 'index')]).toEqual([['index'], 'one:cut', 'one:cut']);
   expect([begins('two', 'mail'), begins('two', 'index')]).toEqual([false, true]);
+  expect(readFileSync(at('journal'), 'utf8')).toContain('web:mail The job mail of web was cut off');
 });
 
 it('knows after a power cut of all nodes what any of them had begun', () => {
@@ -183,7 +190,14 @@ it('begins nothing on a node that lost the service without knowing it, or that t
   expect([begins('two', 'mail'), known('two', 'mail')]).toEqual([false, '']);
   rmSync(at('silent-two'));
   expect(begins('two', 'mail')).toBe(true);
-}, 30_000);
+});
+
+it('begins nothing that the other node may not know of, because the network was lost at that moment', () => {
+  call('one', ['start']);
+  now = seconds('07:00:00');
+  writeFileSync(at('cut'), '');
+  expect([begins('one', 'mail'), known('one', 'mail')]).toEqual([false, '']);
+});
 
 it('runs nothing twice when the clock goes back, and does not wait for a clock that was far ahead', () => {
   call('one', ['start']);

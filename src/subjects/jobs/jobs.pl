@@ -15,10 +15,15 @@ our $state;
 # A planned move waits so long for a job that runs, while visitors are served.
 my $patience = 30;
 
+my $rings = '/var/lib/corosync/ringid_*';
+# Asked once for a run: within one ring it stays as it is.
+my $has_quorum;
+
 my ($action, $service, $job) = @ARGV;
 $action //= '';
 $service //= $ENV{OCF_RESKEY_service} // '';
-$action =~ /^(?:begin|end|start|stop|monitor|catch-up)$/ && $service !~ /\A[\w-]+\z/ and die "It is not clear which service is meant.\n";
+die "It is not clear which service is meant.\n"
+    if $action =~ /^(?:begin|end|start|stop|monitor|catch-up)$/ && $service !~ /\A[\w-]+\z/;
 mkdir $state if $> == 0;
 
 exit begin() if $action eq 'begin';
@@ -47,7 +52,7 @@ sub send_notice {
     system qw(systemd-run --quiet --no-block --collect --uid=hacluster), $notify, 'tell', $_[0] if -x $notify;
 }
 
-# Before a run ------------------------------------------------------------------------------------------------------------------
+# Before a run ---------------------------------------------------------------------------------------------------------
 
 # The unit's ExecCondition=: with 1, systemd skips the run, and does not count it as failed (systemd.service(5)).
 sub begin {
@@ -59,29 +64,38 @@ sub begin {
         return 1;
     }
     my ($row) = grep { $_->[1] eq $job } jobs();
+    return 1 if !$row || $by_clock && !is_due($row, own_record($service)->{jobs}{$job});
+    # First the mark, then the question: release() looks in the other order, so it finds each run that begins.
+    my $mark = "$state/$service:$job.runs";
+    write_text($mark, '');
+    return 0 if turn() eq $turn && claim();
+    unlink $mark;
+    print "The cluster does not confirm that this node has the address of $service. ",
+        $by_clock ? "The job is tried again in some seconds.\n" : "Try again in some seconds.\n";
+    return 1;
+}
+
+# Writes the run into the record of all nodes. It may begin only when they have it: one of them may take over next.
+sub claim {
+    my $ring = settled_ring();
+    # A node that has lost the service must not overwrite the newer record of another one.
+    return 0 if !is_confirmed(change_record($service, sub { 1 }), $ring);
     my $former;
     my $claim = change_record($service, sub {
         my ($record) = @_;
         $former = $record->{jobs}{$job};
-        return 0 if !$row || $by_clock && !is_due($row, $former);
         my $before = !$former ? 'ok' : $former->{state} eq 'running' ? $former->{before} : $former->{state};
-        $record->{jobs}{$job} = { begun => time, node => node_name(), state => 'running', ended => 0, before => $before };
-    }) or return 1;
-    if (is_confirmed($claim)) {
-        share_record($service, own_record($service), other_nodes());
-        # First the mark, then the question: release() looks in the other order, so it finds each run that begins.
-        write_text("$state/$service:$job.runs", '');
-        return 0 if turn() eq $turn;
-        unlink "$state/$service:$job.runs";
-    }
-    print "The cluster does not confirm that this node has the address of $service. The job is tried again in some seconds.\n";
+        $record->{jobs}{$job} = { begun => time, node => node_name(), state => 'running', ended => 0 };
+        $record->{jobs}{$job}{before} = $before;
+    }, other_nodes());
+    return 1 if is_confirmed($claim, $ring);
     change_record($service, sub {
         my ($record) = @_;
         if ($former) { $record->{jobs}{$job} = $former } else { delete $record->{jobs}{$job} }
         return 1;
     });
     update_others(shared_records($service));
-    return 1;
+    return 0;
 }
 
 # This node notes what the other one does, in case both lose power. One process does it for all jobs of that moment.
@@ -93,18 +107,37 @@ sub note_others {
     keep_record($service, $latest) if turn() eq '' && is_newer($latest, own_record($service));
 }
 
-# A machine that stood still, or lost its network, may have lost the service without knowing it. Its own value comes back only through the cluster, and a
-# second later also what the others have written meanwhile.
+# A machine that stood still, or lost its network, may have lost the service without knowing it. Its own value comes
+# back through Corosync, but also without the others if this node has the token just then. A second value needs the
+# token again, so the others have got the first one, or the nodes have formed a new ring.
 sub is_confirmed {
-    my ($claim) = @_;
+    my ($record, $ring) = @_;
+    await_echo($record) or return 0;
+    my $shared = await_echo(change_record($service, sub { 1 })) or return 0;
+    return 0 if ring() ne $ring || grep { $_->{turn} > $record->{turn} } values %$shared;
+    return $has_quorum ||= `crm_node --quorum 2>/dev/null` =~ /^1/;
+}
+
+# Returns the records of all nodes when this one is among them.
+sub await_echo {
+    my ($record) = @_;
     my $until = uptime() + 15;
-    my $shared;
-    do {
-        return 0 if uptime() > $until;
-        wait_for(1);
-        $shared = shared_records($service);
-    } while (!$shared->{ node_name() } || is_newer($claim, $shared->{ node_name() }));
-    return !(grep { $_->{turn} > $claim->{turn} } values %$shared) && `crm_node --quorum 2>/dev/null` =~ /^1/;
+    for (my $pause = 0.02; uptime() < $until; $pause *= 1.5) {
+        my $shared = shared_records($service);
+        return $shared if $shared->{ node_name() } && !is_newer($record, $shared->{ node_name() });
+        wait_for($pause < 1 ? $pause : 1);
+    }
+    return undef;
+}
+
+# Corosync stores the id of each new ring before it delivers a message there.
+sub ring { return join '', map { text_of($_) } glob $rings }
+
+# Nodes that have just found each other need a moment to exchange their values.
+sub settled_ring {
+    my $ring = ring();
+    wait_for(2) if grep { abs(time - (stat)[9]) < 10 } glob $rings;
+    return $ring;
 }
 
 # Nodes that joined later lack the record. A node with a higher turn has taken over, and knows better.
@@ -123,7 +156,7 @@ sub is_due {
     return $due && $due <= time;
 }
 
-# After a run -------------------------------------------------------------------------------------------------------------------
+# After a run ----------------------------------------------------------------------------------------------------------
 
 # The unit's ExecStopPost=, with the result in the environment: systemd.exec(5).
 sub end_run {
@@ -148,13 +181,17 @@ sub report {
     my ($name, $before, $how) = @_;
     my $here = node_name();
     my ($row) = grep { $_->[1] eq $name } jobs();
-    return if $how eq $before || $how eq 'cut' && $row && $row->[2] eq 'repeat';
-    send_notice($how eq 'ok' ? "The job $name of $service works again."
-       : $how eq 'cut' ? "The job $name of $service was cut off, and its result is unknown. To see what to do, run: relais status"
-       : "The job $name of $service failed on $here ($how). To see what to do, run: relais status") if $how ne 'ok' || $before ne 'cut';
+    my $text = "The job $name of $service " . (
+          $how eq 'ok'  ? 'works again.'
+        : $how eq 'cut' ? 'was cut off, and its result is unknown.'
+        :                 "failed on $here ($how).");
+    # A node that lost its power could not write this into its own journal.
+    system qw(logger --priority warning --tag), "$service:$name", $text if $how eq 'cut';
+    return if $how eq $before || $how eq 'cut' && $row && $row->[2] eq 'repeat' || $how eq 'ok' && $before eq 'cut';
+    send_notice($how eq 'ok' ? $text : "$text To see what to do, run: relais status");
 }
 
-# Pacemaker ---------------------------------------------------------------------------------------------------------------------
+# Pacemaker ------------------------------------------------------------------------------------------------------------
 
 # The jobs begin to run on this node. A run that another node has begun and not ended was cut off.
 sub take {
@@ -217,7 +254,7 @@ sub catch_up {
 sub is_active { return `systemctl is-active '@{[unit_of($_[0])]}'` =~ /^(?:active|activating|deactivating)$/ }
 
 sub monitor {
-    # A node that joins learns what has run meanwhile. After a power cut of all nodes, the cluster learns it from their disks.
+    # A node that joins learns what has run meanwhile. After a power cut of all nodes, they learn it from their disks.
     if (!$ENV{OCF_RESKEY_CRM_meta_interval} && turn() eq '') {
         my $latest = latest_record($service);
         keep_record($service, $latest) if is_newer($latest, own_record($service));
@@ -271,17 +308,21 @@ sub meta_data {
 <longdesc lang="en">Runs the jobs of a service at their times on the node with its address.</longdesc>
 <shortdesc lang="en">jobs of a service</shortdesc>
 <parameters>
-<parameter name="service" unique="1" required="1"><longdesc lang="en">Name of the service in relais.yaml.</longdesc><shortdesc lang="en">service</shortdesc><content type="string"/></parameter>
+<parameter name="service" unique="1" required="1">
+<longdesc lang="en">Name of the service in relais.yaml.</longdesc>
+<shortdesc lang="en">service</shortdesc><content type="string"/>
+</parameter>
 </parameters>
 <actions>
-<action name="start" timeout="60s"/><action name="stop" timeout="90s"/><action name="monitor" timeout="60s" interval="10s"/>
+<action name="start" timeout="60s"/><action name="stop" timeout="90s"/>
+<action name="monitor" timeout="60s" interval="10s"/>
 <action name="validate-all" timeout="5s"/><action name="meta-data" timeout="5s"/>
 </actions>
 </resource-agent>
 END
 }
 
-# Status ------------------------------------------------------------------------------------------------------------------------
+# Status ---------------------------------------------------------------------------------------------------------------
 
 # Prints what this node knows: SERVICE JOB TURN SEQ BEGUN NODE STATE ENDED BEFORE DUE.
 sub show {
@@ -290,7 +331,8 @@ sub show {
         my $record = own_record($service);
         my $run = $record->{jobs}{$name};
         my @run = $run ? @$run{qw(begun node state ended before)} : qw(0 - never 0 ok);
-        print join(' ', $service, $name, @$record{qw(turn seq)}, @run, due_time($service, $name, $calendar, $run)), "\n";
+        my $due = due_time($service, $name, $calendar, $run);
+        print join(' ', $service, $name, @$record{qw(turn seq)}, @run, $due), "\n";
     }
     return 0;
 }

@@ -1,11 +1,14 @@
-# The record of a service's jobs: one line, which all nodes share as an attribute of Pacemaker (attrd_updater(8)), and which is on the disk of each.
+# The record of a service's jobs: one line, which all nodes share as an attribute of Pacemaker (attrd_updater(8)),
+# and which is on the disk of each.
 #
 #   TURN SEQ JOB:BEGUN:NODE:STATE:ENDED:BEFORE …
 #
-# TURN    counts how often the jobs have begun to run on a node. A node with a lower one has lost the service, and may not know it yet
+# TURN    counts how often the jobs have begun to run on a node. A node with a lower one has lost the service, and may
+#         not know it yet
 # SEQ     counts the changes
 # BEGUN   when the job last began, in seconds since 1970, and on which NODE
-# STATE   running; ok; cut, if a failure or a move ended it; otherwise how it failed: the exit status, or the name of a signal
+# STATE   running; ok; cut, if a failure or a move ended it; otherwise how it failed: the exit status, or the name of
+#         a signal
 # BEFORE  the state of the run before this one
 use strict;
 use warnings;
@@ -62,16 +65,18 @@ sub latest_record {
     return $latest;
 }
 
-# Changes the record on this node, which is the newest one while the jobs run here, and returns it; undef if the function refuses.
+# Changes the record on this node, which is the newest one while the jobs run here, and returns it; undef if the
+# function refuses. The change is also sent to @others.
 sub change_record {
-    my ($service, $change) = @_;
+    my ($service, $change, @others) = @_;
     open my $lock, '>', "$state/$service.lock" or die "$state/$service.lock: $!\n";
     flock $lock, LOCK_EX;
     my $record = own_record($service);
     $change->($record) or return undef;
     $record->{seq}++;
     keep_record($service, $record);
-    share_record($service, $record, node_name());
+    # The own value last: when it comes back, the others were sent.
+    share_record($service, $record, @others, node_name());
     return $record;
 }
 
@@ -83,13 +88,15 @@ sub keep_record {
 
 sub share_record {
     my ($service, $record, @nodes) = @_;
-    for my $node (@nodes) {
-        system qw(attrd_updater --private --name), "relais-jobs-$service", '--update', record_text($record), '--node', $node;
-    }
+    my @update = (qw(attrd_updater --private --name), "relais-jobs-$service", '--update', record_text($record));
+    system @update, '--node', $_ for @nodes;
 }
 
 sub node_name { return (POSIX::uname())[1] }
 
-sub rows { my ($kind) = @_; return map { my ($first, @row) = split /\t/; $first eq $kind ? \@row : () } split /\n/, text_of($list) }
+sub rows {
+    my ($kind) = @_;
+    return map { my ($first, @row) = split /\t/; $first eq $kind ? \@row : () } split /\n/, text_of($list);
+}
 
 sub other_nodes { my $own = node_name(); return grep { $_ ne $own } map { $_->[0] } rows('node') }

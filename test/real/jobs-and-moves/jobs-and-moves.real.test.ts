@@ -1,0 +1,225 @@
+/**
+ * Two nodes and an arbiter: jobs run once through faults, and no order fails at a planned move. RELAIS_TESTS=all has 20 faults with more than 1,000 runs, and
+ * 100 moves.
+ */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { loadavg, tmpdir } from 'node:os';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import type { WorkResult } from '../../../src/actions/planned-work/run-work.ts';
+import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
+import { cutCable, heal, healCable, isolate } from '../../../src/extras/lab/cut-cable.ts';
+import { runOn } from '../../../src/extras/lab/log-in.ts';
+import { freeze, powerOff, powerOn, thaw } from '../../../src/extras/lab/power.ts';
+import type { ClusterStatus } from '../../../src/work/status/cluster-status.ts';
+import { labForTests } from '../../support/lab-for-tests.ts';
+import { runRelais } from '../run-relais.ts';
+import { countRuns, type Due, type MinutelyJob, type Run } from './count-runs.ts';
+import { orderPage, orderWhile } from './customers.ts';
+
+const impossible = await realHostsImpossible();
+const isAll = process.env.RELAIS_TESTS === 'all';
+
+const nodes = ['one', 'two'] as const;
+type Node = (typeof nodes)[number];
+
+const site = 'shop.test';
+
+/** Spread over the minute, so that a fault meets some of them wherever it comes. */
+const jobs: readonly MinutelyJob[] = Array.from({ length: isAll ? 48 : 12 }, (_, at) => {
+  return { name: `j${at}`, second: (at % 12) * 5 };
+});
+
+/** Each run writes itself down on its node. */
+const noteRun = `woken=$(systemctl show --timestamp=unix --value --property=InactiveExitTimestamp "relais-job-web:$1")
+echo "$1 $woken $(date +%s) $(uname -n)" >>/var/tmp/runs
+sync /var/tmp/runs
+`;
+
+const say = (text: string): void => {
+  process.stderr.write(`${new Date().toTimeString().slice(0, 8)} ${text} (load ${loadavg()[0]?.toFixed(0)})\n`);
+};
+
+describe.skipIf(impossible !== undefined)('two nodes with an arbiter', () => {
+  const { lab } = labForTests({ name: 'jobs', nodes: [...nodes, 'three'], hosts: 'furnished' });
+  const on = async (node: Node, script: string): Promise<string> =>
+    (await runOn(lab(), node, ['sh', '-c', script])).stdout;
+  const onBoth = async (script: string): Promise<string> =>
+    (await Promise.all(nodes.map((node) => on(node, script)))).join('\n');
+  const ip = (): string => (lab().hosts[0]?.address ?? '').replace(/\d+$/, '100');
+  let folder: string;
+
+  const apply = async (server: 'apache' | 'nginx', minutely: readonly MinutelyJob[]): Promise<void> => {
+    const [one, two, three] = lab().hosts;
+    const line = ({ name, second }: MinutelyJob): string =>
+      `      ${name}: { at: "*:*:${second}", run: sh note-run.sh ${name} }\n`;
+    writeFileSync(
+      path.join(folder, 'relais.yaml'),
+      `cluster: jobs
+nodes: { one: ${one?.address}, two: ${two?.address} }
+arbiter: ${three?.address}
+fencing: none
+services:
+  web:
+    address: ${ip()}/24
+    tls: { issuer: own, redirect: no }
+    jobs:
+${minutely.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed || exit 3 }
+    ${server}: { sites: { ${site}: { root: ./site, php: yes } } }
+`,
+    );
+    const { exitCode, stderr } = await runRelais(folder, ['apply', '--yes', '--output', 'plain']);
+    expect(exitCode, stderr).toBe(0);
+  };
+
+  beforeAll(() => {
+    folder = mkdtempSync(path.join(tmpdir(), 'relais-jobs-'));
+    mkdirSync(path.join(folder, 'site'));
+    const files = { 'index.html': 'Open', 'order.php': orderPage, 'note-run.sh': noteRun };
+    for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, 'site', name), text);
+  });
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  const holder = async (): Promise<Node> => {
+    for (const node of nodes) if ((await on(node, `ip -o address show to ${ip()} 2>/dev/null`)) !== '') return node;
+    throw new Error('No node has the address.');
+  };
+
+  const status = async (): Promise<ClusterStatus> =>
+    JSON.parse((await runRelais(folder, ['status', '--output', 'json'])).stdout) as ClusterStatus;
+
+  const patiently = { timeout: 180_000, interval: 2000 };
+
+  /** The next fault must find a node that can take over. */
+  const untilBothServe = (): Promise<void> =>
+    vi.waitFor(async () => {
+      const ready = await on(await holder(), 'attrd_updater --query --all --name apache2-ready');
+      expect(ready.match(/value="1"/g)).toHaveLength(2);
+    }, patiently);
+
+  describe('jobs', () => {
+    beforeAll(() => apply('apache', jobs));
+
+    it('report a failed run with a remedy that works when typed', async () => {
+      const node = await holder();
+      await on(node, 'systemctl start relais-job-web:fails');
+      const remedy = await vi.waitFor(async () => {
+        const { jobs: shown = [], findings } = await status();
+        expect(shown.find(({ name }) => name === 'fails')).toMatchObject({ reason: 'exit status 3', node });
+        return findings.find(({ code }) => code === 'status/job-failed')?.remedy ?? '';
+      }, patiently);
+      await on(node, `touch /run/fixed; ${/To run it again, type on \w+: (.*)/.exec(remedy)?.[1]}`);
+      await vi.waitFor(async () => expect((await status()).verdict).toBe('green'), patiently);
+    });
+
+    /** Each returns what ends it. */
+    const faults: Readonly<Record<string, (node: Node) => Promise<() => Promise<unknown>>>> = {
+      'power cut': async (node) => {
+        await powerOff(lab(), node);
+        return () => powerOn(lab(), node);
+      },
+      'frozen machine': async (node) => {
+        await freeze(lab(), node);
+        return () => thaw(lab(), node);
+      },
+      'cable pulled': async (node) => {
+        await cutCable(lab(), node);
+        return () => healCable(lab(), node);
+      },
+      'no connection between the nodes': async (node) => {
+        await isolate(lab(), node);
+        return () => heal(lab(), node);
+      },
+      standby: async (node) => {
+        await on(node, `crm_standby --node ${node} --update on`);
+        return () => on(node, `crm_standby --node ${node} --delete`);
+      },
+      'cluster stopped': async (node) => {
+        await on(node, 'systemctl stop pacemaker corosync');
+        return () => on(node, 'systemctl start corosync corosync-qdevice pacemaker');
+      },
+      'web server killed': async (node) => {
+        await on(node, 'systemctl kill --signal=KILL apache2');
+        return async () => {};
+      },
+      'power cut of both': async () => {
+        await Promise.all(nodes.map((node) => powerOff(lab(), node)));
+        await Promise.all(nodes.map((node) => powerOn(lab(), node)));
+        return async () => {};
+      },
+    };
+
+    const runs = async (): Promise<readonly Run[]> =>
+      [...(await onBoth('cat /var/tmp/runs')).matchAll(/^(\w+) @(\d+) (\d+) (\w+)$/gm)].map(
+        ([, job = '', wokenAt, ranAt, node = '']) => ({ job, wokenAt: Number(wokenAt), ranAt: Number(ranAt), node }),
+      );
+
+    /** A fault may come between the moment at which a run is made known and its first command. That is said to the admin. */
+    const cutOff = async (): Promise<readonly Due[]> => {
+      const journals = await onBoth('journalctl --output=short-unix --grep "was cut off"');
+      return [...journals.matchAll(/^(\d+)\.\d+ \w+ web:(\w+)\[/gm)].map(([, at, job = '']) => ({
+        job,
+        at: Number(at),
+      }));
+    };
+
+    it('run once each, through faults', async () => {
+      const kinds = Object.keys(faults);
+      const drawn = Array.from({ length: isAll ? 20 : 3 }, (_, at) => kinds[at % kinds.length] ?? '');
+      const from = Date.now() / 1000;
+      for (const kind of drawn) {
+        const nextAt = Date.now() + (isAll ? 64_000 : 30_000);
+        const node = await holder();
+        say(`${kind} on ${node}`);
+        const end = await faults[kind]?.(node);
+        // The time that faults last, and in which jobs run between them, is part of the test.
+        await pause(20_000);
+        await end?.();
+        await pause(Math.max(10_000, nextAt - Date.now()));
+        await untilBothServe();
+      }
+      const until = Date.now() / 1000;
+      await pause(isAll ? 60_000 : 15_000);
+      const [all, reported] = await Promise.all([runs(), cutOff()]);
+      const { due, twice, leftOut, latestS } = countRuns(jobs, all, from, until);
+      const unsaid = leftOut.filter(
+        ({ job, at }) => !reported.some((each) => each.job === job && each.at >= at && each.at < at + 60),
+      );
+      say(
+        `${due} runs were due through ${drawn.length} faults: ${twice.length} twice, ${leftOut.length} left out, of which ${unsaid.length} were not reported; the latest came after ${latestS} s`,
+      );
+      for (const { job, at } of leftOut) say(`left out: ${job} at ${new Date(at * 1000).toTimeString().slice(0, 8)}`);
+      expect({ twice, unsaid }).toEqual({ twice: [], unsaid: [] });
+      expect(new Set(all.map(({ node }) => node))).toEqual(new Set(nodes));
+      expect(due).toBeGreaterThan(isAll ? 1000 : 15);
+    }, 3_600_000);
+  });
+
+  it.each(['apache', 'nginx'] as const)(
+    'lose no order at planned moves of %s',
+    async (server) => {
+      await apply(server, jobs.slice(0, 2));
+      const moves = isAll ? 50 : 2;
+      const own = { requests: 0, failed: 0 };
+      const { sent, failed, slowestMs } = await orderWhile(ip(), site, async () => {
+        for (let move = 0; move < moves; move++) {
+          const before = await holder();
+          const { exitCode, stdout, stderr } = await runRelais(folder, ['move', 'web', '--yes', '--output', 'json']);
+          expect(exitCode, stderr).toBe(0);
+          expect(await holder()).not.toBe(before);
+          const [saw] = (JSON.parse(stdout) as WorkResult).visitors;
+          own.requests += saw?.requests ?? 0;
+          own.failed += saw?.failed ?? 0;
+          if (move % 10 === 9) say(`${move + 1} moves of ${server}`);
+        }
+      });
+      say(
+        `${moves} moves of ${server}: ${failed.length} failed of ${sent.new} orders on new connections and ${sent.open} on open ones; the slowest waited ${slowestMs} ms. relais move itself: ${own.failed} failed of ${own.requests}`,
+      );
+      expect({ failed, own: own.failed }).toEqual({ failed: [], own: 0 });
+      expect(Math.min(sent.new, sent.open, own.requests)).toBeGreaterThan(10 * moves);
+    },
+    3_600_000,
+  );
+});
