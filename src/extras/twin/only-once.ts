@@ -7,13 +7,14 @@ import type { RunningServer } from './server.ts';
 export const findOnlyOnce = (server: RunningServer): readonly Diagnostic[] =>
   [
     ...[...cronJobs(server), ...timers(server), ...databases(server), ...containers(server), ...sites(server)],
-    ...[...receivedMail(server), ...sentMail(server), ...wildcards(server), ...mounts(server), ...sessions(server)],
+    ...[...receivedMail(server), ...sentMail(server), ...wildcards(server), ...mounts(server)],
   ].map((each) => ({ ...each, host: printableLine(server.machine.name) }));
 
 /** The condition that relais twin gives the service of a timer. */
 export const guardOf = (service: string): string => `/etc/systemd/system/${service}.d/relais-beside.conf`;
 
-const besideAddress = 'Let it run only on the machine that has the service address.';
+const besideAddress =
+  'relais twin lets it run only on the machine that has the service address. To have it made up for after a failure, write it under jobs: in relais.yaml (docs/jobs.md).';
 
 const cronJobs = ({ jobs }: RunningServer): readonly Diagnostic[] =>
   jobs
@@ -139,16 +140,3 @@ const mounts = ({ folders }: RunningServer): readonly Diagnostic[] =>
       remedy: 'Mount it on the second machine, too: copy its line of /etc/fstab.',
     }),
   );
-
-const sessions = ({ php }: RunningServer): readonly Diagnostic[] =>
-  php.some(
-    ({ runsAs, settings }) =>
-      runsAs.some((way) => way !== 'cli') && !settings.some(({ name }) => name === 'session.save_handler'),
-  )
-    ? [
-        note('twin/sessions', {
-          message: 'PHP keeps the sessions of visitors on one machine. After a failure, they have to log in again.',
-          remedy: 'WordPress and many other programs keep their sessions in the database, and need nothing.',
-        }),
-      ]
-    : [];
