@@ -146,6 +146,15 @@ fencing:
       index: { every: 5 minutes, run: php bin/index.php, repeat: yes }
     apache: { sites: { inform.test: { root: ./site } } }`,
   },
+  'services.NAME.workers.NAME': {
+    page: 'programs.md',
+    example: `services:
+  web:
+    address: 192.168.78.139/24
+    workers:
+      queue: { run: php artisan queue:work }
+    apache: { sites: { inform.test: { root: ./site } } }`,
+  },
   'services.NAME.tls': {
     page: 'certificates.md',
     example: web('    tls: { issuer: auto, email: admin@example.org }').replaceAll('inform.test', 'www.example.org'),

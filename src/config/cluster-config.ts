@@ -6,6 +6,7 @@ import type { DatabaseConfig } from '../subjects/database/database-config.ts';
 import type { JobConfig } from '../subjects/jobs/job-config.ts';
 import type { ProviderName } from '../subjects/provider/provider-kinds.ts';
 import type { SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
+import type { WorkerConfig } from '../subjects/workers/worker-config.ts';
 
 export interface ClusterConfig {
   /** The path of the file, as given. */
@@ -130,6 +131,8 @@ export interface ServiceConfig {
   readonly database?: DatabaseConfig;
   /** Commands that run at their times on the node with the address. */
   readonly jobs?: readonly JobConfig[];
+  /** Programs without a port, on the node with the address or on every node. */
+  readonly workers?: readonly WorkerConfig[];
   /** Programs find Valkey at localhost, and its data follow the address. */
   readonly valkey?: Place;
   /** IDs of other objects in the CIB that this service replaces. */

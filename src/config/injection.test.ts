@@ -99,6 +99,10 @@ const files: readonly File[] = [
           },
           index: { every: '5 minutes', run: 'php index.php' },
         },
+        workers: {
+          queue: { run: 'php queue.php', site: 'inform.test', user: 'www-data', folder: '/srv', everywhere: true },
+          own: { unit: 'sidekiq' },
+        },
       },
       db: {
         address: '192.0.2.20/24',
@@ -173,7 +177,7 @@ const ofPacemaker = new Set([...Object.keys(sectionShape), ...Object.keys(nodeSh
 const takesAnyPath = /(?<!backups)\.(root|conf|cert|key|ca|file|environment|folder|identityFile|knownHostsFile)(\.|$)/;
 
 /** A line for the shell on the nodes. */
-const takesCommand = /\.jobs\.\w+\.run$/;
+const takesCommand = /\.(jobs|workers)\.\w+\.run$/;
 
 /** Words on a page: plain ones will do there. */
 const takesWords = /\.expect\.text$/;

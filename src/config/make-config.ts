@@ -35,13 +35,15 @@ export const makeConfig = (
 ): ClusterConfig => {
   const nodes = Object.entries(content.nodes).map(([name, node]) => makeNode(name, node, yaml, file));
   const written = Object.entries(content.services ?? {});
-  const services = written.flatMap(([name, service]) => makeService(name, service, nodes, yaml, file) ?? []);
   const backends = written.flatMap(([name, service]): readonly BackendConfig[] => {
     const server = makeServer(service, nodes, yaml, file, ['services', name]);
     return service.address !== undefined || server === undefined
       ? []
       : [{ name, server, place: yaml.keyPlace(['services', name]) }];
   });
+  const services = written.flatMap(
+    ([name, service]) => makeService(name, service, { nodes, backends }, yaml, file) ?? [],
+  );
   const providers = makeProviders(content.providers, yaml, file);
   return {
     file,

@@ -9,7 +9,9 @@ import type { TlsContent } from '../subjects/tls/tls-schema.ts';
 import { optionsOf, pathOf } from '../subjects/uploads/synced-folder-schema.ts';
 import { serviceKinds } from '../subjects/websites/service-kinds.ts';
 import type { SitesContent } from '../subjects/websites/sites-schema.ts';
+import { workerConfigsOf } from '../subjects/workers/workers-schema.ts';
 import type {
+  ClusterConfig,
   DrillPage,
   NodeConfig,
   ServerConfig,
@@ -27,7 +29,7 @@ type ServiceContent = NonNullable<FileContent['services']>[string];
 export const makeService = (
   name: string,
   service: ServiceContent,
-  nodes: readonly NodeConfig[],
+  { nodes, backends }: Pick<ClusterConfig, 'nodes' | 'backends'>,
   yaml: YamlText,
   file: string,
 ): ServiceConfig | undefined => {
@@ -38,6 +40,7 @@ export const makeService = (
     : [makeAddress(service.address, yaml.valuePlace([...at, 'address']))];
   if (address === undefined) return undefined;
   const server = makeServer(service, nodes, yaml, file, at);
+  const around = { name, server, backends };
   return {
     name,
     address,
@@ -48,7 +51,8 @@ export const makeService = (
     sync: copiedFolders(service.sync?.map(pathOf), server),
     syncOptions: service.sync?.some((one) => typeof one !== 'string') ? optionsOf(service.sync) : undefined,
     database: databaseConfigOf(service.database, () => yaml.keyPlace(['services', name, 'database'])),
-    jobs: jobConfigsOf(service.jobs, name, server, (job) => yaml.keyPlace([...at, 'jobs', job])),
+    jobs: jobConfigsOf(service.jobs, around, (job) => yaml.keyPlace([...at, 'jobs', job])),
+    workers: workerConfigsOf(service.workers, around, (worker) => yaml.keyPlace([...at, 'workers', worker])),
     valkey: isYes(service.valkey) ? yaml.keyPlace([...at, 'valkey']) : undefined,
     replaces: service.replaces,
     place: yaml.keyPlace(at),

@@ -10,6 +10,7 @@ import { shellyAgent } from './fencing/shelly-agent.ts';
 import { jobsAgent, jobsAgentFile } from './jobs/jobs-agent.ts';
 import { fenceProviderText, providerAddressText } from './provider/agents.ts';
 import { providerAddressAgent } from './provider/provider-resource.ts';
+import { workerAgent, workerAgentFile } from './workers/worker-agent.ts';
 
 /** Where Pacemaker looks for `ocf:relais:*` (Pacemaker Explained, "OCF resource agents"). */
 export const agentsFolder = '/usr/lib/ocf/resource.d/relais';
@@ -30,6 +31,7 @@ const ownAgents: ReadonlyMap<string, readonly Program[]> = new Map([
     ],
   ],
   ['ocf:relais:jobs', [{ path: jobsAgentFile, text: jobsAgent }]],
+  ['ocf:relais:worker', [{ path: workerAgentFile, text: workerAgent }]],
   // Pacemaker looks for fence agents nowhere else.
   [providerAddressAgent, [{ path: `${agentsFolder}/provider-address`, text: providerAddressText }]],
   ['stonith:fence_provider', [{ path: '/usr/sbin/fence_provider', text: fenceProviderText }]],
@@ -46,10 +48,11 @@ export const isAgentFile = (path: string): boolean =>
 /** Those that the services need, and those that the file names itself. */
 export const agentFiles = (config: ClusterConfig, node: NodeConfig): readonly FileElement[] => {
   const named = new Set([
-    ...config.services.flatMap(({ address, server, jobs }) => [
+    ...config.services.flatMap(({ address, server, jobs, workers }) => [
       address.provider === undefined ? 'ocf:relais:address' : providerAddressAgent,
       ...(server === undefined ? [] : ['ocf:relais:unit']),
       ...(jobs === undefined ? [] : ['ocf:relais:jobs']),
+      ...(workers === undefined ? [] : ['ocf:relais:worker']),
     ]),
     ...(config.pacemaker === undefined ? [] : agentsNamed(config.pacemaker.configuration)),
   ]);

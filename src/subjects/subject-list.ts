@@ -21,6 +21,7 @@ import { tls } from './tls/tls.ts';
 import { uploads } from './uploads/uploads.ts';
 import { valkey } from './valkey/valkey.ts';
 import { websites } from './websites/websites.ts';
+import { workers } from './workers/workers.ts';
 
 export const subjects: readonly Subject[] = [
   address,
@@ -40,6 +41,7 @@ export const subjects: readonly Subject[] = [
   setAside,
   due,
   jobs,
+  workers,
   // Last, because its servers read the files of the others.
   websites,
 ];

@@ -20,6 +20,9 @@ services:
     jobs:
       mail: { at: "Mon..Fri 07:00", run: 'php bin/mail.php "50%" $HOME', site: shop.example.org }
       index: { every: 5 minutes, run: ./index, user: search, folder: /srv/search, repeat: yes }
+    workers:
+      queue: { run: php artisan queue:work, site: shop.example.org }
+      figures: { unit: collector, everywhere: yes }
   app: { unit: { name: app, file: ./app.service, environment: ./app.env }, expect: http://127.0.0.1:3000/ }
   jobs: { address: 192.0.2.10/24, prefer: two, unit: jobs, once: yes, ports: [8080] }
   spare: { address: 192.0.2.13/24, prefer: two }

@@ -17,6 +17,7 @@ import { tlsSchema } from '../../subjects/tls/tls-schema.ts';
 import { syncSchema } from '../../subjects/uploads/synced-folder-schema.ts';
 import { serviceKinds } from '../../subjects/websites/service-kinds.ts';
 import { expectUrlSchema } from '../../subjects/websites/sites-schema.ts';
+import { workersSchema } from '../../subjects/workers/workers-schema.ts';
 import { nameOf, textOf } from '../grammar/grammar.ts';
 import {
   described,
@@ -113,6 +114,7 @@ const service = z.strictObject({
   sync: syncSchema.optional(),
   database: databaseSchema.optional(),
   jobs: jobsSchema.optional(),
+  workers: workersSchema.optional(),
   valkey: described(
     yesOrNo(),
     'Valkey (Redis on Debian 12) for programs, at localhost:6379 of every node and without a password. All nodes have its data, and the one with the address accepts writes. Default: no.',

@@ -21,11 +21,14 @@ export interface JobSeen {
   readonly due: number;
 }
 
-/** Undefined on a node without jobs. */
+/** Undefined on a node without jobs. Empty if it gave no answer. */
 export const jobsSeen = defineFact<readonly JobSeen[] | undefined>({
   name: 'jobs',
   ask: withTimeout(script('[ ! -x "$1" ] || exec "$1" show', jobsAgentFile), 5000),
-  read: ({ exitCode, stdout }) => (exitCode === 0 && stdout !== '' ? readJobs(stdout) : undefined),
+  read: ({ exitCode, stdout }) => {
+    if (exitCode === 127 || (exitCode === 0 && stdout === '')) return undefined;
+    return exitCode === 0 ? readJobs(stdout) : [];
+  },
 });
 
 const readJobs = (stdout: string): readonly JobSeen[] =>

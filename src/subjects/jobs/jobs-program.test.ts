@@ -31,12 +31,13 @@ const tools = {
   // A value for each node, on a folder that both reach: a file with the name of the node.
   attrd_updater: `[ ! -e ${'@'}/silent-$NODE ] || exit 1
 for word; do case $last in --name) name=$word ;; --update) value=$word ;; --node) host=$word ;; esac; last=$word; done
+mkdir -p ${'@'}/attrd/$name; cd ${'@'}/attrd/$name
 case $* in
-  *--query*) cd ${'@'}/attrd; for host in *; do [ ! -e "$host" ] || echo "name=\\"$name\\" host=\\"$host\\" value=\\"$(cat $host)\\""; done ;;
-  *) echo "$value" >${'@'}/attrd/$host
-     # The node loses its network at this value. It still gets its own values, the next one only in a new ring.
+  *--query*) for host in *; do [ ! -e "$host" ] || echo "name=\\"$name\\" host=\\"$host\\" value=\\"$(cat $host)\\""; done ;;
+  *) echo "$value" >$host
+     # The node loses its network at its first claim. It still gets that value, and the next one only in a new ring.
      if [ -e ${'@'}/alone ]; then echo new >${'@'}/ringid_1; fi
-     case $host:$value in $NODE:*:running:*) [ ! -e ${'@'}/cut ] || touch ${'@'}/alone ;; esac ;;
+     case $value in *:running:*) [ ! -e ${'@'}/cut ] || touch ${'@'}/alone ;; esac ;;
 esac`,
   crm_node: `case $1 in --partition) ls ${'@'}/members | tr '\\n' ' ' ;; --quorum) echo 1 ;; esac`,
   logger: `echo "$4 $5" >>${'@'}/journal`,
@@ -103,7 +104,8 @@ const ends = (node: Node, job: string, status = '0'): void => {
 
 /** The cluster forgets the values of a lost node. */
 const losesPower = (node: Node): void => {
-  for (const name of ['attrd', 'members']) rmSync(at(name, node), { force: true });
+  for (const name of ['attrd/relais-jobs-web', 'attrd/relais-turn-web', 'members'])
+    rmSync(at(name, node), { force: true });
   rmSync(at(node, 'run'), { recursive: true, force: true });
 };
 
@@ -190,6 +192,22 @@ it('begins nothing on a node that lost the service without knowing it, or that t
   expect([begins('two', 'mail'), known('two', 'mail')]).toEqual([false, '']);
   rmSync(at('silent-two'));
   expect(begins('two', 'mail')).toBe(true);
+});
+
+it('repeats nothing on a node that stood still for a moment, and has overwritten the newer record', () => {
+  call('one', ['start']);
+  now = seconds('06:59:55');
+  begins('one', 'index');
+  ends('one', 'index');
+  call('two', ['start']);
+  now = seconds('07:00:00');
+  expect(begins('two', 'mail')).toBe(true);
+  writeFileSync(at('alone'), '');
+  expect([begins('one', 'mail'), begins('one', 'mail')]).toEqual([false, false]);
+  ends('two', 'mail');
+  for (const node of ['two', 'one'] as const) call(node, ['stop']);
+  call('one', ['start']);
+  expect([begins('one', 'mail'), known('one', 'mail')]).toEqual([false, 'two:ok']);
 });
 
 it('begins nothing that the other node may not know of, because the network was lost at that moment', () => {

@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described, plainName, yesOrNo } from '../../config/schema/fields.ts';
+import { runAsShape, runSchema } from './command-line.ts';
 import { calendarOfAt, calendarOfEvery } from './job-times.ts';
 
 const at = textOf({
@@ -24,32 +25,6 @@ const every = textOf({
     'Write 1, 2, 3, 4, 5, 6, 10, 12, 15, 20 or 30 minutes, or 1, 2, 3, 4, 6, 8 or 12 hours: every: 5 minutes. For once a day: at: "07:00".',
 });
 
-const run = textOf({
-  code: 'config/bad-job-command',
-  why: (text) => {
-    if (text.trim() === '') return 'is empty';
-    return text.length > 2000 ? 'is longer than 2000 characters' : undefined;
-  },
-  remedy: 'Write one line as in a shell. For more, write a script, and run it: run: sh bin/report.sh.',
-});
-
-const user = textOf({
-  code: 'config/bad-job-user',
-  why: (text) => (/^[a-z_][a-z0-9_-]{0,31}$/.test(text) ? undefined : 'is not the name of a user'),
-  pattern: '^[a-z_][a-z0-9_-]*$',
-  remedy: 'Write the name of a user that exists on each node: user: www-data.',
-});
-
-const folder = textOf({
-  code: 'config/bad-job-folder',
-  why: (text) =>
-    /^(\/[\w.@+-]+)+$/.test(text) && text.length < 200 && !/\/\.\.?(\/|$)/.test(text)
-      ? undefined
-      : 'is not the whole path of a folder on the nodes',
-  pattern: '^/[^/]+',
-  remedy: 'Write a path such as /srv/app.',
-});
-
 const job = z
   .strictObject({
     at: described(
@@ -60,27 +35,13 @@ const job = z
       '*/10 8-18 * * 1-5',
     ).optional(),
     every: described(every, 'How often it runs, instead of at.', '5 minutes').optional(),
-    run: described(run, 'The command, as in a shell.', 'php bin/reminders.php'),
+    run: described(runSchema, 'The command, as in a shell.', 'php bin/reminders.php'),
     repeat: described(
       yesOrNo(),
       'Runs it again if a failure cut it off. Only for jobs that do no harm when they do their work twice. Default: no, and relais status reports it.',
       'yes',
     ).optional(),
-    site: described(
-      z.string(),
-      'The site in whose folder it runs, if the service has several with a folder.',
-      'shop.test',
-    ).optional(),
-    user: described(
-      user,
-      'The user that runs it. Default: www-data for a web site. Needed for a unit.',
-      'myapp',
-    ).optional(),
-    folder: described(
-      folder,
-      'The folder on the nodes in which it runs. Default: that of the site, or of the program that relais copies.',
-      '/srv/app',
-    ).optional(),
+    ...runAsShape,
   })
   .check((context) => {
     const { at: time, every: interval } = context.value;

@@ -16,8 +16,6 @@ our $state;
 my $patience = 30;
 
 my $rings = '/var/lib/corosync/ringid_*';
-# Asked once for a run: within one ring it stays as it is.
-my $has_quorum;
 
 my ($action, $service, $job) = @ARGV;
 $action //= '';
@@ -77,9 +75,8 @@ sub begin {
 
 # Writes the run into the record of all nodes. It may begin only when they have it: one of them may take over next.
 sub claim {
-    my $ring = settled_ring();
-    # A node that has lost the service must not overwrite the newer record of another one.
-    return 0 if !is_confirmed(change_record($service, sub { 1 }), $ring);
+    my $ring = ring();
+    return 0 if !is_in_charge($ring);
     my $former;
     my $claim = change_record($service, sub {
         my ($record) = @_;
@@ -87,14 +84,13 @@ sub claim {
         my $before = !$former ? 'ok' : $former->{state} eq 'running' ? $former->{before} : $former->{state};
         $record->{jobs}{$job} = { begun => time, node => node_name(), state => 'running', ended => 0 };
         $record->{jobs}{$job}{before} = $before;
-    }, other_nodes());
-    return 1 if is_confirmed($claim, $ring);
+    });
+    return 1 if is_delivered($claim) && ring() eq $ring;
     change_record($service, sub {
         my ($record) = @_;
         if ($former) { $record->{jobs}{$job} = $former } else { delete $record->{jobs}{$job} }
         return 1;
     });
-    update_others(shared_records($service));
     return 0;
 }
 
@@ -107,45 +103,62 @@ sub note_others {
     keep_record($service, $latest) if turn() eq '' && is_newer($latest, own_record($service));
 }
 
-# A machine that stood still, or lost its network, may have lost the service without knowing it. Its own value comes
-# back through Corosync, but also without the others if this node has the token just then. A second value needs the
-# token again, so the others have got the first one, or the nodes have formed a new ring.
-sub is_confirmed {
-    my ($record, $ring) = @_;
-    await_echo($record) or return 0;
-    my $shared = await_echo(change_record($service, sub { 1 })) or return 0;
-    return 0 if ring() ne $ring || grep { $_->{turn} > $record->{turn} } values %$shared;
-    return $has_quorum ||= `crm_node --quorum 2>/dev/null` =~ /^1/;
+# A machine that was frozen, or lost its network, may have lost the service without knowing it. That needs a new ring,
+# so one proof counts for a ring, as long as catch_up() shows that the machine is not frozen.
+sub is_in_charge {
+    my ($ring) = @_;
+    return 1 if is_proven($ring);
+    # Two values: see is_delivered().
+    for my $value (map { "$$." . uptime() . ".$_" } 1, 2) {
+        set_value("relais-echo-$service.$job", $value, node_name());
+        awaited(sub { (values_of("relais-echo-$service.$job")->{ node_name() } // '') eq $value }) or return 0;
+    }
+    # Nodes that have just found each other need a moment to exchange their values.
+    wait_for(2) if grep { abs(time - (stat)[9]) < 10 } glob $rings;
+    return 0 if is_replaced() || `crm_node --quorum 2>/dev/null` !~ /^1/ || ring() ne $ring;
+    write_text("$state/$service.ring", time . " $ring");
+    return 1;
 }
 
-# Returns the records of all nodes when this one is among them.
-sub await_echo {
+sub is_proven {
+    my ($at, $ring) = split / /, text_of("$state/$service.ring"), 2;
+    return $at && $ring eq $_[0] && abs(time - $at) < 15;
+}
+
+# Whether another node has taken the jobs over. Only take() writes this value, so no node overwrites that of another.
+sub is_replaced { my $turn = turn() || 0; return grep { $_ > $turn } values %{ values_of("relais-turn-$service") } }
+
+# A value comes back through Corosync, but also without the other nodes if this one has the token just then. A second
+# value needs the token again: so the others have got the first one, or the nodes have formed a new ring.
+sub is_delivered {
     my ($record) = @_;
+    my $is_at = sub { my $shared = shared_records($service); !grep { is_behind($shared->{$_}, $record) } @_ };
+    return awaited(sub { $is_at->(other_nodes()) })
+        && awaited(sub { share_record($service, $record, node_name()); $is_at->(node_name()) });
+}
+
+sub is_behind { my ($copy, $record) = @_; return !$copy || is_newer($record, $copy) }
+
+sub awaited {
+    my ($is_there) = @_;
     my $until = uptime() + 15;
-    for (my $pause = 0.02; uptime() < $until; $pause *= 1.5) {
-        my $shared = shared_records($service);
-        return $shared if $shared->{ node_name() } && !is_newer($record, $shared->{ node_name() });
+    for (my $pause = 0.05; !$is_there->(); $pause *= 2) {
+        return 0 if uptime() > $until;
         wait_for($pause < 1 ? $pause : 1);
     }
-    return undef;
+    return 1;
 }
 
 # Corosync stores the id of each new ring before it delivers a message there.
-sub ring { return join '', map { text_of($_) } glob $rings }
-
-# Nodes that have just found each other need a moment to exchange their values.
-sub settled_ring {
-    my $ring = ring();
-    wait_for(2) if grep { abs(time - (stat)[9]) < 10 } glob $rings;
-    return $ring;
-}
+sub ring { return unpack 'H*', join '', map { text_of($_) } glob $rings }
 
 # Nodes that joined later lack the record. A node with a higher turn has taken over, and knows better.
 sub update_others {
-    my ($shared) = @_;
+    my $shared = shared_records($service);
+    my $lock = lock_record($service);
     my $own = own_record($service);
     return if grep { $_->{turn} > $own->{turn} } values %$shared;
-    share_record($service, $own, grep { !$shared->{$_} || is_newer($own, $shared->{$_}) } other_nodes());
+    share_record($service, $own, grep { is_behind($shared->{$_}, $own) } other_nodes());
 }
 
 sub is_due {
@@ -171,7 +184,6 @@ sub end_run {
         $before = $run->{before};
         @$run{qw(state ended)} = ($how, time);
     }) or return 0;
-    update_others(shared_records($service));
     report($job, $before, $how);
     return 0;
 }
@@ -196,11 +208,12 @@ sub report {
 # The jobs begin to run on this node. A run that another node has begun and not ended was cut off.
 sub take {
     my $latest = latest_record($service);
+    my @turns = values %{ values_of("relais-turn-$service") };
     my @cut;
     my $record = change_record($service, sub {
         my ($record) = @_;
         %$record = %$latest;
-        $record->{turn}++;
+        $record->{turn} = 1 + (sort { $b <=> $a } $record->{turn}, @turns)[0];
         for my $name (sort keys %{ $record->{jobs} }) {
             my $run = $record->{jobs}{$name};
             next if $run->{state} ne 'running' || $run->{node} eq node_name() && -e "$state/$service:$name.runs";
@@ -209,8 +222,9 @@ sub take {
         }
         return 1;
     });
-    share_record($service, $record, other_nodes());
-    unlink "$state/$service.leaving";
+    share_record($service, $record, node_name());
+    set_value("relais-turn-$service", $record->{turn}, node_name());
+    unlink "$state/$service.leaving", "$state/$service.ring";
     write_text("$state/$service.turn", $record->{turn});
     report(@$_, 'cut') for @cut;
     apart('catch-up');
@@ -233,11 +247,15 @@ sub catch_up {
     my ($seconds) = @_;
     open my $lock, '>', "$state/$service.catch-up" or return 1;
     flock $lock, LOCK_EX | LOCK_NB or return 0;
-    # Another node has taken over while this one could not be reached.
-    my $turn = turn() || return 0;
-    my $shared = shared_records($service);
-    if (grep { $_->{turn} > $turn } values %$shared) { unlink "$state/$service.turn"; return 0 }
-    update_others($shared);
+    return 0 if turn() eq '';
+    my $ring = ring();
+    if (is_proven($ring)) { write_text("$state/$service.ring", time . " $ring") }
+    elsif (is_replaced()) { unlink "$state/$service.turn"; return 0 }
+    else {
+        # A node that leaves a ring loses its values.
+        set_value("relais-turn-$service", turn(), node_name());
+    }
+    update_others();
     my $runs = own_record($service)->{jobs};
     for my $row (jobs()) {
         my $name = $row->[1];
@@ -268,15 +286,17 @@ sub monitor {
 # The address leaves this node after this. A job may end first, but visitors must not wait for it.
 sub release {
     unlink "$state/$service.turn";
-    my $until = uptime() + $patience;
+    my $began = uptime();
     while (my @names = map { m{:([\w-]+)\.runs$} } glob "$state/$service:*.runs") {
         # After a failure, and on a node without quorum, the address has to leave at once.
-        my $is_planned = is_served();
-        if (!$is_planned || uptime() > $until) { end_runs($is_planned ? 20 : 2, @names); last }
+        my ($waiting, $ending) = is_updated() ? (15, 5) : is_served() ? ($patience, 20) : (0, 2);
+        if (uptime() >= $began + $waiting) { end_runs($ending, @names); last }
         # Its unit may have been lost without a result.
         for (@names) { unlink "$state/$service:$_.runs" if !is_active($_) }
         wait_for(0.5);
     }
+    # A node that was frozen may have overwritten the copies with its older record.
+    update_others();
     return 0;
 }
 
@@ -289,6 +309,9 @@ sub end_runs {
         or system qw(timeout 10 systemctl kill --signal=KILL), @units;
     unlink "$state/$service.leaving";
 }
+
+# An apply restarts a program here as soon as the address has left, and waits 30 s for that.
+sub is_updated { return grep { text_of($_) eq "updating\n" } glob '/run/relais-*-ready' }
 
 # Whether visitors get their pages from this node.
 sub is_served {
@@ -326,12 +349,14 @@ END
 
 # Prints what this node knows: SERVICE JOB TURN SEQ BEGUN NODE STATE ENDED BEFORE DUE.
 sub show {
+    my $until = uptime() + 2;
     for (rows('job')) {
         ($service, my ($name, undef, $calendar)) = @$_;
         my $record = own_record($service);
         my $run = $record->{jobs}{$name};
         my @run = $run ? @$run{qw(begun node state ended before)} : qw(0 - never 0 ok);
-        my $due = due_time($service, $name, $calendar, $run);
+        # Each time that is not known yet costs a program. On a busy machine, the answer counts more.
+        my $due = uptime() < $until ? due_time($service, $name, $calendar, $run) : 0;
         print join(' ', $service, $name, @$record{qw(turn seq)}, @run, $due), "\n";
     }
     return 0;

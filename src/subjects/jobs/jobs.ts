@@ -10,9 +10,10 @@ import type { Element, FileElement } from '../../plan/element.ts';
 import { addressId } from '../address/address-resource.ts';
 import type { Subject } from '../subject.ts';
 import { readyAttribute, serverOf } from '../websites/servers.ts';
+import { commandUsers } from './check-users.ts';
 import { jobUnit, serviceText, timerText } from './job-units.ts';
 import { jobsList } from './jobs-agent.ts';
-import { jobRules } from './rules.ts';
+import { commandRules } from './rules.ts';
 
 const servicesWithJobs = ({ services }: Pick<ClusterConfig, 'services'>): readonly ServiceConfig[] =>
   services.filter(({ jobs = [] }) => jobs.length > 0);
@@ -77,7 +78,8 @@ const constraintsOf = (service: ServiceConfig): readonly Constraint[] => {
 
 export const jobs: Subject = {
   name: 'jobs',
-  rules: [jobRules],
+  rules: [commandRules('jobs')],
+  checks: [commandUsers],
   packages: (config) => (servicesWithJobs(config).length === 0 ? [] : ['perl']),
   elements,
   resources: (config) => servicesWithJobs(config).map(resourceOf),

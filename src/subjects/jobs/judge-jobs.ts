@@ -1,5 +1,5 @@
 /** From what the nodes answered to what `relais status` shows of jobs, and what is wrong with them. */
-import { warning } from '../../diagnostic/diagnostic.ts';
+import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
 import type { Observed } from '../../work/status/observed.ts';
@@ -7,6 +7,7 @@ import { ageText } from '../database/backups/backups-status.ts';
 import type { JobConfig } from './job-config.ts';
 import type { JobStatus } from './job-status.ts';
 import { jobUnit } from './job-units.ts';
+import { jobsAgentFile } from './jobs-agent.ts';
 import type { JobSeen } from './jobs-fact.ts';
 
 /** Undefined if the file has no jobs, or no node knows them yet. */
@@ -28,7 +29,7 @@ const jobsOf = ({ config, answers }: Observed): readonly Known[] => {
     jobs.flatMap((job) => {
       const [seen] = all
         .filter((each) => each.service === service && each.name === job.name)
-        .toSorted((a, b) => b.turn - a.turn || b.seq - a.seq);
+        .toSorted((a, b) => b.turn - a.turn || b.seq - a.seq || b.due - a.due);
       return seen === undefined ? [] : [{ service, job, seen }];
     }),
   );
@@ -54,7 +55,7 @@ const stateOf = (state: string): JobStatus['state'] => {
 };
 
 /** systemd.exec(5), "Process Exit Codes", has the codes of systemd. */
-const reasonOf = (state: string): string => {
+export const reasonOf = (state: string): string => {
   if (state === '217') return 'its user does not exist';
   return /^\d+$/.test(state) ? `exit status ${state}` : `ended by ${state}`;
 };
@@ -62,7 +63,36 @@ const reasonOf = (state: string): string => {
 /** A job that a node should have begun so long ago is late: monitor() in jobs.pl has tried it several times. */
 const lateSeconds = 90;
 
-export const jobFindings: Find = (observed, { services }) =>
+/** A run may take longer than the time between two runs. If the next one has waited so long, the run probably hangs. */
+const hangsSeconds = 3600;
+
+const stillRunning = (service: string, { name, place }: JobConfig, { node, begun }: JobSeen): Diagnostic =>
+  warning('status/job-late', {
+    ...{ host: node, place },
+    message: `The job ${name} of ${service} has been running on ${visible(node)} for ${ageText(Date.now() / 1000 - begun)}, and its next run waits for that.`,
+    remedy: `To see how far it came: relais logs ${service}:${name}\nIf it hangs, type on ${visible(node)}: systemctl stop ${jobUnit(service, name)}`,
+  });
+
+export const jobFindings: Find = (observed, judged) => [...unanswered(observed), ...ofEachJob(observed, judged)];
+
+/** One answer is enough, because all nodes have the record. */
+const unanswered = ({ config, answers }: Observed): readonly Diagnostic[] => {
+  const asked = [...answers].flatMap(([host, answer]) =>
+    answer.kind === 'reached' && answer.jobs !== undefined ? [{ host, jobs: answer.jobs }] : [],
+  );
+  const place = config.services.flatMap(({ jobs = [] }) => jobs)[0]?.place;
+  if (place === undefined || asked[0] === undefined || asked.some(({ jobs }) => jobs.length > 0)) return [];
+  const { host } = asked[0];
+  return [
+    warning('status/jobs-unknown', {
+      ...{ host, place },
+      message: 'No node reports whether the jobs have run.',
+      remedy: `A busy machine may need a second try. Otherwise, to see the reason, type on ${host}: ${jobsAgentFile} show`,
+    }),
+  ];
+};
+
+const ofEachJob: Find = (observed, { services }) =>
   jobsOf(observed).flatMap(({ service, job, seen }) => {
     const { name, place } = job;
     const holder = services.find((each) => each.name === service)?.carriers[0];
@@ -90,7 +120,9 @@ export const jobFindings: Find = (observed, { services }) =>
         }),
       ];
     }
-    if (seen.due === 0 || late < lateSeconds || seen.state === 'running' || holder === undefined) return [];
+    if (seen.due === 0 || holder === undefined) return [];
+    if (seen.state === 'running') return late < hangsSeconds ? [] : [stillRunning(service, job, seen)];
+    if (late < lateSeconds) return [];
     return [
       warning('status/job-late', {
         ...{ host: holder, place },

@@ -49,11 +49,18 @@ sub record_text {
 
 sub is_newer { my ($one, $other) = @_; return ($one->{turn} <=> $other->{turn} || $one->{seq} <=> $other->{seq}) > 0 }
 
+# The values of a private node attribute, by the names of their nodes.
+sub values_of {
+    open my $answer, '-|', qw(sh -c), 'exec attrd_updater --query --all --name "$0" 2>/dev/null', $_[0] or return {};
+    return { map { /host="([^"]+)" value="([^"]+)"/ } <$answer> };
+}
+
+sub set_value { system qw(attrd_updater --private --name), $_[0], '--update', $_[1], '--node', $_[2] }
+
 # Each node has a value of its own. That of a lost node is forgotten, so the others have a copy.
 sub shared_records {
-    my ($service) = @_;
-    open my $answer, '-|', "attrd_updater --query --all --name 'relais-jobs-$service' 2>/dev/null" or return {};
-    return { map { /host="([^"]+)" value="([^"]+)"/ ? ($1 => read_record($2)) : () } <$answer> };
+    my $texts = values_of("relais-jobs-$_[0]");
+    return { map { $_ => read_record($texts->{$_}) } keys %$texts };
 }
 
 sub own_record { return read_record(text_of("$records/$_[0]")) }
@@ -65,19 +72,24 @@ sub latest_record {
     return $latest;
 }
 
-# Changes the record on this node, which is the newest one while the jobs run here, and returns it; undef if the
-# function refuses. The change is also sent to @others.
+# Changes the record on this node, which is the newest one while the jobs run here, and sends it to the others. Returns
+# it, or undef if the function refuses.
 sub change_record {
-    my ($service, $change, @others) = @_;
-    open my $lock, '>', "$state/$service.lock" or die "$state/$service.lock: $!\n";
-    flock $lock, LOCK_EX;
+    my ($service, $change) = @_;
+    my $lock = lock_record($service);
     my $record = own_record($service);
     $change->($record) or return undef;
     $record->{seq}++;
     keep_record($service, $record);
-    # The own value last: when it comes back, the others were sent.
-    share_record($service, $record, @others, node_name());
+    share_record($service, $record, other_nodes());
     return $record;
+}
+
+# Until the result is dropped. So no older record is sent after a newer one.
+sub lock_record {
+    open my $lock, '>', "$state/$_[0].lock" or die "$state/$_[0].lock: $!\n";
+    flock $lock, LOCK_EX;
+    return $lock;
 }
 
 sub keep_record {
@@ -88,8 +100,7 @@ sub keep_record {
 
 sub share_record {
     my ($service, $record, @nodes) = @_;
-    my @update = (qw(attrd_updater --private --name), "relais-jobs-$service", '--update', record_text($record));
-    system @update, '--node', $_ for @nodes;
+    set_value("relais-jobs-$service", record_text($record), $_) for @nodes;
 }
 
 sub node_name { return (POSIX::uname())[1] }

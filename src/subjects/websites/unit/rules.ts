@@ -50,15 +50,24 @@ interface Unit {
   readonly unit: string;
   readonly at: YamlPath;
   readonly once: boolean;
+  readonly role: 'service' | 'worker';
 }
 
-const unitsOf = ({ services, isSound }: Parameters<Rule>[0], yaml: Parameters<Rule>[1]): readonly Unit[] =>
+/** Returns the units that the file names. */
+export const unitsOf = ({ services, isSound }: Parameters<Rule>[0], yaml: Parameters<Rule>[1]): readonly Unit[] =>
   services.flatMap(({ path }) => {
-    const written = valueAt(yaml.value, [...path, 'unit']);
-    const at = typeof written === 'string' ? [...path, 'unit'] : [...path, 'unit', 'name'];
-    const name = valueAt(yaml.value, at);
-    if (typeof name !== 'string' || !isSound(at)) return [];
-    return [{ unit: name.replace(/\.service$/, ''), at, once: isYes(valueAt(yaml.value, [...path, 'once'])) }];
+    const named = (at: YamlPath, role: Unit['role'], once: boolean): readonly Unit[] => {
+      const name = valueAt(yaml.value, at);
+      return typeof name === 'string' && isSound(at) ? [{ unit: name.replace(/\.service$/, ''), at, once, role }] : [];
+    };
+    const isSet = (...at: YamlPath): boolean => isYes(valueAt(yaml.value, [...path, ...at]));
+    return [
+      ...named([...path, 'unit'], 'service', isSet('once')),
+      ...named([...path, 'unit', 'name'], 'service', isSet('once')),
+      ...Object.keys(valueAt(yaml.value, [...path, 'workers']) ?? {}).flatMap((name) =>
+        named([...path, 'workers', name, 'unit'], 'worker', !isSet('workers', name, 'everywhere')),
+      ),
+    ];
   });
 
 /** The address moves away from a failed program only if relais knows the program's port. */

@@ -8,7 +8,7 @@ import { documentRoot } from '../sites.ts';
 import { packagesSchema } from '../sites-schema.ts';
 import { unitRules } from './rules.ts';
 
-const unitName = () =>
+export const unitName = () =>
   textOf({
     code: 'config/bad-unit',
     why: (text) => {

@@ -18,6 +18,7 @@ import { copiedFolders } from '../../../subjects/uploads/findings.ts';
 import { valkeyFindings } from '../../../subjects/valkey/findings.ts';
 import { backendsWithoutServer } from '../../../subjects/websites/backend-findings.ts';
 import { missingElsewhere } from '../../../subjects/websites/findings.ts';
+import { failingWorkers } from '../../../subjects/workers/findings.ts';
 import type { Find } from '../judged.ts';
 import { halfApplied, lastApplyFindings, notApplied } from './applied.ts';
 import { changedAndNeeded, changedCib, changedFiles } from './changed-by-hand.ts';
@@ -73,6 +74,7 @@ export const findingList: readonly Find[] = [
   sessionsNotCopied,
   late,
   jobFindings,
+  failingWorkers,
   keptData,
   stuck,
   lastApplyFindings,

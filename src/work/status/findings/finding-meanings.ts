@@ -40,6 +40,8 @@ export const findingMeanings: Readonly<Record<string, readonly Row[]>> = {
     ['status/job-failed', 'a [job](jobs.md) failed', inMessage],
     ['status/job-cut-off', 'a failure or a move ended a [job](jobs.md), and its result is unknown', inMessage],
     ['status/job-late', 'a [job](jobs.md) has not run at its time', inMessage],
+    ['status/jobs-unknown', 'no node reports whether the [jobs](jobs.md) have run', inMessage],
+    ['status/worker-failed', 'a [worker](programs.md#workers) ends with an error', inMessage],
     ['status/late', 'a backup, a copy, a renewal or an update is overdue', inMessage],
   ],
   Cluster: [

@@ -19,6 +19,7 @@ import { valkeyState } from '../../../subjects/valkey/valkey-fact.ts';
 import { pageAnswers } from '../../../subjects/websites/answers-fact.ts';
 import { haproxyBackends } from '../../../subjects/websites/backends-fact.ts';
 import { configurationFaults } from '../../../subjects/websites/configurations-fact.ts';
+import { failedWorkers } from '../../../subjects/workers/workers-fact.ts';
 import { workUnderWay } from '../../lock/lock-holder.ts';
 import { leftOverMoves, pendingStandbys } from './cib.ts';
 import { clusterView } from './cluster-view.ts';
@@ -53,6 +54,7 @@ export const statusFacts = {
   workUnderWay,
   late: lateWork,
   jobs: jobsSeen,
+  failedWorkers,
 } as const;
 
 /** Texts that are read further before findings get them: see ask-node.ts. */
