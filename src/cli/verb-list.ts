@@ -16,6 +16,7 @@ import { importVerb } from './verbs/import.ts';
 import { init } from './verbs/init.ts';
 import { lab } from './verbs/lab.ts';
 import { leave } from './verbs/leave.ts';
+import { logs } from './verbs/logs.ts';
 import { notify } from './verbs/notify.ts';
 import { plan } from './verbs/plan.ts';
 import { maintenance, move, reboot, resume, standby } from './verbs/planned-work.ts';
@@ -41,6 +42,7 @@ export const verbs: readonly Verb[] = [
   lab,
   status,
   why,
+  logs,
   report,
   move,
   standby,
