@@ -1,12 +1,13 @@
 /**
- * Two nodes and an arbiter: jobs run once through faults, and no order fails at a planned move. RELAIS_TESTS=all has 20 faults with more than 1,000 runs, and
- * 100 moves.
+ * Two nodes and an arbiter: jobs run once through faults and moves, workers follow the address, and no order fails at a planned move. RELAIS_TESTS=all has 20 faults,
+ * 100 moves and more than 1,000 runs.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import type { Logs } from '../../../src/actions/logs/logs.ts';
 import type { WorkResult } from '../../../src/actions/planned-work/run-work.ts';
 import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
 import { cutCable, heal, healCable, isolate } from '../../../src/extras/lab/cut-cable.ts';
@@ -24,10 +25,12 @@ const isAll = process.env.RELAIS_TESTS === 'all';
 const nodes = ['one', 'two'] as const;
 type Node = (typeof nodes)[number];
 
+const otherThan = (node: Node): Node => (node === 'one' ? 'two' : 'one');
+
 const site = 'shop.test';
 
 /** Spread over the minute, so that a fault meets some of them wherever it comes. */
-const jobs: readonly MinutelyJob[] = Array.from({ length: isAll ? 48 : 12 }, (_, at) => {
+const jobs: readonly MinutelyJob[] = Array.from({ length: isAll ? 24 : 12 }, (_, at) => {
   return { name: `j${at}`, second: (at % 12) * 5 };
 });
 
@@ -36,6 +39,25 @@ const noteRun = `woken=$(systemctl show --timestamp=unix --value --property=Inac
 echo "$1 $woken $(date +%s) $(uname -n)" >>/var/tmp/runs
 sync /var/tmp/runs
 `;
+
+/** With /run/long-task, it needs four seconds to end. */
+const queue = (version: string): string => `<?php
+pcntl_async_signals(true);
+pcntl_signal(SIGTERM, function () {
+  if (file_exists('/run/long-task') && sleep(4) == 0) echo "task finished\\n";
+  exit(3);
+});
+echo "queue version ${version}\\n";
+while (true) {
+  if (file_exists('/run/break-queue') || '${version}' == 'broken') throw new Exception('no queue');
+  sleep(1);
+}`;
+
+const indexer = `[Service]
+DynamicUser=yes
+ExecStart=sleep infinity
+[Install]
+WantedBy=multi-user.target`;
 
 const say = (text: string): void => {
   process.stderr.write(`${new Date().toTimeString().slice(0, 8)} ${text} (load ${loadavg()[0]?.toFixed(0)})\n`);
@@ -50,7 +72,7 @@ describe.skipIf(impossible !== undefined)('two nodes with an arbiter', () => {
   const ip = (): string => (lab().hosts[0]?.address ?? '').replace(/\d+$/, '100');
   let folder: string;
 
-  const apply = async (server: 'apache' | 'nginx', minutely: readonly MinutelyJob[]): Promise<void> => {
+  const apply = async (server: 'apache' | 'nginx'): Promise<void> => {
     const [one, two, three] = lab().hosts;
     const line = ({ name, second }: MinutelyJob): string =>
       `      ${name}: { at: "*:*:${second}", run: sh note-run.sh ${name} }\n`;
@@ -65,7 +87,11 @@ services:
     address: ${ip()}/24
     tls: { issuer: own, redirect: no }
     jobs:
-${minutely.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed || exit 3 }
+${jobs.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed || exit 3 }
+    workers:
+      queue: { run: php queue.php }
+      search: { unit: indexer }
+      figures: { run: "while sleep 20; do echo figures; done", everywhere: yes }
     ${server}: { sites: { ${site}: { root: ./site, php: yes } } }
 `,
     );
@@ -76,7 +102,7 @@ ${minutely.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixe
   beforeAll(() => {
     folder = mkdtempSync(path.join(tmpdir(), 'relais-jobs-'));
     mkdirSync(path.join(folder, 'site'));
-    const files = { 'index.html': 'Open', 'order.php': orderPage, 'note-run.sh': noteRun };
+    const files = { 'index.html': 'Open', 'order.php': orderPage, 'note-run.sh': noteRun, 'queue.php': queue('1') };
     for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, 'site', name), text);
   });
   afterAll(() => rmSync(folder, { recursive: true }));
@@ -98,108 +124,174 @@ ${minutely.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixe
       expect(ready.match(/value="1"/g)).toHaveLength(2);
     }, patiently);
 
-  describe('jobs', () => {
-    beforeAll(() => apply('apache', jobs));
+  /** From this time on, each run counts. Seconds since 1970. */
+  let from: number;
 
-    it('report a failed run with a remedy that works when typed', async () => {
-      const node = await holder();
-      await on(node, 'systemctl start relais-job-web:fails');
-      const remedy = await vi.waitFor(async () => {
-        const { jobs: shown = [], findings } = await status();
-        expect(shown.find(({ name }) => name === 'fails')).toMatchObject({ reason: 'exit status 3', node });
-        return findings.find(({ code }) => code === 'status/job-failed')?.remedy ?? '';
-      }, patiently);
-      await on(node, `touch /run/fixed; ${/To run it again, type on \w+: (.*)/.exec(remedy)?.[1]}`);
-      await vi.waitFor(async () => expect((await status()).verdict).toBe('green'), patiently);
-    });
-
-    /** Each returns what ends it. */
-    const faults: Readonly<Record<string, (node: Node) => Promise<() => Promise<unknown>>>> = {
-      'power cut': async (node) => {
-        await powerOff(lab(), node);
-        return () => powerOn(lab(), node);
-      },
-      'frozen machine': async (node) => {
-        await freeze(lab(), node);
-        return () => thaw(lab(), node);
-      },
-      'cable pulled': async (node) => {
-        await cutCable(lab(), node);
-        return () => healCable(lab(), node);
-      },
-      'no connection between the nodes': async (node) => {
-        await isolate(lab(), node);
-        return () => heal(lab(), node);
-      },
-      standby: async (node) => {
-        await on(node, `crm_standby --node ${node} --update on`);
-        return () => on(node, `crm_standby --node ${node} --delete`);
-      },
-      'cluster stopped': async (node) => {
-        await on(node, 'systemctl stop pacemaker corosync');
-        return () => on(node, 'systemctl start corosync corosync-qdevice pacemaker');
-      },
-      'web server killed': async (node) => {
-        await on(node, 'systemctl kill --signal=KILL apache2');
-        return async () => {};
-      },
-      'power cut of both': async () => {
-        await Promise.all(nodes.map((node) => powerOff(lab(), node)));
-        await Promise.all(nodes.map((node) => powerOn(lab(), node)));
-        return async () => {};
-      },
-    };
-
-    const runs = async (): Promise<readonly Run[]> =>
-      [...(await onBoth('cat /var/tmp/runs')).matchAll(/^(\w+) @(\d+) (\d+) (\w+)$/gm)].map(
-        ([, job = '', wokenAt, ranAt, node = '']) => ({ job, wokenAt: Number(wokenAt), ranAt: Number(ranAt), node }),
-      );
-
-    /** A fault may come between the moment at which a run is made known and its first command. That is said to the admin. */
-    const cutOff = async (): Promise<readonly Due[]> => {
-      const journals = await onBoth('journalctl --output=short-unix --grep "was cut off"');
-      return [...journals.matchAll(/^(\d+)\.\d+ \w+ web:(\w+)\[/gm)].map(([, at, job = '']) => ({
-        job,
-        at: Number(at),
-      }));
-    };
-
-    it('run once each, through faults', async () => {
-      const kinds = Object.keys(faults);
-      const drawn = Array.from({ length: isAll ? 20 : 3 }, (_, at) => kinds[at % kinds.length] ?? '');
-      const from = Date.now() / 1000;
-      for (const kind of drawn) {
-        const nextAt = Date.now() + (isAll ? 64_000 : 30_000);
-        const node = await holder();
-        say(`${kind} on ${node}`);
-        const end = await faults[kind]?.(node);
-        // The time that faults last, and in which jobs run between them, is part of the test.
-        await pause(20_000);
-        await end?.();
-        await pause(Math.max(10_000, nextAt - Date.now()));
-        await untilBothServe();
-      }
-      const until = Date.now() / 1000;
-      await pause(isAll ? 60_000 : 15_000);
-      const [all, reported] = await Promise.all([runs(), cutOff()]);
-      const { due, twice, leftOut, latestS } = countRuns(jobs, all, from, until);
-      const unsaid = leftOut.filter(
-        ({ job, at }) => !reported.some((each) => each.job === job && each.at >= at && each.at < at + 60),
-      );
-      say(
-        `${due} runs were due through ${drawn.length} faults: ${twice.length} twice, ${leftOut.length} left out, of which ${unsaid.length} were not reported; the latest came after ${latestS} s`,
-      );
-      for (const { job, at } of leftOut) say(`left out: ${job} at ${new Date(at * 1000).toTimeString().slice(0, 8)}`);
-      expect({ twice, unsaid }).toEqual({ twice: [], unsaid: [] });
-      expect(new Set(all.map(({ node }) => node))).toEqual(new Set(nodes));
-      expect(due).toBeGreaterThan(isAll ? 1000 : 15);
-    }, 3_600_000);
+  beforeAll(async () => {
+    await onBoth(`echo '${indexer}' >/etc/systemd/system/indexer.service; systemctl enable --now indexer`);
+    await apply('apache');
+    from = Date.now() / 1000;
   });
+
+  it('report a failed job with a remedy that works when typed', async () => {
+    const node = await holder();
+    await on(node, 'systemctl start relais-job-web:fails');
+    const remedy = await vi.waitFor(async () => {
+      const { jobs: shown = [], findings } = await status();
+      expect(shown.find(({ name }) => name === 'fails')).toMatchObject({ reason: 'exit status 3', node });
+      return findings.find(({ code }) => code === 'status/job-failed')?.remedy ?? '';
+    }, patiently);
+    await on(node, `touch /run/fixed; ${/To run it again, type on \w+: (.*)/.exec(remedy)?.[1]}`);
+    await vi.waitFor(async () => expect((await status()).verdict).toBe('green'), patiently);
+  });
+
+  const workers = 'worker-web:queue indexer worker-web:figures';
+
+  const expectWorkersBesideAddress = (): Promise<void> =>
+    vi.waitFor(async () => {
+      const node = await holder();
+      const states = await Promise.all([node, otherThan(node)].map((each) => on(each, `systemctl is-active ${workers}`)));
+      expect(states).toEqual(['active\nactive\nactive\n', 'inactive\ninactive\nactive\n']);
+    }, patiently);
+
+  const logs = async (...words: readonly string[]): Promise<Logs> =>
+    JSON.parse((await runRelais(folder, ['logs', ...words, '--output', 'json'])).stdout) as Logs;
+
+  const lastOfQueue = async (count: number): Promise<readonly string[]> =>
+    (await logs('web:queue')).entries
+      .filter(({ source }) => source === 'web:queue')
+      .map(({ node, text }) => `${node} ${text}`)
+      .slice(-count);
+
+  it('let a worker finish its task before a move, and show its output in one order', async () => {
+    await expectWorkersBesideAddress();
+    const node = await holder();
+    await on(node, 'touch /run/long-task');
+    const { exitCode, stderr } = await runRelais(folder, ['move', 'web', '--yes']);
+    await on(node, 'rm /run/long-task');
+    expect(exitCode, stderr).toBe(0);
+    await expectWorkersBesideAddress();
+    expect(await lastOfQueue(2)).toEqual([`${node} task finished`, `${otherThan(node)} queue version 1`]);
+  });
+
+  it('undo a version whose worker fails, and go on serving while one fails', async () => {
+    const deploy = (version: string) => {
+      writeFileSync(path.join(folder, 'site', 'queue.php'), queue(version));
+      return runRelais(folder, ['apply', '--yes', '--output', 'plain']);
+    };
+    const untilItRuns = (version: string) =>
+      vi.waitFor(async () => expect(await lastOfQueue(1)).toEqual([`${await holder()} queue version ${version}`]), patiently);
+    const { failed } = await orderWhile(ip(), site, async () => {
+      expect(await deploy('broken')).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('no queue') });
+      await untilItRuns('1');
+      const node = await holder();
+      await onBoth('touch /run/break-queue');
+      await vi.waitFor(async () => {
+        const { verdict, findings } = await status();
+        const finding = findings.find(({ code }) => code === 'status/worker-failed');
+        expect([verdict, finding?.message, await holder()]).toEqual(['yellow', expect.stringContaining('in a row'), node]);
+      }, patiently);
+      // A worker that was failing before keeps no change of the site back.
+      const { exitCode, stderr } = await deploy('2');
+      expect(exitCode, stderr).toBe(0);
+      await onBoth('rm /run/break-queue');
+      await untilItRuns('2');
+    });
+    expect(failed).toEqual([]);
+  }, 1_800_000);
+
+  /** Each returns what ends it. */
+  const faults: Readonly<Record<string, (node: Node) => Promise<() => Promise<unknown>>>> = {
+    'power cut': async (node) => {
+      await powerOff(lab(), node);
+      return () => powerOn(lab(), node);
+    },
+    'frozen machine': async (node) => {
+      await freeze(lab(), node);
+      return () => thaw(lab(), node);
+    },
+    'cable pulled': async (node) => {
+      await cutCable(lab(), node);
+      return () => healCable(lab(), node);
+    },
+    'no connection between the nodes': async (node) => {
+      await isolate(lab(), node);
+      return () => heal(lab(), node);
+    },
+    standby: async (node) => {
+      await on(node, `crm_standby --node ${node} --update on`);
+      return () => on(node, `crm_standby --node ${node} --delete`);
+    },
+    'cluster stopped': async (node) => {
+      await on(node, 'systemctl stop pacemaker corosync');
+      return () => on(node, 'systemctl start corosync corosync-qdevice pacemaker');
+    },
+    'web server killed': async (node) => {
+      await on(node, 'systemctl kill --signal=KILL apache2');
+      return async () => {};
+    },
+    'power cut of both': async () => {
+      await Promise.all(nodes.map((node) => powerOff(lab(), node)));
+      await Promise.all(nodes.map((node) => powerOn(lab(), node)));
+      return async () => {};
+    },
+  };
+
+  const runs = async (): Promise<readonly Run[]> =>
+    [...(await onBoth('cat /var/tmp/runs')).matchAll(/^(\w+) @(\d+) (\d+) (\w+)$/gm)].map(
+      ([, job = '', wokenAt, ranAt, node = '']) => ({ job, wokenAt: Number(wokenAt), ranAt: Number(ranAt), node }),
+    );
+
+  /** A fault may come between the moment at which a run is made known and its first command. That is said to the admin. */
+  const cutOff = async (): Promise<readonly Due[]> => {
+    const journals = await onBoth('journalctl --output=short-unix --grep "was cut off"');
+    return [...journals.matchAll(/^(\d+)\.\d+ \w+ web:(\w+)\[/gm)].map(([, at, job = '']) => ({
+      job,
+      at: Number(at),
+    }));
+  };
+
+  /** Returns how many were due. */
+  const expectEachRunOnce = async (): Promise<number> => {
+    // A run may come up to a minute late.
+    const until = Date.now() / 1000 - 45;
+    await pause(15_000);
+    const [all, reported] = await Promise.all([runs(), cutOff()]);
+    const { due, twice, leftOut, latestS } = countRuns(jobs, all, from, until);
+    const unsaid = leftOut.filter(
+      ({ job, at }) => !reported.some((each) => each.job === job && each.at >= at && each.at < at + 60),
+    );
+    say(
+      `${due} runs were due so far: ${twice.length} twice, ${leftOut.length} left out, of which ${unsaid.length} were not reported; the latest came after ${latestS} s`,
+    );
+    for (const { job, at } of leftOut) say(`left out: ${job} at ${new Date(at * 1000).toTimeString().slice(0, 8)}`);
+    expect({ twice, unsaid }).toEqual({ twice: [], unsaid: [] });
+    expect(new Set(all.map(({ node }) => node))).toEqual(new Set(nodes));
+    return due;
+  };
+
+  it('run each job once through faults', async () => {
+    const kinds = Object.keys(faults);
+    const drawn = Array.from({ length: isAll ? 20 : 3 }, (_, at) => kinds[at % kinds.length] ?? '');
+    for (const kind of drawn) {
+      const nextAt = Date.now() + (isAll ? 64_000 : 30_000);
+      const node = await holder();
+      say(`${kind} on ${node}`);
+      const end = await faults[kind]?.(node);
+      // The time that faults last, and in which jobs run between them, is part of the test.
+      await pause(20_000);
+      await end?.();
+      await pause(Math.max(10_000, nextAt - Date.now()));
+      await untilBothServe();
+      await expectWorkersBesideAddress();
+    }
+    await expectEachRunOnce();
+  }, 3_600_000);
 
   it.each(['apache', 'nginx'] as const)(
     'lose no order at planned moves of %s',
     async (server) => {
-      await apply(server, jobs.slice(0, 2));
+      if (server !== 'apache') await apply(server);
       const moves = isAll ? 50 : 2;
       const own = { requests: 0, failed: 0 };
       const { sent, failed, slowestMs } = await orderWhile(ip(), site, async () => {
@@ -222,4 +314,23 @@ ${minutely.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixe
     },
     3_600_000,
   );
+
+  it('have run each job once through all that', async () => {
+    if (isAll) await pause(Math.max(0, (from + 60 * (1000 / jobs.length + 2)) * 1000 - Date.now()));
+    expect(await expectEachRunOnce()).toBeGreaterThan(isAll ? 1000 : 10);
+  }, 3_600_000);
+
+  it('leave jobs and workers to systemd on the node that is kept, also after a boot', async () => {
+    const node = await holder();
+    const { exitCode, stderr } = await runRelais(folder, ['leave', '--keep', node, '--yes']);
+    expect(exitCode, stderr).toBe(0);
+    const states = (): Promise<readonly string[]> =>
+      Promise.all([node, otherThan(node)].map((each) => on(each, `systemctl is-active ${workers} site-job-web:j0.timer`)));
+    const alone = ['active\n'.repeat(4), 'inactive\n'.repeat(4)];
+    expect(await states()).toEqual(alone);
+    await Promise.all(nodes.map((each) => powerOff(lab(), each)));
+    await Promise.all(nodes.map((each) => powerOn(lab(), each)));
+    await onBoth('systemctl is-system-running --wait');
+    expect(await states()).toEqual(alone);
+  });
 });
