@@ -40,7 +40,11 @@ export const newVersions = (
       // The address may move during the apply, so every node looks whether it has the worker.
       steps: [
         ...known.map((node) => step(node, 'prepare', `note whether ${title} runs`, excuse)),
-        ...nodes.map((node) => step(node, 'settle', `check that ${title} runs`, command(workerAgentFile, 'prove'))),
+        ...nodes.map((node) => ({
+          ...step(node, 'settle', `run ${title} for 5 s`, command(workerAgentFile, 'prove')),
+          // Sets the rollback timers, by which a failure here is undone.
+          risk: 'cluster' as const,
+        })),
       ],
     },
   ];
