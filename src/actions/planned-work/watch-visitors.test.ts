@@ -2,6 +2,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { recordedConfig, servedBy } from '../../../test/status-of-recording.ts';
 import { skipWaits } from '../../../test/support/skip-waits.ts';
 import type { PageAnswer } from '../../work/status/cluster-status.ts';
+import type { PageAsker } from '../page-asker.ts';
 import { watchVisitors } from './watch-visitors.ts';
 
 beforeEach(skipWaits);
@@ -46,4 +47,18 @@ test('a page that takes long is asked for less often, so that measuring it does 
   await watch.end();
   // One of the watch's own, beside that of the test.
   expect(mostOpen).toBeLessThanOrEqual(3);
+});
+
+test('a late page is measured, and a request that is cut on the open connection counts', async () => {
+  let [kept, tell] = [0, (): void => {}];
+  const over = new Promise<void>((resolve) => {
+    tell = resolve;
+  });
+  const askPage: PageAsker = async ({ connection, answerMs = 3000 }) => {
+    if (connection === 'kept' && ++kept === 3) tell();
+    return answerMs < 5000 || (connection === 'kept' && kept === 2) ? refused : servedBy('lan-master');
+  };
+  const watch = await watchVisitors(recordedConfig(), { everyMs: 1, askPage });
+  await over;
+  expect(await watch.end()).toMatchObject([{ failed: 1, keptRequests: 2 }]);
 });

@@ -10,6 +10,8 @@ export interface VisitorsSaw {
   readonly site: string;
   readonly requests: number;
   readonly failed: number;
+  /** How many of the requests were sent over a connection that was kept open. */
+  readonly keptRequests: number;
   /** Longest time between two answers, without pauses of this machine itself. */
   readonly longestGapMs: number;
 }
@@ -25,6 +27,9 @@ interface WatchWishes {
   readonly askPage: PageAsker;
 }
 
+/** A late page is late, not missing. */
+const answerMs = 10_000;
+
 /** Requests each page once, and then watches those that answered. */
 export const watchVisitors = async (
   { services }: ClusterConfig,
@@ -35,7 +40,7 @@ export const watchVisitors = async (
       const [page] = pagesOf({ name, ...service });
       return page === undefined
         ? []
-        : [watchPage(name, page.site, (connection) => askPage({ ...page, ...connection }), everyMs)];
+        : [watchPage(name, page.site, (connection) => askPage({ ...page, ...connection, answerMs }), everyMs)];
     }),
   );
   return { end: async () => (await Promise.all(watches.map((end) => end()))).flatMap((saw) => saw ?? []) };
@@ -61,7 +66,7 @@ const watchPage = async (
   const heard = (answer: PageAnswer): void => {
     const nowMs = performance.now();
     // A failed request does not end the gap, but shows its current length.
-    longestGapMs = Math.max(longestGapMs, nowMs - lastMs - stalledMs);
+    longestGapMs = Math.max(longestGapMs, nowMs - lastMs - stalledMs - (paceMs - everyMs));
     if (isPage(answer)) [lastMs, stalledMs] = [nowMs, 0];
     else failed += 1;
   };
@@ -71,16 +76,41 @@ const watchPage = async (
     turnMs = nowMs;
     if (open.size >= mostOpen) return;
     requests += 1;
-    // Browsers and programs send their next request over the same connection, which a move could cut.
-    const asking = ask(requests % 10 === 0 ? { connection: 'kept' } : {})
+    const asking = ask({})
       .then(heard)
       .finally(() => open.delete(asking));
     open.add(asking);
   }, paceMs);
+  const endKept = keepAsking(ask, Math.min(10 * paceMs, longestPauseMs));
   return async () => {
     clearInterval(timer);
-    await Promise.all(open);
-    return { service, site, requests, failed, longestGapMs: Math.round(longestGapMs) };
+    const [kept] = await Promise.all([endKept(), ...open]);
+    return {
+      ...{ service, site, requests: requests + kept.requests, failed: failed + kept.failed },
+      ...{ keptRequests: kept.requests, longestGapMs: Math.round(longestGapMs) },
+    };
+  };
+};
+
+/** Apache closes a connection that is not used for 5 s. */
+const longestPauseMs = 2000;
+
+/** Browsers and programs send their next request over the same connection, which a move could cut. Returns what ends it. */
+const keepAsking = (ask: Ask, pauseMs: number): (() => Promise<Pick<VisitorsSaw, 'requests' | 'failed'>>) => {
+  let [requests, failed] = [0, 0];
+  let asking: Promise<void> | undefined;
+  const askOnce = async (): Promise<void> => {
+    requests += 1;
+    if (!isPage(await ask({ connection: 'kept' }))) failed += 1;
+    asking = undefined;
+  };
+  const timer = setInterval(() => {
+    asking ??= askOnce();
+  }, pauseMs);
+  return async () => {
+    clearInterval(timer);
+    await asking;
+    return { requests, failed };
   };
 };
 
@@ -90,10 +120,10 @@ const watchPage = async (
  */
 const choosePace = async (ask: Ask, everyMs: number): Promise<number | undefined> => {
   const times: number[] = [];
-  // The first may have to fill caches.
-  for (const _ of ['cold', 'warm']) {
+  // The first may have to fill caches. The second opens the connection that is kept.
+  for (const connection of [{}, { connection: 'kept' }] as const) {
     const beganMs = performance.now();
-    if (!isPage(await ask({}))) return undefined;
+    if (!isPage(await ask(connection))) return undefined;
     times.push(performance.now() - beganMs);
   }
   return Math.max(everyMs, 2 * Math.min(...times));

@@ -54,9 +54,9 @@ const doneText = (work: PlannedWork): string => {
 /** Ends with a space unless it is empty. */
 export const visitorsText = ({ visitors, databasePauseMs }: Pick<WorkResult, 'visitors' | 'databasePauseMs'>): string =>
   visitors
-    .map(({ service, requests, failed, longestGapMs }) => {
+    .map(({ service, requests, failed, keptRequests, longestGapMs }) => {
       const count = failed === 0 ? `none of ${requests} requests failed` : `${failed} of ${requests} requests failed`;
-      return `${service}: longest gap ${(longestGapMs / 1000).toFixed(2)} s, ${count}. `;
+      return `${service}: longest gap ${(longestGapMs / 1000).toFixed(2)} s, ${count} (${keptRequests} on an open connection). `;
     })
     .join('')
     .concat(
