@@ -1,7 +1,7 @@
 /** Programs for the nodes are files of their own, which editors highlight and `npm run lint` checks. Short ones may stand in TypeScript. */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { parseAst } from 'vitest/node';
 
 const src = path.join(import.meta.dirname, '../src');
@@ -60,4 +60,30 @@ it(`no template string in src/ has a program of more than ${mostLines} lines`, (
     found,
     `${found.join('\n')}\nMake each a file beside its source, NAME.sh or NAME.pl, and read it with programText(import.meta.url, './NAME.sh'). Its values are parameters, or assignments before it.\n`,
   ).toEqual([]);
+});
+
+describe('the files of programs, which an admin opens on a node', () => {
+  const mostColumns = 120;
+  /** Any change of its text restarts the arbiter's vote, with seconds without writes. Wrap it with its next real change. */
+  const unwrapped = 'subjects/database/mariadb/garbd.pl';
+  const programs = readdirSync(src, { recursive: true, encoding: 'utf8' })
+    .filter((file) => /\.(?:sh|pl|py)$/.test(file))
+    .toSorted()
+    .map((file) => ({ file, lines: readFileSync(path.join(src, file), 'utf8').split('\n') }));
+
+  it(`have lines of ${mostColumns} columns at most`, () => {
+    expect(programs.length).toBeGreaterThan(100);
+    const found = programs
+      .filter(({ file }) => file !== unwrapped)
+      .flatMap(({ file, lines }) =>
+        lines.flatMap((line, at) => ([...line].length > mostColumns ? [`src/${file}:${at + 1}`] : [])),
+      );
+    expect(found, `Wrap these lines:\n${found.join('\n')}\n`).toEqual([]);
+  });
+
+  it('begin with a comment on what they do', () => {
+    const isExplained = (lines: readonly string[]): boolean =>
+      /^(?:# |""")/.test(lines.find((line) => !line.startsWith('#!')) ?? '');
+    expect(programs.filter(({ lines }) => !isExplained(lines)).map(({ file }) => file)).toEqual([]);
+  });
 });
