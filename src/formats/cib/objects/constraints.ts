@@ -1,4 +1,7 @@
-/** The attributes of constraints. */
+/**
+ * The attributes of constraints. A new one is a line here: its type, XML, key in relais.yaml and check follow from it. Then print schema and
+ * reference again: `bin/relais schema > relais.schema.json; npx vitest run --project quick test/reference.test.ts -u`.
+ */
 import { action, outside, ownId, role, type Table } from './attribute.ts';
 
 const orderKind = { words: ['Mandatory', 'Optional', 'Serialize'] };
