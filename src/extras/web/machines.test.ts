@@ -15,9 +15,10 @@ Conf libc6 (2.41-12 Debian:13.1/stable [amd64])
   expect(waitingUpdates.read(answer(''))).toEqual({ count: 0, security: 0 });
 });
 
-test('does not take a missing answer about updates for none', () => {
+test('does not take a missing answer about updates or copies for none', () => {
   expect(waitingUpdates.read(answer('', 1))).toBeUndefined();
   expect(machineOf('web1', [])).not.toHaveProperty('updates');
+  expect(machineOf('web1', [])).not.toHaveProperty('uncopied');
 });
 
 test('names the versions of installed programs, each disk once, and the folders that are not copied', () => {

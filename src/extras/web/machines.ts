@@ -7,7 +7,7 @@ import { defineFact, queriesOf, valuesOf } from '../../facts/fact.ts';
 import { osRelease } from '../../facts/machine.ts';
 import { packageStates } from '../../facts/packages.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
-import { copies } from '../../subjects/uploads/copies-fact.ts';
+import { type Copies, copies } from '../../subjects/uploads/copies-fact.ts';
 import { type DiskRoom, diskRooms } from '../../work/status/queries/disk.ts';
 
 export interface Machine {
@@ -20,8 +20,8 @@ export interface Machine {
   readonly updates?: Updates;
   /** One for each file system. */
   readonly disks: readonly DiskRoom[];
-  /** Folders of `sync:` and `writable:` whose copy has a problem. */
-  readonly uncopied: readonly string[];
+  /** Folders of `sync:` and `writable:` whose copy has a problem. Absent without an answer about them. */
+  readonly uncopied?: readonly string[];
 }
 
 export interface Updates {
@@ -32,8 +32,8 @@ export interface Updates {
 
 /** Programs that visitors depend on. Patterns as in dpkg-query(1). */
 const programs = [
-  ...['corosync', 'pacemaker', 'apache2', 'nginx', 'haproxy'],
-  ...['mariadb-server', 'patroni', 'postgresql-[0-9]*', 'syncthing'],
+  ...['corosync', 'pacemaker', 'apache2', 'nginx', 'haproxy', 'php[0-9]*-fpm'],
+  ...['mariadb-server', 'patroni', 'postgresql-[0-9]*', 'syncthing', 'valkey-server', 'redis-server'],
 ];
 
 /**
@@ -56,7 +56,13 @@ exec apt-get --quiet=2 --simulate --with-new-pkgs upgrade`),
   },
 });
 
-const facts = { osRelease, packages: packageStates(programs), waitingUpdates, diskRooms, copies };
+/** A missing answer is not a copy without problems. */
+const knownCopies = defineFact<Copies | undefined>({
+  ...copies,
+  read: (answer) => (answer.exitCode === 0 && answer.stdout.includes('"troubles"') ? copies.read(answer) : undefined),
+});
+
+const facts = { osRelease, packages: packageStates(programs), waitingUpdates, diskRooms, copies: knownCopies };
 
 export interface Machines {
   /** Those that answered: the page reports the others anyway. */
@@ -95,6 +101,6 @@ export const machineOf = (node: string, answers: readonly CommandResult[]): Mach
     disks: [
       ...new Map(seen.diskRooms.toReversed().map((room) => [`${room.sizeMb} ${room.freeMb}`, room])).values(),
     ].reverse(),
-    uncopied: [...new Set(seen.copies.troubles.flatMap(({ folders }) => folders))],
+    ...(seen.copies && { uncopied: [...new Set(seen.copies.troubles.flatMap(({ folders }) => folders))] }),
   };
 };

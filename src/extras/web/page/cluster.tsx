@@ -3,6 +3,7 @@ import type { WorkWish } from '../../../actions/planned-work/check-work.ts';
 import { backupsRows } from '../../../subjects/database/backups/backups-status.ts';
 import { databaseRows } from '../../../subjects/database/database-status.ts';
 import { gradeText } from '../../../subjects/fencing/fencing-grade.ts';
+import { jobRows } from '../../../subjects/jobs/job-status.ts';
 import type { ArbiterStatus, ClusterStatus, NodeStatus } from '../../../work/status/cluster-status.ts';
 import { type OnWish, WorkButton } from './work-dialog.tsx';
 
@@ -96,9 +97,11 @@ const stateText = ({ state, pacemaker }: NodeStatus, { viewOf }: ClusterStatus):
 /** Findings that prevent an online node from taking over. */
 const cold = new Set(['status/instance-missing', 'status/instance-silent', 'status/node-missed-apply']);
 
-const whyNone = ({ name, state }: NodeStatus, { findings, database }: ClusterStatus): string => {
+const whyNone = ({ name, state, ssh }: NodeStatus, { findings, database }: ClusterStatus): string => {
   if (state === 'standby' || state === 'maintenance') return 'not used for services';
   if (state !== 'online') return 'no services';
+  // The cluster needs some seconds to notice that a node is lost.
+  if (ssh !== 'reached' && ssh !== 'not-asked') return 'does not answer';
   const data = database?.nodes.find(({ node }) => node === name)?.state ?? 'ready';
   if (!['ready', 'standby'].includes(data)) return `cannot take over: database ${data}`;
   return findings.some(({ host, code }) => host === name && cold.has(code)) ? 'cannot take over' : 'ready to take over';
@@ -133,13 +136,18 @@ const Arbiter = ({ arbiter }: { readonly arbiter: ArbiterStatus | undefined }) =
   );
 };
 
-/** Shows quorum, fencing and maintenance mode. */
+/** Shows database, backups, jobs, quorum, fencing and maintenance mode. */
 const Facts = ({ status, onWish }: Parts) => {
-  const { quorum, fencing, findings, workUnderWay, database, backups } = status;
+  const { quorum, fencing, findings, workUnderWay, database, backups, jobs } = status;
   const isMaintained = findings.some(({ code }) => code === 'status/maintenance');
   const other: WorkWish = { kind: 'maintenance', mode: isMaintained ? 'off' : 'on' };
   return (
     <dl class="facts">
+      {database !== undefined && <Rows title="Database" of={databaseRows(database)} />}
+      {backups !== undefined && <Rows title="Backups" of={backupsRows(backups)} />}
+      {jobs !== undefined && (
+        <Rows title="Jobs" of={jobRows(jobs).map((cells) => [cells.slice(0, -1).filter(Boolean).join(', ')])} />
+      )}
       {quorum !== undefined && (
         <div>
           <dt>Quorum</dt>
@@ -154,8 +162,6 @@ const Facts = ({ status, onWish }: Parts) => {
           <dd>{gradeText(fencing)}</dd>
         </div>
       )}
-      {database !== undefined && <Rows title="Database" of={databaseRows(database)} />}
-      {backups !== undefined && <Rows title="Backups" of={backupsRows(backups)} />}
       {status.viewOf !== undefined && (
         <div>
           <dt>Maintenance mode</dt>
@@ -180,6 +186,10 @@ interface RowsParts {
 const Rows = ({ title, of }: RowsParts) => (
   <div>
     <dt>{title}</dt>
-    <dd>{of.map((cells) => cells.filter((cell) => cell !== '').join(' ')).join('; ')}</dd>
+    {of
+      .map((cells) => cells.filter((cell) => cell !== '').join(' '))
+      .map((line) => (
+        <dd key={line}>{line}</dd>
+      ))}
   </div>
 );

@@ -41,7 +41,6 @@ const Drill = ({ latest, earlier }: Parts) => {
       <h3>{drill}</h3>
       <p>
         <b>{gap}</b>, {seconds(budgetMs)} allowed
-        {backMs !== undefined && <span class="quiet">; {seconds(backMs)} on the way back</span>}
         {entries !== undefined && `; ${entries.lost.length} of ${entries.acknowledged} entries lost`}
       </p>
       <Gap latest={latest} earlier={earlier} label={`${gap}; ${seconds(budgetMs)} are allowed`} />
@@ -50,6 +49,7 @@ const Drill = ({ latest, earlier }: Parts) => {
           {takeover?.servedBefore ?? latest.node}, then {takeover?.servedAfter ?? 'nobody'};{' '}
         </span>
         {startedAt.slice(0, 16).replace('T', ' ')} UTC
+        {backMs !== undefined && `; ${seconds(backMs)} without a page after the repair`}; dotted line: the limit
         {earlier.length > 0 && `; small marks: ${earlier.length} earlier ${earlier.length === 1 ? 'drill' : 'drills'}`}
       </p>
       {verdict === 'failed' && <p class="bad">{reasons[0]}</p>}
@@ -94,4 +94,4 @@ const Served = ({ by, from, until }: { readonly by: string; readonly from: numbe
   </svg>
 );
 
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(ms < 1000 ? 2 : 1)} s`;

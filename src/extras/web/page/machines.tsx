@@ -75,11 +75,7 @@ const rowsOf = ({ machines, folders }: Seen): readonly Row[] => {
     ...mounts
       .filter((mount) => mount !== '/tmp')
       .map((mount) => row(`Disk ${mount}`, (machine) => roomOf(machine, mount))),
-    ...folders.map((folder) =>
-      row(folder, ({ uncopied }) =>
-        uncopied.includes(folder) ? { text: 'not copied: see above', isBad: true } : { text: 'copied' },
-      ),
-    ),
+    ...folders.map((folder) => row(folder, (machine) => copyOf(machine, folder))),
     row('System', ({ system }) => ({ text: system.replace('GNU/Linux ', '') })),
     ...programs.map((name) => {
       const all = new Set(machines.map(({ versions }) => versions[name]));
@@ -95,10 +91,15 @@ const rowsOf = ({ machines, folders }: Seen): readonly Row[] => {
 const shortOf = (version: string): string => version.replace(/^\d+:/, '').replace(/[-+~][^-]*(?:-[^-]*)?$/, '');
 
 const updatesOf = ({ updates }: Machine): Cell => {
-  if (updates === undefined) return { text: "not known: apt's lists are old, type apt update" };
+  if (updates === undefined) return { text: 'not known; try apt update there' };
   const { count, security } = updates;
   if (count === 0) return { text: 'none' };
   return { text: `${count}${security === 0 ? '' : `, ${security} of them for security`}`, isBad: security > 0 };
+};
+
+const copyOf = ({ uncopied }: Machine, folder: string): Cell => {
+  if (uncopied === undefined) return { text: 'not known' };
+  return uncopied.includes(folder) ? { text: 'not copied: see above', isBad: true } : { text: 'copied' };
 };
 
 /** Findings begin at about the same share. */

@@ -20,6 +20,8 @@ it.each([
   ],
   ['Let it look again: crm_resource --refresh --resource web-ip', ['crm_resource --refresh --resource web-ip']],
   ['See what loads it, there: uptime. Then ask again: relais status', ['uptime', 'relais status']],
+  ['Run it again. relais first checks the state, and relais does not wait.', []],
+  ['To make one: relais backup now', ['relais backup now']],
   ['Look at the machine: its power, its cables, its console.', []],
 ])('%s', (text, commands) => {
   expect(commandsIn(text)).toEqual(commands);

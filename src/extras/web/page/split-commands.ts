@@ -8,6 +8,13 @@ interface Part {
 /** Programs in remedies. Their arguments continue to the end of the clause. */
 const programs = 'systemctl|journalctl|corosync-[a-z]+|crm_[a-z]+|cibadmin|ip address|uptime';
 
+/** Verbs of the command line: in "relais first checks", relais is the subject of a sentence. */
+const verbs = [
+  ...['init', 'import', 'twin', 'check', 'plan', 'apply', 'lab', 'status', 'why', 'report', 'move', 'standby'],
+  ...['resume', 'reboot', 'maintenance', 'upgrade', 'web', 'recover', 'drill', 'backup', 'files', 'history'],
+  ...['notify', 'rotate-key', 'ca', 'rollback', 'leave', 'render', 'logs'],
+];
+
 /** @param names nodes and services, which can be arguments of a relais command */
 export const splitCommands = (text: string, names: readonly string[]): readonly Part[] => {
   const known = names.map((name) => name.replaceAll(/[^\w-]/g, '\\$&'));
@@ -18,11 +25,14 @@ export const splitCommands = (text: string, names: readonly string[]): readonly 
     'off',
     'fence',
     'show',
+    'list',
+    'now',
+    'restore',
     '\\d+',
     ...known,
   ].join('|');
   const command = new RegExp(
-    `\`([^\`]+)\`|(\\brelais [a-z]+(?:-[a-z]+)*(?: (?:${words})(?![\\w-]))*|\\b(?:${programs})\\b(?: (?![A-Z(])[^\\s,;:)]*[^\\s,;:).])*)`,
+    `\`([^\`]+)\`|(\\brelais (?:${verbs.join('|')})(?![\\w-])(?: (?:${words})(?![\\w-]))*|\\b(?:${programs})\\b(?: (?![A-Z(])[^\\s,;:)]*[^\\s,;:).])*)`,
     'g',
   );
   const parts: Part[] = [];
