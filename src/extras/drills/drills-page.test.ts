@@ -42,7 +42,7 @@ test('never hides a drill that failed, a page that did not come back, or a lost 
   const never = passage(0, { gapEnded: 'never', servedAfter: undefined } as Partial<Passage>);
   const page = textOf(drillsPage('shop', [result({ verdict: 'failed', reasons, entries: lost, takeover: never })]));
   expect(page).toContain('the page did not come back until the repair. Of 60 entries');
-  expect(page).toContain('2 were lost. 1 did not pass: see below.');
+  expect(page).toContain('2 were lost. 1 of the drills did not pass: see below.');
   expect(page).toContain(reasons[0]);
 });
 

@@ -27,6 +27,7 @@ ${pageMark}
 <body>
 <h1>${escapeHtml(cluster)}: what visitors notice of failures</h1>
 ${summaryOf(results)}
+<p><small>Time runs from left to right. Green: the named machine answers visitors. Yellow: nobody answers.</small></p>
 ${results
   .toReversed()
   .map((result) => drillOf(result, scaleMs))
@@ -48,7 +49,9 @@ const summaryOf = (results: readonly Recorded[]): string => {
       ? 'Once or more, the page did not come back until the repair.'
       : `Visitors waited ${seconds(Math.max(0, ...whole.flatMap(gapsOf)))} at most.`,
     ...entriesIn(whole),
-    failed === 0 ? 'All results were within the limits of the cluster.' : `${failed} did not pass: see below.`,
+    failed === 0
+      ? 'All results were within the limits of the cluster.'
+      : `${failed} of the drills did not pass: see below.`,
   ];
   return `<p class="summary ${failed === 0 ? 'passed' : 'failed'}">${escapeHtml(sentences.join(' '))}</p>`;
 };
@@ -77,7 +80,7 @@ const drillOf = (result: Recorded, scaleMs: number): string => {
   return `<section class="${escapeHtml(verdict)}">
 <h2>${escapeHtml(title)} <small>${escapeHtml(node)}, ${escapeHtml(startedAt.slice(0, 16).replace('T', ' '))} UTC</small> <b>${escapeHtml(verdict)}</b></h2>
 ${takeover === undefined ? '' : pictureOf(takeover, back, scaleMs)}
-<p>${escapeHtml(says.join(' '))}</p>
+${says.map((line) => `<p>${escapeHtml(line)}</p>`).join('\n')}
 ${verdict === 'passed' ? '' : reasons.map((reason) => `<p class="reason">${escapeHtml(reason)}</p>`).join('\n')}
 </section>`;
 };
@@ -122,7 +125,7 @@ const pictureOf = (takeover: Passage, back: Passage | undefined, scaleMs: number
     // The last machine keeps answering.
     const until = index === parts.length - 1 && kind === 'served' ? 100 : x;
     return `<svg x="${from.toFixed(2)}%" width="${(until - from).toFixed(2)}%" height="30"><rect class="${kind}" width="100%" height="30"/>${
-      kind === 'served' || width > 8 ? `<text x="6" y="20">${escapeHtml(label)}</text>` : ''
+      kind === 'served' || width > 6 ? `<text x="6" y="20">${escapeHtml(label)}</text>` : ''
     }</svg>`;
   });
   return `<svg class="picture" width="100%" height="30" aria-hidden="true">${drawn.join('')}</svg>`;
@@ -147,6 +150,7 @@ body { max-width: 50rem; margin: 0 auto; padding: 1.5rem 1rem; overflow-wrap: an
 h1 { margin: 0 0 .5rem; font-size: 1.5rem; line-height: 1.3; }
 h2 { margin: 0 0 .4rem; font-size: 1.05rem; }
 p { margin: .4rem 0 0; }
+section p + p { margin-top: 0; }
 small, footer { color: var(--quiet); font-size: .9rem; font-weight: 400; }
 .summary { padding-left: .9rem; border-left: .35rem solid var(--good); font-size: 1.1rem; }
 .summary.failed { border-color: var(--bad); }
