@@ -163,7 +163,7 @@ const runCommands = async (
     if (!(error instanceof HostError)) throw error;
     return {
       ...hostFault(error, machinesOf(config)),
-      remedy: `When ${host.name} can be reached again, go on: ${again}`,
+      remedy: `When ${host.name} can be reached again, run: ${again}`,
     };
   }
 };

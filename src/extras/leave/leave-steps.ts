@@ -183,7 +183,7 @@ const otherStep = (on: string, { config, made, ports }: Leaving): LeaveStep => {
 };
 
 const arbiterStep = ({ config, ports }: Leaving): LeaveStep => ({
-  ...{ id: `${arbiterHost}/remove`, on: arbiterHost, title: `take the vote of ${config.cluster} away` },
+  ...{ id: `${arbiterHost}/remove`, on: arbiterHost, title: `remove the vote of ${config.cluster}` },
   commands: [
     ...(ports.get(arbiterHost) ?? []),
     named('arbiter', script(programText(import.meta.url, './arbiter.sh'), config.cluster), 120_000),

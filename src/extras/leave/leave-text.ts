@@ -100,6 +100,6 @@ const visitorLines = ({ standby, phases, keep }: LeavePlan, config: ClusterConfi
       ? standby.length === 0
         ? ['nothing']
         : []
-      : [`${engine.title} starts again once: new visitors wait for some seconds, and get no error`]),
+      : [`${engine.title} restarts once: new visitors wait for some seconds, and get no error`]),
   ];
 };

@@ -155,7 +155,7 @@ it('says what stays, what ends, and what visitors notice', () => {
 
     Visitors notice:
       nothing, or some hundredths of a second if the address has to move first
-      MariaDB starts again once: new visitors wait for some seconds, and get no error
+      MariaDB restarts once: new visitors wait for some seconds, and get no error
 
     Packages stay. To remove those that only a cluster needs, add --packages."
   `);
