@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Logs } from '../../../src/actions/logs/logs.ts';
 import type { WorkResult } from '../../../src/actions/planned-work/run-work.ts';
 import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
@@ -52,6 +52,12 @@ while (true) {
   if (file_exists('/run/break-queue') || '${version}' == 'broken') throw new Exception('no queue');
   sleep(1);
 }`;
+
+/** Late with /run/late. An error from the time in /run/installing, as while a program makes its tables. */
+const firstPage = `<?php
+if (file_exists('/run/late')) sleep(4);
+if (file_exists('/run/installing') && time() >= (int) file_get_contents('/run/installing')) http_response_code(500);
+echo 'Open';`;
 
 const indexer = `[Service]
 DynamicUser=yes
@@ -102,7 +108,7 @@ ${jobs.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed ||
   beforeAll(() => {
     folder = mkdtempSync(path.join(tmpdir(), 'relais-jobs-'));
     mkdirSync(path.join(folder, 'site'));
-    const files = { 'index.html': 'Open', 'order.php': orderPage, 'note-run.sh': noteRun, 'queue.php': queue('1') };
+    const files = { 'index.php': firstPage, 'order.php': orderPage, 'note-run.sh': noteRun, 'queue.php': queue('1') };
     for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, 'site', name), text);
   });
   afterAll(() => rmSync(folder, { recursive: true }));
@@ -199,6 +205,32 @@ ${jobs.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed ||
     });
     expect(failed).toEqual([]);
   }, 1_800_000);
+
+  it('keep the address where it is during an installation', async () => {
+    const node = await holder();
+    const errorsFrom = Math.round(Date.now() / 1000) + 10;
+    await onBoth(`echo ${errorsFrom} >/run/installing`);
+    while (Date.now() / 1000 < errorsFrom + 20) expect(await pause(1000).then(holder)).toBe(node);
+    expect(await on(node, 'cat /run/relais-apache2-ready.answers')).toMatch(/^500 /);
+    await onBoth('rm /run/installing');
+    await untilBothServe();
+    expect(await holder()).toBe(node);
+  });
+
+  it('take a page of four seconds for late, and measure it at a move', async () => {
+    await onBoth('touch /run/late');
+    onTestFinished(async () => {
+      await onBoth('rm /run/late');
+      await untilBothServe();
+    }, 300_000);
+    const { verdict, findings } = await status();
+    expect([verdict, findings.map(({ code }) => code)]).toEqual(['yellow', expect.arrayContaining(['status/late-page'])]);
+    const { exitCode, stdout, stderr } = await runRelais(folder, ['move', 'web', '--yes', '--output', 'json']);
+    expect(exitCode, stderr).toBe(0);
+    const [saw] = (JSON.parse(stdout) as WorkResult).visitors;
+    expect(saw?.failed).toBe(0);
+    expect(saw?.keptRequests).toBeGreaterThan(0);
+  });
 
   /** Each returns what ends it. */
   const faults: Readonly<Record<string, (node: Node) => Promise<() => Promise<unknown>>>> = {
