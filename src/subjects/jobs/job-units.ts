@@ -20,7 +20,9 @@ StartLimitIntervalSec=0
 Type=exec
 ExecCondition=+${jobsAgentFile} begin ${service.name} ${name}
 ${execLines(job)}ExecStopPost=+${jobsAgentFile} end ${service.name} ${name}
-${environmentLine(job.environment)}TimeoutStopSec=30
+${environmentLine(job.environment)}# An overloaded machine needs long before the command begins. The command itself has no limit.
+TimeoutStartSec=10min
+TimeoutStopSec=30
 SyslogIdentifier=${service.name}:${name}
 # Leaves out systemd's own messages about each start.
 SyslogLevel=notice
