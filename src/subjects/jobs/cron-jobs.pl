@@ -7,7 +7,7 @@ use warnings;
 my %is_of_package;
 for my $list (glob '/var/lib/dpkg/info/*.list') {
     open my $files, '<', $list or next;
-    while (<$files>) { chomp; $is_of_package{$_} = 1 if m{^/etc/cron\.d/} }
+    while (<$files>) { chomp; $is_of_package{$_} = 1 if m{^/etc/cron\.} }
 }
 my $asks_first = qr/address show to|only-beside/;
 sub text_of { open my $file, '<', $_[0] or return ''; local $/; return scalar(<$file>) // '' }
@@ -23,6 +23,13 @@ for my $file ('/etc/crontab', glob('/etc/cron.d/*'), glob('/var/spool/cron/cront
         my ($when, $rest) = $line =~ /^\s*(\@\w+|(?:\S+\s+){4}\S+)\s+(.+)/ or next;
         my ($user, $command) = defined $owner ? ($owner, $rest) : $rest =~ /^(\S+)\s+(.+)/ or next;
         row($file, $when, $user, $command);
+    }
+}
+
+# Programs that run-parts(8) starts.
+for my $when (qw(hourly daily weekly monthly)) {
+    for my $file (grep { -f && -x && m{/[\w-]+$} && !$is_of_package{$_} } glob "/etc/cron.$when/*") {
+        row($file, "\@$when", 'root', $file) if text_of($file) !~ $asks_first;
     }
 }
 

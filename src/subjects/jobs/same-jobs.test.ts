@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
-import { isFault } from '../../diagnostic/diagnostic.ts';
+import { type Diagnostic, isFault } from '../../diagnostic/diagnostic.ts';
 import { valuesOf } from '../../facts/fact.ts';
 import { hostFacts } from '../../facts/fact-list.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -28,7 +28,16 @@ const check = async (fields: string, ...jobs: readonly string[]) => {
 
 const job = '/etc/cron.d/tickets\t*/5 * * * *\twww-data\tphp /srv/tickets/cron.php "100\\%"';
 
+const proposedBy = (found: Diagnostic | undefined): string => `\n    ${/^jobs:\n(.*)/m.exec(found?.remedy ?? '')?.[1]}`;
+
 it.each([
+  [
+    'a daily script',
+    '/etc/cron.daily/tidy\t@daily\troot\t/etc/cron.daily/tidy',
+    'tidy',
+    '@daily',
+    '/usr/local/sbin/tidy',
+  ],
   ['a cron job', job, 'tickets', '*/5 * * * *', 'php /srv/tickets/cron.php "100%"'],
   [
     'a job of a user',
@@ -45,10 +54,16 @@ it.each([
 ])('names %s that both nodes have, and the line that makes it a job', async (_, line, name, when, run) => {
   const [found, ...others] = await check('php: yes', line, line);
   expect([found?.severity, found?.code, others]).toEqual(['note', 'check/same-job', []]);
-  const written = found?.remedy.split('\n').find((each) => each.startsWith('jobs: ')) ?? '';
-  const { config, diagnostics } = readConfig(fileWith('php: yes', written), 'relais.yaml');
+  const { config, diagnostics } = readConfig(fileWith('php: yes', `jobs:${proposedBy(found)}`), 'relais.yaml');
   expect(diagnostics.filter(isFault)).toEqual([]);
   expect(config?.services[0]?.jobs).toMatchObject([{ name, when, run, user: line.split('\t')[2] }]);
+});
+
+it('proposes lines that can all be in one file', async () => {
+  const both = `${job}\n${job.replace('cron.php', 'mail.php')}`;
+  const lines = (await check('php: yes', both, both)).map(proposedBy).join('');
+  const { config } = readConfig(fileWith('php: yes', `jobs:${lines}`), 'relais.yaml');
+  expect(config?.services[0]?.jobs?.map(({ name }) => name)).toEqual(['tickets', 'tickets-2']);
 });
 
 it('warns where the job works with the data of a site', async () => {

@@ -1,4 +1,5 @@
 /** Finds cron jobs and timers that are on several nodes. With one set of data, each of them does its work twice. */
+import { posix } from 'node:path';
 import type { Check } from '../../checks/check.ts';
 import { command } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
@@ -26,9 +27,10 @@ export const sameJobs: Check = {
         }));
       }),
     );
+    const taken = new Set(config.services.flatMap((service) => service.jobs ?? []).map(({ name }) => name));
     return [...Map.groupBy(jobs.flat(), ({ line }) => line)].flatMap(([line, on]) => {
       const names = on.map(({ node }) => node);
-      return names.length < 2 ? [] : [sameJob(line, names, config)];
+      return names.length < 2 ? [] : [sameJob(line, names, config, taken)];
     });
   },
 };
@@ -39,23 +41,45 @@ const hasSharedData = ({ services }: ClusterConfig): boolean =>
       sync !== undefined || database !== undefined || server?.sites.some(({ php }) => php === true) === true,
   );
 
-const sameJob = (line: string, nodes: readonly string[], { services }: ClusterConfig): Diagnostic => {
+/** @param taken names of jobs. It adds the one that it proposes. */
+const sameJob = (
+  line: string,
+  nodes: readonly string[],
+  { services }: ClusterConfig,
+  taken: Set<string>,
+): Diagnostic => {
   const [file = '', when = '', user = '', text = ''] = line.split('\t');
   const folders = ['/srv/relais', ...services.flatMap(({ sync = [] }) => sync)];
   const service = services.find(({ sync = [] }) => sync.some((folder) => text.includes(folder))) ?? services[0];
   const isTimer = file.endsWith('.timer');
   // Some jobs have to run on every node, such as backups.
   const say = folders.some((folder) => text.includes(folder)) ? warning : note;
-  const unit = file.slice(file.lastIndexOf('/') + 1);
-  const end = isTimer
-    ? `type on ${nodes.join(' and ')}: systemctl disable --now ${visible(unit)}`
-    : `delete the line from ${visible(file)} on ${nodes.join(' and ')}`;
+  const end = endOf(visible(file), nodes.join(' and '));
+  const name = freeName(nameOf(file, text), taken);
+  taken.add(name);
   return say('check/same-job', {
     host: nodes[0],
     place: service?.place,
     message: `The same ${isTimer ? 'timer' : 'cron job'} runs on ${nodes.join(' and ')}: “${visible(`${when} ${text}`)}”. If it works with data that both have, it does everything twice.`,
-    remedy: `To run it only on the node with the address, write it in relais.yaml, below ${service?.name ?? 'the service'}:\n${jobLine(service, { file, when, user, text })}\nAfter the apply, ${end}`,
+    remedy: `To run it only on the node with the address, write it in relais.yaml, under jobs: of ${service?.name ?? 'the service'}:\njobs:\n  ${name}: ${jobFields(service, { file, when, user, text })}\nAfter the apply, ${end}`,
   });
+};
+
+/** A file that cron runs as a whole. As a job it needs another folder. */
+const isScript = (file: string): boolean => /^\/etc\/cron\.(hourly|daily|weekly|monthly)\//.test(file);
+
+const scripts = '/usr/local/sbin';
+
+/** Completes "After the apply, …". */
+const endOf = (file: string, nodes: string): string => {
+  if (file.endsWith('.timer')) return `type on ${nodes}: systemctl disable --now ${posix.basename(file)}`;
+  return isScript(file) ? `type on ${nodes}: mv -i ${file} ${scripts}/` : `delete the line from ${file} on ${nodes}`;
+};
+
+const freeName = (name: string, taken: ReadonlySet<string>): string => {
+  let free = name;
+  for (let number = 2; taken.has(free); number++) free = `${name.slice(0, 36)}-${number}`;
+  return free;
 };
 
 interface CronJob {
@@ -65,10 +89,11 @@ interface CronJob {
   readonly text: string;
 }
 
-/** The lines for relais.yaml. cron(8) reads `\%` as a percent sign. */
-const jobLine = (service: ServiceConfig | undefined, { file, when, user, text }: CronJob): string => {
+/** Its fields in relais.yaml. cron(8) reads `\%` as a percent sign. */
+const jobFields = (service: ServiceConfig | undefined, { file, when, user, text }: CronJob): string => {
   const sites = (service?.server?.sites ?? []).filter(({ roots }) => roots.size > 0);
-  const run = file.endsWith('.timer') ? text : text.replaceAll(String.raw`\%`, '%');
+  const line = file.endsWith('.timer') ? text : text.replaceAll(String.raw`\%`, '%');
+  const run = isScript(file) ? `${scripts}/${posix.basename(file)}` : line;
   const fields = [
     `at: ${JSON.stringify(calendarOfAt(when) === undefined ? '07:00' : when)}`,
     `run: ${JSON.stringify(run)}`,
@@ -76,7 +101,7 @@ const jobLine = (service: ServiceConfig | undefined, { file, when, user, text }:
     ...(sites.length > 1 ? ['folder: /'] : []),
   ];
   const hint = calendarOfAt(when) === undefined ? '   # write its time here' : '';
-  return `jobs: { ${nameOf(file, text)}: { ${fields.join(', ')} } }${hint}`;
+  return `{ ${fields.join(', ')} }${hint}`;
 };
 
 /** Names the job by its own file, or by its program. */
