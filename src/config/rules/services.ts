@@ -124,25 +124,45 @@ const isAccepted = (service: Readonly<Record<string, unknown>>, what: 'once' | '
 
 /** Every server runs on every node, so two kinds cannot use the same port. */
 export const portsOnce: Rule = ({ services }, yaml) => {
-  const listening = new Map<number, { readonly kind: string; readonly title: string; readonly service: string }>();
+  const listening = new Map<number, Listener>();
   return services.flatMap(({ name, path }) =>
-    serviceKinds.flatMap(({ name: kind, title, ports }) => {
+    serviceKinds.flatMap(({ name: kind, title, ports: usual }) => {
       if (valueAt(yaml.value, [...path, kind]) === undefined) return [];
+      const hasSites = valueAt(yaml.value, [...path, kind, 'sites']) !== undefined;
+      // Sites are always on the usual ports. The admin's own configuration of a whole server has those of `ports:`.
+      const ports =
+        hasSites || usual.length === 0 ? usual : (tcpPorts(valueAt(yaml.value, [...path, 'ports'])) ?? usual);
       const other = ports
         .map((port) => ({ port, by: listening.get(port) }))
         .find(({ by }) => by !== undefined && by.kind !== kind);
-      for (const port of ports) if (!listening.has(port)) listening.set(port, { kind, title, service: name });
+      for (const port of ports) if (!listening.has(port)) listening.set(port, { kind, title, service: name, hasSites });
       if (other?.by === undefined) return [];
+      const own = hasSites ? other.by : { title, service: name, hasSites };
       return [
         fault('config/port-twice', {
           place: yaml.keyPlace([...path, kind]),
           message: `${title} and ${other.by.title} of ${other.by.service} would both listen on TCP port ${other.port} of every node.`,
-          remedy: `Use the same server for both: ${other.by.kind}: also for ${name}.`,
+          remedy: own.hasSites
+            ? `Use the same server for both: ${other.by.kind}: also for ${name}.`
+            : `Let ${own.title} listen on another port, and name that next to the address of ${own.service}: ports: [8080].`,
         }),
       ];
     }),
   );
 };
+
+interface Listener {
+  readonly kind: string;
+  readonly title: string;
+  readonly service: string;
+  readonly hasSites: boolean;
+}
+
+/** Undefined if the file names no ports. */
+const tcpPorts = (written: unknown): readonly number[] | undefined =>
+  Array.isArray(written) && written.length > 0
+    ? written.filter((port) => /^\d+(\/tcp)?$/.test(String(port))).map((port) => Number.parseInt(String(port), 10))
+    : undefined;
 
 /** A cluster needs at least one service or resource. */
 export const somethingToServe: Rule = ({ services, isSound }, yaml) =>
