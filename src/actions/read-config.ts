@@ -7,6 +7,7 @@ import { inOrder, isFault } from '../diagnostic/diagnostic.ts';
 import { rememberSource } from '../diagnostic/source-texts.ts';
 import { checkIds } from '../plan/check-ids.ts';
 import { expand } from '../subjects/expand.ts';
+import { withOwnLogs } from '../subjects/websites/error-log.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { readSource, wrongFormat } from './read-source.ts';
 
@@ -25,8 +26,15 @@ export const readConfigFile = async (file: string, context: ActionEnvironment): 
   const all = inOrder([...diagnostics, ...ofIds]);
   return config === undefined || ofIds.some(isFault)
     ? { faulty: whole, diagnostics: all }
-    : { config: await addLogins(config, context), diagnostics: all };
+    : { config: await addLogins(await addOwnLogs(config, context), context), diagnostics: all };
 };
+
+/** A file that can't be read is reported by the commands that need its text. */
+const addOwnLogs = (config: ClusterConfig, context: ActionEnvironment): Promise<ClusterConfig> =>
+  withOwnLogs(config, async (file) => {
+    const text = await readSource(file, context);
+    return typeof text === 'string' ? text : undefined;
+  });
 
 /** Reads a stored text as if it were in that file. @returns undefined when it has faults */
 export const specOfText = async (

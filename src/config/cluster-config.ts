@@ -241,6 +241,8 @@ export interface SiteConfig {
   readonly redirect?: string;
   /** The absolute path on the controller of the admin's own virtual host. */
   readonly conf?: string;
+  /** The log on the nodes that this virtual host names. Known only if the file was read from a disk. */
+  readonly errorLog?: string;
   /** Files on the nodes that are disabled when the site begins. */
   readonly replaces?: readonly string[];
   readonly expect?: ExpectedPage;

@@ -63,10 +63,6 @@ export const portsOf = ({ kind, services }: Server): readonly string[] => [
 export const schemeOf = ({ tls }: Pick<Served, 'tls'>, { conf }: SiteConfig): 'http' | 'https' =>
   tls === undefined || conf !== undefined ? 'http' : 'https';
 
-/** The name in the site's error log; undefined for the admin's own configuration. */
-export const namedInLog = ({ serverName, conf }: Pick<SiteConfig, 'serverName' | 'conf'>): string | undefined =>
-  conf === undefined ? serverName : undefined;
-
 /** The URL by which the health of a site is checked. */
 export const pageOf = (service: Served, site: SiteConfig): string =>
   `${schemeOf(service, site)}://${site.serverName}${site.expect?.path ?? '/'}`;

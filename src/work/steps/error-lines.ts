@@ -2,7 +2,8 @@
 import { command, withTimeout } from '../../command/command.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { HostError } from '../../hosts/host.ts';
-import { namedInLog, serverOf } from '../../subjects/websites/servers.ts';
+import { errorLogOf } from '../../subjects/websites/error-log.ts';
+import { serverOf } from '../../subjects/websites/servers.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import type { StepContext } from './step-context.ts';
 
@@ -24,7 +25,7 @@ export const errorLines = async (
     return pages.flatMap(({ site, answer }) => {
       if (kind === undefined || answer.kind === 'failed' || answer.status < 500) return [];
       const ofFile = service?.server?.sites.find(({ serverName }) => serverName === site);
-      return [{ node: answer.node ?? carriers[0] ?? '', log: kind.errorLog(ofFile && namedInLog(ofFile)) }];
+      return [{ node: answer.node ?? carriers[0] ?? '', log: errorLogOf(kind, ofFile) }];
     });
   });
   const asked = [...new Map(logs.map((each) => [`${each.node} ${each.log}`, each])).values()]

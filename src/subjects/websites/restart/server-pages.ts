@@ -3,7 +3,8 @@ import { script } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { Step } from '../../../plan/step.ts';
-import { namedInLog, type Server, schemeOf, serversOf } from '../servers.ts';
+import { errorLogOf } from '../error-log.ts';
+import { type Server, schemeOf, serversOf } from '../servers.ts';
 
 export const comparePages = programText(import.meta.url, './server-pages.sh');
 
@@ -48,10 +49,7 @@ const pagesOf = ({ kind, services }: Server): readonly string[] =>
   services.flatMap((service) =>
     (service.server?.sites ?? []).flatMap((site) =>
       site.expect?.status === undefined
-        ? [
-            `${schemeOf(service, site)}://${site.serverName}${site.expect?.path ?? '/'}`,
-            kind.errorLog(namedInLog(site)),
-          ]
+        ? [`${schemeOf(service, site)}://${site.serverName}${site.expect?.path ?? '/'}`, errorLogOf(kind, site)]
         : [],
     ),
   );

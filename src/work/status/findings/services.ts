@@ -1,13 +1,7 @@
 /** Services as their visitors find them: who answers, and with what. */
 import { type Diagnostic, fault, warning } from '../../../diagnostic/diagnostic.ts';
-import {
-  namedInLog,
-  readyAttribute,
-  serverClone,
-  serverId,
-  serverOf,
-  serversOf,
-} from '../../../subjects/websites/servers.ts';
+import { errorLogOf, errorLogsOf } from '../../../subjects/websites/error-log.ts';
+import { readyAttribute, serverClone, serverId, serverOf, serversOf } from '../../../subjects/websites/servers.ts';
 import { describeConfigurationFault } from '../../../subjects/websites/service-kind.ts';
 import type { Find } from '../judged.ts';
 import { viewOf as viewIn } from '../observed.ts';
@@ -45,8 +39,6 @@ export const silentInstances: Find = ({ config, answers }, { viewOf: node, resou
     const what = kind.unit === '' ? serverId({ unit }) : kind.title;
     const active = resources.find(({ id }) => id === serverId(server))?.active ?? [];
     const sites = services.flatMap(({ server }) => server?.sites ?? []);
-    const [only, ...others] = sites;
-    const log = only !== undefined && others.length === 0 ? namedInLog(only) : '*';
     // Its pages need the database, whose own finding names the cause.
     const waitsForDatabase = (name: string): boolean =>
       config.services.some((one) => one.database !== undefined && services.some(({ name }) => name === one.name)) &&
@@ -62,7 +54,7 @@ export const silentInstances: Find = ({ config, answers }, { viewOf: node, resou
         warning('status/instance-silent', {
           host: name,
           message: `${what} runs on ${name}, but does not answer as expected. Visitors are sent to another node if one answers.`,
-          remedy: `To see the reason, type on ${name}: ${kind.unit === '' ? `journalctl -u ${unit}` : readLog(kind.errorLog(log))}. When it answers again, ${name} is used again by itself.`,
+          remedy: `To see the reason, type on ${name}: ${kind.unit === '' ? `journalctl -u ${unit}` : readLog(errorLogsOf(kind, sites))}. When it answers again, ${name} is used again by itself.`,
         }),
       );
   });
@@ -81,7 +73,7 @@ export const pages: Find = ({ config }, { services, nodes, viewOf, unapplied }) 
       const kind = service && serverOf(service)?.kind;
       const ofFile = sites.find(({ serverName }) => serverName === site);
       const place = (ofFile ?? service)?.place;
-      const log = kind?.errorLog(ofFile && namedInLog(ofFile)) ?? 'its log';
+      const log = kind === undefined ? 'its log' : errorLogOf(kind, ofFile);
       if (answer.kind === 'failed') {
         // That nobody has the address, or one that is lost and not switched off yet, is said already; no page is no news then.
         const isLost = (name: string): boolean => nodes.find((node) => node.name === name)?.state === 'unclean';
@@ -134,7 +126,8 @@ export const poorPages: Find = ({ config }, { services, unapplied }) =>
       const service = config.services.find((one) => one.name === name);
       const ofFile = service?.server?.sites.find(({ serverName }) => serverName === site);
       const place = (ofFile ?? service)?.place;
-      const log = (service && serverOf(service)?.kind.errorLog(ofFile && namedInLog(ofFile))) ?? 'its log';
+      const kind = service && serverOf(service)?.kind;
+      const log = kind === undefined ? 'its log' : errorLogOf(kind, ofFile);
       const node = answer.node ?? carriers[0] ?? 'its node';
       const late = warning('status/late-page', {
         place,
