@@ -130,7 +130,9 @@ const databaseServers: ReadonlyMap<string, string> = new Map([
 ]);
 
 const isReplicated = (server: string, services: CheckInput['config']['services']): boolean =>
-  services.some(({ database }) => database?.engine === server.toLowerCase());
+  services.some(({ database, valkey }) =>
+    server === 'Valkey' || server === 'Redis' ? valkey !== undefined : database?.engine === server.toLowerCase(),
+  );
 
 /** A database on one node has data that the other nodes do not have. */
 export const databasesNotCopied: Check = {
