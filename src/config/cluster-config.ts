@@ -229,6 +229,8 @@ export interface SiteConfig {
   readonly roots: ReadonlyMap<string, string>;
   /** The folder below `roots` that visitors see. The rest is for the program alone. Default: all of it. */
   readonly public?: string;
+  /** The program of Debian that answers instead: see src/subjects/packaged/. */
+  readonly program?: string;
   /** php-fpm runs the .php files of that folder. */
   readonly php?: true;
   /** Its program writes into that folder, and these files are copied to the other nodes. */

@@ -142,6 +142,7 @@ const files: readonly File[] = [
             'app.test': { proxy: 'http://127.0.0.1:3000', expect: { path: '/', status: 200, text: 'Welcome' } },
             'old.test': { redirect: 'https://www.example.org' },
             'own.test': { conf: './own.conf' },
+            'notes.test': { program: 'dokuwiki' },
           },
         },
       },

@@ -4,6 +4,8 @@ import type { Place } from '../diagnostic/diagnostic.ts';
 import { familyOf, parseIp, printIp } from '../net/ip.ts';
 import { databaseConfigOf } from '../subjects/database/database-config.ts';
 import { jobConfigsOf } from '../subjects/jobs/make-jobs.ts';
+import { programNamed } from '../subjects/packaged/program-list.ts';
+import { withPrograms } from '../subjects/packaged/program-sites.ts';
 import { writtenFolder } from '../subjects/program-data/written-folder.ts';
 import type { TlsContent } from '../subjects/tls/tls-schema.ts';
 import { optionsOf, pathOf } from '../subjects/uploads/synced-folder-schema.ts';
@@ -41,7 +43,7 @@ export const makeService = (
   if (address === undefined) return undefined;
   const server = makeServer(service, nodes, yaml, file, at);
   const around = { name, server, backends };
-  return {
+  return withPrograms({
     name,
     address,
     moreAddresses,
@@ -56,7 +58,7 @@ export const makeService = (
     valkey: isYes(service.valkey) ? yaml.keyPlace([...at, 'valkey']) : undefined,
     replaces: service.replaces,
     place: yaml.keyPlace(at),
-  };
+  });
 };
 
 /** Returns the folders in the file, and those of sites with `writable: yes`. */
@@ -165,7 +167,8 @@ const makeSite = (
     conf,
     replaces,
     aliases = [],
-    expect,
+    program,
+    expect = programNamed(program)?.healthPath,
     writable,
     drill,
   }: SitesContent[string],
@@ -181,7 +184,8 @@ const makeSite = (
       : nodes.map(({ name }) => [name, besideFile(file, typeof root === 'string' ? root : (root[name] ?? ''))]),
   ),
   public: shown,
-  php: isYes(php) ? true : undefined,
+  program,
+  php: isYes(php) || program !== undefined ? true : undefined,
   writable: isYes(writable) ? true : undefined,
   drill: drill === undefined ? undefined : makeDrillPage(drill),
   proxy,

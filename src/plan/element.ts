@@ -8,6 +8,7 @@ import type { Alert } from '../formats/cib/model/cib.ts';
 import type { Constraint } from '../formats/cib/model/constraints.ts';
 import type { Resource } from '../formats/cib/model/resources.ts';
 import type { DatabaseElement } from '../subjects/database/database-element.ts';
+import type { ProgramElement } from '../subjects/packaged/program-element.ts';
 import type { CopiedFoldersElement } from '../subjects/uploads/copied-folders-element.ts';
 
 interface OnNode {
@@ -216,7 +217,8 @@ export type Element =
   | FirewallElement
   | ClockElement
   | CopiedFoldersElement
-  | DatabaseElement;
+  | DatabaseElement
+  | ProgramElement;
 
 /** Everything that a service needs: Pacemaker objects, and packages and other elements on the nodes. */
 export interface Expansion {

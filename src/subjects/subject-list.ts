@@ -12,6 +12,7 @@ import { jobs } from './jobs/jobs.ts';
 import { metrics } from './metrics/metrics.ts';
 import { nodeKey } from './node-key/node-key.ts';
 import { notify } from './notify/notify.ts';
+import { packaged } from './packaged/packaged.ts';
 import { powerOutage } from './power-outage/power-outage.ts';
 import { provider } from './provider/provider.ts';
 import { sessions } from './sessions/sessions.ts';
@@ -37,6 +38,8 @@ export const subjects: readonly Subject[] = [
   valkey,
   database,
   backups,
+  // After the database, into which it writes.
+  packaged,
   tls,
   setAside,
   due,

@@ -6,6 +6,7 @@
 import { certificateQuery } from '../../subjects/arbiter/certificate-kind.ts';
 import { databaseKind } from '../../subjects/database/database-kind.ts';
 import { firewallKind } from '../../subjects/firewall/firewall-kind.ts';
+import { programKind } from '../../subjects/packaged/program-kind.ts';
 import { serverCertificateKind } from '../../subjects/tls/server-certificate-kind.ts';
 import { copiedFoldersKind } from '../../subjects/uploads/copied-folders-kind.ts';
 import type { Element } from '../element.ts';
@@ -37,6 +38,7 @@ const kinds: Kinds = {
   'server-certificate': serverCertificateKind,
   'copied-folders': copiedFoldersKind,
   database: databaseKind,
+  program: programKind,
 };
 
 type Words = { readonly [K in Element['kind']]: (element: Extract<Element, { kind: K }>) => string };
@@ -57,6 +59,7 @@ const words: Words = {
   'server-certificate': ({ path }) => `which certificate is in ${path}`,
   'copied-folders': () => 'what is in its copied folders',
   database: () => 'which databases it has',
+  program: ({ program }) => `whether ${program} is set up`,
 };
 
 export const questionAbout = <E extends Element>(element: E): string =>

@@ -108,6 +108,8 @@ const said = (element: Element): readonly unknown[] => {
       return [element.kind, element.folders, element.peers];
     case 'database':
       return [element.kind, element.engine];
+    case 'program':
+      return [element.kind, element.program, element.lacks ?? []];
   }
 };
 

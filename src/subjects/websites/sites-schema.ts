@@ -5,6 +5,7 @@
 import * as z from 'zod';
 import { nameOf, textOf } from '../../config/grammar/grammar.ts';
 import { described, filled, hostName, isNo, lackingFields, path, yesOrNo } from '../../config/schema/fields.ts';
+import { packagedPrograms } from '../packaged/program-list.ts';
 
 const folder = () => path('Write the path of a folder, relative to relais.yaml: ./site.');
 
@@ -90,7 +91,7 @@ const replacedFile = textOf({
 });
 
 /** The fields that define what visitors get. A site has exactly one of them. */
-const answers = ['root', 'proxy', 'redirect', 'conf'] as const;
+const answers = ['root', 'program', 'proxy', 'redirect', 'conf'] as const;
 
 /** A field that has no effect together with one of these is registered here, with the reason. */
 const uselessBeside = z.registry<Partial<Readonly<Record<(typeof answers)[number], string>>>>();
@@ -100,6 +101,11 @@ const siteFields = {
     z.union([folder(), z.record(z.string(), folder())]),
     'The folder with the content of the site, relative to relais.yaml. Every node gets a copy. An apply replaces the whole content in one moment. With a map of node → folder, each node has its own content.',
     './site',
+  ).optional(),
+  program: described(
+    z.enum(packagedPrograms.map(({ name }) => name)),
+    'Instead of a folder: a program from Debian’s packages. relais installs it, and makes its database, settings, first account and jobs. Its files are copied to the other nodes.',
+    'mediawiki',
   ).optional(),
   public: described(
     textOf({
@@ -114,6 +120,7 @@ const siteFields = {
   )
     .optional()
     .register(uselessBeside, {
+      program: 'relais knows the folders of the program',
       proxy: 'The program behind proxy has its own folder',
       redirect: 'Visitors are redirected to another site',
       conf: 'Your own configuration sets its folder',
@@ -132,6 +139,7 @@ const siteFields = {
   )
     .optional()
     .register(uselessBeside, {
+      program: 'relais knows the folders of the program',
       proxy: 'The program behind proxy has its own folder',
       redirect: 'Visitors are redirected to another site',
       conf: 'Your own configuration sets its folder',
@@ -186,7 +194,7 @@ const answersOnce = ({ value, issues }: SitePayload): void => {
       ? 'does not define what visitors get.'
       : `has ${given.join(' and ')}, but a site can have only one of them.`;
   const remedy =
-    'Write one of root (a folder), proxy (a program on the node), redirect, or conf (your own virtual host).';
+    'Write one of root (a folder), program (a package of Debian), proxy (a program on the node), redirect, or conf (your own virtual host).';
   issues.push({ code: 'custom', input: value, message, params: { code: 'config/site-of-one-kind', remedy } });
 };
 

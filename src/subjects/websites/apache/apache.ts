@@ -5,6 +5,7 @@ import { textOf } from '../../../config/grammar/grammar.ts';
 import { described } from '../../../config/schema/fields.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Element, LinkElement } from '../../../plan/element.ts';
+import { programNamed } from '../../packaged/program-list.ts';
 import { linesOf, toBinding } from '../binding.ts';
 import type { Served } from '../served.ts';
 import type { ConfigurationFault, ConfiguredKind, ControllerContent, ElementContext } from '../service-kind.ts';
@@ -24,6 +25,7 @@ import { packagesSchema, sitesSchema } from '../sites-schema.ts';
 import { readVirtualHost } from '../virtual-hosts.ts';
 import { moduleFiles, modulesFor } from './modules.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
+import { programLines } from './program-site.ts';
 
 const etc = '/etc/apache2';
 const unit = 'apache2.service';
@@ -66,9 +68,9 @@ const modulesOf = (
   'setenvif',
   ...(tls === undefined ? [] : ['ssl']),
   ...server.modules,
-  ...server.sites.flatMap(({ php, writable, proxy, conf, roots }) => [
+  ...server.sites.flatMap(({ php, writable, program, proxy, conf, roots }) => [
     // Such a program writes its .htaccess on the node, so relais cannot read which modules it needs. WordPress needs mod_rewrite for its links.
-    ...(php === true && writable === true ? ['rewrite', 'expires'] : []),
+    ...(program !== undefined || (php === true && writable === true) ? ['rewrite', 'expires'] : []),
     ...(proxy === undefined ? [] : ['proxy_http']),
     ...modulesFor(conf === undefined ? '' : content.textOf(conf)),
     ...modulesFor(content.accessRulesOf(roots.get(node.name) ?? '')),
@@ -147,6 +149,8 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig): readonly strin
       `ProxyPassReverse / ${to}`,
     ];
   }
+  const program = programNamed(site.program);
+  if (program !== undefined) return programLines(program, phpFpm);
   const root = servedFolder(site);
   return [
     `DocumentRoot ${root}`,

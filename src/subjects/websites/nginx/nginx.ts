@@ -4,6 +4,7 @@ import type { SiteConfig } from '../../../config/cluster-config.ts';
 import { described } from '../../../config/schema/fields.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Element } from '../../../plan/element.ts';
+import { programNamed } from '../../packaged/program-list.ts';
 import { toBinding } from '../binding.ts';
 import { addressesOf, type Served } from '../served.ts';
 import type { ConfigurationFault, ConfiguredKind, ElementContext } from '../service-kind.ts';
@@ -22,6 +23,7 @@ import { readVirtualHost } from '../virtual-hosts.ts';
 import { blocksNamed, readBlocks } from './blocks.ts';
 import { asBrought, headerFile, hiddenPath, largestBody, ownSiteConf, refuseHidden, serverFile } from './own-site.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
+import { phpLocation, programLines } from './php-site.ts';
 
 const etc = '/etc/nginx';
 const unit = 'nginx.service';
@@ -117,6 +119,8 @@ ${lines.map((line) => `    ${line}\n`).join('')}}
 const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig): readonly string[] => {
   if (redirect !== undefined) return [`location / { return 301 ${redirect.replace(/\/$/, '')}$request_uri; }`];
   if (proxy !== undefined) return proxyTo(proxy);
+  const program = programNamed(site.program);
+  if (program !== undefined) return programLines(program);
   return [
     `root ${servedFolder(site)};`,
     refuseHidden,
@@ -124,21 +128,7 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig): readonly strin
     php === true
       ? 'location / { try_files $uri $uri/ /index.php?$args; }'
       : 'location / { try_files $uri $uri/ =404; }',
-    ...(php === true
-      ? [
-          // Moodle, Nextcloud and MediaWiki have paths behind the name of the file: /index.php/Page (RFC 3875, PATH_INFO).
-          'location ~ \\.php(/|$) {',
-          '    include snippets/fastcgi-php.conf;',
-          // The real folder, not the link to it: opcache would continue with the previous version.
-          '    fastcgi_param SCRIPT_FILENAME $realpath_root$fastcgi_script_name;',
-          '    fastcgi_param DOCUMENT_ROOT $realpath_root;',
-          `    fastcgi_read_timeout ${slowestAnswerS}s;`,
-          '    fastcgi_buffer_size 64k;',
-          '    fastcgi_buffers 8 64k;',
-          '    fastcgi_pass unix:/run/php/php-fpm.sock;',
-          '}',
-        ]
-      : []),
+    ...(php === true ? phpLocation() : []),
   ];
 };
 

@@ -1,0 +1,6 @@
+<?php
+return [
+    'key' => env('APP_KEY'),
+    'cipher' => 'AES-256-CBC',
+    'providers' => Illuminate\Support\ServiceProvider::defaultProviders()->toArray(),
+];

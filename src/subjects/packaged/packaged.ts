@@ -1,0 +1,50 @@
+/** The subject `program:`: web programs that come as Debian packages, set up once for all nodes. */
+import { script } from '../../command/command.ts';
+import type { ServiceConfig } from '../../config/cluster-config.ts';
+import type { Element } from '../../plan/element.ts';
+import type { Subject } from '../subject.ts';
+import { schemeOf } from '../websites/servers.ts';
+import { programsNotInUse } from './checks.ts';
+import { passwordFile } from './packaged-program.ts';
+import { programChanges } from './program-kind.ts';
+import { type ProgramSite, programSitesOf } from './program-sites.ts';
+import { programRules } from './rules.ts';
+
+export const packaged: Subject = {
+  name: 'packaged',
+  rules: programRules,
+  checks: [programsNotInUse],
+  packages: ({ services }) =>
+    services.flatMap(({ server }) => programSitesOf(server)).flatMap(({ program }) => ['php-cli', ...program.packages]),
+  elements: ({ services }, { name }) =>
+    services.flatMap((service) => programSitesOf(service.server).flatMap((site) => elementsOf(service, site, name))),
+  changes: programChanges,
+};
+
+const makePassword = `set -e; umask 077; mkdir -p "$1"; cd "$1"
+{ LC_ALL=C tr -dc A-HJ-NP-Za-km-z2-9 </dev/urandom | head -c 20; echo; } >password
+echo password >purpose`;
+
+const elementsOf = (service: ServiceConfig, { site, program }: ProgramSite, node: string): readonly Element[] => {
+  const { name, title, account } = program;
+  const about = { node, origin: site.place };
+  const folder = passwordFile(name).replace(/\/password$/, '');
+  const password: Element = {
+    ...{ kind: 'shared', ...about, folder, sha256: '' },
+    title: `the first password of ${title}`,
+    files: ['password', 'purpose'],
+    purpose: 'password',
+    make: script(makePassword, folder),
+  };
+  const files = Object.entries(program.files(`${schemeOf(service, site)}://${site.serverName}`));
+  return [
+    ...(account === undefined ? [] : [password]),
+    ...files.map(
+      ([path, content]): Element => ({
+        ...{ kind: 'file', ...about, path, content },
+        ...{ mode: 0o644, owner: 'root:root', of: 'systemd' },
+      }),
+    ),
+    { kind: 'program', ...about, program: name, site: site.serverName },
+  ];
+};

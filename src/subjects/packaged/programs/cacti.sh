@@ -1,0 +1,18 @@
+# Sets up Cacti, as Debian's package does with a database of its own. See ../set-up.sh for its folder, variables and
+# functions.
+
+# Tables in memory would be empty on the other node.
+sed 's/ENGINE=MEMORY/ENGINE=InnoDB/I' /usr/share/cacti/conf_templates/cacti.sql | sql
+sql <<SQL
+UPDATE user_auth SET password = '$(password_hash)', must_change_password = '' WHERE id = 1;
+UPDATE version SET cacti = '$(cat /usr/share/cacti/site/include/cacti_version)';
+REPLACE INTO settings VALUES ('rrdtool_version', '$(rrdtool --version | sed -n '1s/^RRDtool \([0-9.]*\).*/\1/p')');
+SQL
+
+# The key of its forms.
+random_text 64 >secret
+
+# The general templates. The others take minutes, and Cacti's page "Import Packages" adds them.
+for name in Local_Linux_Machine Generic_SNMP_Device NetSNMP_Device; do
+  php /usr/share/cacti/cli/import_package.php --filename="/usr/share/cacti/site/install/templates/$name.xml.gz" >/dev/null
+done

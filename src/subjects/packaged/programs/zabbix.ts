@@ -1,0 +1,32 @@
+/** The pages of Debian's Zabbix. Its tables come with the package of its server. */
+import { programText } from '../../../command/program-text.ts';
+import { type PackagedProgram, phpHead } from '../packaged-program.ts';
+
+export const zabbix: PackagedProgram = {
+  name: 'zabbix',
+  title: 'Zabbix',
+  packages: ['zabbix-frontend-php', 'zabbix-server-mysql', 'php-mysql', 'php-curl', 'php-ldap'],
+  database: 'mariadb',
+  root: '/usr/share/zabbix',
+  closed: ['/(app|conf|include|local|locale|vendor)(/|$)'],
+  healthPath: '/index.php',
+  files: () => ({
+    '/etc/zabbix/zabbix.conf.php': `${phpHead}$DB['TYPE'] = 'MYSQL';
+$DB['SERVER'] = 'localhost';
+$DB['DATABASE'] = 'zabbix';
+$DB['USER'] = 'www-data';
+$DB['PASSWORD'] = '';
+$DB['DOUBLE_IEEE754'] = true;
+$ZBX_SERVER = '127.0.0.1';
+$ZBX_SERVER_PORT = '10051';
+`,
+  }),
+  apacheConf: 'zabbix-frontend-php.conf',
+  // Two of them on one database would destroy each other's data.
+  units: ['zabbix-server.service'],
+  signsOfUse: ['/etc/zabbix/zabbix.conf.php'],
+  setUp: programText(import.meta.url, './zabbix.sh'),
+  grants: `CREATE USER IF NOT EXISTS 'zabbix'@'localhost' IDENTIFIED VIA unix_socket;
+GRANT ALL ON zabbix.* TO 'zabbix'@'localhost'`,
+  account: 'Admin',
+};

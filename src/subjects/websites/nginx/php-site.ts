@@ -1,0 +1,46 @@
+/** The lines of nginx's server block for PHP, and for a program from Debian's packages. */
+import { notSetUpText, openMark, type PackagedProgram, programFolder } from '../../packaged/packaged-program.ts';
+import { slowestAnswerS } from '../sites.ts';
+import { refuseHidden } from './own-site.ts';
+
+export const phpLocation = (environment: Readonly<Record<string, string>> = {}): readonly string[] =>
+  // Moodle, Nextcloud and MediaWiki have paths behind the name of the file: /index.php/Page (RFC 3875, PATH_INFO).
+  location(String.raw`~ \.php(/|$)`, [
+    'include snippets/fastcgi-php.conf;',
+    // The real folder, not the link to it: opcache would continue with the previous version.
+    'fastcgi_param SCRIPT_FILENAME $realpath_root$fastcgi_script_name;',
+    'fastcgi_param DOCUMENT_ROOT $realpath_root;',
+    ...Object.entries(environment).map(([variable, value]) => `fastcgi_param ${variable} ${value};`),
+    `fastcgi_read_timeout ${slowestAnswerS}s;`,
+    'fastcgi_buffer_size 64k;',
+    'fastcgi_buffers 8 64k;',
+    'fastcgi_pass unix:/run/php/php-fpm.sock;',
+  ]);
+
+export const programLines = (program: PackagedProgram): readonly string[] => {
+  const { name, root, written, closed, answersAll, environment } = program;
+  const missing = answersAll === true ? '/index.php?$args' : '=404';
+  return [
+    `root ${root};`,
+    'index index.php;',
+    `if (!-e ${openMark(name)}) { return 403 "${notSetUpText}"; }`,
+    ...closed.map((path) => `if ($uri ~ "^${path}") { return 403; }`),
+    refuseHidden,
+    `location / { try_files $uri $uri/ ${missing}; }`,
+    ...(written === undefined
+      ? []
+      : location(`^~ /${written}/`, [
+          `root ${programFolder(name)};`,
+          'add_header X-Content-Type-Options nosniff;',
+          ...location(String.raw`~ /\.(?!well-known/)`, ['return 404;']),
+          ...phpLocation(environment),
+        ])),
+    ...phpLocation(environment),
+  ];
+};
+
+const location = (match: string, lines: readonly string[]): readonly string[] => [
+  `location ${match} {`,
+  ...lines.map((line) => `    ${line}`),
+  '}',
+];
