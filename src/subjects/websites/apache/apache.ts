@@ -159,6 +159,9 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig): readonly strin
     '    Options FollowSymLinks',
     '    AllowOverride All',
     '    Require all granted',
+    // As with nginx: PHP gets the passwords and tokens of WebDAV and APIs. Symfony has no .htaccess for its links.
+    ...(php === true ? ['    CGIPassAuth On'] : []),
+    ...(php === true && site.public !== undefined ? ['    FallbackResource /index.php'] : []),
     '</Directory>',
     ...(php === true
       ? ['<FilesMatch "\\.ph(?:p|tml)$">', `    SetHandler "${phpFpm}"`, ...versionForPhp(site), '</FilesMatch>']
