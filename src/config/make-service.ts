@@ -8,7 +8,7 @@ import { programNamed } from '../subjects/packaged/program-list.ts';
 import { withPrograms } from '../subjects/packaged/program-sites.ts';
 import { writtenFolder } from '../subjects/program-data/written-folder.ts';
 import type { TlsContent } from '../subjects/tls/tls-schema.ts';
-import { optionsOf, pathOf } from '../subjects/uploads/synced-folder-schema.ts';
+import { optionsOf, pathOf, type SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
 import { serviceKinds } from '../subjects/websites/service-kinds.ts';
 import type { SitesContent } from '../subjects/websites/sites-schema.ts';
 import { workerConfigsOf } from '../subjects/workers/workers-schema.ts';
@@ -51,7 +51,7 @@ export const makeService = (
     server,
     tls: makeTls(service.tls, file, yaml.keyPlace([...at, 'tls'])),
     sync: copiedFolders(service.sync?.map(pathOf), server),
-    syncOptions: service.sync?.some((one) => typeof one !== 'string') ? optionsOf(service.sync) : undefined,
+    syncOptions: syncOptionsOf(optionsOf(service.sync), server),
     database: databaseConfigOf(service.database, () => yaml.keyPlace(['services', name, 'database'])),
     jobs: jobConfigsOf(service.jobs, around, (job) => yaml.keyPlace([...at, 'jobs', job])),
     workers: workerConfigsOf(service.workers, around, (worker) => yaml.keyPlace([...at, 'workers', worker])),
@@ -66,7 +66,20 @@ const copiedFolders = (named: readonly string[] | undefined, server: ServerConfi
   const written = (server?.sites ?? []).filter(({ writable }) => writable === true);
   return named === undefined && written.length === 0
     ? undefined
-    : [...(named ?? []), ...written.map(({ serverName }) => writtenFolder(serverName))];
+    : [...new Set([...(named ?? []), ...written.map(({ serverName }) => writtenFolder(serverName))])];
+};
+
+/** Symfony and Laravel write these on every node, also for health checks. Copies of them would be in conflict. */
+const ownOfEachNode = ['/var/cache', '/var/log', '/storage/logs/*.log'];
+
+/** The options in the file come first, so they count instead of those for a site. */
+const syncOptionsOf = (named: readonly SyncOptions[], server: ServerConfig | undefined) => {
+  const frameworks = (server?.sites ?? []).filter((site) => site.writable === true && site.public !== undefined);
+  const all = [
+    ...named,
+    ...frameworks.map((site) => ({ folder: writtenFolder(site.serverName), except: ownOfEachNode })),
+  ];
+  return all.length === 0 ? undefined : all;
 };
 
 type AddressContent = Exclude<NonNullable<ServiceContent['address']>, readonly unknown[]>;

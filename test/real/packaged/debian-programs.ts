@@ -157,7 +157,7 @@ const cacti: Visitor = {
     await ask('/color.php', { form: { __csrf_magic, action: 'save', save_component_import: '1', import_file } });
     return async () => {
       find(await ask('/sites.php'), `>${name}<`);
-      find(await ask(`/color.php?filter=${name}`), new RegExp(hex, 'i'));
+      find(await ask(`/color.php?named=false&filter=${name}`), new RegExp(hex, 'i'));
     };
   },
   complaints: async (ask) =>
@@ -172,7 +172,8 @@ const zabbix: Visitor = {
   start: pageWith('/zabbix.php?action=userprofile.edit', 'User profile: Zabbix Administrator'),
   enter: async (ask, name) => {
     const fields = hiddenFields(await ask('/zabbix.php?action=image.edit&imagetype=1'));
-    await ask('/zabbix.php?action=image.create', { form: { ...fields, name, image: picture(name) } });
+    const form = { ...fields, action: 'image.create', name, image: picture(name) };
+    find(await ask('/zabbix.php', { form }), /image.list|Image added/);
     return async () => {
       const list = await ask('/zabbix.php?action=image.list&imagetype=1');
       const id = find(list, new RegExp(`imageid=(\\d+)"[^>]*>${name}<`));

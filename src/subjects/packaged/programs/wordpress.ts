@@ -29,6 +29,9 @@ define('WP_CONTENT_DIR', '${folder}/wp-content');
 define('FS_METHOD', 'direct');
 // A job of relais does this work, on one node.
 define('DISABLE_WP_CRON', true);
+// It requests its own pages, for example to test an edited plugin. The nodes need not know its name for that.
+require_once '/usr/share/wordpress/wp-includes/plugin.php';
+add_action('http_api_curl', fn ($curl) => curl_setopt($curl, CURLOPT_CONNECT_TO, ['${url.replace(/^.*\//, '')}::127.0.0.1:']));
 require '${folder}/settings.php';
 `,
   }),

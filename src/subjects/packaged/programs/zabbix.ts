@@ -5,7 +5,8 @@ import { type PackagedProgram, phpHead } from '../packaged-program.ts';
 export const zabbix: PackagedProgram = {
   name: 'zabbix',
   title: 'Zabbix',
-  packages: ['zabbix-frontend-php', 'zabbix-server-mysql', 'php-mysql', 'php-curl', 'php-ldap'],
+  // Without the locale of its language, each page has a warning.
+  packages: ['zabbix-frontend-php', 'zabbix-server-mysql', 'php-mysql', 'php-curl', 'php-ldap', 'locales-all'],
   database: 'mariadb',
   root: '/usr/share/zabbix',
   closed: ['/(app|conf|include|local|locale|vendor)(/|$)'],
