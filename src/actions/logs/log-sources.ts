@@ -2,8 +2,9 @@
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { jobUnit } from '../../subjects/jobs/job-units.ts';
 import { usedBackends } from '../../subjects/websites/backends.ts';
+import { errorLogOf } from '../../subjects/websites/error-log.ts';
 import type { Served } from '../../subjects/websites/served.ts';
-import { namedInLog, serverOf } from '../../subjects/websites/servers.ts';
+import { serverOf } from '../../subjects/websites/servers.ts';
 
 export interface LogSources {
   /** Matches of journalctl(1), any of which selects an entry. */
@@ -37,7 +38,7 @@ const ofServer = (service: Served): LogSources => {
   const server = serverOf(service);
   if (server === undefined) return { matches: [], files: [] };
   const sites = service.server?.sites ?? [];
-  const logs = [undefined, ...sites.map(namedInLog)].map((name) => server.kind.errorLog(name));
+  const logs = [undefined, ...sites].map((site) => errorLogOf(server.kind, site));
   return {
     // The health check says under the name relais why visitors leave a node.
     matches: [...ofUnit(server.unit), 'SYSLOG_IDENTIFIER=relais'],

@@ -46,7 +46,7 @@ export const programChanges = ({ desired, actual }: Pick<Compared, 'desired' | '
   });
 };
 
-export const setUpProgram = programText(import.meta.url, './set-up.sh');
+const setUpProgram = programText(import.meta.url, './set-up.sh');
 
 const setUpChange = (program: PackagedProgram, { node, site, origin }: ProgramElement): Change => {
   const { name, title, database = '', account, grants = '', setUp } = program;
