@@ -129,9 +129,16 @@ const turnsOf = (server: Server, seen: Seen): readonly Turn[] => {
   }));
 };
 
-const stepsFor = (server: Server, node: string, { steps, readBy }: Seen): readonly Step[] => {
+const stepsFor = (server: Server, node: string, { steps, readBy, observed }: Seen): readonly Step[] => {
   const ids = readBy(server, node);
-  return steps.filter(({ id }) => ids.has(id));
+  return steps.filter((step) => ids.has(step.id) && !makesCopiedFolder(step, observed));
+};
+
+/** The folder of a site that becomes writable must be there when its copying starts, which is before the turns. */
+const makesCopiedFolder = ({ node, action }: Step, observed: Observed): boolean => {
+  if (action.kind !== 'tree' || action.owner === undefined) return false;
+  const there = observed.get(node)?.elements.get(`tree ${action.link}`);
+  return there?.kind !== 'tree' || there.owner !== action.owner;
 };
 
 /** A web server in front of the programs of a node. Its configuration may change together with them. */
