@@ -30,7 +30,7 @@ interface Configuration {
   readonly more?: string;
   /** What the eye has to see; `either` where nothing rules two holders out, and nothing makes them sure. */
   readonly holders: 'one at a time' | 'two at once' | 'either';
-  /** The fault that is tried without RELAIS_TESTS=all, too. */
+  /** The fault that is tried without RELAIS_TESTS=all, too. Without one, the configuration is only applied. */
   readonly always?: (typeof faults)[number];
 }
 
@@ -152,9 +152,7 @@ describe.skipIf(impossible !== undefined).each(releases)('two nodes that lose ea
     process.stderr.write(`Debian ${debian}\n${table.map((line) => `  ${line}\n`).join('')}`);
   });
 
-  const tried = Object.entries(configurations).filter(([, { always }]) => isAll || always !== undefined);
-
-  it.each(tried)('%s', { timeout: limitMs }, async (name, configuration) => {
+  it.each(Object.entries(configurations))('%s', { timeout: limitMs }, async (name, configuration) => {
     write(configuration);
     await apply();
     table.push(name);
