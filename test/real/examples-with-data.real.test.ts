@@ -27,7 +27,7 @@ const tried = examplesWithData
 describe.skipIf(impossible !== undefined).each(tried)('examples/%s on Debian %s', (name, debian, example) => {
   const { lab } = labForTests({ name, debian, nodes, hosts: example.hosts });
   const folder = mkdtempSync(path.join(tmpdir(), `relais-${name}-`));
-  const { relais, serving, on } = adminOf(lab, () => folder);
+  const { run, relais, readAll, serving, on } = adminOf(lab, () => folder);
   const place = { ip: `${network}.139`, site: example.site };
   const entries: Entry[] = [];
   const add = async (): Promise<void> => {
@@ -53,8 +53,8 @@ describe.skipIf(impossible !== undefined).each(tried)('examples/%s on Debian %s'
 
   it('has all entries after a move', async () => {
     const before = await serving();
-    await relais('move', '--yes');
-    expect(await serving()).not.toBe(before);
+    const moved = await readAll('move', '--yes');
+    if ((await serving()) === before) expect.fail(`${before} serves again.\n${moved}${(await run('why')).stdout}`);
     expect(await missing()).toEqual([]);
   });
 
