@@ -7,13 +7,13 @@ import { jobRows } from './job-status.ts';
 
 const now = Math.floor(Date.now() / 1000);
 
-const statusWith = async (answers: Readonly<Record<string, string>>, repeat = false) => {
+const statusWith = async (answers: Readonly<Record<string, string>>, repeat = false, exitCode = 0) => {
   const config = recordedConfig();
   const { place } = config;
   const about = { name: 'mail', when: '07:00', calendar: '07:00', run: './mail', user: 'www-data', folder: '/' };
   const jobs: readonly JobConfig[] = [{ ...about, repeat, place }];
   const hosts = Object.entries(recordingOf('healthy')).map(([name, entries]) => {
-    const answer = { asked: 'jobs', exitCode: 0, stdout: answers[name] ?? '', stderr: '' };
+    const answer = { asked: 'jobs', exitCode, stdout: answers[name] ?? '', stderr: '' };
     return [name, recordedHost(name, [...entries, answer])] as const;
   });
   const status = await observeStatus(
@@ -50,4 +50,17 @@ it.each([
 
 it('says nothing of a run that was cut off, and that runs again', async () => {
   expect((await statusWith({ 'lan-slave': record(4, 'cut') }, true)).found).toEqual([]);
+});
+
+it('reports a run that hangs, but not one that only takes long', async () => {
+  const waiting = async (seconds: number) =>
+    (await statusWith({ 'lan-slave': record(4, 'running', { due: now - seconds }) })).found.map(({ remedy }) => remedy);
+  expect([await waiting(600), await waiting(4000)]).toEqual([
+    [],
+    [expect.stringContaining('lan-slave: systemctl stop')],
+  ]);
+});
+
+it('does not take nodes that give no answer for nodes without jobs', async () => {
+  expect((await statusWith({}, false, 124)).found).toMatchObject([{ code: 'status/jobs-unknown' }]);
 });

@@ -156,7 +156,9 @@ ${jobs.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed ||
   const expectWorkersBesideAddress = (): Promise<void> =>
     vi.waitFor(async () => {
       const node = await holder();
-      const states = await Promise.all([node, otherThan(node)].map((each) => on(each, `systemctl is-active ${workers}`)));
+      const states = await Promise.all(
+        [node, otherThan(node)].map((each) => on(each, `systemctl is-active ${workers}`)),
+      );
       expect(states).toEqual(['active\nactive\nactive\n', 'inactive\ninactive\nactive\n']);
     }, patiently);
 
@@ -186,7 +188,10 @@ ${jobs.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed ||
       return runRelais(folder, ['apply', '--yes', '--output', 'plain']);
     };
     const untilItRuns = (version: string) =>
-      vi.waitFor(async () => expect(await lastOfQueue(1)).toEqual([`${await holder()} queue version ${version}`]), patiently);
+      vi.waitFor(
+        async () => expect(await lastOfQueue(1)).toEqual([`${await holder()} queue version ${version}`]),
+        patiently,
+      );
     const { failed } = await orderWhile(ip(), site, async () => {
       expect(await deploy('broken')).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('no queue') });
       await untilItRuns('1');
@@ -195,7 +200,11 @@ ${jobs.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed ||
       await vi.waitFor(async () => {
         const { verdict, findings } = await status();
         const finding = findings.find(({ code }) => code === 'status/worker-failed');
-        expect([verdict, finding?.message, await holder()]).toEqual(['yellow', expect.stringContaining('in a row'), node]);
+        expect([verdict, finding?.message, await holder()]).toEqual([
+          'yellow',
+          expect.stringContaining('in a row'),
+          node,
+        ]);
       }, patiently);
       // A worker that was failing before keeps no change of the site back.
       const { exitCode, stderr } = await deploy('2');
@@ -224,7 +233,10 @@ ${jobs.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed ||
       await untilBothServe();
     }, 300_000);
     const { verdict, findings } = await status();
-    expect([verdict, findings.map(({ code }) => code)]).toEqual(['yellow', expect.arrayContaining(['status/late-page'])]);
+    expect([verdict, findings.map(({ code }) => code)]).toEqual([
+      'yellow',
+      expect.arrayContaining(['status/late-page']),
+    ]);
     const { exitCode, stdout, stderr } = await runRelais(folder, ['move', 'web', '--yes', '--output', 'json']);
     expect(exitCode, stderr).toBe(0);
     const [saw] = (JSON.parse(stdout) as WorkResult).visitors;
@@ -357,7 +369,9 @@ ${jobs.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed ||
     const { exitCode, stderr } = await runRelais(folder, ['leave', '--keep', node, '--yes']);
     expect(exitCode, stderr).toBe(0);
     const states = (): Promise<readonly string[]> =>
-      Promise.all([node, otherThan(node)].map((each) => on(each, `systemctl is-active ${workers} site-job-web:j0.timer`)));
+      Promise.all(
+        [node, otherThan(node)].map((each) => on(each, `systemctl is-active ${workers} site-job-web:j0.timer`)),
+      );
     const alone = ['active\n'.repeat(4), 'inactive\n'.repeat(4)];
     expect(await states()).toEqual(alone);
     await Promise.all(nodes.map((each) => powerOff(lab(), each)));
