@@ -232,6 +232,11 @@ ${jobs.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed ||
       await onBoth('rm /run/late');
       await untilBothServe();
     }, 300_000);
+    // Busy nodes notice it at different times. Between these, one of them looks better than the other.
+    await vi.waitFor(async () => {
+      const ready = await on('one', 'attrd_updater --query --all --name apache2-ready');
+      expect(ready.match(/value="0"/g)).toHaveLength(2);
+    }, patiently);
     const { verdict, findings } = await status();
     expect([verdict, findings.map(({ code }) => code)]).toEqual([
       'yellow',
