@@ -95,3 +95,14 @@ test('the only service need not be named', () => {
   const two = { ...config, services: [...config.services, ...config.services] };
   expect(completeWish({ kind: 'move', service: 'lan-slave' }, two)).toBe(undefined);
 });
+
+test('a node that does not answer still has the address that the cluster gave it', () => {
+  const status: ClusterStatus = {
+    ...healthy,
+    nodes: healthy.nodes.map((node) => (node.name === 'lan-master' ? { ...node, ssh: 'slow' } : node)),
+    services: healthy.services.map((service) => ({ ...service, carriers: [] })),
+  };
+  expect(answerTo({ kind: 'move', service: 'web', node: 'lan-slave' }, status)).toContain('has web on lan-master, but');
+  const alone = withState('lan-slave', 'standby', status);
+  expect(answerTo({ kind: 'standby', node: 'lan-master' }, alone)).toContain('No other node could serve web');
+});

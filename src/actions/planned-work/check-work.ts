@@ -157,7 +157,9 @@ const unfitFor = (
 };
 
 const checkOthers = (node: NodeStatus, config: ClusterConfig, status: ClusterStatus): readonly Diagnostic[] => {
-  const held = status.services.filter(({ carriers }) => carriers.includes(node.name)).map(({ name }) => name);
+  const held = status.services
+    .filter(({ carriers, holders }) => [...carriers, ...holders].includes(node.name))
+    .map(({ name }) => name);
   const { ready, others } = successorsOf(node.name, config, status);
   if (held.length === 0 || ready.length > 0) return [];
   return [
@@ -228,6 +230,16 @@ const checkMove = (
   const service = status.services.find((each) => each.name === name);
   const [from] = service?.carriers ?? [];
   const file = fileWord(config.file);
+  // A node that gives no answer may have the address all the same.
+  const unasked = status.nodes.find((each) => each.ssh !== 'reached' && service?.holders.includes(each.name));
+  if (from === undefined && unasked !== undefined)
+    return refused(
+      fault('work/not-reached', {
+        host: unasked.name,
+        message: `Nothing was changed: the cluster has ${name} on ${unasked.name}, but that node does not answer by ssh.`,
+        remedy: `If it is only busy, try again. To see its problem: relais status${file}`,
+      }),
+    );
   if (from === undefined)
     return refused(
       fault('work/not-served', {
