@@ -158,7 +158,7 @@ const diedBeforeFencing = (
 };
 
 /** Finds another server of the file with a problem on the same node at that time, if this server depends on it. */
-const programBehind = (
+export const programBehind = (
   { atMs, trouble, died }: JournalEvent,
   { programs = [] }: Told,
   events: readonly JournalEvent[],

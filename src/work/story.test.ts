@@ -277,6 +277,11 @@ ${at}.3 two pacemaker-controld[3]:  notice: Result of migrate_from operation for
       [silent(64, 'apache2', 'unavailable'), silent(65, 'app'), moved(66, 'Migrate')],
       'app does not answer on one: its visitors are sent to another node',
     ],
+    [
+      'the program behind a web server, also where the address stays',
+      [silent(64, 'app'), silent(65, 'apache2', 'unavailable')],
+      'app does not answer on one: its visitors are sent to another node',
+    ],
   ])('%s', (_, lines, cause) => {
     expect(causeIn(...lines)).toBe(cause);
   });

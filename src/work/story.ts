@@ -1,6 +1,6 @@
 /** Tells from the nodes' journals why an address moved: what was lost, what Pacemaker decided, and when the address answered again. */
 import { type JournalEvent, readJournal } from './journal-events.ts';
-import { causeMs, causeOf, isTrouble, settledMs, type Told, withContext } from './move-cause.ts';
+import { causeMs, causeOf, isTrouble, programBehind, settledMs, type Told, withContext } from './move-cause.ts';
 import { type TakeoverPart, takeoverParts } from './takeover-parts.ts';
 
 export interface StoryLine {
@@ -93,6 +93,7 @@ const troublesOf = (
     );
     // A resource that can't be stopped can't move.
     const stuck = led.find((each) => each.trouble?.task === 'stop');
+    const behind = trouble?.of === told.server ? programBehind(event, told, events) : undefined;
     const title = `${service} had a problem on ${holder}`;
     found.push({
       service,
@@ -100,7 +101,7 @@ const troublesOf = (
       from: holder,
       to: holder,
       atMs,
-      cause: withContext(stuck ?? event, events),
+      cause: withContext(stuck ?? behind ?? event, events),
       took: [],
       lines: briefly(led),
     });
