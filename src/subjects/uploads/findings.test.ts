@@ -1,4 +1,9 @@
-import { expect, it } from 'vitest';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
 import { aStatus, configFor } from '../../../test/support/sample-cluster.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import type { Judged } from '../../work/status/judged.ts';
@@ -72,7 +77,7 @@ it.each<[Partial<CopyTrouble>, string, RegExp, RegExp]>([
     },
     'warning',
     /2 entries .* only lan-slave had them/,
-    /Type on lan-\w+: runuser -u www-data -- sqlite3 '\/srv\/it'\\''s.db' <\/var\/a.sql && rm \/var\/a.sql$/,
+    /Type on lan-\w+: runuser -u www-data -- sqlite3 -bail '\/srv\/it'\\''s.db' .* <\/var\/a.sql && rm \/var\/a.sql$/,
   ],
   [{ kind: 'no-snapshot', said: 'locked', at: 0 }, 'warning', /is not copied since .* locked/, /journalctl/],
   [{ kind: 'store', folders: ['/srv/index.db'] }, 'note', /LevelDB/, /except:/],
@@ -89,6 +94,30 @@ it.each<[Partial<CopyTrouble>, string, RegExp, RegExp]>([
     remedy: expect.stringMatching(remedy),
   });
 });
+
+it.skipIf(spawnSync('sqlite3', ['--version']).status !== 0)(
+  'enters all missing rows or none, also while a visitor writes',
+  async () => {
+    const folder = mkdtempSync(path.join(tmpdir(), 'relais-entries-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const [database, file] = [path.join(folder, "it's.db"), path.join(folder, 'rows.sql')];
+    const sql = (text: string): string => execFileSync('sqlite3', [database, text], { encoding: 'utf8' }).trim();
+    const [finding] = findingsOf({
+      'lan-master': [{ kind: 'rows-kept', user: 'u', folders: [database], names: [file] }],
+    });
+    const type = (): number | null =>
+      spawnSync('sh', ['-c', finding?.remedy?.split('runuser -u u -- ')[1] ?? 'false']).status;
+    sql('create table orders (n unique)');
+
+    writeFileSync(file, 'insert into orders values (1);\ninsert into orders values (1);\n');
+    expect([type(), sql('select count(*) from orders'), existsSync(file)]).toEqual([1, '0', true]);
+
+    writeFileSync(file, 'insert into orders values (1);\n');
+    const visitor = spawn('sqlite3', [database, 'begin immediate', '.shell echo locked', '.shell sleep 0.3', 'commit']);
+    await once(visitor.stdout, 'data');
+    expect([type(), sql('select count(*) from orders'), existsSync(file)]).toEqual([0, '1', false]);
+  },
+);
 
 it('says once what both nodes see', () => {
   const seen = (peer: string) => [{ kind: 'unconnected', peer }];

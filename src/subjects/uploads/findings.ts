@@ -190,10 +190,12 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     severity: 'yellow',
     message: `A program on ${host} writes into ${folder}, but visitors use ${serving ?? 'another node'}: ${names}.`,
     remedy:
-      'Find the cron job or script. It must run only on the node with the address: docs/programs.md has a condition for its command, under “Cron jobs and timers”.',
+      'Find the cron job or script, and write it under jobs: of the service. Then it runs only on the node with the address: docs/jobs.md',
   }),
   'rows-kept': ({ folder, folders, peer, user, count, file, serving }) => {
-    const enter = `runuser -u ${user} -- sqlite3 ${quote(folders[0] ?? '')} <${quote(file)} && rm ${quote(file)}`;
+    // All or none, so that the command can be typed again without entering a row twice.
+    const all = `${sqliteOn(user, folders)} 'BEGIN IMMEDIATE' '.read /dev/stdin' COMMIT`;
+    const enter = `${all} <${quote(file)} && rm ${quote(file)}`;
     return {
       severity: 'yellow',
       message: `${count} ${count === 1 ? 'entry' : 'entries'} of ${folder} ${count === 1 ? 'is' : 'are'} missing on the site: only ${peer} had ${count === 1 ? 'it' : 'them'}. They are in ${visible(file)}, on each node.`,
@@ -204,7 +206,7 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     severity: 'yellow',
     message: `${folder} on ${host} is not copied since ${timeOf(at)}: ${visible(said)}`,
     remedy: /write-ahead log/.test(said)
-      ? `Give it one. Type on ${host}: runuser -u ${user} -- sqlite3 ${quote(folders[0] ?? '')} 'pragma journal_mode = wal'`
+      ? `Give it one. Type on ${host}: ${sqliteOn(user, folders)} 'pragma journal_mode = wal'`
       : `See whether its program has locked it, and whether the disk is full: journalctl -u relais-hand-over -n 20`,
   }),
   'rows-away': ({ folder, peer, at }) => ({
@@ -225,3 +227,7 @@ const newKey = (folder: string, node: string): Words => ({
 /** In the admin's time zone: `11:09`, or `11:09:25`. */
 const timeOf = (at = 0, precision: 'minutes' | 'seconds' = 'minutes'): string =>
   new Date(at * 1000).toTimeString().slice(0, precision === 'minutes' ? 5 : 8);
+
+/** The shell of SQLite gives up at once while a visitor writes, unless it is told to wait. */
+const sqliteOn = (user: string, [database = '']: readonly string[]): string =>
+  `runuser -u ${user} -- sqlite3 -bail ${quote(database)} '.timeout 30000'`;
