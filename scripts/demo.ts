@@ -50,7 +50,7 @@ const demo = async (log: Log): Promise<void> => {
   const { lab, file, relaisIp, tutorialIp } = hosts;
   const own = lab.hosts.filter((host) => tutorialHosts.some((each) => each === host.name));
   const cluster = { lab: { ...lab, hosts: own }, ip: tutorialIp, signal };
-  await phase(`relais apply ${file}, and the tutorials' commands`, () =>
+  await phase(`relais apply ${file}, and the tutorials' commands`, signal, () =>
     both(apply(file, log), setUpTutorial(cluster, path.join(root, example, 'site'))),
   );
   const [relais, tutorial] = await orderDuringFaults(hosts, cluster, log);
@@ -81,7 +81,7 @@ const startMachines = async (log: Log): Promise<DemoHosts> => {
     log.write(`${event.title}: ${seconds(event.elapsedMs)}`);
     if (/^lab\/(image|install)/.test(event.id)) onceMs += event.elapsedMs;
   };
-  const hosts = await phase('Six Debian machines in containers: two for each shop, an arbiter, a client', () =>
+  const hosts = await phase('Six Debian machines in containers: two for each shop, an arbiter, a client', signal, () =>
     createHosts(place, report, signal),
   );
   if (onceMs > 0) say(`  ${seconds(onceMs)} of this was for their image with Debian's packages, which is kept.`);
@@ -109,7 +109,7 @@ const orderDuringFaults = async (
     say(`  Both shops are open, at ${relaisIp} and ${cluster.ip}, and visitors order from now on.`);
     for (const fault of faults) {
       const round = { title: fault.title, beganMs: performance.now() };
-      const [our, their] = await phase(fault.phase, () =>
+      const [our, their] = await phase(fault.phase, signal, () =>
         both(runDrill(fault, file, log), causeByHand(fault, cluster, theirs)),
       );
       say(`  with relais:      ${our.story}\n  as in tutorials:  ${their.story}`);

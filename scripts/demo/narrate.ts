@@ -15,8 +15,12 @@ export const say = (text = ''): void => {
 export const seconds = (ms: number): string =>
   ms < 9950 ? `${(ms / 1000).toFixed(1)} s` : `${Math.round(ms / 1000)} s`;
 
-/** Prints what is done, and how long it took. On a terminal the seconds count. */
-export const phase = async <T>(title: string, work: () => Promise<T>): Promise<T> => {
+/** Prints what is done, and how long it took. On a terminal the seconds count. An interruption does not wait for the work. */
+export const phase = async <T>(title: string, signal: AbortSignal, work: () => Promise<T>): Promise<T> => {
+  signal.throwIfAborted();
+  const interrupted = new Promise<never>((_, reject) => {
+    signal.addEventListener('abort', () => reject(new DemoFailure('it was interrupted')));
+  });
   const beganMs = performance.now();
   const elapsed = (): string => seconds(performance.now() - beganMs);
   process.stderr.write(`${title} … `);
@@ -28,7 +32,7 @@ export const phase = async <T>(title: string, work: () => Promise<T>): Promise<T
     say(`${timer === undefined ? '' : `\r\x1B[K${title} … `}${how}${elapsed()}`);
   };
   try {
-    const result = await work();
+    const result = await Promise.race([work(), interrupted]);
     end('');
     return result;
   } catch (error) {
