@@ -36,10 +36,14 @@ def keep_looking(cluster, watcher):
         time.sleep(max(1, began + 20 - time.monotonic()))
 
 
-def look_as_leader():
+def look_as_leader(tries=2):
     try:
         found = {"readOnly": rows(READ_ONLY), "archive": look_at_archive()}
     except OSError as error:
+        # One late answer proves nothing on a busy machine.
+        if tries > 1:
+            time.sleep(5)
+            return look_as_leader(tries - 1)
         # Patroni has a connection of its own, and may see nothing wrong.
         return {"refuses": str(error)}
     try:
