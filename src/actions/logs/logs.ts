@@ -120,6 +120,7 @@ const readerOf = (host: Host, sources: LogSources, { nodes }: ClusterConfig, end
       return { entries: log.entries, diagnostics: log.unread.map((what) => unread(host.name, what)), isLost: false };
     } catch (error) {
       if (!(error instanceof HostError)) throw error;
+      if (error.reason === 'lost') return missing({ ...slow, message: `The connection to ${host.name} was lost.` });
       if (error.reason !== 'cancelled') {
         const { message, remedy, place, detail } = hostFault(error, nodes);
         return missing({ message, remedy, place, detail });

@@ -35,7 +35,7 @@ SyslogIdentifier=${service.name}:${worker.name}
  * When the shell ends, systemd sends a second SIGTERM to its program, which may still finish a task. With a trap, the shell waits for the program, and
  * ends then.
  */
-const waitedFor = (run: string): string => `trap exit TERM; ${run}`;
+const waitedFor = (run: string): string => `trap 'exit 0' TERM; ${run}`;
 
 const dropInText = (
   service: ServiceConfig,
