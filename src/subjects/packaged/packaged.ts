@@ -15,11 +15,14 @@ export const packaged: Subject = {
   rules: programRules,
   checks: [programsNotInUse],
   packages: ({ services }) =>
-    services.flatMap(({ server }) => programSitesOf(server)).flatMap(({ program }) => ['php-cli', ...program.packages]),
+    services.flatMap(({ server }) => programSitesOf(server)).flatMap(({ program }) => [...php, ...program.packages]),
   elements: ({ services }, { name }) =>
     services.flatMap((service) => programSitesOf(service.server).flatMap((site) => elementsOf(service, site, name))),
   changes: programChanges,
 };
+
+/** Without the package php, apt would choose Apache's module for WordPress, and with it a slower way of Apache to work. */
+const php = ['php', 'php-cli'];
 
 const makePassword = `set -e; umask 077; mkdir -p "$1"; cd "$1"
 { LC_ALL=C tr -dc A-HJ-NP-Za-km-z2-9 </dev/urandom | head -c 20; echo; } >password
