@@ -183,7 +183,7 @@ const zabbix: Visitor = {
   complaints: async (ask) =>
     textsOf(
       await pageWith('/zabbix.php?action=report.status', 'Number of hosts')(ask),
-      /<tr>((?:(?!<tr>).)*class="red"(?:(?!<tr>).)*)<\/tr>/gs,
+      /<tr>((?:(?!<tr>).)*class="(?:red|color-negative)">\D(?:(?!<tr>).)*)<\/tr>/gs,
     ),
 };
 
