@@ -51,14 +51,6 @@ CREATE USER IF NOT EXISTS 'www-data'@'localhost' IDENTIFIED VIA unix_socket;
 GRANT ALL ON $name.* TO 'www-data'@'localhost';
 SQL
 
-# With Galera, only an administrator may make triggers, and Zabbix has some. Allow it on this node until the end.
-if [ -n "$database" ]; then
-  trusted=$(echo 'SELECT @@log_bin_trust_function_creators + 0' | as_administrator)
-  trap 'echo "SET GLOBAL log_bin_trust_function_creators = $trusted" | as_administrator' EXIT
-  trap 'exit 1' HUP INT PIPE TERM
-  echo 'SET GLOBAL log_bin_trust_function_creators = 1' | as_administrator
-fi
-
 # The program's own part. PHP alone accepts uploads of 2 MB, and Zabbix asks for these times.
 PASSWORD=
 [ -z "$password_file" ] || PASSWORD=$(cat "$password_file")

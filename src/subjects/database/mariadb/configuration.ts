@@ -91,6 +91,8 @@ wsrep_dirty_reads=ON
 wsrep_mode=REPLICATE_MYISAM,REPLICATE_ARIA
 wsrep_provider_options="${provider.join(';')}"
 binlog_format=ROW
+# Programs may make triggers and functions, as on one server. Copies get rows, so these can't differ.
+log_bin_trust_function_creators=1
 innodb_autoinc_lock_mode=2
 ${numbers(services)}# Events run beside the service's address alone: relais-database.service turns them on there, if you have them on.
 loose_event_scheduler=OFF
