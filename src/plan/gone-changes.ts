@@ -23,6 +23,10 @@ import type { BackupTarget, ServiceImpact, Step } from './step.ts';
 /** Links are removed before their targets: a site is first disabled, then deleted. */
 const order: readonly Element['kind'][] = ['link', 'file', 'block', 'tree'];
 
+/** A timer goes before its service. Otherwise it may start the service again, and systemd cancels the stop. */
+const startersFirst = (element: Element): number =>
+  element.kind === 'file' && element.path.endsWith('.timer') ? 0 : 1;
+
 /** @param place the line that causes the removal, if nothing else is needed on that node. */
 export const goneChanges = (
   node: string,
@@ -32,7 +36,7 @@ export const goneChanges = (
   place?: Place,
 ): readonly Change[] =>
   goneElements(node, observed?.applied, desired, place)
-    .toSorted((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind))
+    .toSorted((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind) || startersFirst(a) - startersFirst(b))
     .flatMap((element) => {
       const id = kindOf(element).id(element);
       const seen = observed?.elements.get(id);
