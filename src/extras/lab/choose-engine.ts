@@ -2,7 +2,7 @@
 import type { Report } from '../../progress/progress.ts';
 import type { LabEngine } from './engine.ts';
 import { docker } from './engines/docker.ts';
-import { lacksRunc, podman } from './engines/podman.ts';
+import { isBusy, lacksRunc, podman } from './engines/podman.ts';
 import { type EngineKind, LabError } from './lab.ts';
 import { lockInstalling } from './lab-lock.ts';
 import { askTool, runTool } from './tool.ts';
@@ -115,6 +115,8 @@ const installIfMissing = async (
 export const realHostsImpossible = async (): Promise<string | undefined> => {
   if (process.getuid?.() !== 0) return 'real hosts need root';
   const reason = await podman();
+  // No answer is no reason to leave tests out: they have to fail if it stays so.
+  if (reason === isBusy) return undefined;
   if (typeof reason !== 'string' || typeof (await docker()) !== 'string') return undefined;
   const canInstall = (await askTool(['apt-get', '--version'])).exitCode === 0;
   return reason.includes('not installed') && canInstall ? undefined : `there is no container engine: ${reason}`;

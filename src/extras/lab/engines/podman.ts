@@ -8,10 +8,13 @@ import { machineRights } from './machine-rights.ts';
 /** An installed podman may have come without it. */
 export const lacksRunc = 'runc is not installed, and podman needs it on this machine';
 
+export const isBusy = 'podman info gave no answer for a minute';
+
 /** @returns the engine, or why it does not work on this machine */
 export const podman = async (): Promise<LabEngine | string> => {
   const asked = await askTool(['podman', 'info', '--format', 'json']);
   if (asked.exitCode === 127) return 'podman is not installed';
+  if (asked.exitCode === 124) return isBusy;
   if (asked.exitCode !== 0) return `podman info failed: ${asked.stderr.trim().split('\n').at(-1)}`;
   const runtime = runtimeFor(JSON.parse(asked.stdout));
   if (runtime === undefined) return lacksRunc;
