@@ -118,6 +118,7 @@ const lasting = new Set([
   ...['status/maintenance', 'status/node-maintenance', 'status/node-standby'],
   ...['apply/unconfirmed', 'apply/was-rolled-back'],
   ...['status/late', 'status/set-aside', 'status/database-kept', 'status/entries-kept'],
+  ...['status/job-failed', 'status/job-cut-off'],
   ...['status/late-page', 'status/empty-page', 'status/disk-scarce', 'status/inodes-scarce'],
 ]);
 
