@@ -32,7 +32,10 @@ export const enterLostEntries = (
           await inside(place, node, command);
           count += numbers.map(Number).filter(isAcknowledged).length;
         } catch (error) {
-          failed.push(`${command}: ${(error as Error).message}`);
+          const { message } = error as Error;
+          // The address has moved since that look. The next one names the other node.
+          if (message.includes('The address is not here.')) typed.delete(command);
+          else failed.push(`${command}: ${message}`);
         }
       }
       await pass(1000, undefined, { signal }).catch(() => {});

@@ -205,7 +205,7 @@ sub now { return clock_gettime(CLOCK_MONOTONIC) }
 # Pauses so that a large database takes a tenth of a processor at most, and is read half of the time at most.
 sub watch {
     my ($ip, @folders) = @_;
-    my ($paths, $survey_at, $note_at, %not_before) = ([], 0, 0);
+    my ($paths, $survey_at, $note_at, $confirm_at, %not_before) = ([], 0, 0, 0);
     my $program_at = (stat $0)[9];
     # Ends with its parent process, and after an update of this program.
     while (getppid != 1 && (stat $0)[9] == $program_at) {
@@ -217,6 +217,12 @@ sub watch {
         }
         # A database that was just set aside is named at once.
         compare_kept(1) if grep { is_database($_) && !$is_compared{$_} } names($kept);
+        # Rows whose list was deleted are named again after a minute, unless they have arrived.
+        if (now() >= $confirm_at && grep { -e "$_.sql" && !-e list_of($_) } names($kept)) {
+            my $start = now();
+            compare_kept();
+            $confirm_at = now() + 15 + 10 * (now() - $start);
+        }
         $known = read_known();
         for my $path (within($paths, mounted(@folders))) {
             next if now() < ($not_before{$path} // 0);

@@ -77,7 +77,7 @@ it.each<[Partial<CopyTrouble>, string, RegExp, RegExp]>([
     },
     'warning',
     /2 entries .* only lan-slave had them/,
-    /Type on lan-\w+: runuser -u www-data -- sqlite3 -bail '\/srv\/it'\\''s.db' .* <\/var\/a.sql && rm \/var\/a.sql$/,
+    /Type on lan-\w+: .* && runuser -u www-data -- sqlite3 -bail '\/srv\/it'\\''s.db' .* <\/var\/a.sql && rm \/var\/a.sql$/,
   ],
   [{ kind: 'no-snapshot', said: 'locked', at: 0 }, 'warning', /is not copied since .* locked/, /journalctl/],
   [{ kind: 'store', folders: ['/srv/index.db'] }, 'note', /LevelDB/, /except:/],
@@ -96,7 +96,7 @@ it.each<[Partial<CopyTrouble>, string, RegExp, RegExp]>([
 });
 
 it.skipIf(spawnSync('sqlite3', ['--version']).status !== 0)(
-  'enters all missing rows or none, also while a visitor writes',
+  'enters all missing rows or none, only where the address is, and also while a visitor writes',
   async () => {
     const folder = mkdtempSync(path.join(tmpdir(), 'relais-entries-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -105,14 +105,16 @@ it.skipIf(spawnSync('sqlite3', ['--version']).status !== 0)(
     const [finding] = findingsOf({
       'lan-master': [{ kind: 'rows-kept', user: 'u', folders: [database], names: [file] }],
     });
-    const type = (): number | null =>
-      spawnSync('sh', ['-c', finding?.remedy?.split('runuser -u u -- ')[1] ?? 'false']).status;
+    const command = /Type on \S+: (.*)/.exec(finding?.remedy ?? '')?.[1]?.replace('runuser -u u -- ', '') ?? 'false';
+    const type = (addresses = 'the address'): number | null =>
+      spawnSync('sh', ['-c', `ip() { echo ${addresses}; }; ${command}`]).status;
     sql('create table orders (n unique)');
 
     writeFileSync(file, 'insert into orders values (1);\ninsert into orders values (1);\n');
     expect([type(), sql('select count(*) from orders'), existsSync(file)]).toEqual([1, '0', true]);
 
     writeFileSync(file, 'insert into orders values (1);\n');
+    expect([type(''), sql('select count(*) from orders'), existsSync(file)]).toEqual([1, '0', true]);
     const visitor = spawn('sqlite3', [database, 'begin immediate', '.shell echo locked', '.shell sleep 0.3', 'commit']);
     await once(visitor.stdout, 'data');
     expect([type(), sql('select count(*) from orders'), existsSync(file)]).toEqual([0, '1', false]);

@@ -14,21 +14,30 @@ interface Seen {
   readonly online: ReadonlySet<string>;
   /** A node with visitors. Absent if there is none. */
   readonly serving?: string | undefined;
+  /** The address of the service that the folder belongs to. */
+  readonly ip: string;
 }
 
 export const copiedFolders: Find = ({ config, answers }, { nodes, services }) => {
-  const place = config.services.find(({ sync = [] }) => sync.length > 0)?.place;
-  if (place === undefined) return [];
+  const first = config.services.find(({ sync = [] }) => sync.length > 0);
+  if (first === undefined) return [];
+  const { place } = first;
   const online = new Set(
     nodes.flatMap(({ name, state }) => (state === 'offline' || state === 'unclean' ? [] : [name])),
   );
-  const serving = services.flatMap(({ carriers }) => carriers)[0];
+  const serviceOf = ({ folders: [path = ''] }: CopyTrouble): Pick<Seen, 'serving' | 'ip'> => {
+    const { name, address } =
+      config.services.find(({ sync = [] }) => sync.some((folder) => `${path}/`.startsWith(`${folder}/`))) ?? first;
+    return { ip: address.ip, serving: services.find((each) => each.name === name)?.carriers[0] };
+  };
   const found = [...answers].flatMap(([host, answer]) =>
     answer.kind !== 'reached'
       ? []
       : [
           ...answer.copies.setAside.map((folder) => leftAside(folder, host, place)),
-          ...answer.copies.troubles.flatMap((trouble) => judge(trouble, { host, place, online, serving })),
+          ...answer.copies.troubles.flatMap((trouble) =>
+            judge(trouble, { host, place, online, ...serviceOf(trouble) }),
+          ),
         ],
   );
   const named = new Set(found.flatMap(({ code, message }) => (code === 'status/not-copied' ? [message] : [])));
@@ -192,10 +201,12 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     remedy:
       'Find the cron job or script, and write it under jobs: of the service. Then it runs only on the node with the address: docs/jobs.md',
   }),
-  'rows-kept': ({ folder, folders, peer, user, count, file, serving }) => {
+  'rows-kept': ({ folder, folders, peer, user, count, file, serving, ip }) => {
     // All or none, so that the command can be typed again without entering a row twice.
     const all = `${sqliteOn(user, folders)} 'BEGIN IMMEDIATE' '.read /dev/stdin' COMMIT`;
-    const enter = `${all} <${quote(file)} && rm ${quote(file)}`;
+    // On another node, the next snapshot would replace them.
+    const isHere = `{ ip -o address show to ${ip} | grep -q . || ! echo 'The address is not here.' >&2; }`;
+    const enter = `${isHere} && ${all} <${quote(file)} && rm ${quote(file)}`;
     return {
       severity: 'yellow',
       message: `${count} ${count === 1 ? 'entry' : 'entries'} of ${folder} ${count === 1 ? 'is' : 'are'} missing on the site: only ${peer} had ${count === 1 ? 'it' : 'them'}. They are in ${visible(file)}, on each node.`,
