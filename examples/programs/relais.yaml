@@ -12,7 +12,6 @@ services:
     database: mariadb
     valkey: yes # for the sessions of Django
     sync: [/srv/django-files] # for the uploads of Django
-    workers: { zabbix: { unit: zabbix-server } } # the server of Zabbix, on the machine with the address
     apache: # or nginx
       packages: [php-laravel-framework, php-symfony-framework-bundle, php-symfony-dotenv, php-symfony-mime]
       sites:

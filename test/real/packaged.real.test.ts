@@ -30,7 +30,6 @@ const visitors = all.filter(({ site }) => process.env.RELAIS_TESTS === 'all' || 
 const clusterFile = (example: string): string =>
   example
     .replaceAll('192.168.78', network)
-    .replace(/^ +workers:.*\n/m, (line) => (visitors.some(({ site }) => site === 'zabbix.test') ? line : ''))
     .replace('sync: [', 'sync: [/srv/moodledata, ')
     .replace(
       '        django.test:',
