@@ -1,7 +1,7 @@
 /** Rules that a service's `database:` has to keep together with other fields. */
 import type { Rule } from '../../config/draft.ts';
 import { valueAt } from '../../config/yaml-path.ts';
-import { fault } from '../../diagnostic/diagnostic.ts';
+import { fault, warning } from '../../diagnostic/diagnostic.ts';
 import { serviceKinds } from '../websites/service-kinds.ts';
 import { backupRules } from './backups/rules.ts';
 
@@ -68,4 +68,29 @@ const phpForEngine: Rule = ({ services }, yaml) =>
     });
   });
 
-export const databaseRules: readonly Rule[] = [thirdVote, phpForEngine, ...backupRules];
+/** A file that names packages may name one that depends on the driver. */
+const phpWithoutDriver: Rule = ({ services }, yaml) =>
+  services.flatMap(({ path }) => {
+    const database = valueAt(yaml.value, [...path, 'database']);
+    const engine = typeof database === 'string' ? database : valueAt(yaml.value, [...path, 'database', 'engine']);
+    const needed = phpPackages[String(engine)];
+    return serviceKinds.flatMap(({ name }) => {
+      const at = [...path, name];
+      const sites = Object.keys(valueAt(yaml.value, [...at, 'sites']) ?? {});
+      const has = (field: string): boolean =>
+        sites.some(
+          (site) => ![undefined, false, 'no'].some((no) => no === valueAt(yaml.value, [...at, 'sites', site, field])),
+        );
+      const hasPackages = valueAt(yaml.value, [...at, 'packages']) !== undefined || has('program');
+      if (needed === undefined || hasPackages || !has('php')) return [];
+      return [
+        warning('config/php-without-driver', {
+          place: yaml.keyPlace(at),
+          message: `PHP needs the package ${needed} to use ${String(engine)}, and the file does not name it.`,
+          remedy: `Add this line next to sites: packages: [${needed}]`,
+        }),
+      ];
+    });
+  });
+
+export const databaseRules: readonly Rule[] = [thirdVote, phpForEngine, phpWithoutDriver, ...backupRules];
