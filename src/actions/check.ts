@@ -104,7 +104,7 @@ const contentOnOneNode = ({ services }: ClusterConfig): readonly Diagnostic[] =>
   return [
     note('check/content-on-one-node', {
       place: site.place,
-      message: `Files that the program of ${site.serverName} writes, such as uploads and sessions, stay on the node that served the visitor.`,
+      message: `Files that the program of ${site.serverName} writes, such as uploads, stay on the node that served the visitor.`,
       remedy:
         site.php === true
           ? 'Copy them to the other nodes. If the program writes into its own folder, write this next to php: writable: yes. For another folder, write next to address: sync: [/var/www/uploads]'

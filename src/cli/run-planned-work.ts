@@ -74,7 +74,7 @@ export const mayInterrupt = async (interruptions: readonly Effect[], cliContext:
   const question = workQuestion(interruptions);
   if (question === undefined) return true;
   if (!cliContext.interactive) {
-    const message = `Nothing was changed: visitors of ${namesOf(interruptions)} would notice this, and there is no terminal to ask for confirmation.`;
+    const message = `Nothing was changed: this interrupts ${namesOf(interruptions)}, and there is no terminal to ask for confirmation.`;
     printDiagnostics([fault('work/not-confirmed', { message, remedy: 'To confirm, add --yes.' })], cliContext);
     cliContext.exit(2);
     return false;

@@ -84,6 +84,9 @@ shift
 comm -23 <(rows $there --no-create-info | sort) <(rows "${log_in[@]}" mariadb-dump "$@" --no-create-info | sort)
 SH
         while (my $row = <$rows>) {
+            print "-- These rows are not in the database, or differ there. A row that was changed or deleted since\n",
+                "-- is listed in its old state: look it up before you enter it again.\n"
+                if !$found;
             print "USE `$database`;\n" if $used ne $database;
             $used = $database;
             print $row;
