@@ -42,7 +42,7 @@ export const labForTests = ({
   });
   afterAll(async () => {
     await downLab(unique);
-  }, 60_000);
+  }, 300_000);
   return {
     lab: () => {
       if (raised === undefined) throw new Error('the lab is raised before the tests, not while they are collected');

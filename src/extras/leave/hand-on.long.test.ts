@@ -124,6 +124,7 @@ it('gives the sites, their certificates and a program’s environment other name
             Options FollowSymLinks
             AllowOverride All
             Require all granted
+            CGIPassAuth On
         </Directory>
         <FilesMatch "\\.ph(?:p|tml)$">
             SetHandler "proxy:unix:/run/php/php-fpm.sock|fcgi://localhost"
@@ -259,6 +260,8 @@ it('goes on running the jobs, by systemd alone', () => {
     Type=exec
     ExecStart=/bin/sh -c "cd /srv/relais/relais.example.org/current || exit; php mail.php"
     User=www-data
+    # An overloaded machine needs long before the command begins. The command itself has no limit.
+    TimeoutStartSec=10min
     TimeoutStopSec=30
     SyslogIdentifier=shop:mail
     # Leaves out systemd's own messages about each start.

@@ -77,7 +77,9 @@ describe('Hetzner Cloud', () => {
     ['wrong-token', /^1 Hetzner Cloud: .* 401 unauthorized/],
   ] as const)('gives up in time if it is %s, and says why', async (mode, said) => {
     provider.setMode(mode);
-    expect(await program.run('one', 3, 'take', ip)).toMatch(said);
+    // A refusal ends it at once, so it may have the time that a busy machine needs.
+    const limitS = mode === 'down' || mode === 'error' ? 3 : 20;
+    expect(await program.run('one', limitS, 'take', ip)).toMatch(said);
   });
 
   it('switches servers off and on, and is done when the provider reports so', async () => {

@@ -14,5 +14,6 @@ random_text 64 >secret
 
 # The general templates. The others take minutes, and Cacti's page "Import Packages" adds them.
 for name in Local_Linux_Machine Generic_SNMP_Device NetSNMP_Device; do
-  php /usr/share/cacti/cli/import_package.php --filename="/usr/share/cacti/site/install/templates/$name.xml.gz" >/dev/null
+  php /usr/share/cacti/cli/import_package.php \
+    --filename="/usr/share/cacti/site/install/templates/$name.xml.gz" >/dev/null
 done

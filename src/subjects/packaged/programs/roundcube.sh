@@ -1,4 +1,5 @@
-# Sets up Roundcube. See ../set-up.sh for its folder, variables and functions. Its accounts are those of the mail server.
+# Sets up Roundcube. See ../set-up.sh for its folder, variables and functions.
+# Its accounts are those of the mail server.
 
 sql </usr/share/roundcube/SQL/mysql.initial.sql
 
