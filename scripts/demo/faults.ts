@@ -1,6 +1,6 @@
 /** The demo's faults. `relais drill` causes each on the cluster of relais; the same is done by hand to the tutorials' cluster. */
 import { setTimeout as pass } from 'node:timers/promises';
-import { apacheFrozen, type Fault, powerCut } from '../../bench/failover/faults.ts';
+import { type Fault, powerCut } from '../../bench/failover/faults.ts';
 import { tutorial } from '../../bench/failover/setups.ts';
 import { heal, isolate } from '../../src/extras/lab/cut-cable.ts';
 import { watchHolders } from '../../src/extras/lab/watch-holders.ts';
@@ -20,7 +20,6 @@ export interface DemoFault extends Pick<Fault, 'inject' | 'undo'> {
 
 export const faults: readonly DemoFault[] = [
   { ...powerCut, drill: 'power-off', title: 'Power cut', phase: 'The active machine loses its power, and comes back' },
-  { ...apacheFrozen, drill: 'freeze-server', title: 'Apache hangs', phase: 'Apache hangs on the active machine' },
   {
     inject: isolate,
     undo: heal,
