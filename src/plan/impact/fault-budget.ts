@@ -17,7 +17,8 @@ export const limitsOf = (
   config: Pick<ClusterConfig, 'failover' | 'services'>,
   { sync = [], database }: Pick<ServiceConfig, 'sync' | 'database'>,
 ): FailoverConfig => {
-  const handOverMs = database === undefined ? 0 : (engineOf(config)?.handOverMs ?? 0);
+  const engine = database === undefined ? undefined : engineOf(config);
+  const handOverMs = engine?.handOverMs ?? engine?.regroupMs ?? 0;
   const { failover } = config;
   return {
     ...failover,

@@ -26,6 +26,8 @@ export interface Engine extends Omit<Subject, 'name' | 'constraints' | 'resource
   readonly uses: string;
   /** For how long no node accepts writes while another one begins to; absent where all nodes always do. */
   readonly handOverMs?: number;
+  /** For how long queries wait on all nodes when one joins or leaves the group in order. */
+  readonly regroupMs?: number;
   /** Patterns of packages whose upgrade restarts it: `relais upgrade` does that, one node after the other. */
   readonly heldPackages?: readonly string[];
   /** Run on the arbiter before a node goes on without those that are lost for good. */

@@ -26,6 +26,8 @@ export const mariadb: Engine = {
   name: 'mariadb',
   title: 'MariaDB',
   units: ['mariadb.service', 'garb.service'],
+  // A page waited for 1.2 s when a node returned, on an idle machine.
+  regroupMs: 1500,
   heldPackages: ['(mariadb|galera)'],
   packages: () => packages,
   elements: (config, node) => nodeElements(config, node, placeOf(config)),
