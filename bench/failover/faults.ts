@@ -32,7 +32,7 @@ export const powerCut: Fault = {
   },
 };
 
-export const apacheFrozen: Fault = {
+const apacheFrozen: Fault = {
   name: 'apache-frozen',
   title: 'Apache frozen (SIGSTOP)',
   inject: (lab, host) => onHost(lab, host, 'pkill -STOP --exact apache2'),
