@@ -101,7 +101,8 @@ ${jobs.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed ||
     ${server}: { sites: { ${site}: { root: ./site, php: yes } } }
 `,
     );
-    const { exitCode, stderr } = await runRelais(folder, ['apply', '--yes', '--output', 'plain']);
+    const allowed = server === 'nginx' ? ['--allow', 'stop:apache2'] : [];
+    const { exitCode, stderr } = await runRelais(folder, ['apply', ...allowed, '--yes', '--output', 'plain']);
     expect(exitCode, stderr).toBe(0);
   };
 
