@@ -30,3 +30,20 @@ it('refuses a database that the site can’t use', () => {
   expect(codesFor('postgresql', { packages: 'php-pgsql, php-mysql' })).not.toContain('config/php-for-another-database');
   expect(codesFor('postgresql', { packages: 'wordpress, php-pgsql' })).toContain('config/php-for-another-database');
 });
+
+it.each([
+  ['sites: { a.test: { root: ., php: yes } }', true],
+  ['packages: [php-mysql], sites: { a.test: { root: ., php: yes } }', false],
+  ['sites: { a.test: { root: . } }', false],
+])('warns of PHP without a driver for its database: %s', (server, isWarned) => {
+  const text = `cluster: c
+nodes: { one: 192.0.2.11, two: 192.0.2.12 }
+arbiter: 192.0.2.13
+fencing: none
+services:
+  web: { address: 192.0.2.9/24, database: mariadb, apache: { ${server} } }
+`;
+  const { config, diagnostics } = readConfig(text, 'relais.yaml');
+  expect(config).toBeDefined();
+  expect(diagnostics.some(({ code }) => code === 'config/php-without-driver')).toBe(isWarned);
+});

@@ -36,10 +36,14 @@ const phpPackages: Readonly<Record<string, string>> = { mariadb: 'php-mysql', po
 /** Programs of Debian for one of them alone. */
 const madeForMariadb: readonly string[] = ['wordpress', 'phpmyadmin'];
 
+const engineAt = (yaml: Parameters<Rule>[1], service: Parameters<typeof valueAt>[1]): unknown => {
+  const database = valueAt(yaml.value, [...service, 'database']);
+  return typeof database === 'string' ? database : valueAt(yaml.value, [...service, 'database', 'engine']);
+};
+
 const phpForEngine: Rule = ({ services }, yaml) =>
   services.flatMap(({ path }) => {
-    const database = valueAt(yaml.value, [...path, 'database']);
-    const engine = typeof database === 'string' ? database : valueAt(yaml.value, [...path, 'database', 'engine']);
+    const engine = engineAt(yaml, path);
     const needed = phpPackages[String(engine)];
     return serviceKinds.flatMap(({ name }) => {
       const at = [...path, name, 'packages'];
@@ -71,8 +75,7 @@ const phpForEngine: Rule = ({ services }, yaml) =>
 /** A file that names packages may name one that depends on the driver. */
 const phpWithoutDriver: Rule = ({ services }, yaml) =>
   services.flatMap(({ path }) => {
-    const database = valueAt(yaml.value, [...path, 'database']);
-    const engine = typeof database === 'string' ? database : valueAt(yaml.value, [...path, 'database', 'engine']);
+    const engine = engineAt(yaml, path);
     const needed = phpPackages[String(engine)];
     return serviceKinds.flatMap(({ name }) => {
       const at = [...path, name];

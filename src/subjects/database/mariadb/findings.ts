@@ -162,7 +162,7 @@ const noWrites = (seen: readonly SeenOnNode[], { away, arbiter, isArbiterLost, p
   }
   return fault('status/database-no-writes', {
     place,
-    message: `No node accepts writes: ${names} waits for ${away.join(' and ')}, which may have newer data${last === 0 ? '' : ` (the last entry here was possible at ${timeOf(last)})`}.`,
+    message: `No node accepts writes: ${names} waits for ${away.join(' and ')}, which may have newer data${last === 0 ? '' : ` (${names} accepted entries until ${timeOf(last)})`}.`,
     remedy: `Start ${away.join(' and ')}. If it is lost for good${isArbiterLost ? `, first start the arbiter ${arbiter}, or name another one in the file and run relais apply --allow-missing. Then` : ''}: relais recover`,
   });
 };
