@@ -51,6 +51,9 @@ const serviceLines = (config: ClusterConfig): readonly string[] => [
   ...config.services.flatMap(({ name, jobs = [] }) =>
     jobs.map((job) => `the job ${job.name}, started by site-job-${name}:${job.name}.timer`),
   ),
+  ...config.services.flatMap(({ workers = [] }) =>
+    workers.map(({ name, unit }) => `the worker ${name}, started by systemd at boot as ${unit}`),
+  ),
   ...config.services.flatMap(({ name, tls }) => {
     if (tls === undefined) return [];
     const renewal = tls.issuer === 'files' ? 'renew it yourself' : 'renewed by site-certificates.timer';

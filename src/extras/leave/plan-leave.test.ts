@@ -15,7 +15,7 @@ const read = (yaml: string): ClusterConfig => {
   if (config === undefined) throw new Error('The test has a broken file.');
   return config;
 };
-const config = read(`cluster: shop
+const text = `cluster: shop
 nodes: { one: 192.0.2.11, two: 192.0.2.12 }
 arbiter: 192.0.2.13
 fencing: none
@@ -25,13 +25,15 @@ services:
     tls: auto
     database: mariadb
     sync: [/var/www/uploads]
+    workers: { queue: { run: php queue.php } }
     apache: { sites: { shop.example.org: { root: ./site, php: yes } } }
-`);
+`;
+const config = read(text);
 
 const exitCodes: Readonly<Record<string, number>> = { busy: 75, broken: 1, late: 124 };
 
 /** @param looks what look.sh prints on each machine; undefined where it is off */
-const contextOf = (looks: Readonly<Record<string, string | undefined>>): ActionContext => ({
+const contextOf = (looks: Readonly<Record<string, string | undefined>>, applied = text): ActionContext => ({
   ...reportTo(),
   ...{ cwd: '/', env: {}, signal: new AbortController().signal },
   startHost: (name) => {
@@ -39,6 +41,7 @@ const contextOf = (looks: Readonly<Record<string, string | undefined>>): ActionC
     const answers = new Map([
       ['leave: look', looks[name] ?? ''],
       ['leave: address look', 'eth0\tifupdown\t/etc/network/interfaces.d/service-address\n'],
+      ['file-applied', applied],
       ['cluster-xml', clusterXmlAnswer({ cib: '' })],
     ]);
     const answer = (sent: Command): CommandResult => {
@@ -118,6 +121,22 @@ describe('relais leave', () => {
     ]);
   });
 
+  it('refuses a file with changes that were never applied, unless a leave does not depend on them', async () => {
+    const looks = { one: 'traces\nhas 192.0.2.20\n', two: 'traces\n', arbiter: 'traces\n' };
+    const planWith = (applied: string) => planLeave(config, wishes, contextOf(looks, applied));
+    expect(await planWith(text.replace('apache:', 'nginx:').replace('    database: mariadb\n', ''))).toMatchObject({
+      kind: 'refused',
+      diagnostics: [
+        {
+          code: 'leave/not-applied',
+          message: expect.stringMatching(/in the file: apache2.service, MariaDB.* in the cluster: nginx.service\.$/),
+        },
+      ],
+    });
+    expect(codesOf(await planWith(text.replace('.20/24', '.21/24')))).toEqual(['leave/not-applied']);
+    expect(codesOf(await planWith(`${text}failover: patient # slow disks\n`))).toEqual(['fit']);
+  });
+
   it('waits for the commands of a run that was cut off', async () => {
     expect(codesOf(await planned({ one: 'busy', two: 'traces\n', arbiter: 'traces\n' }))).toEqual(['leave/busy']);
   });
@@ -143,6 +162,7 @@ it('says what stays, what ends, and what visitors notice', () => {
     Stays on one:
       192.0.2.20/24 on eth0, set at boot by ifupdown (/etc/network/interfaces)
       Apache, started by systemd at boot, with shop.example.org
+      the worker queue, started by systemd at boot as worker-web:queue.service
       the certificate of web, renewed by site-certificates.timer
       MariaDB with all its data, as a single server
       nightly backups in /var/backups/relais, as plain SQL

@@ -20,6 +20,7 @@ import { firewallKind } from '../../subjects/firewall/firewall-kind.ts';
 import { addressesOf } from '../../subjects/websites/served.ts';
 import { observe } from '../../work/observe.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
+import { checkApplied } from './applied-file.ts';
 import { type LeaveStage, type LeaveStep, leaveSteps, packageSteps } from './leave-steps.ts';
 import { type AddressAtBoot, addressAtBoot, lookAt, type MachineSeen, readAddressAtBoot } from './look.ts';
 
@@ -112,6 +113,10 @@ const planFor = async (
   const host = hosts.get(keep);
   if (host === undefined) return { kind: 'refused', diagnostics: [notThere(config, keep)] };
   const stage = stageOf(seen.get(keep));
+  const nodes = new Map([...hosts].filter(([name]) => name !== arbiterHost));
+  const observed = await observe(nodes, { nodes: new Map() }, context.signal);
+  const unapplied = checkApplied(config, observed.get(keep)?.fileApplied);
+  if (unapplied.length > 0) return { kind: 'refused', diagnostics: unapplied };
   const status = stage === 'cluster' ? await readStatus(config, {}, context) : undefined;
   if (context.signal.aborted) return { kind: 'interrupted' };
   const unfit = [...checkNote(keep, seen), ...checkStatus(keep, status)];
@@ -119,8 +124,6 @@ const planFor = async (
   // While Pacemaker runs, they move there before anything else.
   const away = status === undefined ? checkAddresses(keep, config, seen.get(keep)?.addresses) : [];
   if (away.length > 0) return { kind: 'refused', diagnostics: away };
-  const nodes = new Map([...hosts].filter(([name]) => name !== arbiterHost));
-  const observed = await observe(nodes, { nodes: new Map() }, context.signal);
   const made = new Map([...observed].map(([name, { applied }]) => [name, applied?.made ?? {}] as const));
   const ports = await portsToClose(config, keep, hosts);
   return {

@@ -139,7 +139,7 @@ services:
     await on('one', `runuser -u www-data -- sh -c 'echo a picture >${uploads}/picture'`);
     const verdict = async (): Promise<string> => JSON.parse((await run('status', '--output', 'json')).stdout).verdict;
     await vi.waitFor(async () => expect(await verdict()).not.toBe('red'), patiently(180_000));
-    expect(await readAll('leave', '--keep', 'one', '--dry-run')).toContain('one goes on as a plain server');
+    expect(await readAll('leave', '--keep', 'one', '--dry-run')).toContain('one continues as a plain server');
     const rows = await writeRowsWhile({ ip, site }, async () => {
       process.stderr.write(await (way === 'in one go' ? readAll(...leave) : leaveCutOff()));
     });

@@ -1,0 +1,54 @@
+/** relais leave goes by the file. With changes that were never applied, it would end what does not run, and keep what is not there. */
+import { fileWord } from '../../command/quote.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { readConfig } from '../../config/read-config.ts';
+import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
+import { joinNames } from '../../plan/impact/impact.ts';
+import { backupsOf } from '../../subjects/database/backups/backups.ts';
+import { engineOf } from '../../subjects/database/engines.ts';
+import { addressesOf } from '../../subjects/websites/served.ts';
+import { serversOf } from '../../subjects/websites/servers.ts';
+
+/** @param applied the text of the file that the kept node got last; '' if unknown */
+export const checkApplied = (config: ClusterConfig, applied = ''): readonly Diagnostic[] => {
+  if (applied === '') return [];
+  const read = readConfig(applied, config.file);
+  const last = read.config ?? read.faulty;
+  if (last === undefined) return [];
+  const [now, before] = [partsOf(config), partsOf(last)];
+  const only = (where: string, parts: readonly string[], others: readonly string[]): readonly string[] => {
+    const own = parts.filter((part) => !others.includes(part));
+    return own.length === 0 ? [] : [`Only in the ${where}: ${joinNames(own)}.`];
+  };
+  const differences = [...only('file', now, before), ...only('cluster', before, now)];
+  if (differences.length === 0) return [];
+  const file = fileWord(config.file);
+  return [
+    fault('leave/not-applied', {
+      message: `Nothing was changed: ${config.file} has changes that are not applied. ${differences.join(' ')}`,
+      remedy: `Apply them first: relais apply${file}\nOr leave the cluster as it runs: relais history show in-force${file} --file >former.yaml && relais leave former.yaml`,
+      place: config.place,
+    }),
+  ];
+};
+
+/** Names everything that the steps and the text of a leave depend on. Other changes, such as a new login, do no harm. */
+const partsOf = (config: ClusterConfig): readonly string[] => {
+  const [engine, backups] = [engineOf(config), backupsOf(config)];
+  return [
+    `the cluster name ${config.cluster}`,
+    ...config.nodes.map(({ name }) => `the node ${name}`),
+    ...(config.arbiter === undefined ? [] : ['the arbiter']),
+    ...serversOf(config).map(({ unit }) => unit),
+    ...(engine === undefined ? [] : [engine.title]),
+    ...(backups === undefined ? [] : [`backups in ${backups.settings.folder}`]),
+    ...config.services.flatMap((service) => [
+      ...addressesOf(service).map(({ ip, prefix }) => `the address ${ip}/${prefix}`),
+      ...(service.server?.sites ?? []).map(({ serverName }) => `the site ${serverName}`),
+      ...(service.tls === undefined ? [] : [`the certificate of ${service.name}`]),
+      ...(service.sync ?? []).map((folder) => `the copies of ${folder}`),
+      ...(service.jobs ?? []).map(({ name }) => `the job ${service.name}:${name}`),
+      ...(service.workers ?? []).map(({ name }) => `the worker ${service.name}:${name}`),
+    ]),
+  ];
+};
