@@ -82,6 +82,14 @@ test('a node whose services do not leave it serves again', async () => {
   expect(done.filter((each) => !each.startsWith('lock'))).toEqual(['standby on', 'standby off']);
 });
 
+test('a move is not done where the address is on its former node in the end', async () => {
+  const config = recordedConfig();
+  const anywhere = { ...config, services: config.services.map((each) => ({ ...each, prefer: undefined })) };
+  expect(await carryOutWork({ kind: 'move', service: 'web' }, anywhere, {}, aCluster().context)).toMatchObject({
+    result: { outcome: 'failed', diagnostics: [{ message: 'web did not stay on lan-slave: it is on lan-master.' }] },
+  });
+});
+
 test('a node is not left while the other one can not have all that visitors wrote', async () => {
   const config = recordedConfig();
   const synced = { ...config, services: config.services.map((each) => ({ ...each, sync: ['/var/www/uploads'] })) };

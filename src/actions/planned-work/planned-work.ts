@@ -17,6 +17,7 @@ import { hostFault, hostsOnDemand } from '../open-hosts.ts';
 import { pageAsker } from '../page-asker.ts';
 import { drilledGaps } from '../predict-impact.ts';
 import { type AskedWork, checkNames, checkWork, completeWish, type WorkWish, whichService } from './check-work.ts';
+import { untilNodesAgree } from './late-page.ts';
 import { runWork, type WorkResult } from './run-work.ts';
 
 /** Result of the checks before anything is changed. */
@@ -95,12 +96,15 @@ export const lookAndPredict = async (
   const { signal } = context;
   const interrupted = { kind: 'interrupted' } as const;
   try {
-    const before = await observeStatus(config, hosts, {
-      askPage: context.askPage ?? pageAsker(),
-      explain: (error) => hostFault(error, config.nodes),
-      limits: { loginMs: 20_000, answerMs: 20_000 },
-      signal,
-    });
+    const look = (): Promise<ClusterStatus> =>
+      observeStatus(config, hosts, {
+        askPage: context.askPage ?? pageAsker(),
+        explain: (error) => hostFault(error, config.nodes),
+        limits: { loginMs: 20_000, answerMs: 20_000 },
+        signal,
+      });
+    const needsSuccessor = wish.kind !== 'maintenance' && wish.kind !== 'resume';
+    const before = await (needsSuccessor ? untilNodesAgree(look, signal) : look());
     if (signal.aborted) return interrupted;
     const checked = checkWork(wish, config, before);
     if (checked.kind !== 'fit') return checked;

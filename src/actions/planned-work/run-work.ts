@@ -1,9 +1,10 @@
 /** Executes planned work, measures what visitors notice, and waits until the cluster is healthy. */
 import { type Command, script, withTimeout } from '../../command/command.ts';
+import { fault } from '../../diagnostic/diagnostic.ts';
 import type { PlannedWork } from '../../plan/impact/planned-work.ts';
 import { addressId } from '../../subjects/address/address-resource.ts';
 import { databaseProgram } from '../../subjects/database/database-fact.ts';
-import type { Verdict } from '../../work/status/cluster-status.ts';
+import type { ClusterStatus, Verdict } from '../../work/status/cluster-status.ts';
 import type { ActionContext } from '../action-context.ts';
 import { inDowntime } from './downtime.ts';
 import { leaveNode, resumeNode, untilWell } from './leave-node.ts';
@@ -38,11 +39,25 @@ export const runWork = async (work: PlannedWork, on: WorkContext, context: Actio
   const carriedOut = (): Promise<void> => inDowntime(leaving, on, () => carryOut(work, timed, context));
   const ended = await outcomeOf(carriedOut, on.config, context);
   const now = await lookAgain(on);
+  const result = ended.outcome === 'done' ? (cameBack(work, now) ?? ended) : ended;
   return {
-    ...{ work, ...ended, visitors: await visitors.end(), verdict: now.verdict, headline: now.headline },
+    ...{ work, ...result, visitors: await visitors.end(), verdict: now.verdict, headline: now.headline },
     ...(databasePauseMs === undefined ? {} : { databasePauseMs }),
     elapsedMs: Math.round(performance.now() - began),
   };
+};
+
+/** Pacemaker brings an address back if the new node stops answering, or if the former one looks better to it. */
+const cameBack = (work: PlannedWork, { services }: ClusterStatus): WorkOutcome | undefined => {
+  if (work.kind !== 'move') return undefined;
+  const [node, ...others] = services.find(({ name }) => name === work.service)?.carriers ?? [];
+  if (node === undefined || [node, ...others].includes(work.node)) return undefined;
+  const diagnostic = fault('work/came-back', {
+    host: work.node,
+    message: `${work.service} did not stay on ${work.node}: it is on ${node}.`,
+    remedy: 'To see the reason: relais why',
+  });
+  return { outcome: 'failed', diagnostics: [diagnostic] };
 };
 
 const carryOut = async (work: PlannedWork, on: WorkContext, context: ActionContext): Promise<void> => {
