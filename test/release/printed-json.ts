@@ -1,5 +1,6 @@
 /** The objects that `--output json` prints, by their `format`: json-keys.ts reads their keys from these types. */
 import type { FaultBudget } from '../../src/actions/check.ts';
+import type { Logs } from '../../src/actions/logs/logs.ts';
 import type { WorkResult } from '../../src/actions/planned-work/run-work.ts';
 import type { UpgradeResult } from '../../src/actions/planned-work/upgrade.ts';
 import type { Upgradable } from '../../src/actions/planned-work/upgrade-node.ts';
@@ -41,6 +42,7 @@ export interface PrintedJson {
   readonly 'relais.history/1': { readonly cluster: string; readonly applies: readonly HistoryEntry[] };
   readonly 'relais.history-record/1': HistoryEntry & ApplyRecord;
   readonly 'relais.why/1': { readonly moves: readonly Move[]; readonly diagnostics: readonly Diagnostic[] };
+  readonly 'relais.logs/1': Logs;
   readonly 'relais.work/1': WorkResult;
   readonly 'relais.upgrade/1': UpgradeResult;
   readonly 'relais.upgrade/1 --plan': { readonly outcome: string; readonly nodes: readonly Upgradable[] };
