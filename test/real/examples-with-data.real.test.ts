@@ -45,8 +45,8 @@ describe.skipIf(impossible !== undefined).each(tried)('examples/%s on Debian %s'
     example.prepare?.(folder);
     for (const node of nodes) await on(node.name, 'echo "$1 $2" >>/etc/hosts', place.ip, place.site);
     await relais('apply', '--yes', '--output', 'plain');
-    const node = await serving();
-    await example.begin?.(place, folder, (script, ...words) => on(node, script, ...words));
+
+    await example.begin?.(place);
     while (entries.length < example.entries) await add();
   }, 1_200_000);
   afterAll(() => rmSync(folder, { recursive: true }));

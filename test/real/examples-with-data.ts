@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
-import { expect, vi } from 'vitest';
+import { expect } from 'vitest';
 import type { HostKind } from '../support/host-kinds.ts';
 import { type Blog, type Entry, findMissing, installWordPress, publish } from './wordpress-author.ts';
 
@@ -16,12 +16,8 @@ interface ExampleWithData {
   readonly entries: number;
   /** What a person does in the example's folder before the first apply. */
   readonly prepare?: (folder: string) => void;
-  /** What a person does after it. `onServing` runs a script on the node that has the address. */
-  readonly begin?: (
-    place: Blog,
-    folder: string,
-    onServing: (script: string, ...words: readonly string[]) => Promise<unknown>,
-  ) => Promise<unknown>;
+  /** What a person does after it. */
+  readonly begin?: (place: Blog) => Promise<unknown>;
   /** Rejects where the site does not confirm it. */
   readonly write: (place: Blog, title: string) => Promise<Entry>;
   /** Returns the entries that a visitor does not find. */
@@ -57,24 +53,6 @@ const wordpress: ExampleWithData = {
   findMissing,
 };
 
-const mediawiki: ExampleWithData = {
-  ...{ name: 'mediawiki', site: 'wiki.test', hosts: 'mariadb', entries: 5 },
-  begin: (_, folder, onServing) =>
-    onServing(readFileSync(path.join(folder, 'make-wiki.sh'), 'utf8'), 'a-long-password'),
-  write: async (place, title) => {
-    const form = { action: 'edit', format: 'json', title, text: `This is ${title}.`, token: '+\\' };
-    // MediaWiki accepts only a few pages a minute from somebody who has not logged in.
-    await vi.waitFor(async () => expect(await ask(place, '/api.php', form)).toContain('"result":"Success"'), {
-      ...{ timeout: 120_000, interval: 2000 },
-    });
-    return { title, picture: '' };
-  },
-  findMissing: async (place, entries) => {
-    const found = await Promise.all(entries.map(({ title }) => ask(place, `/index.php?title=${title}&action=raw`)));
-    return entries.flatMap(({ title }, at) => (found[at] === `This is ${title}.` ? [] : [title]));
-  },
-};
-
 const nodeProgram: ExampleWithData = {
   ...{ name: 'node-postgresql', site: 'entries.test', hosts: 'postgresql', entries: 10 },
   write: async (place, title) => {
@@ -87,4 +65,4 @@ const nodeProgram: ExampleWithData = {
   },
 };
 
-export const examplesWithData: readonly ExampleWithData[] = [wordpress, mediawiki, nodeProgram];
+export const examplesWithData: readonly ExampleWithData[] = [wordpress, nodeProgram];

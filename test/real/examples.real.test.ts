@@ -56,7 +56,7 @@ describe.skipIf(impossible !== undefined)('the example', () => {
       const file = path.join(at, each);
       if (!statSync(file).isFile()) continue;
       const text = readFileSync(file, 'utf8').replaceAll('192.168.78', network);
-      // These hosts have neither: npm run demo tries both, with the example as it stands.
+      // This lab has no arbiter and no BMCs: fencing.real.test.ts tries both, with a file of its own.
       const alone = text.replace(/^arbiter: .*\n/m, '').replace(/^fencing: +#.*\n(?: .*\n)+/m, 'fencing: none\n');
       writeFileSync(file, alone);
     }
