@@ -2,25 +2,26 @@
  * Two nodes and an arbiter: jobs run once through faults and moves, workers follow the address, and no order fails at a planned move. RELAIS_TESTS=all has 20 faults,
  * 100 moves and more than 1,000 runs.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Logs } from '../../../src/actions/logs/logs.ts';
 import type { WorkResult } from '../../../src/actions/planned-work/run-work.ts';
+import type { Diagnostic } from '../../../src/diagnostic/diagnostic.ts';
 import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
-import { cutCable, heal, healCable, isolate } from '../../../src/extras/lab/cut-cable.ts';
 import { runOn } from '../../../src/extras/lab/log-in.ts';
-import { freeze, powerOff, powerOn, thaw } from '../../../src/extras/lab/power.ts';
+import { powerOff, powerOn } from '../../../src/extras/lab/power.ts';
 import type { ClusterStatus } from '../../../src/work/status/cluster-status.ts';
 import { labForTests } from '../../support/lab-for-tests.ts';
+import { isAll } from '../extent.ts';
 import { runRelais } from '../run-relais.ts';
 import { countRuns, type Due, type MinutelyJob, type Run } from './count-runs.ts';
 import { orderPage, orderWhile } from './customers.ts';
+import { faults } from './faults.ts';
 
 const impossible = await realHostsImpossible();
-const isAll = process.env.RELAIS_TESTS === 'all';
 
 const nodes = ['one', 'two'] as const;
 type Node = (typeof nodes)[number];
@@ -29,9 +30,12 @@ const otherThan = (node: Node): Node => (node === 'one' ? 'two' : 'one');
 
 const site = 'shop.test';
 
+/** A round has one fault and some moves, and takes about a minute. */
+const [jobCount, rounds, movesInRound] = isAll ? [48, 20, 5] : [12, 2, 2];
+
 /** Spread over the minute, so that a fault meets some of them wherever it comes. */
-const jobs: readonly MinutelyJob[] = Array.from({ length: isAll ? 24 : 12 }, (_, at) => {
-  return { name: `j${at}`, second: (at % 12) * 5 };
+const jobs: readonly MinutelyJob[] = Array.from({ length: jobCount }, (_, at) => {
+  return { name: `j${at}`, second: Math.floor((60 * at) / jobCount) };
 });
 
 /** Each run writes itself down on its node. */
@@ -65,6 +69,14 @@ ExecStart=sleep infinity
 [Install]
 WantedBy=multi-user.target`;
 
+/** As admins have them: a timer, a line for cron, and a program that cron runs as a whole. */
+const ownSchedules = String.raw`cd /etc; : >/var/tmp/done; chmod 666 /var/tmp/done; mkdir -p cron.d cron.daily
+printf '[Service]\nType=oneshot\nExecStart=sh -c "echo report >>/var/tmp/done"\n' >systemd/system/report.service
+printf '[Timer]\nOnCalendar=Mon..Fri 06:30\n[Install]\nWantedBy=timers.target\n' >systemd/system/report.timer
+systemctl --quiet enable --now report.timer
+printf '%s\n' '15 3 * * 1-5 www-data echo "tidy 100\% $(id -un)" >>/var/tmp/done' >cron.d/tidy
+printf '#!/bin/sh\necho sweep >>/var/tmp/done\n' >cron.daily/sweep; chmod 755 cron.daily/sweep`;
+
 const say = (text: string): void => {
   process.stderr.write(`${new Date().toTimeString().slice(0, 8)} ${text} (load ${loadavg()[0]?.toFixed(0)})\n`);
 };
@@ -77,6 +89,9 @@ describe.skipIf(impossible !== undefined)('two nodes with an arbiter', () => {
     (await Promise.all(nodes.map((node) => on(node, script)))).join('\n');
   const ip = (): string => (lab().hosts[0]?.address ?? '').replace(/\d+$/, '100');
   let folder: string;
+
+  /** Lines of jobs that a test has added. */
+  let moreJobs = '';
 
   const apply = async (server: 'apache' | 'nginx'): Promise<void> => {
     const [one, two, three] = lab().hosts;
@@ -93,7 +108,7 @@ services:
     address: ${ip()}/24
     tls: { issuer: own, redirect: no }
     jobs:
-${jobs.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed || exit 3 }
+${jobs.map(line).join('')}${moreJobs}      fails: { at: "07:00", run: test -e /run/fixed || exit 3 }
     workers:
       queue: { run: php queue.php }
       search: { unit: indexer }
@@ -122,22 +137,18 @@ ${jobs.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed ||
   const status = async (): Promise<ClusterStatus> =>
     JSON.parse((await runRelais(folder, ['status', '--output', 'json'])).stdout) as ClusterStatus;
 
-  const patiently = { timeout: 180_000, interval: 2000 };
+  const patiently = { timeout: 180_000, interval: 1000 };
 
   /** The next fault must find a node that can take over. */
-  const untilBothServe = (): Promise<void> =>
+  const untilBothServe = (unit = 'apache2'): Promise<void> =>
     vi.waitFor(async () => {
-      const ready = await on(await holder(), 'attrd_updater --query --all --name apache2-ready');
+      const ready = await on(await holder(), `attrd_updater --query --all --name ${unit}-ready`);
       expect(ready.match(/value="1"/g)).toHaveLength(2);
     }, patiently);
-
-  /** From this time on, each run counts. Seconds since 1970. */
-  let from: number;
 
   beforeAll(async () => {
     await onBoth(`echo '${indexer}' >/etc/systemd/system/indexer.service; systemctl enable --now indexer`);
     await apply('apache');
-    from = Date.now() / 1000;
   });
 
   it('report a failed job with a remedy that works when typed', async () => {
@@ -150,6 +161,28 @@ ${jobs.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed ||
     }, patiently);
     await on(node, `touch /run/fixed; ${/To run it again, type on \w+: (.*)/.exec(remedy)?.[1]}`);
     await vi.waitFor(async () => expect((await status()).verdict).toBe('green'), patiently);
+  });
+
+  it('turn a timer and cron jobs of both machines into jobs, by remedies that work when typed', async () => {
+    await onBoth(ownSchedules);
+    const remedies = async (): Promise<readonly string[]> => {
+      const { stdout } = await runRelais(folder, ['check', '--output', 'json']);
+      const { diagnostics } = JSON.parse(stdout) as { diagnostics: readonly Diagnostic[] };
+      return diagnostics.flatMap(({ code, remedy }) => (code === 'check/same-job' ? [remedy] : []));
+    };
+    const found = await remedies();
+    expect(found).toHaveLength(3);
+    moreJobs = found.map((remedy) => `    ${/^jobs:\n(.*)/m.exec(remedy)?.[1]}\n`).join('');
+    await apply('apache');
+    for (const remedy of found) {
+      const [, file] = /delete the line from (\S+)/.exec(remedy) ?? [];
+      await onBoth(file === undefined ? (/type on one and two: (.*)/.exec(remedy)?.[1] ?? '') : `: >${file}`);
+    }
+    expect(await remedies()).toEqual([]);
+    const node = await holder();
+    await on(node, 'for job in report sweep tidy; do systemctl start relais-job-web:$job; done');
+    const done = (): Promise<string> => on(node, 'sort -u /var/tmp/done');
+    await vi.waitFor(async () => expect(await done()).toBe('report\nsweep\ntidy 100% www-data\n'), patiently);
   });
 
   const workers = 'worker-web:queue indexer worker-web:figures';
@@ -233,59 +266,22 @@ ${jobs.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed ||
       await onBoth('rm /run/late');
       await untilBothServe();
     }, 300_000);
-    // Busy nodes notice it at different times. Between these, one of them looks better than the other.
-    await vi.waitFor(async () => {
-      const ready = await on('one', 'attrd_updater --query --all --name apache2-ready');
-      expect(ready.match(/value="0"/g)).toHaveLength(2);
-    }, patiently);
-    const { verdict, findings } = await status();
-    expect([verdict, findings.map(({ code }) => code)]).toEqual([
-      'yellow',
-      expect.arrayContaining(['status/late-page']),
-    ]);
+    // The node without visitors reports it first. Until the other one does, that one looks better.
+    await vi.waitFor(
+      async () => expect(await on('one', 'attrd_updater --query --all --name apache2-ready')).toContain('value="0"'),
+      { ...patiently, interval: 200 },
+    );
     const { exitCode, stdout, stderr } = await runRelais(folder, ['move', 'web', '--yes', '--output', 'json']);
     expect(exitCode, stderr).toBe(0);
     const [saw] = (JSON.parse(stdout) as WorkResult).visitors;
     expect(saw?.failed).toBe(0);
     expect(saw?.keptRequests).toBeGreaterThan(0);
+    const { verdict, findings } = await status();
+    expect([verdict, findings.map(({ code }) => code)]).toEqual([
+      'yellow',
+      expect.arrayContaining(['status/late-page']),
+    ]);
   });
-
-  /** Each returns what ends it. */
-  const faults: Readonly<Record<string, (node: Node) => Promise<() => Promise<unknown>>>> = {
-    'power cut': async (node) => {
-      await powerOff(lab(), node);
-      return () => powerOn(lab(), node);
-    },
-    'frozen machine': async (node) => {
-      await freeze(lab(), node);
-      return () => thaw(lab(), node);
-    },
-    'cable pulled': async (node) => {
-      await cutCable(lab(), node);
-      return () => healCable(lab(), node);
-    },
-    'no connection between the nodes': async (node) => {
-      await isolate(lab(), node);
-      return () => heal(lab(), node);
-    },
-    standby: async (node) => {
-      await on(node, `crm_standby --node ${node} --update on`);
-      return () => on(node, `crm_standby --node ${node} --delete`);
-    },
-    'cluster stopped': async (node) => {
-      await on(node, 'systemctl stop pacemaker corosync');
-      return () => on(node, 'systemctl start corosync corosync-qdevice pacemaker');
-    },
-    'web server killed': async (node) => {
-      await on(node, 'systemctl kill --signal=KILL apache2');
-      return async () => {};
-    },
-    'power cut of both': async () => {
-      await Promise.all(nodes.map((node) => powerOff(lab(), node)));
-      await Promise.all(nodes.map((node) => powerOn(lab(), node)));
-      return async () => {};
-    },
-  };
 
   const runs = async (): Promise<readonly Run[]> =>
     [...(await onBoth('cat /var/tmp/runs')).matchAll(/^(\w+) @(\d+) (\d+) (\w+)$/gm)].map(
@@ -301,79 +297,90 @@ ${jobs.map(line).join('')}      fails: { at: "07:00", run: test -e /run/fixed ||
     }));
   };
 
-  /** Returns how many were due. */
-  const expectEachRunOnce = async (): Promise<number> => {
-    // A run may come up to a minute late.
-    const until = Date.now() / 1000 - 45;
-    await pause(15_000);
-    const [all, reported] = await Promise.all([runs(), cutOff()]);
-    const { due, twice, leftOut, latestS } = countRuns(jobs, all, from, until);
-    const unsaid = leftOut.filter(
-      ({ job, at }) => !reported.some((each) => each.job === job && each.at >= at && each.at < at + 60),
-    );
-    say(
-      `${due} runs were due so far: ${twice.length} twice, ${leftOut.length} left out, of which ${unsaid.length} were not reported; the latest came after ${latestS} s`,
-    );
-    for (const { job, at } of leftOut) say(`left out: ${job} at ${new Date(at * 1000).toTimeString().slice(0, 8)}`);
-    expect({ twice, unsaid }).toEqual({ twice: [], unsaid: [] });
-    expect(new Set(all.map(({ node }) => node))).toEqual(new Set(nodes));
-    return due;
+  /** From this time on, each run counts. Seconds since 1970. */
+  let from: number | undefined;
+
+  const strike = async (round: number, unit: string): Promise<void> => {
+    const [name, fault] = faults[round % faults.length] ?? [];
+    const node = await holder();
+    say(`${name} on ${node}`);
+    const end = await fault?.(lab(), node);
+    // Jobs run during the fault, and while the node comes back.
+    await pause(20_000);
+    await end?.();
+    await pause(5000);
+    await untilBothServe(unit);
+    await expectWorkersBesideAddress();
   };
 
-  it('run each job once through faults', async () => {
-    const kinds = Object.keys(faults);
-    const drawn = Array.from({ length: isAll ? 20 : 3 }, (_, at) => kinds[at % kinds.length] ?? '');
-    for (const kind of drawn) {
-      const nextAt = Date.now() + (isAll ? 64_000 : 30_000);
-      const node = await holder();
-      say(`${kind} on ${node}`);
-      const end = await faults[kind]?.(node);
-      // The time that faults last, and in which jobs run between them, is part of the test.
-      await pause(20_000);
-      await end?.();
-      await pause(Math.max(10_000, nextAt - Date.now()));
-      await untilBothServe();
-      await expectWorkersBesideAddress();
-    }
-    await expectEachRunOnce();
-  }, 3_600_000);
+  /** Returns what `relais move` has counted itself. */
+  const move = async (): Promise<{ readonly requests: number; readonly failed: number }> => {
+    const before = await holder();
+    const { exitCode, stdout, stderr } = await runRelais(folder, ['move', 'web', '--yes', '--output', 'json']);
+    expect.soft(exitCode, stdout + stderr).toBe(0);
+    expect.soft(await holder()).not.toBe(before);
+    return (exitCode === 0 ? (JSON.parse(stdout) as WorkResult).visitors[0] : undefined) ?? { requests: 0, failed: 0 };
+  };
 
-  it.each(['apache', 'nginx'] as const)(
-    'lose no order at planned moves of %s',
-    async (server) => {
+  it.each([
+    ['apache', 'apache2', 0],
+    ['nginx', 'nginx', rounds / 2],
+  ] as const)(
+    'lose no order at planned moves of %s, between faults',
+    async (server, unit, first) => {
       if (server !== 'apache') await apply(server);
-      const moves = isAll ? 50 : 2;
-      const own = { requests: 0, failed: 0 };
-      const { sent, failed, slowestMs } = await orderWhile(ip(), site, async () => {
-        for (let move = 0; move < moves; move++) {
-          const before = await holder();
-          const { exitCode, stdout, stderr } = await runRelais(folder, ['move', 'web', '--yes', '--output', 'json']);
-          expect(exitCode, stderr).toBe(0);
-          expect(await holder()).not.toBe(before);
-          const [saw] = (JSON.parse(stdout) as WorkResult).visitors;
-          own.requests += saw?.requests ?? 0;
-          own.failed += saw?.failed ?? 0;
-          if (move % 10 === 9) say(`${move + 1} moves of ${server}`);
-        }
-      });
-      say(
-        `${moves} moves of ${server}: ${failed.length} failed of ${sent.new} orders on new connections and ${sent.open} on open ones; the slowest waited ${slowestMs} ms. relais move itself: ${own.failed} failed of ${own.requests}`,
-      );
-      expect({ failed, own: own.failed }).toEqual({ failed: [], own: 0 });
-      expect(Math.min(sent.new, sent.open, own.requests)).toBeGreaterThan(10 * moves);
+      from ??= Date.now() / 1000;
+      const sum = { moves: 0, new: 0, open: 0, own: 0, slowestMs: 0 };
+      for (let round = first; round < first + rounds / 2; round++) {
+        await strike(round, unit);
+        const { sent, failed, slowestMs } = await orderWhile(ip(), site, async () => {
+          for (let count = 0; count < movesInRound; count++) {
+            const own = await move();
+            expect.soft(own.failed).toBe(0);
+            [sum.moves, sum.own] = [sum.moves + 1, sum.own + own.requests];
+          }
+        });
+        expect.soft(failed).toEqual([]);
+        [sum.new, sum.open] = [sum.new + sent.new, sum.open + sent.open];
+        sum.slowestMs = Math.max(sum.slowestMs, slowestMs);
+        say(`${server}: ${failed.length} orders failed in this round. So far: ${JSON.stringify(sum)}`);
+      }
+      expect(Math.min(sum.new, sum.open, sum.own)).toBeGreaterThan(10 * sum.moves);
     },
     3_600_000,
   );
 
   it('have run each job once through all that', async () => {
-    if (isAll) await pause(Math.max(0, (from + 60 * (1000 / jobs.length + 2)) * 1000 - Date.now()));
-    expect(await expectEachRunOnce()).toBeGreaterThan(isAll ? 1000 : 10);
+    const [began, least] = [from ?? 0, isAll ? 1000 : 10];
+    // A run may come up to a minute late.
+    const until = Math.max(Date.now() / 1000 - 30, began + 60 * (least / jobCount) + 5);
+    await pause((until + 60) * 1000 - Date.now());
+    const [all, reported] = await Promise.all([runs(), cutOff()]);
+    const { due, twice, leftOut, latestS } = countRuns(jobs, all, began, until);
+    const unsaid = leftOut.filter(
+      ({ job, at }) => !reported.some((each) => each.job === job && each.at >= at && each.at < at + 60),
+    );
+    say(
+      `${due} runs were due: ${twice.length} twice, ${leftOut.length} left out, of which ${unsaid.length} were not reported; the latest came after ${latestS} s`,
+    );
+    for (const { job, at } of leftOut) say(`left out: ${job} at ${new Date(at * 1000).toTimeString().slice(0, 8)}`);
+    expect({ twice, unsaid }).toEqual({ twice: [], unsaid: [] });
+    expect(new Set(all.map(({ node }) => node))).toEqual(new Set(nodes));
+    expect(due).toBeGreaterThanOrEqual(least);
   }, 3_600_000);
 
   it('leave jobs and workers to systemd on the node that is kept, also after a boot', async () => {
     const node = await holder();
-    const { exitCode, stderr } = await runRelais(folder, ['leave', '--keep', node, '--yes']);
+    const file = path.join(folder, 'relais.yaml');
+    writeFileSync(file, readFileSync(file, 'utf8').replace('    jobs:', '    database: mariadb\n$&'));
+    const refused = await runRelais(folder, ['leave', '--keep', node, '--yes']);
+    expect(refused).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('Only in the file: MariaDB') });
+    expect(refused.stderr).toContain('relais history show in-force --file >former.yaml && relais leave former.yaml');
+    const former = await runRelais(folder, ['history', 'show', 'in-force', '--file']);
+    writeFileSync(path.join(folder, 'former.yaml'), former.stdout);
+    const { exitCode, stdout, stderr } = await runRelais(folder, ['leave', 'former.yaml', '--keep', node, '--yes']);
     expect(exitCode, stderr).toBe(0);
+    expect(stdout + stderr).toContain('the worker queue, started by systemd at boot');
     const states = (): Promise<readonly string[]> =>
       Promise.all(
         [node, otherThan(node)].map((each) => on(each, `systemctl is-active ${workers} site-job-web:j0.timer`)),
