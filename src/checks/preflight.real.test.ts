@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { releases } from '../../test/real/releases.ts';
 import { labForTests } from '../../test/support/lab-for-tests.ts';
 import { readConfig } from '../config/read-config.ts';
 import type { Diagnostic } from '../diagnostic/diagnostic.ts';
@@ -14,7 +15,7 @@ if (impossible !== undefined) {
   process.stderr.write(`skipped: ${impossible}\n`);
 }
 
-for (const debian of ['13', '12'] as const) {
+for (const debian of releases) {
   describe.skipIf(impossible !== undefined)(`preflight on bare hosts of Debian ${debian}`, () => {
     const { lab } = labForTests({ name: `check-${debian}`, debian, nodes: ['lan-master', 'lan-slave'] });
     const serviceIp = (): string => lab().client.address.replace(/\d+$/, '139');

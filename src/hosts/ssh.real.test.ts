@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { releases } from '../../test/real/releases.ts';
 import { hostContract } from '../../test/support/host-contract.ts';
 import { labForTests } from '../../test/support/lab-for-tests.ts';
 import { command, script } from '../command/command.ts';
@@ -21,7 +22,7 @@ if (impossible !== undefined) {
   process.stderr.write(`skipped: ${impossible}\n`);
 }
 
-for (const debian of ['13', '12'] as const) {
+for (const debian of releases) {
   describe.skipIf(impossible !== undefined)(`Debian ${debian}`, () => {
     const { lab } = labForTests({ name: `ssh-${debian}`, debian, nodes: ['one', 'two'] });
     hostContract('a host over ssh', {

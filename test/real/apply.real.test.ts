@@ -12,6 +12,7 @@ import { adminOf } from './admin.ts';
 import { visit } from './ask-page.ts';
 import { isAll } from './extent.ts';
 import { nodeState } from './node-state.ts';
+import { refusedApplyCases } from './refused-apply-cases.ts';
 import { runRelais } from './run-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 
@@ -46,6 +47,8 @@ describe.skipIf(impossible !== undefined).each(tried)('relais apply on Debian %s
   afterAll(() => {
     rmSync(project.folder, { recursive: true });
   });
+
+  describe('changes nothing and says why', () => refusedApplyCases(lab));
 
   it('lets Pacemaker check the CIB before anything is started with it, and names the line', async () => {
     const twice = '        - { interval: 10s }\n        - { interval: 10s, id: db-again }\n';

@@ -31,13 +31,13 @@ const page = (site: string, scheme?: 'https') =>
     port: scheme === undefined ? 80 : 443,
   });
 
-/** `always` is the drill that is tried without RELAIS_TESTS=all, too. */
+/** `always` is the drill that is tried without RELAIS_TESTS=all, too. Most other files have Apache and PHP. */
 const withPages = [
-  { name: 'two-nodes', always: 'power-off', ask: () => page('inform.test', 'https') },
-  { name: 'php', always: 'freeze-server', ask: () => page('shop.test') },
+  { name: 'two-nodes', always: undefined, ask: () => page('inform.test', 'https') },
+  { name: 'php', always: undefined, ask: () => page('shop.test') },
   { name: 'proxy-to-app', always: 'stop-cluster', ask: () => page('app.test', 'https') },
   { name: 'haproxy', always: 'freeze-server', ask: () => page(ip) },
-] as const;
+].filter(({ always }) => isAll || always !== undefined);
 const drills = ['stop-cluster', 'freeze-server', 'power-off'] as const;
 
 describe.skipIf(impossible !== undefined)('the example', () => {
@@ -73,7 +73,7 @@ describe.skipIf(impossible !== undefined)('the example', () => {
     process.stderr.write(`${name}: applied in ${tookS} s\n`);
     expect(await ask()).toMatchObject({ kind: 'answered', status: 200, node: expect.stringMatching(/^lan-/) });
     expect((await runRelais(at, ['plan', '--detailed-exitcode'])).exitCode).toBe(0);
-    for (const drill of isAll ? drills : [always]) {
+    for (const drill of drills.filter((each) => isAll || each === always)) {
       const { stdout, stderr } = await runRelais(at, ['drill', drill, '--yes', '--output', 'json']);
       expect(stdout, `${drill}: ${stderr}`).not.toBe('');
       const { takeover, restored, budgetMs, reasons } = JSON.parse(stdout) as DrillResult;

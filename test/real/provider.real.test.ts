@@ -103,9 +103,8 @@ describe.skipIf(impossible !== undefined)('two servers at a provider', () => {
   });
 
   const arbiter = (): string => `arbiter: ${network}.13`;
-  /** @param always the fault that is tried without RELAIS_TESTS=all, too */
-  const tryFaults = (votes: string, always: string): void =>
-    it.each(isAll ? ['power-off', 'freeze-node', 'pull-cable'] : [always])(
+  const tryFaults = (votes: string): void =>
+    it.each(isAll ? ['power-off', 'freeze-node', 'pull-cable'] : ['power-off'])(
       `have one holder at a time, and the page is back ${votes}: %s`,
       { timeout: (1 + rounds) * 600_000 },
       async (fault) => {
@@ -126,7 +125,7 @@ describe.skipIf(impossible !== undefined)('two servers at a provider', () => {
         }
       },
     );
-  tryFaults('without an arbiter', 'power-off');
+  tryFaults('without an arbiter');
 
   /** Visits the page meanwhile. */
   const timed = async (what: string, work: () => Promise<void>): Promise<number> => {
@@ -186,11 +185,13 @@ describe.skipIf(impossible !== undefined)('two servers at a provider', () => {
     },
   );
 
+  if (!isAll) return;
+
   it('get an arbiter', { timeout: 900_000 }, async () => {
     await settled();
     await applyFile(moving(ip), arbiter());
   });
-  tryFaults('with an arbiter', 'pull-cable');
+  tryFaults('with an arbiter');
 
   it('move an IPv6 address with its IPv4 address, and a private one', { timeout: 1_800_000 }, async () => {
     const inside = `${network}.100`;

@@ -22,6 +22,7 @@ import { packTar } from '../../src/hosts/tar.ts';
 import { printedBy } from '../printed-by.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
 import { isAll } from './extent.ts';
+import { releases } from './releases.ts';
 import { cibCount, schedulerCibs, triedOf } from './scheduler-cibs.ts';
 
 const impossible = await realHostsImpossible();
@@ -58,7 +59,7 @@ const withNodeids = (text: string): string => {
 
 const ids = (objects: readonly { readonly id?: string }[]): string => objects.map(({ id }) => id).join(' ');
 
-describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('the scheduler’s CIBs of Debian %s', (debian) => {
+describe.skipIf(impossible !== undefined).each(releases)('the scheduler’s CIBs of Debian %s', (debian) => {
   const found = schedulerCibs(debian);
   if (typeof found === 'string') {
     say(`Left out: the scheduler's CIBs of Debian ${debian}, since ${found}`);

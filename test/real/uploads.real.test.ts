@@ -10,6 +10,7 @@ import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
 import { watchHolders } from '../../src/extras/lab/watch-holders.ts';
 import { labForTests, networksForTests } from '../support/lab-for-tests.ts';
 import { adminOf, patiently } from './admin.ts';
+import { isAll } from './extent.ts';
 import { findLost, type Written, writeWhile } from './uploads-visitors.ts';
 
 const impossible = await realHostsImpossible();
@@ -55,7 +56,7 @@ describe.skipIf(impossible !== undefined)('the entries of a guestbook', () => {
   });
   afterAll(() => rmSync(path.dirname(folder), { recursive: true }));
 
-  it.each([
+  const ways: readonly (readonly [string, () => Promise<unknown>])[] = [
     ['relais move', () => relais('move', '--yes')],
     [
       'relais standby, relais resume',
@@ -95,7 +96,10 @@ describe.skipIf(impossible !== undefined)('the entries of a guestbook', () => {
         await vi.waitFor(() => powerOn(lab(), addressOf(node)), patience);
       },
     ],
-  ])('are all there after %s', async (what, work) => {
+  ];
+  const tried = ways.filter(([what]) => isAll || what === 'relais move' || what === 'a shutdown');
+
+  it.each(tried)('are all there after %s', async (what, work) => {
     const watch = await watchHolders(lab(), ip);
     const written = await writeWhile(ip, what.replaceAll(/\W/g, '-'), work);
     const held = await watch.stop();

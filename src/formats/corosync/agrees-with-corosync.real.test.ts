@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { mutate } from '../../../test/fuzz/mutate.ts';
 import { conf as seed } from '../../../test/fuzz/seeds.ts';
+import { releases } from '../../../test/real/releases.ts';
 import { labForTests } from '../../../test/support/lab-for-tests.ts';
 import { realHostsImpossible } from '../../extras/lab/choose-engine.ts';
 import { runOn } from '../../extras/lab/log-in.ts';
@@ -46,7 +47,7 @@ const ours = (text: string): readonly string[] => {
   return all.filter(({ severity }) => severity === 'error').map(({ message }) => message);
 };
 
-describe.skipIf(impossible !== undefined).each(['13', '12'] as const)('corosync of Debian %s', (debian) => {
+describe.skipIf(impossible !== undefined).each(releases)('corosync of Debian %s', (debian) => {
   const { lab } = labForTests({ name: 'coroparse', debian, nodes: ['one'], hosts: 'furnished' });
   const onHost = (script: string, input = '') =>
     runOn(lab(), 'one', ['sh', '-c', script], { stdin: input, timeoutMs: 200_000 });

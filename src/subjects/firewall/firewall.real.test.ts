@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { isAll } from '../../../test/real/extent.ts';
+import { releases } from '../../../test/real/releases.ts';
 import { echoProgram, portProbeProgram } from '../../../test/support/knock.ts';
 import { labForTests } from '../../../test/support/lab-for-tests.ts';
 import { type SampleFirewall, sampleFirewalls } from '../../../test/support/sample-firewalls.ts';
@@ -18,10 +19,8 @@ import { firewallKind } from './firewall-kind.ts';
 /** All of them take seven minutes (RELAIS_TESTS=all); what most hosts have is tried always. */
 const isTried =
   (debian: '12' | '13') =>
-  ({ name, onBoth }: SampleFirewall): boolean => {
-    if (isAll) return debian === '13' || onBoth === true;
-    return debian === '13' ? onBoth === true : name === sampleFirewalls[0]?.name;
-  };
+  ({ onBoth }: SampleFirewall): boolean =>
+    onBoth === true || (isAll && debian === '13');
 
 const impossible = await realHostsImpossible();
 if (impossible !== undefined) {
@@ -31,7 +30,7 @@ if (impossible !== undefined) {
 const addresses6 = { one: 'fd00:5405::1', two: 'fd00:5405::2', client: 'fd00:5405::fe' } as const;
 type Who = keyof typeof addresses6;
 
-for (const debian of ['13', '12'] as const) {
+for (const debian of releases) {
   describe.skipIf(impossible !== undefined)(`Debian ${debian}`, () => {
     const { lab } = labForTests({ name: `firewall-${debian}`, debian, nodes: ['one', 'two'] });
     beforeAll(async () => {

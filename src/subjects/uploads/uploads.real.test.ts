@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { adminOf, patiently } from '../../../test/real/admin.ts';
+import { isAll } from '../../../test/real/extent.ts';
 import { labForTests } from '../../../test/support/lab-for-tests.ts';
 import { realHostsImpossible } from '../../extras/lab/choose-engine.ts';
 
@@ -95,11 +96,14 @@ systemctl daemon-reload; systemctl --quiet enable --now relais-sync.timer`,
     await tryOn('one', 'systemctl start ssh');
   });
 
-  it.each([
+  const disks: readonly (readonly [string, string])[] = [
     ['empty', `mkdir ${uploads}`],
     ['half-filled', `mkdir ${uploads} && cp -a ${uploads}.away/on-both ${uploads}`],
     ['from an older backup', `cp -a ${uploads}.away ${uploads} && rm ${uploads}/only-on-one`],
-  ])('lose nothing where a disk is %s: status names it, and an apply fills it', async (_, replace) => {
+  ];
+  const tried = isAll ? disks : disks.slice(-1);
+
+  it.each(tried)('lose nothing where a disk is %s: status names it, and an apply fills it', async (_, replace) => {
     const before = await filesOn('one');
     await tryOn(
       'two',

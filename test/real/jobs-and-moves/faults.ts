@@ -27,7 +27,10 @@ export const faults: readonly (readonly [name: string, Fault])[] = [
   ['cable pulled', ofLab(cutCable, healCable)],
   ['no connection between the nodes', ofLab(isolate, heal)],
   ['standby', typed('crm_standby --update on', 'crm_standby --delete')],
-  ['cluster stopped', typed('systemctl stop pacemaker corosync', 'systemctl start corosync corosync-qdevice pacemaker')],
+  [
+    'cluster stopped',
+    typed('systemctl stop pacemaker corosync', 'systemctl start corosync corosync-qdevice pacemaker'),
+  ],
   ['web server killed', typed('for unit in apache2 nginx; do systemctl kill --signal=KILL $unit; done')],
   [
     'power cut of both',

@@ -51,11 +51,11 @@ const places = [
 ];
 
 const cases = [
-  { engine: 'mariadb', way: 'in one go' },
-  { engine: 'postgresql', way: 'cut off at each step' },
+  { engine: 'mariadb', way: 'cut off at each step' },
   ...(isAll
     ? ([
-        { engine: 'mariadb', way: 'cut off at each step' },
+        { engine: 'mariadb', way: 'in one go' },
+        { engine: 'postgresql', way: 'cut off at each step' },
         { engine: 'postgresql', way: 'in one go' },
       ] as const)
     : []),

@@ -1,29 +1,21 @@
 /** What nodes must agree on is changed under a site that answers all the while. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
-import { labForTests, networksForTests } from '../support/lab-for-tests.ts';
-import { adminOf } from './admin.ts';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import type { Lab } from '../../src/extras/lab/lab.ts';
+import { adminOf, patiently } from './admin.ts';
 import { runRelais } from './run-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 import { longestGapMs } from './watch-page.ts';
 
-const impossible = await realHostsImpossible();
-/** The lab's own network, and one beside it. */
-const [own = '', beside = ''] = impossible === undefined ? await networksForTests(2) : [];
-const first = { one: `${own}.11`, two: `${own}.12` } as const;
-const second = { one: `${beside}.11`, two: `${beside}.12` } as const;
 const names = ['one', 'two'] as const;
 
-describe.skipIf(impossible !== undefined)('what Corosync goes by, changed under a running site', () => {
-  const { lab } = labForTests({
-    name: 'corosync',
-    nodes: names.map((name) => ({ name, addresses: [first[name], second[name]] })),
-    hosts: 'furnished',
-  });
+/** The second parameter has the first three numbers of the lab's two networks. */
+export const corosyncChangesCases = (lab: () => Lab, [own, beside]: readonly [string, string]): void => {
+  const first = { one: `${own}.11`, two: `${own}.12` } as const;
+  const second = { one: `${beside}.11`, two: `${beside}.12` } as const;
   let project: Project;
-  const { run, tryOn } = adminOf(lab, () => project.folder);
+  const { run, status, tryOn } = adminOf(lab, () => project.folder);
   let yaml: string;
   /** @param links of each node. */
   const write = (links: (name: (typeof names)[number]) => readonly string[]): void => {
@@ -140,5 +132,6 @@ describe.skipIf(impossible !== undefined)('what Corosync goes by, changed under 
     );
     await tryOn('two', `${stop}; cp -p /root/new-key /etc/corosync/authkey; systemctl start pacemaker`);
     expect(said).toContain('disconnected');
+    await vi.waitFor(async () => expect((await status()).verdict).toBe('green'), patiently(120_000));
   });
-});
+};

@@ -1,24 +1,19 @@
 /** A node without power: the others are changed without it, and it takes no service when it is back until it is level. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Lab } from '../../src/extras/lab/lab.ts';
 import { awaitLogin } from '../../src/extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
-import { labForTests } from '../support/lab-for-tests.ts';
 import { adminOf } from './admin.ts';
 import { visit } from './ask-page.ts';
-import { releases } from './releases.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 import { visitWhile } from './visitors.ts';
-
-const impossible = await realHostsImpossible();
 
 /** How long a node that is back is watched for a service that it must not take. */
 const watchedMs = 8000;
 
-describe.skipIf(impossible !== undefined).each(releases)('a node that is missing (Debian %s)', (debian) => {
-  const { lab } = labForTests({ name: `missing-${debian}`, debian, nodes: ['one', 'two'], hosts: 'furnished' });
+export const missingNodeCases = (lab: () => Lab): void => {
   let project: Project;
   const { run, tryOn } = adminOf(lab, () => project.folder);
   let yaml: string;
@@ -36,7 +31,7 @@ describe.skipIf(impossible !== undefined).each(releases)('a node that is missing
   beforeAll(async () => {
     project = twoNodes(lab());
     yaml = readFileSync(path.join(project.folder, 'relais.yaml'), 'utf8');
-    const { exitCode, stderr } = await run('apply', '--output', 'plain');
+    const { exitCode, stderr } = await run('apply', '--yes', '--output', 'plain');
     expect(exitCode, stderr).toBe(0);
     expect(await visit(project.ip)).toMatchObject({ node: 'one' });
     await powerOff(lab(), 'one');
@@ -121,4 +116,4 @@ describe.skipIf(impossible !== undefined).each(releases)('a node that is missing
     expect(await visit(project.ip)).toMatchObject({ kind: 'answered', bytes: newPage.length });
     process.stderr.write(`an apply right after the boot of all: ${(elapsedMs / 1000).toFixed(1)} s\n`);
   });
-});
+};

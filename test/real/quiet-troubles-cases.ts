@@ -5,13 +5,10 @@
 
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
-import { labForTests } from '../support/lab-for-tests.ts';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import type { Lab } from '../../src/extras/lab/lab.ts';
 import { adminOf, patiently } from './admin.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
-
-const impossible = await realHostsImpossible();
 
 /** As an admin writes it, without a thought of the cluster. */
 const firewall = `flush ruleset
@@ -25,8 +22,7 @@ table inet filter {
 }
 `;
 
-describe.skipIf(impossible !== undefined)('troubles that no visitor notices', () => {
-  const { lab } = labForTests({ name: 'quiet', nodes: ['one', 'two'], hosts: 'furnished' });
+export const quietTroublesCases = (lab: () => Lab): void => {
   let project: Project;
   const { run, status, on } = adminOf(lab, () => project.folder);
 
@@ -106,4 +102,4 @@ cd /var/lib/php/sessions && i=0 && while touch sess_$i 2>/dev/null; do i=$((i + 
     await apply();
     expect((await status()).findings).toEqual([]);
   });
-});
+};

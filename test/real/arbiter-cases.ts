@@ -2,22 +2,19 @@
 
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { heal, isolate } from '../../src/extras/lab/cut-cable.ts';
+import type { Lab } from '../../src/extras/lab/lab.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
-import { labForTests } from '../support/lab-for-tests.ts';
 import { adminOf, patiently } from './admin.ts';
 import { cutOff } from './cut-off.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 import { longestGapMs } from './watch-page.ts';
 
-const impossible = await realHostsImpossible();
 const nodes = ['one', 'two'] as const;
 
-describe.skipIf(impossible !== undefined)('an arbiter', () => {
-  const { lab } = labForTests({ name: 'arbiter', nodes: [...nodes, 'arbiter'], hosts: 'furnished' });
+export const arbiterCases = (lab: () => Lab): void => {
   let project: Project;
   const { run, status } = adminOf(lab, () => project.folder);
   let without: string;
@@ -103,4 +100,4 @@ describe.skipIf(impossible !== undefined)('an arbiter', () => {
     await powerOn(lab(), 'arbiter');
     await votes(3);
   });
-});
+};

@@ -2,17 +2,15 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { execa } from 'execa';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
-import { powerOff } from '../../src/extras/lab/power.ts';
-import { labForTests } from '../support/lab-for-tests.ts';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import type { Lab } from '../../src/extras/lab/lab.ts';
+import { awaitLogin, hostOfLab } from '../../src/extras/lab/log-in.ts';
+import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
 import { adminOf } from './admin.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
 
-const impossible = await realHostsImpossible();
-
-describe.skipIf(impossible !== undefined)('relais apply changes nothing and says why', () => {
-  const { lab } = labForTests({ name: 'refused', nodes: ['one', 'two'] });
+/** Needs bare hosts, and leaves them so. */
+export const refusedApplyCases = (lab: () => Lab): void => {
   let project: Project;
   const { run, tryOn } = adminOf(lab, () => project.folder);
   let yaml: string;
@@ -105,9 +103,13 @@ describe.skipIf(impossible !== undefined)('relais apply changes nothing and says
 
   it('when a host is dead', async () => {
     await powerOff(lab(), 'two');
+    onTestFinished(async () => {
+      await powerOn(lab(), 'two');
+      await awaitLogin(lab(), hostOfLab(lab(), 'two'), 60_000);
+    });
     const { exitCode, stderr } = await run('apply', '--output', 'plain');
     expect(exitCode).toBe(1);
     expect(stderr).toContain('[two] error[host/unreachable]');
     expect(await tryOn('one', 'find /etc /srv -newer /root/began')).toBe('');
   });
-});
+};

@@ -1,15 +1,13 @@
 /** Whom the cluster tells: of a power cut, a lost arbiter and a certificate near its end one message each, by mail and to a webhook, from whichever node is left. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import type { Lab } from '../../src/extras/lab/lab.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
-import { labForTests } from '../support/lab-for-tests.ts';
 import { adminOf } from './admin.ts';
 import { type Project, serverName, twoNodes } from './two-nodes.ts';
 
-const impossible = await realHostsImpossible();
 const nodes = ['one', 'two'] as const;
 
 /** Perl, on the client: a web server on port 8025 and a mail server on 2525; each message is a line of /root/told: when, by what, its words. */
@@ -29,8 +27,7 @@ $serve->(8025, sub { my $from = shift; my ($length, $body) = (0, '');
   read $from, $body, $length; told('webhook', $body);
   print $from "HTTP/1.1 200 OK\r\nContent-Length: 0\r\nConnection: close\r\n\r\n" });`;
 
-describe.skipIf(impossible !== undefined)('people are told', () => {
-  const { lab } = labForTests({ name: 'notify', nodes: [...nodes, 'arbiter'], hosts: 'furnished' });
+export const notifyCases = (lab: () => Lab): void => {
   let project: Project;
   const { relais } = adminOf(lab, () => project.folder);
 
@@ -143,4 +140,4 @@ describe.skipIf(impossible !== undefined)('people are told', () => {
     const back = await heardOf('arbiter on', () => powerOn(lab(), 'arbiter'));
     expect(back.toSorted()).toEqual(oneEach('arbiter .* is back'));
   });
-});
+};
