@@ -6,6 +6,7 @@ import type { Lab } from '../../src/extras/lab/lab.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
 import { adminOf } from './admin.ts';
+import { isAll } from './extent.ts';
 import { type Project, serverName, twoNodes } from './two-nodes.ts';
 
 const nodes = ['one', 'two'] as const;
@@ -56,7 +57,7 @@ export const notifyCases = (lab: () => Lab): void => {
       timeout: 90_000,
       interval: 1000,
     });
-    await quiet(20);
+    await quiet(isAll ? 20 : 10);
     const lines = (await told()).map((line) => line.split(' '));
     for (const [at, by, ...words] of lines)
       process.stderr.write(`${what}: ${by} after ${(Number(at) - began).toFixed(1)} s: ${words.join(' ')}\n`);
@@ -111,7 +112,8 @@ export const notifyCases = (lab: () => Lab): void => {
   it('of a certificate near its end by one node', async () => {
     const look = (): Promise<unknown> =>
       Promise.all(nodes.map((node) => on(node, 'systemctl', 'start', 'relais-notify-certificates.service')));
-    expect(await heardOf('certificate', look)).toEqual(oneEach(`certificate of ${serverName} ends in 9 days`));
+    const heard = await heardOf('certificate', look);
+    expect(heard.toSorted()).toEqual(oneEach(`certificate of ${serverName} ends in 9 days`));
     await look();
     expect(await told()).toHaveLength(2);
   });
