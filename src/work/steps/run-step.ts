@@ -199,9 +199,14 @@ const handAuthkey = async (
   return undefined;
 };
 
+/** Only root may open the folder $1. But programs of other users have their settings in /etc/relais, too. */
+const secretFolder = `case $1 in /etc/relais/*) install -d -m 755 /etc/relais ;; esac
+umask 077; mkdir -p -- "$1"`;
+
 const share = async (step: Step, action: ShareAction, context: StepContext): Promise<Diagnostic | undefined> => {
   const host = hostOf(step, context);
   if (action.make !== undefined) {
+    await host.run(script(secretFolder, action.folder), { signal: context.signal });
     const answer = await host.run(action.make, { signal: context.signal });
     if (answer.exitCode !== 0) return stepFailed(step, answer, remedyFor(step, `${answer.stdout}\n${answer.stderr}`));
   }
@@ -212,7 +217,7 @@ const share = async (step: Step, action: ShareAction, context: StepContext): Pro
       return stepFailed(step, noFile(path), 'Run relais apply again. It checks again which node has the file.');
     for (const node of action.to) {
       const other = context.hosts.get(node);
-      await other?.run(script('umask 077; mkdir -p -- "$1"', posix.dirname(path)));
+      await other?.run(script(secretFolder, posix.dirname(path)));
       await other?.write(path, content, { mode: 0o400, owner: 'root:root' });
     }
   }
