@@ -5,15 +5,15 @@ import { visible } from '../diagnostic/text-width.ts';
 import type { Kept, LostNumbers } from '../subjects/database/backups/backup-commands.ts';
 import { authorityFolder } from '../subjects/tls/program.ts';
 
-/** Backups are of the database alone. Nobody should learn that after a fire. */
-export const listLeftOut = ({ services }: Pick<ClusterConfig, 'services'>): readonly Diagnostic[] => {
+/** Without a store, backups are of the database alone. Nobody should learn that after a fire. */
+export const listLeftOut = ({ services, backups }: Pick<ClusterConfig, 'services' | 'backups'>): readonly Diagnostic[] => {
   const folders = [...new Set(services.flatMap(({ sync = [] }) => sync))].toSorted();
   const left = [...folders, ...(services.some(({ tls }) => tls?.issuer === 'own') ? [authorityFolder] : [])];
-  if (left.length === 0) return [];
+  if (left.length === 0 || backups !== undefined) return [];
   return [
     note('backup/database-alone', {
       message: `Backups hold the database alone. They do not hold ${left.join(', ')}.`,
-      remedy: 'Copy these folders, too, to a machine outside of the cluster: docs/backups.md has the lines.',
+      remedy: 'To keep everything off the site, add this line at the top of the file, and apply it: backups: arbiter',
     }),
   ];
 };

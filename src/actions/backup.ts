@@ -16,9 +16,12 @@ import {
 import { backupsOf } from '../subjects/database/backups/backups.ts';
 import { type Backup, backups as backupsFact } from '../subjects/database/backups/backups-fact.ts';
 import { type Away, newestAway, newestFirst, type OnNode } from '../subjects/database/backups/judge-backups.ts';
+import type { Engine } from '../subjects/database/engine.ts';
 import { engineOf } from '../subjects/database/engines.ts';
+import { type Moment, type Moments, momentSchema, startMoment, stopTest } from '../subjects/offsite/offsite-commands.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { describeGaps, listLeftOut } from './backup-gaps.ts';
+import { askMoments, lastSentence, noStore, notSetUp, sendersOf, sendToStore } from './offsite.ts';
 import { hostFault, openHosts } from './open-hosts.ts';
 
 export interface FoundBackup extends Backup {
@@ -29,19 +32,24 @@ export interface FoundBackup extends Backup {
 interface FoundBackups {
   /** The newest first. */
   readonly backups: readonly FoundBackup[];
+  /** Absent without a store, or if it can't be read. */
+  readonly moments?: Moments | undefined;
   readonly diagnostics: readonly Diagnostic[];
 }
 
 export const listBackups = async (config: ClusterConfig, context: ActionEnvironment): Promise<FoundBackups> => {
-  if (backupsOf(config) === undefined) return { backups: [], diagnostics: [noDatabase(config)] };
+  if ((backupsOf(config) ?? config.backups) === undefined) return { backups: [], diagnostics: [noDatabase(config)] };
   await using open = await openHosts(config, context);
   const seen = await askBackups(open.hosts, context);
   const away = newestAway(seen);
+  const stored = config.backups && (await askMoments(open.hosts, context));
   return {
     backups: backupsIn(seen),
+    moments: stored?.found,
     diagnostics: [
       ...open.failures.map((error) => hostFault(error, config.nodes)),
       ...(away === undefined ? [] : [warning('backup/newest-away', onNodeAway(away))]),
+      ...(stored?.diagnostics ?? []),
       ...listLeftOut(config),
     ],
   };
@@ -73,6 +81,8 @@ const onNodeAway = ({ node, at }: Away): Parameters<typeof warning>[1] => ({
 interface Made {
   /** Absent where none was made. */
   readonly made?: { readonly node: string; readonly backup: Backup };
+  /** The store off the site that has got everything. */
+  readonly sentTo?: string | undefined;
   readonly diagnostics: readonly Diagnostic[];
 }
 
@@ -82,9 +92,16 @@ export const backUpNow = async (
   context: ActionEnvironment,
   begin: (node: string) => void,
 ): Promise<Made> => {
-  if (backupsOf(config) === undefined) return { diagnostics: [noDatabase(config)] };
+  if ((backupsOf(config) ?? config.backups) === undefined) return { diagnostics: [noDatabase(config)] };
   await using open = await openHosts(config, context);
   const failures = open.failures.map((error) => hostFault(error, config.nodes));
+  // Nodes that are away do not keep the others from their backup.
+  const send = async (from?: Host): Promise<Made> => {
+    const faults = config.backups === undefined ? [] : await sendToStore(open.hosts, context, from);
+    const sentTo = faults.length === 0 ? config.backups?.store.name : undefined;
+    return { sentTo, diagnostics: [...asWarnings(failures), ...faults, ...listLeftOut(config)] };
+  };
+  if (backupsOf(config) === undefined) return await send();
   const roles = new Map(
     await Promise.all(
       [...open.hosts].map(
@@ -101,16 +118,19 @@ export const backUpNow = async (
   const answer = await host.run(makeBackup, { signal: context.signal, whenLost: 'finish' });
   if (answer.exitCode !== 0) return { diagnostics: [...failures, notMade(node, answer)] };
   const backup = { ...(JSON.parse(answer.stdout) as Backup), isGood: true };
-  // Nodes that are away do not keep the others from their backup.
-  const warnings = failures.map((each) => ({ ...each, severity: 'warning' as const }));
-  return { made: { node, backup }, diagnostics: [...warnings, ...listLeftOut(config)] };
+  return { made: { node, backup }, ...(await send(host)) };
 };
+
+const asWarnings = (faults: readonly Diagnostic[]): readonly Diagnostic[] =>
+  faults.map((each) => ({ ...each, severity: 'warning' }));
 
 export interface RestoreWishes {
   /** `all`, a database, or `database.table`. */
   readonly what: string;
   /** The beginning of a backup's name, such as 2026-12-22; the newest good one when absent. */
   readonly from?: string | undefined;
+  /** Instead of a nightly backup: a time as the nodes read it, or `before-drop`. */
+  readonly when?: string | undefined;
   /** A new database next to the others; what is there is replaced when absent. */
   readonly into?: string | undefined;
 }
@@ -119,6 +139,8 @@ export interface Trial {
   readonly backup: FoundBackup;
   /** A newer one is on a node that does not answer. */
   readonly newer?: Away | undefined;
+  /** Present if the log was applied to that backup. */
+  readonly moment?: Moment | undefined;
   readonly tables: readonly TriedTable[];
 }
 
@@ -129,41 +151,41 @@ interface RestoreEnd {
   readonly diagnostics: readonly Diagnostic[];
 }
 
+interface Steering {
+  /** @param backup absent where a moment is wanted */
+  readonly begin: (node: string, backup?: FoundBackup) => void;
+  readonly decide: (trial: Trial) => Promise<boolean>;
+}
+
 /**
  * Starts the backup in a second database server on its node, and reads it there. Nothing that runs is touched before `decide` returns true.
  * @throws HostError when the node is lost during that time
  */
 export const restoreBackup = async (
-  { what, from, into }: RestoreWishes,
+  wishes: RestoreWishes,
   config: ClusterConfig,
   context: ActionEnvironment,
-  {
-    begin,
-    decide,
-  }: { readonly begin: (backup: FoundBackup) => void; readonly decide: (trial: Trial) => Promise<boolean> },
+  { begin, decide }: Steering,
 ): Promise<RestoreEnd> => {
-  const engine = engineOf(config);
-  if (engine === undefined || backupsOf(config) === undefined) return { diagnostics: [noDatabase(config)] };
+  const { what, when, into } = wishes;
+  const [engine, folder] = [engineOf(config), backupsOf(config)?.settings.folder];
+  if (engine === undefined || folder === undefined) return { diagnostics: [noDatabase(config)] };
+  if (when !== undefined && config.backups === undefined) return { diagnostics: [noStore(config, 'Going back to a moment')] };
   const odd = [what, into ?? ''].find((name) => !isName(name));
   if (odd !== undefined) return { diagnostics: [badName(odd)] };
   if (what === 'all' && into !== undefined) return { diagnostics: [allInto()] };
   await using open = await openHosts(config, context);
   const failures = open.failures.map((error) => hostFault(error, config.nodes));
-  const seen = await askBackups(open.hosts, context);
-  // The nodes may have had another database server before.
-  const all = backupsIn(seen).filter((each) => (each.engine ?? 'mariadb') === engine.name);
-  const away = newestAway(seen);
-  const backup = all.find(({ isGood, name }) => isGood && name.startsWith(from ?? ''));
-  const host = open.hosts.get(backup?.node ?? '');
-  if (backup === undefined || host === undefined) return { diagnostics: [...failures, noBackup(all, from, away)] };
-  const diagnostics = failures.map((each) => ({ ...each, severity: 'warning' as const }));
-  begin(backup);
-  const { tryBackup, restoreTried, endTrial } = restoreCommands(engine.backups, backup.folder);
-  const tried = await host.run(tryBackup(backup, what), { signal: context.signal });
-  if (tried.exitCode !== 0) return { diagnostics: [...diagnostics, notTried(backup, tried)] };
+  const started =
+    when === undefined
+      ? await startNightly(wishes, engine, open.hosts, context, begin)
+      : await startAt({ what, when, folder }, engine, open.hosts, context, begin);
+  if ('code' in started) return { diagnostics: [...(started.host ? asWarnings(failures) : failures), started] };
+  const { host, trial } = started;
+  const { backup } = trial;
+  const diagnostics = asWarnings(failures);
+  const { restoreTried, endTrial } = restoreCommands(engine.backups, backup.folder);
   try {
-    const newer = from === undefined && away !== undefined && away.at > backup.at ? away : undefined;
-    const trial = { backup, newer, tables: readTried(tried.stdout) };
     const broken = trial.tables.filter((table) => table.fault !== undefined);
     if (broken.length > 0) return { trial, diagnostics: [...diagnostics, unreadable(backup, broken)] };
     if (!(await decide(trial))) return { trial, diagnostics };
@@ -176,6 +198,65 @@ export const restoreBackup = async (
     await host.run(endTrial, { whenLost: 'finish' });
   }
 };
+
+/** A second server that runs, or why there is none. */
+type Started = { readonly host: Host; readonly trial: Trial } | Diagnostic;
+
+const startNightly = async (
+  { what, from }: RestoreWishes,
+  engine: Engine,
+  hosts: ReadonlyMap<string, Host>,
+  context: ActionEnvironment,
+  begin: Steering['begin'],
+): Promise<Started> => {
+  const seen = await askBackups(hosts, context);
+  // The nodes may have had another database server before.
+  const all = backupsIn(seen).filter((each) => (each.engine ?? 'mariadb') === engine.name);
+  const away = newestAway(seen);
+  const backup = all.find(({ isGood, name }) => isGood && name.startsWith(from ?? ''));
+  const host = hosts.get(backup?.node ?? '');
+  if (backup === undefined || host === undefined) return noBackup(all, from, away);
+  begin(backup.node, backup);
+  await host.run(stopTest, { signal: context.signal });
+  const { tryBackup } = restoreCommands(engine.backups, backup.folder);
+  const tried = await host.run(tryBackup(backup, what), { signal: context.signal });
+  if (tried.exitCode !== 0) return notTried(backup, tried);
+  const newer = from === undefined && away !== undefined && away.at > backup.at ? away : undefined;
+  return { host, trial: { backup, newer, tables: readTried(tried.stdout) } };
+};
+
+const startAt = async (
+  { what, when, folder }: { readonly what: string; readonly when: string; readonly folder: string },
+  engine: Engine,
+  hosts: ReadonlyMap<string, Host>,
+  context: ActionEnvironment,
+  begin: Steering['begin'],
+): Promise<Started> => {
+  const [host] = await sendersOf(hosts, context);
+  if (host === undefined) return notSetUp();
+  const { signal } = context;
+  begin(host.name);
+  await host.run(stopTest, { signal });
+  const started = await host.run(startMoment(what, when), { signal });
+  if (started.exitCode !== 0) return noMoment(host.name, started);
+  const moment = momentSchema.parse(JSON.parse(started.stdout));
+  const { showTried, endTrial } = restoreCommands(engine.backups, folder);
+  // Not interrupted: the second server has to be ended whatever happens.
+  const shown = await host.run(showTried(`The state of ${moment.time}`, what));
+  if (shown.exitCode === 0) {
+    const backup = { ...moment.base, node: host.name, folder };
+    return { host, trial: { backup, moment, tables: readTried(shown.stdout) } };
+  }
+  await host.run(endTrial, { whenLost: 'finish' });
+  return noMoment(host.name, shown);
+};
+
+const noMoment = (host: string, answer: CommandResult): Diagnostic =>
+  fault('backup/no-moment', {
+    host,
+    message: `${lastSentence(answer)} Nothing was changed.`,
+    remedy: 'Correct that, or take another moment: relais backup list',
+  });
 
 /** One that the shell's and the database's quoting can't turn into anything else. */
 const isName = (text: string): boolean => /^[^\p{C}`'"\\/]*$/u.test(text) && text.length < 130;
@@ -200,7 +281,7 @@ const noneReady = (roles: ReadonlyMap<string, string>): Diagnostic =>
 const notMade = (host: string, answer: CommandResult): Diagnostic =>
   fault('backup/not-made', {
     host,
-    message: `No backup was made: ${reason(answer)}`,
+    message: `No backup was made: ${lastSentence(answer)}`,
     remedy: 'Correct that, and run the same command again. Earlier backups are still there: relais backup list',
   });
 
@@ -241,7 +322,7 @@ const noBackup = (all: readonly FoundBackup[], from: string | undefined, away: A
 const notTried = ({ name, node: host }: FoundBackup, answer: CommandResult): Diagnostic =>
   fault('backup/not-tried', {
     host,
-    message: `The backup ${name} on ${host} is not restored: ${reason(answer)} Nothing was changed.`,
+    message: `The backup ${name} on ${host} is not restored: ${lastSentence(answer)} Nothing was changed.`,
     remedy: 'Correct that, or take another backup by --from: relais backup list',
   });
 
@@ -255,13 +336,6 @@ const unreadable = ({ name, node: host }: FoundBackup, tables: readonly TriedTab
 const notRestored = ({ name, node: host }: FoundBackup, what: string, answer: CommandResult): Diagnostic =>
   fault('backup/not-restored', {
     host,
-    message: `${what} did not come back from ${name}: ${reason(answer)}`,
+    message: `${what} did not come back from ${name}: ${lastSentence(answer)}`,
     remedy: 'Correct that, and run the same command again.',
   });
-
-/** A sentence. */
-const reason = ({ stderr, exitCode }: CommandResult): string => {
-  const lines = stderr.split('\n').filter((line) => line.trim() !== '');
-  const said = visible(lines.at(-1)?.trim() ?? `exit code ${exitCode}`);
-  return /[.!?]$/.test(said) ? said : `${said}.`;
-};

@@ -2,13 +2,14 @@
 import { readFile } from 'node:fs/promises';
 import { secret } from '../command/secret.ts';
 import type { ClusterConfig, FenceDeviceConfig, PasswordConfig, ProviderConfig } from '../config/cluster-config.ts';
-import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault, isFault } from '../diagnostic/diagnostic.ts';
 import type { Observed } from '../plan/observed.ts';
 import { passwordFile } from '../subjects/fencing/devices-in-file.ts';
 import { notifyTargets } from '../subjects/notify/program.ts';
 import { secretsFile } from '../subjects/provider/provider-elements.ts';
 import { providerKind } from '../subjects/provider/provider-kinds.ts';
 import type { ActionContext, ActionEnvironment } from './action-context.ts';
+import { completeOffsite, withOffsiteSecrets } from './offsite-password.ts';
 
 /** Fills in the secrets that can be read now. The others stay references. */
 export const withPasswords = async (
@@ -24,8 +25,9 @@ export const withPasswords = async (
   const providers = await Promise.all(
     (config.providers ?? []).map(async (provider) => ({ ...provider, secrets: await readSecrets(provider, env) })),
   );
+  const backups = config.backups && (await withOffsiteSecrets(config.backups, (each) => readPassword(each, env)));
   return {
-    ...{ ...config, notify, fencing: { ...config.fencing, devices } },
+    ...{ ...config, ...(backups && { backups }), notify, fencing: { ...config.fencing, devices } },
     ...(config.providers !== undefined && { providers }),
   };
 };
@@ -54,7 +56,7 @@ const readPassword = async (
 export const completePasswords = async (
   config: ClusterConfig,
   observed: Observed,
-  { askSecret }: Pick<ActionContext, 'askSecret'>,
+  { askSecret, notice }: Pick<ActionContext, 'askSecret'> & Partial<Pick<ActionContext, 'notice'>>,
 ): Promise<{ readonly config: ClusterConfig; readonly diagnostics: readonly Diagnostic[] }> => {
   const told = new Map<string, PasswordConfig>();
   const diagnostics: Diagnostic[] = [];
@@ -81,7 +83,11 @@ export const completePasswords = async (
     );
   }
   diagnostics.push(...(config.providers ?? []).flatMap((provider) => unknownSecrets(provider, config, observed)));
-  return { config: { ...config, fencing: { ...config.fencing, devices } }, diagnostics };
+  const completed = { ...config, fencing: { ...config.fencing, devices } };
+  if (config.backups === undefined || diagnostics.length > 0) return { config: completed, diagnostics };
+  const { backups, diagnostics: ofBackups } = await completeOffsite(config, config.backups, observed);
+  notice?.(ofBackups.filter((each) => !isFault(each)));
+  return { config: { ...completed, backups }, diagnostics: ofBackups.filter(isFault) };
 };
 
 /** Secrets that are unknown here and that a node lacks. */

@@ -4,9 +4,11 @@ import { describeNumbers } from '../actions/backup-gaps.ts';
 import { fault } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import { sizeText } from '../subjects/database/backups/backups-status.ts';
+import type { Moment } from '../subjects/offsite/offsite-commands.ts';
 import { askYes } from './ask-yes.ts';
 import type { CliContext } from './cli-context.ts';
 import { loadConfig } from './load-config.ts';
+import { momentsText } from './moments-text.ts';
 import { printDiagnostics } from './print-diagnostics.ts';
 
 export interface BackupFlags {
@@ -15,6 +17,8 @@ export interface BackupFlags {
 
 export interface RestoreFlags extends BackupFlags {
   readonly from?: string;
+  readonly to?: string;
+  readonly beforeDrop?: true;
   readonly as?: string;
   readonly yes?: true;
 }
@@ -27,33 +31,38 @@ export const runBackupList = async (file: string, { output }: BackupFlags, cliCo
   const found = await listBackups(config, cliContext);
   printDiagnostics(found.diagnostics, cliContext);
   if (failed(found)) cliContext.exit(1);
-  if (output === 'json') return cliContext.out(printJson({ backups: found.backups.map(asJson) }));
-  if (found.backups.length === 0 && !failed(found)) cliContext.err('There is no backup yet: relais backup now\n');
+  if (output === 'json') return cliContext.out(printJson({ backups: found.backups.map(asJson), offsite: found.moments }));
+  if (found.backups.length === 0 && !failed(found) && found.moments === undefined) cliContext.err('There is no backup yet: relais backup now\n');
   cliContext.out(found.backups.map((backup) => `${lineOf(backup)}\n`).join(''));
+  if (found.moments !== undefined) cliContext.out(momentsText(found.moments));
 };
 
 export const runBackupNow = async (file: string, { output }: BackupFlags, cliContext: CliContext): Promise<void> => {
   const config = await loadConfig(file, cliContext);
   if (config === undefined) return;
-  const { made, ...rest } = await backUpNow(config, cliContext, (node) =>
+  const { made, sentTo, ...rest } = await backUpNow(config, cliContext, (node) =>
     cliContext.err(`Making a backup on ${node} …\n`),
   );
   printDiagnostics(rest.diagnostics, cliContext);
-  if (made === undefined) return cliContext.exit(1);
-  const backup = { ...made.backup, node: made.node, folder: '' };
-  cliContext.out(output === 'json' ? printJson({ backups: [asJson(backup)] }) : `${lineOf(backup)}\n`);
+  if (failed(rest)) cliContext.exit(1);
+  if (made === undefined && sentTo === undefined) return;
+  const backups = made === undefined ? [] : [{ ...made.backup, node: made.node, folder: '' }];
+  if (output === 'json') return cliContext.out(printJson({ backups: backups.map(asJson), sentTo }));
+  cliContext.out(backups.map((backup) => `${lineOf(backup)}\n`).join(''));
+  if (sentTo !== undefined) cliContext.err(`${sentTo} has everything.\n`);
 };
 
 export const runBackupRestore = async (
   what: string,
   file: string,
-  { from, as: into, yes, output }: RestoreFlags,
+  { from, to, beforeDrop, as: into, yes, output }: RestoreFlags,
   cliContext: CliContext,
 ): Promise<void> => {
   const config = await loadConfig(file, cliContext);
   if (config === undefined) return;
-  const begin = ({ name, node }: FoundBackup): void =>
-    cliContext.err(`Trying the backup ${name} in a second database server on ${node} …\n`);
+  const when = beforeDrop ? 'before-drop' : to;
+  const begin = (node: string, backup?: FoundBackup): void =>
+    cliContext.err(`${backup ? `Trying the backup ${backup.name}` : 'Going back'} in a second database server on ${node} …\n`);
   const decide = async (trial: Trial): Promise<boolean> => {
     cliContext.err(trialText(trial, into));
     if (yes === true) return true;
@@ -68,7 +77,7 @@ export const runBackupRestore = async (
     cliContext.exit(cliContext.signal.aborted ? 130 : 1);
     return false;
   };
-  const end = await restoreBackup({ what, from, into }, config, cliContext, { begin, decide });
+  const end = await restoreBackup({ what, from, when, into }, config, cliContext, { begin, decide });
   printDiagnostics(end.diagnostics, cliContext);
   if (failed(end)) cliContext.exit(1);
   const { trial, kept } = end;
@@ -86,7 +95,7 @@ export const runBackupRestore = async (
               numbers: kept.numbers,
             },
           };
-    return cliContext.out(printJson({ backup: asJson(trial.backup), tables: trial.tables, ...restored }));
+    return cliContext.out(printJson({ backup: asJson(trial.backup), moment: momentJson(trial), tables: trial.tables, ...restored }));
   }
   if (kept === undefined) return;
   if (kept.missing.length === 0)
@@ -104,7 +113,7 @@ export const runBackupRestore = async (
   for (const each of kept.numbers) cliContext.err(`${describeNumbers(each)}\n`);
 };
 
-const trialText = ({ backup, newer, tables }: Trial, into: string | undefined): string => {
+const trialText = ({ backup, newer, moment, tables }: Trial, into: string | undefined): string => {
   const names = tables.map(({ database, table }) => visible(`${database}.${table}`));
   const width = Math.max(0, ...names.map((name) => name.length));
   const rows = tables.map(({ rows: then, rowsNow }, index) => {
@@ -119,8 +128,18 @@ const trialText = ({ backup, newer, tables }: Trial, into: string | undefined): 
     newer === undefined
       ? ''
       : `There is a newer one, of ${timeOf(newer)}, on ${visible(newer.node)}, which does not answer. Start that node if you need it.\n`;
-  return `The backup is sound. It is of ${timeOf(backup)}:\n${rows.join('')}${lost}${older}`;
+  const head = moment === undefined ? `The backup is sound. It is of ${timeOf(backup)}` : momentHead(moment);
+  return `${head}:\n${rows.join('')}${lost}${older}`;
 };
+
+const momentHead = ({ time, statement, statements = 1 }: Moment): string => {
+  if (statement === undefined) return `This is the state of ${time}`;
+  const more = statements === 1 ? '' : `, and ${statements - 1} more of the kind after it`;
+  return `At ${time} somebody ran ${visible(statement)}${more}.\nThis is the state just before`;
+};
+
+const momentJson = ({ moment }: Trial): object | undefined =>
+  moment && { at: new Date(moment.at * 1000).toISOString(), statement: moment.statement, statements: moment.statements };
 
 const timeOf = ({ at }: Pick<FoundBackup, 'at'>): string =>
   new Date(at * 1000).toISOString().slice(0, 16).replace('T', ' ').concat(' UTC');
@@ -133,4 +152,4 @@ const lineOf = (backup: FoundBackup): string => {
 
 const asJson = ({ at, ...rest }: FoundBackup): object => ({ ...rest, at: new Date(at * 1000).toISOString() });
 
-const printJson = (value: object): string => `${JSON.stringify({ format: backupFormat, ...value }, null, 2)}\n`;
+export const printJson = (value: object): string => `${JSON.stringify({ format: backupFormat, ...value }, null, 2)}\n`;

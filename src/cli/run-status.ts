@@ -9,6 +9,7 @@ import { backupsRows } from '../subjects/database/backups/backups-status.ts';
 import { databaseRows } from '../subjects/database/database-status.ts';
 import { gradeText } from '../subjects/fencing/fencing-grade.ts';
 import { jobRows } from '../subjects/jobs/job-status.ts';
+import { offsiteRows } from '../subjects/offsite/offsite-status.ts';
 import { providerKind } from '../subjects/provider/provider-kinds.ts';
 import { sinceText } from '../work/lock/lock-holder.ts';
 import type { ClusterStatus, NodeStatus, PageAnswer, ServiceStatus, Verdict } from '../work/status/cluster-status.ts';
@@ -108,7 +109,11 @@ export const statusText = (status: ClusterStatus, mode: 'colour' | 'plain'): str
       paint,
     ),
     ...section('database', status.database === undefined ? [] : databaseRows(status.database), paint),
-    ...section('backups', status.backups === undefined ? [] : backupsRows(status.backups), paint),
+    ...section(
+      'backups',
+      [...(status.backups ? backupsRows(status.backups) : []), ...(status.offsite ? offsiteRows(status.offsite) : [])],
+      paint,
+    ),
     ...section('jobs', jobRows(status.jobs ?? []), paint),
     ...section('resources', resourceRows(status, paint), paint),
     ...section('fencing', fencingRows(status, paint), paint),

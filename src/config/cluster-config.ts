@@ -4,6 +4,7 @@ import type { Diagnostic, Place } from '../diagnostic/diagnostic.ts';
 import type { PacemakerPart } from '../pacemaker/read-sections.ts';
 import type { DatabaseConfig } from '../subjects/database/database-config.ts';
 import type { JobConfig } from '../subjects/jobs/job-config.ts';
+import type { Store } from '../subjects/offsite/store-address.ts';
 import type { ProviderName } from '../subjects/provider/provider-kinds.ts';
 import type { SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
 import type { WorkerConfig } from '../subjects/workers/worker-config.ts';
@@ -22,6 +23,8 @@ export interface ClusterConfig {
   /** Programs without an address. They run on every node, for other programs on the same node. */
   readonly backends: readonly BackendConfig[];
   readonly notify: readonly NotifyConfig[];
+  /** Backups off the site. */
+  readonly backups?: OffsiteConfig;
   /** Providers of rented servers, in the order of the file. Absent if it has none. */
   readonly providers?: readonly ProviderConfig[];
   /** Each node writes metrics for node_exporter. */
@@ -137,6 +140,18 @@ export interface ServiceConfig {
   readonly valkey?: Place;
   /** IDs of other objects in the CIB that this service replaces. */
   readonly replaces?: readonly string[];
+  readonly place: Place;
+}
+
+/** `backups:` at the top of the file. */
+export interface OffsiteConfig {
+  readonly store: Store;
+  readonly password: PasswordConfig;
+  /** Only for S3. */
+  readonly s3?: { readonly id: PasswordConfig; readonly key: PasswordConfig; readonly region?: string | undefined };
+  readonly keepDays: number;
+  /** Paths on the nodes. */
+  readonly also: readonly string[];
   readonly place: Place;
 }
 

@@ -8,6 +8,7 @@ import { fenceDevicesIn, switchOffMs, writtenOut } from '../subjects/fencing/dev
 import type { PasswordSource } from '../subjects/fencing/fencing-schema.ts';
 import { watchdogTimings } from '../subjects/fencing/watchdog.ts';
 import { notifyKinds } from '../subjects/notify/notify-schema.ts';
+import { makeOffsite } from '../subjects/offsite/make-offsite.ts';
 import { slowestMoveMs } from '../subjects/provider/move-time.ts';
 import { providerKind, providerNames } from '../subjects/provider/provider-kinds.ts';
 import type {
@@ -45,11 +46,15 @@ export const makeConfig = (
     ([name, service]) => makeService(name, service, { nodes, backends }, yaml, file) ?? [],
   );
   const providers = makeProviders(content.providers, yaml, file);
+  const arbiter = makeArbiter(content.arbiter, yaml, file);
+  const place = yaml.keyPlace(['backups']);
+  const secretOf = (source: PasswordSource): PasswordConfig => makeSecret(source, place, file);
+  const backups = makeOffsite(content.backups, { cluster: content.cluster, arbiter, place, secretOf });
   return {
     file,
     cluster: content.cluster,
     nodes,
-    arbiter: makeArbiter(content.arbiter, yaml, file),
+    arbiter,
     fencing: makeFencing(content, pacemaker, yaml, file),
     failover: readFailover(
       content.failover,
@@ -69,6 +74,7 @@ export const makeConfig = (
     services,
     backends,
     notify: makeNotify(content.notify, yaml, file),
+    ...(backups && { backups }),
     ...(providers.length > 0 && { providers }),
     metrics: content.metrics,
     updates: content.updates,
@@ -125,8 +131,10 @@ const makeProviders = (content: FileContent['providers'], yaml: YamlText, file: 
     ];
   });
 
-const makePassword = (source: PasswordSource | undefined, place: Place, file: string): PasswordConfig | undefined => {
-  if (source === undefined) return undefined;
+const makePassword = (source: PasswordSource | undefined, place: Place, file: string): PasswordConfig | undefined =>
+  source === undefined ? undefined : makeSecret(source, place, file);
+
+const makeSecret = (source: PasswordSource, place: Place, file: string): PasswordConfig => {
   if (typeof source === 'string') return secret(source);
   return 'env' in source
     ? { kind: 'env', name: source.env, place }

@@ -26,7 +26,7 @@ export const withTypingFaults = (text: string, file: string, found: readonly Dia
 const withoutComment = (line: string): string => line.replace(/(^|\s)#.*$/, '');
 
 /** Sections with Pacemaker's own objects accept any text, so they are not in this list. */
-const ownSections = new Set(['cluster', 'nodes', 'arbiter', 'fencing', 'failover', 'notify', 'services']);
+const ownSections = new Set(['cluster', 'nodes', 'arbiter', 'fencing', 'failover', 'notify', 'backups', 'services']);
 
 const sectionOf = (lines: readonly string[], at: number): string =>
   lines

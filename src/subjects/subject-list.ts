@@ -12,6 +12,7 @@ import { jobs } from './jobs/jobs.ts';
 import { metrics } from './metrics/metrics.ts';
 import { nodeKey } from './node-key/node-key.ts';
 import { notify } from './notify/notify.ts';
+import { offsite } from './offsite/offsite.ts';
 import { packaged } from './packaged/packaged.ts';
 import { powerOutage } from './power-outage/power-outage.ts';
 import { provider } from './provider/provider.ts';
@@ -38,6 +39,7 @@ export const subjects: readonly Subject[] = [
   valkey,
   database,
   backups,
+  offsite,
   // After the database, into which it writes.
   packaged,
   tls,

@@ -1,5 +1,5 @@
 /** `relais backup`: backups of the database, and what comes back from them. */
-import { Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import { answerPrograms } from '../answer-programs.ts';
 import type { BackupFlags, RestoreFlags } from '../run-backup.ts';
 import type { Verb } from '../verb.ts';
@@ -9,9 +9,9 @@ const format = 'relais.backup/1';
 export const backup: Verb = (program, cliContext) => {
   const parent = program
     .command('backup')
-    .summary('make, list and restore backups of the database')
+    .summary('make, list, test and restore backups')
     .description(
-      'Each node makes a backup of the database every night, and keeps it for 14 days unless the file says otherwise.',
+      'Each node makes a backup of the database every night, and keeps it for 14 days unless the file says otherwise. With backups: in the file, its log and all files go to a store off the site, too.',
     );
   const output = (): Option =>
     new Option('--output <format>', 'output format').choices(['text', 'json']).default('text');
@@ -19,7 +19,7 @@ export const backup: Verb = (program, cliContext) => {
   parent
     .command('now')
     .summary('make a backup now')
-    .description('Makes a backup on a node without visitors, if there is one. Visitors notice nothing.')
+    .description('Makes a backup on a node without visitors, if there is one, and sends it to the store. Visitors notice nothing.')
     .argument(...file)
     .addOption(output())
     .action(async (path: string, flags: BackupFlags) => {
@@ -28,7 +28,7 @@ export const backup: Verb = (program, cliContext) => {
     });
   parent
     .command('list')
-    .summary('list the backups of all nodes')
+    .summary('list the backups of all nodes, and the moments in the store')
     .argument(...file)
     .addOption(output())
     .action(async (path: string, flags: BackupFlags) => {
@@ -44,6 +44,14 @@ export const backup: Verb = (program, cliContext) => {
     .argument('<what>', 'a database, a table such as shop.orders, or all')
     .argument(...file)
     .option('--from <backup>', 'the beginning of its name, such as 2026-12-22; default: the newest')
+    .addOption(
+      new Option('--to <time>', 'as it was then, by the clock of the nodes: 14:29, "yesterday 14:29:30", 2h (ago)')
+        .argParser(readTime)
+        .conflicts('from'),
+    )
+    .addOption(
+      new Option('--before-drop', 'as it was just before its last DROP or TRUNCATE').conflicts(['from', 'to']),
+    )
     .option('--as <database>', 'restore into a new database of this name, and replace nothing')
     .option('-y, --yes', 'do not ask')
     .addOption(output())
@@ -53,4 +61,30 @@ export const backup: Verb = (program, cliContext) => {
         runBackupRestore(what, path, flags, heard),
       );
     });
+  parent
+    .command('test')
+    .summary('restore from the store, and compare with what is in use')
+    .description('The node without visitors does this every Sunday. Nothing that is in use is changed.')
+    .argument(...file)
+    .addOption(output())
+    .action(async (path: string, flags: BackupFlags) => {
+      const { runBackupTest } = await import('../run-backup-store.ts');
+      await answerPrograms({ format, output: flags.output }, cliContext, (heard) => runBackupTest(path, flags, heard));
+    });
+  parent
+    .command('key')
+    .summary('print the ssh key that a store with sftp:// has to accept')
+    .description('Prints a line for .ssh/authorized_keys. The key follows from the password of the backups.')
+    .argument(...file)
+    .action(async (path: string) => {
+      const { runBackupKey } = await import('../run-backup-store.ts');
+      await runBackupKey(path, cliContext);
+    });
+};
+
+/** The nodes read it, by date(1). That would take 1429 or 9 for a time of today, too. */
+const readTime = (text: string): string => {
+  const time = /^((yesterday|today|\d{4}-\d\d-\d\d)[ T])?\d\d?:\d\d(:\d\d)?( ?(Z|UTC|[+-]\d\d:\d\d))?$/;
+  if (time.test(text) || /^\d{1,5} ?[smhd]$/.test(text)) return text;
+  throw new InvalidArgumentError('Enter a time such as 14:29, "yesterday 14:29:30" or "2026-12-22 14:29", or an age: 10m, 2h.');
 };

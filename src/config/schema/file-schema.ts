@@ -12,6 +12,7 @@ import { databaseSchema } from '../../subjects/database/database-schema.ts';
 import { fencingSchema } from '../../subjects/fencing/fencing-schema.ts';
 import { jobsSchema } from '../../subjects/jobs/jobs-schema.ts';
 import { notifySchema } from '../../subjects/notify/notify-schema.ts';
+import { offsiteSchema } from '../../subjects/offsite/offsite-schema.ts';
 import { providerNameSchema, providersSchema } from '../../subjects/provider/provider-schema.ts';
 import { tlsSchema } from '../../subjects/tls/tls-schema.ts';
 import { syncSchema } from '../../subjects/uploads/synced-folder-schema.ts';
@@ -192,6 +193,7 @@ export const fileSchema = z
     failover: failoverSchema.optional(),
     services: servicesSchema.optional(),
     notify: notifySchema.optional(),
+    backups: offsiteSchema.optional(),
     providers: providersSchema.optional(),
     metrics: described(
       z.enum(['textfile']),

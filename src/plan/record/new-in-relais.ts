@@ -5,6 +5,7 @@ import type { Difference } from '../difference.ts';
 const subjects: readonly (readonly [path: RegExp, subject: string])[] = [
   [/\/resource\.d\/relais\/|\/relais\/health$/, 'the health checks of servers and addresses'],
   [/relais[-/]notify/, 'notices (notify:)'],
+  [/relais[-/](offsite|store)/, 'backups off the site (backups:)'],
   [/relais[-/]metrics/, 'metrics (metrics:)'],
   [/relais[-/](certificates|acme)/, 'certificates (tls:)'],
   [/relais[-/](sync|files|hand-over|databases)|copied to and from/, 'the copies of folders (sync:)'],

@@ -52,7 +52,7 @@ export interface EngineBackups {
   /** Program on each node, which backups.pl starts with `sql TEXT`, `size` and `copy FOLDER LOG`. */
   readonly copyProgram: string;
   /**
-   * Sent to the node with the backup. Further words are the folder of the backups, and `try NAME WHAT`, `restore WHAT [AS]` or `end`:
+   * Sent to the node with the backup. Further words are the folder of the backups, and `try NAME WHAT`, `show NAME WHAT`, `restore WHAT [AS]` or `end`:
    * `try` starts the backup in a second server and prints its tables, see backup-commands.ts.
    */
   readonly restoreProgram: readonly string[];

@@ -4,6 +4,7 @@ import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
 import { backupsOf } from '../database/backups/backups.ts';
 import { ageText } from '../database/backups/backups-status.ts';
+import { offsiteUnit } from '../offsite/node-files.ts';
 
 export const late: Find = ({ config, answers }) =>
   config.nodes.flatMap(({ name: host, place }) => {
@@ -13,6 +14,7 @@ export const late: Find = ({ config, answers }) =>
       jobs
         // Findings of backups name the reason.
         .filter(({ name }) => name !== 'relais-backup.timer' || backupsOf(config) === undefined)
+        .filter(({ name }) => !name.startsWith(offsiteUnit) || config.backups === undefined)
         .map(({ what, since, allowedSeconds, remedy }) =>
           warning('status/late', {
             ...{ host, place },

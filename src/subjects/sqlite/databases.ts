@@ -5,6 +5,8 @@ import type { FileElement } from '../../plan/element.ts';
 
 export const databasesPackages = ['python3', 'sqlite3'];
 
+export const copyDatabaseText = programText(import.meta.url, './copy-database.py');
+
 export const databasesElements = (node: string, origin: Place): readonly FileElement[] => {
   const program = (name: string, content: string): FileElement => ({
     ...{ kind: 'file', node, origin, of: 'systemd', mode: 0o755, owner: 'root:root' },
@@ -13,7 +15,7 @@ export const databasesElements = (node: string, origin: Place): readonly FileEle
   const watched = programText(import.meta.url, './databases-watched.pl');
   return [
     program('databases', `${programText(import.meta.url, './databases.pl')}\n${watched}`),
-    program('copy-database', programText(import.meta.url, './copy-database.py')),
+    program('copy-database', copyDatabaseText),
     program('missing-rows', programText(import.meta.url, './missing-rows.py')),
   ];
 };

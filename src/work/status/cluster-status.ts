@@ -4,6 +4,7 @@ import type { BackupsStatus } from '../../subjects/database/backups/backups-stat
 import type { DatabaseStatus } from '../../subjects/database/database-status.ts';
 import type { FencingGrade } from '../../subjects/fencing/fencing-grade.ts';
 import type { JobStatus } from '../../subjects/jobs/job-status.ts';
+import type { OffsiteStatus } from '../../subjects/offsite/offsite-status.ts';
 import type { ProviderName } from '../../subjects/provider/provider-kinds.ts';
 import type { WorkUnderWay } from '../lock/lock-holder.ts';
 
@@ -29,6 +30,8 @@ export interface ClusterStatus {
   /** Absent when the file has no database. */
   readonly database?: DatabaseStatus;
   readonly backups?: BackupsStatus;
+  /** Absent when the file has no store for backups. */
+  readonly offsite?: OffsiteStatus;
   /** Absent when the file has no jobs. */
   readonly jobs?: readonly JobStatus[];
   /** Problems and risks with their remedies, the worst first. */

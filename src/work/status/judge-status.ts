@@ -10,6 +10,7 @@ import { backupsStatusOf } from '../../subjects/database/backups/judge-backups.t
 import { databaseStatusOf } from '../../subjects/database/judge-database.ts';
 import { fencingOf } from '../../subjects/fencing/findings.ts';
 import { jobStatusOf } from '../../subjects/jobs/judge-jobs.ts';
+import { offsiteStatusOf } from '../../subjects/offsite/judge-offsite.ts';
 import { routedOf } from '../../subjects/provider/findings.ts';
 import { daysLeft } from '../../subjects/tls/findings.ts';
 import { addressesOf } from '../../subjects/websites/served.ts';
@@ -73,6 +74,7 @@ export const judgeStatus = (observed: Observed): ClusterStatus => {
     services,
     database: databaseStatusOf(observed),
     backups: backupsStatusOf(observed),
+    offsite: offsiteStatusOf(observed),
     jobs: jobStatusOf(observed),
   };
   const judged: Judged = { ...shown, unapplied: unapplied(observed, known), view: chosen?.view, live };

@@ -19,6 +19,7 @@ export type Shown = Pick<
   | 'services'
   | 'database'
   | 'backups'
+  | 'offsite'
   | 'jobs'
 >;
 

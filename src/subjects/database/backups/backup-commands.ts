@@ -15,6 +15,8 @@ export const makeBackup: Command = withTimeout(command(backupsProgram, 'now'), 1
 export interface RestoreCommands {
   /** @param what `all`, a database, or `database.table` */
   readonly tryBackup: (backup: Backup, what: string) => Command;
+  /** Prints the same for a second server that runs already. @param title begins a sentence about it */
+  readonly showTried: (title: string, what: string) => Command;
   /** Only after tryBackup. @param into a database that is not there yet; absent: replaces what is there */
   readonly restoreTried: (what: string, into: string | undefined) => Command;
   /** Ends the second database server. */
@@ -29,6 +31,7 @@ export const restoreCommands = (
     withTimeout(command(...restoreProgram, folder, ...words), 6 * hourMs);
   return {
     tryBackup: ({ name }, what) => restoring('try', name, what),
+    showTried: (title, what) => restoring('show', title, what),
     restoreTried: (what, into) => restoring('restore', what, ...(into === undefined ? [] : [into])),
     endTrial: restoring('end'),
   };

@@ -56,9 +56,23 @@ const numbers = (services: readonly { readonly database?: unknown }[]): string =
     ? ''
     : '# One node takes all entries: numbers count as on a single server.\nwsrep_auto_increment_control=OFF\n';
 
+/**
+ * With a binary log, InnoDB leaves it to that log to be on the disk at a commit: with sync_binlog=0, acknowledged rows would be lost with the power.
+ * relais deletes the log once a newer backup is in the store. restic reads a changed file in whole, so files are small.
+ */
+export const logSettings = `# The log of all entries, for the backups off the site.
+log_bin=relais-log
+log_slave_updates=ON
+sync_binlog=1
+binlog_checksum=CRC32
+max_binlog_size=16M
+binlog_expire_logs_seconds=1209600
+loose_slave_connections_needed_for_purge=0
+`;
+
 /** @param gcache what a node may miss and still catch up without a full copy. */
 export const configurationText = (
-  config: Pick<ClusterConfig, 'cluster' | 'nodes' | 'arbiter' | 'failover' | 'services'>,
+  config: Pick<ClusterConfig, 'cluster' | 'nodes' | 'arbiter' | 'failover' | 'services' | 'backups'>,
   { name, address }: Pick<NodeConfig, 'name' | 'address'>,
   gcache = '256M',
 ): string => {
@@ -100,7 +114,7 @@ loose_event_scheduler=OFF
 ignore_db_dirs=relais-kept.sst
 # With 0 or 2, rows are lost when all machines lose their power.
 innodb_flush_log_at_trx_commit=1
-[sst]
+${config.backups === undefined ? '' : logSettings}[sst]
 encrypt=4
 tkey=${keys}/node.key
 tcert=${keys}/node.pem

@@ -2,6 +2,7 @@
 #
 #   try NAME WHAT           starts that server with the backup;
 #                           prints as JSON its tables with their rows, there and in the database that runs
+#   show NAME WHAT          prints the same for a second server that the program "offsite" has started
 #   restore WHAT [AS]       replaces by SQL; with AS, into a new database of that name;
 #                           prints as JSON what was kept, and what is missing
 #   end                     ends that server, and deletes its data
@@ -21,7 +22,7 @@ my $spare = 1 << 30;
 umask 0077;
 binmode STDOUT, ':raw';
 ($folder, my ($command, @words)) = @ARGV;
-my %commands = (try => \&try, restore => \&restore, end => \&end);
+my %commands = (try => \&try, show => \&show, restore => \&restore, end => \&end);
 exit 0 if eval { $commands{$command}->(@words); 1 };
 print STDERR $@;
 exit 1;

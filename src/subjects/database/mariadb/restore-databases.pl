@@ -10,7 +10,7 @@ use JSON::PP ();
 use POSIX ();
 use Sys::Hostname ();
 
-our (@here, @there, $folder);
+our (@here, @there, $folder, $trial);
 our $stage = 'relais_restored';
 my @dump = dump_of(\@there,
     qw(--single-transaction --skip-add-locks --skip-dump-date --hex-blob --dump-history --skip-no-autocommit));
@@ -302,7 +302,11 @@ sub go_on_counting {
             my $present = $now{"$name\0$table"};
             # Visitors go on writing until the exchange.
             my $next = $present && $present + 10 * ($present - $began->{"$name\0$table"});
-            if (!$next) { $next = most($first, $given{"$name\0$table"}); $next += unknown_numbers($next, $type) }
+            if (!$next) {
+                $next = most($first, $given{"$name\0$table"});
+                # The log was applied up to the statement that deleted the table.
+                $next += unknown_numbers($next, $type) if !-e "$trial/complete";
+            }
             next if $next <= $first;
             count_from($place, $table, $next);
             note_given($name, $table, $next);

@@ -2,6 +2,7 @@
 #
 #   try NAME WHAT           starts that server with the backup;
 #                           prints as JSON its tables with their rows, there and in the database that runs
+#   show NAME WHAT          prints the same for a second server that the program "offsite" has started
 #   restore WHAT [AS]       replaces databases or a table on the node that accepts writes;
 #                           with AS, into a new database of that name
 #   end                     ends that server, and deletes its data
@@ -26,7 +27,7 @@ def try_backup(backup, what):
             raise Refused(UNDER_WAY)
         try:
             start(f"{FOLDER}/{backup}")
-            print(json.dumps({"tables": show(backup, what)}))
+            print_tables(backup, what)
         except BaseException:
             end()
             raise
@@ -191,6 +192,10 @@ def wanted_of(what, backup="The backup"):
     raise Refused(f"{backup} has no {what}. It has: {', '.join(there)}")
 
 
+def print_tables(backup, what):
+    print(json.dumps({"tables": show(backup, what)}))
+
+
 def show(backup, what):
     present = databases(WRITER)
     if what == "all":
@@ -246,7 +251,7 @@ if __name__ == "__main__":
     try:
         if command != "end":
             find_writer()
-        {"try": try_backup, "restore": restore, "end": end}[command](*words)
+        {"try": try_backup, "show": print_tables, "restore": restore, "end": end}[command](*words)
     except (Refused, OSError, subprocess.CalledProcessError) as error:
         print(error, file=sys.stderr)
         sys.exit(1)

@@ -301,7 +301,9 @@ def go_on_counting(database, loaded, began, now, schema=None, home=None):
             # Nobody knows how many rows a deleted table got after the backup: as many as ever before,
             # but not all that are left.
             last = max(each["last"], given.get(at_home, 0))
-            last += max(0, min(10_000_000, max(10_000, last), (each["max"] - last) // 4))
+            # Unless the log was applied up to the statement that deleted the table.
+            if not os.path.exists(f"{TRIAL}/complete"):
+                last += max(0, min(10_000_000, max(10_000, last), (each["max"] - last) // 4))
         last = min(last, each["max"])
         if last > each["last"]:
             sql(WRITER, loaded, f"SELECT setval({literal(path)}, {last});")

@@ -9,6 +9,7 @@ import { databaseFindings } from '../../../subjects/database/findings.ts';
 import { late } from '../../../subjects/due/late-findings.ts';
 import { failedTrials, fenceDevicesFailing, uncleanNodes } from '../../../subjects/fencing/findings.ts';
 import { jobFindings } from '../../../subjects/jobs/judge-jobs.ts';
+import { offsiteFindings } from '../../../subjects/offsite/judge-offsite.ts';
 import { addressesAtProviders } from '../../../subjects/provider/findings.ts';
 import { expiringLogins } from '../../../subjects/provider/login-findings.ts';
 import { sessionsNotCopied } from '../../../subjects/sessions/findings.ts';
@@ -72,6 +73,7 @@ export const findingList: readonly Find[] = [
   serverConfigurations,
   copiedFolders,
   sessionsNotCopied,
+  offsiteFindings,
   late,
   jobFindings,
   failingWorkers,

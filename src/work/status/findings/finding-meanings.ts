@@ -211,6 +211,9 @@ export const findingMeanings: Readonly<Record<string, readonly Row[]>> = {
     ['status/backup-failed status/backup-damaged', 'the last backup failed, or is damaged', '`relais backup now`'],
     ['status/backup-missing', 'a node has no recent backup', '`systemctl start relais-backup` on that node'],
     ['status/backup-in-future', 'a backup has a date in the future', '`timedatectl` shows whether the clock is right'],
+    ['status/offsite-late', 'the [store](backups.md#off-the-site) lacks recent changes', inMessage],
+    ['status/offsite-trouble', 'the store is nearly full, a clock is wrong, or a part is not sent', inMessage],
+    ['status/offsite-test-failed', 'the weekly restore failed, or is overdue', '`relais backup test`'],
   ],
   Certificates: [
     ['status/certificate-own', 'the authority has not signed a certificate yet', 'check DNS and TCP port 80'],

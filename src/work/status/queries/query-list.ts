@@ -10,6 +10,7 @@ import { backups } from '../../../subjects/database/backups/backups-fact.ts';
 import { databaseState } from '../../../subjects/database/database-fact.ts';
 import { lateWork } from '../../../subjects/due/late-fact.ts';
 import { jobsSeen } from '../../../subjects/jobs/jobs-fact.ts';
+import { offsiteSeen } from '../../../subjects/offsite/offsite-fact.ts';
 import { providerAddresses, providerLogins } from '../../../subjects/provider/provider-fact.ts';
 import { copiedSessions } from '../../../subjects/sessions/sessions-fact.ts';
 import { keptThings } from '../../../subjects/set-aside/kept-fact.ts';
@@ -44,6 +45,7 @@ export const statusFacts = {
   valkey: valkeyState,
   database: databaseState,
   backups,
+  offsite: offsiteSeen,
   providerAddresses,
   providerLogins,
   diskRooms,

@@ -1,0 +1,167 @@
+# ---- Files ----
+# For a restore: what the machine was like, and where the copies of SQLite's databases belong.
+ABOUT = f"{HOME}/about/about.json"
+# A folder for each user, since a database is opened only by its owner.
+SQLITE = f"{ROOT}/var/lib/relais-offsite-sqlite"
+# They are sent with the others, but their changes are no reason to send.
+QUIET = ("/etc", "/var/lib/relais", "/var/spool/cron")
+NEVER = (f"{ETC}/password", f"{ETC}/key", f"{ETC}/s3.json", f"{ROOT}/var/lib/relais/history/*/snapshot")
+OF_SYNCTHING = (".stfolder", ".stignore", ".syncthing.*.tmp")
+# By path: inode and time when it was read, and whether it is a database.
+was_read = {}
+
+
+def look_at_files():
+    """Returns a digest that changes with any file, the databases of SQLite, and the owners."""
+    digest, databases, owners = hashlib.sha256(), {}, set()
+    count = size = 0
+    for folder in present_folders():
+        for path, found in walk(folder["path"], excepted(folder)):
+            mark = (found.st_size, found.st_mtime_ns, found.st_mode, found.st_uid)
+            owners.add((found.st_uid, found.st_gid))
+            # A reader of a database makes and deletes these, and so changes the time of their folder.
+            if path.endswith("-shm") or path.endswith("-wal") and found.st_size == 0:
+                continue
+            digest.update(os.fsencode(path) + repr(mark[2:] if stat.S_ISDIR(found.st_mode) else mark).encode())
+            if stat.S_ISREG(found.st_mode):
+                count, size = count + 1, size + found.st_size
+                if is_database(path, found):
+                    databases[path] = found
+    for path in (f"{ROOT}/var/lib/relais/applied.json", *glob.glob(f"{ETC}/*")):
+        with suppress(FileNotFoundError):
+            digest.update(repr(os.stat(path).st_mtime_ns).encode())
+    return {"digest": digest.hexdigest(), "databases": databases, "owners": owners, "count": count, "bytes": size}
+
+
+def present_folders():
+    """An empty folder is not sent in the place of a disk that is not mounted."""
+    folders = []
+    for folder in SETTINGS["folders"]:
+        path = folder["path"]
+        if folder["kind"] == "copied" and not os.path.isdir(f"{path}/.stfolder"):
+            raise Refused(f"{path} is empty or not mounted.")
+        if folder["kind"] == "also" and not os.path.exists(path):
+            raise Refused(f"{path} is not there.")
+        if os.path.exists(path):
+            folders.append({**folder, "path": os.path.realpath(path)})
+    return folders
+
+
+def excepted(folder):
+    """Patterns as restic reads them. Other folders of the list are left to their own turn."""
+    names = [*folder.get("except", []), *(OF_SYNCTHING if folder["kind"] == "copied" else [])]
+    return [escape(folder["path"]) + (name if name.startswith("/") else f"/**/{name}").rstrip("/") for name in names]
+
+
+def escape(path):
+    return re.sub(r"([\\*?\[])", r"\\\1", path)
+
+
+def matcher(patterns):
+    signs = {"/**/": "/(?:.*/)?", "**": ".*", "*": "[^/]*", "?": "[^/]"}
+    translate = lambda sign: signs.get(sign[0]) or re.escape(sign[0][-1])
+    texts = [re.sub(r"/\*\*/|\*\*|\\.|.", translate, pattern) for pattern in patterns]
+    return re.compile("|".join(texts) or "(?!)", re.DOTALL).fullmatch
+
+
+def walk(top, patterns):
+    is_excepted = matcher(patterns)
+    own_turn = {os.path.realpath(each["path"]) for each in SETTINGS["folders"]} - {top}
+    waiting = [top]
+    while waiting:
+        path = waiting.pop()
+        # Programs delete files meanwhile. Any other error ends the run.
+        with suppress(FileNotFoundError, NotADirectoryError):
+            found = os.lstat(path)
+            yield path, found
+            if stat.S_ISDIR(found.st_mode):
+                inside = (f"{path}/{name}" for name in sorted(os.listdir(path)))
+                waiting.extend(each for each in inside if each not in own_turn and not is_excepted(each))
+
+
+def is_database(path, found):
+    """By its content: sqlite.org/fileformat.html. Its size is a multiple of its pages."""
+    if found.st_size == 0 or found.st_size % 512 != 0:
+        return False
+    if was_read.get(path, (None,))[0] != (found.st_ino, found.st_mtime_ns):
+        with suppress(FileNotFoundError):
+            file = os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
+            try:
+                was_read[path] = ((found.st_ino, found.st_mtime_ns), os.read(file, 16) == b"SQLite format 3\0")
+            finally:
+                os.close(file)
+    return was_read.get(path, (None, False))[1]
+
+
+def copy_databases(databases):
+    """A file that is copied while a program writes it is corrupt. Returns the copies by path, and what failed."""
+    before, copies, failures = read_json(ABOUT, {}).get("sqlite", {}), {}, []
+    for path, found in databases.items():
+        folder = f"{SQLITE}/{found.st_uid}"
+        copy = f"{folder}/{hashlib.sha256(os.fsencode(path)).hexdigest()[:32]}.db"
+        seen = [[each.st_size, each.st_mtime_ns] for each in (found, *stats(f"{path}-wal")) if each.st_size > 0]
+        entry = {"copy": copy, "seen": seen, "uid": found.st_uid, "gid": found.st_gid, "mode": found.st_mode & 0o777}
+        try:
+            if before.get(path) != entry or not os.path.exists(copy):
+                copy_database(path, found, copy)
+            copies[path] = entry
+        except FAILURES as why:
+            failures.append(f"{path} can't be copied: {why}")
+            copies.update({path: before[path]} if path in before else {})
+    for old in set(glob.glob(f"{SQLITE}/*/*")) - {each["copy"] for each in copies.values()}:
+        os.remove(old)
+    return copies, failures
+
+
+def stats(path):
+    return [os.lstat(path)] if os.path.lexists(path) else []
+
+
+def copy_database(path, found, copy):
+    os.makedirs(os.path.dirname(copy), 0o700, exist_ok=True)
+    os.chmod(SQLITE, 0o711)
+    os.chown(os.path.dirname(copy), found.st_uid, -1)
+    if free_bytes(SQLITE) < found.st_size + SPARE:
+        raise Refused(f"{SQLITE} has no room for a copy.")
+    owner = ["setpriv", f"--reuid={found.st_uid}", f"--regid={found.st_gid}", "--clear-groups"]
+    as_owner = owner if os.getuid() == 0 else []
+    run(*as_owner, f"{PROGRAMS}/offsite-sqlite", "take", path, "", f"{copy}.new", limit=3600)
+    os.replace(f"{copy}.new", copy)
+
+
+def send_files(era, seen=None):
+    with alone("all"):
+        at = int(time.time())
+        seen = seen or look_at_files()
+        copies, failures = copy_databases(seen["databases"])
+        write_json(ABOUT, describe_machine(seen, copies))
+        folders = present_folders()
+        # Where there is no copy, the file itself is better than nothing.
+        live = [escape(path) + ending for path in copies for ending in ("", "-wal", "-shm", "-journal")]
+        left_out = [*NEVER, *live, *(pattern for folder in folders for pattern in excepted(folder))]
+        paths = [*(each["path"] for each in folders), *(ROOT + each for each in QUIET), SQLITE, os.path.dirname(ABOUT)]
+        # With the numbers of inodes, a node would read every file again that another node has sent.
+        words = ["--ignore-inode", *(f"--exclude={each}" for each in left_out), "--", *filter(os.path.exists, paths)]
+        back_up_changes("all", {"kind": "files", "at": at, "era": era}, *words, forgives="no such file|\"Err\":2\\b")
+        note(files={"at": at, "sentAt": at, "digest": seen["digest"], "count": seen["count"], "bytes": seen["bytes"]})
+        note_trouble("sqlite", failures[0] if failures else None)
+
+
+def describe_machine(seen, copies):
+    """Accounts and packages are in the snapshot's /etc, or here."""
+    before = read_json(ABOUT, {})
+    installed_at = [each.st_mtime_ns for each in stats("/var/lib/dpkg/status")]
+    is_same = before.get("installedAt") == installed_at
+    return {
+        "format": 1,
+        "settings": SETTINGS,
+        "store": STORE,
+        "debian": dict(re.findall(r'^(\w+)="?([^"\n]*)', read_text("/etc/os-release"), re.M)).get("VERSION_ID", ""),
+        "architecture": os.uname().machine,
+        "installedAt": installed_at,
+        "packages": before["packages"] if is_same else run("apt-mark", "showmanual").split(),
+        "owners": sorted(seen["owners"]),
+        "sqlite": copies,
+        "count": seen["count"],
+        "bytes": seen["bytes"],
+    }

@@ -1,0 +1,226 @@
+# ---- A moment of the database, in a second server ----
+# restore-backup, which relais sends, finds it there, and ends it.
+TRIAL = f"{ROOT}/var/lib/relais-trial"
+TRIAL_UNIT = "relais-backup-trial"
+FETCHED = f"{HOME}/fetched"
+# It ends after 6 hours, whatever becomes of who started it.
+FOR_A_WHILE = ["RuntimeMaxSec=6h", "Nice=10", f"ExecStopPost=+/bin/rm -rf {TRIAL}"]
+# Statements within this many seconds of each other are one accident, such as a dump that was loaded by mistake.
+ONE_ACCIDENT = 60
+
+
+def own_sources():
+    """The chains on this node, which need no store, the newest first."""
+    with suppress(*FAILURES):
+        ENGINE.refuse_unless_logging()
+        ENGINE.describe_tables()
+        found = filter(is_continued, bases())
+        return [{"since": begins_at(each), "at": int(time.time()), "own": each} for each in found]
+    return []
+
+
+def stored_sources():
+    """The longest log of each base in the store, the newest first."""
+    of_base = {}
+    for each in of_kind("log", snapshots("log")):
+        of_base[each["base"]] = [*of_base.pop(each["base"], []), each]
+    return [max(found, key=lambda each: each["at"]) for found in reversed(of_base.values())]
+
+
+def open_source(source):
+    """Returns its chain, the files of its log, and for each part of its base the command that prints it."""
+    if "own" in source:
+        chain = {**source["own"], "node": SETTINGS["node"]}
+        paths = glob.glob(f"{glob.escape(chain['folder'])}/*.zst")
+        parts = {os.path.basename(path)[: -len(".zst")]: ["zstd", "-q", "-dc", path] for path in paths}
+        return chain, ENGINE.log_files(chain["position"]), parts
+    shutil.rmtree(FETCHED, ignore_errors=True)
+    restic("log", "restore", source["id"], "--target", FETCHED, reads=True)
+    chain = read_json(FETCHED + SENT)
+    if chain["engine"] != ENGINE.name:
+        raise Refused(f"This backup is of {chain['engine']}.")
+    files = ENGINE.fetched_files(chain)
+    parts = {name: restic_words("all", "dump", part, f"/{name}", reads=True) for name, part in chain["parts"].items()}
+    return chain, files, parts
+
+
+@contextmanager
+def second_server():
+    """Ends the server and deletes its data if something fails."""
+    with open(f"{ROOT}/run/relais-trial.lock", "w") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except OSError:
+            is_taken = True
+        else:
+            is_taken = succeeds("systemctl", "is-active", "--quiet", TRIAL_UNIT)
+        if is_taken:
+            raise Refused(f"Another restore is under way here. If it was cut off, end it: systemctl stop {TRIAL_UNIT}")
+        try:
+            yield
+        except BaseException:
+            end_second_server()
+            raise
+        finally:
+            for folder in (FETCHED, f"{HOME}/reading"):
+                shutil.rmtree(folder, ignore_errors=True)
+
+
+def end_second_server():
+    succeeds("systemctl", "stop", TRIAL_UNIT)
+    shutil.rmtree(TRIAL, ignore_errors=True)
+
+
+def recover(chain, files, parts, stop, properties=FOR_A_WHILE):
+    """Unpacks the base, and applies the log before `stop`. None: all of it."""
+    end_second_server()
+    os.mkdir(TRIAL, 0o700)
+    needed = 1.1 * chain["about"]["dataBytes"] + sum(each.st_size for path in files for each in stats(path))
+    if free_bytes(TRIAL) < needed + SPARE:
+        raise Refused(
+            f"The backup needs {needed / 1e9:.1f} GB, and {TRIAL} has {free_bytes(TRIAL) / 1e9:.1f} GB free. "
+            "1 GB stays free for the database."
+        )
+    ENGINE.unpack(parts)
+    ENGINE.recover(chain["position"], files, stop, properties)
+
+
+def start_second_server(engine, properties, *words):
+    properties = [f"--property={each}" for each in (f"User={engine.user}", *properties)]
+    run("systemd-run", "--quiet", "--collect", f"--unit={TRIAL_UNIT}", *properties, *words)
+    while not engine.answers():
+        if not succeeds("systemctl", "is-active", "--quiet", TRIAL_UNIT):
+            raise Refused(f"The backup does not start. {engine.why_no_start()}".strip())
+        time.sleep(0.3)
+
+
+# ---- The command start ----
+def start(what, when):
+    with second_server():
+        at = None if when == "before-drop" else read_time(when)
+        opened, found = find_drop(what) if at is None else find_time(at)
+        recover(*opened, found.pop("stop"))
+        ENGINE.open_for_restore(found["at"])
+        if found.get("statements") == 1:
+            # No row is lost, so no numbers have to be left out.
+            open(f"{TRIAL}/complete", "w").close()
+        chain = opened[0]
+        print(json.dumps({**found, "time": time_text(found["at"]), "base": chain["about"], "of": chain["node"]}))
+
+
+def read_time(text):
+    """By this node's clock and zone. A time of day that is yet to come is that of yesterday."""
+    age = re.fullmatch(r"(\d+) ?([smhd])", text)
+    if age:
+        return int(time.time()) - int(age[1]) * {"s": 1, "m": 60, "h": 3600, "d": 86400}[age[2]]
+    try:
+        at = int(run("date", f"--date={text}", "+%s"))
+        if at > time.time() and re.fullmatch(r"[\d:]+", text):
+            at = int(run("date", f"--date=yesterday {text}", "+%s"))
+    except Refused:
+        raise Refused(f'"{text}" is not a time. Write 14:29, "yesterday 14:29:30" or "2026-12-22 14:29".') from None
+    if at > time.time():
+        raise Refused(f"{time_text(at)} is in the future: it is {time_text(time.time())} on the nodes.")
+    return at
+
+
+def all_sources():
+    """The store is asked only if this node does not have what is needed."""
+    yield from own_sources()
+    yield from stored_sources()
+
+
+def find_time(at):
+    passed = []
+    for source in all_sources():
+        if source["since"] <= at <= source["at"]:
+            chain, files, _ = opened = open_source(source)
+            return opened, {"at": at, "stop": ENGINE.stop_at_time(chain["position"], files, at)}
+        passed.append(source)
+    near = "; ".join(f"from {time_text(first)} to {time_text(last)}" for first, last in spans(passed)[-5:])
+    raise Refused(f"No backup has {time_text(at)}. They have {'every moment ' + near if near else 'no moment yet'}.")
+
+
+def find_drop(what):
+    for source in all_sources():
+        chain, files, _ = opened = open_source(source)
+        accident = last_accident(ENGINE.drops(chain["position"], files), what)
+        if accident:
+            first = accident[0]
+            found = {"at": first["at"], "stop": first["stop"], "statement": first["statement"][:300]}
+            return opened, {**found, "statements": len(accident)}
+    raise Refused(f"The log has no DROP or TRUNCATE of {what}. For other statements, name the time: --to 14:29")
+
+
+def last_accident(drops, what):
+    """The last statements that deleted something of `what`. Tables that a restore set aside do not count."""
+    is_meant = lambda name: what == "all" or f"{name}.".startswith(f"{what}.") or what.startswith(f"{name}.")
+    is_own = lambda name: re.search(r"^relais(_restored(_\d+)?)?(\.|$)|before_\d{8}_\d{6}(\.|$)", name)
+    accident = []
+    for drop in drops:
+        if any(is_meant(name) and not is_own(name) for name in drop["names"]):
+            accident = [*accident, drop] if accident and drop["at"] - accident[-1]["at"] <= ONE_ACCIDENT else [drop]
+    return accident
+
+
+def spans(sources):
+    """Returns beginning and end of each time without a gap."""
+    found = []
+    for first, last in sorted((each["since"], each["at"]) for each in sources if each["since"] <= each["at"]):
+        if found and first <= found[-1][1] + 1:
+            found[-1][1] = max(found[-1][1], last)
+        else:
+            found.append([first, last])
+    return found
+
+
+# ---- The command list ----
+def list_moments():
+    found = snapshots("all")
+    files, stored = of_kind("files", found), stored_sources() if ENGINE.name else []
+    there = {each["base"] for each in of_kind("base", found)}
+    stored = [each for each in stored if each["base"] in there]
+    own = own_sources() if ENGINE.name else []
+    span = lambda first, last: {"from": first, "to": last, "fromText": time_text(first), "toText": time_text(last)}
+    answer = {
+        "store": STORE["name"],
+        "database": [span(*each) for each in spans([*stored, *own])] if ENGINE.name else None,
+        "stored": [span(*each) for each in spans(stored)] if ENGINE.name else None,
+        "files": {**span(min(each["at"] for each in files), files[-1]["at"]), "count": len(files)} if files else None,
+    }
+    print(json.dumps(answer))
+
+
+# ---- The command test ----
+def test():
+    """From the store, and not from what this node has. Its result stays in the state until the next one."""
+    began = time.monotonic()
+    try:
+        result = {**(test_database() if ENGINE.name else {}), **test_files()}
+    except FAILURES as why:
+        result = {"why": str(why)}
+    result = {**result, "at": int(time.time()), "seconds": round(time.monotonic() - began)}
+    note(test=result)
+    print(json.dumps(result))
+
+
+def test_database():
+    with second_server():
+        send_base(lambda: era_of("log"))
+        mark = ENGINE.mark()
+        send_log(era_of("log"))
+        source = {"id": state()["parent of log"]}
+        recover(*open_source(source), mark["stop"])
+        wanted, restored = ENGINE.counts_in_use(mark), ENGINE.counts_restored(mark)
+        end_second_server()
+    missing = {table: count - restored[table] for table, count in wanted.items() if count > restored[table]}
+    return {"rows": sum(restored.values()), "missing": sum(missing.values()), "tables": sorted(missing)[:5]}
+
+
+def test_files():
+    """restic compares each piece with its digest. No room is needed."""
+    send_files(era_of("all"))
+    newest = state()["parent of all"]
+    about = json.loads(restic("all", "dump", newest, ABOUT, reads=True))
+    pipe(restic_words("all", "dump", newest, "/", reads=True), ["cat"])
+    return {"files": about["count"]}

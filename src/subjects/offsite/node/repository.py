@@ -1,0 +1,201 @@
+# ---- The two repositories of restic. Debian 12 has its version 0.14, so nothing newer is used. ----
+REPOSITORIES = ("all", "log")
+KNOWN_HOSTS = f"{HOME}/known_hosts"
+# restic tries again for a quarter of an hour, and the next turn is in seconds.
+MOST_RETRIES = 5
+
+
+def ssh():
+    """The store's key is accepted at the first contact, which `relais apply` makes."""
+    options = [
+        *("BatchMode=yes", "IdentitiesOnly=yes", "LogLevel=ERROR", "StrictHostKeyChecking=accept-new"),
+        *(f"UserKnownHostsFile={KNOWN_HOSTS}", "ConnectTimeout=10", "ServerAliveInterval=10", "ServerAliveCountMax=3"),
+    ]
+    login = ["-i", f"{ETC}/key", "-p", str(STORE["port"]), "-l", STORE["user"], STORE["host"]]
+    return ["ssh", "-F", "/dev/null", *(f"-o{each}" for each in options), *login]
+
+
+def restic_words(repository, *words, reads=False):
+    """Reading takes no lock: it has to work where the store is full."""
+    if STORE["kind"] == "arbiter":
+        way = ["-o", f"rclone.program={' '.join(ssh())}", "-o", f"rclone.args={'read' if reads else 'add'}"]
+        place = f"rclone:{repository}"
+    elif STORE["kind"] == "sftp":
+        way = ["-o", f"sftp.command={' '.join(ssh())} -s sftp"]
+        place = f"sftp:store:{STORE['path']}/{repository}"
+    else:
+        way = []
+        place = f"{STORE['url']}/{repository}"
+    local = ["--password-file", f"{ETC}/password", "--cache-dir", f"{ROOT}/var/cache/relais-offsite"]
+    return ["restic", "--repo", place, *way, *local, *(["--no-lock"] if reads else []), *words]
+
+
+def restic(repository, *words, reads=False, stdin=subprocess.DEVNULL, limit=86400, forgives=None):
+    """Returns what it prints. `forgives` matches the errors with which an incomplete snapshot is good enough."""
+    refuse_silent_s3()
+    said = []
+    with subprocess.Popen(
+        restic_words(repository, *words, reads=reads),
+        **{"stdin": stdin, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True, "errors": "replace"},
+    ) as process:
+
+        def listen():
+            for line in process.stderr:
+                said.append(line.strip())
+                if "retrying after" in line and sum("retrying after" in each for each in said[-50:]) >= MOST_RETRIES:
+                    interrupt(process)
+
+        listener, timer = threading.Thread(target=listen, daemon=True), later(limit, interrupt, process)
+        listener.start()
+        try:
+            printed = process.stdout.read()
+        except BaseException:
+            interrupt(process)
+            raise
+        finally:
+            timer.cancel()
+        process.wait()
+        listener.join(5)
+    errors = [line for line in said if line.startswith(("error", '{"message_type":"error"'))]
+    if process.returncode == 3 and forgives and all(re.search(forgives, line) for line in errors):
+        return printed
+    if process.returncode != 0:
+        raise Refused(explain(said))
+    return printed
+
+
+def later(seconds, work, *values):
+    timer = threading.Timer(seconds, work, values)
+    timer.daemon = True
+    timer.start()
+    return timer
+
+
+def interrupt(process):
+    """At SIGINT restic removes its lock."""
+    process.send_signal(signal.SIGINT)
+    later(15, process.kill)
+
+
+def refuse_silent_s3():
+    """restic would wait for minutes without a word."""
+    if STORE["kind"] == "s3" and not any(name.lower().endswith("_proxy") for name in os.environ):
+        try:
+            socket.create_connection((STORE["host"], STORE["port"]), 10).close()
+        except OSError as error:
+            raise Refused(f"The store does not answer ({error.strerror or error}).") from None
+
+
+NO_REPOSITORY = "The store has no backups. If it was emptied, begin again: relais backup now"
+
+
+def explain(said):
+    """Returns one sentence for the lines that restic, ssh and the store have printed."""
+    text = "\n".join(said)
+    known = [
+        (r"The store is full[^\n]*", "{}"),
+        (r"(?i)no space left|quota|insufficient storage|storagefull", "The store is full ({})."),
+        (r"wrong password", "The store has backups with another password. To bring them back: relais restore"),
+        (r"Host key verification failed", f"The store has another ssh key. If that is right: rm {KNOWN_HOSTS}"),
+        (r"Permission denied \(.*\)", "The store does not accept the key of the nodes. To see it: relais backup key"),
+        (r"ssh: [^\n]*", "The store does not answer ({})."),
+        (r"already locked", "The store is being cleaned up."),
+        (r"(?i)access denied|access key|signature[^\n]*match", "The store refuses the keys for S3 ({})."),
+        (r"(config/?>?\S*:? .*|repository )(does not exist|no such file)|does not exist\.?\s+Is there", NO_REPOSITORY),
+    ]
+    for pattern, sentence in known:
+        if found := re.search(pattern, text):
+            return sentence.replace("{}", found.group(0).strip())
+    retried = [line for line in said if "retrying after" in line]
+    return (retried[-1][:400] if retried else last_words(text)) or "restic did not finish in time."
+
+
+# ---- Snapshots ----
+# Tags: kind (files, base or log), site, node, at (seconds since 1970), era, and base (NODE/NAME) with since.
+# The era counts up whenever another node begins to send, so that no clock decides which snapshot is the newest.
+def back_up(repository, tags, *words, **options):
+    """Returns restic's summary, with the id of the new snapshot."""
+    tags = {"site": site(), "node": SETTINGS["node"], **tags}
+    listed = ",".join(f"{name}={value}" for name, value in tags.items())
+    printed = restic(repository, "backup", "--json", "--quiet", "--host", "relais", "--tag", listed, *words, **options)
+    return json.loads(printed.strip().splitlines()[-1])
+
+
+def back_up_changes(repository, tags, *words, **options):
+    """Names the snapshot before, so that restic need not read all of them to find it."""
+    key = f"parent of {repository}"
+    parent = state().get(key)
+    note(**{key: None})
+    summary = back_up(repository, tags, *(["--parent", parent] if parent else []), *words, **options)
+    note(**{key: summary["snapshot_id"]})
+    return summary
+
+
+def site():
+    return read_text(SITE_FILE).strip()
+
+
+def snapshots(repository):
+    """Those of relais, the oldest first."""
+    found = []
+    for each in json.loads(restic(repository, "snapshots", "--json", reads=True, limit=900)) or []:
+        tags = dict(tag.split("=", 1) for tag in each.get("tags") or [] if "=" in tag)
+        if "kind" in tags:
+            numbers = {name: int(tags.get(name, 0)) for name in ("at", "era", "since")}
+            found.append({**tags, **numbers, "id": each["id"]})
+    return sorted(found, key=lambda each: (each["era"], each["at"]))
+
+
+def of_kind(kind, found):
+    return [each for each in found if each["kind"] == kind]
+
+
+# ---- The command connect ----
+def connect(order=""):
+    if STORE["kind"] == "arbiter":
+        # A new arbiter has another key, and relais has just logged in there.
+        with suppress(FileNotFoundError):
+            os.remove(KNOWN_HOSTS)
+    if order == "first":
+        prepare_store()
+    else:
+        restic("log", "cat", "config", reads=True, limit=120)
+    if state().get("store") != STORE["name"]:
+        with changed_state() as now:
+            now.clear()
+            now["store"] = STORE["name"]
+    ENGINE.forget_if_unlogged()
+
+
+def prepare_store():
+    for repository in REPOSITORIES:
+        try:
+            restic(repository, "cat", "config", reads=True, limit=120)
+        except Refused as why:
+            if str(why) != NO_REPOSITORY:
+                raise
+            # restic looks again itself, and refuses where there is one.
+            restic(repository, "init", limit=300)
+    refuse_other_site(snapshots("all"))
+    # Adding is tried, too.
+    restic("log", "list", "keys", limit=120)
+
+
+def refuse_other_site(found):
+    """New machines with an empty database must not look like the newest state of the site that has burnt."""
+    others = [each for each in found if each["site"] != site()]
+    if others:
+        raise Refused(
+            f"The store has backups that other machines sent until {time_text(others[-1]['at'])}. "
+            f"To bring them back: relais restore --from {STORE['name']} NODE NODE. "
+            "For a new site, take another folder in the store, or on an arbiter another name for the cluster."
+        )
+
+
+def time_text(at):
+    return time.strftime("%Y-%m-%d %H:%M:%S %Z", time.localtime(at))
+
+
+def restic_by_hand(repository, *words):
+    reads = words[:1] in (("snapshots",), ("ls",), ("find",), ("dump",), ("restore",), ("stats",), ("diff",), ("cat",))
+    os.execvp("restic", restic_words(repository, *words, reads=reads))

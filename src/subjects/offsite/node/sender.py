@@ -1,0 +1,285 @@
+# ---- The command run ----
+# A node that sends without trouble says so in a node attribute, which ends with the node.
+# A node without visitors goes before one with them, and else the first in relais.yaml. Two at once do no harm.
+ATTRIBUTE = "relais-offsite"
+UNIT = "relais-offsite.service"
+TEST_UNIT = "relais-offsite-test.service"
+EVERY_S = 20
+# Where nothing changes, a snapshot still shows that the store works, and that the site was alive.
+IDLE_S = 600
+# Whose turn it is not sends its log this often.
+SPARE_S = 1800
+# What `take_turns` has found. Others: the nodes that send. Changes: counts up whenever a node begins or ends that.
+turn = {"is_own": False, "is_serving": True, "others": {}, "gone": [], "changes": 0}
+eras = {}
+
+
+def run_forever():
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+    note(beganAt=state().get("beganAt", int(time.time())))
+    jobs = [(keep_files, "files"), (look_after_store, "store"), (test_weekly, "weekly")]
+    for job, name in jobs + ([(keep_log, "log"), (keep_base, "base")] if ENGINE.name else []):
+        threading.Thread(target=repeat, args=(job, name), daemon=True).start()
+    began = changed_at()
+    # systemd starts it again, with the new program and settings.
+    while changed_at() == began:
+        take_turns()
+        tell_people()
+        time.sleep(8)
+
+
+def changed_at():
+    return [each.st_mtime_ns for path in (sys.argv[0], *sorted(glob.glob(f"{ETC}/*"))) for each in stats(path)]
+
+
+def repeat(job, name):
+    """A job returns the seconds until its next run. It runs at once when the turn comes to this node."""
+    memory = {}
+    time.sleep(1)
+    while True:
+        was_own, began = turn["is_own"], time.monotonic()
+        try:
+            pause = job(memory)
+            note_trouble(name, None)
+        except FAILURES as why:
+            pause = EVERY_S
+            with suppress(OSError):
+                note_trouble(name, str(why))
+        except Exception as error:
+            print(f"{name}: {error!r}", file=sys.stderr, flush=True)
+            os._exit(1)
+        until = max(began + pause, time.monotonic() + 2)
+        while time.monotonic() < until and (was_own or not turn["is_own"]):
+            was_own = turn["is_own"]
+            time.sleep(1)
+
+
+def is_due(memory, key, seconds):
+    """By the time that this process runs, which no clock changes."""
+    return key not in memory or time.monotonic() - memory[key] >= seconds
+
+
+# ---- Whose turn it is ----
+def take_turns():
+    own, nodes = SETTINGS["node"], SETTINGS["nodes"]
+    is_serving = any(map(has_address, SETTINGS["addresses"]))
+    said = attribute(ATTRIBUTE) if len(nodes) > 1 else {}
+    rank = lambda node, role: (role == "serving", nodes.index(node))
+    role = "serving" if is_serving else "standby"
+    others = {node: each for node, each in said.items() if node != own and node in nodes and each != "no"}
+    is_first = all(rank(own, role) < rank(node, each) for node, each in others.items())
+    # A node that is cut off has old files.
+    is_own = is_first and (is_serving or len(nodes) == 1 or own in said and succeeds("corosync-quorumtool", "-s"))
+    wanted = role if is_own and is_sending() else "no"
+    if len(nodes) > 1 and said.get(own) != wanted:
+        succeeds("attrd_updater", "--private", "--name", ATTRIBUTE, "--update", wanted)
+    seen = (is_own, wanted, others)
+    changes = turn["changes"] + (seen != turn.get("seen"))
+    gone = [node for node in nodes if node not in said and own in said]
+    turn.update(is_own=is_own, is_serving=is_serving, others=others, seen=seen, changes=changes, gone=gone)
+    note(role="sends" if is_own else "waits")
+
+
+def has_address(ip):
+    """By asking for the way there: a node may be allowed to listen on addresses that it does not have."""
+    with suppress(OSError), socket.socket(socket.AF_INET6 if ":" in ip else socket.AF_INET, socket.SOCK_DGRAM) as way:
+        way.connect((ip, 9))
+        return socket.inet_pton(way.family, way.getsockname()[0]) == socket.inet_pton(way.family, ip)
+    return False
+
+
+def attribute(name):
+    """By node. Nothing where Pacemaker does not run."""
+    with suppress(*FAILURES):
+        printed = run("attrd_updater", "--query", "--all", "--name", name, limit=10)
+        return {node: value for node, value in re.findall(r'host="([^"]*)" value="([^"]*)"', printed) if value}
+    return {}
+
+
+def is_sending():
+    """Whether the store has all that this node had a moment ago."""
+    now = state()
+    jobs = {"files": IDLE_S, **({"log": 120} if ENGINE.name else {})}
+    is_recent = lambda job: abs(time.time() - now.get(job, {}).get("at", 0)) < jobs[job]
+    return all(is_recent(job) and job not in now.get("troubles", {}) for job in jobs)
+
+
+def era_of(repository):
+    """Higher than that of any other node, and than the own one before a clock was set back."""
+    known = eras.get(repository)
+    is_current = known and known["changes"] == turn["changes"] and not is_due(known, "at", IDLE_S)
+    if not is_current or known["clock"] > time.time():
+        changes, found = turn["changes"], snapshots(repository)
+        refuse_other_site(found)
+        last = found[-1] if found else {"era": 0, "node": "", "at": 0}
+        goes_on = last["node"] == SETTINGS["node"] and last["at"] <= time.time() and last["era"] > 0
+        eras[repository] = known = {"era": last["era"] + (not goes_on), "changes": changes, "at": time.monotonic()}
+    known["clock"] = time.time()
+    return known["era"]
+
+
+# ---- The jobs ----
+def keep_files(memory):
+    if not turn["is_own"]:
+        return EVERY_S
+    at = int(time.time())
+    for service in [] if turn["is_serving"] else SETTINGS["servicesWithFiles"]:
+        if attribute(f"files-complete-{service}").get(SETTINGS["node"]) != "1":
+            raise Refused("This node does not have all files yet.")
+    seen = look_at_files()
+    send_if_changed("files", at, seen["digest"], memory, lambda: send_files(era_of("all"), seen))
+    # restic needs a second of a processor for 20,000 files that have not changed. It gets a tenth of the time.
+    return min(max(EVERY_S, seen["count"] / 2000), IDLE_S / 2)
+
+
+def send_if_changed(job, at, digest, memory, send):
+    last, changes = state().get(job, {}), turn["changes"]
+    if digest == last.get("digest") and memory.get("changes") == changes and not is_due(memory, "sent", IDLE_S):
+        note(**{job: {**last, "at": at}})
+        return
+    memory.pop("changes", None)
+    send()
+    memory.update(sent=time.monotonic(), changes=changes)
+
+
+def keep_log(memory):
+    at = int(time.time())
+    _, _, digest = look_at_log()
+    # Asking the database costs more than all else where nothing happens.
+    if turn["is_own"] and digest != memory.get("digest") or is_due(memory, "asked", 60):
+        ENGINE.refuse_unless_logging()
+        if digest != memory.get("digest"):
+            ENGINE.describe_tables()
+        memory.update(digest=digest, asked=time.monotonic())
+    if turn["is_own"]:
+        send_if_changed("log", at, digest, memory, lambda: send_log(era_of("log")))
+    elif is_due(memory, "sent", SPARE_S):
+        ENGINE.refuse_unless_logging()
+        send_log(0)
+        memory["sent"] = time.monotonic()
+    return EVERY_S
+
+
+def keep_base(memory):
+    """Each node keeps one of its own in the store, so that it can go on at once."""
+    keep_room()
+    chain = own_chain()
+    is_sound = is_continued(chain) and not ENGINE.has_crashed(chain["position"])
+    there = sorted(glob.glob(f"{glob.escape(SETTINGS['backupsFolder'])}/[0-9]*"))
+    if is_sound and there == memory.get("there"):
+        return EVERY_S
+    # The node without visitors begins, and none does in the middle of an apply.
+    memory.setdefault("wanted", time.monotonic())
+    is_second = turn["is_serving"] and len(SETTINGS["nodes"]) > 1 and not turn["others"]
+    if is_second and not is_due(memory, "wanted", 60) or is_being_changed() and not is_due(memory, "wanted", 900):
+        return 5
+    send_base(lambda: era_of("log") if turn["is_own"] else 0)
+    memory.clear()
+    memory["there"] = there
+    return EVERY_S
+
+
+def is_being_changed():
+    with suppress(OSError, TypeError):
+        return os.path.exists("/proc/" + re.match(r"\d+", read_text(f"{ROOT}/run/relais/lock"))[0])
+    return False
+
+
+def look_after_store(memory):
+    if is_due(memory, "looked", 60 if state().get("troubles") else IDLE_S):
+        look_at_store()
+        if ENGINE.name:
+            check_base_in_store()
+        memory["looked"] = time.monotonic()
+    if turn["is_own"] and memory.get("gone") != turn["gone"]:
+        for repository in REPOSITORIES:
+            with alone(repository):
+                remove_locks(repository, turn["gone"])
+        memory["gone"] = turn["gone"]
+    memory.setdefault("cleaned", time.monotonic() - 3600 + IDLE_S)
+    if turn["is_own"] and is_due(memory, "cleaned", 3600):
+        memory["cleaned"] = time.monotonic()
+        with suppress(*FAILURES):
+            clean()
+    return EVERY_S
+
+
+def test_weekly(memory):
+    """On Sunday from 6:00, and soon after the first backup. One that failed is repeated after 6 hours."""
+    last, day = state().get("test"), datetime.datetime.now() - datetime.timedelta(hours=6)
+    sunday = (day - datetime.timedelta(days=(day.weekday() + 1) % 7)).replace(hour=6, minute=0, second=0).timestamp()
+    if last is None:
+        is_wanted = time.time() - state()["beganAt"] >= IDLE_S
+    else:
+        is_wanted = not sunday <= last["at"] <= time.time() or has_failed(last) and time.time() - last["at"] > 21600
+    is_free = turn["is_own"] and (not turn["is_serving"] or len(SETTINGS["nodes"]) == 1)
+    if is_wanted and is_free and is_sending() and not succeeds("systemctl", "is-active", "--quiet", TRIAL_UNIT):
+        succeeds("systemctl", "start", "--no-block", TEST_UNIT)
+    return IDLE_S
+
+
+def has_failed(test):
+    return bool(test.get("why") or test.get("missing"))
+
+
+# ---- Messages ----
+# For how many seconds a trouble may last that does not stop the sending.
+PATIENCE_S = {"room": 0, "clock": 0, "sqlite": 600, "base": 3600, "clean": 86400}
+
+
+def tell_people():
+    """By notes of the program due, which sends a message when one is too old."""
+    if not is_due(turn, "told", 60) or not os.path.exists(f"{PROGRAMS}/due"):
+        return
+    now = state()
+    ages = {job: time.time() - each["since"] for job, each in now.get("troubles", {}).items()}
+    lasts = lambda *jobs: any(job in ages and ages[job] >= PATIENCE_S[job] for job in jobs)
+    notes = {
+        "send": (is_sending() or bool(turn["others"]), "The backup off the site"),
+        "test": (not has_failed(now.get("test", {})), "A successful test of the backup off the site"),
+        "room": (not lasts("room", "clean"), "Making room in the store of the backups"),
+        "clock": (not lasts("clock"), "Setting the clock, which dates the backups,"),
+        "whole": (not lasts("sqlite", "base"), "The backup of a database off the site"),
+    }
+    for name, (is_good, what) in notes.items():
+        # The first backup may take hours.
+        words = [f"{UNIT}:{name}", "180" if is_good else "14400", what, "See why: relais status"]
+        succeeds(f"{PROGRAMS}/due", *([] if is_good else ["begin"]), *words)
+    turn["told"] = time.monotonic()
+
+
+# ---- The commands. The head of this program describes them. ----
+def now():
+    prepare_store()
+    if ENGINE.name:
+        check_base_in_store()
+        send_base(lambda: era_of("log"))
+        send_log(era_of("log"))
+    send_files(era_of("all"))
+    print(json.dumps({"store": STORE["name"], **state()["files"]}))
+
+
+ENGINE = {"mariadb": MariaDB, "postgresql": PostgreSQL}.get(SETTINGS.get("engine"), NoDatabase)()
+COMMANDS = {
+    **{"run": run_forever, "connect": connect, "now": now, "list": list_moments},
+    **{"start": start, "test": test, "clean": clean, "restic": restic_by_hand},
+}
+
+
+def main(command="", *words):
+    if command not in COMMANDS:
+        sys.exit(f"Usage: offsite {'|'.join(COMMANDS)}")
+    os.umask(0o077)
+    os.makedirs(HOME, 0o700, exist_ok=True)
+    os.environ.update(read_json(f"{ETC}/s3.json", {}))
+    # So that a second server is ended.
+    for each in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(each, lambda *_: sys.exit(143))
+    try:
+        COMMANDS[command](*words)
+    except FAILURES as why:
+        sys.exit(str(why))
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

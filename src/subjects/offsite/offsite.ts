@@ -1,0 +1,106 @@
+/** `backups:` at the top of the file: everything that can't be made again goes to a store off the site, by restic. */
+import { command, script, withTimeout } from '../../command/command.ts';
+import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
+import type { Element } from '../../plan/element.ts';
+import type { Step } from '../../plan/step.ts';
+import { arbiterHost } from '../arbiter/arbiter-names.ts';
+import type { Planned } from '../compared.ts';
+import { backupsOf } from '../database/backups/backups.ts';
+import { engineOf } from '../database/engines.ts';
+import { phpPlace } from '../sessions/php-place.ts';
+import type { Subject } from '../subject.ts';
+import { copiedFolders } from '../uploads/copied-folder.ts';
+import { arbiterPart, makeStoreAccount, storeHome } from './arbiter-store.ts';
+import { storeFarEnough } from './checks.ts';
+import {
+  accessFiles,
+  type OffsiteSettings,
+  offsitePackages,
+  offsiteProgram,
+  offsiteUnit,
+  type SentFolder,
+  senderFiles,
+  siteFolder,
+  walUnit,
+} from './node-files.ts';
+import type { OffsiteConfig } from '../../config/cluster-config.ts';
+import { offsiteRules } from './rules.ts';
+
+export const offsite: Subject = {
+  name: 'offsite',
+  rules: offsiteRules,
+  packages: ({ backups }) => (backups === undefined ? [] : offsitePackages(backups)),
+  elements: (config, node) => (config.backups === undefined ? [] : nodeElements(config, config.backups, node)),
+  arbiter: arbiterPart,
+  checks: [storeFarEnough],
+  proofs: (planned) => (planned.config.backups === undefined ? [] : connectSteps(planned, planned.config.backups)),
+};
+
+export const makeSiteId = script(
+  `set -e; mkdir -p "$1"; cd "$1"
+od -An -N8 -tx1 /dev/urandom | tr -d ' ' >id
+echo backups >purpose`,
+  siteFolder,
+);
+
+const nodeElements = (config: ClusterConfig, backups: OffsiteConfig, { name: node }: NodeConfig): Element[] => {
+  const about = { node, origin: backups.place };
+  const settings = settingsOf(config, backups, node);
+  const units = [offsiteUnit, ...(settings.engine === 'postgresql' ? [walUnit] : [])];
+  return [
+    {
+      ...{ kind: 'shared', ...about, folder: siteFolder, sha256: '', make: makeSiteId },
+      ...{ title: 'the name by which the store knows these nodes', files: ['id', 'purpose'], purpose: 'backups' },
+    },
+    ...[...accessFiles(backups), ...senderFiles(settings, 'relais_replication')].map(
+      (file): Element => ({ kind: 'file', ...about, ...file, owner: 'root:root', of: 'systemd' }),
+    ),
+    ...units.map((unit): Element => ({ kind: 'unit', ...about, unit, enabled: true, active: true })),
+  ];
+};
+
+const settingsOf = (config: ClusterConfig, { keepDays, also }: OffsiteConfig, node: string): OffsiteSettings => {
+  const { cluster, nodes, services } = config;
+  const others = [
+    '/srv/relais',
+    ...(phpPlace(config) === undefined ? [] : ['/var/lib/php/sessions']),
+    ...(services.some(({ valkey }) => valkey !== undefined) ? ['/var/lib/valkey', '/var/lib/redis'] : []),
+  ];
+  return {
+    ...{ cluster, node, nodes: nodes.map(({ name }) => name), keepDays },
+    addresses: services.map(({ address }) => address.ip),
+    servicesWithFiles: services.flatMap(({ name, sync = [] }) => (sync.length === 0 ? [] : [name])),
+    folders: [
+      ...copiedFolders(config).map(
+        ({ path, except }): SentFolder => ({ path, kind: 'copied', ...(except && { except }) }),
+      ),
+      ...also.map((path): SentFolder => ({ path, kind: 'also' })),
+      ...others.map((path): SentFolder => ({ path, kind: 'if there' })),
+    ],
+    engine: engineOf(config)?.name,
+    backupsFolder: backupsOf(config)?.settings.folder,
+  };
+};
+
+/** Only where the way to the store changes: a store that is away must not keep other changes from being applied. */
+const connectSteps = ({ steps, observed }: Planned, backups: OffsiteConfig): readonly Step[] => {
+  const paths = accessFiles(backups).flatMap(({ path }) => (path === offsiteProgram ? [] : [path]));
+  const isNewOnArbiter = steps.some(({ id }) => id.startsWith(`${arbiterHost}/block ${storeHome}/`));
+  if (!isNewOnArbiter && !steps.some(({ action }) => action.kind === 'write' && paths.includes(action.path))) return [];
+  const origin = backups.place;
+  const account: Step = {
+    ...{ id: `${arbiterHost}/store account`, node: arbiterHost, wave: 'certificates', origin },
+    title: 'make the account that keeps backups',
+    action: { kind: 'run', commands: [makeStoreAccount] },
+  };
+  const connections = [...observed.keys()].map((node, index): Step => {
+    const connect = command(offsiteProgram, 'connect', ...(index === 0 ? ['first'] : []));
+    return {
+      // Two nodes that prepare an empty store at once would give it two keys.
+      ...{ id: `${node}/store reached`, node, wave: index === 0 ? 'proof' : 'key', origin },
+      title: `check that ${backups.store.name} accepts backups`,
+      action: { kind: 'run', commands: [withTimeout(connect, 20 * 60_000)] },
+    };
+  });
+  return [...(isNewOnArbiter ? [account] : []), ...connections];
+};
