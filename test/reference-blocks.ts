@@ -24,6 +24,7 @@ export const commonFields: readonly string[] = [
   'services.NAME.database.backups',
   'services.NAME.sync',
   'notify',
+  'backups',
 ];
 
 const site = (fields: string): string => `services:
@@ -194,6 +195,13 @@ ${web('    database: { engine: mariadb, backups: { keep: 30, at: "03:15" } }')}`
     example: `notify:
   - mail: admin@example.org
   - ntfy: { env: NTFY_TOPIC }`,
+  },
+  backups: {
+    page: 'backups.md',
+    example: `backups:
+  to: sftp://backup@192.0.2.50/shop
+  keep: 30
+  also: [/srv/invoices]`,
   },
   providers: {
     page: 'rented-servers.md',

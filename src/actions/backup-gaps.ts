@@ -6,7 +6,10 @@ import type { Kept, LostNumbers } from '../subjects/database/backups/backup-comm
 import { authorityFolder } from '../subjects/tls/program.ts';
 
 /** Without a store, backups are of the database alone. Nobody should learn that after a fire. */
-export const listLeftOut = ({ services, backups }: Pick<ClusterConfig, 'services' | 'backups'>): readonly Diagnostic[] => {
+export const listLeftOut = ({
+  services,
+  backups,
+}: Pick<ClusterConfig, 'services' | 'backups'>): readonly Diagnostic[] => {
   const folders = [...new Set(services.flatMap(({ sync = [] }) => sync))].toSorted();
   const left = [...folders, ...(services.some(({ tls }) => tls?.issuer === 'own') ? [authorityFolder] : [])];
   if (left.length === 0 || backups !== undefined) return [];

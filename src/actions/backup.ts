@@ -18,7 +18,13 @@ import { type Backup, backups as backupsFact } from '../subjects/database/backup
 import { type Away, newestAway, newestFirst, type OnNode } from '../subjects/database/backups/judge-backups.ts';
 import type { Engine } from '../subjects/database/engine.ts';
 import { engineOf } from '../subjects/database/engines.ts';
-import { type Moment, type Moments, momentSchema, startMoment, stopTest } from '../subjects/offsite/offsite-commands.ts';
+import {
+  type Moment,
+  type Moments,
+  momentSchema,
+  startMoment,
+  stopTest,
+} from '../subjects/offsite/offsite-commands.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { describeGaps, listLeftOut } from './backup-gaps.ts';
 import { askMoments, lastSentence, noStore, notSetUp, sendersOf, sendToStore } from './offsite.ts';
@@ -170,7 +176,8 @@ export const restoreBackup = async (
   const { what, when, into } = wishes;
   const [engine, folder] = [engineOf(config), backupsOf(config)?.settings.folder];
   if (engine === undefined || folder === undefined) return { diagnostics: [noDatabase(config)] };
-  if (when !== undefined && config.backups === undefined) return { diagnostics: [noStore(config, 'Going back to a moment')] };
+  if (when !== undefined && config.backups === undefined)
+    return { diagnostics: [noStore(config, 'Going back to a moment')] };
   const odd = [what, into ?? ''].find((name) => !isName(name));
   if (odd !== undefined) return { diagnostics: [badName(odd)] };
   if (what === 'all' && into !== undefined) return { diagnostics: [allInto()] };

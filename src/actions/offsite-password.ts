@@ -2,12 +2,11 @@
 import { randomInt } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { type Secret, secret } from '../command/secret.ts';
-import type { ClusterConfig, PasswordConfig } from '../config/cluster-config.ts';
+import type { ClusterConfig, OffsiteConfig, PasswordConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault, warning } from '../diagnostic/diagnostic.ts';
 import { type FileElement, sha256Of, textOf } from '../plan/element.ts';
 import type { Observed } from '../plan/observed.ts';
 import { offsiteFolder, passwordOnNode, passwordText, s3KeysOnNode } from '../subjects/offsite/node-files.ts';
-import type { OffsiteConfig } from '../config/cluster-config.ts';
 
 type Read = (password: PasswordConfig) => Promise<PasswordConfig | undefined>;
 

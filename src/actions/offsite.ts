@@ -21,7 +21,10 @@ interface Answered<T> {
 /** The node that sends comes first: it has no visitors, if there is such a node. Nodes without the program are left out. */
 export const sendersOf = async (hosts: Hosts, { signal }: Context): Promise<readonly Host[]> => {
   const seen = await Promise.all(
-    [...hosts.values()].map(async (host) => ({ host, ...offsiteSeen.read(await host.run(offsiteSeen.ask, { signal })) })),
+    [...hosts.values()].map(async (host) => ({
+      host,
+      ...offsiteSeen.read(await host.run(offsiteSeen.ask, { signal })),
+    })),
   );
   const rank = ({ role, troubles = {} }: (typeof seen)[number]): number =>
     2 * Number('log' in troubles || 'files' in troubles) + Number(role !== 'sends');

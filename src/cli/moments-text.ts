@@ -7,7 +7,9 @@ export const momentsText = ({ store, database, stored, files }: Moments): string
   const lines = [
     `In ${store}:`,
     ...(database === null ? [] : databaseLines(database)),
-    ...(stored === null ? [] : [`            ${newest ? `the store has it until ${newest.toText}` : 'none of it is in the store yet'}`]),
+    ...(stored === null
+      ? []
+      : [`            ${newest ? `the store has it until ${newest.toText}` : 'none of it is in the store yet'}`]),
     `  files     ${files === null ? 'none yet' : `${files.count} ${files.count === 1 ? 'state' : 'states'} from ${files.fromText} to ${files.toText}`}`,
   ];
   return lines.map((line) => `${visible(line)}\n`).join('');

@@ -31,7 +31,10 @@ export const runBackupTest = async (file: string, { output }: BackupFlags, cliCo
   const why = found.why ?? ((found.missing ?? 0) > 0 ? `Rows are missing in ${found.tables?.join(', ')}.` : undefined);
   if (why === undefined) return;
   const remedy = 'Correct that, or make a new backup: relais backup now. Then run the test again.';
-  stop([fault('backup/test-failed', { host: found.node, message: `The test failed: ${visible(why)}`, remedy })], cliContext);
+  stop(
+    [fault('backup/test-failed', { host: found.node, message: `The test failed: ${visible(why)}`, remedy })],
+    cliContext,
+  );
 };
 
 export const runBackupKey = async (file: string, cliContext: CliContext): Promise<void> => {

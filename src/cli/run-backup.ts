@@ -31,8 +31,10 @@ export const runBackupList = async (file: string, { output }: BackupFlags, cliCo
   const found = await listBackups(config, cliContext);
   printDiagnostics(found.diagnostics, cliContext);
   if (failed(found)) cliContext.exit(1);
-  if (output === 'json') return cliContext.out(printJson({ backups: found.backups.map(asJson), offsite: found.moments }));
-  if (found.backups.length === 0 && !failed(found) && found.moments === undefined) cliContext.err('There is no backup yet: relais backup now\n');
+  if (output === 'json')
+    return cliContext.out(printJson({ backups: found.backups.map(asJson), offsite: found.moments }));
+  if (found.backups.length === 0 && !failed(found) && found.moments === undefined)
+    cliContext.err('There is no backup yet: relais backup now\n');
   cliContext.out(found.backups.map((backup) => `${lineOf(backup)}\n`).join(''));
   if (found.moments !== undefined) cliContext.out(momentsText(found.moments));
 };
@@ -62,7 +64,9 @@ export const runBackupRestore = async (
   if (config === undefined) return;
   const when = beforeDrop ? 'before-drop' : to;
   const begin = (node: string, backup?: FoundBackup): void =>
-    cliContext.err(`${backup ? `Trying the backup ${backup.name}` : 'Going back'} in a second database server on ${node} …\n`);
+    cliContext.err(
+      `${backup ? `Trying the backup ${backup.name}` : 'Going back'} in a second database server on ${node} …\n`,
+    );
   const decide = async (trial: Trial): Promise<boolean> => {
     cliContext.err(trialText(trial, into));
     if (yes === true) return true;
@@ -95,7 +99,9 @@ export const runBackupRestore = async (
               numbers: kept.numbers,
             },
           };
-    return cliContext.out(printJson({ backup: asJson(trial.backup), moment: momentJson(trial), tables: trial.tables, ...restored }));
+    return cliContext.out(
+      printJson({ backup: asJson(trial.backup), moment: momentJson(trial), tables: trial.tables, ...restored }),
+    );
   }
   if (kept === undefined) return;
   if (kept.missing.length === 0)
@@ -139,7 +145,11 @@ const momentHead = ({ time, statement, statements = 1 }: Moment): string => {
 };
 
 const momentJson = ({ moment }: Trial): object | undefined =>
-  moment && { at: new Date(moment.at * 1000).toISOString(), statement: moment.statement, statements: moment.statements };
+  moment && {
+    at: new Date(moment.at * 1000).toISOString(),
+    statement: moment.statement,
+    statements: moment.statements,
+  };
 
 const timeOf = ({ at }: Pick<FoundBackup, 'at'>): string =>
   new Date(at * 1000).toISOString().slice(0, 16).replace('T', ' ').concat(' UTC');

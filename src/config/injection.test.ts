@@ -69,6 +69,21 @@ const files: readonly File[] = [
       },
     },
   },
+  { ...bare, backups: 'sftp://backup@192.0.2.50/shop' },
+  {
+    ...bare,
+    backups: {
+      ...{ to: 's3://s3.example.org/bucket', keep: 30, also: ['/srv/invoices'], region: 'eu-central-1' },
+      ...{ password: { env: 'PASSWORD' }, 'access-key': { env: 'ID' }, 'secret-key': { env: 'KEY' } },
+    },
+  },
+  {
+    ...bare,
+    backups: {
+      to: 's3://s3.example.org/bucket',
+      ...{ password: { file: './password' }, 'access-key': { file: './id' }, 'secret-key': { file: './key' } },
+    },
+  },
   {
     ...bare,
     notify: [

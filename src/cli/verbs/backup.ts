@@ -19,7 +19,9 @@ export const backup: Verb = (program, cliContext) => {
   parent
     .command('now')
     .summary('make a backup now')
-    .description('Makes a backup on a node without visitors, if there is one, and sends it to the store. Visitors notice nothing.')
+    .description(
+      'Makes a backup on a node without visitors, if there is one, and sends it to the store. Visitors notice nothing.',
+    )
     .argument(...file)
     .addOption(output())
     .action(async (path: string, flags: BackupFlags) => {
@@ -49,9 +51,7 @@ export const backup: Verb = (program, cliContext) => {
         .argParser(readTime)
         .conflicts('from'),
     )
-    .addOption(
-      new Option('--before-drop', 'as it was just before its last DROP or TRUNCATE').conflicts(['from', 'to']),
-    )
+    .addOption(new Option('--before-drop', 'as it was just before its last DROP or TRUNCATE').conflicts(['from', 'to']))
     .option('--as <database>', 'restore into a new database of this name, and replace nothing')
     .option('-y, --yes', 'do not ask')
     .addOption(output())
@@ -82,9 +82,11 @@ export const backup: Verb = (program, cliContext) => {
     });
 };
 
-/** The nodes read it, by date(1). That would take 1429 or 9 for a time of today, too. */
+/** The nodes read it, by date(1). That would also accept 1429 or 9 as a time of today. */
 const readTime = (text: string): string => {
   const time = /^((yesterday|today|\d{4}-\d\d-\d\d)[ T])?\d\d?:\d\d(:\d\d)?( ?(Z|UTC|[+-]\d\d:\d\d))?$/;
   if (time.test(text) || /^\d{1,5} ?[smhd]$/.test(text)) return text;
-  throw new InvalidArgumentError('Enter a time such as 14:29, "yesterday 14:29:30" or "2026-12-22 14:29", or an age: 10m, 2h.');
+  throw new InvalidArgumentError(
+    'Enter a time such as 14:29, "yesterday 14:29:30" or "2026-12-22 14:29", or an age: 10m, 2h.',
+  );
 };

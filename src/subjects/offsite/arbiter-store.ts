@@ -1,11 +1,10 @@
 /** `backups: arbiter`: an account there whose keys can add backups, and can't delete them. */
 import { script } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
-import type { ClusterConfig } from '../../config/cluster-config.ts';
+import type { ClusterConfig, OffsiteConfig } from '../../config/cluster-config.ts';
 import { type Element, sha256Of } from '../../plan/element.ts';
 import { arbiterHost } from '../arbiter/arbiter-names.ts';
 import type { ArbiterPart } from '../subject.ts';
-import type { OffsiteConfig } from '../../config/cluster-config.ts';
 import { storeUser } from './store-address.ts';
 import { storeKey } from './store-key.ts';
 
@@ -48,7 +47,7 @@ const keyLines = (cluster: string, { password, store, keepDays }: OffsiteConfig)
   return [{ kind: 'block', path: `${storeHome}/.ssh/authorized_keys`, label, lines } as const];
 };
 
-/** The keys belong to root. Without a password that is `*`, sshd may take the account for locked. */
+/** The keys belong to root. Without a password that is `*`, sshd may treat the account as locked. */
 export const makeStoreAccount = script(
   `set -e
 id "$1" >/dev/null 2>&1 || useradd --system --user-group --home-dir "$2" --shell /bin/sh --password '*' "$1"

@@ -1,7 +1,8 @@
-/** Says when the store seems to stand next to the nodes. */
-import { parseIp } from '../../net/ip.ts';
+/** Says when the store seems to be next to the nodes. */
+
 import { type Check, linkOfNetwork } from '../../checks/check.ts';
 import { note } from '../../diagnostic/diagnostic.ts';
+import { parseIp } from '../../net/ip.ts';
 
 export const storeFarEnough: Check = {
   id: 'store-far-enough',

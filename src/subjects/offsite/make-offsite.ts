@@ -1,14 +1,13 @@
 /** Completes `backups:` with its defaults. */
-import type { ArbiterConfig, PasswordConfig } from '../../config/cluster-config.ts';
+import type { ArbiterConfig, OffsiteConfig, PasswordConfig } from '../../config/cluster-config.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { PasswordSource } from '../fencing/fencing-schema.ts';
-import type { OffsiteConfig } from '../../config/cluster-config.ts';
 import type { OffsiteContent } from './offsite-schema.ts';
 import { arbiterStore, readStore } from './store-address.ts';
 
-export const passwordName = 'backup-password';
+const passwordName = 'backup-password';
 
-export const usualKeepDays = 14;
+const usualKeepDays = 14;
 
 interface Around {
   readonly cluster: string;

@@ -1,9 +1,9 @@
 /** The files with which one machine sends backups to the store, whether it is a node or a single server. */
 import { programText } from '../../command/program-text.ts';
 import { type Secret, secret } from '../../command/secret.ts';
+import type { OffsiteConfig } from '../../config/cluster-config.ts';
 import type { FileElement } from '../../plan/element.ts';
 import { copyDatabaseText } from '../sqlite/databases.ts';
-import type { OffsiteConfig } from '../../config/cluster-config.ts';
 import { storeKey } from './store-key.ts';
 
 export const offsiteProgram = '/usr/local/lib/relais/offsite';
@@ -46,7 +46,7 @@ export interface OffsiteSettings {
   readonly node: string;
   /** In the order of the file. */
   readonly nodes: readonly string[];
-  /** Of the services. */
+  /** The addresses of the services. */
   readonly addresses: readonly string[];
   readonly servicesWithFiles: readonly string[];
   readonly folders: readonly SentFolder[];

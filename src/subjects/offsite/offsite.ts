@@ -1,6 +1,6 @@
 /** `backups:` at the top of the file: everything that can't be made again goes to a store off the site, by restic. */
 import { command, script, withTimeout } from '../../command/command.ts';
-import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
+import type { ClusterConfig, NodeConfig, OffsiteConfig } from '../../config/cluster-config.ts';
 import type { Element } from '../../plan/element.ts';
 import type { Step } from '../../plan/step.ts';
 import { arbiterHost } from '../arbiter/arbiter-names.ts';
@@ -23,7 +23,6 @@ import {
   siteFolder,
   walUnit,
 } from './node-files.ts';
-import type { OffsiteConfig } from '../../config/cluster-config.ts';
 import { offsiteRules } from './rules.ts';
 
 export const offsite: Subject = {
@@ -36,7 +35,7 @@ export const offsite: Subject = {
   proofs: (planned) => (planned.config.backups === undefined ? [] : connectSteps(planned, planned.config.backups)),
 };
 
-export const makeSiteId = script(
+const makeSiteId = script(
   `set -e; mkdir -p "$1"; cd "$1"
 od -An -N8 -tx1 /dev/urandom | tr -d ' ' >id
 echo backups >purpose`,

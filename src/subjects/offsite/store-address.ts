@@ -34,7 +34,12 @@ export const readStore = (text: string): Store | string => {
   if (text.length > 500) return 'is longer than 500 characters';
   if (/^[\w+]+:\/\/[^/@]*:[^/@]*@/.test(text)) return 'has a password in it, which everybody on the nodes could read';
   const { scheme, user, ipv6, host = ipv6, port: written, path } = grammar.exec(text)?.groups ?? {};
-  if (scheme === undefined || host === undefined || path === undefined || (ipv6 !== undefined && parseIp(ipv6)?.kind() !== 'ipv6'))
+  if (
+    scheme === undefined ||
+    host === undefined ||
+    path === undefined ||
+    (ipv6 !== undefined && parseIp(ipv6)?.kind() !== 'ipv6')
+  )
     return 'is not a store with a folder, such as sftp://backup@192.0.2.50/shop or s3://s3.example.org/bucket/shop';
   const port = Number(written ?? { s3: 443, 's3+http': 80 }[scheme] ?? 22);
   if (port < 1 || port > 65_535) return 'has a port that is not between 1 and 65535';

@@ -10,7 +10,7 @@
 #   prune REPOSITORY       the same, and frees their room
 #   room                   prints as JSON the bytes that are free and used, and the time
 #
-# Whoever has a node can add nonsense, but can't delete or hide what was sent before the present hour.
+# A node in wrong hands can add nonsense, but can't delete or hide what was sent before the present hour.
 use strict;
 use warnings;
 use Digest::SHA ();
@@ -37,7 +37,7 @@ exit $commands{$command}->();
 # ---- Adding and reading ----
 sub add {
     refuse_full();
-    mend();
+    repair();
     open my $shared, '>>', "$home/$name.lock" or die "$home: $!\n";
     flock $shared, LOCK_SH;
     # The file stays if this session does not end in order.
@@ -60,7 +60,7 @@ sub add {
 }
 
 sub read_only {
-    mend();
+    repair();
     exec 'prlimit', '--fsize=0', @serve or die "prlimit: $!\n";
 }
 
@@ -82,7 +82,7 @@ sub room {
 # ---- After a power cut ----
 # A file that was written only in part would make the repository unreadable. Its name is the digest of its content.
 # Lists and snapshots from the same seconds on may name what is lost, so they go, too. The nodes send it again.
-sub mend {
+sub repair {
     open my $lock, '>>', "$home/$name.lock" or return;
     flock $lock, LOCK_EX | LOCK_NB or return;
     my @sessions = glob "$home/sessions/$name.*" or return;
@@ -103,7 +103,7 @@ sub mend {
 # ---- Cleaning up ----
 sub forget {
     chomp(($ENV{RESTIC_PASSWORD}, my @wished) = <STDIN>);
-    mend();
+    repair();
     restic('unlock');
     my %stays = map { $_ => 1 } staying();
     my @ids = grep { /\A[0-9a-f]{64}\z/ && -e "$repository/snapshots/$_" && !$stays{$_} } @wished;

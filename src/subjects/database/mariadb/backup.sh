@@ -9,7 +9,7 @@
 as_server() { setpriv --reuid=mysql --regid=mysql --clear-groups "$@"; }
 ask() { as_server mariadb --no-defaults --user=mysql -NBe "$1"; }
 
-# Where the binary log goes on after this backup: file, offset, and a digest by which "offsite" knows that file again.
+# Where the binary log continues after this backup: file, offset, and a digest by which "offsite" knows that file again.
 note_position() {
   place=$(sed -n "s/.*binlog position: filename '\([^']*\)', position '\([0-9]*\)'.*/\2 \1/p" "$1" | tail -n 1)
   [ -n "$place" ] && log=$(ask 'SELECT @@log_bin_basename') && file=$log.${place##*.} && [ -f "$file" ] || return

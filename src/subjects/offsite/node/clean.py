@@ -46,7 +46,7 @@ def clean():
 
 def forget(repository, ids, prunes):
     if STORE["kind"] == "arbiter":
-        # The key of a node can't delete. The arbiter decides by its own clock, and has the password only meanwhile.
+        # The key of a node can't delete. The arbiter decides by its own clock, and has the password only for that.
         text = "".join(f"{line}\n" for line in (read_text(f"{ETC}/password").strip(), *ids))
         run(*ssh(), "prune" if prunes else "forget", repository, input=text, limit=6 * 3600)
         return
@@ -63,8 +63,12 @@ def remove_locks(repository, gone=()):
     ids = restic(repository, "list", "locks", reads=True, limit=120).split()
     if not ids:
         return
-    locks = [json.loads(restic(repository, "cat", "lock", each, reads=True, limit=120)) for each in ids]
-    is_left = all(lock["hostname"] in gone and not lock["exclusive"] for lock in locks)
+    locks = []
+    for each in ids if gone else []:
+        # That of a run under way may have ended by now.
+        with suppress(Refused):
+            locks.append(json.loads(restic(repository, "cat", "lock", each, reads=True, limit=30)))
+    is_left = len(locks) == len(ids) and all(lock["hostname"] in gone and not lock["exclusive"] for lock in locks)
     # A full arbiter refuses that, and removes old locks itself when it cleans up.
     with suppress(Refused):
         restic(repository, "unlock", *(["--remove-all"] if is_left else []), limit=120)

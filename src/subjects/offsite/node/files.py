@@ -7,7 +7,7 @@ SQLITE = f"{ROOT}/var/lib/relais-offsite-sqlite"
 QUIET = ("/etc", "/var/lib/relais", "/var/spool/cron")
 NEVER = (f"{ETC}/password", f"{ETC}/key", f"{ETC}/s3.json", f"{ROOT}/var/lib/relais/history/*/snapshot")
 OF_SYNCTHING = (".stfolder", ".stignore", ".syncthing.*.tmp")
-# By path: inode and time when it was read, and whether it is a database.
+# For each path: inode and time when it was read, and whether it is a database.
 was_read = {}
 
 
@@ -70,7 +70,7 @@ def walk(top, patterns):
     waiting = [top]
     while waiting:
         path = waiting.pop()
-        # Programs delete files meanwhile. Any other error ends the run.
+        # Programs delete files all the time. Any other error ends the run.
         with suppress(FileNotFoundError, NotADirectoryError):
             found = os.lstat(path)
             yield path, found
@@ -80,7 +80,7 @@ def walk(top, patterns):
 
 
 def is_database(path, found):
-    """By its content: sqlite.org/fileformat.html. Its size is a multiple of its pages."""
+    """Looks at its content: sqlite.org/fileformat.html. Its size is a multiple of its pages."""
     if found.st_size == 0 or found.st_size % 512 != 0:
         return False
     if was_read.get(path, (None,))[0] != (found.st_ino, found.st_mtime_ns):

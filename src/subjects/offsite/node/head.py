@@ -13,7 +13,7 @@
 #
 # The repository "all" has the files, and the nightly backups of the database. Here these are called bases.
 # The repository "log" has the database's log. Each of its snapshots has all of the log since one base of the same node.
-# So a node needs nothing of another one to go on, and the newest snapshot of a base makes the older ones needless.
+# So a node needs nothing of another one to continue, and the newest snapshot of a base makes the older ones needless.
 import datetime, fcntl, glob, hashlib, json, os, pwd, re, shutil, signal, socket, stat, struct, subprocess, sys
 import tempfile, threading, time
 from contextlib import contextmanager, suppress

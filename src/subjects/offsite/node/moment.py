@@ -109,7 +109,7 @@ def start(what, when):
 
 
 def read_time(text):
-    """By this node's clock and zone. A time of day that is yet to come is that of yesterday."""
+    """Uses this node's clock and zone. A time of day that is yet to come is that of yesterday."""
     age = re.fullmatch(r"(\d+) ?([smhd])", text)
     if age:
         return int(time.time()) - int(age[1]) * {"s": 1, "m": 60, "h": 3600, "d": 86400}[age[2]]

@@ -7,9 +7,9 @@ TEST_UNIT = "relais-offsite-test.service"
 EVERY_S = 20
 # Where nothing changes, a snapshot still shows that the store works, and that the site was alive.
 IDLE_S = 600
-# Whose turn it is not sends its log this often.
+# A node whose turn it is not sends its log this often.
 SPARE_S = 1800
-# What `take_turns` has found. Others: the nodes that send. Changes: counts up whenever a node begins or ends that.
+# The findings of `take_turns`. Others: the nodes that send. Changes: counts up whenever a node begins or ends that.
 turn = {"is_own": False, "is_serving": True, "others": {}, "gone": [], "changes": 0}
 eras = {}
 
@@ -55,7 +55,7 @@ def repeat(job, name):
 
 
 def is_due(memory, key, seconds):
-    """By the time that this process runs, which no clock changes."""
+    """Uses the time that this process runs, which no clock changes."""
     return key not in memory or time.monotonic() - memory[key] >= seconds
 
 
@@ -81,15 +81,11 @@ def take_turns():
 
 
 def has_address(ip):
-    """By asking for the way there: a node may be allowed to listen on addresses that it does not have."""
-    with suppress(OSError), socket.socket(socket.AF_INET6 if ":" in ip else socket.AF_INET, socket.SOCK_DGRAM) as way:
-        way.connect((ip, 9))
-        return socket.inet_pton(way.family, way.getsockname()[0]) == socket.inet_pton(way.family, ip)
-    return False
+    return run("ip", "-o", "address", "show", "to", ip, limit=10).strip() != ""
 
 
 def attribute(name):
-    """By node. Nothing where Pacemaker does not run."""
+    """Returns its value on each node. Nothing where Pacemaker does not run."""
     with suppress(*FAILURES):
         printed = run("attrd_updater", "--query", "--all", "--name", name, limit=10)
         return {node: value for node, value in re.findall(r'host="([^"]*)" value="([^"]*)"', printed) if value}
@@ -161,7 +157,7 @@ def keep_log(memory):
 
 
 def keep_base(memory):
-    """Each node keeps one of its own in the store, so that it can go on at once."""
+    """Each node keeps one of its own in the store, so that it can continue at once."""
     keep_room()
     chain = own_chain()
     is_sound = is_continued(chain) and not ENGINE.has_crashed(chain["position"])
@@ -228,7 +224,7 @@ PATIENCE_S = {"room": 0, "clock": 0, "sqlite": 600, "base": 3600, "clean": 86400
 
 
 def tell_people():
-    """By notes of the program due, which sends a message when one is too old."""
+    """Writes notes for the program due, which sends a message when one is too old."""
     if not is_due(turn, "told", 60) or not os.path.exists(f"{PROGRAMS}/due"):
         return
     now = state()
