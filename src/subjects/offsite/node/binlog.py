@@ -2,7 +2,7 @@
 EVENT_HEAD = struct.Struct("<IBIIIH")
 QUERY_EVENT, STOP_EVENT, ROTATE_EVENT, XID_EVENT, GTID_EVENT, ENCRYPTION_EVENT = 2, 3, 4, 16, 162, 164
 NAME = r"""(?:`(?:[^`]|``)+`|"(?:[^"]|"")+"|[\w$]+)"""
-# Names are matched first, so that they may have the signs of a comment. What is in /*! … */ counts.
+# Names are matched first, so that they may have the signs of a comment. Text in /*! … */ counts.
 COMMENT = re.compile(rf"({NAME})|/\*(?!M?!).*?(?:\*/|\Z)|/\*M?!\d*|\*/|(?:--\s|#)[^\n]*", re.DOTALL)
 
 

@@ -157,7 +157,7 @@ def keep_log(memory):
 
 
 def keep_base(memory):
-    """Each node keeps one of its own in the store, so that it can continue at once."""
+    """Each node keeps its own base in the store, so that it can continue at once."""
     keep_room()
     chain = own_chain()
     is_sound = is_continued(chain) and not ENGINE.has_crashed(chain["position"])
