@@ -135,7 +135,7 @@ const plainer: readonly (readonly [RegExp, string])[] = [
   [/\b(?:hold|holds|holding|held) (?:the|an|its|that|this) (?:\w+ )?address/g, 'have'],
   [/\b(?:come|comes|coming|came)(?: in)? by\b/g, 'connect to, use'],
   [/\b(?:stand|stands|standing|stood)\b(?! for)/g, 'be'],
-  [/\b(?:raise|raises|raising|raised)\b/g, 'start'],
+  [/\b(?:raise(?! [A-Z]\w+\()|raises|raising|raised)\b/g, 'start'],
   [/\b(?:mend|mends|mending|mended)\b/g, 'fix'],
   [/\b(?:bring|brings|bringing|brought)\b(?!(?: [^ .]+){0,3} back)/g, 'copy, deploy, add'],
   [/\b(?:take|takes|taking|took|taken) (?:\w+ )?away\b/g, 'remove'],
