@@ -340,6 +340,7 @@ ${jobs.map(line).join('')}${moreJobs}      fails: { at: "07:00", run: test -e /r
             [sum.moves, sum.own] = [sum.moves + 1, sum.own + own.requests];
           }
         });
+        for (const line of failed) say(line);
         expect.soft(failed).toEqual([]);
         [sum.new, sum.open] = [sum.new + sent.new, sum.open + sent.open];
         sum.slowestMs = Math.max(sum.slowestMs, slowestMs);
