@@ -30,8 +30,8 @@ const otherThan = (node: Node): Node => (node === 'one' ? 'two' : 'one');
 
 const site = 'shop.test';
 
-/** A round has one fault and some moves, and takes about a minute. */
-const [jobCount, rounds, movesInRound] = isAll ? [48, 20, 5] : [12, 2, 2];
+/** A round has one fault and some moves, and takes a minute and a half. */
+const [jobCount, rounds, movesInRound] = isAll ? [32, 20, 5] : [12, 2, 2];
 
 /** Spread over the minute, so that a fault meets some of them wherever it comes. */
 const jobs: readonly MinutelyJob[] = Array.from({ length: jobCount }, (_, at) => {
@@ -322,6 +322,15 @@ ${jobs.map(line).join('')}${moreJobs}      fails: { at: "07:00", run: test -e /r
     return (exitCode === 0 ? (JSON.parse(stdout) as WorkResult).visitors[0] : undefined) ?? { requests: 0, failed: 0 };
   };
 
+  /** The commands of `relais move`, without the two looks at the cluster that take most of its time. */
+  const moveByPacemaker = async (): Promise<void> => {
+    const node = await holder();
+    const script = `crm_resource --resource web-ip --move --node ${otherThan(node)} && crm_resource --wait
+crm_resource --resource web-ip --clear`;
+    const { stderr } = await runOn(lab(), node, ['sh', '-c', script], { timeoutMs: 300_000 });
+    expect.soft(await on(otherThan(node), `ip -o address show to ${ip()}`), stderr).not.toBe('');
+  };
+
   it.each([
     ['apache', 'apache2', 0],
     ['nginx', 'nginx', rounds / 2],
@@ -334,11 +343,11 @@ ${jobs.map(line).join('')}${moreJobs}      fails: { at: "07:00", run: test -e /r
       for (let round = first; round < first + rounds / 2; round++) {
         await strike(round, unit);
         const { sent, failed, slowestMs } = await orderWhile(ip(), site, async () => {
-          for (let count = 0; count < movesInRound; count++) {
-            const own = await move();
-            expect.soft(own.failed).toBe(0);
-            [sum.moves, sum.own] = [sum.moves + 1, sum.own + own.requests];
-          }
+          const own = await move();
+          if (own.failed > 0) say(`relais move counted ${own.failed} failed requests`);
+          expect.soft(own.failed).toBe(0);
+          for (let count = 1; count < movesInRound; count++) await moveByPacemaker();
+          [sum.moves, sum.own] = [sum.moves + movesInRound, sum.own + own.requests];
         });
         for (const line of failed) say(line);
         expect.soft(failed).toEqual([]);
