@@ -5,9 +5,10 @@ import path from 'node:path';
 import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { anyText } from '../../test/fuzz/arbitrary-values.ts';
+import { putProgram } from '../../test/support/put-program.ts';
 import type { CommandResult } from '../command/command.ts';
 import { versionText } from '../formats/cib/version/pacemaker-version.ts';
-import { madePrimitives, pacemakerVersion, schemaFiles } from './cib.ts';
+import { cibFile, cibInForce, madePrimitives, pacemakerVersion, schemaFiles } from './cib.ts';
 
 test('primitives are relais’s where what they stand in is', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-cib-'));
@@ -28,6 +29,18 @@ test('primitives are relais’s where what they stand in is', () => {
     { id: 'a', type: 'A' },
     { id: 'b', type: 'B' },
   ]);
+});
+
+test('a cluster that is stopped has the CIB on its disk', () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'relais-cib-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = path.join(folder, 'cib.xml');
+  for (const each of [file, `${file}.sig`]) writeFileSync(each, '<cib>\n</cib>\n');
+  putProgram(path.join(folder, 'cibadmin'), '#!/bin/sh\nexit 102\n');
+  putProgram(path.join(folder, 'systemctl'), '#!/bin/sh\nexit 3\n');
+  const [perl = '', ...words] = cibInForce.ask.argv.map((word) => word.replace(cibFile, file));
+  const stdout = execFileSync(perl, words, { encoding: 'utf8', env: { PATH: `${folder}:${process.env.PATH}` } });
+  expect(cibInForce.read(saying(stdout))).toBe('<cib>\n</cib>\n');
 });
 
 const saying = (stdout: string): CommandResult => ({ exitCode: 0, stdout, stderr: '', elapsedMs: 1 });

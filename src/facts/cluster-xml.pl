@@ -23,7 +23,10 @@ if ($want{cib}) {
         # Any other code leaves open whether it runs.
         my ($state) = $from->("systemctl", "is-active", "--quiet", "pacemaker.service");
         @own = $state =~ /^([34]|127)$/ ? (0, "") : (1, "");
-        if (!$own[0] && -f "$on_disk.sig") { @own = open(my $file, "<", $on_disk) ? (0, <$file>) : (1, "") }
+        if (!$own[0] && -f "$on_disk.sig") {
+            my $is_open = open my $file, "<", $on_disk;
+            @own = $is_open ? (0, <$file>) : (1, "");
+        }
     }
     push @parts, "cib $own[0]\n$own[1]";
 }
