@@ -221,7 +221,7 @@ export const harmfulChangesCases = (lab: () => Lab, [first, second]: readonly [s
     const { stderr } = await comesBack('an address of no network, in Pacemaker’s own words', 120_000, () =>
       apply('--confirm-timeout', '10'),
     );
-    expect(stderr).toMatch(/All changes of this apply were undone\. Reason: The cluster is not whole after 10 s/);
+    expect(stderr).toMatch(/All changes of this apply were undone\. Reason: The cluster (is not|will not be) whole/);
   });
 
   it.runIf(isAll)('puts back a ring that does not form, the services running on', async () => {

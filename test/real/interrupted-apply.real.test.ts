@@ -19,7 +19,7 @@ const printed = (words: string) => (stdout: string) =>
 
 /** In the order in which an apply comes by; each run goes on from where the one before was cut off. */
 const interruptions: readonly (Interruption & { readonly where: string; readonly says?: string })[] = [
-  { where: 'while dpkg unpacks', when: printed('Unpacking'), signal: 'SIGINT', says: 'goes on by itself' },
+  { where: 'while dpkg unpacks', when: printed('Unpacking'), signal: 'SIGINT', says: 'still being installed' },
   { where: 'while it waits for the installation that goes on', when: printed('under way'), signal: 'SIGKILL' },
   { where: 'at the making of the key', when: started('create the key'), signal: 'SIGKILL' },
   { where: "at the site's content", when: started('copy the content'), signal: 'SIGKILL' },

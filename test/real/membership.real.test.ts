@@ -70,7 +70,7 @@ describe.skipIf(impossible !== undefined)('the nodes of a running cluster', () =
   it('are not changed by a rollback: refused, with the words that bring them back', async () => {
     const { exitCode, stderr } = await runRelais(project.folder, ['rollback', '--yes', '--output', 'plain']);
     expect(exitCode).toBe(1);
-    expect(stderr).toContain('Since then one left the cluster');
+    expect(stderr).toContain('since then, one left the cluster');
     expect(stderr).toContain('relais history show 2 --file > before.yaml && relais apply before.yaml');
     const { stdout } = await runRelais(project.folder, ['history', 'show', '2', '--file']);
     expect(stdout).toMatch(/^ {2}one: .*\n {2}two: .*\n {2}three: /m);

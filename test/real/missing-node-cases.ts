@@ -56,7 +56,7 @@ export const missingNodeCases = (lab: () => Lab): void => {
     const { longestGapMs } = await visitWhile(project.ip, async () => {
       const { exitCode, stderr } = await run('apply', '--allow-missing', '--output', 'plain');
       expect(exitCode, stderr).toBe(0);
-      expect(stderr.indexOf('put the missing node one in standby')).toBeLessThan(stderr.indexOf('copy the content'));
+      expect(stderr).toMatch(/put the missing node one in standby.*copy the content/s);
     });
     process.stderr.write(`an apply without a node: longest gap ${Math.round(longestGapMs)} ms\n`);
     expect(longestGapMs).toBeLessThan(3000);
@@ -92,7 +92,7 @@ export const missingNodeCases = (lab: () => Lab): void => {
     const { longestGapMs } = await visitWhile(project.ip, async () => {
       const { exitCode, stderr } = await run('apply', '--yes', '--output', 'plain');
       expect(exitCode, stderr).toBe(0);
-      expect(stderr.indexOf('prove Apache')).toBeLessThan(stderr.indexOf('let one take part again'));
+      expect(stderr).toMatch(/copy the content.*end the standby of one/s);
     });
     process.stderr.write(`the node is level and takes part again: longest gap ${Math.round(longestGapMs)} ms\n`);
     // The address moves home in it: a fifth of a second, or twenty times that where many share two cores.
