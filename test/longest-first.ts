@@ -14,7 +14,6 @@ const longest: readonly string[] = [
   'leave/leave.real',
   'twin/twin.real',
   'everything.real',
-  'drills.real',
   'own-data.real',
   'examples.real',
   'put-back.real',

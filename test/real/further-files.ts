@@ -3,9 +3,11 @@
  * RELAIS_TESTS=all. The value says what proves the most important part of each in every run.
  */
 export const furtherFiles: Readonly<Record<string, string>> = {
+  'src/extras/drills/drills.real.test.ts': 'the drills of journey, fencing, examples and twin',
   'src/extras/lab/raising.real.test.ts': 'lab.real, and every test that raises a lab',
   'src/extras/leave/address-at-boot.real.test.ts': 'leave.real boots the kept node; address-at-boot.long',
   'src/formats/cib/scheduler-cibs.real.test.ts': 'test/real/scheduler-cibs.real',
+  'src/subjects/database/backups/backups.real.test.ts': 'everything.real',
   'test/real/examples-with-data.real.test.ts': 'packaged.real has WordPress through a move and a power cut',
   'test/real/interrupted-apply.real.test.ts': 'test/killed/; mariadb.real and the arbiter’s cases cut off applies',
   'test/real/put-back-servers.real.test.ts': 'put-back.real, sites.real',

@@ -163,7 +163,7 @@ ${jobs.map(line).join('')}${moreJobs}      fails: { at: "07:00", run: test -e /r
     await vi.waitFor(async () => expect((await status()).verdict).toBe('green'), patiently);
   });
 
-  it('turn a timer and cron jobs of both machines into jobs, by remedies that work when typed', async () => {
+  it.runIf(isAll)('turn timers and cron jobs into jobs, by remedies that work when typed', async () => {
     await onBoth(ownSchedules);
     const remedies = async (): Promise<readonly string[]> => {
       const { stdout } = await runRelais(folder, ['check', '--output', 'json']);
