@@ -49,6 +49,20 @@ test('a page that takes long is asked for less often, so that measuring it does 
   expect(mostOpen).toBeLessThanOrEqual(3);
 });
 
+test('a page that becomes slow later leaves most threads of a server to its visitors', async () => {
+  let [open, mostOpen, asked] = [0, 0, 0];
+  const askPage = async (): Promise<PageAnswer> => {
+    mostOpen = Math.max(mostOpen, ++open);
+    if (++asked > 2) await new Promise((resolve) => setTimeout(resolve, 7000));
+    open -= 1;
+    return servedBy('lan-master');
+  };
+  const watch = await watchVisitors(recordedConfig(), { everyMs: 20, askPage });
+  await new Promise((resolve) => setTimeout(resolve, 15_000));
+  expect(await watch.end()).toMatchObject([{ failed: 0 }]);
+  expect(mostOpen).toBeLessThan(25);
+});
+
 test('a late page is measured, and a request that is cut on the open connection counts', async () => {
   let [kept, tell] = [0, (): void => {}];
   const over = new Promise<void>((resolve) => {

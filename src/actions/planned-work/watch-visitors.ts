@@ -48,8 +48,11 @@ export const watchVisitors = async (
 
 type Ask = (connection: Pick<PageQuery, 'connection'>) => Promise<PageAnswer>;
 
-/** Limit of open requests, for a page that hangs. */
-const mostOpen = 200;
+/**
+ * The more requests wait, the longer the pause before the next one: some 20 of them pile up at most. An Apache whose
+ * threads are all busy closes the open connections of real visitors.
+ */
+const pauseMsWith = (waiting: number): number => 50 * (waiting - 3);
 
 const watchPage = async (
   service: string,
@@ -62,7 +65,7 @@ const watchPage = async (
   const open = new Set<Promise<void>>();
   const beganMs = performance.now();
   let [requests, failed, longestGapMs] = [0, 0, 0];
-  let [lastMs, turnMs, stalledMs] = [beganMs, beganMs, 0];
+  let [lastMs, turnMs, askedMs, stalledMs] = [beganMs, beganMs, beganMs, 0];
   const heard = (answer: PageAnswer): void => {
     const nowMs = performance.now();
     // A failed request does not end the gap, but shows its current length.
@@ -74,7 +77,8 @@ const watchPage = async (
     const nowMs = performance.now();
     stalledMs += Math.max(0, nowMs - turnMs - paceMs);
     turnMs = nowMs;
-    if (open.size >= mostOpen) return;
+    if (nowMs - askedMs < pauseMsWith(open.size)) return;
+    askedMs = nowMs;
     requests += 1;
     const asking = ask({})
       .then(heard)
