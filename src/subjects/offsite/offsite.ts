@@ -10,6 +10,7 @@ import { engineOf } from '../database/engines.ts';
 import { phpPlace } from '../sessions/php-place.ts';
 import type { Subject } from '../subject.ts';
 import { copiedFolders } from '../uploads/copied-folder.ts';
+import type { ControllerContent } from '../websites/service-kind.ts';
 import { arbiterPart, makeStoreAccount, storeHome } from './arbiter-store.ts';
 import { storeFarEnough } from './checks.ts';
 import {
@@ -23,13 +24,15 @@ import {
   siteFolder,
   walUnit,
 } from './node-files.ts';
+import { ownFiles } from './own-files.ts';
 import { offsiteRules } from './rules.ts';
 
 export const offsite: Subject = {
   name: 'offsite',
   rules: offsiteRules,
   packages: ({ backups }) => (backups === undefined ? [] : offsitePackages(backups)),
-  elements: (config, node) => (config.backups === undefined ? [] : nodeElements(config, config.backups, node)),
+  elements: (config, node, content) =>
+    config.backups === undefined ? [] : nodeElements(config, config.backups, node, content),
   arbiter: arbiterPart,
   checks: [storeFarEnough],
   proofs: (planned) => (planned.config.backups === undefined ? [] : connectSteps(planned, planned.config.backups)),
@@ -42,7 +45,12 @@ echo backups >purpose`,
   siteFolder,
 );
 
-const nodeElements = (config: ClusterConfig, backups: OffsiteConfig, { name: node }: NodeConfig): Element[] => {
+const nodeElements = (
+  config: ClusterConfig,
+  backups: OffsiteConfig,
+  { name: node }: NodeConfig,
+  content: ControllerContent,
+): Element[] => {
   const about = { node, origin: backups.place };
   const settings = settingsOf(config, backups, node);
   const units = [offsiteUnit, ...(settings.engine === 'postgresql' ? [walUnit] : [])];
@@ -51,7 +59,7 @@ const nodeElements = (config: ClusterConfig, backups: OffsiteConfig, { name: nod
       ...{ kind: 'shared', ...about, folder: siteFolder, sha256: '', make: makeSiteId },
       ...{ title: 'the name by which the store knows these nodes', files: ['id', 'purpose'], purpose: 'backups' },
     },
-    ...[...accessFiles(backups), ...senderFiles(settings, 'relais_replication')].map(
+    ...[...accessFiles(backups), ...senderFiles(settings, 'relais_replication'), ...ownFiles(config, content)].map(
       (file): Element => ({ kind: 'file', ...about, ...file, owner: 'root:root', of: 'systemd' }),
     ),
     ...units.map((unit): Element => ({ kind: 'unit', ...about, unit, enabled: true, active: true })),

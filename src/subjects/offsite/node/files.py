@@ -160,6 +160,7 @@ def describe_machine(seen, copies):
         "architecture": os.uname().machine,
         "installedAt": installed_at,
         "packages": before["packages"] if is_same else run("apt-mark", "showmanual").split(),
+        "places": {each["path"]: os.path.realpath(each["path"]) for each in SETTINGS["folders"]},
         "owners": sorted(seen["owners"]),
         "sqlite": copies,
         "count": seen["count"],

@@ -162,9 +162,10 @@ class PostgreSQL:
             os.makedirs(into, 0o700, exist_ok=True)
             pipe(parts[name], ["tar", "-x", "-C", into])
             places += [f"{part} {into}\n"] if part.isdigit() else []
-        for path in [*glob.glob(f"{data}/pg_tblspc/*"), *glob.glob(f"{data}/*.signal"), f"{data}/postgresql.auto.conf"]:
-            with suppress(FileNotFoundError):
-                os.remove(path)
+        for path in [*glob.glob(f"{data}/pg_tblspc/*"), *glob.glob(f"{data}/*.signal")]:
+            os.remove(path)
+        with suppress(FileNotFoundError):
+            os.rename(f"{data}/postgresql.auto.conf", f"{TRIAL}/postgresql.auto.conf")
         if os.path.exists(f"{data}/tablespace_map"):
             shutil.copy(f"{data}/tablespace_map", f"{TRIAL}/tablespaces")
             with open(f"{data}/tablespace_map", "w") as file:
