@@ -23,6 +23,7 @@ import { maintenance, move, reboot, resume, standby } from './verbs/planned-work
 import { recover } from './verbs/recover.ts';
 import { render } from './verbs/render.ts';
 import { report } from './verbs/report.ts';
+import { restore } from './verbs/restore.ts';
 import { rollback } from './verbs/rollback.ts';
 import { rotateKey } from './verbs/rotate-key.ts';
 import { schema } from './verbs/schema.ts';
@@ -54,6 +55,7 @@ export const verbs: readonly Verb[] = [
   recover,
   drill,
   backup,
+  restore,
   files,
   history,
   notify,

@@ -5,7 +5,7 @@ import type { PasswordSource } from '../fencing/fencing-schema.ts';
 import type { OffsiteContent } from './offsite-schema.ts';
 import { arbiterStore, readStore } from './store-address.ts';
 
-const passwordName = 'backup-password';
+export const passwordName = 'backup-password';
 
 const usualKeepDays = 14;
 

@@ -1,0 +1,78 @@
+/** The texts of `relais restore` before its question, and at its end. */
+import path from 'node:path';
+import { quote } from '../../command/quote.ts';
+import { visible } from '../../diagnostic/text-width.ts';
+import { variablesFor } from '../../extras/restore/admin-folder.ts';
+import type { Prepared } from '../../extras/restore/prepare-restore.ts';
+import { type Found, restoreHome } from '../../extras/restore/restore-program.ts';
+import { sizeText } from '../../extras/twin/describe-server.ts';
+import { sameIp } from '../../net/ip.ts';
+import { engineOf } from '../../subjects/database/engines.ts';
+import { elapsed } from '../phrases.ts';
+
+export const whatComesBack = (prepared: Prepared): string => {
+  const { config, found, machines, access, rewritten, file } = prepared;
+  const { files, database, about } = found;
+  const row = (name: string, text: string): string => `  ${name.padEnd(10)}${text}`;
+  const again = config.services.flatMap(({ name, jobs = [], workers = [] }) =>
+    [...jobs, ...workers].map((each) => `${name}:${each.name}`),
+  );
+  const engine = engineOf(config)?.title;
+  return lines([
+    '',
+    `${config.cluster}, from ${access.store.name}${machines[0].begun === undefined ? '' : ' (continues an earlier run)'}`,
+    ...(database === null ? [] : [row('database', `as of ${database.time}: ${engine}, ${sizeText(database.bytes)}`)]),
+    row('files', `as of ${files.time}: ${about.count.toLocaleString('en')} files, ${sizeText(about.bytes)}`),
+    row('missing', whatIsMissing(found)),
+    row('nodes', config.nodes.map(({ name, address }) => `${name} ${address}`).join(', ')),
+    ...(config.arbiter === undefined ? [] : [row('arbiter', config.arbiter.address)]),
+    ...config.services.map(({ name, address }) => row('address', `${address.ip} for ${name}`)),
+    row('writes', `${file}, with the sites next to it`),
+    row('takes', `about ${minutesFor(found)} minutes, or longer over a slow line to the store`),
+    '',
+    ...found.passed.map(({ kind, time, why }) => `The newer backup of the ${kind} of ${time} can’t be used: ${why}`),
+    ...rewritten.notes,
+    ...(again.length === 0
+      ? []
+      : [
+          `These jobs and workers run again, and may repeat mails or payments from after that moment: ${again.join(', ')}.`,
+        ]),
+    `The old nodes (${about.settings.nodes.join(', ')}) do not answer. They must never start again as they are.`,
+  ]);
+};
+
+const lines = (texts: readonly string[]): string => texts.map((text) => `${visible(text)}\n`).join('');
+
+const whatIsMissing = ({ database, files, passed }: Found): string => {
+  if (passed.length > 0 || typeof database?.to === 'number') return 'all that was entered later';
+  // Each is sent at least every 10 minutes.
+  if (database !== null && Math.abs(database.at - files.at) > 900)
+    return `all that was entered later; the ${database.at < files.at ? 'database was' : 'files were'} not sent for a long time`;
+  return 'all that was entered later; the nodes sent changes every 20 seconds';
+};
+
+/** Packages and the first apply, and the way of the data to both nodes. */
+const minutesFor = ({ database, about }: Found): number =>
+  4 + Math.round(((database?.bytes ?? 0) + about.bytes) / 1.5e9);
+
+export const whatIsLeft = (prepared: Prepared, elapsedMs: number): string => {
+  const { config, found, file, access } = prepared;
+  const { zone, about } = found;
+  const moved = config.services.filter(({ address }) => !about.settings.addresses.some((ip) => sameIp(ip, address.ip)));
+  const variables = Object.keys(variablesFor(config, access));
+  return lines([
+    '',
+    `${config.cluster} is back, after ${elapsed(elapsedMs)}. Its backups go to ${config.backups?.store.name}.`,
+    ...(found.database === null
+      ? []
+      : ['New entries get numbers after a gap, so that none gets the number of a lost one.']),
+    ...moved.map(({ name, address }) => `${name} has another address. Point its names in the DNS to ${address.ip}.`),
+    ...(variables.length === 0 ? [] : [`${file} takes secrets from the environment: ${variables.join(', ')}.`]),
+    ...(zone.old === zone.new || zone.old === ''
+      ? []
+      : [`The old nodes had another time zone. Type on each node: timedatectl set-timezone ${quote(zone.old)}`]),
+    'Settings that were made by hand, such as cron jobs, are not restored. Each node has the old ones:',
+    `  ${restoreHome}/old/etc, and the list of packages in ${restoreHome}/old/var/lib/relais-offsite/about`,
+    `Next: cd ${quote(path.dirname(file))} && relais status`,
+  ]);
+};

@@ -1,0 +1,149 @@
+/** Puts the data of a backup on the new machines, and writes the admin's folder. The ordinary apply then makes a cluster of them. */
+import { script, withTimeout } from '../../command/command.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { fault } from '../../diagnostic/diagnostic.ts';
+import { HostError } from '../../hosts/host.ts';
+import { readOutput } from '../../hosts/read-output.ts';
+import { arbiterState } from '../../plan/arbiter-state.ts';
+import { desiredState } from '../../plan/desired.ts';
+import { type Element, sha256Of } from '../../plan/element.ts';
+import { offsiteFolder } from '../../subjects/offsite/node-files.ts';
+import { ownFilePaths } from '../../subjects/offsite/own-files.ts';
+import { StepFailed, stepsOn } from '../twin/steps.ts';
+import { beginFolder, endFolder, isInside, writeContent, writeOwnFiles } from './admin-folder.ts';
+import type { NewMachine } from './new-machines.ts';
+import { setGroupAside } from './old-machines.ts';
+import { type Prepared, refuseNewSnapshots } from './prepare-restore.ts';
+import { endRestore, installPackages, order, packContent } from './restore-program.ts';
+import { runStep, together, type Watched } from './steps.ts';
+
+/** Each machine notes what it has done, so another run continues from there. @throws StepFailed */
+export const bringBack = async (prepared: Prepared, watched: Watched): Promise<void> => {
+  const { machines, found, config, folder, arbiter } = prepared;
+  const [first] = machines;
+  await inFolder(folder, () => beginFolder(folder, found.files.site, prepared.rewritten.text));
+  await inFolder(folder, () => writeOwnFiles(folder, config, found.ownFiles, prepared.access));
+  await together([...machines.map((machine) => fill(machine, prepared, watched)), prepareArbiter(prepared, watched)]);
+  await fetchSites(prepared, watched);
+  await refuseNewSnapshots(first, found, watched);
+  if (first.isNode) return;
+  await runStep(first.host, 'remove the locks of the old nodes from the store', [order('unlock')], watched);
+  if (arbiter !== undefined)
+    await runStep(
+      arbiter,
+      'set the group of the old nodes aside',
+      [setGroupAside(config.cluster, prepared.run)],
+      watched,
+    );
+};
+
+/** After the apply. @throws StepFailed */
+export const finishRestore = async ({ machines, folder }: Prepared, watched: Watched): Promise<void> => {
+  await together(machines.map(({ host }) => runStep(host, 'end the restore', [endRestore], watched)));
+  await endFolder(folder);
+};
+
+// ---- A machine ----
+const fill = async ({ host, name, begun }: NewMachine, prepared: Prepared, watched: Watched): Promise<void> => {
+  const { machines, found, config, rewritten } = prepared;
+  const isFirst = name === machines[0].name;
+  const elements = [...(desiredState(config).nodes.get(name)?.values() ?? [])];
+  const { files, database } = found;
+  const chosen = { files, database, run: prepared.run, machines: machines.map((each) => each.name) };
+  const step = (title: string, ...commands: Parameters<typeof runStep>[2]) => runStep(host, title, commands, watched);
+  await step('fetch the settings of the old machine', order('begin', chosen));
+  if (begun === undefined) {
+    await step('install packages', installPackages(packagesIn(elements)));
+    const further = furtherPackages(prepared);
+    const known = further.length === 0 ? '' : await step('look for further packages', knownPackages(further));
+    if (known.trim() !== '') await step('install further packages', installPackages(known.trim().split('\n')));
+  }
+  const settings = { keep: keptPaths(config, elements), users: usersOf(prepared), addresses: rewritten.moved };
+  await step('restore accounts, keys and settings', order('settings', settings));
+  await together([
+    step('restore the files', order('files', { isFirst })),
+    ...(isFirst && found.database !== null ? [step('restore the database', order('database'))] : []),
+  ]);
+};
+
+const packagesIn = (elements: readonly Element[]): readonly string[] =>
+  elements.flatMap((element) => (element.kind === 'packages' ? element.names : []));
+
+/** Extensions of the database server and of PHP, which the admin has installed by hand. */
+export const furtherPackages = ({ found }: Pick<Prepared, 'found'>): readonly string[] =>
+  found.about.packages.filter((name) =>
+    /^(postgresql-\d+(-[a-z\d.+-]+)?|mariadb-plugin-[a-z\d.+-]+|php[\d.]*-[a-z\d.+-]+|locales(-all)?)$/.test(name),
+  );
+
+/** Prints those that are missing, and that this machine's sources have. */
+const knownPackages = (names: readonly string[]) =>
+  withTimeout(
+    script(
+      `LC_ALL=C apt-cache policy "$@" | awk '/^[^ ]/ { name = $1; sub(/:$/, "", name) }
+  /Installed:/ { is_missing = $2 == "(none)" }
+  /Candidate:/ && is_missing && $2 != "(none)" { print name }'`,
+      ...names,
+    ),
+    300_000,
+  );
+
+/** Paths in /etc and /var/lib/relais that an apply can't make again. Keys between the nodes are made again, which locks the old nodes out. */
+const keptPaths = (config: ClusterConfig, elements: readonly Element[]): readonly string[] => [
+  ...elements.flatMap((element) => {
+    if (element.kind === 'shared') return element.purpose === 'nodes' ? [] : element.folder;
+    // An authority may refuse a new one: the DNS may still point elsewhere.
+    if (element.kind === 'server-certificate') return element.issuer === 'auto' ? element.path : [];
+    const isUnknown = element.kind === 'file' && sha256Of(element.content) === '';
+    return isUnknown && !element.path.startsWith(`${offsiteFolder}/`) ? element.path : [];
+  }),
+  ...ownUnits(config).flatMap((unit) => [`/etc/systemd/system/${unit}`, `/etc/systemd/system/${unit}.d`]),
+];
+
+/** Those that relais.yaml names, and does not copy. */
+const ownUnits = ({ services, backends }: ClusterConfig): readonly string[] => [
+  ...[...services, ...backends].flatMap(({ server }) => (server?.files?.unit ? [] : (server?.unit ?? []))),
+  ...services.flatMap(({ workers = [] }) => workers.flatMap(({ unit, command }) => (command ? [] : unit))),
+];
+
+const usersOf = ({ config, found }: Prepared): readonly string[] => [
+  ...config.services.flatMap(({ jobs = [], workers = [] }) =>
+    [...jobs, ...workers.flatMap(({ command }) => command ?? [])].map(({ user }) => user),
+  ),
+  ...[...ownFilePaths(config).keys()]
+    .filter((position) => position.endsWith('/unit'))
+    .flatMap((position) => found.ownFiles[position]?.match(/(?<=^User=)\S+/gm) ?? []),
+];
+
+/** A new one installs while the data come back, and not after that. */
+const prepareArbiter = async ({ arbiter, config, machines }: Prepared, watched: Watched): Promise<void> => {
+  if (arbiter === undefined || machines[0].begun !== undefined) return;
+  const names = packagesIn([...arbiterState(config).nodes.values()].flatMap((elements) => [...elements.values()]));
+  await runStep(arbiter, 'install packages', [installPackages(names)], watched);
+};
+
+// ---- The admin's folder ----
+const fetchSites = async ({ config, folder, machines: [first] }: Prepared, { report, signal }: Watched) => {
+  const trees = [...(desiredState(config).nodes.get(first.name)?.values() ?? [])].flatMap((element) =>
+    element.kind === 'tree' && (element.root === folder || isInside(folder, element.root)) ? [element] : [],
+  );
+  // Once an apply has begun, the admin may have deleted files, or added a site.
+  if (trees.length === 0 || first.isNode) return;
+  await stepsOn(first.host, report, signal).step(`write the sites into ${folder}`, async () => {
+    for (const { root, link } of trees)
+      await inFolder(root, () => writeContent(root, readOutput(first.host.name, first.ssh, packContent(link), signal)));
+  });
+};
+
+const inFolder = async (folder: string, write: () => Promise<void>): Promise<void> => {
+  try {
+    await write();
+  } catch (error) {
+    if (!(error instanceof Error) || (error instanceof HostError && error.reason === 'cancelled')) throw error;
+    throw new StepFailed(
+      fault('restore/folder', {
+        message: `${folder} can’t be written: ${error instanceof HostError ? error.detail : error.message}`,
+        remedy: 'Correct the cause, and run the same command again: it continues.',
+      }),
+    );
+  }
+};

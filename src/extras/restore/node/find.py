@@ -1,0 +1,168 @@
+# ---- The command find ----
+# The log of the chosen snapshot, as open_source has fetched it.
+OPENED = f"{HOME}/opened.json"
+# More unusable snapshots than these are no accident of the last seconds.
+MOST_TRIES = 10
+
+
+def find(order):
+    everything, log = all_snapshots()
+    files = [each for each in of_kind("files", everything) if each["era"] > 0]
+    if not files:
+        raise Refused("The store has no backup of any files: its machines never finished their first one.")
+    site, passed, begun = files[-1]["site"], [], state()
+    # Once the new nodes run, they send newer snapshots themselves.
+    begun = begun if begun["done"] and begun["files"]["site"] == site else {"done": []}
+    at = offsite.read_time(order["to"]) if order.get("to") else None
+    files = [each for each in reversed(files) if each["site"] == site]
+    if at is not None and min(each["at"] for each in files) > at:
+        raise Refused(f"The store has nothing of {time_text(at)}. Its files begin at {time_text(files[-1]['at'])}.")
+    wanted = [begun["files"]] if begun["done"] else [each for each in files if at is None or each["at"] <= at]
+    chosen = first_usable(wanted, open_files, passed)
+    choose_engine()
+    logs = [each for each in reversed(of_kind("log", log)) if each["site"] == site]
+    database = begun["database"] if "database" in begun["done"] else find_database(logs, at, everything, passed)
+    return {
+        **{"files": {**chosen, "time": time_text(chosen["at"])}, "database": database, "passed": passed},
+        **{"about": about(), "file": file_in_force(), "ownFiles": read_json(OLD + order["ownFiles"], {})},
+        **{"zone": {"old": zone_of(OLD), "new": zone_of("")}, "newest": last_of([everything, log])},
+    }
+
+
+def first_usable(snapshots, try_it, passed):
+    for each in snapshots[:MOST_TRIES]:
+        try:
+            return try_it(each)
+        except Refused as why:
+            # That is not the snapshot's fault.
+            if re.match(r"The store |.*No space left", str(why), re.I):
+                raise
+            passed.append({"kind": each["kind"], "time": time_text(each["at"]), "why": str(why)})
+    raise Refused(f"The newest backups can't be read: {passed[-1]['why']} Name an earlier moment: --to TIME")
+
+
+def open_files(snapshot):
+    fetch_old(snapshot["id"])
+    if about() is None:
+        raise Refused("It does not describe its machine.")
+    if about()["format"] != 1:
+        raise Refused("It was made by a newer relais.")
+    return snapshot
+
+
+def choose_engine():
+    offsite.ENGINE = ENGINES.get(about()["settings"].get("engine"), offsite.NoDatabase)()
+    return offsite.ENGINE
+
+
+def find_database(logs, at, everything, passed):
+    if offsite.ENGINE.name is None:
+        return None
+    if not logs:
+        raise Refused("The store has no backup of the database: its machines never finished their first one.")
+    wanted = [each for each in logs if at is None or each["since"] <= at <= each["at"]]
+    if not wanted:
+        near = "; ".join(f"from {time_text(first)} to {time_text(last)}" for first, last in offsite.spans(logs)[-5:])
+        raise Refused(f"The store does not have the database of {time_text(at)}. It has every moment {near}.")
+    there = [each["id"] for each in everything]
+    # Where a base is lost, all logs that follow it are useless.
+    bases = {each.get("base") for each in everything}
+    if wanted[0]["base"] not in bases:
+        passed.append({"kind": "log", "time": time_text(wanted[0]["at"]), "why": "Its nightly backup is not there."})
+
+    def open_log(snapshot):
+        chain = opened_log(snapshot)[0]
+        if not all(any(each.startswith(part) for each in there) for part in chain["parts"].values()):
+            raise Refused("A part of its nightly backup is not there.")
+        moment = {"to": at, "at": at or snapshot["at"], "time": time_text(at or snapshot["at"])}
+        return {**moment, "id": snapshot["id"], "bytes": chain["about"]["dataBytes"]}
+
+    return first_usable([each for each in wanted if each["base"] in bases] or wanted[:1], open_log, passed)
+
+
+def opened_log(snapshot):
+    known = read_json(OPENED, {})
+    if known.get("id") != snapshot["id"] or not all(map(os.path.exists, known["opened"][1])):
+        write_json(OPENED, {})
+        write_json(OPENED, {"id": snapshot["id"], "opened": offsite.open_source(snapshot)})
+    return read_json(OPENED)["opened"]
+
+
+def file_in_force():
+    """That of the last apply that succeeded. An apply sends a snapshot before it notes its own success."""
+    applies = sorted(glob.glob(f"{OLD}{ROOT}/var/lib/relais/history/[0-9]*/relais.yaml"), reverse=True)
+    record = f"{OLD}{ROOT}/var/lib/relais/applied.json"
+    is_whole = os.path.exists(record) and "apply" not in read_json(record, {})
+    for path in applies:
+        outcome = read_json(f"{os.path.dirname(path)}/outcome.json", {}).get("outcome")
+        if outcome == "done" or outcome is None and is_whole and os.path.getmtime(record) >= os.path.getmtime(path):
+            return read_text(path)
+    return read_text(applies[0]) if applies else None
+
+
+def zone_of(root):
+    path = f"{root}/etc/localtime"
+    return os.readlink(path).split("zoneinfo/")[-1].removeprefix("Etc/") if os.path.islink(path) else ""
+
+
+def newest(_):
+    return last_of(all_snapshots())
+
+
+def all_snapshots():
+    with ThreadPoolExecutor() as pool:
+        return list(pool.map(offsite.snapshots, ("all", "log")))
+
+
+def last_of(lists):
+    return [each[-1]["id"] for each in lists if each]
+
+
+def unlock(_):
+    for repository in offsite.REPOSITORIES:
+        with suppress(Refused):
+            restic(repository, "unlock", "--remove-all", limit=120)
+
+
+# ---- The command inspect ----
+def inspect(order):
+    folders = [each["path"] for each in order["folders"] if not is_done(f"room {each['path']}") and is_own(each)]
+    engine = ENGINES.get(order.get("engine"))
+    with ThreadPoolExecutor(32) as pool:
+        answering = [each[0] for each, does in zip(order["old"], pool.map(answers, order["old"])) if does]
+    return {
+        "filled": [path for path in folders if has_files(path)],
+        # Later they are those of the backup, or a copy of them.
+        "databases": engine().places_with_data() if engine and not is_done("settings") else [],
+        "answering": sorted(set(answering)),
+        # The largest: the data may have a disk of their own.
+        "free": max(offsite.free_bytes(path) for path in ["/", *order["places"], *folders] if os.path.exists(path)),
+    }
+
+
+def is_own(folder):
+    """Packages fill the others themselves."""
+    return folder["kind"] != "if there" or folder["path"] == "/srv/relais"
+
+
+def has_files(path):
+    """Except for the pages that Debian's web servers come with."""
+    if is_folder(path):
+        return any(has_files(f"{path}/{name}") for name in names_in(path))
+    if re.fullmatch(r"/var/www/html/index(\.nginx-debian)?\.html", path):
+        return not re.search("Debian Default Page|Welcome to nginx", read_text(path))
+    return bool(names_in(path)) if os.path.isdir(path) else os.path.lexists(path)
+
+
+def answers(place):
+    """A machine that refuses is there, too."""
+    try:
+        socket.create_connection(tuple(place), 3).close()
+    except OSError as error:
+        return isinstance(error, ConnectionRefusedError)
+    return True
+
+
+def begin(order):
+    write_json(STATE, {**order, "done": state()["done"]})
+    fetch_old(order["files"]["id"])

@@ -1,0 +1,315 @@
+/** All that `relais restore` finds out before its question. The new machines only get the programs that read the store. */
+import { existsSync, readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import path from 'node:path';
+import type { ActionEnvironment } from '../../actions/action-context.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { readConfig } from '../../config/read-config.ts';
+import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
+import { rememberSource } from '../../diagnostic/source-texts.ts';
+import { visible } from '../../diagnostic/text-width.ts';
+import type { Host } from '../../hosts/host.ts';
+import { hostDiagnostic } from '../../hosts/host-diagnostic.ts';
+import { openHosts } from '../../hosts/open-hosts.ts';
+import { sameIp, sameNetwork } from '../../net/ip.ts';
+import { arbiterHost } from '../../subjects/arbiter/arbiter-names.ts';
+import { offsitePackages } from '../../subjects/offsite/node-files.ts';
+import { ownFilesOnNode } from '../../subjects/offsite/own-files.ts';
+import { addressesOf as servedAt } from '../../subjects/websites/served.ts';
+import { sizeText } from '../twin/describe-server.ts';
+import { StepFailed } from '../twin/steps.ts';
+import { beginFolder, fileIn, stateOfFolder } from './admin-folder.ts';
+import { type NewFile, newFile } from './new-file.ts';
+import { addressesOf, lookAtMachines, type NewMachine, type Opened, whyNotNew } from './new-machines.ts';
+import { answersHere, askArbiter, placesToAsk, stillAnswers, stillWorks } from './old-machines.ts';
+import {
+  type Access,
+  type Found,
+  foundSchema,
+  type Inspected,
+  inspectedSchema,
+  installPackages,
+  lastLineOf,
+  order,
+  sendProgram,
+} from './restore-program.ts';
+import { runStep, together, type Watched } from './steps.ts';
+
+export interface Wishes {
+  readonly access: Access;
+  /** As the admin typed it. */
+  readonly to?: string | undefined;
+  /** See new-file.ts. */
+  readonly addresses: ReadonlyMap<string, readonly string[]>;
+  readonly arbiter?: string | undefined;
+  /** Old addresses at which other machines answer now. */
+  readonly gone: readonly string[];
+  /** Default: the name of the cluster. */
+  readonly folder?: string | undefined;
+}
+
+export interface Prepared {
+  readonly access: Access;
+  /** The first one gets the database. */
+  readonly machines: readonly [NewMachine, ...NewMachine[]];
+  readonly found: Found;
+  /** The admin's folder, absolute, and its relais.yaml as commands name it. */
+  readonly folder: string;
+  readonly file: string;
+  readonly rewritten: NewFile;
+  /** That of an earlier run, if its file is there. */
+  readonly config: ClusterConfig;
+  readonly arbiter?: Host | undefined;
+  /** Names this restore, also when it is continued: when it began. */
+  readonly run: string;
+}
+
+type Context = ActionEnvironment & Watched & { readonly connections: AsyncDisposableStack };
+
+/** @returns why nothing can be restored, if so. @throws StepFailed */
+export const prepareRestore = async (
+  opened: Opened,
+  wishes: Wishes,
+  context: Context,
+): Promise<Prepared | readonly Diagnostic[]> => {
+  const [first, ...others] = await lookAtMachines(opened, context);
+  if (first === undefined) throw new Error('A restore needs a machine.');
+  const machines = [first, ...others] as const;
+  const notNew = whyNotNew(machines);
+  if (notNew.length > 0) return notNew;
+  await together(machines.map((machine) => giveTools(machine, wishes.access, context)));
+  const found = await readStore(first, wishes, context);
+  const unfit = whyUnfit(machines, found);
+  if (unfit.length > 0) return unfit;
+  const filed = await makeFile(machines, found, wishes, context);
+  if (!('config' in filed)) return filed;
+  const { config, rewritten } = filed;
+  const places = placesToAsk(rewritten.oldNodes, found.about.settings.addresses, machines, wishes.gone);
+  const [inspected, fromHere] = await Promise.all([
+    together(machines.map((machine) => inspect(machine, found, places, context))),
+    Promise.all(places.map(async (place) => ((await answersHere(place)) ? [place[0]] : []))),
+  ]);
+  const answering = [...new Set([...fromHere.flat(), ...inspected.flatMap((each) => each.answering)])].toSorted();
+  if (answering.length > 0) return [stillAnswers(answering, rewritten.oldNodes)];
+  const faults = [
+    ...inspected.flatMap((each) => whyNoRoom(each, found)),
+    ...(first.begun === undefined ? whyNotServed(config, machines) : []),
+  ];
+  if (faults.length > 0) return faults;
+  const arbiter = await openArbiter(config, machines, context);
+  await refuseNewSnapshots(first, found, context);
+  const run = first.begun?.run ?? new Date().toISOString().replaceAll(':', '-').slice(0, 19);
+  return { ...filed, access: wishes.access, machines, found, arbiter, run };
+};
+
+// ---- The store ----
+const giveTools = ({ host, hasTools }: NewMachine, access: Access, watched: Watched): Promise<string> => {
+  const install = hasTools && access.s3 === undefined ? [] : [installPackages(offsitePackages(access))];
+  const title = install.length === 0 ? 'prepare restic' : 'install restic';
+  return runStep(host, `${title}, which reads the store`, [...install, ...sendProgram(access)], watched);
+};
+
+const readStore = async ({ host }: NewMachine, { access, to }: Wishes, watched: Watched): Promise<Found> => {
+  const { store } = access;
+  const isOpenHere = answersHere([store.host, store.port]);
+  const answer = runStep(host, `read ${store.name}`, [order('find', { to, ownFiles: ownFilesOnNode })], {
+    ...watched,
+    lines: 'hidden',
+    explain: (said) => unreadable(host.name, access, said),
+  });
+  try {
+    return foundSchema.parse(lastLineOf(await answer));
+  } catch (error) {
+    const isSilent = error instanceof StepFailed && error.message.includes('does not answer');
+    if (!isSilent || !(await isOpenHere)) throw error;
+    const remedy = `The store answers this machine, so its firewall may admit only the old nodes. Open TCP ${store.port} there for the new ones.`;
+    throw new StepFailed({ ...error.diagnostic, remedy });
+  }
+};
+
+const unreadable = (host: string, { store }: Access, said: string): Diagnostic => {
+  const told = (message: string, remedy: string): Diagnostic => fault('restore/store', { host, message, remedy });
+  const password = 'Name the file with the password of these backups: --password-file FILE';
+  if (said.includes('another password')) return told(`The backups in ${store.name} have another password.`, password);
+  if (said.includes('does not accept the key'))
+    return told(
+      `${store.host} does not accept the ssh key that follows from this password.`,
+      `${password}. Check the ${store.kind === 'arbiter' ? 'name of the cluster' : 'user'} in ${store.name}, too.`,
+    );
+  if (said.includes('has no backups')) return told(`${store.name} has no backups.`, 'Check the name of its folder.');
+  return told(`${host} can’t restore from ${store.name}: ${said}`, 'Correct that, and run the same command again.');
+};
+
+/** An old machine may be out of everybody's reach, and still serve and send. The new ones send once the apply has begun. */
+export const refuseNewSnapshots = async (first: NewMachine, { newest }: Found, watched: Watched): Promise<void> => {
+  if (first.isNode) return;
+  const now = lastLineOf(await runStep(first.host, 'look for newer backups', [order('newest')], watched));
+  if (JSON.stringify(now) !== JSON.stringify(newest)) throw new StepFailed(stillWorks('it has just sent a backup'));
+};
+
+// ---- The machines ----
+const whyUnfit = (machines: readonly NewMachine[], { about }: Found): readonly Diagnostic[] => {
+  const { cluster, nodes } = about.settings;
+  const system = ({ debian, architecture }: Pick<NewMachine, 'debian' | 'architecture'>): string =>
+    visible(`${/^\d/.test(debian) ? 'Debian ' : ''}${debian} on ${architecture}`);
+  // Files of a database server are not made for another processor.
+  const fits = ({ debian, architecture }: NewMachine): boolean =>
+    debian === about.debian && (architecture === about.architecture || about.settings.engine === undefined);
+  return [
+    ...machines
+      .filter((machine) => !fits(machine))
+      .map((machine) =>
+        fault('restore/other-release', {
+          host: machine.name,
+          message: `The backup is of ${system(about)}, and ${machine.name} has ${system(machine)}.`,
+          remedy: `Install ${machine.name} with ${system(about)}. relais upgrade moves the cluster to a newer release afterwards.`,
+        }),
+      ),
+    ...(machines.length === nodes.length
+      ? []
+      : [
+          fault('restore/other-count', {
+            message: `${cluster} had ${nodes.length} ${nodes.length === 1 ? 'machine' : 'machines'}, and the command names ${machines.length}.`,
+            remedy: 'Name a new machine for each old one. Nodes can be added and removed afterwards.',
+          }),
+        ]),
+  ];
+};
+
+type Seen = Inspected & Pick<NewMachine, 'name' | 'begun'>;
+
+const inspect = async (machine: NewMachine, found: Found, old: readonly unknown[], watched: Watched): Promise<Seen> => {
+  const { folders, engine } = found.about.settings;
+  const places = ['/var/lib/mysql', '/var/lib/postgresql'];
+  const asked = order('inspect', { folders, engine, old, places });
+  const printed = await runStep(machine.host, 'look for data, and for the old machines', [asked], watched);
+  return { ...inspectedSchema.parse(lastLineOf(printed)), name: machine.name, begun: machine.begun };
+};
+
+const whyNoRoom = ({ name, begun, filled, databases, free }: Seen, { about, database }: Found): Diagnostic[] => {
+  const data = [...databases, ...filled];
+  // With room for the packages, and for the first nightly backup.
+  const needed = about.bytes + 1.3 * (database?.bytes ?? 0) + 2e9;
+  if (data.length > 0)
+    return [
+      fault('restore/has-data', {
+        host: name,
+        message: `${name} has data where the backup belongs: ${visible(data.slice(0, 5).join(', '))}.`,
+        remedy: 'Take a new machine, or move these data away. relais restore replaces none.',
+      }),
+    ];
+  if (free >= needed || begun !== undefined) return [];
+  const message = `The site needs ${sizeText(needed)}, and ${name} has ${sizeText(free)} free.`;
+  return [fault('restore/no-room', { host: name, message, remedy: 'Give it a larger disk.' })];
+};
+
+const whyNotServed = ({ services }: ClusterConfig, machines: readonly NewMachine[]): readonly Diagnostic[] =>
+  services.flatMap((service) =>
+    servedAt(service).flatMap(({ ip, provider, nic }) => {
+      const isNear = (each: NewMachine) => addressesOf(each).some((own) => sameNetwork(own.ip, ip, own.prefix));
+      const isOwn = machines.flatMap(addressesOf).some((own) => sameIp(own.ip, ip));
+      if (!isOwn && (provider !== undefined || nic !== undefined || machines.every(isNear))) return [];
+      const where = isOwn ? 'is that of a new machine' : 'is not in a network of the new machines';
+      return fault('restore/other-network', {
+        message: `The address of ${service.name}, ${ip}, ${where}.`,
+        remedy: `Name a free one in their network: --address ${services.length > 1 ? `${service.name}=` : ''}ADDRESS/PREFIX`,
+      });
+    }),
+  );
+
+// ---- relais.yaml ----
+type Filed = Pick<Prepared, 'folder' | 'file' | 'rewritten' | 'config'>;
+
+const makeFile = async (
+  machines: readonly NewMachine[],
+  { file: oldText, about: { settings }, files: { site } }: Found,
+  wishes: Wishes,
+  context: Context,
+): Promise<Filed | readonly Diagnostic[]> => {
+  const refuse = (code: string, message: string, remedy: string) => [fault(`restore/${code}`, { message, remedy })];
+  const named = wishes.folder ?? settings.cluster;
+  const [folder, file] = [path.resolve(context.cwd, named), fileIn(named)];
+  const state = stateOfFolder(folder, site);
+  if (state === 'taken')
+    return refuse(
+      'folder-taken',
+      `relais restore writes relais.yaml and the sites into a new folder, and ${folder} is there already.`,
+      `Name another one: --folder ${settings.cluster}-restored`,
+    );
+  if (oldText === null) return refuse('no-file', 'The backup has no relais.yaml.', 'Name another moment: --to TIME');
+  const findHere = (name: string): string | undefined => {
+    const whole = name.startsWith('~/') ? name : path.resolve(context.cwd, name);
+    return existsSync(whole.replace(/^~/, homedir())) ? whole : undefined;
+  };
+  const rewritten = newFile(oldText, {
+    ...wishes,
+    machines,
+    sender: settings.node,
+    store: wishes.access.store,
+    findHere,
+  });
+  const { services } = rewritten;
+  if ([...wishes.addresses.keys()].some((name) => (name === '' ? services.length !== 1 : !services.includes(name))))
+    return refuse(
+      'which-service',
+      `--address has to name one of the services: ${visible(services.join(', '))}.`,
+      'Write: --address SERVICE=ADDRESS/PREFIX',
+    );
+  const isKept = state === 'begun' && existsSync(fileIn(folder));
+  const text = isKept ? readFileSync(fileIn(folder), 'utf8') : rewritten.text;
+  rememberSource(file, text);
+  const { config, diagnostics } = readConfig(text, file, undefined, context.cwd);
+  if (config === undefined) {
+    await beginFolder(folder, site, text);
+    const remedy = 'Correct it there, and run the same command again.';
+    return [...diagnostics.filter(isFault), ...refuse('file', `${file} does not fit the new machines yet.`, remedy)];
+  }
+  const differs = whereDiffers(config, machines, wishes);
+  if (differs !== undefined)
+    return refuse(
+      'other-file',
+      `${file} is from an earlier run, and does not have ${differs}.`,
+      'Write that into the file, or delete the file. Then run the same command again.',
+    );
+  return { folder, file, rewritten, config: (await context.labs?.addLogins(config)) ?? config };
+};
+
+const whereDiffers = (config: ClusterConfig, machines: readonly NewMachine[], wishes: Wishes): string | undefined => {
+  const served = config.services.flatMap(servedAt).map(({ ip }) => ip);
+  const isNode = (machine: NewMachine): boolean =>
+    config.nodes.some(
+      ({ name, address }) => name === machine.name && addressesOf(machine).some(({ ip }) => sameIp(ip, address)),
+    );
+  return [
+    ...machines.filter((machine) => !isNode(machine)).map(({ name }) => `the node ${name} with one of its addresses`),
+    ...[...wishes.addresses.values()]
+      .flat()
+      .filter((wished) => !served.some((ip) => sameIp(ip, wished.replace(/\/.*/, ''))))
+      .map((wished) => `the address ${wished}`),
+    ...(wishes.arbiter === undefined || sameIp(wishes.arbiter, config.arbiter?.address ?? '')
+      ? []
+      : [`the arbiter ${wishes.arbiter}`]),
+  ][0];
+};
+
+// ---- The arbiter ----
+const openArbiter = async (
+  { arbiter, cluster }: ClusterConfig,
+  machines: readonly NewMachine[],
+  context: Context,
+): Promise<Host | undefined> => {
+  if (arbiter?.ssh === undefined) return undefined;
+  const { hosts, unreachable, close } = await openHosts([{ name: arbiterHost, ssh: arbiter.ssh }], context);
+  context.connections.defer(close);
+  for (const error of unreachable) {
+    const found = hostDiagnostic(error, { place: undefined, target: arbiter.ssh });
+    const remedy = `${found.remedy ?? ''}\nIf the arbiter is lost, too, name a new third machine: --arbiter ADDRESS`;
+    throw new StepFailed({ ...found, remedy: remedy.trim() });
+  }
+  const host = hosts.get(arbiterHost);
+  const printed = host && (await runStep(host, 'look for the old nodes', [askArbiter(cluster)], context));
+  const own = machines.filter(({ isNode }) => isNode).flatMap(addressesOf);
+  const old = (printed?.match(/\S+/g) ?? []).filter((client) => !own.some(({ ip }) => sameIp(ip, client)));
+  if (old.length > 0) throw new StepFailed(stillWorks(`${visible(old.join(' and '))} is connected to the arbiter`));
+  return host;
+};
