@@ -28,7 +28,6 @@ export const database: Subject = {
   packages: (config) => engineOf(config)?.packages?.(config) ?? [],
   elements: (config, node, content) => engineOf(config)?.elements?.(config, node, content) ?? [],
   openings: (config, node) => engineOf(config)?.openings?.(config, node) ?? [],
-  alerts: (config) => engineOf(config)?.alerts?.(config) ?? [],
   constraints: ({ services }) =>
     services.filter((service) => service.database !== undefined).map((service) => besideWrites(addressId(service))),
   arbiter: {

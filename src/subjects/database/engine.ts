@@ -5,7 +5,7 @@ import type { Change } from '../../plan/element-kind.ts';
 import type { Subject } from '../subject.ts';
 import type { DatabaseElement } from './database-element.ts';
 
-export interface Engine extends Omit<Subject, 'name' | 'constraints' | 'resources' | 'changes'> {
+export interface Engine extends Omit<Subject, 'name' | 'constraints' | 'resources' | 'changes' | 'alerts'> {
   /** As the field `database:` has it. */
   readonly name: string;
   /** For people: `PostgreSQL`. */

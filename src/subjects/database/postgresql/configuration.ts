@@ -22,7 +22,6 @@ export const roleProgram = '/usr/local/lib/relais/database-role-changed';
 /** Lists all that a machine needs to serve the same data. */
 export const needsProgram = '/usr/local/lib/relais/database-needs';
 export const startProgram = '/usr/local/lib/relais/run-patroni';
-export const fencedProgram = '/usr/local/lib/relais/database-fenced';
 
 /** The program above reads there what it has to know of the cluster. */
 export const settingsFile = '/etc/relais/database/postgresql.json';

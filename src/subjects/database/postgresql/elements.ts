@@ -1,10 +1,8 @@
-/** Packages, files, openings and the alert that PostgreSQL needs on the nodes and the arbiter, besides the steps that compare them. */
+/** Packages, files and openings that PostgreSQL needs on the nodes and the arbiter, besides the steps that compare them. */
 import { createHash } from 'node:crypto';
 import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../../../config/cluster-config.ts';
 import type { Place } from '../../../diagnostic/diagnostic.ts';
-import { oneSet } from '../../../formats/cib/build.ts';
-import type { Alert } from '../../../formats/cib/model/cib.ts';
 import type { Element, FileElement, Opening } from '../../../plan/element.ts';
 import { visitorsWaitProgram } from '../../address/hold-visitors.ts';
 import { arbiterHost } from '../../arbiter/arbiter-names.ts';
@@ -12,7 +10,6 @@ import type { DatabaseElement } from '../database-element.ts';
 import {
   databaseProgram,
   dropInText,
-  fencedProgram,
   needsProgram,
   patroniFile,
   patroniPort,
@@ -51,6 +48,7 @@ const fileOn =
 export const programOfNodes = [
   programText(import.meta.url, './patroni.py'),
   programText(import.meta.url, './watcher.py'),
+  programText(import.meta.url, './takeover.py'),
   programText(import.meta.url, './report.py'),
   programText(import.meta.url, './closer-look.py'),
   programText(import.meta.url, './catch-up.py'),
@@ -66,7 +64,6 @@ export const needsText = programText(import.meta.url, './needs.sh');
 const program = programText(import.meta.url, './database.sh');
 const roleChanged = programText(import.meta.url, './role-changed.sh');
 const runPatroni = programText(import.meta.url, './run-patroni.py');
-const fenced = programText(import.meta.url, './fenced.sh');
 
 export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Place): readonly Element[] => {
   const file = fileOn(node.name, origin);
@@ -78,7 +75,6 @@ export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Pl
     file(roleProgram, roleChanged, 0o755),
     file(startProgram, runPatroni, 0o755),
     file(needsProgram, needsText, 0o755),
-    ...(hasFencing(config) ? [file(fencedProgram, fenced, 0o755)] : []),
     file(settingsFile, settings),
     file(serviceFile, serviceText(config, node)),
     file(patroniFile, patroni),
@@ -127,23 +123,3 @@ export const nodeOpenings = ({ nodes }: ClusterConfig, { name }: NodeConfig): re
 export const storeOpenings = (config: ClusterConfig): readonly Opening[] => [
   { protocol: 'tcp', ports: String(storePort(config)), from: [...new Set(config.nodes.flatMap(addressesOf))] },
 ];
-
-const hasFencing = ({ fencing }: Pick<ClusterConfig, 'fencing'>): boolean => fencing.kind !== 'none';
-
-const alertId = 'relais-database-fenced';
-
-/** Pacemaker Explained, "Alerts". */
-export const fencedAlerts = (config: Pick<ClusterConfig, 'fencing'>): readonly Alert[] =>
-  hasFencing(config)
-    ? [
-        {
-          kind: 'alert',
-          id: alertId,
-          path: fencedProgram,
-          instanceAttributes: [],
-          metaAttributes: oneSet(alertId, 'meta_attributes', { timeout: '30s' }),
-          recipients: [],
-          select: { kind: 'alert-select', selected: [{ kind: 'selected', element: 'select_fencing', attributes: [] }] },
-        },
-      ]
-    : [];

@@ -21,8 +21,8 @@
 #   database kept FOLDER     lists what is in such a folder;
 #                            with a database and a table, prints its rows as INSERT statements
 #   database catch-up        a new copy for this node, if the others no longer have the log that it needs
-import base64, glob, grp, hashlib, http.client, json, os, re, select, shutil, socket, ssl, struct, subprocess
-import sys, syslog, tempfile, threading, time
+import base64, ctypes, glob, grp, hashlib, http.client, json, os, re, select, shutil, socket, ssl, struct
+import subprocess, sys, syslog, tempfile, threading, time
 
 # systemd starts it with the machine's own language, in which PostgreSQL's programs would answer.
 os.environ["LC_ALL"] = "C.UTF-8"
@@ -30,6 +30,7 @@ os.environ["LC_ALL"] = "C.UTF-8"
 PROGRAM = "/usr/local/lib/relais/database"
 SETTINGS = "/etc/relais/database/postgresql.json"
 RUN = "/run/relais-database"
+SOCKET = "/run/postgresql/.s.PGSQL.5432"
 ROOM_MB = 100
 
 
@@ -160,6 +161,13 @@ class Cluster:
         found = self.store("range", {"key": self.key(name)}).get("kvs", [])
         return base64.b64decode(found[0].get("value", "")).decode() if found else None
 
+    def all_stored(self):
+        """All keys of this cluster at one moment, by name, with their revisions and leases. Raises OSError."""
+        folder = f"/relais/{self.name}/"
+        # "0" follows "/".
+        found = self.store("range", {"key": encoded(folder), "range_end": encoded(f"{folder[:-1]}0")}).get("kvs", [])
+        return {base64.b64decode(each["key"]).decode().removeprefix(folder): each for each in found}
+
     def store_first(self, name, text):
         """Only where that key has no value yet."""
         key = self.key(name)
@@ -175,13 +183,6 @@ class Cluster:
     def others_complete(self):
         """Names of the other nodes that have every acknowledged write. Raises OSError."""
         return [name for name in complete(json.loads(self.stored("sync") or "{}")) if name != self.own]
-
-    def release(self, node):
-        """A node without power holds no lock. Only that node's own is taken away: another one may lead already."""
-        key = self.key("leader")
-        is_its_own = {"key": key, "target": "VALUE", "result": "EQUAL", "value": encoded(node)}
-        answer = self.store("txn", {"compare": [is_its_own], "success": [{"request_delete_range": {"key": key}}]})
-        return answer.get("succeeded", False)
 
 
 def encoded(text):
@@ -258,17 +259,20 @@ def has_room():
 
 
 def answers(limit):
-    """Whether the server itself says anything.
-    It has to answer this question before any login (protocol 3, SSLRequest).
-    """
+    """Whether the server itself says anything."""
     with socket.socket(socket.AF_UNIX) as asked:
         asked.settimeout(limit)
         try:
-            asked.connect("/run/postgresql/.s.PGSQL.5432")
-            asked.sendall(struct.pack("!ii", 8, 80877103))
+            knock(asked)
             return asked.recv(1) != b""
         except OSError:
             return False
+
+
+def knock(asked):
+    """The server has to answer this question before any login (protocol 3, SSLRequest)."""
+    asked.connect(SOCKET)
+    asked.sendall(struct.pack("!ii", 8, 80877103))
 
 
 # ---- What Pacemaker knows. ----

@@ -102,24 +102,6 @@ print(json.dumps(found))`,
   expect(started).toEqual(['inactive', 'active', 'active', 'inactive', 'hand-over', 'deactivating', 'inactive']);
 });
 
-it.skipIf(!hasPython)('leaves PostgreSQL that hangs to a node that has every write', async () => {
-  const released = await python(
-    `released = []
-database.answers = lambda limit: False
-database.Cluster.release = lambda self, node: released.append(node)
-for sync in given:
-    database.Cluster.stored = lambda self, name: json.dumps(sync)
-    database.Watcher(cluster).end_frozen()
-    released.append(sync["sync_standby"])
-print(json.dumps(released))`,
-    [
-      { leader: 'two', sync_standby: null },
-      { leader: 'two', sync_standby: 'one' },
-    ],
-  );
-  expect(released).toEqual([null, 'two', 'one']);
-});
-
 it.skipIf(!hasPython)(
   'goes on reporting a server that runs on while Patroni, which hung, is started again',
   async () => {
@@ -245,21 +227,4 @@ print(json.dumps([marked, others]))`,
   )) as readonly [readonly (readonly string[])[], readonly string[]];
   expect(marked[0]).toEqual(marked[1].map((node) => [`kept/${node}`, '[5, 100]']));
   expect(marked[1].length).toBeGreaterThan(0);
-});
-
-it.skipIf(!hasPython)('takes the lock of a dead node away, and nobody else’s', async () => {
-  const asked = (await python(
-    `asked = []
-cluster.request = lambda *words: asked.append(words) or (200, '{"succeeded": true}')
-cluster.release(given)
-print(json.dumps(asked))`,
-    'one',
-  )) as readonly (readonly [string, number, string, string, { compare: readonly { value: string }[] }])[];
-  const [[host, port, method, url, body] = []] = asked;
-  expect([host, port, method, url]).toEqual(['192.0.2.30', 24000, 'POST', '/v3/kv/txn']);
-  const key = Buffer.from('/relais/shop/leader').toString('base64');
-  expect(body).toEqual({
-    compare: [{ key, target: 'VALUE', result: 'EQUAL', value: Buffer.from('one').toString('base64') }],
-    success: [{ request_delete_range: { key } }],
-  });
 });

@@ -6,7 +6,6 @@ import { backups } from './backups.ts';
 import { type Machine, memberChanges, uses } from './changes.ts';
 import { keysFolder, storeUnit } from './configuration.ts';
 import {
-  fencedAlerts,
   nodeElements,
   nodeOpenings,
   packages,
@@ -31,7 +30,6 @@ export const postgresql: Engine = {
   packages: () => packages,
   elements: (config, node) => nodeElements(config, node, placeOf(config)),
   openings: nodeOpenings,
-  alerts: fencedAlerts,
   arbiter: { packages: () => storePackages, openings: storeOpenings, elements: storeElements },
   lostVote: lostStore,
   backups,

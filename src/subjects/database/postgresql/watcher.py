@@ -16,24 +16,16 @@ def pipe(name, group):
 def watch():
     cluster = Cluster()
     os.makedirs(RUN, exist_ok=True)
-    role, fenced = pipe("role", "postgres"), pipe("fenced", "haclient")
-    woken = select.poll()
-    woken.register(role, select.POLLIN)
-    woken.register(fenced, select.POLLIN)
+    role = pipe("role", "postgres")
     program, settings = os.stat(sys.argv[0]).st_mtime, os.stat(SETTINGS).st_mtime
     watcher = Watcher(cluster)
-    threading.Thread(target=keep_report, args=(Cluster(), watcher), daemon=True).start()
-    threading.Thread(target=keep_looking, args=(Cluster(), watcher), daemon=True).start()
+    for work in (keep_report, keep_looking, keep_taking_over, keep_knocking):
+        threading.Thread(target=work, args=(Cluster(), watcher), daemon=True).start()
     while (os.stat(sys.argv[0]).st_mtime, os.stat(SETTINGS).st_mtime) == (program, settings):
         began = time.monotonic()
         watcher.turn()
-        left = began + (0.3 if watcher.dead else 1) - time.monotonic()
-        for file, _ in woken.poll(max(left, 0) * 1000):
-            said = os.read(file, 4096).decode(errors="replace").split()
-            if file == fenced:
-                watcher.dead.update(
-                    {node: time.monotonic() for node in said if node in cluster.nodes and node != cluster.own}
-                )
+        if select.select([role], [], [], max(began + 1 - time.monotonic(), 0))[0]:
+            os.read(role, 4096)
 
 
 class Watcher:
@@ -45,13 +37,12 @@ class Watcher:
         # Last state that Patroni itself reported.
         self.known = {}
         self.changed = threading.Event()
-        # Nodes that were switched off for certain, with when that was.
-        self.dead = {}
+        # What the node attribute says before Patroni does, and until when.
+        self.expected, self.telling = (0, 0.0), threading.Lock()
         self.handed_over, self.room = 0.0, None
         self.has_served = False
 
     def turn(self):
-        self.release_dead()
         seen = look(self.cluster)
         state = seen["state"]
         self.silent = self.silent + 1 if state == "silent" else 0
@@ -82,8 +73,11 @@ class Watcher:
             self.follow_address()
 
     def tell(self, value):
-        if value != self.told:
-            self.told = value if set_attribute("database-ready", value) else None
+        with self.telling:
+            expected, until = self.expected
+            value = expected if time.monotonic() < until else value
+            if value != self.told:
+                self.told = value if set_attribute("database-ready", value) else None
         # Nodes that lose each other for a moment take each other's attributes out of the CIB,
         # and it may stay without (Pacemaker 3.0.0).
         if time.monotonic() - self.confirmed > 60:
@@ -91,15 +85,14 @@ class Watcher:
             if not output("crm_attribute", "--quiet", "--query", "--lifetime", "reboot", "--name", "database-ready"):
                 output("attrd_updater", "--refresh")
 
-    def release_dead(self):
-        for node, since in list(self.dead.items()):
-            try:
-                if self.cluster.release(node):
-                    note(f"{node} was switched off: PostgreSQL may accept writes elsewhere")
-                del self.dead[node]
-            except OSError:
-                if time.monotonic() - since > 20:
-                    del self.dead[node]
+    def expect_promotion(self):
+        """The address starts while Patroni promotes the server."""
+        self.expected = (1, time.monotonic() + 5)
+        self.tell(1)
+
+    def expect_stop(self):
+        self.expected = (0, time.monotonic() + 2)
+        self.tell(0)
 
     def end_frozen(self):
         """One that hangs can only be killed, and is there again after some seconds;
@@ -111,21 +104,13 @@ class Watcher:
             # Until Patroni is there again, its server goes on as before.
             self.heard, self.seen = time.monotonic(), self.known
         else:
-            note("PostgreSQL does not answer: killed")
-            output("systemctl", "kill", "--signal=KILL", "--kill-whom=all", "patroni.service")
-            self.step_back()
+            kill_server()
+            try:
+                step_back(self.cluster)
+            except (OSError, ValueError, KeyError):
+                # The arbiter is away, so no other node could take over.
+                pass
         self.silent = 0
-
-    def step_back(self):
-        """This node's server is dead, and needs some 10 seconds until it accepts writes again.
-        A node that has them all is faster.
-        """
-        try:
-            if self.cluster.others_complete() and self.cluster.release(self.cluster.own):
-                note("Another node takes over PostgreSQL")
-        except OSError:
-            # The arbiter is away, and nobody else could take over.
-            pass
 
     def follow_address(self):
         """The cluster was stopped on this node alone: its visitors went to another one, where they could only read."""
