@@ -224,6 +224,38 @@ it('notices within two seconds that a server hangs, though it has just given a p
   expect(Date.now() - Number(hungAt)).toBeLessThan(2400);
 });
 
+it.each([
+  ['are all stopped', 'T', 0, 1500],
+  ['sleep, as when all workers are in use', 'S', 1500, 2400],
+])('judges a silent server by its threads, which %s', { retry: 2 }, async (_, letter, leastMs, mostMs) => {
+  const hanging = spawn(process.execPath, ['-e', hangsAfterPage], { stdio: ['ignore', 'pipe', 'inherit'] });
+  children.push(hanging);
+  const [port] = (await once(hanging.stdout, 'data')) as [Buffer];
+  const hung = once(hanging.stdout, 'data') as Promise<[Buffer]>;
+  mkdirSync(path.join(folder, 'proc/7/task/7'), { recursive: true });
+  writeFileSync(path.join(folder, 'proc/7/cgroup'), '0::/system.slice/apache2.service\n');
+  writeFileSync(path.join(folder, 'proc/7/task/7/stat'), '7 (apache2) S 1 7\n');
+  rmSync(path.join(folder, 'ready'), { force: true });
+  const asks = { OCF_RESKEY_pages: `http://inform.test:${port.toString().trim()}/`, OCF_RESKEY_timeout: '3' };
+  children.push(spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' }));
+  const [hungAt] = await hung;
+  writeFileSync(path.join(folder, 'proc/7/task/7/stat'), `7 (apache2) ${letter} 1 7\n`);
+  await vi.waitFor(() => expect(ready().at(-1)).toBe('0'), { timeout: 15_000, interval: 20 });
+  expect(Date.now() - Number(hungAt)).toSatisfy((ms: number) => ms > leastMs && ms < mostMs);
+});
+
+it('acts on the first bad answer, and not at the end of its second', { retry: 2 }, async () => {
+  children.push(
+    spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
+  );
+  await vi.waitFor(() => expect(ready().at(-1)).toBe('1'), { timeout: 15_000, interval: 50 });
+  answers = { '/': 500 };
+  await once(server, 'request');
+  const answeredAt = Date.now();
+  await vi.waitFor(() => expect(ready().at(-1)).toBe('0'), { timeout: 15_000, interval: 20 });
+  expect(Date.now() - answeredAt).toBeLessThan(600);
+});
+
 it('keeps its visitors while the pages of the other node have the same error, and sends them when they are good', async () => {
   const other = createServer((_, response) => response.writeHead(elsewhere).end());
   let elsewhere = 500;

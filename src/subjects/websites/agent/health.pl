@@ -58,6 +58,7 @@ my ($rounds, $round_s);    # how often it asks for all pages, and the seconds fr
 my $unread;                # what it has printed since its last whole answer
 my $answers;               # how many answers it has brought
 my $is_changed;            # whether it has to ask for other URLs
+my $is_worse;              # whether a page that was well has just given a bad answer
 my $mark = sprintf 'relais-%08x%08x', rand 2**32, rand 2**32;    # ends an answer; no page can know it
 
 # Facts about the server itself.
@@ -67,6 +68,7 @@ my %refused;       # ports on which nobody listened at the last knock
 my $sign_at;       # when it gave its last sign of life
 my $closes;        # whether it has ever answered a knock
 my $missed = 0;    # the last sign of life before the silence that was noticed last
+my $stopped_at;    # the last sign of life before all its processes were found stopped
 
 # ---- 2. The two commands ----
 sub look {
@@ -125,21 +127,26 @@ sub watch {
     stop_asking();
 }
 
-# Knocks at the server, and collects for one second what it and curl answer.
+# Knocks at the server, and collects for one second what it and curl answer. Bad news ends that second.
 sub listen_for_a_second {
     my $began = now();
     start_asking(int(300 / seconds_for_a_round()), seconds_for_a_round()) if @pages && !is_asking_well();
     knock();
-    while ((my $left = $began + 1 - now()) > 0) {
+    my $look_at = $began + 0.25;
+    $is_worse = 0;
+    while (!$is_worse && (my $left = $began + 1 - now()) > 0) {
+        if ($look_at && now() >= $look_at) {
+            undef $look_at;
+            $stopped_at = $sign_at if $closes && %open && is_stopped();
+        }
         # A silence is noticed when it is long enough, and not up to a second later.
         my $patience = $closes && $sign_at != $missed ? patience() : $left;
         if ($patience <= 0) {
             $missed = $sign_at;
             last;
         }
-        # Bodies would fill the pipe. Without them, curl's output waits until the second is over.
-        my @bodies = $curl && %expected ? fileno $curl : ();
-        hear(min($patience, $left), $began, keys %open, @bodies);
+        my @look = $look_at && %open ? max(0.01, $look_at - now()) : ();
+        hear(min($patience, $left, @look), $began, keys %open, $curl ? fileno $curl : ());
     }
     hear(0, $began, keys %open, $curl ? fileno $curl : ());
     # If this program itself was held up, it has heard nothing. That says nothing about the server.
@@ -194,15 +201,25 @@ sub is_silent {
 # Whether one of its threads waits for a processor. Then it is late, and does not hang.
 # Another start would only make the node busier.
 sub is_starved {
+    return grep { $_ eq 'R' } thread_states();
+}
+
+# Whether all its threads are stopped, as by SIGSTOP. Then no wait helps. Workers that are all in use sleep or run.
+sub is_stopped {
+    my @states = grep { $_ ne 'Z' } thread_states();
+    return @states && !grep { $_ ne 'T' } @states;
+}
+
+# Returns a letter for each thread of the server: proc_pid_stat(5).
+sub thread_states {
+    my @states;
     for my $file (glob '/proc/[0-9]*/cgroup') {
         open my $groups, '<', $file or next;
         next if !grep { m{/\Q$unit\E(?:\.service)?(?:/|$)} } <$groups>;
         my $process = $file =~ s{/cgroup$}{}r;
-        for my $thread (glob "$process/task/*/stat") {
-            return 1 if (first_line($thread) // '') =~ /.*\) R /;
-        }
+        push @states, map { (first_line($_) // '') =~ /.*\) (\S) / } glob "$process/task/*/stat";
     }
-    return 0;
+    return @states;
 }
 
 # Whether processes waited for a processor most of the last 10 seconds (kernel: accounting/psi).
@@ -286,7 +303,9 @@ sub read_answers {
         }
         next if $is_elsewhere;
         $took{$page} = 0.8 * ($took{$page} // $seconds) + 0.2 * $seconds;
+        my $was = $found{$page} // '';
         $found{$page} = judge($page, $code, $body);
+        $is_worse = 1 if $was eq 'well' && $found{$page} ne 'well';
         $answered{$page} = $code;
         $bad{$page} = [$found{$page}, now()] if $found{$page} ne 'well';
         next if $code == 0;
@@ -381,6 +400,8 @@ sub hear {
             read_knock($knock);
         }
         else {
+            # curl prints the end of an answer letter by letter.
+            select undef, undef, undef, 0.005 if $seconds > 0 && !%expected;
             read_answers($seconds > 0 ? now() : $since) or stop_asking();
         }
     }
@@ -405,8 +426,9 @@ sub gave_sign {
 }
 
 # Returns the seconds until the server counts as silent. That needs two seconds without a sign of life, less the time
-# to report it to Pacemaker, and a knock since then that had time for an answer.
+# to report it to Pacemaker, and a knock since then that had time for an answer. A server that is stopped gets no time.
 sub patience {
+    return 0 if defined $stopped_at && $stopped_at == $sign_at;
     my $knocked_at = min(grep { $_ >= $sign_at } map { $_->{since} } values %open);
     return max($sign_at + 1.9, ($knocked_at // now()) + 0.9) - now();
 }
