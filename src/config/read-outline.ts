@@ -1,6 +1,7 @@
 /** Reads relais.yaml before its addresses are known, to find the machines that a lab must create. */
 import { type Diagnostic, inOrder, isFault } from '../diagnostic/diagnostic.ts';
 import { fenceDevicesIn } from '../subjects/fencing/devices-in-file.ts';
+import { isIpmiAgent } from '../subjects/fencing/ipmi-agent.ts';
 import type { PasswordSource } from '../subjects/fencing/fencing-schema.ts';
 import { inspect } from './inspect.ts';
 import type { SchemaFault } from './schema-fault.ts';
@@ -94,7 +95,7 @@ const bmcsIn = (value: unknown): Outline['bmcs'] => {
   const found = devices.flatMap(({ agent, targets, password, value: said }): OutlineBmc[] => {
     const [node, ...others] = targets.keys();
     const ip = said.ipmi ?? said.ip;
-    if (agent !== 'fence_ipmilan' || node === undefined || others.length > 0 || typeof ip !== 'string') return [];
+    if (!isIpmiAgent(agent) || node === undefined || others.length > 0 || typeof ip !== 'string') return [];
     const { ipport, username = '' } = said;
     const port = ipport === undefined ? undefined : Number(ipport);
     return [{ node, ip, port, username: String(username), password: password ?? '' }];

@@ -6,6 +6,7 @@ import type { ClusterConfig, NodeConfig } from '../config/cluster-config.ts';
 import { agentsNamed } from '../formats/agent-metadata/agent-use.ts';
 import type { FileElement } from '../plan/element.ts';
 import { addressAgent } from './address/address-agent.ts';
+import { ipmiAgent } from './fencing/ipmi-agent.ts';
 import { shellyAgent } from './fencing/shelly-agent.ts';
 import { jobsAgent, jobsAgentFile } from './jobs/jobs-agent.ts';
 import { fenceProviderText, providerAddressText } from './provider/agents.ts';
@@ -34,6 +35,7 @@ const ownAgents: ReadonlyMap<string, readonly Program[]> = new Map([
   ['ocf:relais:worker', [{ path: workerAgentFile, text: workerAgent }]],
   // Pacemaker looks for fence agents nowhere else.
   [providerAddressAgent, [{ path: `${agentsFolder}/provider-address`, text: providerAddressText }]],
+  ['stonith:fence_ipmi', [{ path: '/usr/sbin/fence_ipmi', text: ipmiAgent }]],
   ['stonith:fence_provider', [{ path: '/usr/sbin/fence_provider', text: fenceProviderText }]],
   ['stonith:fence_shelly', [{ path: '/usr/sbin/fence_shelly', text: shellyAgent }]],
 ]);

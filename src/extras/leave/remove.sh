@@ -24,7 +24,9 @@ rm -rf /etc/corosync/authkey /etc/corosync/authkey.* /etc/corosync/corosync.conf
 rm -f /etc/apt/apt.conf.d/52relais /etc/needrestart/conf.d/relais.conf \
   /etc/mysql/mariadb.conf.d/70-relais.cnf /etc/patroni/config.yml \
   /var/lib/prometheus/node-exporter/relais.prom
-! grep -qs 'Made by relais' /usr/sbin/fence_shelly || rm -f /usr/sbin/fence_shelly
+for agent in /usr/sbin/fence_ipmi /usr/sbin/fence_shelly; do
+  ! grep -qs 'Made by relais' "$agent" || rm -f "$agent"
+done
 for server in apache2 nginx haproxy; do
   rm -rf "/etc/$server/relais"
   rm -f /etc/$server/sites-available/relais-* /etc/$server/sites-enabled/relais-* \

@@ -4,6 +4,7 @@ import type { Difference } from '../difference.ts';
 /** The first pattern that matches gives the subject of a file. */
 const subjects: readonly (readonly [path: RegExp, subject: string])[] = [
   [/\/resource\.d\/relais\/|\/relais\/health$/, 'the health checks of servers and addresses'],
+  [/^\/usr\/sbin\/fence_/, 'the agents for fencing'],
   [/relais[-/]notify/, 'notices (notify:)'],
   [/relais[-/](offsite|store)/, 'backups off the site (backups:)'],
   [/relais[-/]metrics/, 'metrics (metrics:)'],

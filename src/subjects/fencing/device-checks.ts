@@ -5,6 +5,7 @@ import { type Diagnostic, fault, note, type Place, warning } from '../../diagnos
 import { type DeviceAnswer, type DeviceQuery, fenceDeviceFact } from './device-fact.ts';
 import { type FenceDeviceInCib, fenceDevicesOf, queryAbout } from './devices-in-cib.ts';
 import { passwordFile } from './devices-in-file.ts';
+import { isIpmiAgent } from './ipmi-agent.ts';
 
 /** ipmitool tries several cipher suites. This takes 15 s with a board that has only old ones. */
 const slowMs = 8_000;
@@ -104,7 +105,7 @@ const judge = (
         say('check/fence-silent', {
           ...{ host, place, ...detail },
           message: `${host} cannot switch off ${target.name}: there is no answer from ${at} (waited ${Math.round(elapsedMs / 1000)} s).`,
-          remedy: `Check the address, the cable and the firewall. ${agent === 'fence_ipmilan' ? 'Also check that IPMI over LAN is enabled in the BMC.' : 'Also check that the device is on.'}`,
+          remedy: `Check the address, the cable and the firewall. ${isIpmiAgent(agent) ? 'Also check that IPMI over LAN is enabled in the BMC.' : 'Also check that the device is on.'}`,
         }),
       ];
     case 'off':
@@ -118,7 +119,7 @@ const judge = (
             }),
           ];
     case 'on':
-      return elapsedMs > slowMs && agent === 'fence_ipmilan' && params.cipher === undefined
+      return elapsedMs > slowMs && isIpmiAgent(agent) && params.cipher === undefined
         ? [
             warning('check/fence-slow', {
               ...{ host, place },

@@ -45,7 +45,7 @@ const isMeantFor = ({ primitive, targets }: FenceDeviceInCib, node: string): boo
 
 /** Agents for devices that are part of one machine, so that two nodes cannot share them. */
 export const boardAgents =
-  /^(fence_(ipmilan(plus)?|ilo\d*(_ssh|_mp)?|idrac|drac5?|imm|rsa|rsb|redfish)|external\/ipmi)$/;
+  /^(fence_(ipmi(lan(plus)?)?|ilo\d*(_ssh|_mp)?|idrac|drac5?|imm|rsa|rsb|redfish)|external\/ipmi)$/;
 
 /** @param outlet of a strip, or a machine of a hypervisor, which the agent switches whatever node is lost */
 export const switchesOneMachine = (agent = '', outlet?: string): boolean =>

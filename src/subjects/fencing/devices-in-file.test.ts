@@ -20,14 +20,15 @@ it('a BMC for each node: the other one switches it off, by a password that is no
   const made = read(
     'fencing:',
     '  one: { ipmi: 192.0.2.21, username: ha, password: { env: BMC }, cipher: 3 }',
-    '  two: { ipmi: 192.0.2.22, username: ha, password: s3cret, power_wait: 4 }',
+    '  two: { ipmi: 192.0.2.22, username: ha, password: s3cret, power_wait: 4, auth: md5 }',
   );
   expect(paramsOf(made, 'fence-one')).toEqual({
-    ...{ ip: '192.0.2.21', username: 'ha', cipher: '3', lanplus: '1', power_wait: '0', pcmk_host_list: 'one' },
+    ...{ ip: '192.0.2.21', username: 'ha', cipher: '3', pcmk_host_list: 'one' },
     password_script: 'cat /etc/relais/fence-one.password',
     pcmk_reboot_action: 'off',
   });
-  expect(paramsOf(made, 'fence-two').power_wait).toBe('4');
+  // Only Debian's agent has that parameter, and it has to be told to use IPMI 2.0.
+  expect(paramsOf(made, 'fence-two')).toMatchObject({ power_wait: '4', lanplus: '1' });
   expect(
     made.configuration.constraints.map((each) => ('node' in each ? [each.rsc, each.node, each.score] : [])),
   ).toEqual([

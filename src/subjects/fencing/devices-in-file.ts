@@ -6,6 +6,7 @@ import type { ResourceValue } from '../../pacemaker/resources.ts';
 import type { Path } from '../../pacemaker/word.ts';
 import { fenceKinds, kindNames } from './fence-kinds.ts';
 import type { DeviceValue, PasswordSource } from './fencing-schema.ts';
+import { fitsIpmiAgent, ipmiAgentName } from './ipmi-agent.ts';
 
 type DevicesValue = Readonly<Record<string, DeviceValue | readonly DeviceValue[]>>;
 
@@ -58,10 +59,9 @@ export const fenceDevicesIn = (fencing: unknown): readonly FenceDevice[] => {
       (one) => typeof one === 'object' && one !== null,
     );
     return values.map((value, index): FenceDevice => {
-      const kind = kindNames.find((name) => value[name] !== undefined);
       return {
         id: index === 0 ? `fence-${key}` : `fence-${key}-${index + 1}`,
-        agent: kind === undefined ? (value.agent ?? '') : fenceKinds[kind].agent,
+        agent: agentOf(value),
         targets: targetsOf(key, value),
         password: value.password,
         path: value.agent === providerAgent ? ['fencing'] : isList ? ['fencing', key, index] : ['fencing', key],
@@ -69,6 +69,12 @@ export const fenceDevicesIn = (fencing: unknown): readonly FenceDevice[] => {
       };
     });
   });
+};
+
+const agentOf = (value: DeviceValue): string => {
+  const kind = kindNames.find((name) => value[name] !== undefined);
+  if (kind === undefined) return value.agent ?? '';
+  return kind === 'ipmi' && fitsIpmiAgent(value) ? ipmiAgentName : fenceKinds[kind].agent;
 };
 
 const targetsOf = (key: string, { nodes, plug = '' }: DeviceValue): ReadonlyMap<string, string> => {
@@ -142,6 +148,7 @@ const resourceOf = (made: FenceDevice): ResourceValue => {
       name === kind || typeof value !== 'string' ? [] : [[name, value] as const],
     ),
   );
+  const usual = kind !== undefined && fenceKinds[kind].agent === made.agent ? fenceKinds[kind].params : {};
   const targets = [...made.targets];
   const hosts: Readonly<Record<string, string>> = targets.some(([, plug]) => plug !== '')
     ? { pcmk_host_map: targets.map(([node, plug]) => `${node}:${plug === '' ? node : plug}`).join(';') }
@@ -150,7 +157,7 @@ const resourceOf = (made: FenceDevice): ResourceValue => {
     agent: `stonith:${made.agent}`,
     params: {
       // With `reboot`, Pacemaker would wait until the machine is on again before another node takes over: see powerOnAlerts.
-      ...(kind !== undefined && { ip: made.value[kind] ?? '', ...fenceKinds[kind].params, pcmk_reboot_action: 'off' }),
+      ...(kind !== undefined && { ip: made.value[kind] ?? '', ...usual, pcmk_reboot_action: 'off' }),
       ...own,
       // Fence agents run this command themselves, so the password is not in the CIB, nor in Pacemaker's log and history.
       ...(secret === undefined ? {} : { password_script: `cat ${passwordFile(made)}` }),

@@ -12,6 +12,7 @@ interface FenceKind {
 /** Kinds by their usual names. The parameters come from the metadata of the agents in Debian 13. */
 export const fenceKinds = {
   ipmi: {
+    // Only for a device with parameters that relais's own agent does not have: see ipmi-agent.ts.
     agent: 'fence_ipmilan',
     about: 'The address of a BMC with IPMI 2.0: iDRAC, iLO, XClarity, Supermicro. Older ones need cipher: 3.',
     // The agent checks the state after each command. The default extra wait of 2 s is only for boards that report too early.

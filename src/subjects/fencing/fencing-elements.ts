@@ -13,6 +13,7 @@ const packagedWith: Readonly<Record<string, string>> = {
       (agent) => [agent, 'fence-agents-ipmilan'] as const,
     ),
   ),
+  fence_ipmi: 'ipmitool',
   fence_provider: 'curl',
   fence_shelly: 'curl',
   fence_tripplite_snmp: 'fence-agents-apc-snmp',
