@@ -45,6 +45,15 @@ const liveOf = (...lines: readonly string[]): Configuration => {
   return live;
 };
 
+it('an agent of relais is not missed on a node that has all packages, because the apply brings it', () => {
+  const codesFor = (agent: string): readonly (string | undefined)[] =>
+    said(['resources:', `  bmc: { agent: "${agent}", params: { ip: 192.0.2.9, pcmk_host_list: one }, ${monitored} }`], {
+      [agent]: { kind: 'absent', others: [] },
+    }).map((text) => text.split(' ')[2]);
+  expect(codesFor('stonith:fence_other')).toContain('agent/unknown');
+  expect(codesFor('stonith:fence_ipmi')).not.toContain('agent/unknown');
+});
+
 describe('parameters', () => {
   it('that no agent knows are told at their line, with what was meant', () => {
     expect(said(['resources:', wrong], address)).toEqual([

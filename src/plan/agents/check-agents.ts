@@ -37,7 +37,9 @@ export const checkAgents = (context: AgentCheckInput): readonly Diagnostic[] => 
     if (!hasAgent(use) || (isOwnAgent(use.agent) && context.placeOf(use.resource) === undefined)) return [];
     const nodes = [...context.seen].filter(([node]) => mayRun(context.configuration, use.ids, node));
     const heard = byVersion(use, nodes);
-    const told = [...absence(use, nodes, context), ...versions(use, heard, context)];
+    // The apply brings an agent of relais, also to a node that has all its packages.
+    const missing = isOwnAgent(use.agent) ? [] : absence(use, nodes, context);
+    const told = [...missing, ...versions(use, heard, context)];
     const other = heard.length === 0 && told.length === 0 ? context.elsewhere(use.agent) : undefined;
     if (other !== undefined) return ofMetadata(use, other, context).map(fromElsewhere);
     if (heard.length === 0 && told.length === 0) unheard.push(use);
