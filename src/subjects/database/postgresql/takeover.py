@@ -2,7 +2,7 @@
 def hand_lock(cluster, former, to):
     """
     Gives the lock to a node that has every acknowledged write. The former node may still run. So the same transaction
-    takes the key `sync` from it: it can't go on alone without changing that key, and its commits wait for ever.
+    takes the key `sync` from it: it can't continue alone without changing that key, and its commits wait for ever.
     Returns "handed", "not held" if the former node has no lock, or "not ready" if the other one can't have it now.
     Raises OSError.
     """
@@ -25,7 +25,7 @@ def hand_lock(cluster, former, to):
         {"key": lock, "target": "VALUE", "result": "EQUAL", "value": encoded(former)},
         {"key": noted, "target": "MOD", "result": "EQUAL", "mod_revision": keys["sync"]["mod_revision"]},
     ]
-    # Patroni hears of them in this order. With the new `sync` beside its old lock, it would go on alone.
+    # Patroni hears of them in this order. With the new `sync` next to its old lock, it would continue alone.
     success = [
         {"request_put": {"key": lock, "value": encoded(to), "lease": keys[f"members/{to}"]["lease"]}},
         {"request_put": {"key": noted, "value": encoded(alone)}},
@@ -41,7 +41,7 @@ def wake_patroni(cluster, node):
 
 # ---- A node is lost. Corosync only says when: the transaction alone keeps the data safe. ----
 def keep_taking_over(cluster, watcher):
-    """Runs beside the watcher, whose questions may take seconds."""
+    """Runs next to the watcher, whose questions may take seconds."""
     while True:
         try:
             with Quorum() as quorum:
@@ -71,7 +71,7 @@ def replace(cluster, watcher, node):
         if node not in cluster.nodes or is_planned(node) and is_running(cluster.nodes[node]):
             return True
         if watcher.state in ("ready", "full"):
-            go_on_without(cluster, node)
+            continue_without(cluster, node)
         result = hand_lock(cluster, node, cluster.own)
     except (OSError, ValueError, KeyError):
         # Patroni takes over when the lock ends, if nothing here succeeds before.
@@ -100,7 +100,7 @@ def is_running(address):
     return True
 
 
-def go_on_without(cluster, node):
+def continue_without(cluster, node):
     """Commits wait for a lost standby until Patroni takes it out of `sync`. It does so when the connection ends."""
     name = node.replace("'", "''")
     if rows(f"SELECT pg_terminate_backend(pid, 1000) FROM pg_stat_replication WHERE application_name = '{name}'"):
@@ -167,14 +167,14 @@ PATIENCE_S = {"T": 0, "S": 2, "D": 5, "R": 30}
 
 
 def keep_knocking(cluster, watcher):
-    """Acts only where another node can go on. Otherwise the watcher waits for longer: see end_frozen."""
+    """Acts only where another node can continue. Otherwise the watcher waits for longer: see end_frozen."""
     while True:
         time.sleep(1)
         try:
             if watcher.state in ("ready", "standby") and hangs():
                 leave_frozen(cluster, watcher)
         except (OSError, ValueError, KeyError):
-            # The arbiter is away, so no other node could go on.
+            # The arbiter is away, so no other node could continue.
             pass
 
 
