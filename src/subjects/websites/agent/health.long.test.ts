@@ -176,14 +176,18 @@ it.each(['away', 'starting'])(
   },
 );
 
-it('leaves visitors where they are while the server only waits for a processor', async () => {
+it.each([
+  ['the server only waits for a processor', 'R', 0],
+  ['its workers wait for programs on a busy machine', 'S', 95],
+])('leaves visitors where they are while %s', async (_, letter, pressure) => {
+  putPressure(pressure);
   const hanging = spawn(process.execPath, ['-e', answering], { stdio: ['ignore', 'pipe', 'inherit'] });
   children.push(hanging);
   const [port] = (await once(hanging.stdout, 'data')) as [Buffer];
   const thread = path.join(folder, 'proc/7/task/7');
   mkdirSync(thread, { recursive: true });
   writeFileSync(path.join(folder, 'proc/7/cgroup'), '0::/system.slice/apache2.service\n');
-  writeFileSync(path.join(thread, 'stat'), '7 (apache2) R 1 7\n');
+  writeFileSync(path.join(thread, 'stat'), `7 (apache2) ${letter} 1 7\n`);
   const asks = { OCF_RESKEY_pages: `http://inform.test:${port.toString().trim()}/` };
   const watch = spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' });
   children.push(watch);

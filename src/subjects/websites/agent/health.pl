@@ -192,10 +192,15 @@ sub is_silent {
     # If a server never answers a knock, only its pages show whether it is alive.
     return now() - $sign_at > 2 * $round_s + $limit if !$closes;
     return 0 if patience() > 0;
-    return 0 if now() - $sign_at < 30 && is_starved();
+    return 0 if now() - $sign_at < 30 && (is_overrun() || is_starved());
     # It may have had its turn just before that look.
     hear(0, $sign_at, keys %open);
     return patience() <= 0;
+}
+
+# Whether all workers of Apache may wait for programs that lack a processor. It accepts nothing until one is free.
+sub is_overrun {
+    return $unit =~ /^apache2\b/ && !%refused && is_busy() && !is_stopped();
 }
 
 # Whether one of its threads waits for a processor. Then it is late, and does not hang.
@@ -384,7 +389,8 @@ sub knock {
         shutdown $socket, 1;
         $open{ fileno $socket } = { socket => $socket, since => now(), port => $port };
     }
-    my @given_up = grep { now() - $open{$_}{since} > 5 } keys %open;
+    # A knock may wait in a queue of visitors. Its late answer shows that the queue moves.
+    my @given_up = grep { now() - $open{$_}{since} > ($closes ? 60 : 5) } keys %open;
     delete @open{@given_up};
 }
 
