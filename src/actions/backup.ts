@@ -1,6 +1,5 @@
 /** Backups of the database: which there are, one more, and what comes back from one. */
 import type { CommandResult } from '../command/command.ts';
-import type { ClusterConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault, isFault, warning } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import type { Host } from '../hosts/host.ts';
@@ -13,11 +12,9 @@ import {
   restoreCommands,
   type TriedTable,
 } from '../subjects/database/backups/backup-commands.ts';
-import { backupsOf } from '../subjects/database/backups/backups.ts';
 import { type Backup, backups as backupsFact } from '../subjects/database/backups/backups-fact.ts';
 import { type Away, newestAway, newestFirst, type OnNode } from '../subjects/database/backups/judge-backups.ts';
 import type { Engine } from '../subjects/database/engine.ts';
-import { engineOf } from '../subjects/database/engines.ts';
 import {
   type Moment,
   type Moments,
@@ -26,7 +23,8 @@ import {
   stopTest,
 } from '../subjects/offsite/offsite-commands.ts';
 import type { ActionEnvironment } from './action-context.ts';
-import { describeGaps, listLeftOut } from './backup-gaps.ts';
+import type { BackedUp } from './backed-up.ts';
+import { describeGaps } from './backup-gaps.ts';
 import { askMoments, lastSentence, noStore, notSetUp, sendersOf, sendToStore } from './offsite.ts';
 import { hostFault, openHosts } from './open-hosts.ts';
 
@@ -43,12 +41,12 @@ interface FoundBackups {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-export const listBackups = async (config: ClusterConfig, context: ActionEnvironment): Promise<FoundBackups> => {
-  if ((backupsOf(config) ?? config.backups) === undefined) return { backups: [], diagnostics: [noDatabase(config)] };
+export const listBackups = async (config: BackedUp, context: ActionEnvironment): Promise<FoundBackups> => {
+  if ((config.database ?? config.store) === undefined) return { backups: [], diagnostics: [noDatabase(config)] };
   await using open = await openHosts(config, context);
   const seen = await askBackups(open.hosts, context);
   const away = newestAway(seen);
-  const stored = config.backups && (await askMoments(open.hosts, context));
+  const stored = config.store === undefined ? undefined : await askMoments(open.hosts, context);
   return {
     backups: backupsIn(seen),
     moments: stored?.found,
@@ -56,7 +54,7 @@ export const listBackups = async (config: ClusterConfig, context: ActionEnvironm
       ...open.failures.map((error) => hostFault(error, config.nodes)),
       ...(away === undefined ? [] : [warning('backup/newest-away', onNodeAway(away))]),
       ...(stored?.diagnostics ?? []),
-      ...listLeftOut(config),
+      ...config.notes,
     ],
   };
 };
@@ -94,20 +92,23 @@ interface Made {
 
 /** On a node without visitors, if there is one. */
 export const backUpNow = async (
-  config: ClusterConfig,
+  config: BackedUp,
   context: ActionEnvironment,
   begin: (node: string) => void,
 ): Promise<Made> => {
-  if ((backupsOf(config) ?? config.backups) === undefined) return { diagnostics: [noDatabase(config)] };
+  if ((config.database ?? config.store) === undefined) return { diagnostics: [noDatabase(config)] };
   await using open = await openHosts(config, context);
   const failures = open.failures.map((error) => hostFault(error, config.nodes));
   // Nodes that are away do not keep the others from their backup.
   const send = async (from?: Host): Promise<Made> => {
-    const faults = config.backups === undefined ? [] : await sendToStore(open.hosts, context, from);
-    const sentTo = faults.length === 0 ? config.backups?.store.name : undefined;
-    return { sentTo, diagnostics: [...asWarnings(failures), ...faults, ...listLeftOut(config)] };
+    const faults = config.store === undefined ? [] : await sendToStore(open.hosts, context, from);
+    const sentTo = faults.length === 0 ? config.store : undefined;
+    return {
+      sentTo,
+      diagnostics: [...asWarnings(failures), ...faults, ...(config.store === undefined ? config.notes : [])],
+    };
   };
-  if (backupsOf(config) === undefined) return await send();
+  if (config.database === undefined) return await send();
   const roles = new Map(
     await Promise.all(
       [...open.hosts].map(
@@ -169,14 +170,14 @@ interface Steering {
  */
 export const restoreBackup = async (
   wishes: RestoreWishes,
-  config: ClusterConfig,
+  config: BackedUp,
   context: ActionEnvironment,
   { begin, decide }: Steering,
 ): Promise<RestoreEnd> => {
   const { what, when, into } = wishes;
-  const [engine, folder] = [engineOf(config), backupsOf(config)?.settings.folder];
-  if (engine === undefined || folder === undefined) return { diagnostics: [noDatabase(config)] };
-  if (when !== undefined && config.backups === undefined)
+  if (config.database === undefined) return { diagnostics: [noDatabase(config)] };
+  const { engine, folder } = config.database;
+  if (when !== undefined && config.store === undefined)
     return { diagnostics: [noStore(config, 'Going back to a moment')] };
   const odd = [what, into ?? ''].find((name) => !isName(name));
   if (odd !== undefined) return { diagnostics: [badName(odd)] };
@@ -271,10 +272,10 @@ const isName = (text: string): boolean => /^[^\p{C}`'"\\/]*$/u.test(text) && tex
 export const failed = ({ diagnostics }: { readonly diagnostics: readonly Diagnostic[] }): boolean =>
   diagnostics.some(isFault);
 
-const noDatabase = ({ file, place }: ClusterConfig): Diagnostic =>
+const noDatabase = ({ title, place }: BackedUp): Diagnostic =>
   fault('backup/no-database', {
     place,
-    message: `${file} has no database of which backups are made.`,
+    message: `${title} has no database of which backups are made.`,
     remedy:
       'Give the service one: database: mariadb, or postgresql. If it has “backups: no”, take that out. Then run relais apply.',
   });

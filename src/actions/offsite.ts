@@ -1,13 +1,13 @@
 /** Backups off the site: which moments the store has, sending now, and a restore as a test. */
 import type * as z from 'zod';
 import type { Command, CommandResult } from '../command/command.ts';
-import type { ClusterConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import type { Host } from '../hosts/host.ts';
 import { listMoments, type Moments, momentsSchema, sendNow, testNow } from '../subjects/offsite/offsite-commands.ts';
 import { offsiteSeen, type RestoreTest, testSchema } from '../subjects/offsite/offsite-fact.ts';
 import type { ActionEnvironment } from './action-context.ts';
+import type { BackedUp } from './backed-up.ts';
 
 type Hosts = ReadonlyMap<string, Host>;
 type Context = Pick<ActionEnvironment, 'signal'>;
@@ -75,10 +75,10 @@ export const notSetUp = (): Diagnostic =>
     remedy: 'If backups: is new in the file: relais apply. Otherwise: relais status',
   });
 
-export const noStore = ({ file, place }: ClusterConfig, what: string): Diagnostic =>
+export const noStore = ({ title, place }: BackedUp, what: string): Diagnostic =>
   fault('backup/no-store', {
     place,
-    message: `${what} needs backups off the site, and ${file} has none.`,
+    message: `${what} needs backups off the site, and ${title} has none.`,
     remedy:
       'For the next time, add this line at the top of the file, and apply it: backups: arbiter. The backups of the nights: relais backup list',
   });

@@ -10,6 +10,9 @@ import { ReopeningHost } from '../hosts/reopening.ts';
 import { type SshHostOptions, type SshTarget, startSshHost } from '../hosts/ssh.ts';
 import type { ActionEnvironment } from './action-context.ts';
 
+/** A node, or a server that is in no file. */
+export type Machine = Pick<NodeConfig, 'name' | 'ssh' | 'absence'> & Partial<Pick<NodeConfig, 'place'>>;
+
 export interface OpenHosts<T = unknown> extends AsyncDisposable {
   /** Open hosts by node name, in the file's order. */
   readonly hosts: ReadonlyMap<string, Host>;
@@ -25,7 +28,7 @@ export interface OpenHosts<T = unknown> extends AsyncDisposable {
  * @param first is sent to each host together with the login, which saves a round trip
  */
 export const openHosts = async <T = undefined>(
-  config: ClusterConfig,
+  config: { readonly nodes: readonly Machine[] },
   context: ActionEnvironment,
   first?: (host: Host) => Promise<T>,
 ): Promise<OpenHosts<T>> => {
@@ -80,7 +83,7 @@ export const openHost = async (
 };
 
 /** Makes a diagnostic from a HostError, with the line of the node in the file. */
-export const hostFault = (error: HostError, nodes: readonly NodeConfig[]): Diagnostic => {
+export const hostFault = (error: HostError, nodes: readonly Machine[]): Diagnostic => {
   const node = nodes.find(({ name }) => name === error.host);
   return error.reason === 'unreachable' && node?.absence !== undefined
     ? node.absence

@@ -1,4 +1,5 @@
 /** Prints the backups of the database, has one made, and asks before something comes back from one. */
+import { type BackedUp, backedUpIn } from '../actions/backed-up.ts';
 import { backUpNow, type FoundBackup, failed, listBackups, restoreBackup, type Trial } from '../actions/backup.ts';
 import { describeNumbers } from '../actions/backup-gaps.ts';
 import { fault } from '../diagnostic/diagnostic.ts';
@@ -13,6 +14,8 @@ import { printDiagnostics } from './print-diagnostics.ts';
 
 export interface BackupFlags {
   readonly output: 'text' | 'json';
+  /** A server without a cluster, instead of the nodes of a file. */
+  readonly server?: string;
 }
 
 export interface RestoreFlags extends BackupFlags {
@@ -25,13 +28,32 @@ export interface RestoreFlags extends BackupFlags {
 
 const backupFormat = 'relais.backup/1';
 
-export const runBackupList = async (file: string, { output }: BackupFlags, cliContext: CliContext): Promise<void> => {
-  const config = await loadConfig(file, cliContext);
+/** @returns undefined after a message */
+export const loadBackedUp = async (
+  file: string,
+  { server }: BackupFlags,
+  cliContext: CliContext,
+): Promise<BackedUp | undefined> => {
+  if (server === undefined) {
+    const config = await loadConfig(file, cliContext);
+    return config && backedUpIn(config);
+  }
+  const { backedUpOn } = await import('../extras/single-server/open-server.ts');
+  const found = await backedUpOn(server, cliContext);
+  if (!('code' in found)) return found;
+  printDiagnostics([found], cliContext);
+  cliContext.exit(1);
+  return undefined;
+};
+
+export const runBackupList = async (file: string, flags: BackupFlags, cliContext: CliContext): Promise<void> => {
+  const config = await loadBackedUp(file, flags, cliContext);
   if (config === undefined) return;
   const found = await listBackups(config, cliContext);
   printDiagnostics(found.diagnostics, cliContext);
-  if (failed(found)) cliContext.exit(1);
-  if (output === 'json')
+  // A single server has no status, so its monitoring asks here.
+  if (failed(found) || (flags.server !== undefined && config.notes.length > 0)) cliContext.exit(1);
+  if (flags.output === 'json')
     return cliContext.out(printJson({ backups: found.backups.map(asJson), offsite: found.moments }));
   if (found.backups.length === 0 && !failed(found) && found.moments === undefined)
     cliContext.err('There is no backup yet: relais backup now\n');
@@ -39,8 +61,8 @@ export const runBackupList = async (file: string, { output }: BackupFlags, cliCo
   if (found.moments !== undefined) cliContext.out(momentsText(found.moments));
 };
 
-export const runBackupNow = async (file: string, { output }: BackupFlags, cliContext: CliContext): Promise<void> => {
-  const config = await loadConfig(file, cliContext);
+export const runBackupNow = async (file: string, flags: BackupFlags, cliContext: CliContext): Promise<void> => {
+  const config = await loadBackedUp(file, flags, cliContext);
   if (config === undefined) return;
   const { made, sentTo, ...rest } = await backUpNow(config, cliContext, (node) =>
     cliContext.err(`Making a backup on ${node} …\n`),
@@ -49,7 +71,7 @@ export const runBackupNow = async (file: string, { output }: BackupFlags, cliCon
   if (failed(rest)) cliContext.exit(1);
   if (made === undefined && sentTo === undefined) return;
   const backups = made === undefined ? [] : [{ ...made.backup, node: made.node, folder: '' }];
-  if (output === 'json') return cliContext.out(printJson({ backups: backups.map(asJson), sentTo }));
+  if (flags.output === 'json') return cliContext.out(printJson({ backups: backups.map(asJson), sentTo }));
   cliContext.out(backups.map((backup) => `${lineOf(backup)}\n`).join(''));
   if (sentTo !== undefined) cliContext.err(`${sentTo} has everything.\n`);
 };
@@ -57,11 +79,12 @@ export const runBackupNow = async (file: string, { output }: BackupFlags, cliCon
 export const runBackupRestore = async (
   what: string,
   file: string,
-  { from, to, beforeDrop, as: into, yes, output }: RestoreFlags,
+  flags: RestoreFlags,
   cliContext: CliContext,
 ): Promise<void> => {
-  const config = await loadConfig(file, cliContext);
+  const config = await loadBackedUp(file, flags, cliContext);
   if (config === undefined) return;
+  const { from, to, beforeDrop, as: into, yes } = flags;
   const when = beforeDrop ? 'before-drop' : to;
   const begin = (node: string, backup?: FoundBackup): void =>
     cliContext.err(
@@ -86,7 +109,7 @@ export const runBackupRestore = async (
   if (failed(end)) cliContext.exit(1);
   const { trial, kept } = end;
   if (trial === undefined) return;
-  if (output === 'json') {
+  if (flags.output === 'json') {
     const restored =
       kept === undefined
         ? {}
@@ -105,7 +128,9 @@ export const runBackupRestore = async (
   }
   if (kept === undefined) return;
   if (kept.missing.length === 0)
-    cliContext.err(`${what} is back${into === undefined ? '' : ` in the database ${into}`}, on every node.\n`);
+    cliContext.err(
+      `${what} is back${into === undefined ? '' : ` in the database ${into}`}${flags.server === undefined ? ', on every node' : ''}.\n`,
+    );
   for (const database of kept.databases)
     cliContext.err(`The old tables are in the database ${database}. Delete it when nobody needs it any more.\n`);
   for (const schema of kept.schemas)

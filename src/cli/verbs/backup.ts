@@ -1,7 +1,9 @@
 /** `relais backup`: backups of the database, and what comes back from them. */
-import { InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { answerPrograms } from '../answer-programs.ts';
+import type { CliContext } from '../cli-context.ts';
 import type { BackupFlags, RestoreFlags } from '../run-backup.ts';
+import type { StartFlags } from '../run-backup-server.ts';
 import type { Verb } from '../verb.ts';
 
 const format = 'relais.backup/1';
@@ -16,6 +18,7 @@ export const backup: Verb = (program, cliContext) => {
   const output = (): Option =>
     new Option('--output <format>', 'output format').choices(['text', 'json']).default('text');
   const file = ['[file]', 'the file; - is standard input', 'relais.yaml'] as const;
+  const server = ['--server <destination>', 'a single server, after relais backup start, instead of a file'] as const;
   parent
     .command('now')
     .summary('make a backup now')
@@ -23,6 +26,7 @@ export const backup: Verb = (program, cliContext) => {
       'Makes a backup on a node without visitors, if there is one, and sends it to the store. Visitors notice nothing.',
     )
     .argument(...file)
+    .option(...server)
     .addOption(output())
     .action(async (path: string, flags: BackupFlags) => {
       const { runBackupNow } = await import('../run-backup.ts');
@@ -32,6 +36,7 @@ export const backup: Verb = (program, cliContext) => {
     .command('list')
     .summary('list the backups of all nodes, and the moments in the store')
     .argument(...file)
+    .option(...server)
     .addOption(output())
     .action(async (path: string, flags: BackupFlags) => {
       const { runBackupList } = await import('../run-backup.ts');
@@ -54,6 +59,7 @@ export const backup: Verb = (program, cliContext) => {
     .addOption(new Option('--before-drop', 'as it was just before its last DROP or TRUNCATE').conflicts(['from', 'to']))
     .option('--as <database>', 'restore into a new database of this name, and replace nothing')
     .option('-y, --yes', 'do not ask')
+    .option(...server)
     .addOption(output())
     .action(async (what: string, path: string, flags: RestoreFlags) => {
       const { runBackupRestore } = await import('../run-backup.ts');
@@ -66,6 +72,7 @@ export const backup: Verb = (program, cliContext) => {
     .summary('restore from the store, and compare with what is in use')
     .description('The node without visitors does this every Sunday. Nothing that is in use is changed.')
     .argument(...file)
+    .option(...server)
     .addOption(output())
     .action(async (path: string, flags: BackupFlags) => {
       const { runBackupTest } = await import('../run-backup-store.ts');
@@ -80,6 +87,41 @@ export const backup: Verb = (program, cliContext) => {
       const { runBackupKey } = await import('../run-backup-store.ts');
       await runBackupKey(path, cliContext);
     });
+  addSingleServer(parent, cliContext);
+};
+
+const addSingleServer = (parent: Command, cliContext: CliContext): void => {
+  const server = ['<server>', 'a destination for ssh, such as root@my-server'] as const;
+  parent
+    .command('start')
+    .summary('let a single server send backups off the site')
+    .description(
+      'For a server without a cluster: finds its sites, programs and database, asks, and sends them every 20 seconds.',
+    )
+    .argument(...server)
+    .requiredOption('--to <store>', 'sftp://USER@HOST/FOLDER or s3://HOST/BUCKET/FOLDER')
+    .option('--password-file <file>', 'default: ./backup-password, which is made if it is missing')
+    .option('--keep <days>', 'for how many days the store keeps every moment; default: 14', readDays)
+    .option('--also <folder...>', 'further folders on the server')
+    .option('-y, --yes', 'do not ask')
+    .action(async (destination: string, flags: StartFlags) => {
+      const { runBackupStart } = await import('../run-backup-server.ts');
+      await runBackupStart(destination, flags, cliContext);
+    });
+  parent
+    .command('stop')
+    .summary('end the backups of a single server')
+    .argument(...server)
+    .option('-y, --yes', 'do not ask')
+    .action(async (destination: string, flags: Pick<StartFlags, 'yes'>) => {
+      const { runBackupStop } = await import('../run-backup-server.ts');
+      await runBackupStop(destination, flags, cliContext);
+    });
+};
+
+const readDays = (text: string): number => {
+  if (/^[1-9]\d{0,3}$/.test(text) && Number(text) <= 3650) return Number(text);
+  throw new InvalidArgumentError('Enter a number of days from 1 to 3650.');
 };
 
 /** The nodes read it, by date(1). That would also accept 1429 or 9 as a time of today. */

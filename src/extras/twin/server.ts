@@ -2,6 +2,7 @@
 import type { FactValues } from '../../facts/fact.ts';
 import { sockets } from '../../facts/network.ts';
 import { accounts, mail } from './look/accounts.ts';
+import { backups } from './look/backups.ts';
 import { certificates } from './look/certificates.ts';
 import { containers, databases, folders } from './look/data.ts';
 import { firewall } from './look/firewall.ts';
@@ -14,7 +15,7 @@ import { php, web } from './look/web.ts';
 /** The slowest first, since they run side by side. */
 export const serverLooks = {
   ...{ folders, databases, firewall, web, certificates, units, packages, configuration },
-  ...{ php, jobs, accounts, mail, containers, sockets, machine },
+  ...{ php, jobs, accounts, mail, containers, sockets, backups, machine },
 };
 
 export type RunningServer = FactValues<typeof serverLooks>;

@@ -2,6 +2,7 @@
 import { stringify } from 'yaml';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { printableLine } from '../../hosts/printable.ts';
+import { whyNotBackedUp } from '../../subjects/offsite/offsite-schema.ts';
 import { sizeText, titles } from './describe-server.ts';
 import type { DatabaseServer } from './look/data.ts';
 import { type MovedFolders, movedFolders } from './moved-folders.ts';
@@ -63,6 +64,7 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
           'the third vote: decides which machine continues when the two lose their connection',
         ),
     line(0, 'fencing: none', 'no machine can switch off another one that hangs: docs/safety.md'),
+    ...backupsLines(server),
     'services:',
     `  ${webService}:`,
     line(
@@ -86,6 +88,17 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
 
 /** Marks the file, so that a later run continues with it. */
 export const madeBy = ({ machine }: RunningServer): string => `# Made by relais twin from ${comment(machine.name)}.`;
+
+/** Folders that are copied only once are not in the file otherwise, so the backups would end for them. */
+const backupsLines = (server: RunningServer): readonly string[] => {
+  if (server.backups === undefined) return [];
+  const { store, keepDays, also } = server.backups;
+  const copied = movedFolders(server).copied.map(({ path }) => path);
+  const folders = [...new Set([...also, ...copied])].filter((path) => whyNotBackedUp(path) === undefined);
+  const backups = { to: store, keep: keepDays, ...(folders.length > 0 && { also: folders.toSorted() }) };
+  const text = stringify(backups, { collectionStyle: 'flow', lineWidth: 0 }).trimEnd();
+  return [line(0, `backups: ${text}`, 'as until now, with the same password')];
+};
 
 /** PostgreSQL stays where it accepts writes, and the address with it. */
 const preferLines = (first: TwinNode | undefined, database: DatabaseServer | undefined): readonly string[] =>

@@ -7,7 +7,7 @@ import { arbiterStore, readStore } from './store-address.ts';
 
 export const passwordName = 'backup-password';
 
-const usualKeepDays = 14;
+export const usualKeepDays = 14;
 
 interface Around {
   readonly cluster: string;

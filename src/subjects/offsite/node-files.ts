@@ -94,8 +94,7 @@ const s3Text = ({ id, key, region }: NonNullable<OffsiteConfig['s3']>): Secret |
   key.kind === 'secret' &&
   secret(asJson({ AWS_ACCESS_KEY_ID: id.reveal(), AWS_SECRET_ACCESS_KEY: key.reveal(), AWS_DEFAULT_REGION: region }));
 
-/** @param replicationUser for PostgreSQL: the role as which its user postgres may read the log */
-export const senderFiles = (settings: OffsiteSettings, replicationUser: string): readonly NodeFile[] => {
+export const senderFiles = (settings: OffsiteSettings): readonly NodeFile[] => {
   const unit = (name: string, content: string): NodeFile => ({
     path: `/etc/systemd/system/${name}`,
     content,
@@ -106,7 +105,7 @@ export const senderFiles = (settings: OffsiteSettings, replicationUser: string):
     { path: `${offsiteProgram}-sqlite`, content: copyDatabaseText, mode: 0o755 },
     unit(offsiteUnit, senderText),
     unit(testUnit, testText),
-    ...(settings.engine === 'postgresql' ? [unit(walUnit, walText(replicationUser))] : []),
+    ...(settings.engine === 'postgresql' ? [unit(walUnit, walText)] : []),
   ];
 };
 
@@ -143,7 +142,7 @@ IOSchedulingClass=idle
 `;
 
 /** It has no slot, so that it can't keep the server from deleting its log. It is not nice: a server that stops waits for it. */
-const walText = (user: string): string => `# Made by relais. See docs/backups.md
+const walText = `# Made by relais. See docs/backups.md
 [Unit]
 Description=Copies the log of PostgreSQL, for the backups off the site
 StartLimitIntervalSec=0
@@ -153,7 +152,7 @@ User=postgres
 StateDirectory=relais-wal
 StateDirectoryMode=0700
 ExecStart=/usr/bin/pg_receivewal --directory=/var/lib/relais-wal --no-password --status-interval=2 \\
-  "--dbname=host=/run/postgresql user=${user} application_name=relais-wal"
+  "--dbname=host=/run/postgresql user=relais_replication application_name=relais-wal"
 KillSignal=SIGINT
 TimeoutStopSec=10
 Restart=always

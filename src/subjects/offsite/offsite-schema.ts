@@ -28,7 +28,7 @@ const source = (what: string, name: string, file: string) =>
 /** They have no files, have them only for a moment, or have the backups themselves. */
 const unfit = /^\/(dev|proc|run|sys|var\/(run|cache|lib\/(mysql|postgresql|relais[\w-]*)))(\/|$)|^\/var(\/lib)?$/;
 
-const whyNotBackedUp = (text: string): string | undefined => {
+export const whyNotBackedUp = (text: string): string | undefined => {
   if (!/^(\/\w[\w.-]*)+$/.test(text) || text.length > 200)
     return 'is not the whole path of a folder such as /srv/invoices';
   return unfit.test(text) ? 'has files of the system, of a database server or of relais' : undefined;

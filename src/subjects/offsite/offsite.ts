@@ -38,7 +38,7 @@ export const offsite: Subject = {
   proofs: (planned) => (planned.config.backups === undefined ? [] : connectSteps(planned, planned.config.backups)),
 };
 
-const makeSiteId = script(
+export const makeSiteId = script(
   `set -e; mkdir -p "$1"; cd "$1"
 od -An -N8 -tx1 /dev/urandom | tr -d ' ' >id
 echo backups >purpose`,
@@ -59,7 +59,7 @@ const nodeElements = (
       ...{ kind: 'shared', ...about, folder: siteFolder, sha256: '', make: makeSiteId },
       ...{ title: 'the name by which the store knows these nodes', files: ['id', 'purpose'], purpose: 'backups' },
     },
-    ...[...accessFiles(backups), ...senderFiles(settings, 'relais_replication'), ...ownFiles(config, content)].map(
+    ...[...accessFiles(backups), ...senderFiles(settings), ...ownFiles(config, content)].map(
       (file): Element => ({ kind: 'file', ...about, ...file, owner: 'root:root', of: 'systemd' }),
     ),
     ...units.map((unit): Element => ({ kind: 'unit', ...about, unit, enabled: true, active: true })),

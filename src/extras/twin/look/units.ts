@@ -39,28 +39,33 @@ const ofNetwork = new RegExp(
   'm',
 );
 
+/** `relais backup start` makes these. An apply gives each node its own. */
+const ofBackups = /^relais-(offsite|backup)\b/;
+
 export const units = lookBy('units', programText(import.meta.url, './units.pl'), (rows): Units => {
   const states = new Map(rows('state', 3).map(([name = '', active, enabled]) => [name, { active, enabled }]));
   return {
-    added: rows('unit', 3).map(([name = '', file = '', text = '']) => {
-      const all = (key: string): readonly string[] =>
-        [...text.matchAll(new RegExp(`^[ \\t]*${key}[ \\t]*=[ \\t]*(.*?)[ \\t]*$`, 'gm'))].map(
-          ([, value = '']) => value,
-        );
-      const state = states.get(name);
-      return {
-        ...{ name, file },
-        isRunning: state?.active === 'active',
-        isEnabled: state?.enabled === 'enabled',
-        configuresNetwork: ofNetwork.test(text),
-        user: all('User').at(-1) ?? '',
-        folder: all('WorkingDirectory').at(-1) ?? '',
-        command: hideSecrets(all('ExecStart').at(-1) ?? ''),
-        environmentFiles: all('EnvironmentFile').map((each) => each.replace(/^-/, '')),
-        when: all('On\\w+'),
-        ...(name.endsWith('.timer') && { starts: all('Unit').at(-1) ?? name.replace(/timer$/, 'service') }),
-      };
-    }),
+    added: rows('unit', 3)
+      .filter(([name = '']) => !ofBackups.test(name))
+      .map(([name = '', file = '', text = '']) => {
+        const all = (key: string): readonly string[] =>
+          [...text.matchAll(new RegExp(`^[ \\t]*${key}[ \\t]*=[ \\t]*(.*?)[ \\t]*$`, 'gm'))].map(
+            ([, value = '']) => value,
+          );
+        const state = states.get(name);
+        return {
+          ...{ name, file },
+          isRunning: state?.active === 'active',
+          isEnabled: state?.enabled === 'enabled',
+          configuresNetwork: ofNetwork.test(text),
+          user: all('User').at(-1) ?? '',
+          folder: all('WorkingDirectory').at(-1) ?? '',
+          command: hideSecrets(all('ExecStart').at(-1) ?? ''),
+          environmentFiles: all('EnvironmentFile').map((each) => each.replace(/^-/, '')),
+          when: all('On\\w+'),
+          ...(name.endsWith('.timer') && { starts: all('Unit').at(-1) ?? name.replace(/timer$/, 'service') }),
+        };
+      }),
     dropIns: rows('drop-in', 1).map(([file = '']) => file),
   };
 });

@@ -60,7 +60,7 @@ export interface BackupSettings {
 }
 
 /** Summer time begins between 0:00 and 4:00, whatever the country: such a time is missing in that night. */
-const usual: BackupSettings = { keep: 14, at: '04:30', folder: '/var/backups/relais' };
+export const usual: BackupSettings = { keep: 14, at: '04:30', folder: '/var/backups/relais' };
 
 export const isUsual = (settings: BackupSettings | undefined): boolean =>
   settings?.keep === usual.keep && settings.at === usual.at && settings.folder === usual.folder;

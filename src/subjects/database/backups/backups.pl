@@ -26,7 +26,7 @@ my $json = JSON::PP->new->canonical;
 my %settings = (engine => 'mariadb', keep => 14, at => '04:30', folder => '/var/backups/relais');
 my $settings_file = '/etc/relais/backups';
 if (open my $in, '<', $settings_file) {
-    while (<$in>) { $settings{$1} = $2 if /^(engine|keep|at|folder) (.+)$/ }
+    while (<$in>) { $settings{$1} = $2 if /^(engine|keep|at|folder|single) (.+)$/ }
 }
 my $folder = $settings{folder};
 my $engine = $ENV{RELAIS_BACKUP_DATABASE} // '/usr/local/lib/relais/backup-database';
@@ -89,7 +89,9 @@ sub last_due {
 }
 
 # ---- Whose turn it is ----
+# A single server waits for nobody, and gets no table of relais.
 sub database_state {
+    return { state => defined sql('SELECT 1') ? 'ready' : 'stopped' } if $settings{single};
     my $answer = eval { JSON::PP::decode_json(scalar qx(/usr/local/lib/relais/database state)) } // {};
     return { state => 'absent', %$answer };
 }
@@ -106,7 +108,10 @@ sub sql {
     return close $out ? join '', @lines : undef;
 }
 
+sub on_turn { return $settings{single} ? undef : sql(@_) }
+
 sub turn {
+    return { good_at => 0 } if $settings{single};
     my $isMade = sql("SELECT COUNT(*) FROM information_schema.columns "
             . "WHERE table_schema = 'relais' AND table_name = 'backup_turn' AND column_name = 'good_on'") // return;
     my $make = $isMade > 0 ? '' : <<'SQL';
@@ -128,6 +133,7 @@ SQL
 }
 
 sub take_turn {
+    return 1 if $settings{single};
     my $at = time;
     my $free = "(node = '' OR ABS(seen_at - $at) >= $turn_ends_s)";
     my $has = sql("UPDATE relais.backup_turn SET node = '$node', seen_at = $at WHERE id = 1 AND $free; "
@@ -139,7 +145,7 @@ sub make_in_turn {
     my $made = eval { make() };
     my $why = $@;
     my $good = $made ? ", good_at = $made->{at}, good_on = '$node'" : '';
-    sql("UPDATE relais.backup_turn SET node = ''$good WHERE id = 1 AND node = '$node'");
+    on_turn("UPDATE relais.backup_turn SET node = ''$good WHERE id = 1 AND node = '$node'");
     return fail($why) if !$made;
     unlink @failure_files;
     note_age($patience_s + 2 * $made->{seconds});
@@ -285,7 +291,7 @@ sub copy {
         if (!$is_full && free_bytes() < $spare / 2) { $is_full = 1; kill 'TERM', -$copier }
         if (time - $renewed_at >= 20) {
             $renewed_at = time;
-            sql("UPDATE relais.backup_turn SET seen_at = " . time . " WHERE id = 1 AND node = '$node'");
+            on_turn("UPDATE relais.backup_turn SET seen_at = " . time . " WHERE id = 1 AND node = '$node'");
         }
         select undef, undef, undef, 0.5;
     }
@@ -361,7 +367,7 @@ sub state {
     } map { read_lines($_) } @failure_files;
     # All nodes know who made the last one, also where that node is away.
     my ($last_at, $last_on) = split /\s/,
-        sql("SELECT good_at, good_on FROM relais.backup_turn WHERE id = 1 AND good_on <> ''", 2) // '';
+        on_turn("SELECT good_at, good_on FROM relais.backup_turn WHERE id = 1 AND good_on <> ''", 2) // '';
     my @all = backups();
     my ($last) = grep { $_->{isGood} } @all;
     my $free = -d $folder ? free_bytes() : undef;

@@ -3,6 +3,7 @@ import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { FileElement } from '../../../plan/element.ts';
 import type { Subject } from '../../subject.ts';
+import type { Engine } from '../engine.ts';
 import { engineOf } from '../engines.ts';
 import { backupsProgram } from './backups-fact.ts';
 import { type BackupSettings, isUsual } from './backups-schema.ts';
@@ -15,22 +16,30 @@ export const backups: Subject = {
     const engine = engineOf(config);
     if (wanted === undefined || engine === undefined) return [];
     const { settings, origin } = wanted;
-    const file = (path: string, content: string, mode = 0o644): FileElement => {
-      return { kind: 'file', node, path, content, mode, owner: 'root:root', of: 'systemd', origin };
-    };
     return [
-      file(backupsProgram, programText(import.meta.url, './backups.pl'), 0o755),
-      file('/usr/local/lib/relais/backup-database', engine.backups.copyProgram, 0o755),
-      file(
-        '/etc/relais/backups',
-        `engine ${engine.name}\nkeep ${settings.keep}\nat ${settings.at}\nfolder ${settings.folder}\n`,
+      ...backupFiles(engine, settings, 'a node').map(
+        (file): FileElement => ({ kind: 'file', node, ...file, owner: 'root:root', of: 'systemd', origin }),
       ),
-      file('/etc/systemd/system/relais-backup.service', service),
-      file('/etc/systemd/system/relais-backup.timer', timerAt(settings.at)),
       { kind: 'unit', node, unit: 'relais-backup.timer', enabled: true, active: true, origin },
     ];
   },
 };
+
+export const backupFiles = (
+  engine: Engine,
+  { keep, at, folder }: BackupSettings,
+  machine: 'a node' | 'a single server',
+): readonly Pick<FileElement, 'path' | 'content' | 'mode'>[] => [
+  { path: backupsProgram, content: programText(import.meta.url, './backups.pl'), mode: 0o755 },
+  { path: '/usr/local/lib/relais/backup-database', content: engine.backups.copyProgram, mode: 0o755 },
+  {
+    path: '/etc/relais/backups',
+    content: `engine ${engine.name}\nkeep ${keep}\nat ${at}\nfolder ${folder}\n${machine === 'a node' ? '' : 'single yes\n'}`,
+    mode: 0o644,
+  },
+  { path: '/etc/systemd/system/relais-backup.service', content: service, mode: 0o644 },
+  { path: '/etc/systemd/system/relais-backup.timer', content: timerAt(at), mode: 0o644 },
+];
 
 /** Undefined where the file has no database, or says that none are to be made. */
 export const backupsOf = ({

@@ -60,7 +60,7 @@ const numbers = (services: readonly { readonly database?: unknown }[]): string =
  * With a binary log, InnoDB leaves it to that log to be on the disk at a commit: with sync_binlog=0, acknowledged rows would be lost with the power.
  * relais deletes the log once a newer backup is in the store. restic reads a changed file in whole, so files are small.
  */
-const logSettings = `# The log of all entries, for the backups off the site.
+export const logSettings = `# The log of all entries, for the backups off the site.
 log_bin=relais-log
 log_slave_updates=ON
 sync_binlog=1

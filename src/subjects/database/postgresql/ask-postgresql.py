@@ -55,7 +55,8 @@ def find_writer():
     """
     global WRITER
     address = sql("service=relais", "postgres", "SELECT host(inet_server_addr());").strip()
-    WRITER = f"service=relais host={address}"
+    # A single server is reached by its socket, which has no address.
+    WRITER = f"service=relais host={address}" if address else HERE
 
 
 def rows(server, database, query):

@@ -62,14 +62,14 @@ def is_due(memory, key, seconds):
 # ---- Whose turn it is ----
 def take_turns():
     own, nodes = SETTINGS["node"], SETTINGS["nodes"]
-    is_serving = any(map(has_address, SETTINGS["addresses"]))
+    is_serving = len(nodes) == 1 or any(map(has_address, SETTINGS["addresses"]))
     said = attribute(ATTRIBUTE) if len(nodes) > 1 else {}
     rank = lambda node, role: (role == "serving", nodes.index(node))
     role = "serving" if is_serving else "standby"
     others = {node: each for node, each in said.items() if node != own and node in nodes and each != "no"}
     is_first = all(rank(own, role) < rank(node, each) for node, each in others.items())
     # A node that is cut off has old files.
-    is_own = is_first and (is_serving or len(nodes) == 1 or own in said and succeeds("corosync-quorumtool", "-s"))
+    is_own = is_first and (is_serving or own in said and succeeds("corosync-quorumtool", "-s"))
     wanted = role if is_own and is_sending() else "no"
     if len(nodes) > 1 and said.get(own) != wanted:
         succeeds("attrd_updater", "--private", "--name", ATTRIBUTE, "--update", wanted)
@@ -248,6 +248,12 @@ def tell_people():
 def now():
     prepare_store()
     if ENGINE.name:
+        # The copy of PostgreSQL's log may just have started.
+        for _ in range(15):
+            with suppress(Refused):
+                ENGINE.refuse_unless_logging()
+                break
+            time.sleep(1)
         check_base_in_store()
         send_base(lambda: era_of("log"))
         send_log(era_of("log"))

@@ -1,0 +1,77 @@
+/** Decides what a single server sends to the store, and which files it needs for that. */
+import type { OffsiteConfig } from '../../config/cluster-config.ts';
+import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
+import { printableLine } from '../../hosts/printable.ts';
+import { backupFiles } from '../../subjects/database/backups/backups.ts';
+import { usual } from '../../subjects/database/backups/backups-schema.ts';
+import type { Engine } from '../../subjects/database/engine.ts';
+import { engines } from '../../subjects/database/engines.ts';
+import {
+  accessFiles,
+  type NodeFile,
+  offsitePackages,
+  type SentFolder,
+  senderFiles,
+} from '../../subjects/offsite/node-files.ts';
+import { movedFolders } from '../twin/moved-folders.ts';
+import type { RunningServer } from '../twin/server.ts';
+import { databaseOf } from '../twin/twin-file.ts';
+
+export type Wishes = Omit<OffsiteConfig, 'place'>;
+
+export interface BackupsPlan {
+  readonly engine: Engine | undefined;
+  readonly folders: readonly SentFolder[];
+  /** The size of the folders that were looked at. */
+  readonly bytes: number;
+  readonly packages: readonly string[];
+  readonly files: readonly NodeFile[];
+  /** Data that the backups leave out. */
+  readonly warnings: readonly Diagnostic[];
+}
+
+/** Sites and programs that come later are in these, too. */
+const usualFolders = ['/opt', '/srv', '/usr/local', '/var/lib/php/sessions', '/var/www'];
+
+export const planBackups = (server: RunningServer, wishes: Wishes): BackupsPlan => {
+  const database = databaseOf(server);
+  const engine = engines.find(({ name }) => name === database?.engine);
+  const { synced, copied } = movedFolders(server);
+  const found = [...synced, ...copied];
+  const all = [...new Set([...usualFolders, ...found.map(({ path }) => path)])].toSorted();
+  const outermost = all.filter((path) => !all.some((other) => path.startsWith(`${other}/`)));
+  const folders = [
+    ...outermost.map((path): SentFolder => ({ path, kind: 'if there' })),
+    ...wishes.also.filter((path) => !outermost.includes(path)).map((path): SentFolder => ({ path, kind: 'also' })),
+  ];
+  const { name } = server.machine;
+  const settings = {
+    ...{ cluster: name, node: name, nodes: [name], addresses: [], servicesWithFiles: [], folders },
+    ...{ keepDays: wishes.keepDays, engine: engine?.name, backupsFolder: engine && usual.folder },
+  };
+  return {
+    ...{ engine, folders, bytes: found.reduce((sum, { bytes }) => sum + bytes, 0) },
+    packages: [
+      ...offsitePackages(wishes),
+      ...(engine === undefined ? [] : ['perl', ...engine.backups.packages]),
+      ...(engine?.name === 'mariadb' ? ['mariadb-backup'] : []),
+    ],
+    files: [
+      ...accessFiles(wishes),
+      ...senderFiles(settings),
+      // The store has the earlier ones.
+      ...(engine === undefined ? [] : backupFiles(engine, { ...usual, keep: 2 }, 'a single server')),
+    ],
+    warnings: server.databases.filter((each) => each !== database && each.isRunning).flatMap(leftOut),
+  };
+};
+
+const leftOut = ({ engine, version, databases }: RunningServer['databases'][number]): readonly Diagnostic[] =>
+  engines.some(({ name }) => name === engine) && databases.length === 0
+    ? []
+    : [
+        warning('backup/left-out', {
+          message: `The backups do not have the data of ${printableLine(`${engine} ${version}`.trim())}: relais takes one MariaDB or PostgreSQL.`,
+          remedy: 'If they are more than a cache, let a cron job write a dump into /srv.',
+        }),
+      ];
