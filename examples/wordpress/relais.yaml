@@ -6,6 +6,7 @@ nodes:
   lan-slave: 192.168.78.134
 arbiter: 192.168.78.140 # any third Debian machine: decides which copy of the database continues
 fencing: none
+backups: arbiter # every moment of the database, and all files. Keep a copy of ./backup-password
 services:
   web:
     address: 192.168.78.139/24

@@ -114,7 +114,7 @@ export const checkRemovedNodesAreOff = (
     .flatMap((error) => {
       const login = logins.find(({ name }) => name === error.host);
       return [
-        hostFault(error, login ? [{ ...login, links: [login.address], place: config.place }] : []),
+        hostFault(error, login ? [{ ...login, place: config.place }] : []),
         notGone(error.host, login?.ssh.host ?? error.host, config),
       ];
     });

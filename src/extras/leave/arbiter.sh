@@ -18,8 +18,9 @@ if [ -z "$others" ] && [ "$(systemctl is-enabled corosync-qnetd.service 2>/dev/n
   systemctl --quiet disable corosync-qnetd.service
   systemctl stop corosync-qnetd.service
 fi
-# A node of another cluster, or an arbiter of one, needs its programs.
-if ! ls /etc/systemd/system/relais-* >/dev/null 2>&1 && [ ! -e /var/lib/relais/applied.json ]; then
+# A node of another cluster, or an arbiter of one, needs its programs. So does a store with backups.
+if ! ls /etc/systemd/system/relais-* >/dev/null 2>&1 && [ ! -e /var/lib/relais/applied.json ] &&
+  [ ! -e /var/lib/relais-store ]; then
   rm -rf /etc/relais /usr/local/lib/relais /var/lib/relais
 fi
 rmdir /var/lib/relais-garbd /var/lib/private/relais-garbd /var/lib/relais-etcd 2>/dev/null

@@ -81,6 +81,7 @@ const endLines = ({ others, unmanaged, packages }: LeavePlan, config: ClusterCon
       ? ['nothing on the arbiter: somebody else manages it']
       : []),
     ...(config.notify.length === 0 ? [] : ['notices (notify:)']),
+    ...(config.backups === undefined ? [] : ['backups off the site (backups:). For new ones: relais backup start']),
     ...(config.metrics === undefined ? [] : ['metrics (metrics:)']),
     ...unmanaged.map((id) => `the start of ${id} at boot: Pacemaker runs it, and relais did not make it`),
     ...(packages === 'remove' ? ['packages that only a cluster needs'] : []),
