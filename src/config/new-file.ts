@@ -60,6 +60,7 @@ export const printNewFile = (file: NewFile): string => {
       ? 'fencing: watchdog # a node that hangs or has lost the others resets itself. Safer is a BMC that cuts its power: { NAME: { ipmi: ADDRESS, … }, … }'
       : 'fencing: none # no node can switch off another one that hangs. With BMCs it can: { NAME: { ipmi: ADDRESS, … }, … }',
     `failover: ${plain(failover)}`,
+    '# backups: arbiter # or sftp://USER@HOST/FOLDER: files and database go off the site, and come back after a fire',
     'services:',
     '  web:',
     `    address: ${plain(address)} # moves to another node when one fails; several: [192.0.2.10/24, "2001:db8::10/64"]`,

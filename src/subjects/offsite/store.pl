@@ -10,7 +10,7 @@
 #   prune REPOSITORY       the same, and frees their room
 #   room                   prints as JSON the bytes that are free and used, and the time
 #
-# A node in wrong hands can add nonsense, but can't delete or hide what was sent before the present hour.
+# A node in wrong hands can add nonsense, but can't delete or change what was sent before the present hour.
 use strict;
 use warnings;
 use Digest::SHA ();

@@ -111,9 +111,10 @@ def send_log(era):
         ENGINE.describe_tables()
         write_json(SENT, {**chain, "files": files})
         tags = {"kind": "log", "at": at, "era": era, "base": base_name(chain), "since": begins_at(chain)}
-        back_up_changes("log", tags, "--", SENT, *ENGINE.paths_to_send(files), limit=6 * 3600)
+        made = back_up_changes("log", tags, "--", SENT, *ENGINE.paths_to_send(files), limit=6 * 3600)
         if era > 0:
-            note(log={"at": at, "sentAt": at, "digest": digest})
+            note(log={"at": at, "digest": digest})
+        return made
 
 
 def keep_room():

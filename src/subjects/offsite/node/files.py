@@ -7,6 +7,8 @@ SQLITE = f"{ROOT}/var/lib/relais-offsite-sqlite"
 QUIET = ("/etc", "/var/lib/relais", "/var/spool/cron")
 NEVER = (f"{ETC}/password", f"{ETC}/key", f"{ETC}/s3.json", f"{ROOT}/var/lib/relais/history/*/snapshot")
 OF_SYNCTHING = (".stfolder", ".stignore", ".syncthing.*.tmp")
+# As restic 0.18 and 0.14 report it.
+DELETED_MEANWHILE = r'no such file|"Err":2\b'
 # For each path: inode and time when it was read, and whether it is a database.
 was_read = {}
 
@@ -142,9 +144,10 @@ def send_files(era, seen=None):
         paths = [*(each["path"] for each in folders), *(ROOT + each for each in QUIET), SQLITE, os.path.dirname(ABOUT)]
         # With the numbers of inodes, a node would read every file again that another node has sent.
         words = ["--ignore-inode", *(f"--exclude={each}" for each in left_out), "--", *filter(os.path.exists, paths)]
-        back_up_changes("all", {"kind": "files", "at": at, "era": era}, *words, forgives="no such file|\"Err\":2\\b")
-        note(files={"at": at, "sentAt": at, "digest": seen["digest"], "count": seen["count"], "bytes": seen["bytes"]})
+        made = back_up_changes("all", {"kind": "files", "at": at, "era": era}, *words, forgives=DELETED_MEANWHILE)
+        note(files={"at": at, "digest": seen["digest"], "count": seen["count"], "bytes": seen["bytes"]})
         note_trouble("sqlite", failures[0] if failures else None)
+        return made
 
 
 def describe_machine(seen, copies):

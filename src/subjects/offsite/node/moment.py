@@ -23,8 +23,11 @@ def stored_sources():
     """The longest log of each base in the store, the newest first."""
     of_base = {}
     for each in of_kind("log", snapshots("log")):
-        of_base[each["base"]] = [*of_base.pop(each["base"], []), each]
-    return [max(found, key=lambda each: each["at"]) for found in reversed(of_base.values())]
+        # A date in the future does not tell how far a log reaches.
+        dated = each if each["at"] <= time.time() + 300 else {**each, "at": each["since"]}
+        of_base[each["base"]] = [*of_base.pop(each["base"], []), dated]
+    longest = lambda found: max([found[-1], *(each for each in found if each["era"] == 0)], key=lambda each: each["at"])
+    return [longest(found) for found in reversed(of_base.values())]
 
 
 def open_source(source):
@@ -206,10 +209,10 @@ def test():
 
 def test_database():
     with second_server():
-        send_base(lambda: era_of("log"))
-        mark = ENGINE.mark()
-        send_log(era_of("log"))
-        source = {"id": state()["parent of log"]}
+        send_base(lambda: era_by_hand("log"))
+        with alone("base"):
+            mark = ENGINE.mark()
+            source = {"id": send_log(era_by_hand("log"))}
         recover(*open_source(source), mark["stop"])
         wanted, restored = ENGINE.counts_in_use(mark), ENGINE.counts_restored(mark)
         end_second_server()
@@ -219,8 +222,7 @@ def test_database():
 
 def test_files():
     """restic compares each piece with its digest. No room is needed."""
-    send_files(era_of("all"))
-    newest = state()["parent of all"]
+    newest = send_files(era_by_hand("all"))
     about = json.loads(restic("all", "dump", newest, ABOUT, reads=True))
     pipe(restic_words("all", "dump", newest, "/", reads=True), ["cat"])
     return {"files": about["count"]}

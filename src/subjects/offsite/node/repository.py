@@ -57,7 +57,7 @@ def restic(repository, *words, reads=False, stdin=subprocess.DEVNULL, limit=8640
         process.wait()
         listener.join(5)
     errors = [line for line in said if line.startswith(("error", '{"message_type":"error"'))]
-    if process.returncode == 3 and forgives and all(re.search(forgives, line) for line in errors):
+    if process.returncode == 3 and forgives and errors and all(re.search(forgives, line) for line in errors):
         return printed
     if process.returncode != 0:
         raise Refused(explain(said))
@@ -122,13 +122,13 @@ def back_up(repository, tags, *words, **options):
 
 
 def back_up_changes(repository, tags, *words, **options):
-    """Names the snapshot before, so that restic need not read all of them to find it."""
+    """Returns the id. It names the snapshot before, so that restic need not read all of them to find that."""
     key = f"parent of {repository}"
     parent = state().get(key)
     note(**{key: None})
     summary = back_up(repository, tags, *(["--parent", parent] if parent else []), *words, **options)
     note(**{key: summary["snapshot_id"]})
-    return summary
+    return summary["snapshot_id"]
 
 
 def site():

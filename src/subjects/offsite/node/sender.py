@@ -114,6 +114,11 @@ def era_of(repository):
     return known["era"]
 
 
+def era_by_hand(repository):
+    """A command on a node whose turn it is not must not outrank the node that sends."""
+    return 0 if state().get("role") == "waits" and len(SETTINGS["nodes"]) > 1 else era_of(repository)
+
+
 # ---- The jobs ----
 def keep_files(memory):
     if not turn["is_own"]:
@@ -169,7 +174,14 @@ def keep_base(memory):
     is_second = turn["is_serving"] and len(SETTINGS["nodes"]) > 1 and not turn["others"]
     if is_second and not is_due(memory, "wanted", 60) or is_being_changed() and not is_due(memory, "wanted", 900):
         return 5
-    send_base(lambda: era_of("log") if turn["is_own"] else 0)
+    began = time.monotonic()
+    try:
+        send_base(lambda: era_of("log") if turn["is_own"] else 0)
+    except FAILURES as why:
+        # A large backup that fails at its end must not run all day.
+        note_trouble("base", str(why))
+        time.sleep(min(900, 3 * max(0, time.monotonic() - began - 60)))
+        raise
     memory.clear()
     memory["there"] = there
     return EVERY_S
@@ -255,9 +267,9 @@ def now():
                 break
             time.sleep(1)
         check_base_in_store()
-        send_base(lambda: era_of("log"))
-        send_log(era_of("log"))
-    send_files(era_of("all"))
+        send_base(lambda: era_by_hand("log"))
+        send_log(era_by_hand("log"))
+    send_files(era_by_hand("all"))
     print(json.dumps({"store": STORE["name"], **state()["files"]}))
 
 
