@@ -3,7 +3,7 @@ import { command, script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
-import { type Progress, stream } from '../../progress/progress.ts';
+import { type Progress, type Report, stream } from '../../progress/progress.ts';
 import { logSettings } from '../../subjects/database/mariadb/configuration.ts';
 import { offsiteFolder, offsiteProgram, offsiteUnit, siteFolder, walUnit } from '../../subjects/offsite/node-files.ts';
 import { makeSiteId } from '../../subjects/offsite/offsite.ts';
@@ -23,13 +23,18 @@ ${logSettings}`;
 
 const prepareDatabase = programText(import.meta.url, './prepare-database.sh');
 
-/** Each step can be repeated. The database is touched only after the store has accepted the server. */
 export const startBackups = (
   host: Host,
-  { engine, packages, files }: BackupsPlan,
+  plan: BackupsPlan,
   signal: AbortSignal,
-): AsyncGenerator<Progress, readonly Diagnostic[], void> =>
-  stream((report) =>
+): AsyncGenerator<Progress, readonly Diagnostic[], void> => stream((report) => runStart(host, plan, { report, signal }));
+
+/** Each step can be repeated. The database is touched only after the store has accepted the server. */
+export const runStart = (
+  host: Host,
+  { engine, packages, files }: BackupsPlan,
+  { report, signal }: { readonly report: Report; readonly signal: AbortSignal },
+): Promise<readonly Diagnostic[]> =>
     untilFailure(async () => {
       const { step, run } = stepsOn(host, report, signal);
       const origin = { file: '', line: 1, column: 1 };
@@ -54,8 +59,7 @@ export const startBackups = (
       await run('send the first backup', sendNow);
       await run('send changes from now on', script(enable, offsiteUnit));
       return [];
-    }),
-  );
+    });
 
 const enable = 'systemctl daemon-reload && for unit; do systemctl --quiet enable --now "$unit" || exit; done';
 

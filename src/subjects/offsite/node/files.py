@@ -150,6 +150,12 @@ def send_files(era, seen=None):
         return made
 
 
+def own_addresses():
+    """Those of the first interface that has any: a restore asks there whether a single server still runs."""
+    found = [line.split() for line in run("ip", "-o", "address", "show", "scope", "global").splitlines()]
+    return [each[3].split("/")[0] for each in found if each[1] == found[0][1]]
+
+
 def describe_machine(seen, copies):
     """Accounts and packages are in the snapshot's /etc, or here."""
     before = read_json(ABOUT, {})
@@ -161,6 +167,7 @@ def describe_machine(seen, copies):
         "store": STORE,
         "debian": dict(re.findall(r'^(\w+)="?([^"\n]*)', read_text("/etc/os-release"), re.M)).get("VERSION_ID", ""),
         "architecture": os.uname().machine,
+        "ownAddresses": own_addresses(),
         "installedAt": installed_at,
         "packages": before["packages"] if is_same else run("apt-mark", "showmanual").split(),
         "places": {each["path"]: os.path.realpath(each["path"]) for each in SETTINGS["folders"]},
