@@ -199,7 +199,7 @@ ${web('    database: { engine: mariadb, backups: { keep: 30, at: "03:15" } }')}`
   backups: {
     page: 'backups.md',
     example: `backups:
-  to: sftp://backup@192.0.2.50/shop
+  to: sftp://backup@store.example.org/shop
   keep: 30
   also: [/srv/invoices]`,
   },

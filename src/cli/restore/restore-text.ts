@@ -5,32 +5,25 @@ import { visible } from '../../diagnostic/text-width.ts';
 import { variablesFor } from '../../extras/restore/admin-folder.ts';
 import type { Prepared } from '../../extras/restore/prepare-restore.ts';
 import { type Found, restoreHome } from '../../extras/restore/restore-program.ts';
+import type { PreparedServer } from '../../extras/restore/single-server.ts';
 import { sizeText } from '../../extras/twin/describe-server.ts';
 import { sameIp } from '../../net/ip.ts';
-import { engineOf } from '../../subjects/database/engines.ts';
+import { engines } from '../../subjects/database/engines.ts';
 import { elapsed } from '../phrases.ts';
 
 export const whatComesBack = (prepared: Prepared): string => {
   const { config, found, machines, access, rewritten, file } = prepared;
-  const { files, database, about } = found;
-  const row = (name: string, text: string): string => `  ${name.padEnd(10)}${text}`;
+  const { about } = found;
   const again = config.services.flatMap(({ name, jobs = [], workers = [] }) =>
     [...jobs, ...workers].map((each) => `${name}:${each.name}`),
   );
-  const engine = engineOf(config)?.title;
   return lines([
-    '',
-    `${config.cluster}, from ${access.store.name}${machines[0].begun === undefined ? '' : ' (continues an earlier run)'}`,
-    ...(database === null ? [] : [row('database', `as of ${database.time}: ${engine}, ${sizeText(database.bytes)}`)]),
-    row('files', `as of ${files.time}: ${about.count.toLocaleString('en')} files, ${sizeText(about.bytes)}`),
-    row('missing', whatIsMissing(found)),
+    ...momentRows(found, access, machines[0]),
     row('nodes', config.nodes.map(({ name, address }) => `${name} ${address}`).join(', ')),
     ...(config.arbiter === undefined ? [] : [row('arbiter', config.arbiter.address)]),
     ...config.services.map(({ name, address }) => row('address', `${address.ip} for ${name}`)),
     row('writes', `${file}, with the sites next to it`),
-    row('takes', `about ${minutesFor(found)} minutes, or longer over a slow line to the store`),
-    '',
-    ...found.passed.map(({ kind, time, why }) => `The newer backup of the ${kind} of ${time} can’t be used: ${why}`),
+    ...lastRows(found),
     ...rewritten.notes,
     ...(again.length === 0
       ? []
@@ -41,6 +34,47 @@ export const whatComesBack = (prepared: Prepared): string => {
   ]);
 };
 
+export const whatComesBackOnServer = ({ found, access, machine }: PreparedServer): string =>
+  lines([
+    ...momentRows(found, access, machine),
+    row('server', `${machine.name} gets packages, accounts and settings. It keeps its network, firewall and ssh`),
+    ...lastRows(found),
+    'Cron jobs and timers run again, and may repeat mails or payments from after that moment.',
+    'The old server does not answer. It must never start again as it is.',
+  ]);
+
+export const whatIsLeftOnServer = ({ found, access, machine }: PreparedServer): string =>
+  lines([
+    '',
+    `${found.about.settings.cluster} is back on ${machine.name}. Its backups go to ${access.store.name}.`,
+    'If it has another address, point its names in the DNS there. Accounts have no passwords and no ssh keys yet.',
+    `The old settings, such as those of the firewall, are in ${restoreHome}/old/etc.`,
+  ]);
+
+const row = (name: string, text: string): string => `  ${name.padEnd(10)}${text}`;
+
+const momentRows = (
+  found: Found,
+  { store }: Prepared['access'],
+  { begun }: Prepared['machines'][0],
+): readonly string[] => {
+  const { files, database, about } = found;
+  const engine = engines.find(({ name }) => name === about.settings.engine)?.title;
+  return [
+    '',
+    `${about.settings.cluster}, from ${store.name}${begun === undefined ? '' : ' (continues an earlier run)'}`,
+    ...(database === null ? [] : [row('database', `as of ${database.time}: ${engine}, ${sizeText(database.bytes)}`)]),
+    row('files', `as of ${files.time}: ${about.count.toLocaleString('en')} files, ${sizeText(about.bytes)}`),
+    row('missing', whatIsMissing(found)),
+  ];
+};
+
+const lastRows = (found: Found): readonly string[] => [
+  row('takes', `about ${minutesFor(found)} minutes, or longer over a slow line to the store`),
+  '',
+  ...found.passed.map(({ kind, time, why }) => `The newer backup of the ${kind} of ${time} can’t be used: ${why}`),
+];
+
 const lines = (texts: readonly string[]): string => texts.map((text) => `${visible(text)}\n`).join('');
 
 const whatIsMissing = ({ database, files, passed }: Found): string => {
@@ -48,7 +82,7 @@ const whatIsMissing = ({ database, files, passed }: Found): string => {
   // Each is sent at least every 10 minutes.
   if (database !== null && Math.abs(database.at - files.at) > 900)
     return `all that was entered later; the ${database.at < files.at ? 'database was' : 'files were'} not sent for a long time`;
-  return 'all that was entered later; the nodes sent changes every 20 seconds';
+  return 'all that was entered later; changes were sent every 20 seconds';
 };
 
 /** Packages and the first apply, and the way of the data to both nodes. */

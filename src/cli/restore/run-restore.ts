@@ -2,12 +2,13 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { secret } from '../../command/secret.ts';
-import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
 import { variablesFor } from '../../extras/restore/admin-folder.ts';
 import { bringBack, finishRestore } from '../../extras/restore/bring-back.ts';
 import { logIn } from '../../extras/restore/new-machines.ts';
 import { type Prepared, prepareRestore, type Wishes } from '../../extras/restore/prepare-restore.ts';
 import { type Access, removeProgram } from '../../extras/restore/restore-program.ts';
+import { bringServerBack, type PreparedServer } from '../../extras/restore/single-server.ts';
 import { orFaults, type Watched } from '../../extras/restore/steps.ts';
 import { stream } from '../../progress/progress.ts';
 import { passwordName } from '../../subjects/offsite/make-offsite.ts';
@@ -17,7 +18,7 @@ import type { CliContext } from '../cli-context.ts';
 import { actionContext } from '../prepare-plan.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 import { runApply } from '../run-apply.ts';
-import { whatComesBack, whatIsLeft } from './restore-text.ts';
+import { whatComesBack, whatComesBackOnServer, whatIsLeft, whatIsLeftOnServer } from './restore-text.ts';
 
 export interface RestoreFlags extends Pick<Wishes, 'to' | 'arbiter' | 'folder'> {
   readonly from: string;
@@ -47,7 +48,9 @@ export const runRestore = async (
     cliContext,
   );
   if (!('found' in prepared)) return stop(prepared, cliContext);
-  if (!(await mayRestore(prepared, flags, cliContext))) return;
+  if ('machine' in prepared) return await restoreServer(prepared, flags, cliContext);
+  cliContext.err(whatComesBack(prepared));
+  if (!(await mayRestore(prepared.machines, flags, cliContext))) return;
   const began = performance.now();
   const failed = await follow((watched) => bringBack(prepared, watched), cliContext);
   if (failed !== undefined) return stop(failed, cliContext);
@@ -55,6 +58,15 @@ export const runRestore = async (
   const unfinished = await follow((watched) => finishRestore(prepared, watched), cliContext);
   if (unfinished !== undefined) return stop(unfinished, cliContext);
   cliContext.err(whatIsLeft(prepared, performance.now() - began));
+};
+
+const restoreServer = async (prepared: PreparedServer, flags: RestoreFlags, cliContext: CliContext): Promise<void> => {
+  cliContext.err(whatComesBackOnServer(prepared));
+  if (!(await mayRestore([prepared.machine], flags, cliContext))) return;
+  const found = await follow((watched) => bringServerBack(prepared, watched), cliContext);
+  if (found.some(isFault)) return stop(found, cliContext);
+  printDiagnostics(found, cliContext);
+  cliContext.err(whatIsLeftOnServer(prepared));
 };
 
 const follow = <T>(work: (watched: Watched) => Promise<T>, cliContext: CliContext) =>
@@ -97,9 +109,12 @@ const readAccess = async (
   return { store, password: secret(password), ...(store.kind === 's3' && s3 && { s3 }) };
 };
 
-const mayRestore = async (prepared: Prepared, { yes }: RestoreFlags, cliContext: CliContext): Promise<boolean> => {
-  cliContext.err(whatComesBack(prepared));
-  const question = `Bring it back on ${prepared.machines.map(({ name }) => name).join(' and ')}?`;
+const mayRestore = async (
+  machines: Prepared['machines'],
+  { yes }: RestoreFlags,
+  cliContext: CliContext,
+): Promise<boolean> => {
+  const question = `Bring it back on ${machines.map(({ name }) => name).join(' and ')}?`;
   if (yes === true || (cliContext.interactive && (await askYes(question, cliContext)))) return true;
   cliContext.err(
     `Nothing was restored.${cliContext.interactive ? '' : ' To restore without a question, add --yes.'}\n`,

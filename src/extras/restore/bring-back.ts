@@ -1,5 +1,4 @@
 /** Puts the data of a backup on the new machines, and writes the admin's folder. The ordinary apply then makes a cluster of them. */
-import { script, withTimeout } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { HostError } from '../../hosts/host.ts';
@@ -14,7 +13,7 @@ import { beginFolder, endFolder, isInside, writeContent, writeOwnFiles } from '.
 import type { NewMachine } from './new-machines.ts';
 import { setGroupAside } from './old-machines.ts';
 import { type Prepared, refuseNewSnapshots } from './prepare-restore.ts';
-import { endRestore, installPackages, order, packContent } from './restore-program.ts';
+import { endRestore, installPackages, knownPackages, order, packContent } from './restore-program.ts';
 import { runStep, together, type Watched } from './steps.ts';
 
 /** Each machine notes what it has done, so another run continues from there. @throws StepFailed */
@@ -73,18 +72,6 @@ const packagesIn = (elements: readonly Element[]): readonly string[] =>
 export const furtherPackages = ({ found }: Pick<Prepared, 'found'>): readonly string[] =>
   found.about.packages.filter((name) =>
     /^(postgresql-\d+(-[a-z\d.+-]+)?|mariadb-plugin-[a-z\d.+-]+|php[\d.]*-[a-z\d.+-]+|locales(-all)?)$/.test(name),
-  );
-
-/** Prints those that are missing, and that this machine's sources have. */
-const knownPackages = (names: readonly string[]) =>
-  withTimeout(
-    script(
-      `LC_ALL=C apt-cache policy "$@" | awk '/^[^ ]/ { name = $1; sub(/:$/, "", name) }
-  /Installed:/ { is_missing = $2 == "(none)" }
-  /Candidate:/ && is_missing && $2 != "(none)" { print name }'`,
-      ...names,
-    ),
-    300_000,
   );
 
 /** Paths in /etc and /var/lib/relais that an apply can't make again. Keys between the nodes are made again, which locks the old nodes out. */

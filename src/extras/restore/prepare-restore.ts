@@ -33,6 +33,7 @@ import {
   order,
   sendProgram,
 } from './restore-program.ts';
+import { isSingleServer, type PreparedServer } from './single-server.ts';
 import { runStep, together, type Watched } from './steps.ts';
 
 export interface Wishes {
@@ -71,7 +72,7 @@ export const prepareRestore = async (
   opened: Opened,
   wishes: Wishes,
   context: Context,
-): Promise<Prepared | readonly Diagnostic[]> => {
+): Promise<Prepared | PreparedServer | readonly Diagnostic[]> => {
   const [first, ...others] = await lookAtMachines(opened, context);
   if (first === undefined) throw new Error('A restore needs a machine.');
   const machines = [first, ...others] as const;
@@ -81,25 +82,58 @@ export const prepareRestore = async (
   const found = await readStore(first, wishes, context);
   const unfit = whyUnfit(machines, found);
   if (unfit.length > 0) return unfit;
+  const run = first.begun?.run ?? new Date().toISOString().replaceAll(':', '-').slice(0, 19);
+  if (isSingleServer(found))
+    return await prepareServer({ access: wishes.access, machine: first, found, run }, wishes, context);
   const filed = await makeFile(machines, found, wishes, context);
   if (!('config' in filed)) return filed;
   const { config, rewritten } = filed;
-  const places = placesToAsk(rewritten.oldNodes, found.about.settings.addresses, machines, wishes.gone);
-  const [inspected, fromHere] = await Promise.all([
-    together(machines.map((machine) => inspect(machine, found, places, context))),
-    Promise.all(places.map(async (place) => ((await answersHere(place)) ? [place[0]] : []))),
-  ]);
-  const answering = [...new Set([...fromHere.flat(), ...inspected.flatMap((each) => each.answering)])].toSorted();
-  if (answering.length > 0) return [stillAnswers(answering, rewritten.oldNodes)];
-  const faults = [
-    ...inspected.flatMap((each) => whyNoRoom(each, found)),
-    ...(first.begun === undefined ? whyNotServed(config, machines) : []),
-  ];
+  const inTheWay = await whatIsInTheWay(machines, found, rewritten.oldNodes, wishes, context);
+  const faults = inTheWay.length > 0 || first.begun !== undefined ? inTheWay : whyNotServed(config, machines);
   if (faults.length > 0) return faults;
   const arbiter = await openArbiter(config, machines, context);
   await refuseNewSnapshots(first, found, context);
-  const run = first.begun?.run ?? new Date().toISOString().replaceAll(':', '-').slice(0, 19);
   return { ...filed, access: wishes.access, machines, found, arbiter, run };
+};
+
+const prepareServer = async (prepared: PreparedServer, wishes: Wishes, watched: Watched) => {
+  const { machine, found } = prepared;
+  const { settings, ownAddresses: addresses } = found.about;
+  // Packages put files into the other folders.
+  const folders = settings.folders.map((each) =>
+    ['/srv', '/var/www'].includes(each.path) ? { ...each, kind: 'also' } : each,
+  );
+  const asked = { ...found, about: { ...found.about, settings: { ...settings, folders } } };
+  const faults = await whatIsInTheWay(
+    [machine],
+    asked,
+    [{ name: settings.node, addresses, sshPort: 22 }],
+    wishes,
+    watched,
+  );
+  if (faults.length > 0) return faults;
+  // A run that was cut off at its end sends backups itself.
+  if (machine.begun === undefined) await refuseNewSnapshots(machine, found, watched);
+  return prepared;
+};
+
+/** Old machines that answer, or else data and full disks on the new ones. */
+const whatIsInTheWay = async (
+  machines: readonly NewMachine[],
+  found: Found,
+  oldNodes: NewFile['oldNodes'],
+  { gone }: Wishes,
+  watched: Watched,
+): Promise<readonly Diagnostic[]> => {
+  const places = placesToAsk(oldNodes, found.about.settings.addresses, machines, gone);
+  const [inspected, fromHere] = await Promise.all([
+    together(machines.map((machine) => inspect(machine, found, places, watched))),
+    Promise.all(places.map(async (place) => ((await answersHere(place)) ? [place[0]] : []))),
+  ]);
+  const answering = [...new Set([...fromHere.flat(), ...inspected.flatMap((each) => each.answering)])].toSorted();
+  return answering.length > 0
+    ? [stillAnswers(answering, oldNodes)]
+    : inspected.flatMap((each) => whyNoRoom(each, found));
 };
 
 // ---- The store ----

@@ -18,6 +18,7 @@ const restoreText = [
   programText(import.meta.url, './node/head.py'),
   programText(import.meta.url, './node/find.py'),
   programText(import.meta.url, './node/put-files.py'),
+  programText(import.meta.url, './node/put-server.py'),
   programText(import.meta.url, './node/put-database.py'),
 ].join('\n\n');
 
@@ -40,7 +41,30 @@ export const endRestore: Command = script('cd "$1" && rm -rf state.json opened.j
 export const installPackages = (names: readonly string[]): Command =>
   withTimeout(script(installScript, ...names), installTimeoutMs);
 
-type Verb = 'find' | 'inspect' | 'newest' | 'begin' | 'settings' | 'files' | 'database' | 'unlock';
+/** Prints those that are missing, and that this machine's sources have. */
+export const knownPackages = (names: readonly string[]) =>
+  withTimeout(
+    script(
+      `LC_ALL=C apt-cache policy "$@" | awk '/^[^ ]/ { name = $1; sub(/:$/, "", name) }
+  /Installed:/ { is_missing = $2 == "(none)" }
+  /Candidate:/ && is_missing && $2 != "(none)" { print name }'`,
+      ...names,
+    ),
+    300_000,
+  );
+
+type Verb =
+  | 'sources'
+  | 'server'
+  | 'start'
+  | 'find'
+  | 'inspect'
+  | 'newest'
+  | 'begin'
+  | 'settings'
+  | 'files'
+  | 'database'
+  | 'unlock';
 
 export const order = (verb: Verb, values: object = {}): Command =>
   withTimeout(withStdin(command('python3', '-B', program, verb), JSON.stringify(values)), 48 * 3_600_000);
@@ -69,7 +93,10 @@ export const foundSchema = z.object({
       addresses: z.array(z.string()),
       folders: z.array(z.object({ path: z.string(), kind: z.string() })),
       engine: z.string().optional(),
+      keepDays: z.number(),
     }),
+    /** Those of the machine itself. */
+    ownAddresses: z.array(z.string()).default([]),
     debian: z.string(),
     architecture: z.string(),
     /** Those that somebody had asked for. */

@@ -40,13 +40,15 @@ describe.skipIf(impossible !== undefined || !isAll).each(servers)('one server wi
   const { run, relais, readAll, on } = adminOf(lab, () => folder);
   const addressOf = (name: string): string => lab().hosts.find((host) => host.name === name)?.address ?? '';
   const store = (): string => `sftp://keeper@${addressOf('store')}/shop`;
-  const write = (host: string, work: () => Promise<unknown>) => writeRowsWhile({ ip: addressOf(host), site: 'shop' }, work);
+  const write = (host: string, work: () => Promise<unknown>) =>
+    writeRowsWhile({ ip: addressOf(host), site: 'shop' }, work);
 
   beforeAll(async () => {
     await on('store', "useradd --create-home --password '*' keeper");
     await on('shop', setUp, server.packages);
     await on('shop', server.make);
-    for (const [name, text] of Object.entries(server.pages)) await on('shop', 'printf %s "$2" >/srv/shop/"$1"', name, text);
+    for (const [name, text] of Object.entries(server.pages))
+      await on('shop', 'printf %s "$2" >/srv/shop/"$1"', name, text);
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -61,7 +63,9 @@ describe.skipIf(impossible !== undefined || !isAll).each(servers)('one server wi
 
   it('has every row of a deleted table back, and passes its test', async () => {
     const at = ['--server', addressOf('shop')];
-    const { acknowledged } = await write('shop', async () => expect(await relais('backup', 'test', ...at)).toMatch(/ 0 rows missing/));
+    const { acknowledged } = await write('shop', async () =>
+      expect(await relais('backup', 'test', ...at)).toMatch(/ 0 rows missing/),
+    );
     await on('shop', server.ask, 'DROP TABLE numbered');
     await relais('backup', 'restore', 'relais_rows.numbered', '--before-drop', '--yes', ...at);
     expect(acknowledged.length).toBeGreaterThan(5);

@@ -27,7 +27,8 @@ export const startBackups = (
   host: Host,
   plan: BackupsPlan,
   signal: AbortSignal,
-): AsyncGenerator<Progress, readonly Diagnostic[], void> => stream((report) => runStart(host, plan, { report, signal }));
+): AsyncGenerator<Progress, readonly Diagnostic[], void> =>
+  stream((report) => runStart(host, plan, { report, signal }));
 
 /** Each step can be repeated. The database is touched only after the store has accepted the server. */
 export const runStart = (
@@ -35,31 +36,31 @@ export const runStart = (
   { engine, packages, files }: BackupsPlan,
   { report, signal }: { readonly report: Report; readonly signal: AbortSignal },
 ): Promise<readonly Diagnostic[]> =>
-    untilFailure(async () => {
-      const { step, run } = stepsOn(host, report, signal);
-      const origin = { file: '', line: 1, column: 1 };
-      for (const install of installPackages(host.name, packages, origin))
-        await run(`install ${packages.join(', ')}`, install);
-      await step('write the programs that make and send backups', async () => {
-        for (const { path, content, mode } of files)
-          if (typeof content === 'string' || content.kind === 'secret')
-            await host.write(path, content, { mode, owner: 'root:root' });
-      });
-      if ((await host.read(`${siteFolder}/id`)) === undefined) await run('name this server for the store', makeSiteId);
-      await run(
-        'check that the store accepts backups',
-        withTimeout(command(offsiteProgram, 'connect', 'first'), 20 * minutesMs),
-      );
-      if (engine !== undefined) {
-        const prepare = withTimeout(script(prepareDatabase, engine.name, mariadbSettings), 30 * minutesMs);
-        await run(`let ${engine.title} keep its log`, prepare, { whenLost: 'finish' });
-      }
-      const first = [...(engine ? ['relais-backup.timer'] : []), ...(engine?.name === 'postgresql' ? [walUnit] : [])];
-      await run('start the timer', script(enable, ...first));
-      await run('send the first backup', sendNow);
-      await run('send changes from now on', script(enable, offsiteUnit));
-      return [];
+  untilFailure(async () => {
+    const { step, run } = stepsOn(host, report, signal);
+    const origin = { file: '', line: 1, column: 1 };
+    for (const install of installPackages(host.name, packages, origin))
+      await run(`install ${packages.join(', ')}`, install);
+    await step('write the programs that make and send backups', async () => {
+      for (const { path, content, mode } of files)
+        if (typeof content === 'string' || content.kind === 'secret')
+          await host.write(path, content, { mode, owner: 'root:root' });
     });
+    if ((await host.read(`${siteFolder}/id`)) === undefined) await run('name this server for the store', makeSiteId);
+    await run(
+      'check that the store accepts backups',
+      withTimeout(command(offsiteProgram, 'connect', 'first'), 20 * minutesMs),
+    );
+    if (engine !== undefined) {
+      const prepare = withTimeout(script(prepareDatabase, engine.name, mariadbSettings), 30 * minutesMs);
+      await run(`let ${engine.title} keep its log`, prepare, { whenLost: 'finish' });
+    }
+    const first = [...(engine ? ['relais-backup.timer'] : []), ...(engine?.name === 'postgresql' ? [walUnit] : [])];
+    await run('start the timer', script(enable, ...first));
+    await run('send the first backup', sendNow);
+    await run('send changes from now on', script(enable, offsiteUnit));
+    return [];
+  });
 
 const enable = 'systemctl daemon-reload && for unit; do systemctl --quiet enable --now "$unit" || exit; done';
 

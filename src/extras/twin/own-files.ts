@@ -2,7 +2,7 @@
 import type { RunningServer } from './server.ts';
 
 /** Made at the installation of a machine or of a package, or different on each machine. */
-const ofMachine = new RegExp(
+export const ofMachine = new RegExp(
   `^/etc/(${[
     '\\.pwd\\.lock|\\.updated|(passwd|group|shadow|gshadow|subuid|subgid)-?|machine-id|hostname|hosts(\\.allow|\\.deny)?|fstab|mtab|adjtime|mailname',
     'resolv\\.conf|networks?|network/.*|netplan/.*|NetworkManager/.*|systemd/(network|resolved|user)\\b.*|dhcp/.*|iscsi/.*|nvme/.*',

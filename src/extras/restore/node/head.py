@@ -12,6 +12,9 @@
 #   restore database   the database, in a plain server of Debian
 #   restore unlock     removes the locks of the old machines from the store
 #   restore pack       prints the files that relais had copied to a site, for the admin's folder
+#   restore sources    for a single server: its sources of packages
+#   restore server     its accounts, and its files in /etc
+#   restore start      its units
 #
 # It only reads the store. offsite.py next to it is the program that has sent the backups.
 import fcntl, filecmp, glob, grp, json, os, pwd, re, shutil, signal, socket, sqlite3, stat, subprocess, sys, time

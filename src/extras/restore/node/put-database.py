@@ -256,7 +256,8 @@ ENGINES = {"mariadb": MariaDB, "postgresql": PostgreSQL}
 
 
 # ---- The commands. The head of this program describes them. ----
-COMMANDS = {each.__name__: each for each in (find, inspect, newest, begin, settings, files, database, unlock, pack)}
+WORK = (find, inspect, newest, begin, settings, files, database, unlock, pack, sources, server, start)
+COMMANDS = {each.__name__: each for each in WORK}
 
 
 def main(command):

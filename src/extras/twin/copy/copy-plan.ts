@@ -90,7 +90,7 @@ const certificateFiles = (conf: string): readonly string[] =>
     .filter((file) => !file.startsWith('/etc/letsencrypt/') && !file.includes('/relais/'));
 
 /** Each machine has its own kernel, firmware and agents of its provider. */
-const ofHardware =
+export const ofHardware =
   /^(linux-(image|headers|modules|kbuild|compiler|base).*|grub.*|shim.*|efibootmgr|firmware-.*|.*-microcode|initramfs-tools.*|dracut.*|cloud-.*|qemu-guest-agent|open-vm-tools|corosync.*|pacemaker.*)$/;
 
 /** Paths travel as lines. */

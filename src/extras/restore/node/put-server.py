@@ -1,0 +1,70 @@
+# ---- A single server: it has no relais.yaml from which an apply could make its settings ----
+SOURCES = ("/etc/apt/keyrings", "/etc/apt/trusted.gpg.d", "/etc/apt/sources.list.d")
+# These are copied as a whole, and the next although they are settings of the machine.
+WHOLE = ("/etc/letsencrypt", "/etc/ssl/private", "/var/spool/cron/crontabs")
+NEEDED = ("/etc/localtime", "/etc/timezone", "/etc/locale.gen", "/etc/mailname")
+# Packages make these, and the database server has its own step.
+MADE_HERE = re.compile(r"/etc/(alternatives|rc\w\.d|mysql|apt|systemd/system/[^/]+\.(wants|requires))(/|$)")
+# A wrong address or firewall would lock the admin out.
+OF_NETWORK = re.compile(r"network|ifup|dhcp|resolv|cloud-|wg-quick|nftables|netfilter|ufw|firewalld|ssh|relais", re.I)
+SETS_ADDRESSES = re.compile(r"^Exec\w+=.*\b(ip (-\S+ )*(a|addr|address|r|route|link)|ifconfig|iptables|nft)\b", re.M)
+
+
+def sources(_):
+    """Those of other makers than Debian, with their keys."""
+    for path in (each[len(OLD) :] for top in SOURCES for each in paths_in(OLD + top)):
+        is_debian = re.search(r"debian\.org|/debian(-security)?/? ", old_text(path)) and "sources.list" in path
+        if os.path.isfile(OLD + path) and not os.path.lexists(path) and not is_debian:
+            copy_old(path)
+
+
+def server(order):
+    """Copies what differs in /etc, but for the files that each machine has for itself."""
+    if is_done("server"):
+        return
+    people = [each[0] for uid, each in old_entries("passwd").items() if 1000 <= uid < 60000]
+    make_accounts([*people, *users_of_units(["/etc/systemd/system"]), *names_in(f"{OLD}/var/spool/cron/crontabs")])
+    of_machine, change = re.compile(order["ofMachine"]), with_addresses(order["addresses"])
+    for path in (each[len(OLD) :] for each in paths_in(f"{OLD}/etc")):
+        is_wanted = path in NEEDED or not of_machine.fullmatch(path) and not MADE_HERE.match(path)
+        if is_wanted and not path.startswith(WHOLE) and differs(path):
+            is_text = path.startswith(("/etc/apache2/", "/etc/nginx/", "/etc/haproxy/"))
+            copy_old(path, change if is_text else None)
+    for path in WHOLE:
+        copy_old(path)
+    # Such as Debian's default site.
+    for link in glob.glob("/etc/apache2/*-enabled/*") + glob.glob("/etc/nginx/*-enabled/*"):
+        if os.path.isdir(OLD + os.path.dirname(link)) and not os.path.lexists(OLD + link):
+            set_aside(link)
+    note_done("server")
+
+
+def differs(path):
+    old = OLD + path
+    if is_folder(old):
+        if not os.path.lexists(path):
+            shutil.copytree(old, path, ignore=lambda _, names: names)
+            os.chown(path, os.stat(old).st_uid, os.stat(old).st_gid)
+            give_to_owners(path, new_numbers())
+        return False
+    if os.path.islink(old):
+        is_made = path.startswith(("/etc/ssl/certs/", "/etc/systemd/"))
+        return not is_made and (not os.path.islink(path) or os.readlink(path) != os.readlink(old))
+    return os.path.isfile(old) and not (os.path.isfile(path) and filecmp.cmp(old, path, shallow=False))
+
+
+def start(_):
+    """Enables the units that started at the old machine's boot. Returns those that fail, or were left out."""
+    run("systemctl", "daemon-reload")
+    targets = ("multi-user", "sockets", "timers", "paths")
+    wanted = [path for each in targets for path in glob.glob(f"{OLD}/etc/systemd/system/{each}.target.wants/*")]
+    units = sorted({os.path.basename(each) for each in wanted if not OF_NETWORK.search(os.path.basename(each))})
+    left_out = [unit for unit in units if SETS_ADDRESSES.search(old_text(f"/etc/systemd/system/{unit}"))]
+    units = [unit for unit in units if unit not in left_out and succeeds("systemctl", "cat", "--", unit)]
+    failed = []
+    for unit in units:
+        # The database runs with its data already. Others have started with the settings of their package.
+        verb = "start" if re.match(r"mariadb|postgresql|systemd-|dbus|.*\.(target|socket)$", unit) else "restart"
+        is_on = succeeds("systemctl", "--quiet", "enable", "--", unit)
+        failed += [] if is_on and subprocess.run(["systemctl", verb, "--", unit]).returncode == 0 else [unit]
+    return {"failed": failed, "leftOut": left_out}

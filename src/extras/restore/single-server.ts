@@ -1,0 +1,85 @@
+/** `relais restore` for the backups of a single server: the new machine becomes a plain server again, and continues them. */
+import * as z from 'zod';
+import { script, withTimeout } from '../../command/command.ts';
+import { type Diagnostic, fault, isFault, warning } from '../../diagnostic/diagnostic.ts';
+import { printableLine } from '../../hosts/printable.ts';
+import { siteFolder } from '../../subjects/offsite/node-files.ts';
+import { planBackups } from '../single-server/plan-backups.ts';
+import { runStart } from '../single-server/start-backups.ts';
+import { ofHardware } from '../twin/copy/copy-plan.ts';
+import { askServer } from '../twin/look-at-server.ts';
+import { ofMachine } from '../twin/own-files.ts';
+import { StepFailed } from '../twin/steps.ts';
+import { addressesOf, type NewMachine } from './new-machines.ts';
+import {
+  type Access,
+  endRestore,
+  type Found,
+  installPackages,
+  knownPackages,
+  lastLineOf,
+  order,
+} from './restore-program.ts';
+import { runStep, together, type Watched } from './steps.ts';
+
+export interface PreparedServer {
+  readonly access: Access;
+  readonly machine: NewMachine;
+  readonly found: Found;
+  /** Names this restore, also when it is continued. */
+  readonly run: string;
+}
+
+export const isSingleServer = ({ file, about }: Found): boolean =>
+  file === null && about.settings.addresses.length === 0;
+
+/** The new machine keeps its own network and firewall. */
+const ofNetwork =
+  /^(network-manager|netplan\.io|ifupdown.*|systemd-resolved|resolvconf|openresolv|ufw|firewalld|.*-persistent)$/;
+
+const startedSchema = z.object({ failed: z.array(z.string()), leftOut: z.array(z.string()) });
+
+/** @returns what did not come back. @throws StepFailed */
+export const bringServerBack = async (
+  { access, machine, found, run }: PreparedServer,
+  watched: Watched,
+): Promise<readonly Diagnostic[]> => {
+  const { host, name } = machine;
+  const { files, database, about } = found;
+  const step = (title: string, ...commands: Parameters<typeof runStep>[2]) => runStep(host, title, commands, watched);
+  await step('fetch the settings of the old machine', order('begin', { files, database, run, machines: [name] }));
+  await step('add its sources of packages', order('sources'));
+  const wanted = about.packages.filter((each) => !ofHardware.test(each) && !ofNetwork.test(each));
+  const known = (await step('look for its packages', updateLists, knownPackages(wanted))).split('\n').filter(Boolean);
+  if (known.length > 0) await step(`install ${known.length} packages`, installPackages(known));
+  const [[old], [own]] = [about.ownAddresses, addressesOf(machine)];
+  const addresses = old === undefined || own === undefined ? {} : { [old]: own.ip };
+  await step(
+    'restore accounts and settings',
+    order('server', { ofMachine: ofMachine.source, addresses }),
+    order('settings', { keep: [siteFolder], users: [], addresses }),
+  );
+  await together([
+    step('restore the files', order('files', { isFirst: true })),
+    ...(database === null ? [] : [step('restore the database', order('database'))]),
+  ]);
+  const { failed, leftOut } = startedSchema.parse(lastLineOf(await step('start the programs', order('start'))));
+  await step('remove the locks of the old server from the store', order('unlock'));
+  const server = await askServer(host, watched.signal);
+  const also = about.settings.folders.flatMap(({ path, kind }) => (kind === 'also' ? [path] : []));
+  const plan = planBackups(server, { ...access, keepDays: about.settings.keepDays, also });
+  const failure = (await runStart(host, plan, watched)).find(isFault);
+  if (failure !== undefined) throw new StepFailed(failure);
+  await step('end the restore', endRestore);
+  const missing = wanted.filter((each) => !server.packages.installed.includes(each));
+  return [
+    ...named(failed, fault, 'These units do not start', `See why, on ${name}: journalctl -u UNIT -n 20`),
+    ...named(leftOut, warning, 'These units set up the network, and were not started', 'Adapt and enable them.'),
+    ...named(missing, warning, 'These packages were not found', 'Install them as on the old server.'),
+  ];
+};
+
+const updateLists = withTimeout(script('apt-get -qq update >&2 || :'), 600_000);
+
+const named = (names: readonly string[], make: typeof fault, what: string, remedy: string): readonly Diagnostic[] =>
+  names.length === 0 ? [] : [make('restore/left', { message: `${what}: ${printableLine(names.join(', '))}.`, remedy })];
