@@ -15,12 +15,16 @@ const impossible = await realHostsImpossible();
 
 const servers = [
   {
-    ...{ debian: '13', packages: 'mariadb-server php-mysql', pages: pagesForRows },
+    debian: '13',
+    packages: 'mariadb-server php-mysql',
+    pages: pagesForRows,
     make: `mariadb -e "${makeRowsTable}"`,
     ask: 'mariadb -NB relais_rows -e "$1"',
   },
   {
-    ...{ debian: '12', packages: 'postgresql php-pgsql', pages: pagesForPostgresql },
+    debian: '12',
+    packages: 'postgresql php-pgsql',
+    pages: pagesForPostgresql,
     make: `cd /; runuser -u postgres -- sh -c 'createuser www-data; createdb -O www-data relais_rows'; ${makeRowsInPostgresql}`,
     ask: 'cd /; runuser -u postgres -- psql -XAtq relais_rows -c "$1"',
   },
