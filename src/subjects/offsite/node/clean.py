@@ -48,7 +48,10 @@ def forget(repository, ids, prunes):
     if STORE["kind"] == "arbiter":
         # The key of a node can't delete. The arbiter decides by its own clock, and has the password only for that.
         text = "".join(f"{line}\n" for line in (read_text(f"{ETC}/password").strip(), *ids))
-        run(*ssh(), "prune" if prunes else "forget", repository, input=text, limit=6 * 3600)
+        words = [*ssh(), "prune" if prunes else "forget", repository]
+        done = subprocess.run(words, input=text, capture_output=True, text=True, errors="replace", timeout=6 * 3600)
+        if done.returncode != 0:
+            raise Refused(explain(done.stderr.splitlines()))
         return
     for at in range(0, len(ids), 500):
         restic(repository, "forget", "--quiet", *ids[at : at + 500])

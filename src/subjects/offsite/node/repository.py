@@ -99,7 +99,7 @@ def explain(said):
         (r"Host key verification failed", f"The store has another ssh key. If that is right: rm {KNOWN_HOSTS}"),
         (r"Permission denied \(.*\)", "The store does not accept the key of the nodes. To see it: relais backup key"),
         (r"ssh: [^\n]*", "The store does not answer ({})."),
-        (r"already locked", "The store is being cleaned up."),
+        (r"already locked", "The store is locked: it is being cleaned up, or another node uses it."),
         (r"(?i)access denied|access key|signature[^\n]*match", "The store refuses the keys for S3 ({})."),
         (r"(config/?>?\S*:? .*|repository )(does not exist|no such file)|does not exist\.?\s+Is there", NO_REPOSITORY),
     ]

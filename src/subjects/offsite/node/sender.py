@@ -199,6 +199,10 @@ def look_after_store(memory):
         if ENGINE.name:
             check_base_in_store()
         memory["looked"] = time.monotonic()
+    if not turn["is_own"]:
+        # The node that sends reports these.
+        note_trouble("clean", None)
+        note_trouble("sqlite", None)
     if turn["is_own"] and memory.get("gone") != turn["gone"]:
         for repository in REPOSITORIES:
             with alone(repository):
