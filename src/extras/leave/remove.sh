@@ -1,5 +1,5 @@
 # Takes relais and its cluster off a node.
-# $1 kept: visitors go on being served here; other: nothing of the cluster's services runs here any more.
+# $1 kept: visitors are still served here; other: nothing of the cluster's services runs here any more.
 # The other parameters are folders that were copied between the nodes.
 # Packages stay, and everything that people and programs wrote.
 role=$1

@@ -19,7 +19,7 @@ fi
 # ---- PostgreSQL: root may log in as on a node of a cluster. It needs no restart. ----
 ask() { runuser -u postgres -- psql -XAtq -v ON_ERROR_STOP=1 -c "$1"; }
 access=$(ask 'SHOW hba_file') names=$(ask 'SHOW ident_file')
-if [ "$(ask "SELECT current_setting('wal_level') = 'minimal' OR current_setting('max_wal_senders')::int < 3")" = t ]; then
+if [ "$(ask 'SHOW wal_level')" = minimal ] || [ "$(ask 'SHOW max_wal_senders')" -lt 3 ]; then
   echo 'PostgreSQL keeps too little log. Set wal_level = replica and max_wal_senders = 10, and restart it.' >&2
   exit 1
 fi

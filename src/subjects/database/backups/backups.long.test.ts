@@ -77,7 +77,7 @@ const noted = (): readonly string[] => readFileSync(at('noted'), 'utf8').trim().
 /** @returns its name */
 const backUpOf = (daysAgo: number): string => {
   const atS = Math.round(Date.now() / 1000 - daysAgo * dayS);
-  const name = `${new Date(atS * 1000).toISOString().slice(0, 10)}-0430`;
+  const name = new Date(atS * 1000).toISOString().slice(0, 16).replace('T', '-').replace(':', '');
   mkdirSync(path.join(folder, name));
   writeFileSync(path.join(folder, name, 'data.xb.zst'), 'x'.repeat(1e6));
   writeFileSync(
