@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -67,6 +67,15 @@ it('takes over an address that the machine has set itself with another prefix', 
   expect(runAddress('monitor', '', '0')).toEqual([0, ['192.0.2.10/32']]);
   expect(runAddress('monitor', '')).toEqual([0, ['192.0.2.10/32']]);
   expect(runAddress('stop', '')).toEqual([0, []]);
+});
+
+it('ends its announcements before the next node begins its own', async () => {
+  const announcer = spawn('sleep', ['20']);
+  put('held', '192.0.2.10/24\n');
+  put('relais-announcer-192.0.2.10.pid', `${announcer.pid}\n`);
+  runAddress('migrate_to', '');
+  await vi.waitFor(() => expect(announcer.signalCode).toBe('SIGTERM'), 10_000);
+  runAddress('stop', '');
 });
 
 it('changes the further addresses without a touch on the first', () => {

@@ -318,6 +318,8 @@ case $1 in
     held || exit 1
     : >"$sends"
     hand_over leave
+    # An announcement after that of the next node would lead its new connections here, where they are reset.
+    each quiet_announcer
     arrivals >"$leaving"
     setsid "$0" let-go </dev/null >/dev/null 2>&1 & ;;
   let-go) let_go ;;
