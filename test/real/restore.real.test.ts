@@ -127,6 +127,7 @@ services:
   web:
     address: ${oldIp}/24
     database: { engine: ${engine}, names: [shop] }
+    prefer: two
     sync: [/srv/uploads]
     tls: { issuer: own, redirect: no }
     apache:

@@ -45,7 +45,7 @@ export const finishRestore = async ({ machines, folder }: Prepared, watched: Wat
 // ---- A machine ----
 const fill = async ({ host, name, begun }: NewMachine, prepared: Prepared, watched: Watched): Promise<void> => {
   const { machines, found, config, rewritten } = prepared;
-  const isFirst = name === machines[0].name;
+  const isFirst = name === servingFirst(prepared);
   const elements = [...(desiredState(config).nodes.get(name)?.values() ?? [])];
   const { files, database } = found;
   const chosen = { files, database, run: prepared.run, machines: machines.map((each) => each.name) };
@@ -65,11 +65,17 @@ const fill = async ({ host, name, begun }: NewMachine, prepared: Prepared, watch
   ]);
 };
 
+/** It gets the database, and the address follows that. */
+const servingFirst = ({ machines, config }: Prepared): string =>
+  machines.find(({ begun }) => begun?.done.includes('database'))?.name ??
+  config.services.find(({ database }) => database !== undefined)?.prefer ??
+  machines[0].name;
+
 const packagesIn = (elements: readonly Element[]): readonly string[] =>
   elements.flatMap((element) => (element.kind === 'packages' ? element.names : []));
 
 /** Extensions of the database server and of PHP, which the admin has installed by hand. */
-export const furtherPackages = ({ found }: Pick<Prepared, 'found'>): readonly string[] =>
+const furtherPackages = ({ found }: Pick<Prepared, 'found'>): readonly string[] =>
   found.about.packages.filter((name) =>
     /^(postgresql-\d+(-[a-z\d.+-]+)?|mariadb-plugin-[a-z\d.+-]+|php[\d.]*-[a-z\d.+-]+|locales(-all)?)$/.test(name),
   );
@@ -83,6 +89,8 @@ const keptPaths = (config: ClusterConfig, elements: readonly Element[]): readonl
     const isUnknown = element.kind === 'file' && sha256Of(element.content) === '';
     return isUnknown && !element.path.startsWith(`${offsiteFolder}/`) ? element.path : [];
   }),
+  // Only the admin of that arbiter could sign another certificate.
+  ...(config.arbiter !== undefined && config.arbiter.ssh === undefined ? ['/etc/corosync/qdevice/net/nssdb'] : []),
   ...ownUnits(config).flatMap((unit) => [`/etc/systemd/system/${unit}`, `/etc/systemd/system/${unit}.d`]),
 ];
 

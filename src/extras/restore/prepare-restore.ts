@@ -51,7 +51,7 @@ export interface Wishes {
 
 export interface Prepared {
   readonly access: Access;
-  /** The first one gets the database. */
+  /** The first one chooses the snapshots. */
   readonly machines: readonly [NewMachine, ...NewMachine[]];
   readonly found: Found;
   /** The admin's folder, absolute, and its relais.yaml as commands name it. */
@@ -79,7 +79,7 @@ export const prepareRestore = async (
   const notNew = whyNotNew(machines);
   if (notNew.length > 0) return notNew;
   await together(machines.map((machine) => giveTools(machine, wishes.access, context)));
-  const found = await readStore(first, wishes, context);
+  const found = await readStore(machines, wishes, context);
   const unfit = whyUnfit(machines, found);
   if (unfit.length > 0) return unfit;
   const run = first.begun?.run ?? new Date().toISOString().replaceAll(':', '-').slice(0, 19);
@@ -143,10 +143,12 @@ const giveTools = ({ host, hasTools }: NewMachine, access: Access, watched: Watc
   return runStep(host, `${title}, which reads the store`, [...install, ...sendProgram(access)], watched);
 };
 
-const readStore = async ({ host }: NewMachine, { access, to }: Wishes, watched: Watched): Promise<Found> => {
+const readStore = async (machines: Prepared['machines'], { access, to }: Wishes, watched: Watched): Promise<Found> => {
+  const [{ host }] = machines;
+  const hasDatabase = machines.some(({ begun }) => begun?.done.includes('database'));
   const { store } = access;
   const isOpenHere = answersHere([store.host, store.port]);
-  const answer = runStep(host, `read ${store.name}`, [order('find', { to, ownFiles: ownFilesOnNode })], {
+  const answer = runStep(host, `read ${store.name}`, [order('find', { to, hasDatabase, ownFiles: ownFilesOnNode })], {
     ...watched,
     lines: 'hidden',
     explain: (said) => unreadable(host.name, access, said),

@@ -14,7 +14,7 @@ const program = `${folder}/restore.py`;
 
 export const restoreHome = '/var/lib/relais-restore';
 
-const restoreText = [
+export const restoreText = [
   programText(import.meta.url, './node/head.py'),
   programText(import.meta.url, './node/find.py'),
   programText(import.meta.url, './node/put-files.py'),

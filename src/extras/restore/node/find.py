@@ -13,15 +13,17 @@ def find(order):
     site, passed, begun = files[-1]["site"], [], state()
     # Once the new nodes run, they send newer snapshots themselves.
     begun = begun if begun["done"] and begun["files"]["site"] == site else {"done": []}
-    at = offsite.read_time(order["to"]) if order.get("to") else None
+    at = offsite.read_time(order["to"]) if order.get("to") else (begun.get("database") or {}).get("to")
     files = [each for each in reversed(files) if each["site"] == site]
-    if at is not None and min(each["at"] for each in files) > at:
-        raise Refused(f"The store has nothing of {time_text(at)}. Its files begin at {time_text(files[-1]['at'])}.")
+    oldest = min(each["at"] for each in files)
+    if at is not None and oldest > at:
+        raise Refused(f"The store has nothing of {time_text(at)}. Its files begin at {time_text(oldest)}.")
     wanted = [begun["files"]] if begun["done"] else [each for each in files if at is None or each["at"] <= at]
     chosen = first_usable(wanted, open_files, passed)
     choose_engine()
     logs = [each for each in reversed(of_kind("log", log)) if each["site"] == site]
-    database = begun["database"] if "database" in begun["done"] else find_database(logs, at, everything, passed)
+    is_back = order["hasDatabase"] and begun["done"]
+    database = begun["database"] if is_back else find_database(logs, at, everything, passed)
     return {
         **{"files": {**chosen, "time": time_text(chosen["at"])}, "database": database, "passed": passed},
         **{"about": about(), "file": file_in_force(), "ownFiles": read_json(OLD + order["ownFiles"], {})},

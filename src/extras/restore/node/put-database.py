@@ -52,8 +52,8 @@ ENDS_IN_ORDER = ["TimeoutStopSec=infinity"]
 
 def with_addresses(addresses):
     """Returns a function that puts the addresses of the new machines into a text, in place of the old ones."""
-    old = re.compile(rf"(?<![\w.:])({'|'.join(map(re.escape, addresses))})(?![\w.]|:\w*:)")
-    return lambda text: old.sub(lambda found: addresses[found[1]], text) if addresses else text
+    any_address = re.compile(r"\b\d+(?:\.\d+){3}\b|\w*:\w*:[\w:]*")
+    return lambda text: any_address.sub(lambda found: addresses.get(found[0], found[0]), text)
 
 
 def remove_all(folder, *patterns):
