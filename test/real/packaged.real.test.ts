@@ -1,6 +1,7 @@
 /**
  * examples/programs from bare machines, and two programs with the URLs of Nextcloud and Moodle. People log in once, and
- * work before and after a move, a power cut, and the change to nginx. Only RELAIS_TESTS=all has all programs.
+ * work before and after a move, a power cut, and the change to nginx. Only RELAIS_TESTS=all has all
+ * programs, and Debian 12 with HTTPS. RELAIS_SITES=wiki.test,zabbix.test chooses others.
  */
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,6 +13,7 @@ import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
 import { passwordFile } from '../../src/subjects/packaged/packaged-program.ts';
 import type { ClusterStatus } from '../../src/work/status/cluster-status.ts';
 import { labForTests, networksForTests } from '../support/lab-for-tests.ts';
+import { isAll } from './extent.ts';
 import { type Browser, brokenLinks, openBrowser } from './packaged/browser.ts';
 import { debianPrograms, mailAccount } from './packaged/debian-programs.ts';
 import { ownPrograms } from './packaged/own-programs.ts';
@@ -23,21 +25,34 @@ const [network = ''] = impossible === undefined ? await networksForTests(1) : []
 const ip = `${network}.139`;
 
 const all = [...debianPrograms, ...ownPrograms];
-const few = ['blog.test', 'notes.test', 'symfony.test', 'django.test', 'cloud.test', 'moodle.test'];
-const visitors = all.filter(({ site }) => process.env.RELAIS_TESTS === 'all' || few.includes(site));
+const named = process.env.RELAIS_SITES?.split(',');
+const few = named ?? ['blog.test', 'notes.test', 'django.test', 'cloud.test', 'moodle.test'];
 
-/** The example, with the two programs of this test, and without the sites that nobody visits. */
-const clusterFile = (example: string): string =>
-  example
+/** The example's programs for Laravel and Symfony need the versions of Debian 13. */
+const cases = isAll
+  ? ([
+      { debian: '13', scheme: 'http', visitors: all },
+      { debian: '12', scheme: 'https', visitors: all.filter(({ site }) => !/^(laravel|symfony|django)/.test(site)) },
+    ] as const)
+  : ([{ debian: '13', scheme: 'http', visitors: all.filter(({ site }) => few.includes(site)) }] as const);
+
+/** The example, with the two programs of this test, and without what nobody visits. */
+const clusterFile = (example: string, { scheme, visitors }: (typeof cases)[number]): string => {
+  const ifVisited = (name: string, lines: string): string => (visitors.some(({ site }) => site === name) ? lines : '');
+  return example
     .replaceAll('192.168.78', network)
     .replace('sync: [', 'sync: [/srv/moodledata, ')
+    .replace('    apache:', scheme === 'https' ? '    tls: own\n$&' : '$&')
     .replace(
       '        django.test:',
       `        cloud.test: { root: ./cloud, php: yes, writable: yes }
         moodle.test: { root: ./moodle, php: yes }
 $&`,
     )
-    .replaceAll(/^ +(\w+\.test): .*\n/gm, (line, name) => (visitors.some(({ site }) => site === name) ? line : ''));
+    .replaceAll(/^ +(\w+\.test): .*\n/gm, (line, name) => ifVisited(name, line))
+    .replace(/^ +packages: \[php-laravel.*\n/m, (line) => ifVisited('laravel.test', line))
+    .replace(/^ {2}django:\n[\s\S]*/m, (lines) => ifVisited('django.test', lines));
+};
 
 /** Roundcube needs a mail server, and the arbiter is one. Its certificate is its own. */
 const mailServer = `set -e
@@ -47,7 +62,8 @@ echo ${mailAccount.user}:${mailAccount.password} | chpasswd`;
 const mailSettings = `$config['imap_host'] = 'ssl://${network}.140';
 $config['imap_conn_options'] = ['ssl' => ['verify_peer' => false, 'verify_peer_name' => false]];`;
 
-describe.skipIf(impossible !== undefined)('programs as they are', () => {
+describe.skipIf(impossible !== undefined).each(cases)('programs on Debian $debian by $scheme', (tried) => {
+  const { debian, scheme, visitors } = tried;
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-packaged-'));
   const file = path.join(folder, 'relais.yaml');
   const nodes = [
@@ -55,10 +71,10 @@ describe.skipIf(impossible !== undefined)('programs as they are', () => {
     { name: 'lan-slave', addresses: [`${network}.134`] },
     { name: 'arbiter', addresses: [`${network}.140`] },
   ];
-  const { lab } = labForTests({ name: 'packaged', nodes, hosts: 'furnished' });
+  const { lab } = labForTests({ name: 'packaged', debian, nodes, hosts: 'mariadb' });
   const people = visitors.map((visitor) => ({
     visitor,
-    ask: openBrowser(ip, visitor.site),
+    ask: openBrowser(ip, visitor.site, scheme),
     entries: [] as (() => Promise<unknown>)[],
   }));
 
@@ -107,7 +123,7 @@ describe.skipIf(impossible !== undefined)('programs as they are', () => {
     cpSync(path.join(import.meta.dirname, '..', '..', 'examples', 'programs'), folder, { recursive: true });
     for (const name of ['cloud', 'moodle'])
       cpSync(path.join(import.meta.dirname, 'packaged', name), path.join(folder, name), { recursive: true });
-    writeFileSync(file, clusterFile(readFileSync(file, 'utf8')));
+    writeFileSync(file, clusterFile(readFileSync(file, 'utf8'), tried));
     await relais('apply', '--yes', '--output', 'plain');
     if (visitors.every(({ site }) => site !== 'mail.test')) return;
     await on('arbiter', 'sh', '-c', mailServer);
@@ -123,9 +139,15 @@ describe.skipIf(impossible !== undefined)('programs as they are', () => {
     await enter('first');
     await findAll();
     await everybody(({ visitor, ask }) => inspect(visitor, ask));
+    const node = await serving();
+    await everybody(async ({ visitor: { ownCheck } }) => {
+      if (ownCheck === undefined) return;
+      const said = await on(node, 'runuser', '-u', 'www-data', '--', 'sh', '-c', `exec 2>&1; ${ownCheck.run}`);
+      if (!ownCheck.says.test(said)) throw new Error(said);
+    });
     // Debian's packages add their program to every site.
     for (const each of ['/mediawiki/api.php', '/dokuwiki/doku.php', '/cacti/index.php', '/zabbix/index.php'])
-      expect((await openBrowser(ip, 'moodle.test')(each)).status, each).toBe(404);
+      expect((await openBrowser(ip, 'moodle.test', scheme)(each)).status, each).toBe(404);
   }, 900_000);
 
   it('keeps them logged in at a move, with all that they entered', async () => {
@@ -141,10 +163,13 @@ describe.skipIf(impossible !== undefined)('programs as they are', () => {
     await awaitHealth();
     const lost = await serving();
     await powerOff(lab(), lost);
-    await vi.waitFor(async () => expect((await openBrowser(ip, 'blog.test')('/')).status).toBe(200), {
-      timeout: 120_000,
-      interval: 1000,
-    });
+    await vi.waitFor(
+      async () => expect((await openBrowser(ip, visitors[0]?.site ?? '', scheme)('/')).status).toBe(200),
+      {
+        timeout: 120_000,
+        interval: 1000,
+      },
+    );
     await findAll();
     await enter('alone');
     await powerOn(lab(), lost);
@@ -162,4 +187,17 @@ describe.skipIf(impossible !== undefined)('programs as they are', () => {
     await findAll();
     await everybody(({ visitor, ask }) => inspect(visitor, ask));
   }, 1_200_000);
+
+  it.runIf(isAll || named !== undefined)(
+    'serves the same after relais leave',
+    async () => {
+      await awaitHealth();
+      await relais('leave', '--yes');
+      await findAll();
+      await enter('left');
+      await findAll();
+      await everybody(({ visitor, ask }) => inspect(visitor, ask));
+    },
+    1_200_000,
+  );
 });

@@ -1,5 +1,6 @@
 /** A visitor's browser for one site at an address: it keeps cookies, follows redirects, and sends forms. */
 import http from 'node:http';
+import https from 'node:https';
 
 export interface Page {
   readonly status: number;
@@ -24,12 +25,14 @@ export interface Wishes {
 
 export type Browser = (path: string, wishes?: Wishes) => Promise<Page>;
 
-export const openBrowser = (ip: string, site: string): Browser => {
+/** By https it accepts every certificate. */
+export const openBrowser = (ip: string, site: string, scheme: 'http' | 'https' = 'http'): Browser => {
   const cookies = new Map<string, string>();
   const ask: Browser = async (path, { form, body, method, headers } = {}) => {
     const content = form === undefined ? { body } : encode(form);
     const cookie = [...cookies].map((pair) => pair.join('=')).join('; ');
     const answer = await send(content.body, {
+      ...{ protocol: `${scheme}:`, servername: site, rejectUnauthorized: false },
       ...{ host: ip, path, agent: false, signal: AbortSignal.timeout(120_000) },
       method: method ?? (content.body === undefined ? 'GET' : 'POST'),
       headers: { host: site, 'user-agent': 'Mozilla/5.0', cookie, ...content.headers, ...headers },
@@ -41,16 +44,16 @@ export const openBrowser = (ip: string, site: string): Browser => {
     }
     const { status, bytes } = answer;
     if (answer.headers.location === undefined || status < 300) return { status, bytes, path, text: bytes.toString() };
-    const next = new URL(answer.headers.location, `http://${site}${path}`);
-    if (next.host !== site) throw new Error(`${site}${path} leads to ${next}`);
+    const next = new URL(answer.headers.location, `${scheme}://${site}${path}`);
+    if (next.origin !== `${scheme}://${site}`) throw new Error(`${site}${path} leads to ${next}`);
     return await ask(`${next.pathname}${next.search}`);
   };
   return ask;
 };
 
-const send = (body: string | Buffer | undefined, options: http.RequestOptions) =>
+const send = (body: string | Buffer | undefined, options: https.RequestOptions) =>
   new Promise<{ status: number; headers: http.IncomingHttpHeaders; bytes: Buffer }>((resolve, reject) => {
-    const request = http.request(options, (response) => {
+    const request = (options.protocol === 'https:' ? https : http).request(options, (response) => {
       const { statusCode: status = 0, headers } = response;
       response.toArray().then((parts) => resolve({ status, headers, bytes: Buffer.concat(parts) }), reject);
     });

@@ -70,6 +70,10 @@ const mediawiki: Visitor = {
       sameBytes(await ask(new URL(JSON.parse(upload.text).upload.imageinfo.url).pathname), file);
     };
   },
+  ownCheck: {
+    run: 'cd /var/lib/mediawiki && php maintenance/install.php --env-checks',
+    says: /The environment has been checked. You can install MediaWiki/,
+  },
 };
 
 const dokuwiki: Visitor = {
@@ -112,6 +116,10 @@ const roundcube: Visitor = {
       sameBytes(await ask(`/?_task=mail&_action=display-attachment&_id=${id}&_file=${attachment}`), file);
       find(await ask(`/?_task=addressbook&_action=export&_source=0&_token=${_token}`), `${name}@example.org`);
     };
+  },
+  ownCheck: {
+    run: 'ROUNDCUBE_CONFIG_DIR=/srv/programs/roundcube/config /usr/share/roundcube/bin/update.sh --version=1.6.0',
+    says: /This instance of Roundcube is up-to-date/,
   },
 };
 

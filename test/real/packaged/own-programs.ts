@@ -58,7 +58,13 @@ const moodle: Visitor = {
 export const ownPrograms: readonly Visitor[] = [
   framework('laravel.test', ['/.env', '/config/app.php', '/../.env']),
   framework('symfony.test', ['/.env', '/src/Kernel.php']),
-  framework('django.test', ['/drawer.py']),
+  {
+    ...framework('django.test', ['/drawer.py']),
+    ownCheck: {
+      run: `cd /srv/relais/django/current && python3 -Bc 'import drawer, django.core.management as m; m.call_command("check")'`,
+      says: /no issues/,
+    },
+  },
   cloud,
   moodle,
 ];
