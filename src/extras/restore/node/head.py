@@ -28,7 +28,7 @@ ROOT = offsite.ROOT
 # With the password and the key for the store. It is gone with the next boot.
 HERE = os.path.dirname(os.path.abspath(__file__))
 HOME = f"{ROOT}/var/lib/relais-restore"
-# /etc and /var/lib/relais of the old machine that sent the backup.
+# /etc, /var/lib/relais and the cron jobs of the old machine that sent the backup.
 OLD = f"{HOME}/old"
 # Files that this machine had where the backup belongs.
 BEFORE = f"{HOME}/before"
@@ -58,7 +58,7 @@ def fetch_old(snapshot):
     if read_json(f"{OLD}/snapshot.json") == snapshot:
         return
     shutil.rmtree(OLD, ignore_errors=True)
-    wanted = (f"--include={each}" for each in (f"{ROOT}/etc", f"{ROOT}/var/lib/relais", offsite.ABOUT))
+    wanted = (f"--include={each}" for each in (*(ROOT + path for path in offsite.QUIET), offsite.ABOUT))
     restic("all", "restore", snapshot, "--target", OLD, *wanted, reads=True)
     write_json(f"{OLD}/snapshot.json", snapshot)
 
