@@ -254,3 +254,36 @@ it('starts at any time by hand, and notes how it failed', () => {
   ends('one', 'mail', '3');
   expect(known('one', 'mail')).toBe('one:3');
 });
+
+/** `one` was frozen during a run, and `two` has taken over and run the mail. Now they have found each other. */
+const thawAfterTakeover = (): void => {
+  call('one', ['start']);
+  now = seconds('06:55:00');
+  expect(begins('one', 'index')).toBe(true);
+  call('two', ['start']);
+  now = seconds('07:00:00');
+  expect(begins('two', 'mail')).toBe(true);
+  ends('two', 'mail');
+};
+
+it('keeps the record of a node that took over, when a run ends on the node that was frozen', () => {
+  thawAfterTakeover();
+  call('two', ['stop']);
+  writeFileSync(at('attrd/relais-jobs-web/one'), readFileSync(at('one/disk/web')));
+  ends('one', 'index');
+  call('one', ['stop']);
+  call('one', ['start']);
+  expect(begins('one', 'mail')).toBe(false);
+});
+
+it('sends its record again at a stop, also as its own value, which a node that was frozen has overwritten', () => {
+  thawAfterTakeover();
+  ends('one', 'index');
+  writeFileSync(at('attrd/relais-jobs-web/two'), readFileSync(at('one/disk/web')));
+  call('two', ['stop']);
+  // At a join, each node keeps its own value of itself, whatever the other one has seen.
+  writeFileSync(at('attrd/relais-jobs-web/one'), readFileSync(at('one/disk/web')));
+  call('one', ['stop']);
+  call('one', ['start']);
+  expect(begins('one', 'mail')).toBe(false);
+});

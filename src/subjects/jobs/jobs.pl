@@ -153,12 +153,15 @@ sub awaited {
 sub ring { return unpack 'H*', join '', map { text_of($_) } glob $rings }
 
 # Nodes that joined later lack the record. A node with a higher turn has taken over, and knows better.
+# With `all`, every value is sent: after a join, the nodes may see different values of one node.
 sub update_others {
+    my ($which) = @_;
     my $shared = shared_records($service);
     my $lock = lock_record($service);
     my $own = own_record($service);
     return if grep { $_->{turn} > $own->{turn} } values %$shared;
-    share_record($service, $own, grep { is_behind($shared->{$_}, $own) } other_nodes());
+    my @behind = grep { is_behind($shared->{$_}, $own) } other_nodes();
+    share_record($service, $own, $which eq 'all' ? (node_name(), other_nodes()) : @behind);
 }
 
 sub is_due {
@@ -255,7 +258,7 @@ sub catch_up {
         # A node that leaves a ring loses its values.
         set_value("relais-turn-$service", turn(), node_name());
     }
-    update_others();
+    update_others('behind');
     my $runs = own_record($service)->{jobs};
     for my $row (jobs()) {
         my $name = $row->[1];
@@ -296,7 +299,7 @@ sub release {
         wait_for(0.5);
     }
     # A node that was frozen may have overwritten the copies with its older record.
-    update_others();
+    update_others('all');
     return 0;
 }
 

@@ -81,7 +81,9 @@ sub change_record {
     $change->($record) or return undef;
     $record->{seq}++;
     keep_record($service, $record);
-    share_record($service, $record, other_nodes());
+    # A node that was frozen must not overwrite the record of the node that has taken over.
+    my $is_replaced = grep { $_ > $record->{turn} } values %{ values_of("relais-turn-$service") };
+    share_record($service, $record, other_nodes()) if !$is_replaced;
     return $record;
 }
 
