@@ -167,6 +167,6 @@ const withKey = (found: Diagnostic, { store, password }: Wishes): Diagnostic =>
   found.detail?.includes('relais backup key') && password.kind === 'secret' && store.kind === 'sftp'
     ? fault('backups/key-refused', {
         message: `${store.host} does not accept the key of this server for the user ${store.user}.`,
-        remedy: `Add it there, and run the same command again: echo 'restrict ${storeKey(password, store).publicKey}' | ssh -p ${store.port} ${store.user}@${store.host} 'mkdir -p .ssh && cat >>.ssh/authorized_keys'`,
+        remedy: `Add it there, and run the same command again: echo 'restrict ${storeKey(password, store).publicKey}' | ssh -p ${store.port} ${store.user}@${store.host} 'umask 077; mkdir -p .ssh && cat >>.ssh/authorized_keys'`,
       })
     : found;

@@ -61,7 +61,7 @@ describe.skipIf(impossible !== undefined || !isAll).each(servers)(
     it('begins with backups once the store has the key that relais names', async () => {
       const start = ['backup', 'start', addressOf('shop'), '--to', store(), '--yes'];
       const { exitCode, stderr } = await run(...start);
-      expect(exitCode, stderr).toBe(1);
+      expect([exitCode, stderr]).toEqual([1, expect.stringContaining('backups/key-refused')]);
       const [, key = '', there = ''] = /echo '(.*)' \| ssh .* '(.*)'/.exec(stderr) ?? [];
       await on('store', 'echo "$1" | runuser -l keeper -c "$2"', key, there);
       process.stdout.write(await readAll(...start));
