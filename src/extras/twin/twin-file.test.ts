@@ -247,3 +247,20 @@ it('disables the old configuration of a site in the apply that brings the new on
     '/etc/apache2/sites-enabled/blog-le-ssl.conf → ',
   ]);
 });
+
+it('continues the backups of a single server, with the folders that are copied only once, and copies none of their units', () => {
+  const server = serverOf({
+    machine: [['system', 'my-server', 'Debian GNU/Linux 13 (trixie)', 'debian', '13', 'x86_64']],
+    folders: [['folder', '/opt/shop', 'root', 'root', '0755', '3', '1000', '1700000000', '0']],
+    units: [['unit', 'relais-offsite.service', '/etc/systemd/system/relais-offsite.service', '']],
+    backups: [
+      ['store', 'sftp://backup@192.0.2.50/shop', '30'],
+      ['also', '/home/anna/invoices'],
+    ],
+  });
+  expect(readConfig(twinFile(server, [], wishes).text, 'relais.yaml').config?.backups).toMatchObject({
+    ...{ store: { name: 'sftp://backup@192.0.2.50/shop' }, keepDays: 30 },
+    also: ['/home/anna/invoices', '/opt/shop'],
+  });
+  expect(server.units.added).toEqual([]);
+});

@@ -5,7 +5,7 @@ ABOUT = f"{HOME}/about/about.json"
 SQLITE = f"{ROOT}/var/lib/relais-offsite-sqlite"
 # They are sent with the others, but their changes are no reason to send.
 QUIET = ("/etc", "/var/lib/relais", "/var/spool/cron")
-NEVER = (f"{ETC}/password", f"{ETC}/key", f"{ETC}/s3.json", f"{ROOT}/var/lib/relais/history/*/snapshot")
+NEVER = (f"{ETC}/password", f"{ETC}/key", f"{ETC}/s3.json", f"{ROOT}/var/lib/relais/history/*/snapshot", PROGRAMS)
 OF_SYNCTHING = (".stfolder", ".stignore", ".syncthing.*.tmp")
 # As restic 0.18 and 0.14 report it.
 DELETED_MEANWHILE = r'no such file|"Err":2\b'

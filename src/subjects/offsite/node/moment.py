@@ -184,6 +184,9 @@ def list_moments():
     there = {each["base"] for each in of_kind("base", found)}
     stored = [each for each in stored if each["base"] in there]
     own = own_sources() if ENGINE.name else []
+    # While nothing changes, nothing is sent.
+    if stored and own_chain() and stored[0]["base"] == base_name(own_chain()):
+        stored[0]["at"] = max(stored[0]["at"], min(state().get("log", {}).get("at", 0), int(time.time())))
     span = lambda first, last: {"from": first, "to": last, "fromText": time_text(first), "toText": time_text(last)}
     answer = {
         "store": STORE["name"],
