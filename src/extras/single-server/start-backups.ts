@@ -60,7 +60,12 @@ export const runStart = (
     await run('send the first backup', sendNow);
     await run('send changes from now on', script(enable, offsiteUnit));
     return [];
-  });
+  }).then((faults) => faults.map((each) => (each.code === 'twin/step-failed' ? { ...each, ...ofBackups } : each)));
+
+const ofBackups = {
+  code: 'backup/step-failed',
+  remedy: 'Correct the cause, and run the same command again: it continues.',
+};
 
 const enable = 'systemctl daemon-reload && for unit; do systemctl --quiet enable --now "$unit" || exit; done';
 

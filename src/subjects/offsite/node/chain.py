@@ -52,10 +52,10 @@ def send_base(era=lambda: 0):
     """Sends the newest one unless the store has it, and makes one if none fits the log."""
     with alone("base"):
         ENGINE.refuse_unless_logging()
-        newest = next(filter(is_continued, bases()), None)
+        newest = newest_base()
         if newest is None or ENGINE.has_crashed(newest["position"]):
             run(f"{PROGRAMS}/backups", "now")
-            newest = next(filter(is_continued, bases()), None)
+            newest = newest_base()
         if newest is None:
             raise Refused("The log of the database does not continue its newest backup.")
         old = own_chain()
@@ -70,6 +70,12 @@ def send_base(era=lambda: 0):
         with alone("log"):
             write_json(CHAIN, chain)
             ENGINE.purge(chain["position"])
+
+
+def newest_base():
+    found = bases()
+    ENGINE.await_log()
+    return next(filter(is_continued, found), None)
 
 
 def send_part(chain, path):

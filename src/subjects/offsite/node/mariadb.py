@@ -19,6 +19,9 @@ class MariaDB:
             forget_chains()
             raise Refused("MariaDB runs without its binary log. To switch it on: relais apply")
 
+    def await_log(self):
+        """The server writes it itself."""
+
     def forget_if_unlogged(self):
         with suppress(*FAILURES):
             if self.rows("SELECT @@log_bin", limit=30) == [["0"]]:

@@ -36,6 +36,15 @@ class PostgreSQL:
         found = self.rows("SELECT write_lsn FROM pg_stat_replication WHERE application_name = 'relais-wal'", limit=30)
         return next((place_of(each["write_lsn"]) for each in found if each["write_lsn"]), None)
 
+    def await_log(self):
+        """Waits until the copy has all that the server has now. A backup alone makes two segments."""
+        place = "CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END"
+        wanted, until = place_of(self.rows(f"SELECT {place} AS place", limit=30)[0]["place"]), time.monotonic() + 120
+        while (self.received() or 0) < wanted:
+            if time.monotonic() > until:
+                raise Refused(f"The copy of the log stays behind. To see why: journalctl -u {WAL_UNIT} -n 20")
+            time.sleep(1)
+
     def forget_if_unlogged(self):
         """A hole shows in the names of the segments."""
 
@@ -218,15 +227,8 @@ class PostgreSQL:
     # transaction: those that are still in use afterwards were there when the log was sent.
     def mark(self):
         tables = {name: [each["path"] for each in self.rows(OWN_TABLES, name)] for name in self.databases()}
-        (now,) = self.rows(
-            """SELECT pg_snapshot_xmin(pg_current_snapshot())::xid AS oldest,
-            CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END AS place"""
-        )
-        until = time.monotonic() + 120
-        while (self.received() or 0) < place_of(now["place"]):
-            if time.monotonic() > until:
-                raise Refused(f"The copy of the log stays behind. To see why: journalctl -u {WAL_UNIT} -n 20")
-            time.sleep(1)
+        (now,) = self.rows("SELECT pg_snapshot_xmin(pg_current_snapshot())::xid AS oldest")
+        self.await_log()
         return {"stop": None, "oldest": int(now["oldest"]), "tables": tables}
 
     def counts_in_use(self, mark, place="/run/postgresql"):
