@@ -1,22 +1,31 @@
 /**
- * What visitors notice when the host that serves fails: relais, the tutorial that most begin with, and keepalived, one
- * after the other on hosts of the same image, watched by the same client.
- * `npm run bench:failover -- --runs 5 --output markdown`
+ * What visitors notice when the host that serves fails. For a page: relais, the tutorial that most begin with, and
+ * keepalived. For a database: relais with each engine, and Patroni by its defaults. One after the other, on the same faults.
+ * `npm run bench:failover -- --runs 5 --record`
  */
 import { endWith, invalid, readOptions } from '../scripts/read-options.ts';
 import { realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
 import { compare } from './failover/compare.ts';
+import { databaseFaults } from './failover/database-faults.ts';
+import { databaseSetups } from './failover/databases.ts';
 import { faults } from './failover/faults.ts';
+import { record } from './failover/readme.ts';
 import { setups } from './failover/setups.ts';
 
-const setupNames: string[] = setups.map(({ name }) => name);
-const faultNames: string[] = faults.map(({ name }) => name);
+const namesOf = (list: readonly { readonly name: string }[]): string[] => [...new Set(list.map(({ name }) => name))];
+const setupNames = namesOf([...setups, ...databaseSetups]);
+const faultNames = namesOf([...faults, ...databaseFaults]);
 const outputs = ['text', 'json', 'markdown'] as const;
+const releases = ['13', '12'] as const;
 
-const usage = `npm run bench:failover -- [--runs 3] [--setup SETUP]… [--fault FAULT]… [--output ${outputs.join('|')}]
+const usage = `npm run bench:failover -- [--runs 3] [--setup SETUP]… [--fault FAULT]… [--debian ${releases.join('|')}] [--output ${outputs.join('|')}] [--record]
 
-Setups: ${setupNames.join(', ')}
-Faults: ${faultNames.join(', ')}
+  --record  keeps the figures in bench/failover/recorded.jsonl, and prints the tables of both READMEs from that file
+
+Setups for a page: ${namesOf(setups).join(', ')}
+  Faults: ${namesOf(faults).join(', ')}
+Setups for a database: ${namesOf(databaseSetups).join(', ')}
+  Faults: ${namesOf(databaseFaults).join(', ')}
 `;
 
 const read = readOptions(
@@ -27,28 +36,35 @@ const read = readOptions(
     setup: { type: 'string', multiple: true, default: setupNames },
     fault: { type: 'string', multiple: true, default: faultNames },
     output: { type: 'string', default: 'text' },
+    debian: { type: 'string', default: '13' },
+    record: { type: 'boolean', default: false },
   },
   process.argv.slice(2),
 );
 if ('ending' in read) endWith(read.ending);
 const options = read.values;
+const debian = releases.find((each) => each === options.debian);
 const unknown = [
   ...options.setup.filter((name) => !setupNames.includes(name)).map((name) => `--setup ${name}`),
   ...options.fault.filter((name) => !faultNames.includes(name)).map((name) => `--fault ${name}`),
   ...(/^[1-9]\d*$/.test(options.runs) ? [] : [`--runs ${options.runs}`]),
+  ...(debian === undefined ? [`--debian ${options.debian}`] : []),
 ];
 const output = outputs.find((each) => each === options.output);
-if (unknown.length > 0 || output === undefined)
+if (unknown.length > 0 || output === undefined || debian === undefined)
   endWith(invalid(usage, `Invalid: ${unknown[0] ?? `--output ${options.output}`}`));
+
+const chosen = <Named extends { readonly name: string }>(list: readonly Named[], names: readonly string[]): Named[] =>
+  list.filter(({ name }) => names.includes(name));
+const pages = { setups: chosen(setups, options.setup), faults: chosen(faults, options.fault) };
+const databases = { setups: chosen(databaseSetups, options.setup), faults: chosen(databaseFaults, options.fault) };
+if ([pages, databases].every((each) => each.setups.length * each.faults.length === 0))
+  endWith(invalid(usage, `${options.setup[0]} has no fault ${options.fault[0]}.`));
 
 const impossible = await realHostsImpossible();
 if (impossible === undefined) {
-  await compare({
-    setups: setups.filter(({ name }) => options.setup.includes(name)),
-    faults: faults.filter(({ name }) => options.fault.includes(name)),
-    runs: Number(options.runs),
-    output,
-  });
+  const series = await compare({ ...pages, databases, runs: Number(options.runs), debian, output });
+  if (options.record) record(series);
 } else {
   console.log(`Left out: it wants real hosts, and ${impossible}.`);
 }

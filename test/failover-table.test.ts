@@ -1,6 +1,8 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { faults } from '../bench/failover/faults.ts';
 import type { Measured } from '../bench/failover/measure.ts';
+import { printReadmes, readRecord } from '../bench/failover/readme.ts';
 import { setups } from '../bench/failover/setups.ts';
 import { markdownTable, rowsOf } from '../bench/failover/table.ts';
 
@@ -16,7 +18,7 @@ test('the comparison shows median and worst, and what was not noticed at all', (
       { setup: 'keepalived', fault, runs: gaps(undefined) },
     ],
     faults.filter(({ name }) => name === fault),
-    setups,
+    setups.filter(({ name }) => name !== 'relais-fenced'),
   );
   expect(markdownTable(rows)).toBe(`|  | relais | tutorial | keepalived |
 | --- | --- | --- | --- |
@@ -37,4 +39,21 @@ test('a node that returns has a row of its own', () => {
     ['Its power cut', '1.10 s'],
     ['… its return', '0.04 s'],
   ]);
+});
+
+test('lost entries stand beside the seconds, in the README, too', () => {
+  const runs = [0, 7].map((lost) => ({
+    fault: { gapMs: 3000 + 100 * lost, failedRequests: 15 },
+    entries: { acknowledged: 90, lost, by: ['one', 'two'] },
+  }));
+  const series = [{ setup: 'patroni', fault: 'power-off', runs }];
+  const [, row] = rowsOf(series, [{ name: 'power-off', title: 'power cut' }], [{ name: 'patroni' }]);
+  expect(row?.[1]).toMatch(/ \/ 3.70 s, 7 lost$/);
+  expect(printReadmes(series).get('README.md')).toContain(' / 3.7 s, **7 lost** |');
+});
+
+test('the tables of both READMEs have the recorded figures: npm run bench:failover -- --record', () => {
+  for (const [file, text] of printReadmes(readRecord())) {
+    expect(readFileSync(new URL(`../${file}`, import.meta.url), 'utf8')).toBe(text);
+  }
 });

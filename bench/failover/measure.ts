@@ -1,11 +1,12 @@
 /** One fault on one setup: what visitors notice of it, and of its undoing. */
+import { loadavg } from 'node:os';
 import { analyse } from '../../src/extras/drills/analyse.ts';
 import { isSuccess, type Probe, startProbe } from '../../src/extras/drills/probe/start-probe.ts';
 import type { Lab } from '../../src/extras/lab/lab.ts';
 import type { Host } from '../../src/hosts/host.ts';
 import { servedByHeader } from '../../src/subjects/websites/sites.ts';
 import type { Fault } from './faults.ts';
-import { onHost, type Setup, type Site } from './setups.ts';
+import { nodesOf, onHost, type Setup, type Site } from './setups.ts';
 
 /** A page that has not come back by then is not waited for. */
 export const limitMs = 20_000;
@@ -20,6 +21,10 @@ export interface Measured {
   readonly fault: Outage;
   /** Where the fault has a return of its own. */
   readonly back?: Outage;
+  /** With a database: rows that visitors were told are stored, those of them that a node lacks, and the nodes that said so, in turn. */
+  readonly entries?: { readonly acknowledged: number; readonly lost: number; readonly by: readonly string[] };
+  /** The load average of this machine. */
+  readonly load?: number;
 }
 
 export interface Place {
@@ -49,6 +54,7 @@ export const measure = async (place: Place, fault: Fault): Promise<Measured> => 
     await fault.inject(lab, holder, setup);
     const server = await serveSteadily(probe, probe.nowUs(), servedMs, limitMs, signal);
     const undoneUs = probe.nowUs();
+    const load = Math.round(loadavg()[0] ?? 0);
     await fault.undo(lab, holder, setup);
     await settle(place, probe);
     await probe.stop();
@@ -57,9 +63,9 @@ export const measure = async (place: Place, fault: Fault): Promise<Measured> => 
       return { ...(longestGap?.ended === 'answered' && { gapMs: longestGap.ms }), failedRequests: requests.failed };
     };
     const endUs = Number.MAX_SAFE_INTEGER;
-    if (server === undefined) return { fault: { failedRequests: outage(injectedUs, undoneUs).failedRequests } };
-    if (fault.returns === undefined) return { fault: outage(0, endUs) };
-    return { fault: outage(0, undoneUs), back: outage(undoneUs, endUs) };
+    if (server === undefined) return { fault: { failedRequests: outage(injectedUs, undoneUs).failedRequests }, load };
+    if (fault.returns === undefined) return { fault: outage(0, endUs), load };
+    return { fault: outage(0, undoneUs), back: outage(undoneUs, endUs), load };
   } finally {
     await probe.stop();
   }
@@ -69,7 +75,7 @@ export const measure = async (place: Place, fault: Fault): Promise<Measured> => 
 export const settle = async ({ lab, setup, signal }: Place, probe: Probe): Promise<void> => {
   const isWell = `${setup.isJoined} && curl --silent --max-time 2 --output /dev/null http://127.0.0.1/`;
   const wait = `for turn in $(seq 180); do if ${isWell}; then exit 0; fi; sleep 0.5; done; exit 1`;
-  await Promise.all(lab.hosts.map(({ name }) => onHost(lab, name, wait)));
+  await Promise.all(nodesOf(lab).map(({ name }) => onHost(lab, name, wait)));
   if ((await serveSteadily(probe, probe.nowUs(), settledMs, 60_000, signal)) === undefined) {
     throw new Error(`${setup.name} does not serve the page steadily, though both hosts are well.`);
   }

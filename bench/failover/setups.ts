@@ -3,20 +3,22 @@
  * hosts, the same site and the same packages; what they are told to do is below, word for word.
  */
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { findLab } from '../../src/extras/lab/find-lab.ts';
 import type { Lab, LabHost } from '../../src/extras/lab/lab.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { servedByHeader } from '../../src/subjects/websites/sites.ts';
 import { relais as program, timed } from '../beside/timed.ts';
 
 export interface Setup {
-  readonly name: 'relais' | 'tutorial' | 'keepalived';
+  readonly name: string;
   /** What was configured, for whoever reads the table. */
   readonly configured: string;
+  /** Whether its lab has a third host, `arbiter`. */
+  readonly hasArbiter?: true;
   /** From hosts with their packages to a page at the address. @throws Error where a step fails */
-  readonly install: (lab: Lab, site: Site) => Promise<void>;
+  readonly install: (lab: Lab, site: Site, folder: string) => Promise<void>;
   /** The systemd units that are stopped on a node before maintenance, and started after it. */
   readonly units: readonly string[];
   /** Shell: succeeds on a node that sees the other one. */
@@ -37,37 +39,63 @@ export const onHost = async (lab: Lab, host: string, text: string, ...words: rea
   throw new Error(`On ${host}, exit code ${answer.exitCode}:\n${text}\n${answer.stdout}${answer.stderr}`);
 };
 
-const onAll = async (lab: Lab, textFor: (host: LabHost, index: number) => string): Promise<void> => {
-  await Promise.all(lab.hosts.map((host, index) => onHost(lab, host.name, textFor(host, index))));
+export const nodesOf = ({ hosts }: Lab): readonly LabHost[] => hosts.filter(({ name }) => name !== 'arbiter');
+
+export const onAll = async (lab: Lab, textFor: (host: LabHost, index: number) => string): Promise<void> => {
+  await Promise.all(nodesOf(lab).map((host, index) => onHost(lab, host.name, textFor(host, index))));
 };
 
 const page = '<!doctype html><title>failover</title><p>It is here.</p>\n';
 
-const isClusterJoined = `[ "$(crm_mon --one-shot --output-as=xml | grep -c '<node .*online="true".*pending="false"')" = 2 ]`;
+export const isClusterJoined = `[ "$(crm_mon --one-shot --output-as=xml | grep -c '<node .*online="true".*pending="false"')" = 2 ]`;
+
+/** Writes a relais.yaml for the hosts of the lab, and applies it. @param pages of ./site, by name. @param more its other fields */
+export const applyFile = async (
+  lab: Lab,
+  folder: string,
+  pages: Readonly<Record<string, string>>,
+  more: string,
+): Promise<void> => {
+  mkdirSync(path.join(folder, 'site'));
+  for (const [name, text] of Object.entries(pages)) writeFileSync(path.join(folder, 'site', name), text);
+  const nodes = nodesOf(lab).map(({ name, address }) => `  ${name}: ${address}\n`);
+  const arbiter = lab.hosts.flatMap(({ name, address }) => (name === 'arbiter' ? [`arbiter: ${address}\n`] : []));
+  const file = path.join(folder, 'relais.yaml');
+  writeFileSync(file, `cluster: failover\nnodes:\n${[...nodes, ...arbiter].join('')}failover: balanced\n${more}`);
+  await timed([program, 'apply', file, '--yes']);
+};
+
+const applyPage = (lab: Lab, { ip, serverName }: Site, folder: string, fencing: string): Promise<void> => {
+  const web = `address: ${ip}/24, prefer: ${lab.hosts[0]?.name}, apache: { sites: { ${serverName}: { root: ./site } } }`;
+  return applyFile(lab, folder, { 'index.html': page }, `fencing: ${fencing}\nservices:\n  web: { ${web} }\n`);
+};
 
 const relais: Setup = {
   name: 'relais',
   configured: 'failover: balanced, prefer: the first node, fencing: none; applied by relais apply',
-  install: async (lab, { ip, serverName }) => {
-    const folder = mkdtempSync(path.join(tmpdir(), 'relais-failover-'));
-    try {
-      mkdirSync(path.join(folder, 'site'));
-      writeFileSync(path.join(folder, 'site', 'index.html'), page);
-      const file = path.join(folder, 'relais.yaml');
-      const nodes = lab.hosts.map(({ name, address }) => `  ${name}: ${address}\n`).join('');
-      const web = `address: ${ip}/24, prefer: ${lab.hosts[0]?.name}, apache: { sites: { ${serverName}: { root: ./site } } }`;
-      writeFileSync(
-        file,
-        `cluster: failover\nnodes:\n${nodes}fencing: none\nfailover: balanced\nservices:\n  web: { ${web} }\n`,
-      );
-      await timed([program, 'apply', file, '--yes']);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
-  },
+  install: (lab, site, folder) => applyPage(lab, site, folder, 'none'),
   units: ['pacemaker.service', 'corosync.service'],
   isJoined: isClusterJoined,
   afterRepair: 'crm_resource --cleanup',
+};
+
+const relaisFenced: Setup = {
+  ...relais,
+  name: 'relais-fenced',
+  configured: 'as relais, with an arbiter and a simulated BMC for each node',
+  hasArbiter: true,
+  install: async (lab, site, folder) => {
+    // A BMC gives its host the power by the program that started it: that has to be relais itself.
+    await timed([program, 'lab', 'bmc', '--name', lab.name]);
+    const { bmcs = [] } = await findLab(lab.name);
+    const devices = nodesOf(lab).map(({ name }) => {
+      const { ip, port = 623, username, password } = bmcs.find(({ host }) => host === name) ?? {};
+      writeFileSync(path.join(folder, name), `${password}\n`, { mode: 0o600 });
+      return `${name}: { ipmi: ${ip}, ipport: ${port}, username: ${username}, password: { file: ./${name} }, cipher: 3 }`;
+    });
+    await applyPage(lab, site, folder, `{ ${devices.join(', ')} }`);
+  },
+  units: ['pacemaker.service', 'corosync-qdevice.service', 'corosync.service'],
 };
 
 /** The site's folder where relais does not bring it. */
@@ -82,7 +110,7 @@ mkdir -p ${siteRoot} /etc/systemd/system/apache2.service.d
 printf '[Service]\\nPIDFile=/run/apache2/apache2.pid\\n' >/etc/systemd/system/apache2.service.d/pid.conf
 printf '%s' '${page}' >${siteRoot}/index.html
 cat >/etc/apache2/sites-available/site.conf <<'END'
-<VirtualHost ${ip}:80>
+<VirtualHost ${ip}:80 127.0.0.1:80>
     ServerName ${serverName}
     DocumentRoot ${siteRoot}
     Header always set ${servedByHeader} ${host.name}
@@ -94,7 +122,7 @@ systemctl daemon-reload
 systemctl enable --quiet --now apache2.service
 `;
 
-export const tutorial: Setup = {
+export const tutorial = {
   name: 'tutorial',
   configured:
     "Corosync's own timings (token 3 s), stonith-enabled=false, no-quorum-policy=ignore, IPaddr2 with a monitor every 10 s; Apache outside of the cluster",
@@ -146,20 +174,28 @@ cibadmin --create --scope resources --xml-text '<primitive id="failover-ip" clas
   units: ['pacemaker.service', 'corosync.service'],
   isJoined: isClusterJoined,
   afterRepair: 'systemctl start apache2.service',
-};
+} satisfies Setup;
 
-const keepalived: Setup = {
-  name: 'keepalived',
-  configured:
-    'one vrrp_instance, MASTER and BACKUP, all timings by default (advert 1 s), no check script; Apache beside it',
-  install: (lab, site) =>
-    onAll(
-      lab,
-      (host, index) => `${apacheByItself(site, host)}
+/** Shell. @param check a command that succeeds where the address may be: keepalived.conf(5), vrrp_script */
+export const keepalivedOn = (
+  site: Site,
+  host: LabHost,
+  index: number,
+  check: string,
+): string => `${apacheByItself(site, host)}
 export DEBIAN_FRONTEND=noninteractive
 apt-get -qq update
-apt-get -qq -y install --no-install-recommends keepalived
+apt-get -qq -y install --no-install-recommends keepalived curl
 cat >/etc/keepalived/keepalived.conf <<'END'
+global_defs {
+    script_user root
+}
+vrrp_script check {
+    script "${check}"
+    interval 1
+    fall 2
+    rise 2
+}
 vrrp_instance web {
     state ${index === 0 ? 'MASTER' : 'BACKUP'}
     interface eth0
@@ -168,15 +204,24 @@ vrrp_instance web {
     virtual_ipaddress {
         ${site.ip}/24
     }
+    track_script {
+        check
+    }
 }
 END
 systemctl enable --quiet keepalived.service
 systemctl restart keepalived.service
-`,
-    ),
+`;
+
+const keepalived: Setup = {
+  name: 'keepalived',
+  configured:
+    'one vrrp_instance, MASTER and BACKUP, advert 1 s; curl asks for the page every second, and two failures give the address up',
+  install: (lab, site) =>
+    onAll(lab, (host, index) => keepalivedOn(site, host, index, '/usr/bin/curl -fsm 1 -o /dev/null http://127.0.0.1/')),
   units: ['keepalived.service'],
   isJoined: 'systemctl is-active --quiet keepalived.service',
   afterRepair: 'systemctl start apache2.service',
 };
 
-export const setups: readonly Setup[] = [relais, tutorial, keepalived];
+export const setups: readonly Setup[] = [relais, relaisFenced, tutorial, keepalived];

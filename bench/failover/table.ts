@@ -2,6 +2,7 @@
 import { median } from '../beside/median.ts';
 import type { Fault } from './faults.ts';
 import { limitMs, type Measured, type Outage } from './measure.ts';
+import { entriesLimitMs } from './measure-entries.ts';
 import type { Setup } from './setups.ts';
 
 /** Figures of one setup under one fault, a run each. */
@@ -12,10 +13,14 @@ export interface Series {
 }
 
 /** A row for each fault, and for each return; a column for each setup. */
-export const rowsOf = (series: readonly Series[], faults: readonly Fault[], setups: readonly Setup[]): string[][] => {
+export const rowsOf = (
+  series: readonly Series[],
+  faults: readonly Pick<Fault, 'name' | 'title' | 'returns'>[],
+  setups: readonly Pick<Setup, 'name'>[],
+): string[][] => {
   const cells = (fault: string, outageOf: (run: Measured) => Outage | undefined): string[] =>
     setups.map(({ name }) =>
-      cell(series.find((one) => one.setup === name && one.fault === fault)?.runs.flatMap((run) => outageOf(run) ?? [])),
+      cell(series.find((one) => one.setup === name && one.fault === fault)?.runs ?? [], outageOf),
     );
   return [
     ['', ...setups.map(({ name }) => name)],
@@ -26,18 +31,20 @@ export const rowsOf = (series: readonly Series[], faults: readonly Fault[], setu
   ];
 };
 
-/** Median and worst; one figure where there was one run. */
-const cell = (outages: readonly Outage[] = []): string => {
-  if (outages.length === 0) return '–';
-  const gaps = outages.map(({ gapMs = Number.POSITIVE_INFINITY }) => gapMs);
+/** Median and worst; one figure where there was one run. With a database, the entries that all runs have lost. */
+const cell = (runs: readonly Measured[], outageOf: (run: Measured) => Outage | undefined): string => {
+  const gaps = runs.flatMap((run) => outageOf(run) ?? []).map(({ gapMs = Number.POSITIVE_INFINITY }) => gapMs);
+  if (gaps.length === 0) return '–';
+  const entries = runs.flatMap((run) => run.entries ?? []);
+  const never = `> ${(entries.length === 0 ? limitMs : entriesLimitMs) / 1000} s`;
+  const print = (ms: number): string => (ms === Number.POSITIVE_INFINITY ? never : printGap(ms));
   const [middle, worst] = [median(gaps), Math.max(...gaps)];
-  if (middle === Number.POSITIVE_INFINITY) return `not noticed (${printGap(middle)})`;
-  return outages.length === 1 ? printGap(middle) : `${printGap(middle)} / ${printGap(worst)}`;
+  const time = gaps.length === 1 ? print(middle) : `${print(middle)} / ${print(worst)}`;
+  if (entries.length > 0) return `${time}, ${entries.reduce((sum, { lost }) => sum + lost, 0)} lost`;
+  return middle === Number.POSITIVE_INFINITY ? `not noticed (${never})` : time;
 };
 
-/** @param ms none where the page was not back in time */
-export const printGap = (ms: number = Number.POSITIVE_INFINITY): string =>
-  ms === Number.POSITIVE_INFINITY ? `> ${limitMs / 1000} s` : `${(ms / 1000).toFixed(2)} s`;
+export const printGap = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
 
 export const plainTable = (rows: readonly (readonly string[])[]): string => {
   const widths = rows[0]?.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0))) ?? [];

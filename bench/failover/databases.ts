@@ -1,0 +1,127 @@
+/** The ways to keep a site's database on two hosts that `bench/failover.ts` sets side by side. A third host is the arbiter, or has Patroni's etcd. */
+
+import { databases, type SoakDatabase } from '../../scripts/soak/databases.ts';
+import type { Lab, LabHost } from '../../src/extras/lab/lab.ts';
+import { hostOfLab } from '../../src/extras/lab/log-in.ts';
+import { packagesOf } from '../../test/support/host-kinds.ts';
+import { relais as program, timed } from '../beside/timed.ts';
+import { applyFile, isClusterJoined, keepalivedOn, nodesOf, onAll, onHost, type Site, siteRoot } from './setups.ts';
+
+export interface DatabaseSetup extends Pick<SoakDatabase, 'findLost' | 'processes'> {
+  readonly name: string;
+  /** What was configured, for the reader of the table. */
+  readonly configured: string;
+  /** Of the image. */
+  readonly packages: readonly string[];
+  /** From hosts with their packages to a site that writes rows. @throws Error where a step fails */
+  readonly install: (lab: Lab, site: Site, folder: string) => Promise<void>;
+  /** Shell: succeeds on a node that serves with a healthy database, or that could take over. */
+  readonly isWhole: string;
+  /** The database and the address move to the other node, as for maintenance. */
+  readonly move: (hit: Hit) => Promise<unknown>;
+}
+
+/** The place of a fault. */
+export interface Hit {
+  readonly lab: Lab;
+  readonly setup: DatabaseSetup;
+  /** Has the relais.yaml of a setup with relais. */
+  readonly folder: string;
+  /** The node that accepts entries. */
+  readonly serving: string;
+  readonly other: string;
+}
+
+const withRelais = (name: keyof typeof databases, isHealthy: string): DatabaseSetup => {
+  const { field, phpPackage, pages, makeTable, findLost, processes } = databases[name];
+  return {
+    ...{ name, findLost, processes, packages: packagesOf(name) },
+    configured: `database: ${name}, an arbiter, fencing: none, failover: balanced; applied by relais apply`,
+    install: async (lab, { ip, serverName }, folder) => {
+      const apache = `{ packages: [${phpPackage}], sites: { ${serverName}: { root: ./site, php: yes } } }`;
+      const web = `address: ${ip}/24, database: ${field}, apache: ${apache}`;
+      await applyFile(lab, folder, pages, `fencing: none\nservices:\n  web: { ${web} }\n`);
+      await onAll(lab, () => `${state} | grep -q '"serving": *true' || exit 0\n${makeTable}`);
+    },
+    isWhole: `${isClusterJoined} && ${state} | grep -Eq '${isHealthy}' && ${hasVotes} && ${isApacheReady}`,
+    move: ({ other, folder }) => timed([program, 'move', 'web', other, `${folder}/relais.yaml`, '--yes']),
+  };
+};
+
+const state = '/usr/local/lib/relais/database state';
+const hasVotes = `corosync-quorumtool | grep -q 'Total votes: *3'`;
+const isApacheReady = 'grep -qx well /run/relais-apache2-ready';
+
+const patronictl = 'patronictl -c /etc/patroni/config.yml';
+const askPatroni = (path: string): string => `/usr/bin/curl -fsm 1 -o /dev/null http://127.0.0.1:8008/${path}`;
+
+/** Patroni's documentation, "YAML Configuration Settings": only what has no default, and `use_pg_rewind` as in its sample files. */
+const patroniOn = (lab: Lab, { name, address }: LabHost): string => `set -e
+version=$(ls /usr/lib/postgresql)
+pg_dropcluster --stop "$version" main 2>/dev/null || :
+cat >/etc/patroni/config.yml <<END
+scope: failover
+name: ${name}
+restapi: { listen: "0.0.0.0:8008", connect_address: "${address}:8008" }
+etcd3: { host: "${hostOfLab(lab, 'arbiter').address}:2379" }
+bootstrap: { dcs: { postgresql: { use_pg_rewind: true } }, initdb: [data-checksums] }
+postgresql:
+  listen: 0.0.0.0:5432
+  connect_address: ${address}:5432
+  data_dir: /var/lib/postgresql/patroni
+  bin_dir: /usr/lib/postgresql/$version/bin
+  authentication: { superuser: { username: postgres }, replication: { username: replicator } }
+  pg_hba:
+    - local all all peer
+${['127.0.0.1', ...nodesOf(lab).map((node) => node.address)]
+  .flatMap((from) => ['all', 'replication'].map((what) => `    - host ${what} all ${from}/32 trust`))
+  .join('\n')}
+END
+systemctl enable --quiet --now patroni.service
+`;
+
+const patroni: DatabaseSetup = {
+  name: 'patroni',
+  configured:
+    "Patroni's defaults (ttl 30 s, asynchronous), one etcd on a third host; keepalived keeps the address where /primary answers",
+  packages: packagesOf('postgresql'),
+  findLost: databases.postgresql.findLost,
+  processes: databases.postgresql.processes,
+  install: async (lab, site) => {
+    const etcd = `http://${hostOfLab(lab, 'arbiter').address}:2379`;
+    await onHost(
+      lab,
+      'arbiter',
+      `printf 'ETCD_LISTEN_CLIENT_URLS=%s\\nETCD_ADVERTISE_CLIENT_URLS=%s\\n' "$1" "$1" >/etc/default/etcd
+systemctl enable --quiet --now etcd.service`,
+      etcd,
+    );
+    await onAll(lab, (host, index) => patroniOn(lab, host) + keepalivedOn(site, host, index, askPatroni('primary')));
+    for (const { name } of nodesOf(lab)) {
+      for (const [file, text] of Object.entries(databases.postgresql.pages)) {
+        await onHost(lab, name, 'printf %s "$1" >"$2"', text, `${siteRoot}/${file}`);
+      }
+    }
+    await onAll(
+      lab,
+      () => `set -e
+a2enmod -q proxy_fcgi
+a2enconf -q 'php*-fpm'
+systemctl enable --quiet --now "$(basename /lib/systemd/system/php*-fpm.service)"
+systemctl restart apache2.service
+until ${patroni.isWhole}; do sleep 1; done
+${askPatroni('primary')} || exit 0
+cd /
+runuser -u postgres -- psql -qc 'CREATE ROLE "www-data" LOGIN' -c 'CREATE DATABASE relais_rows OWNER "www-data"'
+${databases.postgresql.makeTable}`,
+    );
+  },
+  isWhole: `${askPatroni('primary')} || curl -fsm 1 http://127.0.0.1:8008/replica | grep -q streaming`,
+  move: ({ lab, serving, other }) => onHost(lab, serving, `${patronictl} switchover --force --candidate ${other}`),
+};
+
+export const databaseSetups: readonly DatabaseSetup[] = [
+  withRelais('mariadb', '"members": *"3".*"state": *"ready"|"state": *"ready".*"members": *"3"'),
+  withRelais('postgresql', '"state": "standby", "since|"state": "ready", "since.*"serving": true'),
+  patroni,
+];
