@@ -47,7 +47,7 @@ for my $expectation (split /;/, $expected) {
 my %found;         # the result of its last answer
 my %bad;           # its last bad result: [result, when]
 my %answered;      # the HTTP status of its last answer, 0 without one
-my %took;          # seconds for an answer, on average
+my %took;          # seconds for each of its last three answers
 my %heard_at;      # when it last answered in time
 my %secured;       # the https URL that it leads visitors to
 my %is_plain;      # whether nobody answers that https URL on this node
@@ -307,7 +307,7 @@ sub read_answers {
             return 1;
         }
         next if $is_elsewhere;
-        $took{$page} = 0.8 * ($took{$page} // $seconds) + 0.2 * $seconds;
+        $took{$page} = [$seconds, @{ $took{$page} // [0, 0] }[0, 1]];
         my $was = $found{$page} // '';
         $found{$page} = judge($page, $code, $body);
         $is_worse = 1 if $was eq 'well' && $found{$page} ne 'well';
@@ -362,7 +362,8 @@ sub is_asking_well {
 # One second; more if the pages are many, or are work to make. A page that hangs occupies the server for long.
 sub seconds_for_a_round {
     my $work = 0;
-    $work += $_ for values %took;
+    # The quickest counts. One late answer, as after a start, would delay the next checks for half a minute.
+    $work += min(@$_) for values %took;
     return max(1, @pages / 5, 50 * min($work, 0.1));
 }
 
