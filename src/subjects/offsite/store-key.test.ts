@@ -10,7 +10,9 @@ import { storeKey } from './store-key.ts';
 const keyOf = (password: string, cluster = 'shop') => storeKey(secret(password), arbiterStore('192.0.2.13', cluster));
 
 it('is the same in every version of relais, since stores know it', () => {
-  expect(keyOf('correct horse').publicKey).toMatchInlineSnapshot(`"ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIF1u1dPEsowJNtqwdF8yQEF7ssleYw6HQARq7hK7AKEo relais-backups"`);
+  expect(keyOf('correct horse').publicKey).toMatchInlineSnapshot(
+    `"ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIF1u1dPEsowJNtqwdF8yQEF7ssleYw6HQARq7hK7AKEo relais-backups"`,
+  );
 });
 
 it('differs by password and cluster, and not by the line end of a file', () => {
