@@ -89,7 +89,7 @@ describe.skipIf(impossible !== undefined).each(cases.slice(0, isAll ? 4 : 1))(
       ...(ip === oldIp ? [] : ['--address', `${ip}/24`]),
     ];
     const wordpress = debianPrograms.find(({ program }) => hasWordPress && program === 'wordpress');
-    const author = openBrowser(ip, 'blog.test');
+    const author = openBrowser(ip, 'blog.test', 'https');
     const visit = async (at: string, page: string): Promise<string> =>
       (await openBrowser(at, 'shop.test')(page, { headers: { cookie: 'PHPSESSID=0123456789abcdefghijklmnop' } })).text;
     const acknowledged = new Map<number, number>();
@@ -122,6 +122,7 @@ nodes:
   two: ${network}.12
 arbiter: ${network}.13
 fencing: none
+failover: patient
 backups: { to: "${hasNewArbiter ? store : 'arbiter'}", also: [/srv/invoices] }
 services:
   web:
@@ -158,7 +159,7 @@ ${hasWordPress ? '        blog.test: { program: wordpress }\n' : ''}`,
       await sent(oldNodes);
       const lost = [...oldNodes.map(({ name }) => name), ...(hasNewArbiter ? ['arbiter'] : [])];
       const burn = async (): Promise<void> => {
-        await sent(oldNodes);
+        await vi.waitUntil(() => acknowledged.size > 25, 300_000);
         await sent(oldNodes);
         // At the worst moment: the next changes are about to be sent.
         await vi.waitUntil(

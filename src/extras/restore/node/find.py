@@ -14,14 +14,14 @@ def find(order):
     # Once the new nodes run, they send newer snapshots themselves.
     begun = begun if begun["done"] and begun["files"]["site"] == site else {"done": []}
     at = offsite.read_time(order["to"]) if order.get("to") else (begun.get("database") or {}).get("to")
-    files = [each for each in reversed(files) if each["site"] == site]
+    files = [each for each in newest_first(files) if each["site"] == site]
     oldest = min(each["at"] for each in files)
     if at is not None and oldest > at:
         raise Refused(f"The store has nothing of {time_text(at)}. Its files begin at {time_text(oldest)}.")
     wanted = [begun["files"]] if begun["done"] else [each for each in files if at is None or each["at"] <= at]
     chosen = first_usable(wanted, open_files, passed)
     choose_engine()
-    logs = [each for each in reversed(of_kind("log", log)) if each["site"] == site]
+    logs = [each for each in newest_first(of_kind("log", log)) if each["site"] == site]
     is_back = order["hasDatabase"] and begun["done"]
     database = begun["database"] if is_back else find_database(logs, at, everything, passed)
     return {
@@ -29,6 +29,14 @@ def find(order):
         **{"about": about(), "file": file_in_force(), "ownFiles": read_json(OLD + order["ownFiles"], {})},
         **{"zone": {"old": zone_of(OLD), "new": zone_of("")}, "newest": last_of([everything, log])},
     }
+
+
+def newest_first(snapshots):
+    """By the era, which no clock changes. But a sender may notice only after IDLE_S that another one has sent, too."""
+    last = snapshots[-1]["at"] if snapshots else 0
+    is_later = lambda each: each["era"] > 0 and last < each["at"] <= last + offsite.IDLE_S + 60
+    later = sorted(filter(is_later, snapshots), key=lambda each: each["at"])
+    return [*(each for each in snapshots if not is_later(each)), *later][::-1]
 
 
 def first_usable(snapshots, try_it, passed):

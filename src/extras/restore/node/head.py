@@ -45,8 +45,11 @@ def is_done(part):
 
 
 def note_done(part):
+    """Files and database come back side by side, and both note their parts."""
     os.sync()
-    write_json(STATE, {**state(), "done": [*state()["done"], part]})
+    with open(f"{HERE}/state.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        write_json(STATE, {**state(), "done": [*state()["done"], part]})
 
 
 def say(text):

@@ -59,6 +59,11 @@ except Refused as why:
     expect(await find({})).toEqual(['f3', 'l3']);
   });
 
+  it('takes those of a sender that has not noticed that another one sent for a moment', async () => {
+    const short = snapshot('log', 'short', 3, 250);
+    expect(await find({ snapshots: [all, [...log, short]] })).toEqual(['f3', 'l3']);
+  });
+
   it('takes the next ones where the newest are damaged, and says so', async () => {
     expect(await find({ errors: { f3: 'no tree', l3: 'no pack' } })).toEqual(['f2', 'l2', 'no tree', 'no pack']);
     const orphan = snapshot('log', 'l4', 3, 320, { base: 'two/1' });
