@@ -36,6 +36,9 @@ if ! grep -q '# relais$' "$access"; then
   sed -i '1i local replication relais_replication peer map=relais-local # relais' "$access"
   [ "$way" != peer ] || sed -i '1i local all postgres peer map=relais-local # relais' "$access"
 fi
+# Otherwise each backup deletes log that has not been copied yet.
+[ "$(ask "SELECT setting FROM pg_settings WHERE name = 'wal_keep_size'")" -ge 512 ] ||
+  ask "ALTER SYSTEM SET wal_keep_size = '512MB'"
 ask 'SELECT pg_reload_conf(), pg_sleep(1)' >/dev/null
 mkdir -p /etc/relais/database
 printf '[relais]\nhost=/run/postgresql\nuser=postgres\ndbname=postgres\n' >/etc/relais/database/pg_service.conf

@@ -75,6 +75,8 @@ def take_turns():
         succeeds("attrd_updater", "--private", "--name", ATTRIBUTE, "--update", wanted)
     seen = (is_own, wanted, others)
     changes = turn["changes"] + (seen != turn.get("seen"))
+    if changes != turn["changes"]:
+        turn["changed"] = time.monotonic()
     gone = [node for node in nodes if node not in said and own in said]
     turn.update(is_own=is_own, is_serving=is_serving, others=others, seen=seen, changes=changes, gone=gone)
     note(role="sends" if is_own else "waits")
@@ -104,7 +106,8 @@ def era_of(repository):
     """Higher than that of any other node, and than the own one before a clock was set back."""
     known = eras.get(repository)
     is_current = known and known["changes"] == turn["changes"] and not is_due(known, "at", IDLE_S)
-    if not is_current or known["clock"] > time.time():
+    # For a while after a change, a snapshot that the other node had begun may still arrive.
+    if not is_current or known["clock"] > time.time() or not is_due(turn, "changed", 120):
         changes, found = turn["changes"], snapshots(repository)
         refuse_other_site(found)
         last = found[-1] if found else {"era": 0, "node": "", "at": 0}
