@@ -6,7 +6,6 @@ nodes:
   web2: 192.168.78.134
 arbiter: 192.168.78.140 # any third Debian machine: decides which of the two continues
 fencing: none
-backups: arbiter # every moment of the database, and all files. Keep a copy of ./backup-password
 services:
   web:
     address: 192.168.78.139/24
