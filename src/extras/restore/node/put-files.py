@@ -62,6 +62,9 @@ def settings(order):
         make_accounts([*order["users"], *users_of_units(order["keep"])])
         for path in order["keep"]:
             copy_old(path)
+        # An old machine that starts again can't send any more, once a new one has.
+        count = 1 + max(each["restores"] for each in offsite.snapshots("all"))
+        write_text(offsite.SITE_FILE, f"{offsite.site()}\n{count}\n")
         if choose_engine().name is not None:
             offsite.ENGINE.take_settings(order["addresses"])
         run("systemctl", "daemon-reload")

@@ -20,7 +20,7 @@ from contextlib import contextmanager, suppress
 
 ROOT = os.environ.get("RELAIS_ROOT", "")
 ETC = f"{ROOT}/etc/relais/offsite"
-# The same on all nodes, and on those that `relais restore` makes of them.
+# The same on all nodes. `relais restore` gives it to new ones, with a second line that counts the restores.
 SITE_FILE = f"{ROOT}/etc/relais/offsite-site/id"
 HOME = f"{ROOT}/var/lib/relais-offsite"
 PROGRAMS = f"{ROOT}/usr/local/lib/relais"

@@ -167,3 +167,22 @@ it.skipIf(!hasPython)('leaves out what sync: leaves out, also below a folder wit
     paths.slice(0, 4),
   );
 });
+
+it.skipIf(!hasPython).each([
+  ['a1', 'other machines sent'],
+  ['b2', 'was restored on other machines'],
+  ['b2\n1', null],
+])('sends as %j into the store of a site that was restored once, unless: %s', async (id, refusal) => {
+  const said = await python(
+    `os.makedirs(os.path.dirname(SITE_FILE), exist_ok=True)
+with open(SITE_FILE, "w") as file:
+    file.write(given + "\\n")
+STORE["name"] = "sftp://backup@192.0.2.50/shop"
+try:
+    print(json.dumps(refuse_other_site([{"site": "b2", "restores": count, "at": 0} for count in (0, 1)])))
+except Refused as why:
+    print(json.dumps(str(why)))`,
+    id,
+  );
+  expect(said).toEqual(refusal && expect.stringContaining(refusal));
+});

@@ -111,11 +111,11 @@ def explain(said):
 
 
 # ---- Snapshots ----
-# Tags: kind (files, base or log), site, node, at (seconds since 1970), era, and base (NODE/NAME) with since.
+# Tags: kind (files, base or log), site, restores, node, at (seconds since 1970), era, and base (NODE/NAME) with since.
 # The era counts up whenever another node begins to send, so that no clock decides which snapshot is the newest.
 def back_up(repository, tags, *words, **options):
     """Returns restic's summary, with the id of the new snapshot."""
-    tags = {"site": site(), "node": SETTINGS["node"], **tags}
+    tags = {"site": site(), "restores": restores(), "node": SETTINGS["node"], **tags}
     listed = ",".join(f"{name}={value}" for name, value in tags.items())
     printed = restic(repository, "backup", "--json", "--quiet", "--host", "relais", "--tag", listed, *words, **options)
     return json.loads(printed.strip().splitlines()[-1])
@@ -132,7 +132,11 @@ def back_up_changes(repository, tags, *words, **options):
 
 
 def site():
-    return read_text(SITE_FILE).strip()
+    return read_text(SITE_FILE).split()[0]
+
+
+def restores():
+    return int([*read_text(SITE_FILE).split(), 0][1])
 
 
 def snapshots(repository):
@@ -141,7 +145,7 @@ def snapshots(repository):
     for each in json.loads(restic(repository, "snapshots", "--json", reads=True, limit=900)) or []:
         tags = dict(tag.split("=", 1) for tag in each.get("tags") or [] if "=" in tag)
         if "kind" in tags:
-            numbers = {name: int(tags.get(name, 0)) for name in ("at", "era", "since")}
+            numbers = {name: int(tags.get(name, 0)) for name in ("at", "era", "since", "restores")}
             found.append({**tags, **numbers, "id": each["id"]})
     return sorted(found, key=lambda each: (each["era"], each["at"]))
 
@@ -182,7 +186,7 @@ def prepare_store():
 
 
 def refuse_other_site(found):
-    """New machines with an empty database must not look like the newest state of the site that has burnt."""
+    """New machines with an empty database must not look like the newest state, and neither must old ones."""
     others = [each for each in found if each["site"] != site()]
     if others:
         raise Refused(
@@ -190,6 +194,8 @@ def refuse_other_site(found):
             f"To bring them back: relais restore --from {STORE['name']} NODE NODE. "
             "For a new site, take another folder in the store, or on an arbiter another name for the cluster."
         )
+    if any(each["restores"] > restores() for each in found):
+        raise Refused("This site was restored on other machines, so the data here are old. Switch this machine off.")
 
 
 def time_text(at):
