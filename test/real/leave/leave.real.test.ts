@@ -155,7 +155,9 @@ services:
     const found = await differences(lab(), name, was, await stateOf(lab(), name));
     expect(unexplained(roles[name], found)).toEqual([]);
     const named = await on(name, "find / -xdev -name '*relais*' ! -path '/proc/*' ! -path '/tmp/*'");
-    expect(named.split('\n').filter((file) => !namedByRelais.test(file))).toEqual([]);
+    // The copy of the data stays as it was, with the tables that relais had in it.
+    const isInCopy = (file: string): boolean => roles[name] === 'other' && file === '/var/lib/mysql/relais';
+    expect(named.split('\n').filter((file) => !namedByRelais.test(file) && !isInCopy(file))).toEqual([]);
     expect(await on(name, 'systemctl --failed --plain --no-legend')).toBe('');
   });
 

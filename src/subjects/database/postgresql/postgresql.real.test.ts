@@ -115,6 +115,10 @@ services:
     };
     mkdirSync(path.join(folder, 'site'));
     for (const [name, text] of Object.entries(pagesForPostgresql)) writeFileSync(path.join(folder, 'site', name), text);
+    // A folder that came with the image can't be renamed, as one on a disk can.
+    const fromImage =
+      'for each in /var/lib/postgresql/*/main; do [ ! -d "$each" ] || { cp -a "$each" "$each.new" && rm -r "$each" && mv "$each.new" "$each"; }; done';
+    for (const node of nodes) await on(node, fromImage);
     writeFile('none');
     await relais('apply', '--yes', '--output', 'plain');
   }, 1_800_000);
