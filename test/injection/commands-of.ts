@@ -19,7 +19,12 @@ const noFirewall: Answer = { exitCode: 0, stdout: 'end\n', stderr: '', elapsedMs
 export const commandsOf = (written: ClusterConfig): readonly Command[] => {
   // Whom a cluster tells is read before a plan is made.
   const notify = written.notify.map((one) => ({ ...one, target: secret('admin@example.org') }));
-  const config = { ...written, notify };
+  const known = secret('not hostile');
+  const backups = written.backups && {
+    ...{ ...written.backups, password: known },
+    ...(written.backups.s3 && { s3: { ...written.backups.s3, id: known, key: known } }),
+  };
+  const config = { ...written, backups, notify };
   const desired = desiredState(config, { ...withoutContent, digestOf: () => 'ab'.repeat(32) });
   const observed: Observed = new Map(
     [...desired.nodes].map(([name, wanted]) => [

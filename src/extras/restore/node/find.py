@@ -32,7 +32,7 @@ def find(order):
 
 
 def newest_first(snapshots):
-    """By the era, which no clock changes. But a sender may notice only after IDLE_S that another one has sent, too."""
+    """The era decides, not a clock. But a sender may notice only after IDLE_S that another one has sent, too."""
     last = snapshots[-1]["at"] if snapshots else 0
     is_later = lambda each: each["era"] > 0 and last < each["at"] <= last + offsite.IDLE_S + 60
     later = sorted(filter(is_later, snapshots), key=lambda each: each["at"])
