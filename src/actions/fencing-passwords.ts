@@ -9,7 +9,7 @@ import { notifyTargets } from '../subjects/notify/program.ts';
 import { secretsFile } from '../subjects/provider/provider-elements.ts';
 import { providerKind } from '../subjects/provider/provider-kinds.ts';
 import type { ActionContext, ActionEnvironment } from './action-context.ts';
-import { completeOffsite, withOffsiteSecrets } from './offsite-password.ts';
+import { completeOffsite, howToTell, whyUnknown, withOffsiteSecrets } from './offsite-password.ts';
 
 /** Fills in the secrets that can be read now. The others stay references. */
 export const withPasswords = async (
@@ -146,9 +146,3 @@ const unknownTarget = (target: UnknownSecret): Diagnostic =>
     message: `The recipient of notices is unknown: ${whyUnknown(target)}.`,
     remedy: howToTell(target),
   });
-
-const whyUnknown = (wanted: UnknownSecret): string =>
-  wanted.kind === 'env' ? `${wanted.name} is not set` : `${wanted.path} can’t be read, or is empty`;
-
-const howToTell = (wanted: UnknownSecret): string =>
-  wanted.kind === 'env' ? `Type: export ${wanted.name}=…` : 'Write the value into this file, and nothing else.';

@@ -81,10 +81,10 @@ export const keepPassword = (path: string, store: string): Diagnostic =>
     remedy: `Keep a copy where no fire reaches it, such as a password manager, with the name of the store: ${store}. Keep the file out of git.`,
   });
 
-const whyUnknown = (wanted: PasswordConfig): string =>
+export const whyUnknown = (wanted: PasswordConfig): string =>
   wanted.kind === 'file'
     ? `${wanted.path} can’t be read, or is empty`
     : `${wanted.kind === 'env' ? wanted.name : ''} is not set`;
 
-const howToTell = (wanted: PasswordConfig): string =>
-  wanted.kind === 'env' ? `Type: export ${wanted.name}=…` : 'Write it into this file, and nothing else.';
+export const howToTell = (wanted: PasswordConfig): string =>
+  wanted.kind === 'env' ? `Type: export ${wanted.name}=…` : 'Write the value into this file, and nothing else.';

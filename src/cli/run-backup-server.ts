@@ -37,6 +37,8 @@ export const runBackupStart = async (destination: string, flags: StartFlags, cli
     const wishes = await readWishes(store, flags, host, cliContext);
     if ('code' in wishes) return stop([wishes], cliContext);
     const plan = planBackups(await askServer(host, cliContext.signal), wishes);
+    const before = (await readSettings(host))?.engine;
+    if (before !== undefined && plan.engine === undefined) return stop([losesDatabase(destination)], cliContext);
     printDiagnostics(plan.warnings, cliContext);
     cliContext.err(planText(host.name, plan, wishes));
     if (!(await isWanted('Begin?', flags, cliContext))) return;
@@ -156,6 +158,12 @@ const readPassword = async (
     })
   );
 };
+
+const losesDatabase = (destination: string): Diagnostic =>
+  fault('backup/database-gone', {
+    message: 'The backups have a database, which does not answer now, or is empty. Nothing was changed.',
+    remedy: `Start it, and run the same command again. If it is gone for good, first type: relais backup stop ${destination}`,
+  });
 
 const planText = (name: string, { engine, folders, bytes }: BackupsPlan, { store, keepDays }: Wishes): string =>
   `${name} sends to ${store.name}, which keeps every moment of ${keepDays} days:

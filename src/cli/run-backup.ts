@@ -1,15 +1,15 @@
 /** Prints the backups of the database, has one made, and asks before something comes back from one. */
 import { type BackedUp, backedUpIn } from '../actions/backed-up.ts';
-import { backUpNow, type FoundBackup, failed, listBackups, restoreBackup, type Trial } from '../actions/backup.ts';
+import { backUpNow, type FoundBackup, failed, listBackups } from '../actions/backup.ts';
 import { describeNumbers } from '../actions/backup-gaps.ts';
+import { restoreBackup, type Trial } from '../actions/restore-backup.ts';
 import { fault } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import { sizeText } from '../subjects/database/backups/backups-status.ts';
-import type { Moment } from '../subjects/offsite/offsite-commands.ts';
+import type { Moment, Moments, Span } from '../subjects/offsite/offsite-commands.ts';
 import { askYes } from './ask-yes.ts';
 import type { CliContext } from './cli-context.ts';
 import { loadConfig } from './load-config.ts';
-import { momentsText } from './moments-text.ts';
 import { printDiagnostics } from './print-diagnostics.ts';
 
 export interface BackupFlags {
@@ -142,6 +142,28 @@ export const runBackupRestore = async (
   for (const each of kept.triggerFiles)
     cliContext.err(`The triggers, procedures and views of before are in ${each} on ${trial.backup.node}.\n`);
   for (const each of kept.numbers) cliContext.err(`${describeNumbers(each)}\n`);
+};
+
+const momentsText = ({ store, database, stored, files }: Moments): string => {
+  const [newest] = stored?.slice(-1) ?? [];
+  const lines = [
+    `In ${store}:`,
+    ...(database === null ? [] : databaseLines(database)),
+    ...(stored === null
+      ? []
+      : [`            ${newest ? `the store has it until ${newest.toText}` : 'none of it is in the store yet'}`]),
+    `  files     ${files === null ? 'none yet' : `${files.count} ${files.count === 1 ? 'state' : 'states'} from ${files.fromText} to ${files.toText}`}`,
+  ];
+  return lines.map((line) => `${visible(line)}\n`).join('');
+};
+
+const databaseLines = (spans: readonly Span[]): readonly string[] => {
+  const [first, last] = [spans[0], spans.at(-1)];
+  if (first === undefined || last === undefined) return ['  database  no moment yet'];
+  return [
+    `  database  every moment from ${first.fromText} to ${last.toText}`,
+    ...spans.slice(1).map((after, at) => `            except from ${spans[at]?.toText} to ${after.fromText}`),
+  ];
 };
 
 const trialText = ({ backup, newer, moment, tables }: Trial, into: string | undefined): string => {

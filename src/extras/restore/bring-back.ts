@@ -10,9 +10,10 @@ import { offsiteFolder } from '../../subjects/offsite/node-files.ts';
 import { ownFilePaths } from '../../subjects/offsite/own-files.ts';
 import { StepFailed, stepsOn } from '../twin/steps.ts';
 import { beginFolder, endFolder, isInside, writeContent, writeOwnFiles } from './admin-folder.ts';
+import { refuseNewSnapshots } from './find-backup.ts';
 import type { NewMachine } from './new-machines.ts';
 import { setGroupAside } from './old-machines.ts';
-import { type Prepared, refuseNewSnapshots } from './prepare-restore.ts';
+import type { Prepared } from './prepare-restore.ts';
 import { endRestore, installPackages, knownPackages, order, packContent } from './restore-program.ts';
 import { runStep, together, type Watched } from './steps.ts';
 

@@ -13,26 +13,15 @@ import { hostDiagnostic } from '../../hosts/host-diagnostic.ts';
 import { openHosts } from '../../hosts/open-hosts.ts';
 import { sameIp, sameNetwork } from '../../net/ip.ts';
 import { arbiterHost } from '../../subjects/arbiter/arbiter-names.ts';
-import { offsitePackages } from '../../subjects/offsite/node-files.ts';
-import { ownFilesOnNode } from '../../subjects/offsite/own-files.ts';
 import { addressesOf as servedAt } from '../../subjects/websites/served.ts';
 import { sizeText } from '../twin/describe-server.ts';
 import { StepFailed } from '../twin/steps.ts';
 import { beginFolder, fileIn, stateOfFolder } from './admin-folder.ts';
+import { findBackup, giveTools, refuseNewSnapshots } from './find-backup.ts';
 import { type NewFile, newFile } from './new-file.ts';
 import { addressesOf, lookAtMachines, type NewMachine, type Opened, whyNotNew } from './new-machines.ts';
 import { answersHere, askArbiter, placesToAsk, stillAnswers, stillWorks } from './old-machines.ts';
-import {
-  type Access,
-  type Found,
-  foundSchema,
-  type Inspected,
-  inspectedSchema,
-  installPackages,
-  lastLineOf,
-  order,
-  sendProgram,
-} from './restore-program.ts';
+import { type Access, type Found, type Inspected, inspectedSchema, lastLineOf, order } from './restore-program.ts';
 import { isSingleServer, type PreparedServer } from './single-server.ts';
 import { runStep, together, type Watched } from './steps.ts';
 
@@ -79,7 +68,7 @@ export const prepareRestore = async (
   const notNew = whyNotNew(machines);
   if (notNew.length > 0) return notNew;
   await together(machines.map((machine) => giveTools(machine, wishes.access, context)));
-  const found = await readStore(machines, wishes, context);
+  const found = await findBackup(machines, wishes, context);
   const unfit = whyUnfit(machines, found);
   if (unfit.length > 0) return unfit;
   const run = first.begun?.run ?? new Date().toISOString().replaceAll(':', '-').slice(0, 19);
@@ -134,53 +123,6 @@ const whatIsInTheWay = async (
   return answering.length > 0
     ? [stillAnswers(answering, oldNodes)]
     : inspected.flatMap((each) => whyNoRoom(each, found));
-};
-
-// ---- The store ----
-const giveTools = ({ host, hasTools }: NewMachine, access: Access, watched: Watched): Promise<string> => {
-  const install = hasTools && access.s3 === undefined ? [] : [installPackages(offsitePackages(access))];
-  const title = install.length === 0 ? 'prepare restic' : 'install restic';
-  return runStep(host, `${title}, which reads the store`, [...install, ...sendProgram(access)], watched);
-};
-
-const readStore = async (machines: Prepared['machines'], { access, to }: Wishes, watched: Watched): Promise<Found> => {
-  const [{ host }] = machines;
-  const hasDatabase = machines.some(({ begun }) => begun?.done.includes('database'));
-  const { store } = access;
-  const isOpenHere = answersHere([store.host, store.port]);
-  const answer = runStep(host, `read ${store.name}`, [order('find', { to, hasDatabase, ownFiles: ownFilesOnNode })], {
-    ...watched,
-    lines: 'hidden',
-    explain: (said) => unreadable(host.name, access, said),
-  });
-  try {
-    return foundSchema.parse(lastLineOf(await answer));
-  } catch (error) {
-    const isSilent = error instanceof StepFailed && error.message.includes('does not answer');
-    if (!isSilent || !(await isOpenHere)) throw error;
-    const remedy = `The store answers this machine, so its firewall may admit only the old nodes. Open TCP ${store.port} there for the new ones.`;
-    throw new StepFailed({ ...error.diagnostic, remedy });
-  }
-};
-
-const unreadable = (host: string, { store }: Access, said: string): Diagnostic => {
-  const told = (message: string, remedy: string): Diagnostic => fault('restore/store', { host, message, remedy });
-  const password = 'Name the file with the password of these backups: --password-file FILE';
-  if (said.includes('another password')) return told(`The backups in ${store.name} have another password.`, password);
-  if (said.includes('does not accept the key'))
-    return told(
-      `${store.host} does not accept the ssh key that follows from this password.`,
-      `${password}. Check the ${store.kind === 'arbiter' ? 'name of the cluster' : 'user'} in ${store.name}, too.`,
-    );
-  if (said.includes('has no backups')) return told(`${store.name} has no backups.`, 'Check the name of its folder.');
-  return told(`${host} can’t restore from ${store.name}: ${said}`, 'Correct that, and run the same command again.');
-};
-
-/** An old machine may be out of everybody's reach, and still serve and send. The new ones send once the apply has begun. */
-export const refuseNewSnapshots = async (first: NewMachine, { newest }: Found, watched: Watched): Promise<void> => {
-  if (first.isNode) return;
-  const now = lastLineOf(await runStep(first.host, 'look for newer backups', [order('newest')], watched));
-  if (JSON.stringify(now) !== JSON.stringify(newest)) throw new StepFailed(stillWorks('it has just sent a backup'));
 };
 
 // ---- The machines ----

@@ -62,16 +62,18 @@ export const planBackups = (server: RunningServer, wishes: Wishes): BackupsPlan 
       // The store has the earlier ones.
       ...(engine === undefined ? [] : backupFiles(engine, { ...usual, keep: 2 }, 'a single server')),
     ],
-    warnings: server.databases.filter((each) => each !== database && each.isRunning).flatMap(leftOut),
+    warnings: server.databases.filter((each) => each !== database).flatMap(leftOut),
   };
 };
 
-const leftOut = ({ engine, version, databases }: RunningServer['databases'][number]): readonly Diagnostic[] =>
-  engines.some(({ name }) => name === engine) && databases.length === 0
-    ? []
-    : [
-        warning('backup/left-out', {
-          message: `The backups do not have the data of ${printableLine(`${engine} ${version}`.trim())}: relais takes one MariaDB or PostgreSQL.`,
-          remedy: 'If they are more than a cache, let a cron job write a dump into /srv.',
-        }),
-      ];
+/** One that does not answer may have data. One that is empty may get some. */
+const leftOut = ({ engine, version, isRunning, databases }: RunningServer['databases'][number]): Diagnostic[] => {
+  const message = `The backups do not have the data of ${printableLine(`${engine} ${version}`.trim())}`;
+  const say = (why: string, remedy: string) => [warning('backup/left-out', { message: `${message}: ${why}.`, remedy })];
+  const isKnown = engines.some(({ name }) => name === engine);
+  if (isKnown && !isRunning) return say('it does not answer', 'If it is in use, start it, and run this command again.');
+  if (isKnown && databases.length === 0)
+    return say('it has no database yet', 'Run this command again when it has one.');
+  const dump = 'If they are more than a cache, let a cron job write a dump into /srv.';
+  return isRunning ? say('relais takes one MariaDB or PostgreSQL', dump) : [];
+};

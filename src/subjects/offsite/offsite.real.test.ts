@@ -1,5 +1,5 @@
 /** Backups off the site on real hosts: back to a moment through a power cut, and what happens to sender and store meanwhile. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -44,7 +44,7 @@ describe.skipIf(impossible !== undefined).each(clusters.slice(0, isAll ? 4 : 1))
     const { engine, debian } = cluster;
     const folder = mkdtempSync(path.join(tmpdir(), 'relais-offsite-'));
     const { lab } = labForTests({ name: 'offsite', debian, nodes: ['one', 'two', 'arbiter'], hosts: engine });
-    const { relais, readAll, status, serving, remedyFor, on, tryOn } = adminOf(lab, () => folder);
+    const { run, relais, readAll, status, serving, remedyFor, on, tryOn } = adminOf(lab, () => folder);
     const site = () => ({ ip: (lab().hosts[0]?.address ?? '').replace(/\d+$/, '100'), site: 'rows.test' });
     const other = (node: string): string => (node === 'one' ? 'two' : 'one');
     const sql = async (text: string, database = 'relais_rows') =>
@@ -77,7 +77,6 @@ describe.skipIf(impossible !== undefined).each(clusters.slice(0, isAll ? 4 : 1))
 nodes: { one: ${one}, two: ${two} }
 arbiter: ${arbiter}
 fencing: none
-backups: arbiter
 notify: [{ command: /usr/local/bin/tell }]
 services:
   web:
@@ -89,9 +88,19 @@ services:
       );
       await relais('apply', '--yes', '--output', 'plain');
       await (engine === 'mariadb' ? sql(makeRowsTable) : on(await serving(), makeRowsInPostgresql));
-      await sentBy(other(await serving()));
     });
     afterAll(() => rmSync(folder, { recursive: true }));
+
+    it('begins by an apply that costs visitors no row and no request', async () => {
+      appendFileSync(path.join(folder, 'relais.yaml'), 'backups: arbiter\n');
+      const written = await writeRowsWhile(site(), async () => {
+        await relais('apply', '--yes', '--output', 'plain');
+        await sentBy(other(await serving()));
+      });
+      process.stdout.write(printRows('backups: is added', written));
+      expect([...written.errors]).toEqual([]);
+      expect(missingIn(await sql('SELECT n FROM numbered'), written.acknowledged)).toEqual([]);
+    });
 
     it('has every row of a deleted table back, with a power cut before it', async () => {
       const lost = await serving();
@@ -125,6 +134,21 @@ services:
       expect(await relais('status')).toMatch(/restored on \w+day: .* 0 rows missing/);
       expect((await moments()).stored).toHaveLength(1);
     });
+
+    it.runIf(engine === 'mariadb')(
+      'fails its test for a row that the log lacks, until there is a new backup',
+      async () => {
+        const unlogged = "SET wsrep_on = OFF, sql_log_bin = 0; INSERT INTO numbered VALUES (1, 'nowhere')";
+        for (const node of ['one', 'two']) await on(node, engines.mariadb.ask, 'relais_rows', unlogged);
+        expect(await run('backup', 'test')).toMatchObject({
+          exitCode: 1,
+          stdout: expect.stringContaining(' 1 rows missing'),
+        });
+        expect(await remedyFor('The test of the backup failed')).toContain('relais backup now && relais backup test');
+        await relais('backup', 'now');
+        expect(await relais('backup', 'test')).toContain(' 0 rows missing');
+      },
+    );
 
     it('lets no node delete from the store', async () => {
       const list = `${offsiteProgram} restic all snapshots --json --tag kind=base`;

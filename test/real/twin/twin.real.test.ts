@@ -37,13 +37,6 @@ const isProgress = / … (running|done|failed|cut short|unchanged)\b/;
 
 const numberOf = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;
 
-/** Beside other labs, a gap may be longer than the drill's budget. The drill names graver reasons first. */
-const isTolerable = (text: string): boolean => {
-  const [, gapS, allowedS] =
-    /^FAILED .*?: No page for ([\d.]+) s[^;]*; at most ([\d.]+) s is allowed\.\s*$/m.exec(text) ?? [];
-  return text.includes('PASSED') || (!isAll && Number(gapS) < 3 * Number(allowedS));
-};
-
 /** The club has PHP, SQLite, a cron job and mail. The others need three times the processor time. */
 const tried = ordinaryServers.filter(({ name }) => isAll || name === 'club');
 
@@ -84,7 +77,7 @@ describe.skipIf(impossible !== undefined).each(tried)('a running server: $name',
     say(`relais ${command.join(' ')}: ${minutes} minutes, ${numberOf(session.questions, 'question')}`);
     read(session.text);
     questions += session.questions;
-    if (command[0] !== 'drill') expect(session.exitCode, `${command.join(' ')}: ${session.text}`).toBe(0);
+    expect(session.exitCode, `${command.join(' ')}: ${session.text}`).toBe(0);
     return session.text;
   };
   /** People read at one address, and write at another one. */
@@ -154,7 +147,7 @@ describe.skipIf(impossible !== undefined).each(tried)('a running server: $name',
       timeout: 180_000,
       interval: 5000,
     });
-    expect(await relais('drill', 'power-off')).toSatisfy(isTolerable);
+    expect(await relais('drill', 'power-off')).toContain('PASSED');
     const minutes = ((performance.now() - beganAt) / 60_000).toFixed(1);
     say(`from relais twin to a passed drill: ${minutes} minutes, ${numberOf(questions, 'question')}`);
     if (isAll) expect(await relais('drill', 'stop-cluster')).toContain('PASSED');

@@ -22,11 +22,12 @@ class PostgreSQL:
 
     def refuse_unless_logging(self):
         """A copy of another history, or with a gap that the server can't fill, begins again."""
+        # Only time counts in which the server was ready and answered: after its restart, the copy needs some seconds.
+        stalled, self.stalled = self.stalled, 0
         database_state()
         if self.received() is not None:
-            self.stalled = 0
             return
-        self.stalled = self.stalled or time.monotonic()
+        self.stalled = stalled or time.monotonic()
         if time.monotonic() - self.stalled > 45:
             self.stalled = 0
             self.purge(None)

@@ -186,3 +186,26 @@ except Refused as why:
   );
   expect(said).toEqual(refusal && expect.stringContaining(refusal));
 });
+
+it.skipIf(!hasPython).each([
+  [['ready', 'ready'], 1],
+  [['ready', 'stopped', 'ready'], 0],
+])(
+  'deletes a copy of the log that stays away a minute each while the server is %j: %i times',
+  async (states, count) => {
+    const purged = await python(
+      `program, engine, purged, now = sys.modules["offsite"], PostgreSQL(), [], 1
+engine.received, engine.purge, time.monotonic = lambda: None, purged.append, lambda: now
+for each in given:
+    def database_state():
+        if each != "ready":
+            raise Refused(each)
+    program.database_state, now = database_state, now + 60
+    with suppress(Refused):
+        engine.refuse_unless_logging()
+print(json.dumps(len(purged)))`,
+      states,
+    );
+    expect(purged).toBe(count);
+  },
+);
