@@ -36,6 +36,8 @@ export interface PackagedProgram {
   readonly units?: readonly string[];
   /** Name → `every:` and `run:` of a job. */
   readonly jobs?: Readonly<Record<string, { readonly every: string; readonly run: string }>>;
+  /** One of these units that has to run on the node with the address. It becomes a worker with the program's name. */
+  readonly worker?: string;
   /** Patterns of files that show that somebody uses the package without relais. */
   readonly signsOfUse?: readonly string[];
   /** A program for sh that makes its tables, its settings and its first account: see set-up.sh. */

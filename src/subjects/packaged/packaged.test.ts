@@ -45,6 +45,12 @@ describe('a file with program:', () => {
     expect(configOf(wiki, own).services[0]?.jobs?.map(({ run }) => run)).toEqual(['date']);
   });
 
+  it('runs the server of Zabbix once, also where the file names it as a worker', () => {
+    const workersOf = (more?: string) => configOf('a.test: { program: zabbix }', more).services[0]?.workers;
+    expect(workersOf()).toMatchObject([{ name: 'zabbix', unit: 'zabbix-server.service', everywhere: false }]);
+    expect(workersOf('database: mariadb, workers: { own: { unit: zabbix-server } }')).toMatchObject([{ name: 'own' }]);
+  });
+
   it.each(packagedPrograms)('gives each job of $name a time', ({ name, jobs = {} }) => {
     const made = configOf(`a.test: { program: ${name} }`).services[0]?.jobs ?? [];
     expect(made.filter(({ calendar }) => calendar !== '').map((job) => job.name)).toEqual(Object.keys(jobs));

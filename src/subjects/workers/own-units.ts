@@ -3,6 +3,7 @@ import type { Check } from '../../checks/check.ts';
 import type { Rule } from '../../config/draft.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { missingUnits } from '../../facts/units.ts';
+import { programSitesOf } from '../packaged/program-sites.ts';
 import { hasPackages, packagesOf } from '../websites/checks/servers.ts';
 import { serviceKinds } from '../websites/service-kinds.ts';
 import { unitsOf } from '../websites/unit/rules.ts';
@@ -29,7 +30,13 @@ export const unitsExist: Check = {
   id: 'worker-units',
   title: 'units of workers exist',
   run: async ({ config, nodes, options }) => {
-    const own = config.services.flatMap(({ workers = [] }) => workers).filter(({ command }) => command === undefined);
+    // The unit of a `program:` comes with its package.
+    const ofPrograms = config.services
+      .flatMap(({ server }) => programSitesOf(server))
+      .map(({ program }) => program.worker);
+    const own = config.services
+      .flatMap(({ workers = [] }) => workers)
+      .filter(({ command, unit }) => command === undefined && !ofPrograms.includes(unit));
     if (own.length === 0) return [];
     const { ask, read } = missingUnits(own.map(({ unit }) => unit));
     const found = nodes.map(async (checked) => {

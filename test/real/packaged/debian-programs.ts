@@ -192,8 +192,7 @@ const zabbix: Visitor = {
     textsOf(
       await pageWith('/zabbix.php?action=report.status', 'Number of hosts')(ask),
       /<tr>((?:(?!<tr>).)*class="(?:red|color-negative)">\D(?:(?!<tr>).)*)<\/tr>/gs,
-      // relais does not run its server.
-    ).filter((text) => !text.includes('Zabbix server is running')),
+    ),
 };
 
 export const debianPrograms: readonly Visitor[] = [

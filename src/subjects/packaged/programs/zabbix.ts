@@ -1,6 +1,6 @@
-/** The pages of Debian's Zabbix. Its tables come with the package of its server. */
+/** Debian's Zabbix: its pages, and its server on the node with the address. Its tables come with the server's package. */
 import { programText } from '../../../command/program-text.ts';
-import { type PackagedProgram, phpHead } from '../packaged-program.ts';
+import { openMark, type PackagedProgram, phpHead } from '../packaged-program.ts';
 
 export const zabbix: PackagedProgram = {
   name: 'zabbix',
@@ -21,10 +21,15 @@ $DB['DOUBLE_IEEE754'] = true;
 $ZBX_SERVER = '127.0.0.1';
 $ZBX_SERVER_PORT = '10051';
 `,
+    '/etc/systemd/system/zabbix-server.service.d/set-up.conf': `# Made by relais: the server ends with an error as long as its tables are missing.
+[Unit]
+ConditionPathExists=${openMark('zabbix')}
+`,
   }),
   apacheConf: 'zabbix-frontend-php.conf',
   // Two of them on one database would destroy each other's data.
   units: ['zabbix-server.service'],
+  worker: 'zabbix-server.service',
   signsOfUse: ['/etc/zabbix/zabbix.conf.php'],
   setUp: programText(import.meta.url, './zabbix.sh'),
   grants: `CREATE USER IF NOT EXISTS 'zabbix'@'localhost' IDENTIFIED VIA unix_socket;
