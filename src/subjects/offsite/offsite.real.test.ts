@@ -1,7 +1,8 @@
 /** Backups off the site on real hosts: back to a moment through a power cut, and what happens to sender and store meanwhile. */
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { adminOf, patiently } from '../../../test/real/admin.ts';
 import { isAll } from '../../../test/real/extent.ts';
@@ -16,7 +17,7 @@ import {
 import { makeRowsInPostgresql, pagesForPostgresql } from '../../../test/support/rows-in-postgresql.ts';
 import { realHostsImpossible } from '../../extras/lab/choose-engine.ts';
 import { powerOff, powerOn } from '../../extras/lab/power.ts';
-import { offsiteProgram, offsiteState, offsiteUnit } from './node-files.ts';
+import { offsiteProgram, offsiteState, offsiteUnit, walUnit } from './node-files.ts';
 import type { Moments } from './offsite-commands.ts';
 import type { OffsiteSeen } from './offsite-fact.ts';
 
@@ -189,7 +190,7 @@ services:
       end: () => Promise<unknown>,
     ) => {
       const sender = other(await serving());
-      const { errors } = await writeRowsWhile(site(), async () => {
+      const trouble = async (): Promise<void> => {
         await begin();
         await remedyFor(named);
         await vi.waitFor(
@@ -198,7 +199,10 @@ services:
         );
         await end();
         await sentBy(sender);
-      });
+      };
+      const written = await writeRowsWhile(site(), trouble, { everyMs: 1000 });
+      const { errors } = written;
+      process.stdout.write(printRows(`${engine} on Debian ${debian}, ${named.source}`, written));
       expect([...errors]).toEqual([]);
       await on(sender, ': >/var/tmp/told');
       expect((await moments()).stored).toHaveLength(1);
@@ -207,24 +211,29 @@ services:
       }, patiently(300_000));
     };
 
-    const isFirst = isAll && cluster === clusters[0];
     const late = 'The backup off the site';
 
-    it.runIf(isFirst)('outlasts a store that is away', async () => {
-      const [one, two] = lab().hosts.map(({ address }) => address);
-      const rules = `table inet away { chain in { type filter hook input priority 0; ip saddr { ${one}, ${two} } tcp dport 22 drop; }; }`;
-      const begin = () => on('arbiter', 'nft "$1"', rules);
-      await goThrough(begin, /The store does not answer/, late, () => on('arbiter', 'nft delete table inet away'));
-    });
+    it.runIf(isAll)(
+      'outlasts a store that is away for an hour',
+      async () => {
+        const [one, two] = lab().hosts.map(({ address }) => address);
+        const rules = `table inet away { chain in { type filter hook input priority 0; ip saddr { ${one}, ${two} } tcp dport 22 drop; }; }`;
+        const backAt = Date.now() + 3_600_000;
+        const end = () => pause(backAt - Date.now()).then(() => on('arbiter', 'nft delete table inet away'));
+        await goThrough(() => on('arbiter', 'nft "$1"', rules), /The store does not answer/, late, end);
+        expect(await relais('backup', 'test')).toMatch(/ 0 rows missing of [1-9]/);
+      },
+      5_400_000,
+    );
 
-    it.runIf(isFirst)('outlasts a store that is full', async () => {
+    it.runIf(isAll)('outlasts a store that is full', async () => {
       const small = `cd /var/lib/relais-store; mount -t tmpfs -o size=1400M none /mnt; cp -a clusters/. /mnt
 mount --bind /mnt clusters; fallocate -l 500M clusters/filler`;
       const end = () => on('arbiter', 'rm /mnt/filler; mount -o remount,size=8G /mnt');
       await goThrough(() => on('arbiter', small), /The store is full/, late, end);
     });
 
-    it.runIf(isFirst)('outlasts a clock that is a year ahead', async () => {
+    it.runIf(isAll)('outlasts a clock that is a year ahead', async () => {
       const sender = other(await serving());
       const restart = `systemctl daemon-reload; systemctl restart ${offsiteUnit}`;
       const dropIn = `/run/systemd/system/${offsiteUnit}.d`;
@@ -234,6 +243,19 @@ printf '[Service]\\nEnvironment=PYTHONPATH=/run/ahead\\n' >${dropIn}/ahead.conf;
       const end = () => on(sender, `PYTHONPATH=/run/ahead ${offsiteProgram} clean; rm -r ${dropIn}; ${restart}`);
       await goThrough(() => on(sender, ahead), /clock is \d+ minutes ahead/, 'clock', end);
       expect(await relais('backup', 'test')).toMatch(/ 0 rows missing/);
+    });
+
+    it.runIf(isAll)('ends by an apply that costs visitors nothing, and leaves the store as it is', async () => {
+      const snapshots = 'find /var/lib/relais-store -path "*/snapshots/*" -type f';
+      const before = (await on('arbiter', snapshots)).split('\n');
+      const file = path.join(folder, 'relais.yaml');
+      writeFileSync(file, readFileSync(file, 'utf8').replace('backups: arbiter\n', ''));
+      const { errors } = await writeRowsWhile(site(), () => relais('apply', '--yes', '--output', 'plain'));
+      expect([...errors]).toEqual([]);
+      for (const node of ['one', 'two'])
+        expect(await tryOn(node, `systemctl is-active ${offsiteUnit} ${walUnit}`)).toBe('inactive\ninactive');
+      expect((await on('arbiter', snapshots)).split('\n')).toEqual(expect.arrayContaining(before));
+      await relais('plan', '--detailed-exitcode');
     });
   },
 );
