@@ -4,7 +4,7 @@
  */
 import type { Reporter, TestCase, TestModule, TestSuite } from 'vitest/node';
 
-type Errors = ReturnType<TestModule['errors']> | undefined;
+type Errors = Readonly<ReturnType<TestModule['errors']>> | undefined;
 
 const printErrors = (where: string, errors: Errors): void => {
   for (const { message, diff, stacks } of errors ?? []) {

@@ -16,9 +16,10 @@ export const podman = async (): Promise<LabEngine | string> => {
   if (asked.exitCode === 127) return 'podman is not installed';
   if (asked.exitCode === 124) return isBusy;
   if (asked.exitCode !== 0) return `podman info failed: ${asked.stderr.trim().split('\n').at(-1)}`;
-  const runtime = runtimeFor(JSON.parse(asked.stdout));
+  const info = JSON.parse(asked.stdout) as PodmanInfo;
+  const runtime = runtimeFor(info);
   if (runtime === undefined) return lacksRunc;
-  return containerEngine({
+  const engine = containerEngine({
     kind: 'podman',
     global: runtime,
     systemd: ['--systemd', 'always', '--no-hosts'],
@@ -26,6 +27,26 @@ export const podman = async (): Promise<LabEngine | string> => {
     beforeInit: [],
     unpack: ['--archive=false'],
   });
+  const runc = runtime[1] ?? (info.host.ociRuntime.name === 'runc' ? 'runc' : undefined);
+  return runc === undefined ? engine : { ...engine, exec: execByRunc(runc, engine.exec) };
+};
+
+/**
+ * `podman exec` starts runc, too, but needs three times the processor time, and labs ask their hosts all the time.
+ * Where runc can't start the command, podman gets it: the host may be new, off or frozen.
+ */
+const execByRunc = (runc: string, byPodman: LabEngine['exec']): LabEngine['exec'] => {
+  const ids = new Map<string, string>();
+  return async (container, words, options) => {
+    const idOf = ['podman', 'container', 'inspect', '--format', '{{.Id}}', container];
+    const id = ids.get(container) ?? (await askTool(idOf)).stdout.trim();
+    if (id === '') return byPodman(container, words, options);
+    ids.set(container, id);
+    const answer = await askTool([runc, 'exec', id, ...words], options);
+    if (answer.exitCode !== 255 || !/^time=\S+ level=error msg="exec failed/.test(answer.stderr)) return answer;
+    ids.delete(container);
+    return byPodman(container, words, options);
+  };
 };
 
 interface PodmanInfo {
