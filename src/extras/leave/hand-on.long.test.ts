@@ -212,6 +212,8 @@ it('does the same for nginx', () => {
   `);
   expect(textOf('/etc/nginx/site/server.conf')).toMatchInlineSnapshot(`
     "# Set up by relais, which has left. Change it as you like.
+
+
     include /etc/nginx/site/acme*.conf;
 
     # Hidden files belong to the programs of a site: .env, .git, .htpasswd, .user.ini. Only .well-known is for visitors (RFC 8615).

@@ -18,7 +18,7 @@ my $folders = qr{(?:$servers|/etc/systemd/system/|/etc/\*/|/etc/|/usr/local/lib/
 sub renamed { my ($text) = @_; $text =~ s{($folders)relais(?=[/.-])}{$1site}g; return $text }
 
 # A configuration without what only relais asked for: headers with the names of node and site,
-# health checks that are not logged, drills.
+# health checks that are not logged, drills, connections that end at a move.
 sub plain {
     my ($text) = @_;
     $text =~ s/^# Made by relais from relais\.yaml: .*/# Set up by relais, which has left. Change it as you like./m;
@@ -28,6 +28,8 @@ sub plain {
     $text =~ s/ "expr=! \([^"]*HTTP_USER_AGENT\} == 'relais'\)"//g;
     $text =~ s/ if=\$relais_logged;/;/g;
     $text =~ s/^map "\$remote_addr \$http_user_agent" \$relais_logged \{\n.*?^\}\n//ms;
+    $text =~ s/^map "\$server_protocol \$http_upgrade" \$relais_close \{\n.*?^\}\n//ms;
+    $text =~ s/^(?:# While the address goes to another node, .*|.*\brelais[_-]closing\b.*)\n//mg;
     # Apache's lines that give PHP the folder of a version: there is one left.
     $text =~ s/^ *ProxyFCGISetEnvIf "-f '\/srv\/relais\/.*\n//mg;
     $text =~ s/^Description=Certificates of relais:/Description=Certificates of the web sites:/m;

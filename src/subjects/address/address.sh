@@ -10,7 +10,7 @@ moving=$state/relais-moving-$OCF_RESOURCE_INSTANCE leaving=$state/relais-leaving
 sends=$state/relais-sends-$OCF_RESOURCE_INSTANCE
 # Holds the interface of the visitors. /usr/local/lib/relais/health sends them to another node while it has no link.
 interface_file=$state/relais-interface-$OCF_RESOURCE_INSTANCE
-# While it exists, Apache ends each connection after its next answer: see src/subjects/websites/apache/apache.ts.
+# While it exists, Apache and nginx end each connection with its next answer: see src/subjects/websites/.
 closing=/run/relais-closing
 
 # ---- The addresses of the resource ----
@@ -179,9 +179,11 @@ quiet_announcer() {
 end_connections() {
   [ ! -e "$closing" ] || return 0
   : >"$closing"
-  for server in nginx haproxy; do
-    ! systemctl is-active --quiet "$server.service" || systemctl reload --no-block "$server.service"
-  done
+  ! systemctl is-active --quiet haproxy.service || systemctl reload --no-block haproxy.service
+  # A reload ends HTTP/2, too. But it closes idle connections at once, where a request may just be on its way.
+  # So nginx first gets the 5 seconds for which Apache keeps them.
+  systemctl is-active --quiet nginx.service || return 0
+  setsid sh -c 'sleep 5; [ ! -e "$1" ] || systemctl reload --no-block nginx.service' sh "$closing" </dev/null 9>&- &
 }
 
 # Prints a line while a connection to the address is in use: there are unsent or unread bytes,

@@ -63,15 +63,27 @@ map $http_upgrade $relais_connection {
     "" "";
     default upgrade;
 }
+map "$server_protocol $http_upgrade" $relais_close {
+    "HTTP/1.1 " close;
+    default "";
+}
 `;
 
-const headerConf = (node: string): string => `${head}add_header ${servedByHeader} ${node} always;\n`;
+/** nginx leaves out a header without a value. "close" counts, also next to its own "keep-alive" (RFC 9112, 9.3). */
+const headerConf = (node: string): string => `${head}add_header ${servedByHeader} ${node} always;
+add_header Connection $relais_closing always;
+`;
 
 /**
  * Every server block reads this first, also the admin's own. Only files that exist are refused: a program behind a proxy may have such paths.
  * For locations with their own folder, see own-site.ts.
  */
-const serverConf = (node: string): string => `${headerConf(node)}include ${drillConf.replace('.conf', '*.conf')};
+const serverConf = (node: string): string => `${headerConf(node)}
+# While the address goes to another node, each answer ends its connection, so that the next request goes there, too.
+set $relais_closing "";
+if (-e /run/relais-closing) { set $relais_closing $relais_close; }
+
+include ${drillConf.replace('.conf', '*.conf')};
 include ${acmeConf.replace('.conf', '*.conf')};
 
 # Hidden files belong to the programs of a site: .env, .git, .htpasswd, .user.ini. Only .well-known is for visitors (RFC 8615).
