@@ -48,6 +48,19 @@ const engines = {
   },
 } as const;
 
+/** Things of PostgreSQL that are not in its data folder. */
+const outside = {
+  prepare: `export DEBIAN_FRONTEND=noninteractive
+apt-get -qq update && apt-get -qq install --no-install-recommends locales postgresql-17-ip4r >/dev/null
+echo 'fr_FR.UTF-8 UTF-8' >>/etc/locale.gen; locale-gen; install -d -o postgres -m 700 /srv/fast`,
+  make: [
+    "CREATE TABLESPACE fast LOCATION '/srv/fast'",
+    "CREATE EXTENSION ip4r; CREATE COLLATION french (locale = 'fr_FR.UTF-8')",
+    "CREATE TABLE words (word text COLLATE french, ip ip4) TABLESPACE fast; INSERT INTO words VALUES ('z', '192.0.2.1'), ('é', '192.0.2.2')",
+  ],
+  ask: 'SELECT ip FROM words ORDER BY word',
+};
+
 const pagesFor = (login: string) => ({
   'index.html': 'shop\n',
   'read.php': '<?php echo "ok 0 ", gethostname();',
@@ -65,7 +78,7 @@ const [same, renamed, others] = [oldNodes, [host('new1', 11), host('new2', 12)],
 /** With `a new arbiter`, the old one is lost, too, and the store is on a fourth machine. */
 const cases = [
   { engine: 'mariadb', debian: '13', nodes: same, has: 'the same names and addresses' },
-  { engine: 'postgresql', debian: '13', nodes: others, has: 'other names and addresses' },
+  { engine: 'postgresql', debian: '13', nodes: others, has: 'other addresses, a tablespace, a locale and an extension' },
   { engine: 'mariadb', debian: '12', nodes: others, has: 'WordPress and a new arbiter' },
   { engine: 'postgresql', debian: '12', nodes: renamed, has: 'a new arbiter and another address for visitors' },
 ] as const;
@@ -74,6 +87,7 @@ describe.skipIf(impossible !== undefined).each(cases.slice(0, isAll ? 4 : 1))(
   '$engine on Debian $debian, with $has',
   ({ engine, debian, nodes, has }) => {
     const [hasNewArbiter, hasWordPress] = [has.includes('new arbiter'), has.includes('WordPress')];
+    const hasOutside = has.includes('tablespace');
     const top = mkdtempSync(path.join(tmpdir(), 'relais-restore-'));
     const first = [...oldNodes, host('arbiter', 13), ...(hasNewArbiter ? [host('store', 14)] : [])];
     const raised = labForTests({ name: 'restore', debian, nodes: first, hosts: engine });
@@ -145,8 +159,9 @@ ${hasWordPress ? '        blog.test: { program: wordpress }\n' : ''}`,
       if (hasNewArbiter) await on('store', keeper, publicKey);
       for (const { name } of oldNodes)
         await on(name, 'useradd -u 1500 billing; install -D -o billing /etc/hostname /srv/invoices/first');
+      if (hasOutside) await Promise.all(oldNodes.map(({ name }) => on(name, outside.prepare)));
       await relais('apply', '--yes', '--output', 'plain');
-      await sql(await serving(), engines[engine].table);
+      for (const text of [engines[engine].table, ...(hasOutside ? outside.make : [])]) await sql(await serving(), text);
       for (const { name } of oldNodes) await on(name, engines[engine].own.set);
       before.authority = await relais('ca');
       await visit(oldIp, '/login.php?who=anna');
@@ -226,6 +241,7 @@ ${hasWordPress ? '        blog.test: { program: wordpress }\n' : ''}`,
         expect(Math.min(rows.split('\n').length, files.split('\n').length)).toBeGreaterThan(20);
         expect(await on(name, 'stat -c %U /srv/invoices/first /srv/uploads')).toBe('billing\nwww-data');
         expect(await sql(name, engines[engine].own.ask)).toBe('77');
+        if (hasOutside) expect(await sql(name, outside.ask)).toBe('192.0.2.2\n192.0.2.1');
       }
     });
 

@@ -133,7 +133,7 @@ const apply = async ({ file, config, access }: Prepared, cliContext: CliContext)
   await runApply(file, 'plain', 'auto', { ...cliContext, env, exit }, { yes: true });
   if (code === 0) return true;
   cliContext.err(
-    `The data are back, but the machines are not a cluster yet. Correct the cause, in ${file} if it is there, and run the same relais restore again: it continues.\n`,
+    `The data are back, but the machines are not a cluster yet. Correct the cause, in ${file} if it is there, then run the same relais restore again, in place of relais apply: it continues.\n`,
   );
   cliContext.exit(code);
   return false;

@@ -67,6 +67,15 @@ describe.skipIf(impossible !== undefined || !isAll).each(servers)(
       process.stdout.write(await readAll(...start));
     });
 
+    it('keeps the database in the backups if it does not answer at a second start', async () => {
+      const unit = server.packages.startsWith('mariadb') ? 'mariadb' : 'postgresql@*';
+      const [stopped = ''] = (await on('shop', 'systemctl show --property=Id --value "$1"', unit)).split('\n');
+      await on('shop', 'systemctl stop "$1"', stopped);
+      const { exitCode, stderr } = await run('backup', 'start', addressOf('shop'), '--to', store(), '--yes');
+      await on('shop', 'systemctl start "$1"', stopped);
+      expect([exitCode, stderr]).toEqual([1, expect.stringContaining('backup/database-gone')]);
+    });
+
     it('has every row of a deleted table back, and passes its test', async () => {
       const at = ['--server', addressOf('shop')];
       const { acknowledged } = await write('shop', async () =>
