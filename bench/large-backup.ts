@@ -9,13 +9,13 @@ import { loadavg, tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { isDatabaseName } from '../scripts/soak/databases.ts';
-import { openEngine, realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
+import { realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
 import { downLab } from '../src/extras/lab/down-lab.ts';
-import { hostOfLab } from '../src/extras/lab/log-in.ts';
 import { powerOff } from '../src/extras/lab/power.ts';
 import { raiseLab } from '../src/extras/lab/raise-lab.ts';
 import { packagesOf } from '../test/support/host-kinds.ts';
 import { missingIn, printRows, writeRowsWhile } from '../test/support/numbered-rows.ts';
+import { replaceHosts } from '../test/support/replace-hosts.ts';
 import { applyShop, awaitAnswer, awaitSent, on, type Shop, serving, sql, typeIn } from './backups/shop.ts';
 
 const [engine = 'mariadb', debian = '13', size = '1'] = process.argv.slice(2);
@@ -55,7 +55,7 @@ const timed = async <T>(what: string, work: () => Promise<T>): Promise<T> => {
 };
 
 const typeAndShow = async (shop: Shop, ...words: readonly string[]): Promise<void> =>
-  console.log((await typeIn(shop, ...words)).replaceAll(/.*running for.*\n/g, ''));
+  console.log((await typeIn(shop, ...words)).replaceAll(/.*(running for.*|done \((\d+ ms|\d\.\d s)\))\n/g, ''));
 
 const fill = async (shop: Shop): Promise<void> => {
   const node = await serving(shop);
@@ -110,10 +110,8 @@ const loseAll = async (old: Shop): Promise<void> => {
     await powerOff(old.lab, node);
   };
   await writeRowsWhile(old.site, burn, { timeoutMs: 5000, onAcknowledged: (n) => acknowledged.set(n, Date.now()) });
-  const containers = await openEngine(old.lab.engine);
-  for (const node of old.nodes) await containers.removeHost(hostOfLab(old.lab, node).container);
   const hosts = old.lab.hosts.map(({ name, address }) => ({ name, addresses: [address] }));
-  const shop = { ...old, lab: await raiseLab({ name: old.lab.name, debian, hosts, packages: [] }) };
+  const shop = { ...old, lab: await replaceHosts(old.lab, old.nodes, hosts, []) };
   const [one, two, arbiter] = shop.lab.hosts.map(({ address }) => address);
   const words = ['--from', `arbiter://${arbiter}/shop`, `root@${one}`, `root@${two}`, '--folder', 'restored', '--yes'];
   await timed('restore', () => typeAndShow(shop, 'restore', ...words));

@@ -5,11 +5,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { secret } from '../../src/command/secret.ts';
-import { openEngine, realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
+import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import type { Lab } from '../../src/extras/lab/lab.ts';
-import { hostOfLab } from '../../src/extras/lab/log-in.ts';
 import { powerOff } from '../../src/extras/lab/power.ts';
-import { raiseLab } from '../../src/extras/lab/raise-lab.ts';
 import { offsiteState } from '../../src/subjects/offsite/node-files.ts';
 import type { OffsiteSeen } from '../../src/subjects/offsite/offsite-fact.ts';
 import { readStore, type Store } from '../../src/subjects/offsite/store-address.ts';
@@ -18,6 +16,7 @@ import { passwordFile } from '../../src/subjects/packaged/packaged-program.ts';
 import { packagesOf } from '../support/host-kinds.ts';
 import { labForTests, networksForTests } from '../support/lab-for-tests.ts';
 import { missingIn, writeRowsWhile } from '../support/numbered-rows.ts';
+import { replaceHosts } from '../support/replace-hosts.ts';
 import { adminOf, patiently } from './admin.ts';
 import { isAll } from './extent.ts';
 import { openBrowser } from './packaged/browser.ts';
@@ -78,7 +77,12 @@ const [same, renamed, others] = [oldNodes, [host('new1', 11), host('new2', 12)],
 /** With `a new arbiter`, the old one is lost, too, and the store is on a fourth machine. */
 const cases = [
   { engine: 'mariadb', debian: '13', nodes: same, has: 'the same names and addresses' },
-  { engine: 'postgresql', debian: '13', nodes: others, has: 'other addresses, a tablespace, a locale and an extension' },
+  {
+    engine: 'postgresql',
+    debian: '13',
+    nodes: others,
+    has: 'other addresses, a tablespace, a locale and an extension',
+  },
   { engine: 'mariadb', debian: '12', nodes: others, has: 'WordPress and a new arbiter' },
   { engine: 'postgresql', debian: '12', nodes: renamed, has: 'a new arbiter and another address for visitors' },
 ] as const;
@@ -189,11 +193,9 @@ ${hasWordPress ? '        blog.test: { program: wordpress }\n' : ''}`,
       };
       const onAcknowledged = (number: number): void => void acknowledged.set(number, Date.now());
       await writeRowsWhile({ ip: oldIp, site: 'shop.test' }, burn, { timeoutMs: 5000, onAcknowledged });
-      const containers = await openEngine(lab().engine);
-      for (const name of lost) await containers.removeHost(hostOfLab(lab(), name).container);
       rmSync(folder, { recursive: true });
       const hosts = [...nodes, ...(hasNewArbiter ? [host('arbiter2', 23), host('store', 14)] : [host('arbiter', 13)])];
-      now = await raiseLab({ name: lab().name, debian, hosts, packages: packagesOf(isAll ? 'bare' : engine) });
+      now = await replaceHosts(lab(), lost, hosts, packagesOf(isAll ? 'bare' : engine));
       folder = path.join(top, 'shop');
     }, 3_600_000);
     afterAll(() => rmSync(top, { recursive: true }));

@@ -85,7 +85,7 @@ const whatIsMissing = ({ database, files, passed }: Found): string => {
   return 'all that was entered later; changes were sent every 20 seconds';
 };
 
-/** Packages and the first apply, and the way of the data to both nodes. */
+/** Packages and the first apply, and the way of the data to both nodes: see docs/measured.md. */
 const minutesFor = ({ database, about }: Found): number =>
   4 + Math.round(((database?.bytes ?? 0) + about.bytes) / 1.5e9);
 
