@@ -1,14 +1,14 @@
 /**
  * `npm test`: the pure tests and the journey on real hosts, always the same ones. `npm run test:hosts [NAME…]`: the files on real hosts
- * whose path has one of these words, or all but the further ones. Closes with one line that counts, and says what could not run here, and why.
+ * whose path has one of these words, or the main ones. Closes with one line that counts, and says what could not run here, and why.
  */
 import { spawnSync } from 'node:child_process';
-import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { chooseEngine, realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
 import { isAll } from '../test/real/extent.ts';
-import { furtherFiles } from '../test/real/further-files.ts';
+import { mainFiles } from '../test/real/main-files.ts';
 
 interface Counts {
   readonly passed: number;
@@ -43,8 +43,6 @@ const run = (project: string, folder: string, names: readonly string[] = []): Co
   }
 };
 
-const withoutFurther = globSync('{src,test}/**/*.real.test.ts').filter((file) => !(file in furtherFiles));
-
 const [which = 'all', ...names] = process.argv.slice(2);
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-test-'));
 const impossible = await realHostsImpossible();
@@ -55,7 +53,7 @@ if (impossible === undefined) {
   await chooseEngine((event) => event.kind === 'started' && console.log(`${event.title} …`)).catch(console.error);
   counts.push(
     which === 'hosts'
-      ? run('hosts', folder, names.length > 0 || isAll ? names : withoutFurther)
+      ? run('hosts', folder, names.length > 0 || isAll ? names : mainFiles.map((end) => `${end}.real.test.ts`))
       : run('journey', folder),
   );
 } else {

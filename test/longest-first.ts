@@ -1,24 +1,10 @@
 /** The order of test files: the longest begin first, or one of them would run alone at the end. `npm run test:hosts` prints the seconds of each. */
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { mainFiles } from './real/main-files.ts';
 
 /** Ends of paths, without `.test.ts`. */
 const longest: readonly string[] = [
-  'postgresql/postgresql.real',
-  'mariadb/mariadb.real',
-  'running-cluster.real',
-  'fencing.real',
-  'arbiter-and-notify.real',
-  'jobs-and-moves.real',
-  'provider.real',
-  'packaged.real',
-  'leave/leave.real',
-  'twin/twin.real',
-  'everything.real',
-  'own-data.real',
-  'examples.real',
-  'put-back.real',
-  'real/uploads.real',
-  'health.real',
+  ...['jobs-and-moves', 'provider', 'packaged', 'leave/leave', 'twin/twin', ...mainFiles].map((end) => `${end}.real`),
   'agent/health.long',
   'node/program.long',
   'install.long',
