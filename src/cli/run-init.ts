@@ -1,6 +1,7 @@
 /** Runs `relais init`: collects the answers from options and questions, and writes a first relais.yaml. */
 
 import path from 'node:path';
+import { siteAsFound } from '../actions/site-as-found.ts';
 import { type TakenOver, takeOverSites } from '../actions/take-over-sites.ts';
 import { writeFirstFile } from '../actions/write-first-file.ts';
 import {
@@ -118,7 +119,8 @@ const write = async (
   flags: InitFlags,
   cliContext: CliContext,
 ): Promise<void> => {
-  const text = printNewFile(answers);
+  const folder = path.dirname(path.resolve(cliContext.cwd, flags.output));
+  const text = printNewFile({ ...answers, sites: answers.sites.map((site) => siteAsFound(site, folder)) });
   if (flags.output === '-') return cliContext.out(text);
   const written = await writeFirstFile(path.resolve(cliContext.cwd, flags.output), {
     text,

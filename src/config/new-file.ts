@@ -43,7 +43,11 @@ export type NewSite = {
   readonly aliases?: readonly string[];
   /** Configuration on a node that served it before. */
   readonly replaces?: readonly string[];
-} & ({ readonly root: string; readonly php?: 'yes' } | { readonly proxy: string } | { readonly conf: string });
+} & (
+  | { readonly root: string; readonly public?: string; readonly php?: 'yes' }
+  | { readonly proxy: string }
+  | { readonly conf: string }
+);
 
 export const printNewFile = (file: NewFile): string => {
   const { cluster, nodes, arbiter, failover, address, prefer, sites } = file;

@@ -125,6 +125,9 @@ const ownersOnly = (folder: string, paths: readonly string[]): readonly [string,
 /** Index pages of Debian's web servers. */
 const indexes = ['index.html', 'index.cgi', 'index.pl', 'index.php', 'index.xhtml', 'index.htm'];
 
+/** Where Laravel, Symfony, Drupal, Yii and CakePHP have the files for visitors. */
+export const publicFolders = ['public', 'web', 'webroot'];
+
 /** Detects a failed build or a wrong path, which would replace the existing site by nothing. */
 const withoutPage = (
   folder: string,
@@ -139,7 +142,12 @@ const withoutPage = (
   const shownFolder = shown === undefined ? folder : join(folder, shown);
   if (files.some(({ path }) => indexes.includes(relative(shown ?? '', path)))) return [];
   const message = `The folder ${shownFolder} has no index page, so visitors of the start page would get error 403.`;
-  return [warning('site/no-index', { message, remedy: 'Add an index.html, if the site needs a start page.', place })];
+  const below = publicFolders.find((name) => files.some(({ path }) => indexes.includes(relative(name, path))));
+  const remedy =
+    shown === undefined && below !== undefined
+      ? `Visitors should probably see only its folder ${below}. Write next to root: public: ${below}`
+      : 'Add an index.html, if the site needs a start page.';
+  return [warning('site/no-index', { message, remedy, place })];
 };
 
 type Refuse = (code: string, message: string, remedy: string) => void;

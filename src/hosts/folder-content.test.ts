@@ -39,6 +39,8 @@ describe('a folder of the controller', () => {
     expect(await codes()).toEqual(['site/empty']);
     put('deep/index.html', '');
     expect(await codes()).toEqual(['site/no-index']);
+    put('public/index.php', '');
+    expect((await read()).diagnostics[0]?.remedy).toContain('public: public');
     put('index.php', '');
     expect(await codes()).toEqual([]);
   });

@@ -56,6 +56,7 @@ $&`,
 
 /** Roundcube needs a mail server, and the arbiter is one. Its certificate is its own. */
 const mailServer = `set -e
+apt-get -qq update
 DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends dovecot-imapd >/dev/null
 id ${mailAccount.user} || useradd --create-home --groups mail ${mailAccount.user}
 echo ${mailAccount.user}:${mailAccount.password} | chpasswd`;

@@ -72,17 +72,18 @@ export const serverNamesOnce: Rule = (draft, yaml) => {
 };
 
 /** A service must have only one server, because certificates are for the sites of one server. */
-export const oneServer: Rule = ({ services }, yaml) =>
+export const oneServer: Rule = ({ services, isSound }, yaml) =>
   services.flatMap(({ name, path }) => {
     const service = (valueAt(yaml.value, path) ?? {}) as Readonly<Record<string, unknown>>;
-    const kinds = serviceKinds.filter((kind) => service[kind.name] !== undefined);
+    // A timer has its own remedy.
+    const kinds = serviceKinds.filter((kind) => service[kind.name] !== undefined && isSound([...path, kind.name]));
     const [first, second] = kinds;
     if (first === undefined || second === undefined) return [];
     return [
       fault('config/two-servers', {
         place: yaml.keyPlace([...path, second.name]),
         message: `${name} has ${first.title} and ${second.title}, but an address can only have one of them.`,
-        remedy: 'Make a separate service with its own address for each.',
+        remedy: `Make a separate service with its own address for each.${kinds.some((kind) => kind.name === 'unit') ? ' A unit without a port is a worker: workers: { NAME: { unit: UNIT } }' : ''}`,
       }),
     ];
   });

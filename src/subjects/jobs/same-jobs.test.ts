@@ -16,8 +16,10 @@ services:
     ${more}
 `;
 
-const check = async (fields: string, ...jobs: readonly string[]) => {
-  const { config } = readConfig(fileWith(fields), 'relais.yaml');
+const check = (fields: string, ...jobs: readonly string[]) => checkFile(fileWith(fields), jobs);
+
+const checkFile = async (text: string, jobs: readonly string[]) => {
+  const { config } = readConfig(text, 'relais.yaml');
   const nodes = config!.nodes.map((node, at) => {
     const run: Host['run'] = async () => ({ exitCode: 0, stdout: `${jobs[at]}\n`, stderr: '', elapsedMs: 1 });
     const host: Partial<Host> = { name: node.name, run };
@@ -57,6 +59,9 @@ it.each([
   const { config, diagnostics } = readConfig(fileWith('php: yes', `jobs:${proposedBy(found)}`), 'relais.yaml');
   expect(diagnostics.filter(isFault)).toEqual([]);
   expect(config?.services[0]?.jobs).toMatchObject([{ name, when, run, user: line.split('\t')[2] }]);
+  // Between the edit and the apply it must not be proposed once more.
+  const [again] = await checkFile(fileWith('php: yes', `jobs:${proposedBy(found)}`), [line, line]);
+  expect(again?.remedy).toMatch(new RegExp(`^relais.yaml already has it as the job ${name}.\nAfter the apply, `));
 });
 
 it('proposes lines that can all be in one file', async () => {

@@ -55,13 +55,19 @@ const sameJob = (
   // Some jobs have to run on every node, such as backups.
   const say = folders.some((folder) => text.includes(folder)) ? warning : note;
   const end = endOf(visible(file), nodes.join(' and '));
-  const name = freeName(nameOf(file, text), taken);
+  const job = { file, when, user, text };
+  const known = services.flatMap(({ jobs = [] }) => jobs).find(({ run }) => run === runOf(job));
+  const name = known?.name ?? freeName(nameOf(file, text), taken);
   taken.add(name);
+  const toWrite =
+    known === undefined
+      ? `To run it only on the node with the address, write it in relais.yaml, under jobs: of ${service?.name ?? 'the service'}:\njobs:\n  ${name}: ${jobFields(service, job)}`
+      : `relais.yaml already has it as the job ${name}.`;
   return say('check/same-job', {
     host: nodes[0],
     place: service?.place,
     message: `The same ${isTimer ? 'timer' : 'cron job'} runs on ${nodes.join(' and ')}: “${visible(`${when} ${text}`)}”. If it works with data that both have, it does everything twice.`,
-    remedy: `To run it only on the node with the address, write it in relais.yaml, under jobs: of ${service?.name ?? 'the service'}:\njobs:\n  ${name}: ${jobFields(service, { file, when, user, text })}\nAfter the apply, ${end}`,
+    remedy: `${toWrite}\nAfter the apply, ${end}`,
   });
 };
 
@@ -89,14 +95,19 @@ interface CronJob {
   readonly text: string;
 }
 
-/** Its fields in relais.yaml. cron(8) reads `\%` as a percent sign. */
-const jobFields = (service: ServiceConfig | undefined, { file, when, user, text }: CronJob): string => {
+/** Its command as a job. cron(8) reads `\%` as a percent sign. */
+const runOf = ({ file, text }: CronJob): string => {
+  if (isScript(file)) return `${scripts}/${posix.basename(file)}`;
+  return file.endsWith('.timer') ? text : text.replaceAll(String.raw`\%`, '%');
+};
+
+/** Its fields in relais.yaml. */
+const jobFields = (service: ServiceConfig | undefined, job: CronJob): string => {
+  const { when, user } = job;
   const sites = (service?.server?.sites ?? []).filter(({ roots }) => roots.size > 0);
-  const line = file.endsWith('.timer') ? text : text.replaceAll(String.raw`\%`, '%');
-  const run = isScript(file) ? `${scripts}/${posix.basename(file)}` : line;
   const fields = [
     `at: ${JSON.stringify(calendarOfAt(when) === undefined ? '07:00' : when)}`,
-    `run: ${JSON.stringify(run)}`,
+    `run: ${JSON.stringify(runOf(job))}`,
     ...(user === 'www-data' && sites.length > 0 ? [] : [`user: ${user}`]),
     ...(sites.length > 1 ? ['folder: /'] : []),
   ];

@@ -27,7 +27,7 @@ export const unitName = () =>
 
 /** A job runs once, on the node with the address: see src/subjects/jobs/. */
 const timerRemedy = (name: string): string =>
-  `Write its service as a job of the service that has the address, with the time that “systemctl cat ${name}.timer” shows behind OnCalendar=:
+  `Delete this line. Write its service as a job of the service that has the address, with the time that “systemctl cat ${name}.timer” shows behind OnCalendar=:
 jobs: { ${name.replaceAll(/[^\w-]/g, '-')}: { at: "07:00", run: systemctl start ${name}.service, user: root } }
 After the apply, type on each node: systemctl disable --now ${name}.timer`;
 
