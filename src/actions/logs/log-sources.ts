@@ -54,9 +54,16 @@ const partsOf = ({
   jobs = [],
   workers = [],
 }: ServiceConfig): readonly (readonly [string, LogSources])[] =>
-  [...jobs.map(({ name }) => ({ name, unit: `${jobUnit(service, name)}.service` })), ...workers].map(
-    ({ name, unit }) => [
-      `${service}:${name}`,
-      { matches: [...ofUnit(unit), `SYSLOG_IDENTIFIER=${service}:${name}`], files: [] },
-    ],
-  );
+  [
+    ...jobs.map(({ name, run }) => ({ name, units: [`${jobUnit(service, name)}.service`, ...startedBy(run)] })),
+    ...workers.map(({ name, unit }) => ({ name, units: [unit] })),
+  ].map(({ name, units }) => [
+    `${service}:${name}`,
+    { matches: [...units.flatMap(ofUnit), `SYSLOG_IDENTIFIER=${service}:${name}`], files: [] },
+  ]);
+
+/** A job that was a timer starts the timer's service, which has the output. */
+const startedBy = (run: string): readonly string[] => {
+  const [, name] = /^systemctl start ([\w:.@-]+?)(?:\.service)?$/.exec(run) ?? [];
+  return name === undefined ? [] : [`${name}.service`];
+};

@@ -97,7 +97,7 @@ const ofEachJob: Find = (observed, { services }) =>
     const { name, place } = job;
     const holder = services.find((each) => each.name === service)?.carriers[0];
     const again = `type on ${holder ?? 'the node with the address'}: systemctl start ${jobUnit(service, name)}`;
-    const log = `type on ${visible(seen.node)}: journalctl -u ${jobUnit(service, name)} -n 50`;
+    const log = `run: relais logs ${service}:${name}`;
     // While it runs again, nothing is better yet.
     const last = stateOf(seen.state === 'running' ? seen.before : seen.state);
     const late = Date.now() / 1000 - seen.due;
