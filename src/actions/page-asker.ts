@@ -10,8 +10,9 @@ export type PageAsker = (query: PageQuery) => Promise<PageAnswer>;
 
 /** Follows a redirect from http to https of the same site. @param timeoutMs limit for each page */
 export const pageAsker = (timeoutMs = 3000): PageAsker => {
-  const ask = async (query: PageQuery) =>
-    await askPage({ ...query, timeoutMs, nodeHeader: servedByHeader, siteHeader: servedSiteHeader });
+  const headers = { nodeHeader: servedByHeader, siteHeader: servedSiteHeader };
+  const ask = async ({ connectMs = 0, ...query }: PageQuery) =>
+    await askPage({ ...query, ...headers, timeoutMs: Math.max(timeoutMs, connectMs) });
   return async (query) => {
     const first = await ask(query);
     const secured = first.kind === 'answered' ? securedPage(query, first.location) : undefined;

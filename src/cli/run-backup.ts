@@ -182,7 +182,8 @@ const trialText = ({ backup, newer, moment, tables }: Trial, into: string | unde
       ? ''
       : `There is a newer one, of ${timeOf(newer)}, on ${visible(newer.node)}, which does not answer. Start that node if you need it.\n`;
   const head = moment === undefined ? `The backup is sound. It is of ${timeOf(backup)}` : momentHead(moment);
-  return `${head}:\n${rows.join('')}${lost}${older}`;
+  const place = into === undefined ? '' : `It goes into the new database ${visible(into)}. Nothing is replaced.\n`;
+  return `${head}:\n${rows.join('')}${lost}${place}${older}`;
 };
 
 const momentHead = ({ time, statement, statements = 1 }: Moment): string => {

@@ -76,3 +76,15 @@ test('a late page is measured, and a request that is cut on the open connection 
   await over;
   expect(await watch.end()).toMatchObject([{ failed: 1, keptRequests: 2 }]);
 });
+
+test('a visitor whose connection is held back for 4 s has not failed', async () => {
+  const { promise: over, resolve: tell } = Promise.withResolvers<void>();
+  let asked = 0;
+  const askPage: PageAsker = async ({ connectMs = 3000 }) => {
+    if (++asked === 30) tell();
+    return asked > 2 && connectMs < 4000 ? refused : servedBy('lan-master');
+  };
+  const watch = await watchVisitors(recordedConfig(), { everyMs: 1, askPage });
+  await over;
+  expect(await watch.end()).toMatchObject([{ failed: 0 }]);
+});

@@ -30,6 +30,9 @@ interface WatchWishes {
 /** A late page is late, not missing. */
 const answerMs = 10_000;
 
+/** While the last files or rows go over, new connections are held back. They wait, and do not fail. */
+const held = { connectMs: answerMs };
+
 /** Requests each page once, and then watches those that answered. */
 export const watchVisitors = async (
   { services }: ClusterConfig,
@@ -46,7 +49,7 @@ export const watchVisitors = async (
   return { end: async () => (await Promise.all(watches.map((end) => end()))).flatMap((saw) => saw ?? []) };
 };
 
-type Ask = (connection: Pick<PageQuery, 'connection'>) => Promise<PageAnswer>;
+type Ask = (connection: Pick<PageQuery, 'connection' | 'connectMs'>) => Promise<PageAnswer>;
 
 /**
  * The more requests wait, the longer the pause before the next one: some 20 of them pile up at most. An Apache whose
@@ -80,7 +83,7 @@ const watchPage = async (
     if (nowMs - askedMs < pauseMsWith(open.size)) return;
     askedMs = nowMs;
     requests += 1;
-    const asking = ask({})
+    const asking = ask(held)
       .then(heard)
       .finally(() => open.delete(asking));
     open.add(asking);
@@ -105,7 +108,7 @@ const keepAsking = (ask: Ask, pauseMs: number): (() => Promise<Pick<VisitorsSaw,
   let asking: Promise<void> | undefined;
   const askOnce = async (): Promise<void> => {
     requests += 1;
-    if (!isPage(await ask({ connection: 'kept' }))) failed += 1;
+    if (!isPage(await ask({ ...held, connection: 'kept' }))) failed += 1;
     asking = undefined;
   };
   const timer = setInterval(() => {

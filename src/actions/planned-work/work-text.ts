@@ -56,7 +56,7 @@ export const visitorsText = ({ visitors, databasePauseMs }: Pick<WorkResult, 'vi
   visitors
     .map(({ service, requests, failed, keptRequests, longestGapMs }) => {
       const count = failed === 0 ? `none of ${requests} requests failed` : `${failed} of ${requests} requests failed`;
-      return `${service}: longest gap ${(longestGapMs / 1000).toFixed(2)} s, ${count} (${keptRequests} on an open connection). `;
+      return `${service}: longest gap ${(longestGapMs / 1000).toFixed(2)} s, ${count}; ${keptRequests} of all used an open connection. `;
     })
     .join('')
     .concat(

@@ -15,6 +15,8 @@ export interface PageQuery {
   readonly connection?: 'kept';
   /** How long a server that has accepted the connection may take for its answer. Default: the limit for both together. */
   readonly answerMs?: number;
+  /** How long the connection may take, if that is more than the usual limit. */
+  readonly connectMs?: number;
 }
 
 /** Returns one for each site at each address. For a program without sites: its `expect:` URL, if visitors can reach it. */
