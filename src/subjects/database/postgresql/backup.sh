@@ -22,6 +22,8 @@ case $1 in
     exec 2>"$3" >&2
     set -e
     # From this node itself, also where it only follows the other one.
+    # The server gives up a standby after 5 s of silence. A backup on a busy machine is silent for longer.
+    PGOPTIONS='-c wal_sender_timeout=10min'
     pg_basebackup --dbname='host=/run/postgresql user=relais_replication' --no-password \
       --pgdata="$2" --format=tar --compress=client-zstd:3 --wal-method=stream --checkpoint=fast
     zstd -q --rm "$2/pg_wal.tar"
