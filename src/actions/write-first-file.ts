@@ -85,7 +85,7 @@ const copyInstead = (draft: string, file: string) => async (error: NodeJS.ErrnoE
 };
 
 /** Writes the schema for editors next to the file. Keeps a file of another program with this name. */
-const writeSchemaBeside = async (file: string, schema: string): Promise<'written' | 'left alone'> => {
+export const writeSchemaBeside = async (file: string, schema: string): Promise<'written' | 'left alone'> => {
   const beside = path.join(path.dirname(file), 'relais.schema.json');
   const before = await readFile(beside, 'utf8').catch(() => '');
   if (before !== '' && !before.includes('"title": "relais.yaml"')) return 'left alone';

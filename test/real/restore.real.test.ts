@@ -146,6 +146,7 @@ services:
   web:
     address: ${oldIp}/24
     database: { engine: ${engine}, names: [shop] }
+    jobs: { report: { at: "07:00", run: systemctl start report.service, user: root } }
     prefer: two
     sync: [/srv/uploads]
     tls: { issuer: own, redirect: no }
@@ -163,6 +164,8 @@ ${hasWordPress ? '        blog.test: { program: wordpress }\n' : ''}`,
       if (hasNewArbiter) await on('store', keeper, publicKey);
       for (const { name } of oldNodes)
         await on(name, 'useradd -u 1500 billing; install -D -o billing /etc/hostname /srv/invoices/first');
+      const report = 'printf "[Service]\\nType=oneshot\\nExecStart=true\\n" >/etc/systemd/system/report.service';
+      for (const { name } of oldNodes) await on(name, report);
       if (hasOutside) await Promise.all(oldNodes.map(({ name }) => on(name, outside.prepare)));
       await relais('apply', '--yes', '--output', 'plain');
       for (const text of [engines[engine].table, ...(hasOutside ? outside.make : [])]) await sql(await serving(), text);
@@ -243,6 +246,7 @@ ${hasWordPress ? '        blog.test: { program: wordpress }\n' : ''}`,
         expect(Math.min(rows.split('\n').length, files.split('\n').length)).toBeGreaterThan(20);
         expect(await on(name, 'stat -c %U /srv/invoices/first /srv/uploads')).toBe('billing\nwww-data');
         expect(await sql(name, engines[engine].own.ask)).toBe('77');
+        await on(name, 'systemctl start report.service');
         if (hasOutside) expect(await sql(name, outside.ask)).toBe('192.0.2.2\n192.0.2.1');
       }
     });

@@ -1,6 +1,6 @@
 /** Where the services of a file, their jobs and their workers write their logs on a node. */
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
-import { jobUnit } from '../../subjects/jobs/job-units.ts';
+import { jobUnit, unitsStartedBy } from '../../subjects/jobs/job-units.ts';
 import { usedBackends } from '../../subjects/websites/backends.ts';
 import { errorLogOf } from '../../subjects/websites/error-log.ts';
 import type { Served } from '../../subjects/websites/served.ts';
@@ -55,15 +55,9 @@ const partsOf = ({
   workers = [],
 }: ServiceConfig): readonly (readonly [string, LogSources])[] =>
   [
-    ...jobs.map(({ name, run }) => ({ name, units: [`${jobUnit(service, name)}.service`, ...startedBy(run)] })),
+    ...jobs.map(({ name, run }) => ({ name, units: [`${jobUnit(service, name)}.service`, ...unitsStartedBy(run)] })),
     ...workers.map(({ name, unit }) => ({ name, units: [unit] })),
   ].map(({ name, units }) => [
     `${service}:${name}`,
     { matches: [...units.flatMap(ofUnit), `SYSLOG_IDENTIFIER=${service}:${name}`], files: [] },
   ]);
-
-/** A job that was a timer starts the timer's service, which has the output. */
-const startedBy = (run: string): readonly string[] => {
-  const [, name] = /^systemctl start ([\w:.@-]+?)(?:\.service)?$/.exec(run) ?? [];
-  return name === undefined ? [] : [`${name}.service`];
-};

@@ -78,7 +78,8 @@ const lastRows = (found: Found): readonly string[] => [
 const lines = (texts: readonly string[]): string => texts.map((text) => `${visible(text)}\n`).join('');
 
 const whatIsMissing = ({ database, files, passed }: Found): string => {
-  if (passed.length > 0 || typeof database?.to === 'number') return 'all that was entered later';
+  if (typeof database?.to === 'number') return 'all that was entered later; without --to, the newest state comes back';
+  if (passed.length > 0) return 'all that was entered later';
   // Each is sent at least every 10 minutes.
   if (database !== null && Math.abs(database.at - files.at) > 900)
     return `all that was entered later; the ${database.at < files.at ? 'database was' : 'files were'} not sent for a long time`;

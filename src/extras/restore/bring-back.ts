@@ -1,11 +1,14 @@
 /** Puts the data of a backup on the new machines, and writes the admin's folder. The ordinary apply then makes a cluster of them. */
+import { writeSchemaBeside } from '../../actions/write-first-file.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { printJsonSchema } from '../../config/schema-at.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { HostError } from '../../hosts/host.ts';
 import { readOutput } from '../../hosts/read-output.ts';
 import { arbiterState } from '../../plan/arbiter-state.ts';
 import { desiredState } from '../../plan/desired.ts';
 import { type Element, sha256Of } from '../../plan/element.ts';
+import { unitsStartedBy } from '../../subjects/jobs/job-units.ts';
 import { offsiteFolder } from '../../subjects/offsite/node-files.ts';
 import { ownFilePaths } from '../../subjects/offsite/own-files.ts';
 import { StepFailed, stepsOn } from '../twin/steps.ts';
@@ -22,6 +25,8 @@ export const bringBack = async (prepared: Prepared, watched: Watched): Promise<v
   const { machines, found, config, folder, arbiter } = prepared;
   const [first] = machines;
   await inFolder(folder, () => beginFolder(folder, found.files.site, prepared.rewritten.text));
+  if (prepared.rewritten.text.includes('$schema=./relais.schema.json'))
+    await inFolder(folder, async () => void (await writeSchemaBeside(prepared.file, printJsonSchema())));
   await inFolder(folder, () => writeOwnFiles(folder, config, found.ownFiles, prepared.access));
   await together([...machines.map((machine) => fill(machine, prepared, watched)), prepareArbiter(prepared, watched)]);
   await fetchSites(prepared, watched);
@@ -99,6 +104,7 @@ const keptPaths = (config: ClusterConfig, elements: readonly Element[]): readonl
 const ownUnits = ({ services, backends }: ClusterConfig): readonly string[] => [
   ...[...services, ...backends].flatMap(({ server }) => (server?.files?.unit ? [] : (server?.unit ?? []))),
   ...services.flatMap(({ workers = [] }) => workers.flatMap(({ unit, command }) => (command ? [] : unit))),
+  ...services.flatMap(({ jobs = [] }) => jobs.flatMap(({ run }) => unitsStartedBy(run))),
 ];
 
 const usersOf = ({ config, found }: Prepared): readonly string[] => [

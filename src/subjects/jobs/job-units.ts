@@ -41,3 +41,9 @@ AccuracySec=1s
 [Install]
 WantedBy=timers.target
 `;
+
+/** A job that was a timer starts the timer's service, which does the work. */
+export const unitsStartedBy = (run: string): readonly string[] => {
+  const [, name] = /^systemctl start ([\w:.@-]+?)(?:\.service)?$/.exec(run) ?? [];
+  return name === undefined ? [] : [`${name}.service`];
+};
