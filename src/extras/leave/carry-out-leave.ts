@@ -4,7 +4,7 @@ import type { ActionContext } from '../../actions/action-context.ts';
 import { lockReached } from '../../actions/lock-nodes.ts';
 import { machinesOf } from '../../actions/open-arbiter.ts';
 import { hostFault, hostsOnDemand } from '../../actions/open-hosts.ts';
-import { pageAsker } from '../../actions/page-asker.ts';
+import { type PageAsker, pageAsker } from '../../actions/page-asker.ts';
 import { carryOutWork } from '../../actions/planned-work/planned-work.ts';
 import { type VisitorsSaw, watchVisitors } from '../../actions/planned-work/watch-visitors.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
@@ -12,8 +12,9 @@ import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { type Report, stream } from '../../progress/progress.ts';
 import { arbiterHost } from '../../subjects/arbiter/arbiter-names.ts';
-import { pagesOf } from '../../subjects/websites/pages.ts';
+import { type PageQuery, pagesOf } from '../../subjects/websites/pages.ts';
 import { addressesOf } from '../../subjects/websites/served.ts';
+import type { PageAnswer } from '../../work/status/cluster-status.ts';
 import type { LeaveStep } from './leave-steps.ts';
 import { inTurn, lookAt } from './look.ts';
 import { checkAddresses, type LeavePlan } from './plan-leave.ts';
@@ -37,6 +38,7 @@ export const carryOutLeave = async (
 ): Promise<LeaveResult> => {
   const began = performance.now();
   const askPage = context.askPage ?? pageAsker(patienceMs);
+  const before = await askAll(config, askPage);
   const visitors = await watchVisitors(config, { everyMs: 20, askPage });
   const ended = async (outcome: LeaveResult['outcome'], diagnostics: readonly Diagnostic[]): Promise<LeaveResult> => ({
     ...{ outcome, diagnostics, visitors: await visitors.end() },
@@ -61,7 +63,7 @@ export const carryOutLeave = async (
     await lock.release();
   }
   context.leaves?.(undefined);
-  const silent = await silentPages(config, askPage);
+  const silent = silentPages(before, await askAll(config, askPage));
   return await ended(silent.length === 0 ? 'done' : 'failed', silent);
 };
 
@@ -168,15 +170,18 @@ const runCommands = async (
   }
 };
 
-const silentPages = async (
-  { services }: ClusterConfig,
-  askPage: NonNullable<ActionContext['askPage']>,
-): Promise<readonly Diagnostic[]> => {
-  const answers = await Promise.all(
-    services.flatMap(pagesOf).map(async (page) => ({ page, answer: await askPage(page) })),
-  );
-  return answers.flatMap(({ page: { site, ip }, answer }) =>
-    answer.kind === 'answered' && answer.status < 500
+type Asked = readonly { readonly page: PageQuery; readonly answer: PageAnswer }[];
+
+const askAll = ({ services }: ClusterConfig, askPage: PageAsker): Promise<Asked> =>
+  Promise.all(services.flatMap(pagesOf).map(async (page) => ({ page, answer: await askPage(page) })));
+
+const isBelow = (status: number, answer: PageAnswer | undefined): boolean =>
+  answer?.kind === 'answered' && answer.status < status;
+
+/** A site may have no start page, or ask for a password. One that had a page must still have it. */
+const silentPages = (before: Asked, after: Asked): readonly Diagnostic[] =>
+  after.flatMap(({ page: { site, ip }, answer }, at) =>
+    isBelow(isBelow(400, before[at]?.answer) ? 400 : 500, answer)
       ? []
       : [
           fault('leave/page-silent', {
@@ -186,4 +191,3 @@ const silentPages = async (
           }),
         ],
   );
-};

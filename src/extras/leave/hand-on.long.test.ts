@@ -19,6 +19,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { oneIn } from '../../../test/fuzz/runs.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { desiredState } from '../../plan/desired.ts';
+import { openMark } from '../../subjects/packaged/packaged-program.ts';
 import { withoutContent } from '../../subjects/websites/service-kind.ts';
 
 const program = readFileSync(new URL('./hand-on.pl', import.meta.url), 'utf8');
@@ -286,6 +287,16 @@ it('goes on running the jobs, by systemd alone', () => {
     "
   `);
   expect(textOf('/said')).toContain('enable --now site-job-shop:mail.timer');
+});
+
+it.each(['apache', 'nginx'])('keeps the site of a packaged program open with %s, and its job at work', (server) => {
+  apply(`${head}  web: { address: 192.0.2.20/24, database: mariadb, ${server}: { sites: { a.test: { program: wordpress } } } }
+arbiter: 192.0.2.13
+`);
+  expect(handOn()).toMatchObject({ status: 0 });
+  const site = `/etc/${server === 'apache' ? 'apache2' : server}/sites-available/site-a.test.conf`;
+  for (const file of [site, '/etc/systemd/system/site-job-web:wordpress.service'])
+    expect(textOf(file)).toContain(openMark('wordpress'));
 });
 
 it('keeps the firewall’s rules for visitors under another name', () => {

@@ -15,7 +15,8 @@ my ($root, %tests) = @ARGV;
 # ---- New names in texts ----
 my $servers = '/etc/(?:apache2|nginx|haproxy)/(?:(?:conf|sites)-(?:available|enabled)/|conf\.d/)?';
 my $folders = qr{(?:$servers|/etc/systemd/system/|/etc/\*/|/etc/|/usr/local/lib/|/var/lib/|/run/)(?:000-0-)?};
-sub renamed { my ($text) = @_; $text =~ s{($folders)relais(?=[/.-])}{$1site}g; return $text }
+# /var/lib/relais-programs stays: its files keep the sites of packaged programs open, and let their jobs run.
+sub renamed { my ($text) = @_; $text =~ s{($folders)relais(?=[/.-])(?!-programs/)}{$1site}g; return $text }
 
 # A configuration without what only relais asked for: headers with the names of node and site,
 # health checks that are not logged, drills, connections that end at a move.
