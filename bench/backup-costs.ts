@@ -14,7 +14,7 @@ import { downLab } from '../src/extras/lab/down-lab.ts';
 import { raiseLab } from '../src/extras/lab/raise-lab.ts';
 import { packagesOf } from '../test/support/host-kinds.ts';
 import { writeRowsWhile } from '../test/support/numbered-rows.ts';
-import { applyShop, awaitSent, on, type Shop, serving, typeIn, uploads } from './backups/shop.ts';
+import { applyShop, awaitBases, awaitSent, on, type Shop, serving, typeIn, uploads } from './backups/shop.ts';
 import { median } from './beside/median.ts';
 
 const [engine = 'mariadb', debian = '13'] = process.argv.slice(2);
@@ -84,7 +84,7 @@ try {
   const shops = [shopOf('a', 100), shopOf('b', 101)] as const;
   await Promise.all([applyShop(shops[0], ''), applyShop(shops[1], 'backups: arbiter\n')]);
   // The first backups and their first test would otherwise come in the middle.
-  await Promise.all(shops.map((shop) => typeIn(shop, 'backup', 'now')));
+  await awaitBases(shops[1]);
   await typeIn(shops[1], 'backup', 'test');
   await awaitSent(shops[1]);
   console.log(`${engine} on Debian ${debian}`);

@@ -16,7 +16,7 @@ import { raiseLab } from '../src/extras/lab/raise-lab.ts';
 import { packagesOf } from '../test/support/host-kinds.ts';
 import { missingIn, printRows, writeRowsWhile } from '../test/support/numbered-rows.ts';
 import { replaceHosts } from '../test/support/replace-hosts.ts';
-import { applyShop, awaitAnswer, awaitSent, on, type Shop, serving, sql, typeIn } from './backups/shop.ts';
+import { applyShop, awaitBases, awaitSent, on, type Shop, serving, sql, typeIn } from './backups/shop.ts';
 
 const [engine = 'mariadb', debian = '13', size = '1'] = process.argv.slice(2);
 if (!isDatabaseName(engine) || (debian !== '12' && debian !== '13') || !(Number(size) > 0)) {
@@ -66,9 +66,7 @@ const fill = async (shop: Shop): Promise<void> => {
 
 const beginBackups = async (shop: Shop): Promise<void> => {
   await applyShop(shop, 'backups: arbiter\n');
-  const hasBase = 'test ! -e /var/lib/relais-offsite/chain.json || echo yes';
-  for (const node of shop.nodes)
-    await awaitAnswer(`${node} has sent its backup`, async () => (await on(shop, node, hasBase)) || undefined);
+  await awaitBases(shop);
   await awaitSent(shop);
 };
 

@@ -45,7 +45,7 @@ export const typeIn = ({ folder }: Shop, ...words: readonly string[]): Promise<s
   runTool(['sh', '-c', 'cd "$1" && shift && exec "$@" 2>&1', 'sh', folder, relais, ...words], { timeoutMs });
 
 /** Asks until there is an answer. @throws Error after an hour */
-export const awaitAnswer = async <T>(what: string, ask: () => Promise<T | undefined>): Promise<T> => {
+const awaitAnswer = async <T>(what: string, ask: () => Promise<T | undefined>): Promise<T> => {
   for (const until = Date.now() + timeoutMs; Date.now() < until; await pause(2000)) {
     const answer = await ask();
     if (answer !== undefined) return answer;
@@ -72,6 +72,13 @@ export const awaitSent = async (shop: Shop): Promise<void> => {
   await awaitAnswer('the store has everything', async () =>
     (await senderStates(shop)).find(({ log, files }) => Math.min(log?.at ?? 0, files?.at ?? 0) > beganS),
   );
+};
+
+/** Waits until each node has sent its first backup of the database. */
+export const awaitBases = async (shop: Shop): Promise<void> => {
+  const hasBase = 'test ! -e /var/lib/relais-offsite/chain.json || echo yes';
+  for (const node of shop.nodes)
+    await awaitAnswer(`${node} has sent its backup`, async () => (await on(shop, node, hasBase)) || undefined);
 };
 
 /** Writes relais.yaml with these further lines, and applies it. */

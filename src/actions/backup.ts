@@ -136,5 +136,5 @@ const notMade = (host: string, answer: CommandResult): Diagnostic =>
   fault('backup/not-made', {
     host,
     message: `No backup was made: ${lastSentence(answer)}`,
-    remedy: 'Correct that, and run the same command again. Earlier backups are still there: relais backup list',
+    remedy: `${answer.stderr.includes(' is making a backup.') ? 'Wait until it has ended' : 'Correct that'}, and run the same command again. Earlier backups are still there: relais backup list`,
   });
