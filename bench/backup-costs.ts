@@ -57,7 +57,7 @@ const logins = { mariadb: '"mysql:dbname=relais_rows", "www-data"', postgresql: 
 const writer = `$insert = (new PDO(${logins[engine]}))->prepare("INSERT INTO numbered VALUES (?, 'bench')");
 $first = (time() * 10 + $argv[1]) * 1000000;
 for ($count = 0, $end = microtime(true) + ${turnS}; microtime(true) < $end; $count++) $insert->execute([$first + $count]);
-echo $count, "\\n";`;
+echo "$count\\n";`;
 
 /** Four clients, each row with its own commit. */
 const writesPerSecond = async (shop: Shop): Promise<number> => {
