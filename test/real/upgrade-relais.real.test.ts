@@ -1,11 +1,12 @@
 /** A cluster that an earlier relais made, and that is in use, takes the new one: visitors ask all the while. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
+import { patiently } from './admin.ts';
 import { checkOutRelais, type EarlierRelais, isEarlierRelaisThere } from './earlier-relais.ts';
 import { type Ended, runRelais } from './run-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
@@ -60,11 +61,13 @@ describe.skipIf(impossible !== undefined)('a cluster of an earlier relais', () =
 
   it.each([['status'], ['plan'], ['history'], ['why'], ['check']])(
     'gives scripts every key that they had: %s',
-    async (verb) => {
-      const [was, now] = [await before(verb, '--output', 'json'), await today(verb, '--output', 'json')];
-      const known = new Set(keysIn(JSON.parse(now.stdout)));
-      expect(keysIn(JSON.parse(was.stdout)).filter((key) => !known.has(key))).toEqual([]);
-    },
+    (verb) =>
+      // A finding of the first seconds may be gone between the two.
+      vi.waitFor(async () => {
+        const [was, now] = [await before(verb, '--output', 'json'), await today(verb, '--output', 'json')];
+        const known = new Set(keysIn(JSON.parse(now.stdout)));
+        expect(keysIn(JSON.parse(was.stdout)).filter((key) => !known.has(key))).toEqual([]);
+      }, patiently(90_000)),
   );
 
   it('gets a plan that names no change of the file, interrupts nobody, and wants no word of consent', async () => {

@@ -140,7 +140,7 @@ ufw --force enable`,
     reloads: ['ufw reload', 'systemctl restart ufw'],
     spoil: {
       by: 'ufw deny 80/tcp',
-      says: /a rule of your own keeps TCP 80 from anywhere out; take it away by: ufw delete deny/,
+      says: /your own firewall rule blocks TCP 80 from anywhere\. To remove it: ufw delete deny/,
       mend: 'ufw delete deny 80/tcp',
     },
     onBoth: true,

@@ -1,9 +1,9 @@
 /** An address moves live while visitors are half-way through a request: those that began with the former holder end there. */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { realHostsImpossible } from '../../extras/lab/choose-engine.ts';
 
 const impossible = await realHostsImpossible();
@@ -59,7 +59,6 @@ describe.skipIf(impossible !== undefined)('an address that moves live', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-moving-'));
   const space = (name: string): string => `${path.basename(folder)}-${name}`;
   const ip = (...words: readonly string[]): string => execFileSync('ip', words, { encoding: 'utf8' });
-  const started: ChildProcess[] = [];
 
   beforeAll(() => {
     ip('netns', 'add', space('switch'));
@@ -82,7 +81,6 @@ describe.skipIf(impossible !== undefined)('an address that moves live', () => {
     writeFileSync(path.join(folder, 'cibadmin'), arrivals, { mode: 0o755 });
   });
   afterAll(() => {
-    for (const child of started) child.kill();
     for (const name of ['visitor', 'one', 'two', 'switch']) ip('netns', 'delete', space(name));
     rmSync(folder, { recursive: true });
   });
@@ -108,7 +106,8 @@ describe.skipIf(impossible !== undefined)('an address that moves live', () => {
     const child = spawn('ip', ['netns', 'exec', space(name), process.execPath, '-e', program, name, ...words], {
       stdio: ['pipe', 'pipe', 'inherit'],
     });
-    started.push(child);
+    // Also after a failure: the next test needs the port.
+    onTestFinished(() => void child.kill('SIGKILL'));
     let printed = '';
     const rest = new Promise<string>((resolve) => child.on('close', () => resolve(printed.replace('ready\n', ''))));
     await new Promise<void>((resolve) => {

@@ -2,8 +2,8 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { adminOf } from '../../../../test/real/admin.ts';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { adminOf, patiently } from '../../../../test/real/admin.ts';
 import { labForTests } from '../../../../test/support/lab-for-tests.ts';
 import { realHostsImpossible } from '../../../extras/lab/choose-engine.ts';
 import { runOn } from '../../../extras/lab/log-in.ts';
@@ -96,6 +96,9 @@ services:
     );
     await relais('apply', '--yes', '--output', 'plain');
     await run(server.client, readFileSync(path.join(import.meta.dirname, `everything-${engine}.sql`), 'utf8'));
+    // The nodes note every 30 s which events are on. A backup before that says that it does not know.
+    const noted = async () => expect(await run(server.client, 'SELECT name FROM relais.events')).toContain('nightly');
+    if (engine === 'mariadb') await vi.waitFor(noted, patiently(120_000));
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
