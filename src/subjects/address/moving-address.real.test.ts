@@ -1,6 +1,6 @@
 /** An address moves live while visitors are half-way through a request: those that began with the former holder end there. */
 import { execFileSync, spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -76,8 +76,8 @@ describe.skipIf(impossible !== undefined)('an address that moves live', () => {
     // These nodes have one /run.
     writeFileSync(path.join(folder, 'agent'), agent.replace('closing=/run/', 'closing=$state/'), { mode: 0o755 });
     writeFileSync(path.join(folder, 'systemctl'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
-    // Each move has arrived when the former node stops.
-    const arrivals = `#!/bin/sh\necho " transition-key=\\"$(date +%N)\\""\n`;
+    // As with Pacemaker, a move has arrived after migrate_from. Before that, the former node must still answer ARP.
+    const arrivals = `#!/bin/sh\ncat '${folder}/arrivals'\n`;
     writeFileSync(path.join(folder, 'cibadmin'), arrivals, { mode: 0o755 });
   });
   afterAll(() => {
@@ -96,6 +96,7 @@ describe.skipIf(impossible !== undefined)('an address that moves live', () => {
         OCF_RESKEY_CRM_meta_interval: '2000',
       },
     });
+    if (action === 'migrate_from') appendFileSync(path.join(folder, 'arrivals'), ` transition-key="${Date.now()}"\n`);
   };
   /** @returns once it has printed its first line; what it prints after that */
   const start = async (
