@@ -64,6 +64,13 @@ it.each([
   expect(again?.remedy).toMatch(new RegExp(`^relais.yaml already has it as the job ${name}.\nAfter the apply, `));
 });
 
+it('does not take the same command at another time for the job that the file has', async () => {
+  const [first] = await check('php: yes', job, job);
+  const nightly = job.replace('*/5 * * * *', '0 3 * * *');
+  const [found] = await checkFile(fileWith('php: yes', `jobs:${proposedBy(first)}`), [nightly, nightly]);
+  expect(proposedBy(found)).toContain('tickets-2: { at: "0 3 * * *"');
+});
+
 it('proposes lines that can all be in one file', async () => {
   const both = `${job}\n${job.replace('cron.php', 'mail.php')}`;
   const lines = (await check('php: yes', both, both)).map(proposedBy).join('');

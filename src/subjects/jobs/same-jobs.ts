@@ -6,6 +6,7 @@ import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, note, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
+import type { JobConfig } from './job-config.ts';
 import { calendarOfAt } from './job-times.ts';
 
 export const sameJobs: Check = {
@@ -56,7 +57,7 @@ const sameJob = (
   const say = folders.some((folder) => text.includes(folder)) ? warning : note;
   const end = endOf(visible(file), nodes.join(' and '));
   const job = { file, when, user, text };
-  const known = services.flatMap(({ jobs = [] }) => jobs).find(({ run }) => run === runOf(job));
+  const known = services.flatMap(({ jobs = [] }) => jobs).find((each) => isMadeOf(each, job));
   const name = known?.name ?? freeName(nameOf(file, text), taken);
   taken.add(name);
   const toWrite =
@@ -100,6 +101,10 @@ const runOf = ({ file, text }: CronJob): string => {
   if (isScript(file)) return `${scripts}/${posix.basename(file)}`;
   return file.endsWith('.timer') ? text : text.replaceAll(String.raw`\%`, '%');
 };
+
+/** The same command at another time is another job. A time that relais can't read was written by the admin. */
+const isMadeOf = ({ run, calendar }: JobConfig, job: CronJob): boolean =>
+  run === runOf(job) && calendar === (calendarOfAt(job.when) ?? calendar);
 
 /** Its fields in relais.yaml. */
 const jobFields = (service: ServiceConfig | undefined, job: CronJob): string => {
