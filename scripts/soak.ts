@@ -20,13 +20,14 @@ import { stores } from './soak/stores.ts';
 import { startVisitors } from './soak/visitors.ts';
 import { writersFor } from './soak/writers.ts';
 
-const usage = `npm run soak -- [--minutes 40] [--seed 7] [--only FAULT]… [--series N] [--database mariadb|postgresql] [--files] [--name soak] [--keep]
+const usage = `npm run soak -- [--minutes 40] [--seed 7] [--only FAULT]… [--series N] [--database mariadb|postgresql] [--fencing bmc|none] [--files] [--name soak] [--keep]
 
   --minutes N   how long faults are caused; the round under way is played to its end (40)
   --seed N      draws the same faults again (a new one each time)
   --only FAULT  this fault alone, without an admin at work; again for more
   --series N    N faults in each round, one soon after the other, before the cluster is healthy again
   --database E  the site has a database on both nodes (E: mariadb or postgresql), and visitors write rows: none that was acknowledged may be lost
+  --fencing F   bmc: each node has one. none: a lost node may still run, and have the address (bmc)
   --files       visitors upload files and write into an SQLite database, too: all that was acknowledged has to be on both nodes after each round.
                 What only a machine that lost its power had is entered as relais status says
   --name NAME   of the lab; one that stands is used as it is (soak)
@@ -45,6 +46,7 @@ const read = readOptions(
     name: { type: 'string', default: 'soak' },
     series: { type: 'string', default: '1' },
     database: { type: 'string' },
+    fencing: { type: 'string', default: 'bmc' },
     files: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
   },
@@ -62,8 +64,10 @@ const engine = options.database;
 if (engine !== undefined && !isDatabaseName(engine))
   endWith(invalid(usage, `--database ${engine}: choose ${Object.keys(databases).join(' or ')}.`));
 const database = engine === undefined ? undefined : databases[engine];
-const stored = { database, stores: options.files ? stores : [] };
-const possible = faultsFor({ database });
+const { fencing } = options;
+if (fencing !== 'bmc' && fencing !== 'none') endWith(invalid(usage, `--fencing ${fencing}: choose bmc or none.`));
+const stored = { database, fencing, stores: options.files ? stores : [] } as const;
+const possible = faultsFor(stored);
 const unknown = options.only.find((name) => !possible.some((fault) => fault.name === name));
 if (unknown !== undefined)
   endWith(

@@ -3,16 +3,13 @@
 import { databases, type SoakDatabase } from '../../scripts/soak/databases.ts';
 import type { Lab, LabHost } from '../../src/extras/lab/lab.ts';
 import { hostOfLab } from '../../src/extras/lab/log-in.ts';
-import { packagesOf } from '../../test/support/host-kinds.ts';
 import { relais as program, timed } from '../beside/timed.ts';
 import { applyFile, isClusterJoined, keepalivedOn, nodesOf, onAll, onHost, type Site, siteRoot } from './setups.ts';
 
-export interface DatabaseSetup extends Pick<SoakDatabase, 'findLost' | 'processes'> {
+export interface DatabaseSetup extends Pick<SoakDatabase, 'findLost' | 'processes' | 'packages'> {
   readonly name: string;
   /** What was configured, for the reader of the table. */
   readonly configured: string;
-  /** Of the image. */
-  readonly packages: readonly string[];
   /** From hosts with their packages to a site that writes rows. @throws Error where a step fails */
   readonly install: (lab: Lab, site: Site, folder: string) => Promise<void>;
   /** Shell: succeeds on a node that serves with a healthy database, or that could take over. */
@@ -33,9 +30,9 @@ export interface Hit {
 }
 
 const withRelais = (name: keyof typeof databases, isHealthy: string): DatabaseSetup => {
-  const { field, phpPackage, pages, makeTable, findLost, processes } = databases[name];
+  const { field, phpPackage, pages, makeTable, findLost, processes, packages } = databases[name];
   return {
-    ...{ name, findLost, processes, packages: packagesOf(name) },
+    ...{ name, findLost, processes, packages },
     configured: `database: ${name}, an arbiter, fencing: none, failover: balanced; applied by relais apply`,
     install: async (lab, { ip, serverName }, folder) => {
       const apache = `{ packages: [${phpPackage}], sites: { ${serverName}: { root: ./site, php: yes } } }`;
@@ -84,7 +81,7 @@ const patroni: DatabaseSetup = {
   name: 'patroni',
   configured:
     "Patroni's defaults (ttl 30 s, asynchronous), one etcd on a third host; keepalived keeps the address where /primary answers",
-  packages: packagesOf('postgresql'),
+  packages: databases.postgresql.packages,
   findLost: databases.postgresql.findLost,
   processes: databases.postgresql.processes,
   install: async (lab, site) => {

@@ -1,5 +1,6 @@
 /** The database of a soak's site, by engine: what its project says, and how acknowledged rows are looked for on a node. */
 import type { Lab } from '../../src/extras/lab/lab.ts';
+import { packagesOf } from '../../test/support/host-kinds.ts';
 import { findLostRows, makeRowsTable, pagesForRows } from '../../test/support/numbered-rows.ts';
 import {
   findLostInPostgresql,
@@ -11,6 +12,8 @@ export interface SoakDatabase {
   /** The value of `database:`. */
   readonly field: string;
   readonly phpPackage: string;
+  /** Of the hosts' image. */
+  readonly packages: readonly string[];
   /** The program that writes rows, by file name. */
   readonly pages: Readonly<Record<string, string>>;
   /** Shell text for a node that accepts writes. */
@@ -26,6 +29,7 @@ export const databases = {
   mariadb: {
     field: 'mariadb',
     phpPackage: 'php-mysql',
+    packages: packagesOf('mariadb'),
     pages: pagesForRows,
     makeTable: `mariadb --no-defaults <<'END'\n${makeRowsTable}\nEND`,
     findLost: findLostRows,
@@ -35,11 +39,12 @@ export const databases = {
   postgresql: {
     field: '{ engine: postgresql, names: [relais_rows] }',
     phpPackage: 'php-pgsql',
+    packages: packagesOf('postgresql'),
     pages: pagesForPostgresql,
     makeTable: makeRowsInPostgresql,
     findLost: findLostInPostgresql,
     processes: 'pidof postgres',
-    mostWriteDelayS: 30,
+    mostWriteDelayS: 10,
   },
 } as const satisfies Readonly<Record<string, SoakDatabase>>;
 

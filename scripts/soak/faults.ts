@@ -25,8 +25,8 @@ export interface Fault {
   readonly endsWithBoot?: true;
   /** A node may lose its power, or is switched off by the others: what it wrote last is only on its disk. */
   readonly losesNode?: boolean;
-  /** It is only caused where the site has one. */
-  readonly needs?: 'database';
+  /** It is only caused where the cluster has one. */
+  readonly needs?: 'database' | 'bmc';
 }
 
 /** A node that is gone: silence, arbiter, decision, fencing, start, on a machine with other things to do. */
@@ -112,6 +112,7 @@ export const faults: readonly Fault[] = [
   },
   {
     ...{ name: 'bmc-silent', weight: 3, lastsS: [12, 45], mostGapS: 0.6, red: /^status\/fence-device-failed$/ },
+    needs: 'bmc',
     inject: bmc('hang'),
     heal: bmc('ok'),
   },
@@ -151,8 +152,8 @@ export const faults: readonly Fault[] = [
   },
 ];
 
-export const faultsFor = ({ database }: Pick<Place, 'database'>): readonly Fault[] =>
-  faults.filter(({ needs }) => needs === undefined || database !== undefined);
+export const faultsFor = ({ database, fencing }: Pick<Place, 'database' | 'fencing'>): readonly Fault[] =>
+  faults.filter(({ needs }) => needs === undefined || needs === fencing || (needs === 'database' && database));
 
 const onBoth = (act: (node: Node, other: Node) => Promise<unknown>): Promise<unknown> =>
   Promise.all([act(nodes[0], nodes[1]), act(nodes[1], nodes[0])]);

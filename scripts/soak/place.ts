@@ -1,4 +1,4 @@
-/** The hosts of a soak, and the cluster on them: two nodes with a BMC each, an arbiter, a site, and a program behind it. */
+/** The hosts of a soak, and the cluster on them: two nodes, usually with a BMC each, an arbiter, a site, and a program behind it. */
 import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -28,6 +28,7 @@ export interface Place {
   readonly folder: string;
   /** Absent where the site has none. */
   readonly database?: SoakDatabase | undefined;
+  readonly fencing: 'bmc' | 'none';
   /** Empty where the site has none. */
   readonly stores: readonly Store[];
   readonly config: ClusterConfig;
@@ -46,7 +47,7 @@ export interface Ended {
   readonly elapsedMs: number;
 }
 
-type Stored = Pick<Place, 'database' | 'stores'>;
+type Stored = Pick<Place, 'database' | 'stores' | 'fencing'>;
 
 /** What stands already is left standing. @param say hears what is under way */
 export const setUpPlace = async (
@@ -58,7 +59,8 @@ export const setUpPlace = async (
 ): Promise<Place> => {
   say('raising the hosts');
   const hosts = [...nodes, arbiter].map((host) => ({ name: host }));
-  const plan = { name, debian: '13', hosts, services: [{ name: 'web' }], packages: clusterPackages } as const;
+  const packages = stored.database?.packages ?? clusterPackages;
+  const plan = { name, debian: '13', hosts, services: [{ name: 'web' }], packages } as const;
   await raiseLab(plan, undefined, signal);
   mkdirSync(folder, { recursive: true });
   // A BMC gives its host the power by the program that started it: that has to be relais itself.
@@ -78,7 +80,7 @@ export const setUpPlace = async (
   return place;
 };
 
-const writeProject = (folder: string, lab: Lab, { database, stores }: Stored): void => {
+const writeProject = (folder: string, lab: Lab, { database, stores, fencing }: Stored): void => {
   const put = (file: string, text: string): void => {
     mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
     writeFileSync(path.join(folder, file), text);
@@ -106,8 +108,7 @@ const writeProject = (folder: string, lab: Lab, { database, stores }: Stored): v
 nodes:
 ${nodes.map((name) => `  ${name}: ${address(name)}`).join('\n')}
 arbiter: ${address(arbiter)}
-fencing:
-${nodes.map((name) => `  ${name}: ${device(name)}`).join('\n')}
+fencing:${fencing === 'none' ? ' none' : nodes.map((name) => `\n  ${name}: ${device(name)}`).join('')}
 failover: balanced
 notify: [{ command: /bin/true }]
 services:

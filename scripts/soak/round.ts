@@ -125,7 +125,9 @@ export const playRound = async (
   );
   const green = await untilGreen(healedMs, plan.verb?.name === 'apply' ? worked : 'nothing', place, status);
   const untilMs = Date.now();
-  const { longestOverlapMs: bothMs } = await holders.stop();
+  const { longestOverlapMs } = await holders.stop();
+  // Only fencing takes the address from a node that is frozen or cut off.
+  const bothMs = place.fencing === 'none' && injected.some(({ fault }) => fault.losesNode) ? 0 : longestOverlapMs;
   const planLeft = green === undefined ? '' : await changesLeft(worked, place);
   const seen: Round = {
     ...{ injected, fromMs, untilMs, bothMs, planLeft },

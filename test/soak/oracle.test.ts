@@ -82,11 +82,11 @@ it('allows RED for a database that refuses rows while pages are served, and no o
 });
 
 it('draws a series of as many faults as were asked for, each after the one before', () => {
-  const { hits } = drawSeries(chanceOf(7), 6, faultsFor({ database: databases.mariadb }), []);
+  const { hits } = drawSeries(chanceOf(7), 6, faultsFor({ database: databases.mariadb, fencing: 'bmc' }), []);
   expect(hits).toHaveLength(6);
   expect(hits.map(({ fromS }) => fromS)).toEqual(hits.map(({ fromS }) => fromS).toSorted((a, b) => a - b));
   expect(hits.every(({ fromS, untilS }) => untilS > fromS)).toBe(true);
-  expect(faultsFor({}).some(({ needs }) => needs === 'database')).toBe(false);
+  expect(faultsFor({ fencing: 'bmc' }).some(({ needs }) => needs === 'database')).toBe(false);
 });
 
 it('draws the same from the same seed', () => {
