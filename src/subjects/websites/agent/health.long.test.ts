@@ -203,6 +203,35 @@ it.each([
   await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
 });
 
+/** After SIGUSR2 it accepts connections, but never gets to their requests, as one with a long queue of visitors. */
+const overrun = `let isOverrun = false;
+process.on('SIGUSR2', () => (isOverrun = true));
+const pages = require('http').createServer((_, r) => r.end());
+require('net').createServer({ allowHalfOpen: true, pauseOnConnect: true }, (socket) => {
+  if (isOverrun) return void kept.push(socket);
+  pages.emit('connection', socket);
+  socket.resume();
+}).listen(0, '127.0.0.1', function () { console.log(this.address().port) });
+const kept = [];`;
+
+it('leaves visitors with a server that is overrun, for as long as it accepts some of them', async () => {
+  const slow = spawn(process.execPath, ['-e', overrun], { stdio: ['ignore', 'pipe', 'inherit'] });
+  children.push(slow);
+  const [port] = (await once(slow.stdout, 'data')) as [Buffer];
+  const asks = { OCF_RESKEY_pages: `http://inform.test:${port.toString().trim()}/` };
+  children.push(spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' }));
+  const within = { timeout: 15_000, interval: 50 };
+  await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
+  slow.kill('SIGUSR2');
+  const seen = path.join(folder, 'relais-apache2-ready.seen');
+  const secondOf = (): number => Number(readFileSync(seen, 'utf8').trim().split(/\s+/)[0]);
+  const overrunAt = secondOf();
+  await vi.waitFor(() => expect(secondOf()).toBeGreaterThan(overrunAt + 5), within);
+  expect(ready()).toEqual(['1']);
+  slow.kill('SIGSTOP');
+  await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
+});
+
 /** Gives its fourth page just after a sign that it is alive, and hangs from that moment on: it prints when that was. */
 const hangsAfterPage = `
 let [pages, waiting] = [0, undefined];

@@ -69,6 +69,7 @@ my $sign_at;       # when it gave its last sign of life
 my $closes;        # whether it has ever answered a knock
 my $missed = 0;    # the last sign of life before the silence that was noticed last
 my $stopped_at;    # the last sign of life before all its processes were found stopped
+my $accepted;      # the connections that it had accepted when a knock began to wait, by inode
 
 # ---- 2. The two commands ----
 sub look {
@@ -138,6 +139,7 @@ sub listen_for_a_second {
         if ($look_at && now() >= $look_at) {
             undef $look_at;
             $stopped_at = $sign_at if $closes && %open && is_stopped();
+            gave_sign() if $closes && %open && accepts_others();
         }
         # A silence is noticed when it is long enough, and not up to a second later.
         my $patience = $closes && $sign_at != $missed ? patience() : $left;
@@ -192,10 +194,29 @@ sub is_silent {
     # If a server never answers a knock, only its pages show whether it is alive.
     return now() - $sign_at > 2 * $round_s + $limit if !$closes;
     return 0 if patience() > 0;
+    if (accepts_others()) {
+        gave_sign();
+        return 0;
+    }
     return 0 if now() - $sign_at < 30 && (is_overrun() || is_starved());
     # It may have had its turn just before that look.
     hear(0, $sign_at, keys %open);
     return patience() <= 0;
+}
+
+# Whether it has accepted a connection since the last call. Then a knock only waits in a long queue of visitors.
+# A connection has no inode while it is in that queue: proc_net(5).
+sub accepts_others {
+    my $before = $accepted;
+    $accepted = {};
+    for my $file ('/proc/net/tcp', '/proc/net/tcp6') {
+        open my $sockets, '<', $file or next;
+        while (my $line = <$sockets>) {
+            my ($local, $inode) = (split ' ', $line)[1, 9];
+            $accepted->{$inode} = 1 if $local =~ /:([0-9A-F]{4})$/ && $ports{ hex $1 } && $inode;
+        }
+    }
+    return $before && grep { !$before->{$_} } keys %$accepted;
 }
 
 # Whether all workers of Apache may wait for programs that lack a processor. It accepts nothing until one is free.
@@ -419,6 +440,7 @@ sub read_knock {
     my $got = sysread $knock->{socket}, my $said, 512;
     if (defined $got || $! == ECONNRESET) {
         gave_sign();
+        undef $accepted if !%open;
         $closes = 1;
         delete $refused{ $knock->{port} };
     }
