@@ -33,7 +33,12 @@ export const compare = async (comparison: Comparison): Promise<readonly Series[]
   process.once('SIGINT', abort).once('SIGTERM', abort);
   const trials = [
     ...setups.map((setup) => pageTrial(setup, faults)),
-    ...databases.setups.map((setup) => databaseTrial(setup, databases.faults)),
+    ...databases.setups.map((setup) =>
+      databaseTrial(
+        setup,
+        databases.faults.filter(({ name }) => setup.faults.includes(name)),
+      ),
+    ),
   ].filter((trial) => trial.faults.length > 0);
   const series: Series[] = [];
   try {
@@ -65,6 +70,7 @@ const say = (text: string): void => {
 /** One setup with its faults. */
 interface Trial extends Pick<Setup, 'name' | 'configured'> {
   readonly hosts: readonly string[];
+  readonly watchdogs?: true;
   readonly packages: readonly string[];
   readonly faults: readonly string[];
   /** @returns how each fault is measured, in the order of `faults` */
@@ -99,7 +105,7 @@ const pageTrial = (setup: Setup, faults: readonly Fault[]): Trial => ({
 
 const databaseTrial = (setup: DatabaseSetup, faults: readonly DatabaseFault[]): Trial => ({
   ...setup,
-  hosts: ['one', 'two', 'arbiter'],
+  hosts: setup.hosts ?? ['one', 'two', 'arbiter'],
   faults: faults.map(({ name }) => name),
   begin: async (stage) => {
     await setup.install(stage.lab, stage.site, stage.folder);
@@ -126,8 +132,9 @@ const runTrial = async (trial: Trial, { runs, debian, signal }: Wishes): Promise
     say('serving\n');
     for (let run = 1; run <= runs; run++) {
       for (const [index, { fault, runs: measured }] of series.entries()) {
-        // What is never noticed is the same each time.
-        if (measured[0] !== undefined && measured[0].fault.gapMs === undefined) continue;
+        // What is never noticed is the same each time. Rows may be lost in one run, and not in another.
+        const [first] = measured;
+        if (first !== undefined && first.fault.gapMs === undefined && first.entries === undefined) continue;
         const result = await measures[index]?.();
         if (result === undefined) continue;
         measured.push(result);
@@ -138,7 +145,8 @@ const runTrial = async (trial: Trial, { runs, debian, signal }: Wishes): Promise
   try {
     say(`${trial.name}: ${trial.hosts.length} hosts … `);
     const hosts = trial.hosts.map((host) => ({ name: host }));
-    const plan = { name, debian, hosts, services: [{ name: 'web' }], packages: trial.packages };
+    const { packages, watchdogs } = trial;
+    const plan = { name, debian, hosts, services: [{ name: 'web' }], packages, ...(watchdogs && { watchdogs }) };
     // What is under way on the hosts when it is interrupted ends with them.
     await Promise.race([measureAll(await raiseLab(plan, undefined, signal)), aborted(signal)]);
   } catch (error) {

@@ -63,13 +63,25 @@ export const databaseFaults: readonly DatabaseFault[] = [
   },
   {
     name: 'dies-alone',
-    title: 'the other machine is cut off, and 10 s later this one fails',
+    title: 'the other machine is cut off, and a minute later this one fails',
     inject: async ({ lab, serving, other }) => {
       await dropFrom(lab, other, serving, 'arbiter');
-      await pass(10_000);
+      await pass(60_000);
       await powerOff(lab, serving);
       await hearAll(lab, other);
     },
     undo: ({ lab, serving }) => powerOn(lab, serving),
+  },
+  {
+    name: 'corosync-restarted',
+    title: 'its Corosync is restarted',
+    inject: ({ lab, serving }) =>
+      onHost(lab, serving, 'systemctl restart corosync && systemctl start corosync-qdevice pacemaker'),
+  },
+  {
+    name: 'with-arbiter',
+    title: 'it loses its power together with the arbiter',
+    inject: ({ lab, serving }) => Promise.all([powerOff(lab, serving), powerOff(lab, 'arbiter')]),
+    undo: ({ lab, serving }) => Promise.all([powerOn(lab, serving), powerOn(lab, 'arbiter')]),
   },
 ];

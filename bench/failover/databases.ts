@@ -4,12 +4,17 @@ import { databases, type SoakDatabase } from '../../scripts/soak/databases.ts';
 import type { Lab, LabHost } from '../../src/extras/lab/lab.ts';
 import { hostOfLab } from '../../src/extras/lab/log-in.ts';
 import { relais as program, timed } from '../beside/timed.ts';
-import { applyFile, isClusterJoined, keepalivedOn, nodesOf, onAll, onHost, type Site, siteRoot } from './setups.ts';
+import { applyFile, areJoined, giveBmcs, keepalivedOn, nodesOf, onAll, onHost, type Site, siteRoot } from './setups.ts';
 
 export interface DatabaseSetup extends Pick<SoakDatabase, 'findLost' | 'processes' | 'packages'> {
   readonly name: string;
   /** What was configured, for the reader of the table. */
   readonly configured: string;
+  /** Default: two nodes and `arbiter`. */
+  readonly hosts?: readonly string[];
+  readonly watchdogs?: true;
+  /** The names of its faults. */
+  readonly faults: readonly string[];
   /** From hosts with their packages to a site that writes rows. @throws Error where a step fails */
   readonly install: (lab: Lab, site: Site, folder: string) => Promise<void>;
   /** Shell: succeeds on a node that serves with a healthy database, or that could take over. */
@@ -29,18 +34,27 @@ export interface Hit {
   readonly other: string;
 }
 
-const withRelais = (name: keyof typeof databases, isHealthy: string): DatabaseSetup => {
+const lostMachine = ['power-off', 'freeze-node', 'pull-cable'];
+const usualFaults = ['move', ...lostMachine, 'database-killed', 'database-frozen', 'link-cut', 'dies-alone'];
+
+type Fencing = (lab: Lab, folder: string) => Promise<string> | string;
+
+const withRelais = (
+  name: keyof typeof databases,
+  isHealthy: string,
+  fencing: Fencing = () => 'none',
+): DatabaseSetup => {
   const { field, phpPackage, pages, makeTable, findLost, processes, packages } = databases[name];
   return {
-    ...{ name, findLost, processes, packages },
+    ...{ name, findLost, processes, packages, faults: usualFaults },
     configured: `database: ${name}, an arbiter, fencing: none, failover: balanced; applied by relais apply`,
     install: async (lab, { ip, serverName }, folder) => {
       const apache = `{ packages: [${phpPackage}], sites: { ${serverName}: { root: ./site, php: yes } } }`;
       const web = `address: ${ip}/24, database: ${field}, apache: ${apache}`;
-      await applyFile(lab, folder, pages, `fencing: none\nservices:\n  web: { ${web} }\n`);
+      await applyFile(lab, folder, pages, `fencing: ${await fencing(lab, folder)}\nservices:\n  web: { ${web} }\n`);
       await onAll(lab, () => `${state} | grep -q '"serving": *true' || exit 0\n${makeTable}`);
     },
-    isWhole: `${isClusterJoined} && ${state} | grep -Eq '${isHealthy}' && ${hasVotes} && ${isApacheReady}`,
+    isWhole: `${areJoined(2)} && ${state} | grep -Eq '${isHealthy}' && ${hasVotes} && ${isApacheReady}`,
     move: ({ other, folder }) => timed([program, 'move', 'web', other, `${folder}/relais.yaml`, '--yes']),
   };
 };
@@ -81,6 +95,7 @@ const patroni: DatabaseSetup = {
   name: 'patroni',
   configured:
     "Patroni's defaults (ttl 30 s, asynchronous), one etcd on a third host; keepalived keeps the address where /primary answers",
+  faults: usualFaults,
   packages: databases.postgresql.packages,
   findLost: databases.postgresql.findLost,
   processes: databases.postgresql.processes,
@@ -117,8 +132,30 @@ ${databases.postgresql.makeTable}`,
   move: ({ lab, serving, other }) => onHost(lab, serving, `${patronictl} switchover --force --candidate ${other}`),
 };
 
+const isInStep = '"state": "standby", "since|"state": "ready", "since.*"serving": true';
+const postgresql = withRelais('postgresql', isInStep);
+
 export const databaseSetups: readonly DatabaseSetup[] = [
   withRelais('mariadb', '"members": *"3".*"state": *"ready"|"state": *"ready".*"members": *"3"'),
-  withRelais('postgresql', '"state": "standby", "since|"state": "ready", "since.*"serving": true'),
+  { ...postgresql, faults: [...usualFaults, 'corosync-restarted', 'with-arbiter'] },
+  {
+    ...withRelais('postgresql', isInStep, giveBmcs),
+    ...{ name: 'postgresql-bmc', configured: 'as postgresql, with a simulated BMC each', faults: lostMachine },
+  },
+  {
+    ...withRelais('postgresql', isInStep, () => 'watchdog'),
+    ...{ name: 'postgresql-watchdog', configured: 'as postgresql, with fencing: watchdog', faults: ['power-off'] },
+    watchdogs: true,
+  },
+  {
+    ...postgresql,
+    ...{
+      name: 'postgresql-three',
+      configured: 'as postgresql, with three nodes and no arbiter',
+      faults: ['power-off'],
+    },
+    hosts: ['one', 'two', 'three'],
+    isWhole: `${areJoined(3)} && ${state} | grep -Eq '${isInStep}' && ${isApacheReady}`,
+  },
   patroni,
 ];

@@ -1,4 +1,4 @@
-/** The failover tables of README.md and README.fr.md, printed from the figures in recorded.jsonl. */
+/** The failover tables of README.md, README.fr.md and docs/measured.md, printed from the figures in recorded.jsonl. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { median } from '../beside/median.ts';
@@ -41,6 +41,11 @@ const seconds = (ms: number): string => (ms / 1000).toFixed(ms < 995 ? 2 : ms < 
 const medianAndWorst = (gapsMs: readonly number[]): string =>
   `${[median(gapsMs), ...(gapsMs.length > 1 ? [Math.max(...gapsMs)] : [])].map(seconds).join(' / ')} s`;
 
+const titlesOf = (...names: readonly string[]): Readonly<Record<string, string>> =>
+  Object.fromEntries(databaseFaults.flatMap(({ name, title }) => (names.includes(name) ? [[name, title]] : [])));
+
+const lostMachine = ['power-off', 'freeze-node', 'pull-cable'];
+
 const tables: readonly Table[] = [
   {
     file: 'README.md',
@@ -64,8 +69,21 @@ const tables: readonly Table[] = [
     file: 'README.md',
     corner: 'event on the machine that accepts entries',
     columns: { mariadb: 'relais, MariaDB', postgresql: 'relais, PostgreSQL', patroni: 'Patroni by its defaults' },
-    rows: Object.fromEntries(databaseFaults.map(({ name, title }) => [name, title])),
+    rows: titlesOf('move', ...lostMachine, 'database-killed', 'database-frozen', 'link-cut', 'dies-alone'),
     never: 'until it is back',
+    printSeconds: medianAndWorst,
+  },
+  {
+    file: 'docs/measured.md',
+    corner: 'PostgreSQL: no new entries for',
+    columns: {
+      postgresql: 'no fencing',
+      'postgresql-bmc': 'a BMC each',
+      'postgresql-watchdog': '`fencing: watchdog`',
+      'postgresql-three': 'three nodes',
+    },
+    rows: titlesOf(...lostMachine, 'corosync-restarted', 'with-arbiter'),
+    never: 'until they are back',
     printSeconds: medianAndWorst,
   },
   {

@@ -47,7 +47,10 @@ export const onAll = async (lab: Lab, textFor: (host: LabHost, index: number) =>
 
 const page = '<!doctype html><title>failover</title><p>It is here.</p>\n';
 
-export const isClusterJoined = `[ "$(crm_mon --one-shot --output-as=xml | grep -c '<node .*online="true".*pending="false"')" = 2 ]`;
+export const areJoined = (count: number): string =>
+  `[ "$(crm_mon --one-shot --output-as=xml | grep -c '<node .*online="true".*pending="false"')" = ${count} ]`;
+
+const isClusterJoined = areJoined(2);
 
 /** Writes a relais.yaml for the hosts of the lab, and applies it. @param pages of ./site, by name. @param more its other fields */
 export const applyFile = async (
@@ -79,22 +82,25 @@ const relais: Setup = {
   afterRepair: 'crm_resource --cleanup',
 };
 
+/** @returns the value of `fencing:` */
+export const giveBmcs = async (lab: Lab, folder: string): Promise<string> => {
+  // A BMC gives its host the power by the program that started it: that has to be relais itself.
+  await timed([program, 'lab', 'bmc', '--name', lab.name]);
+  const { bmcs = [] } = await findLab(lab.name);
+  const devices = nodesOf(lab).map(({ name }) => {
+    const { ip, port = 623, username, password } = bmcs.find(({ host }) => host === name) ?? {};
+    writeFileSync(path.join(folder, name), `${password}\n`, { mode: 0o600 });
+    return `${name}: { ipmi: ${ip}, ipport: ${port}, username: ${username}, password: { file: ./${name} }, cipher: 3 }`;
+  });
+  return `{ ${devices.join(', ')} }`;
+};
+
 const relaisFenced: Setup = {
   ...relais,
   name: 'relais-fenced',
   configured: 'as relais, with an arbiter and a simulated BMC for each node',
   hasArbiter: true,
-  install: async (lab, site, folder) => {
-    // A BMC gives its host the power by the program that started it: that has to be relais itself.
-    await timed([program, 'lab', 'bmc', '--name', lab.name]);
-    const { bmcs = [] } = await findLab(lab.name);
-    const devices = nodesOf(lab).map(({ name }) => {
-      const { ip, port = 623, username, password } = bmcs.find(({ host }) => host === name) ?? {};
-      writeFileSync(path.join(folder, name), `${password}\n`, { mode: 0o600 });
-      return `${name}: { ipmi: ${ip}, ipport: ${port}, username: ${username}, password: { file: ./${name} }, cipher: 3 }`;
-    });
-    await applyPage(lab, site, folder, `{ ${devices.join(', ')} }`);
-  },
+  install: async (lab, site, folder) => applyPage(lab, site, folder, await giveBmcs(lab, folder)),
   units: ['pacemaker.service', 'corosync-qdevice.service', 'corosync.service'],
 };
 
