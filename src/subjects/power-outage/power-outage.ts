@@ -26,4 +26,42 @@ const outageElements = ({ fencing }: ClusterConfig, node: NodeConfig): readonly 
   ];
 };
 
-export const powerOutage: Subject = { name: 'power-outage', elements: outageElements };
+/**
+ * A Corosync that is killed comes back with Pacemaker, which systemd restarts. One that is killed while it starts would
+ * stay down, because the start of Pacemaker has failed for good. systemd.exec(5), $MONITOR_SERVICE_RESULT.
+ */
+const restartDropIn = `# Made by relais: the cluster starts again on this node after Corosync was killed.
+[Unit]
+OnFailure=relais-rejoin.service
+`;
+
+const rejoinUnit = `# Made by relais: see corosync.service.d/relais-rejoin.conf
+[Unit]
+Description=Starts the cluster again after Corosync was killed
+
+[Service]
+Type=oneshot
+ExecCondition=/bin/sh -c 'case "$$MONITOR_SERVICE_RESULT" in signal | core-dump | oom-kill) ;; *) exit 1 ;; esac'
+ExecStart=/bin/sleep 5
+ExecStart=/bin/sh -c 'for unit in corosync-qdevice pacemaker; do ! systemctl -q is-enabled $$unit || systemctl --no-block start $$unit; done'
+`;
+
+const rejoinElements = ({ place }: ClusterConfig, node: NodeConfig): readonly FileElement[] => {
+  const about = {
+    kind: 'file',
+    node: node.name,
+    owner: 'root:root',
+    of: 'systemd',
+    origin: place,
+    mode: 0o644,
+  } as const;
+  return [
+    { ...about, path: '/etc/systemd/system/relais-rejoin.service', content: rejoinUnit },
+    { ...about, path: '/etc/systemd/system/corosync.service.d/relais-rejoin.conf', content: restartDropIn },
+  ];
+};
+
+export const powerOutage: Subject = {
+  name: 'power-outage',
+  elements: (config, node) => [...outageElements(config, node), ...rejoinElements(config, node)],
+};

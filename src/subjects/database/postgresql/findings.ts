@@ -42,9 +42,25 @@ export const judgePostgresql = (nodes: Nodes): readonly Diagnostic[] => {
     ...[seen.get(leader)].flatMap((report) => (report === undefined ? [] : leaderTrouble(leader, report, nodes))),
     ...names.flatMap((node) => (node === leader || isUninformed(node) ? [] : standbyTrouble(node, leader, nodes))),
     ...names.flatMap((node) => (node === leader ? [] : couldNotServe(node, leader, nodes))),
+    ...names.flatMap((node) => (node === leader ? [] : onlyReads(node, leader, nodes))),
     ...names.flatMap((node) => closedTo(node, nodes)),
     ...(isArbiterAway ? [arbiterAway(place)] : []),
     ...([...seen.values()].some(({ paused }) => paused) ? [isPaused(place)] : []),
+  ];
+};
+
+/** The address follows a move of the database within seconds. */
+const followsWithinMs = 20_000;
+
+const onlyReads = (node: string, leader: string, { seen, place, now }: Nodes): readonly Diagnostic[] => {
+  const [own, leading] = [seen.get(node), seen.get(leader)];
+  if (own?.serving !== true || leading?.serving !== false || now - (leading.since ?? now) * 1000 < followsWithinMs) return [];
+  return [
+    fault('status/database-no-writes', {
+      ...{ host: node, place },
+      message: `Visitors can't enter anything: they come to ${node}, and PostgreSQL accepts writes on ${leader}.`,
+      remedy: `Wait 15 seconds. If it stays so, bring the address there: relais move ${leader}`,
+    }),
   ];
 };
 

@@ -102,6 +102,32 @@ print(json.dumps(found))`,
   expect(started).toEqual(['inactive', 'active', 'active', 'inactive', 'hand-over', 'deactivating', 'inactive']);
 });
 
+it.skipIf(!hasPython)('fetches the database to the address from a node that stays outside of the cluster', async () => {
+  const started = await python(
+    `found = []
+database.subprocess.Popen = lambda words, **wishes: found.append(" ".join(words[1:]))
+other = database.Cluster()
+other.leads = lambda node: node == "one"
+database.serves = lambda cluster: True
+for members, is_paused in given:
+    database.attributes = lambda name: dict.fromkeys(members.split(), "0")
+    other.ask = lambda path: {"pause": is_paused}
+    watcher = database.Watcher(other)
+    for turn in range(2):
+        found.append(turn)
+        watcher.fetch_leader()
+print(json.dumps(found))`,
+    [
+      ['one two', false],
+      // Pacemaker does not answer.
+      ['', false],
+      ['two', true],
+      ['two', false],
+    ],
+  );
+  expect(started).toEqual([0, 1, 0, 1, 0, 1, 0, 1, 'switch-over one two']);
+});
+
 it.skipIf(!hasPython)(
   'goes on reporting a server that runs on while Patroni, which hung, is started again',
   async () => {

@@ -41,6 +41,7 @@ class Watcher:
         self.expected, self.telling = (0, 0.0), threading.Lock()
         self.handed_over, self.room = 0.0, None
         self.has_served = False
+        self.standby_turns, self.is_apart = 0, False
 
     def turn(self):
         seen = look(self.cluster)
@@ -71,6 +72,9 @@ class Watcher:
             self.leave_full()
         if state == "ready":
             self.follow_address()
+        self.standby_turns = self.standby_turns + 1 if state == "standby" else 0
+        if self.standby_turns and self.standby_turns % 5 == 0:
+            self.fetch_leader()
 
     def tell(self, value):
         with self.telling:
@@ -120,6 +124,24 @@ class Watcher:
             self.has_served = False
             note("The cluster has stopped here: another node takes over PostgreSQL")
             subprocess.Popen([PROGRAM, "hand-over"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+    def fetch_leader(self):
+        """Visitors come here, and the node that accepts writes is not in the cluster: the address can't go there."""
+        was_apart, self.is_apart = self.is_apart, False
+        if not serves(self.cluster):
+            return
+        # Only nodes whose Pacemaker runs have attributes.
+        members = attributes("database-ready")
+        outside = [node for node in self.cluster.nodes if self.cluster.own in members and node not in members]
+        leader = next((node for node in outside if self.cluster.leads(node)), None)
+        if leader is None or self.cluster.ask("/patroni").get("pause"):
+            return
+        # It may join in a moment, as after a boot.
+        self.is_apart = not was_apart
+        if was_apart:
+            note(f"{leader} accepts writes, but is not in the cluster: this node takes over PostgreSQL")
+            words = [PROGRAM, "switch-over", leader, self.cluster.own]
+            subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
     def leave_full(self):
         """Reads go on with a full disk, so Patroni sees nothing wrong. If the others are full too, nothing is won."""
