@@ -4,6 +4,7 @@ import { hostDiagnostic } from '../hosts/host-diagnostic.ts';
 import { nodeAddresses, nodeNames } from '../subjects/address/checks.ts';
 import { sameJobs } from '../subjects/jobs/same-jobs.ts';
 import { subjects } from '../subjects/subject-list.ts';
+import { noReleaseUnderWay } from '../subjects/updates/findings.ts';
 import { unitAccounts } from '../subjects/websites/checks/accounts.ts';
 import { apacheAgent } from '../subjects/websites/checks/apache-agent.ts';
 import { siteFolders } from '../subjects/websites/checks/folders.ts';
@@ -35,6 +36,7 @@ export const logins: Check = {
 export const checks: readonly Check[] = [
   logins,
   release,
+  noReleaseUnderWay,
   nodeNames,
   nodeAddresses,
   clonedMachines,

@@ -13,6 +13,10 @@ import { sayLocked } from './say-locked.ts';
 
 export interface UpgradeOptions extends WorkOptions {
   readonly plan?: true;
+  readonly release?: string;
+  readonly database?: true;
+  readonly keepArbiter?: true;
+  readonly without?: readonly string[];
 }
 
 export const runUpgrade = async (

@@ -1,5 +1,6 @@
 /** All facts that are read from a machine before it is changed. A new one is a file here or in its subject, and a line here. */
 import { firewall } from '../subjects/firewall/firewall-fact.ts';
+import { releaseState } from '../subjects/updates/releases.ts';
 import { configurationFaults } from '../subjects/websites/configurations-fact.ts';
 import { bootAddresses } from './boot-addresses.ts';
 import { madePrimitives } from './cib.ts';
@@ -15,6 +16,7 @@ export const hostFacts = {
   // First, so that little time passes between the query and the answer.
   clock,
   osRelease,
+  release: releaseState,
   nodeName,
   container,
   packages,

@@ -5,6 +5,7 @@ import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts'
 import { nearest } from '../../diagnostic/nearest.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
 import type { PlannedWork } from '../../plan/impact/planned-work.ts';
+import { releasesDiffer } from '../../subjects/updates/findings.ts';
 import type { ClusterStatus, NodeStatus } from '../../work/status/cluster-status.ts';
 
 /** The requested work. A move may omit its target node. */
@@ -172,7 +173,11 @@ const checkOthers = (node: NodeStatus, config: ClusterConfig, status: ClusterSta
   ];
 };
 
-const checkReboot = (node: NodeStatus, config: ClusterConfig, { quorum }: ClusterStatus): readonly Diagnostic[] => {
+const checkReboot = (
+  node: NodeStatus,
+  config: ClusterConfig,
+  { quorum, findings }: ClusterStatus,
+): readonly Diagnostic[] => {
   const about = { host: node.name, place: config.nodes.find(({ name }) => name === node.name)?.place };
   if (node.ssh !== 'reached')
     return [
@@ -183,6 +188,9 @@ const checkReboot = (node: NodeStatus, config: ClusterConfig, { quorum }: Cluste
       }),
     ];
   return [
+    ...findings
+      .filter(({ code, host }) => code === releasesDiffer && host === node.name)
+      .map(({ message, remedy }) => fault('work/old-release', { ...about, message, remedy })),
     ...(node.startsAtBoot === 'no'
       ? [
           fault('work/not-at-boot', {

@@ -14,30 +14,33 @@ const longestJoinMs = 3 * 60_000;
 const pauseMs = 500;
 
 export const rebootNode = async (node: string, on: WorkContext, context: ActionContext): Promise<void> => {
-  const host = hostOf(on, node);
-  const before = await bootOf(host, context.signal);
-  if (before === undefined) throw new WorkFault(notBack(node, 'does not say when it booted'));
+  const address = on.config.nodes.find(({ name }) => name === node)?.address ?? node;
   context.signal.throwIfAborted();
   context.leaves?.(`${node} reboots, and rejoins the cluster automatically. To check: relais status`);
-  await inTime(node, on, () => rebootAndJoin(node, before, on, context));
+  await inTime(node, on, async () => {
+    await rebootMachine(hostOf(on, node), address, on, context);
+    await awaitMember(node, on, context);
+  });
 };
 
-/** @param before id of the boot that has to end */
-const rebootAndJoin = async (node: string, before: string, on: WorkContext, context: ActionContext): Promise<void> => {
-  const host = hostOf(on, node);
-  await step(on.report, 'reboot', `reboot ${node}`, async () => {
+/** Returns when the machine accepts logins again. */
+export const rebootMachine = (
+  host: Host,
+  address: string,
+  { config, report }: Pick<WorkContext, 'config' | 'report'>,
+  context: ActionContext,
+): Promise<void> =>
+  step(report, 'reboot', `reboot ${host.name}`, async () => {
+    const before = await bootOf(host, context.signal);
+    if (before === undefined) throw new WorkFault(notBack(host.name, 'does not say when it booted'));
     await host.run(withTimeout(command('systemctl', '--no-block', 'reboot'), 10_000)).catch(ignoreLoss);
     await closeAnew(host);
-    const { nodes } = on.config;
-    const address = nodes.find(({ name }) => name === node)?.address ?? node;
-    await until(longestBootMs, context.signal, notBack(node, 'has not come back'), async () => {
-      await context.labs?.powerOn(nodes, address);
+    await until(longestBootMs, context.signal, notBack(host.name, 'has not come back'), async () => {
+      await context.labs?.powerOn(config.nodes, address);
       const now = await bootOf(host, context.signal);
       return now !== undefined && now !== before;
     });
   });
-  await awaitMember(node, on, context);
-};
 
 /** Waits until the node is a member again. Its services may return only then. */
 export const awaitMember = (node: string, on: WorkContext, context: ActionContext): Promise<void> =>

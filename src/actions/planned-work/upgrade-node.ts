@@ -123,7 +123,9 @@ export const upgradePackages = (host: Host, { packages }: Upgradable, { report }
 /** Also starts daemons that their package has stopped. The servers are stopped in standby, and need no restart. */
 const restartScript = `${findOutdated}
 ! find_outdated ${daemonUnits.join(' ')} >/dev/null || systemctl restart corosync.service pacemaker.service
-systemctl start corosync.service pacemaker.service`;
+systemctl start corosync.service pacemaker.service
+# It stops with Corosync, and nothing but a boot starts it again.
+! systemctl --quiet is-enabled corosync-qdevice.service 2>/dev/null || systemctl start corosync-qdevice.service`;
 
 export const restartCluster: Command = withTimeout(script(restartScript), 600_000);
 

@@ -5,6 +5,7 @@ import { HostError } from '../../hosts/host.ts';
 import type { Effect } from '../../plan/impact/impact.ts';
 import { onceItLasts, stream } from '../../progress/progress.ts';
 import { engineOf } from '../../subjects/database/engines.ts';
+import { releasesDiffer, releaseUnfinished } from '../../subjects/updates/findings.ts';
 import { unitsInCluster } from '../../subjects/updates/updates.ts';
 import type { ClusterStatus, Verdict } from '../../work/status/cluster-status.ts';
 import type { ActionContext } from '../action-context.ts';
@@ -80,6 +81,9 @@ export const predictUpgrade = async (config: ClusterConfig, context: ActionConte
       onceItLasts('look for upgrades on the nodes', report, async (): Promise<UpgradePrediction> => {
         try {
           const before = await lookAgain({ config, hosts, askPage });
+          const between = before.findings.filter(({ code }) => code === releaseUnfinished || code === releasesDiffer);
+          if (between.length > 0)
+            return { kind: 'refused', diagnostics: between.map((each) => ({ ...each, severity: 'error' })) };
           const nodes = await upgradables({ config, hosts }, before, context);
           const unfit = nodes.length === 0 ? [] : checkCluster(config, before, nodes);
           if (unfit.length > 0) return { kind: 'refused', diagnostics: unfit };

@@ -25,31 +25,31 @@ interface WatchWishes {
   /** Interval between requests. */
   readonly everyMs: number;
   readonly askPage: PageAsker;
+  /** A page that comes within this time is late, not missing. Default: 10 s. */
+  readonly answerMs?: number;
 }
-
-/** A late page is late, not missing. */
-const answerMs = 10_000;
-
-/** While the last files or rows go over, new connections are held back. They wait, and do not fail. */
-const held = { connectMs: answerMs };
 
 /** Requests each page once, and then watches those that answered. */
 export const watchVisitors = async (
   { services }: ClusterConfig,
-  { everyMs, askPage }: WatchWishes,
+  { everyMs, askPage, answerMs = 10_000 }: WatchWishes,
 ): Promise<VisitorWatch> => {
   const watches = await Promise.all(
     services.flatMap(({ name, ...service }) => {
       const [page] = pagesOf({ name, ...service });
-      return page === undefined
-        ? []
-        : [watchPage(name, page.site, (connection) => askPage({ ...page, ...connection, answerMs }), everyMs)];
+      if (page === undefined) return [];
+      const ask: Ask = ({ isHeld, ...connection }) =>
+        askPage({ ...page, ...connection, answerMs, ...(isHeld && { connectMs: answerMs }) });
+      return [watchPage(name, page.site, ask, everyMs)];
     }),
   );
   return { end: async () => (await Promise.all(watches.map((end) => end()))).flatMap((saw) => saw ?? []) };
 };
 
-type Ask = (connection: Pick<PageQuery, 'connection' | 'connectMs'>) => Promise<PageAnswer>;
+type Ask = (connection: Pick<PageQuery, 'connection'> & Partial<typeof held>) => Promise<PageAnswer>;
+
+/** While the last files or rows go over, new connections are held back. They wait, and do not fail. */
+const held = { isHeld: true } as const;
 
 /**
  * The more requests wait, the longer the pause before the next one: some 20 of them pile up at most. An Apache whose

@@ -1,5 +1,5 @@
 /** `relais upgrade`: upgrades Debian's packages on all nodes, one after the other. */
-import { InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { answerPrograms } from '../answer-programs.ts';
 import type { UpgradeOptions } from '../run-upgrade.ts';
 import type { Verb } from '../verb.ts';
@@ -14,14 +14,29 @@ export const upgrade: Verb = (program, cliContext) => {
     .argument('[file]', 'the file; - is standard input', 'relais.yaml')
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
     .option('--plan', 'only show what would be upgraded')
+    .option('--release <number>', 'go to the next release of Debian, such as 13: arbiter, nodes and database')
+    .addOption(new Option('--database', 'only bring PostgreSQL to the version of the new release').conflicts('release'))
+    .option('--keep-arbiter', 'with --release: leave the arbiter as it is')
+    .option('--without <packages>', 'with --release: these may be removed; commas between them', readNames)
     .option('--wait <seconds>', 'how long to wait for another admin’s apply to end', readSeconds)
-    .option('--yes', 'do not ask before a short interruption of a service')
-    .action(async (file: string, options: UpgradeOptions) => {
-      const { runUpgrade } = await import('../run-upgrade.ts');
+    .option('--yes', 'do not ask before a short interruption of a service, or before the next release')
+    .action(async (file: string, options: UpgradeOptions, command: Command) => {
+      if (options.release === undefined && (options.keepArbiter || options.without !== undefined))
+        command.error('error: --keep-arbiter and --without need --release', { exitCode: 2 });
+      const run =
+        options.release === undefined && options.database === undefined
+          ? (await import('../run-upgrade.ts')).runUpgrade
+          : (await import('../run-release.ts')).runRelease;
       await answerPrograms({ format: 'relais.upgrade/1', output: options.output }, cliContext, (heard) =>
-        runUpgrade(file, options, heard),
+        run(file, options, heard),
       );
     });
+};
+
+const readNames = (text: string, before: readonly string[] = []): readonly string[] => {
+  if (!/^[a-z0-9][a-z0-9+.,-]*$/.test(text))
+    throw new InvalidArgumentError('Give names of packages: php8.2-imap,php-imap');
+  return [...before, ...text.split(',').filter(Boolean)];
 };
 
 const readSeconds = (text: string): number => {

@@ -6,6 +6,13 @@ import { arbiterReached, quorumDevice } from './checks.ts';
 import { deviceRemoval, reachSteps, usesTls } from './quorum-device.ts';
 import { arbiterForHalves, arbiterName, oneQuorumDevice } from './rules.ts';
 
+/** Corosync gives itself a high priority, but corosync-qdevice does not. `Nice=` would keep it from starting where that is not allowed. */
+const priorityText = `# Made by relais: a node that is alone stops its services if this program is late.
+[Service]
+CPUWeight=10000
+ExecStartPost=-/usr/bin/renice --priority -20 --pid $MAINPID
+`;
+
 export const arbiter: Subject = {
   name: 'arbiter',
   rules: [arbiterForHalves, arbiterName, oneQuorumDevice],
@@ -21,6 +28,10 @@ export const arbiter: Subject = {
             of: 'cluster',
             authority: '',
             cluster: config.cluster,
+          },
+          {
+            ...{ kind: 'file', node, origin: config.arbiter.place, owner: 'root:root', of: 'systemd', mode: 0o644 },
+            ...{ path: `/etc/systemd/system/${qdeviceUnit}.d/relais.conf`, content: priorityText },
           },
         ],
   unitsBeforePacemaker: (config, { name: node }) =>

@@ -13,6 +13,7 @@ import { jobStatusOf } from '../../subjects/jobs/judge-jobs.ts';
 import { offsiteStatusOf } from '../../subjects/offsite/judge-offsite.ts';
 import { routedOf } from '../../subjects/provider/findings.ts';
 import { daysLeft } from '../../subjects/tls/findings.ts';
+import { isExplainedByRelease } from '../../subjects/updates/findings.ts';
 import { addressesOf } from '../../subjects/websites/served.ts';
 import type { WorkUnderWay } from '../lock/lock-holder.ts';
 import type {
@@ -80,6 +81,7 @@ export const judgeStatus = (observed: Observed): ClusterStatus => {
   const judged: Judged = { ...shown, unapplied: unapplied(observed, known), view: chosen?.view, live };
   const found = findingList.flatMap((find) => find(observed, judged));
   const findings = found
+    .filter((finding) => !isExplainedByRelease(finding, found))
     .map((finding) => withoutOthers(finding, found))
     .map((finding) => ({ ...finding, remedy: nameFile(finding.remedy, config.file) }))
     .toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));

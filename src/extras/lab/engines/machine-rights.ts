@@ -11,6 +11,7 @@ const wanted: readonly (readonly [name: string, bit: number])[] = [
   ['SYS_ADMIN', 21],
   ['SYS_NICE', 23],
   ['SYS_RESOURCE', 24],
+  ['MKNOD', 27],
   ['AUDIT_WRITE', 29],
 ];
 

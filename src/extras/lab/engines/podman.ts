@@ -10,6 +10,26 @@ export const lacksRunc = 'runc is not installed, and podman needs it on this mac
 
 export const isBusy = 'podman info gave no answer for a minute';
 
+/**
+ * Containers run inside a host, and a host sees no cgroup but its own. An overlay does not work on the host's own
+ * overlay, so the folders of images are volumes. Docker allows /dev/console (5:1) to each container.
+ */
+const forContainers = [
+  ...['--cgroupns', 'private', '--device-cgroup-rule', 'c 5:1 rwm'],
+  ...['--volume', '/var/lib/containers', '--volume', '/var/lib/docker'],
+];
+
+const ownCgroupsAndNetwork = [
+  // With cgroup v1, podman mounts the whole machine's hierarchy of systemd over the host's own.
+  'if [ -e /sys/fs/cgroup/systemd/release_agent ]; then',
+  '  umount /sys/fs/cgroup/systemd/release_agent; umount /sys/fs/cgroup/systemd',
+  'fi',
+  'for d in /sys/fs/cgroup /sys/fs/cgroup/*/; do mountpoint -q "$d" && mount -o remount,bind,rw "$d"; done',
+  // These settings belong to the host's own network. The rest of /proc/sys stays read-only.
+  'mkdir /run/own-proc && mount -t proc proc /run/own-proc && mount --bind /run/own-proc/sys/net /proc/sys/net',
+  'umount /run/own-proc; rmdir /run/own-proc',
+];
+
 /** @returns the engine, or why it does not work on this machine */
 export const podman = async (): Promise<LabEngine | string> => {
   const asked = await askTool(['podman', 'info', '--format', 'json']);
@@ -22,9 +42,9 @@ export const podman = async (): Promise<LabEngine | string> => {
   const engine = containerEngine({
     kind: 'podman',
     global: runtime,
-    systemd: ['--systemd', 'always', '--no-hosts'],
+    systemd: ['--systemd', 'always', '--no-hosts', ...forContainers],
     rights: await machineRights(),
-    beforeInit: [],
+    beforeInit: ownCgroupsAndNetwork,
     unpack: ['--archive=false'],
   });
   const runc = runtime[1] ?? (info.host.ociRuntime.name === 'runc' ? 'runc' : undefined);

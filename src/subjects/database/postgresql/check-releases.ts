@@ -14,8 +14,7 @@ export const judgeReleases = (machines: readonly Machine[], place: Place): reado
     fault('check/postgresql-releases', {
       place,
       message: `The nodes have different systems: ${machines.map(({ node, facts }) => `${node.name} ${facts.osRelease.prettyName}`).join(', ')}. PostgreSQL of one can’t use a copy of the other’s data.`,
-      remedy:
-        'Install the same release on all nodes. docs/postgresql.md, “A newer Debian”, has the steps for a cluster that is in use.',
+      remedy: 'Install the same release on all nodes. For a cluster that is in use: relais upgrade --release 13',
     }),
   ];
 };

@@ -58,6 +58,7 @@ export const programOfNodes = [
   programText(import.meta.url, './shared-settings.py'),
   programText(import.meta.url, './provide.py'),
   programText(import.meta.url, './hand-over.py'),
+  programText(import.meta.url, './new-version.py'),
   programText(import.meta.url, './set-up.py'),
 ].join('\n\n');
 export const needsText = programText(import.meta.url, './needs.sh');

@@ -54,7 +54,8 @@ const followsWithinMs = 20_000;
 
 const onlyReads = (node: string, leader: string, { seen, place, now }: Nodes): readonly Diagnostic[] => {
   const [own, leading] = [seen.get(node), seen.get(leader)];
-  if (own?.serving !== true || leading?.serving !== false || now - (leading.since ?? now) * 1000 < followsWithinMs) return [];
+  if (own?.serving !== true || leading?.serving !== false || now - (leading.since ?? now) * 1000 < followsWithinMs)
+    return [];
   return [
     fault('status/database-no-writes', {
       ...{ host: node, place },

@@ -21,8 +21,9 @@
 #   database kept FOLDER     lists what is in such a folder;
 #                            with a database and a table, prints its rows as INSERT statements
 #   database catch-up        a new copy for this node, if the others no longer have the log that it needs
-import base64, ctypes, glob, grp, hashlib, http.client, json, os, re, select, shutil, socket, ssl, struct
-import subprocess, sys, syslog, tempfile, threading, time
+#   database upgrade…        for relais upgrade --database: the next version of PostgreSQL
+import base64, ctypes, fcntl, glob, grp, hashlib, http.client, json, os, re, select, shlex, shutil, socket, ssl
+import struct, subprocess, sys, syslog, tempfile, threading, time
 
 # systemd starts it with the machine's own language, in which PostgreSQL's programs would answer.
 os.environ["LC_ALL"] = "C.UTF-8"

@@ -79,6 +79,7 @@ def keep():
     Patroni would take them away, to follow the others. Its data are moved aside first, and it gets a copy.
     One that only followed has nothing of its own.
     """
+    settle_upgrade()
     folder = data_folder()
     cluster = Cluster()
     name = f"kept/{cluster.own}"

@@ -7,6 +7,8 @@ export const serverReport = z.object({
   since: z.number().optional(),
   /** The last write that a node without a leader has, in ISO 8601. */
   replayed: z.string().nullish(),
+  /** It has the address. */
+  serving: z.boolean().optional(),
   paused: z.boolean(),
   /** Nodes that have every acknowledged write; absent where the arbiter does not answer. */
   complete: z.array(z.string()).optional(),

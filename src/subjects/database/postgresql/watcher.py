@@ -40,7 +40,7 @@ class Watcher:
         # What the node attribute says before Patroni does, and until when.
         self.expected, self.telling = (0, 0.0), threading.Lock()
         self.handed_over, self.room = 0.0, None
-        self.has_served = False
+        self.has_served, self.daemons = False, []
         self.standby_turns, self.is_apart = 0, False
 
     def turn(self):
@@ -62,6 +62,7 @@ class Watcher:
             self.known = self.seen
         if is_new:
             self.changed.set()
+        self.notice_restart()
         self.tell(1 if state in ("ready", "promoting") else 0)
         room = int(has_room())
         if room != self.room:
@@ -76,6 +77,15 @@ class Watcher:
         if self.standby_turns and self.standby_turns % 5 == 0:
             self.fetch_leader()
 
+    def notice_restart(self):
+        """A Pacemaker that has started again has forgotten the attributes. The address would leave the database."""
+        if self.daemons and all(os.path.exists(f"/proc/{pid}") for pid in self.daemons):
+            return
+        found = output("pidof", "pacemaker-attrd", "pacemaker-controld").split()
+        self.daemons = found if len(found) > 1 else []
+        if self.daemons:
+            self.told, self.room, self.confirmed = None, None, time.monotonic() - 57
+
     def tell(self, value):
         with self.telling:
             expected, until = self.expected
@@ -87,6 +97,7 @@ class Watcher:
         if time.monotonic() - self.confirmed > 60:
             self.confirmed = time.monotonic()
             if not output("crm_attribute", "--quiet", "--query", "--lifetime", "reboot", "--name", "database-ready"):
+                self.told = None
                 output("attrd_updater", "--refresh")
 
     def expect_promotion(self):

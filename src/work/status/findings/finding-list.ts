@@ -15,6 +15,7 @@ import { expiringLogins } from '../../../subjects/provider/login-findings.ts';
 import { sessionsNotCopied } from '../../../subjects/sessions/findings.ts';
 import { keptData } from '../../../subjects/set-aside/kept-findings.ts';
 import { certificates } from '../../../subjects/tls/findings.ts';
+import { betweenReleases } from '../../../subjects/updates/findings.ts';
 import { copiedFolders } from '../../../subjects/uploads/findings.ts';
 import { valkeyFindings } from '../../../subjects/valkey/findings.ts';
 import { backendsWithoutServer } from '../../../subjects/websites/backend-findings.ts';
@@ -41,6 +42,7 @@ export const findingList: readonly Find[] = [
   misplacedAddress,
   missingAddress,
   addressesAtProviders,
+  betweenReleases,
   // A lost node is more important than old failures.
   unavailableNodes,
   unreachedNodes,

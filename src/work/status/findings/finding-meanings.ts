@@ -24,6 +24,12 @@ export const findingMeanings: Readonly<Record<string, readonly Row[]>> = {
     ],
     ['status/node-unclean', 'a lost node may still run', 'unplug its power, then `relais recover`'],
     ['status/upgrade-cut-off', 'an upgrade was interrupted', '`relais upgrade`'],
+    [
+      'status/release-unfinished status/releases-differ',
+      'the cluster is between two [releases of Debian](next-debian.md)',
+      inMessage,
+    ],
+    ['status/database-version', 'PostgreSQL is still that of the former release', '`relais upgrade --database`'],
     ['status/disk-full status/disk-scarce', 'a disk is full, or almost full', 'delete files; `df -h` shows the disk'],
     [
       'status/no-inodes status/inodes-scarce',

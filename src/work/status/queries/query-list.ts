@@ -15,6 +15,7 @@ import { providerAddresses, providerLogins } from '../../../subjects/provider/pr
 import { copiedSessions } from '../../../subjects/sessions/sessions-fact.ts';
 import { keptThings } from '../../../subjects/set-aside/kept-fact.ts';
 import { servedCertificates } from '../../../subjects/tls/certificates-fact.ts';
+import { releaseState } from '../../../subjects/updates/releases.ts';
 import { copies } from '../../../subjects/uploads/copies-fact.ts';
 import { valkeyState } from '../../../subjects/valkey/valkey-fact.ts';
 import { pageAnswers } from '../../../subjects/websites/answers-fact.ts';
@@ -50,6 +51,7 @@ export const statusFacts = {
   providerLogins,
   diskRooms,
   upgradeBegun,
+  release: releaseState,
   pageAnswers,
   haproxyBackends,
   moves: leftOverMoves,

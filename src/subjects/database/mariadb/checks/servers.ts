@@ -111,7 +111,7 @@ export const versionsDiffer = (seen: SeenByNode, place: Place): readonly Diagnos
       place,
       message: `The nodes have different releases of MariaDB: ${releases.map(([host, release]) => `${host} ${release}`).join(', ')}. One can't get a copy from the other.`,
       remedy:
-        'Bring all nodes to the same release of Debian, as docs/databases.md has it under “Another release of Debian”.',
+        'Install the same release of Debian on all nodes. For a cluster that is in use: relais upgrade --release 13',
     }),
   ];
 };

@@ -1,0 +1,144 @@
+/** Brings one machine to the next release, from whatever phase it is in: see machine.sh. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { inDowntime } from '../../actions/planned-work/downtime.ts';
+import { leaveNode, resumeNode } from '../../actions/planned-work/leave-node.ts';
+import { awaitMember, rebootMachine } from '../../actions/planned-work/reboot-node.ts';
+import { hostOf, lookAgain, step, WorkFault } from '../../actions/planned-work/work-step.ts';
+import { type Command, script, withTimeout } from '../../command/command.ts';
+import { programText } from '../../command/program-text.ts';
+import { quote } from '../../command/quote.ts';
+import { fault } from '../../diagnostic/diagnostic.ts';
+import { type Host, HostError } from '../../hosts/host.ts';
+import { arbiterHost } from '../../subjects/arbiter/arbiter-names.ts';
+import { databaseState } from '../../subjects/database/database-fact.ts';
+import { engineOf } from '../../subjects/database/engines.ts';
+import { serversOf } from '../../subjects/websites/servers.ts';
+import { ownSettings } from './look-at-machine.ts';
+import { notSound, runStep, type Stage, stateOf, untilSound } from './release-work.ts';
+import { notePages, tryPages } from './try-servers.ts';
+
+const body = [
+  ownSettings,
+  programText(import.meta.url, './carry-over.sh'),
+  programText(import.meta.url, './machine.sh'),
+].join('\n');
+
+const onMachine = ({ config, release }: Stage, { name }: Host, verb: 'begin' | 'follow' | 'join' | 'end'): Command => {
+  const engine = engineOf(config);
+  const role = name === arbiterHost ? 'arbiter' : 'node';
+  // The arbiter's own units keep voting. Those of the packages must not start next to them.
+  const held =
+    role === 'arbiter'
+      ? (engine?.units.slice(1) ?? [])
+      : [
+          ...serversOf(config).map(({ unit }) => unit),
+          ...(engine === undefined ? [] : ['relais-database.service', ...engine.units.slice(0, 1)]),
+        ];
+  const values = [
+    ...Object.entries(release).flatMap(([key, [from, to]]) => [`${key}=${from}`, `new_${key}=${to}`]),
+    ...[`engine=${engine?.name ?? ''}`, `role=${role}`, `held=${quote(held.join(' '))}`],
+  ];
+  const text = `${values.join('\n')}\n${body}`;
+  return withTimeout(script(text, verb, ...(verb === 'begin' ? [text] : [])), 6 * 3_600_000);
+};
+
+const run = (stage: Stage, host: Host, verb: 'begin' | 'join' | 'end', title: string): Promise<string> =>
+  runStep(stage, host, title, onMachine(stage, host, verb), {
+    code: 'release/step-failed',
+    message: `relais could not ${title}.`,
+  });
+
+/** Ends with a machine that runs the new release. */
+const installAndBoot = async (host: Host, address: string, stage: Stage): Promise<void> => {
+  const { name } = host;
+  const { release, context, again } = stage;
+  context.leaves?.(
+    `${name} is on its way to Debian ${release.debian[1]}, and apt may still run there. To continue: ${again}`,
+  );
+  const { underWay } = await stateOf(host);
+  if (underWay === undefined || underWay.phase === 'packages')
+    await run(stage, host, 'begin', name === arbiterHost ? 'prepare the arbiter' : `stop the cluster on ${name}`);
+  await runStep(stage, host, `install Debian ${release.debian[1]} on ${name}`, onMachine(stage, host, 'follow'), {
+    code: 'release/packages-failed',
+    message: `apt could not finish on ${name}. No visitor comes there, and no other machine was changed after it.`,
+    first: `Fix what it reports; all its output is in /run/relais-release.log on ${name}.`,
+  });
+  if ((await stateOf(host)).underWay?.phase === 'boot') await rebootMachine(host, address, stage, context);
+};
+
+export const upgradeArbiter = async (host: Host, stage: Stage): Promise<void> => {
+  const hasBegun = (await stateOf(host)).underWay !== undefined;
+  if (!hasBegun) await untilSound(stage);
+  await installAndBoot(host, stage.config.arbiter?.address ?? '', stage);
+  await run(stage, host, 'end', 'clean up on the arbiter');
+};
+
+/** Moves the visitors away from a node of the old release. One that could not rejoin the cluster has none. */
+export const emptyNode = async (node: string, stage: Stage): Promise<void> => {
+  const before = await untilSound(stage, [node]);
+  if (before.nodes.some(({ name, state }) => name === node && state === 'online'))
+    await inDowntime(node, stage, () => leaveNode(node, 'forever', { ...stage, before }, stage.context));
+};
+
+export const upgradeNode = (node: string, stage: Stage): Promise<void> =>
+  inDowntime(node, stage, async () => {
+    const host = hostOf(stage, node);
+    const { config, context } = stage;
+    if ((await stateOf(host)).underWay === undefined) {
+      await notePages(node, stage);
+      await mustBeSpare(node, stage);
+    }
+    await installAndBoot(host, config.nodes.find(({ name }) => name === node)?.address ?? '', stage);
+    if ((await stateOf(host)).underWay?.phase === 'trial') {
+      await untilDatabaseIsThere(host, stage);
+      await tryPages(node, stage);
+    }
+    await run(stage, host, 'join', `start the cluster on ${node}`);
+    await awaitMember(node, stage, context);
+    await resumeNode(node, { ...stage, before: { ...stage.before, viewOf: node } });
+    await run(stage, host, 'end', `clean up on ${node}`);
+  });
+
+/** The last look before a node is stopped: all others are healthy, and have all services. */
+const mustBeSpare = async (node: string, stage: Stage): Promise<void> => {
+  const { services, database } = await untilSound(stage, [node]);
+  if (services.some(({ carriers }) => carriers.includes(node)) || database?.writesOn === node)
+    throw new WorkFault(notSound(`${node} still has visitors.`, stage.again));
+};
+
+/**
+ * MariaDB 11.8 sends a file by another name than 10.11 looks for, so an old node that restarts would never get what it has missed. The upgrade of
+ * its package replaces the changed program.
+ */
+const acceptNewDonor = script(
+  `! grep -qs "^INFO_FILE='xtrabackup_galera_info'" "$1" || sed -i "s/^INFO_FILE=.*/INFO_FILE='mariadb_backup_galera_info'/" "$1"`,
+  '/usr/bin/wsrep_sst_mariabackup',
+);
+
+/** After a start, without a copy under way. */
+const patienceMs = 300_000;
+
+const untilDatabaseIsThere = async (host: Host, stage: Stage): Promise<void> => {
+  const engine = engineOf(stage.config);
+  if (engine === undefined) return;
+  const id = `${host.name}/database`;
+  await step(stage.report, id, `wait until ${engine.title} on ${host.name} has all data`, async () => {
+    for (let sinceMs = performance.now(); ; await pause(2000, undefined, { signal: stage.context.signal })) {
+      const { state = 'starting' } = databaseState.read(await host.run(databaseState.ask)) ?? {};
+      if (state === 'ready' || state === 'standby') return;
+      stage.report({ kind: 'line', id, text: `it is ${state}` });
+      if (state === 'copying' || state === 'behind') sinceMs = performance.now();
+      if (performance.now() - sinceMs < patienceMs) continue;
+      const { headline } = await lookAgain(stage);
+      const message = `${engine.title} on ${host.name} is ${state}, and does not get the data. ${headline}`;
+      const remedy = `Start all other machines. To see why, type on ${host.name}: journalctl -u ${engine.units[0]} -n 50\nThen: ${stage.again}`;
+      throw new WorkFault(fault('release/database-not-there', { host: host.name, message, remedy }));
+    }
+  });
+  if (engine.name !== 'mariadb') return;
+  for (const other of stage.hosts.values())
+    await other.run(acceptNewDonor).catch((error: unknown) => {
+      // A node that is off gets a full copy after its own upgrade.
+      if (!(error instanceof HostError)) throw error;
+    });
+};
