@@ -141,7 +141,7 @@ export const faults: readonly Fault[] = [
       mostGapS: takeoverS,
     },
     inject: (place) => onBoth((node, other) => inside(place, node, dropFrom(addressOf(place, other)))),
-    heal: (place) => onBoth((node) => inside(place, node, 'nft delete table inet soak')),
+    heal: (place) => onBoth((node) => inside(place, node, 'nft delete table inet soak || :')),
   },
   {
     ...{ name: 'both-nodes-off', weight: 3, needs: 'database', losesNode: true, lastsS: [3, 8], mostGapS: 60 },
@@ -153,7 +153,16 @@ export const faults: readonly Fault[] = [
 ];
 
 export const faultsFor = ({ database, fencing }: Pick<Place, 'database' | 'fencing'>): readonly Fault[] =>
-  faults.filter(({ needs }) => needs === undefined || needs === fencing || (needs === 'database' && database));
+  faults
+    .filter(({ needs }) => needs === undefined || needs === fencing || (needs === 'database' && database))
+    .map((fault) =>
+      fencing === 'none' && fault.losesNode
+        ? { ...fault, red: new RegExp(`${unfenced.source}|${fault.red?.source ?? '^$'}`) }
+        : fault,
+    );
+
+/** Without fencing, these are true for some seconds while a lost node returns. */
+const unfenced = /^status\/(split-brain|double-address|node-unclean)$/;
 
 const onBoth = (act: (node: Node, other: Node) => Promise<unknown>): Promise<unknown> =>
   Promise.all([act(nodes[0], nodes[1]), act(nodes[1], nodes[0])]);

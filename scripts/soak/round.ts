@@ -182,6 +182,8 @@ const slowness = (): number => Math.min(4, Math.max(1, (loadavg()[0] ?? 0) / cpu
 const injectAll = async ({ hits, verb }: RoundPlan, place: Place, holder: Node): Promise<readonly Injected[]> => {
   const mustWork = hits.length === 1 && verb === undefined;
   const ended = await Promise.allSettled(hits.map((hit) => inject(hit, place, holder)));
+  // A node that another fault had frozen could not be healed before.
+  if (hits.length > 1) for (const { fault, node } of hits) await fault.heal?.(place, node).catch(() => {});
   const failure = ended.find((each) => each.status === 'rejected');
   if (failure !== undefined && (mustWork || place.signal.aborted)) throw failure.reason;
   return ended.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
