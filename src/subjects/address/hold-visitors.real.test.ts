@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Fared } from '../../../test/support/visitors-of-a-restart.ts';
 import { realHostsImpossible } from '../../extras/lab/choose-engine.ts';
 import { askTool } from '../../extras/lab/tool.ts';
+import { visitorsWaitProgram } from './hold-visitors.ts';
 
 const impossible = await realHostsImpossible();
 
@@ -48,5 +49,16 @@ describe.skipIf(impossible !== undefined)('visitors of a site whose database sta
     process.stderr.write(
       `${seconds} s: visitors held for ${heldSeconds} s, the longest request took ${longestMs} ms\n`,
     );
+  });
+
+  it('are released when the program that holds them is killed', async () => {
+    const killed = `setsid perl -e "$1" 192.0.2.20 '' sleep 30 &
+until nft list tables | grep -q relais_hold; do sleep 0.1; done
+kill -9 -$!
+for turn in $(seq 100); do nft list tables | grep -q relais_hold || exec echo released; sleep 0.1; done`;
+    const { stdout } = await askTool(['unshare', '--net', 'sh', '-c', killed, 'sh', visitorsWaitProgram], {
+      timeoutMs: 60_000,
+    });
+    expect(stdout.trim()).toBe('released');
   });
 });

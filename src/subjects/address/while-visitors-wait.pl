@@ -4,12 +4,22 @@
 # The program and its parameters come after them.
 use strict;
 use warnings;
+use POSIX ();
 use Time::HiRes qw(sleep time);
 
 my ($visited, $uses, @program) = @ARGV;
 my @visited = split /,/, $visited;
 $SIG{$_} = sub { release(@visited); exit 143 }
     for qw(HUP INT TERM);
+# A program that is killed can't release them. This one sees its pipe end, and is in no group that is killed with it.
+pipe my $ended, my $runs or die "pipe: $!\n";
+if ((fork // die "fork: $!\n") == 0) {
+    POSIX::setsid();
+    close $runs;
+    open $_, '+<', '/dev/null' for *STDIN, *STDOUT, *STDERR;
+    release(@visited) if !sysread $ended, my $done, 1;
+    POSIX::_exit(0);
+}
 my $began = time;
 if (hold(@visited)) {
     finish_requests(@visited);
@@ -18,5 +28,6 @@ if (hold(@visited)) {
 }
 my $code = system @program;
 release(@visited);
+syswrite $runs, 'x';
 printf "new visitors waited for %.1f s\n", time - $began;
 exit($code == 0 ? 0 : 1);
