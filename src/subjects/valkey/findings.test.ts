@@ -29,6 +29,7 @@ it.each<[string, readonly object[], readonly string[]]>([
   ['a node without a copy', [writes, { ...copy, copied: false }], ['status/valkey-not-copied']],
   ['a server that does not answer', [writes, { role: 'stopped', why: 'refused' }], ['status/valkey-stopped']],
   ['a disk that takes no writes', [{ ...writes, disk: false }, copy], ['status/valkey-not-on-disk']],
+  ['nothing where only the copy has answered', [{}, copy], []],
   ['that no node accepts writes', [copy, copy], ['status/valkey-read-only']],
 ])('finds %s', (_, said, codes) => {
   expect(codesFor(...said)).toEqual(codes);

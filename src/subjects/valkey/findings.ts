@@ -30,7 +30,9 @@ const judgeWriters = (seen: readonly Seen[], place: Place): readonly Diagnostic[
         remedy: 'Repair the connection between the nodes. The node without the address then copies the other one.',
       }),
     ];
-  if (writers.length > 0 || seen.length === 0) return [];
+  // The server that this one copies is there, though its node did not answer in time.
+  const isCopying = seen.length === 1 && seen[0]?.copied === true;
+  if (writers.length > 0 || seen.length === 0 || isCopying) return [];
   return [
     fault('status/valkey-read-only', {
       place,
