@@ -18,9 +18,19 @@ import type { UpgradeOptions } from './run-upgrade.ts';
 export const runRelease = async (file: string, options: UpgradeOptions, cliContext: CliContext): Promise<void> => {
   const wishes = wishesOf(options);
   if (wishes === undefined) {
-    const known = releaseSteps.map(({ debian: [from, to] }) => `From Debian ${from}: relais upgrade --release ${to}`);
+    const known = releaseSteps.map(
+      ({ debian: [from, to] }) => `It knows the way from Debian ${from}: relais upgrade --release ${to}`,
+    );
     const message = `relais does not know an upgrade to Debian ${options.release}.`;
-    printDiagnostics([fault('release/unknown', { message, remedy: known.join('\n') })], cliContext);
+    printDiagnostics(
+      [
+        fault('release/unknown', {
+          message,
+          remedy: [...known, 'A later release of Debian needs a later relais.'].join('\n'),
+        }),
+      ],
+      cliContext,
+    );
     return cliContext.exit(2);
   }
   const config = await loadConfig(file, cliContext);

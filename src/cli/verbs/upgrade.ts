@@ -15,7 +15,9 @@ export const upgrade: Verb = (program, cliContext) => {
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
     .option('--plan', 'only show what would be upgraded')
     .option('--release <number>', 'go to the next release of Debian, such as 13: arbiter, nodes and database')
-    .addOption(new Option('--database', 'only bring PostgreSQL to the version of the new release').conflicts('release'))
+    .addOption(
+      new Option('--database', 'only upgrade PostgreSQL to the version of the new release').conflicts('release'),
+    )
     .option('--keep-arbiter', 'with --release: leave the arbiter as it is')
     .option('--without <packages>', 'with --release: these may be removed; commas between them', readNames)
     .option('--wait <seconds>', 'how long to wait for another admin’s apply to end', readSeconds)

@@ -29,7 +29,7 @@ restore_settings() {
     folder=/etc/php/$new_php/$sapi/conf.d
     [ -d "$folder" ] || continue
     [ ! -s "$home/php/$sapi" ] ||
-      { echo "; Your settings of PHP $php, carried over by relais."; cat "$home/php/$sapi"; } >"$folder/21-from-$php.ini"
+      { echo "; Your settings of PHP $php, kept by relais."; cat "$home/php/$sapi"; } >"$folder/21-from-$php.ini"
     for file in "/etc/php/$php/$sapi"/conf.d/*.ini; do
       [ -L "$file" ] || [ ! -f "$file" ] || cp -p "$file" "$folder/"
     done

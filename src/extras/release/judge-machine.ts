@@ -1,4 +1,4 @@
-/** Judges what was seen on a machine: what stands in the way of the next release, and what changes. */
+/** Judges what was seen on a machine: what is in the way of the next release, and what changes. */
 import { quote } from '../../command/quote.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';

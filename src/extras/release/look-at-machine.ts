@@ -78,7 +78,7 @@ export const packageChanges = (lines: Lines, config: ClusterConfig | undefined, 
     (name) => hasPatroni && /^postgresql-/.test(name) && name.split('-').includes(step.postgresql[0]),
   );
   const successors = new Map([...renamed(php, step.php), ...renamed(kept, step.postgresql)]);
-  // The new package of that name brings all agents, some 2 GB. Agents under resources: may need it.
+  // The new package of that name installs all agents, some 2 GB. Agents under resources: may need it.
   const agents = config === undefined ? [] : fencingPackages(config).flatMap((name) => /^(.+)\|/.exec(name)?.[1] ?? []);
   const hasAll = installed.includes('fence-agents') && agents.length > 0;
   const words = [

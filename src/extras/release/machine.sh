@@ -1,4 +1,4 @@
-# Made by relais: brings this machine to the next release of Debian. See docs/next-debian.md
+# Made by relais: upgrades this machine to the next release of Debian. See docs/next-debian.md
 #
 #   begin      stops the cluster here, keeps it from starting, and installs relais-release.service
 #   packages   that service: runs apt. It starts again at a boot, until apt has finished
@@ -6,7 +6,7 @@
 #   join       the cluster may start again
 #   end        removes what was only needed for the upgrade
 #
-# Above this text stand the versions, such as $debian and $new_debian, $engine, $role (node or arbiter),
+# Above this text are the versions, such as $debian and $new_debian, $engine, $role (node or arbiter),
 # $held (units that must not run half upgraded), and the functions of own-settings.sh and carry-over.sh.
 home=/var/lib/relais/release
 next=/var/cache/relais-release
@@ -17,7 +17,9 @@ export DEBIAN_FRONTEND=noninteractive APT_LISTCHANGES_FRONTEND=none APT_LISTBUGS
 export LC_ALL=C.UTF-8 UCF_FORCE_CONFFOLD=1
 umask 022
 
-set_phase() { echo "$new_debian $*" >"$home/phase.new" && sync "$home/phase.new" && mv "$home/phase.new" "$home/phase"; }
+set_phase() {
+  echo "$new_debian $*" >"$home/phase.new" && sync "$home/phase.new" && mv "$home/phase.new" "$home/phase"
+}
 apt() {
   apt-get -q -y -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confdef \
     -o Dpkg::Options::=--force-confold "$@"
@@ -102,7 +104,7 @@ packages() {
     # The release notes begin with the newest packages of the old release.
     [ -d "$home/sources-before" ] || { apt update && apt --fix-broken --with-new-pkgs upgrade; } || exit
     (set -e; save_settings; switch_sources)
-    [ -e "$home/switched" ] || exit 1
+    [ -e "$home/switched" ] || { echo 'The settings of this machine could not be saved.' >&2; exit 1; }
   fi
   # The downloaded packages suffice where the mirror does not answer.
   apt update
@@ -154,7 +156,13 @@ follow() {
   pid=$(systemctl show --property=MainPID --value "$unit")
   [ "${pid:-0}" = 0 ] || tail -n +1 -f --pid="$pid" "$log" 2>/dev/null
   grep -q ' packages$' "$home/phase" || return 0
-  { grep -E '^(E:|dpkg: )|No space' "$log" | tail -n 4; tail -n 4 "$log"; } | awk '!seen[$0]++' >&2
+  # Later errors follow from the first one.
+  {
+    grep -m 1 'No space' "$log"
+    grep -m 1 -A 1 '^dpkg: error' "$log"
+    grep '^E:' "$log" | tail -n 2
+    tail -n 3 "$log"
+  } | awk '!seen[$0]++' >&2
   return 1
 }
 

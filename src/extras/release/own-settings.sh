@@ -25,10 +25,10 @@ own_php_settings() {
   return 0
 }
 
-# Prints the files of php-fpm $1 that are not as its package brought them.
+# Prints the files of php-fpm $1 that are not as its package installed them.
 own_pools() {
   # shellcheck disable=SC2016 # the syntax of dpkg-query
-  stock=$(dpkg-query --show --showformat '${Conffiles}\n' "php$1-fpm" 2>/dev/null)
+  stock=$(dpkg-query --show --showformat '${Conffiles}\n' "php$1-fpm" 2>/dev/null) || return 0
   for file in "/etc/php/$1/fpm/php-fpm.conf" "/etc/php/$1"/fpm/pool.d/*.conf; do
     [ ! -f "$file" ] || echo "$stock" | grep -qF " $file $(md5sum <"$file" | cut -d ' ' -f 1)" || echo "$file"
   done
@@ -65,6 +65,6 @@ cards() {
 # Reads what apt-get prints before its work, and prints "new NAME" or "removed NAME" for each package.
 changed_packages() {
   awk '
-    !/^ / { word = /will be REMOVED:$/ ? "removed" : /NEW packages will be installed:$|will be upgraded:$/ ? "new" : "" }
+    !/^ / { word = /will be REMOVED:$/ ? "removed" : /(NEW packages will be installed|be upgraded):$/ ? "new" : "" }
     /^ / && word { for (n = 1; n <= NF; n++) { sub(/[:*].*/, "", $n); print word, $n } }'
 }

@@ -1,4 +1,4 @@
-/** Looks at all machines before an upgrade to the next release: what stands in the way, what changes, and in which order. */
+/** Looks at all machines before an upgrade to the next release: what is in the way, what changes, and in which order. */
 import type { ActionContext } from '../../actions/action-context.ts';
 import { machinesOf } from '../../actions/open-arbiter.ts';
 import { hostFault, hostsOnDemand } from '../../actions/open-hosts.ts';

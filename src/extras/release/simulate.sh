@@ -1,11 +1,12 @@
 # Asks apt what the next release would change, with sources and lists apart from those of the machine. So an
 # `apt install` of the admin gets nothing of it. Standard input: the new sources, a line "BASE64 PATH" for each file.
-# $1: simulate or download. The others: words for apt-get full-upgrade; NAME+ is left out where there is no such package.
+# $1: simulate or download. The others: words for apt-get full-upgrade.
+# NAME+ is left out where there is no such package.
 next=/var/cache/relais-release
 verb=$1
 shift
 umask 022
-rm -rf "$next/etc"
+rm -rf "${next:?}/etc"
 mkdir -p "$next/etc/apt/sources.list.d" "$next/lists/partial" || exit
 while read -r text path; do
   # They may have passwords.

@@ -6,6 +6,7 @@ import { quote } from '../../command/quote.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
 import { releaseFolder } from '../../subjects/updates/releases.ts';
+import { errorLogsOf } from '../../subjects/websites/error-log.ts';
 import { expectationOf, runsOnce, type Server, serverId, serversOf } from '../../subjects/websites/servers.ts';
 import { ownSettings } from './look-at-machine.ts';
 import type { Stage } from './release-work.ts';
@@ -68,11 +69,12 @@ export const tryPages = (node: string, stage: Stage): Promise<void> =>
     for (const [at, { server, stdout, stderr }] of tried.entries()) {
       const worse = whatIsWorse(notes[at] ?? '', stdout);
       if (worse === undefined) continue;
+      const sites = server.services.flatMap((service) => service.server?.sites ?? []);
       throw new WorkFault(
         fault('release/page-fails', {
           host: node,
           message: `${server.unit} fails on ${node} with Debian ${stage.release.debian[1]}: ${worse}. No visitor comes to ${node}.`,
-          remedy: `Fix it on ${node}. To try it there: systemctl start ${server.unit}; its errors are in ${server.kind.errorLog(server.services[0]?.server?.sites[0]?.serverName)}\nThen: ${stage.again}\nThe way back is in docs/next-debian.md.`,
+          remedy: `Fix it on ${node}. To try it there: systemctl start ${server.unit}; its errors are in ${errorLogsOf(server.kind, sites)}\nThen: ${stage.again}\nThe way back is in docs/next-debian.md.`,
           detail: stderr.trim(),
         }),
       );

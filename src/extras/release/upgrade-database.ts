@@ -24,7 +24,9 @@ export const backUp = async ({ config, context, report }: Stage): Promise<void> 
 export const upgradeDatabase = (stage: Stage): Promise<void> =>
   inDowntime(undefined, stage, async () => {
     const [, version] = stage.release.postgresql;
-    const states = await Promise.all([...stage.hosts].map(async ([node, host]) => ({ node, ...(await stateOf(host)) })));
+    const states = await Promise.all(
+      [...stage.hosts].map(async ([node, host]) => ({ node, ...(await stateOf(host)) })),
+    );
     const begun = states.find(({ isDatabaseUnderWay }) => isDatabaseUnderWay)?.node;
     const leader =
       states.find(({ postgresql }) => postgresql === version) === undefined ? await switchLeader(begun, stage) : begun;

@@ -4,6 +4,13 @@ import type { Kept } from '../subject.ts';
 export const keptDatabases: readonly Kept[] = [
   {
     code: 'status/database-kept',
+    what: 'the data of the former version of PostgreSQL, without the entries since',
+    patterns: ['/var/lib/postgresql/*/*.kept-*-former'],
+    remedy: (path) => `ls ${path}`,
+    isSpare: true,
+  },
+  {
+    code: 'status/database-kept',
     what: 'entries of its database that no other node has',
     patterns: [
       '/var/lib/postgresql/*/*.kept-*',

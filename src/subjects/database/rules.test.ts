@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
 
-const codesFor = (database: string, { arbiter = 'arbiter: 192.0.2.30', packages = 'php-mysql' } = {}) => {
+const codesFor = (database: string, { arbiter = 'arbiter: 192.0.2.30', packages = 'php-mysql', more = '' } = {}) => {
   const text = `cluster: c
-nodes: { one: 192.0.2.11, two: 192.0.2.12 }
+nodes: { one: 192.0.2.11, two: 192.0.2.12${more} }
 fencing: none
 ${arbiter}
 services:
@@ -21,6 +21,13 @@ it('refuses a database that would stop with either of two machines', () => {
   expect(codesFor('mariadb', { arbiter: 'arbiter: { address: 192.0.2.30, ssh: none }' })).toContain(
     'config/database-without-arbiter',
   );
+});
+
+it('needs an arbiter for PostgreSQL with three nodes, too', () => {
+  const three = { arbiter: '', more: ', three: 192.0.2.13' };
+  expect(codesFor('mariadb', three)).not.toContain('config/database-without-arbiter');
+  for (const written of ['postgresql', '{ engine: postgresql }'])
+    expect(codesFor(written, three)).toContain('config/database-without-arbiter');
 });
 
 it('refuses a database that the site can’t use', () => {

@@ -12,14 +12,19 @@ const thirdVote: Rule = ({ nodes, arbiter, services, isSound }, yaml) => {
     .find((each) => valueAt(yaml.value, each) !== undefined);
   // Others may run the arbiter: relais then can't bring the database's vote there.
   const isOthers = valueAt(yaml.value, ['arbiter', 'ssh']) === 'none';
-  if (path === undefined || nodes.length > 2 || !isSound(['arbiter'])) return [];
+  if (path === undefined || !isSound(['arbiter'])) return [];
+  // Patroni's store is on the arbiter, however many nodes there are.
+  const needsStore = (valueAt(yaml.value, [...path, 'engine']) ?? valueAt(yaml.value, path)) === 'postgresql';
+  if (nodes.length > 2 && !needsStore) return [];
   if (arbiter !== undefined && !isOthers) return [];
   return [
     fault('config/database-without-arbiter', {
       place: yaml.keyPlace(path),
       message: isOthers
         ? 'The database needs a third vote, and relais does not log in to the arbiter to set it up there.'
-        : 'The database needs a third vote: with two machines alone, the loss of one would stop all writes.',
+        : nodes.length > 2
+          ? 'PostgreSQL needs an arbiter, which remembers the node with the newest data.'
+          : 'The database needs a third vote: with two machines alone, the loss of one would stop all writes.',
       remedy: isOthers
         ? 'Let relais log in to the arbiter: remove ssh: none.'
         : 'Name a third machine, however small: arbiter: ADDRESS. It keeps no data.',

@@ -1,4 +1,4 @@
-/** Names the states between two releases of Debian, and the commands that lead on or back. */
+/** Names the states between two releases of Debian, and the commands that continue or go back. */
 import type { Check } from '../../checks/check.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
@@ -30,7 +30,7 @@ const doing = {
   packages: 'its packages are incomplete',
   boot: 'it has to reboot',
   trial: 'its pages have not passed their test yet',
-  join: 'it has not taken up its work yet',
+  join: 'it has not rejoined the cluster yet',
 } as const;
 
 export const judgeReleases = (

@@ -23,6 +23,17 @@ it('does not take a leader that did not answer in time for none', () => {
   expect(judge({ one: report('starting'), two: report('standby') })[0]).toContain('accepts writes on no node');
 });
 
+it('is RED where visitors come to a standby, but not while the address follows a move', () => {
+  const after = (seconds: number) => ({
+    one: report('ready', { serving: false, since: now / 1000 - seconds }),
+    two: report('standby', { serving: true }),
+  });
+  expect(judge(after(5))).toEqual([]);
+  expect(judge(after(30))).toEqual([
+    expect.stringMatching(/^error .* they come to two, and PostgreSQL accepts writes on one/),
+  ]);
+});
+
 it('names the risk while the other node lacks writes', () => {
   const risk = 'If one fails now, the database stops until one is back.';
   expect(judge({ one: report('ready') })).toEqual([

@@ -60,7 +60,7 @@ const onlyReads = (node: string, leader: string, { seen, place, now }: Nodes): r
     fault('status/database-no-writes', {
       ...{ host: node, place },
       message: `Visitors can't enter anything: they come to ${node}, and PostgreSQL accepts writes on ${leader}.`,
-      remedy: `Wait 15 seconds. If it stays so, bring the address there: relais move ${leader}`,
+      remedy: `Wait 15 seconds. If it stays so, move the address there: relais move ${leader}`,
     }),
   ];
 };

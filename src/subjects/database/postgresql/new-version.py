@@ -1,6 +1,6 @@
 # ---- The next version of PostgreSQL: relais upgrade --database. See docs/decisions/releases.md ----
 # On the node that accepts writes. Its phase is checked, linking (the old data are still whole),
-# switched (only the new data count), or started.
+# switched (only the new data count), or started. Or undone: other nodes may still be stopped for it.
 UPGRADE = "/var/lib/relais/database-upgrade.json"
 
 
@@ -34,7 +34,7 @@ def make_next_server(old, version, *options):
     """An empty server with the settings of the old one."""
     there = server_of(version, old.name)
     if there is not None and there.has_data():
-        give_up(f"PostgreSQL {version} has databases of its own here ({there.folder}). Move them away", journal="")
+        give_up(f"PostgreSQL {version} has other databases here ({there.folder}). Move them away", journal="")
     if there is not None:
         run("pg_dropcluster", "--stop", version, old.name)
     folder = next_path(old.folder, old, version)
@@ -68,7 +68,8 @@ def pg_upgrade(old, new, *options):
     said = [line for line in (done.stdout + done.stderr).splitlines() if line.strip() and not line.endswith(" ok")]
     for path in sorted(glob.glob(f"{new.folder}/pg_upgrade_output.d/*/**/*.*", recursive=True)):
         lines = output(*as_postgres("cat", path)).splitlines()
-        said += lines[:6] if path.endswith(".txt") else [line for line in lines if re.search("FATAL|ERROR|LOG: +unr", line)]
+        errors = [line for line in lines if re.search("FATAL|ERROR|LOG: +unr", line)]
+        said += lines[:6] if path.endswith(".txt") else errors
     return "\n".join(said[-14:]) or "pg_upgrade failed"
 
 
@@ -134,7 +135,7 @@ def upgrade(version):
 
 
 def upgrade_now(version):
-    """Visitors wait. Without the watcher, the node stays the one to which the cluster leads them."""
+    """Visitors wait. Without the watcher, the node stays the one to which the cluster sends them."""
     cluster, complaints = Cluster(), ""
     run("systemctl", "stop", "relais-database.service")
     try:
@@ -176,12 +177,18 @@ def settle_upgrade():
     with lock_upgrade():
         phase = read_json(UPGRADE).get("phase")
         if phase == "linking":
-            give_up_new_version()
+            remove_new_version()
+            note_upgrade(phase="undone")
         if phase == "switched":
             begin_new_version()
 
 
 def give_up_new_version():
+    remove_new_version()
+    os.remove(UPGRADE)
+
+
+def remove_new_version():
     """The new server has never run with the links, so the old data are whole: pg_upgrade(1), "Reverting"."""
     facts = read_json(UPGRADE)
     old, new = (server_of(facts[which], facts["name"]) for which in ("old", "new"))
@@ -194,7 +201,6 @@ def give_up_new_version():
         os.rename(f"{control}.old", control)
     if new is not None:
         run("pg_dropcluster", new.version, new.name)
-    os.remove(UPGRADE)
 
 
 def begin_new_version():
@@ -251,7 +257,10 @@ def upgrade_follow(version):
         make_next_server(old, version)
         if os.listdir(old.folder):
             run("cp", "-aT", old.configuration, f"{old.folder}/configuration")
-            set_aside(old.folder)
+            kept = set_aside(old.folder)
+            # This name tells relais status that no entry is only there.
+            if re.fullmatch("/var/lib/postgresql/[^/]+/[^/]+", kept):
+                os.rename(kept, f"{kept}-former")
         run("pg_dropcluster", old.version, old.name)
     if server_setting("BIN_DIR").split("/")[-2] != version:
         run("systemctl", "stop", "patroni.service")

@@ -122,6 +122,7 @@ def set_aside(folder):
     if os.path.exists(f"{kept}/patroni.dynamic.json"):
         os.remove(f"{kept}/patroni.dynamic.json")
     note(f"The data that this node had before are kept as {kept}")
+    return kept
 
 
 def keep_and_replace(folder, owner):
