@@ -138,6 +138,13 @@ fencing:
     unit: { name: myapp, file: ./myapp.service, folder: ./app, packages: [nodejs] }
     expect: http://127.0.0.1:3000/health`,
   },
+  'services.NAME.compose': {
+    page: 'containers.md',
+    example: `services:
+  web:
+    address: 192.168.78.139/24
+    compose: { file: ./compose.yaml, volumes: { media: sync, cache: no } }`,
+  },
   'services.NAME.jobs.NAME': {
     page: 'jobs.md',
     example: `services:

@@ -109,6 +109,7 @@ const faultsIn = (
   const found = [...folders.values(), ...texts.values()].flatMap(({ diagnostics }) => diagnostics);
   return [
     ...found,
+    ...config.services.flatMap(({ server }) => server?.compose?.stack?.diagnostics ?? []),
     ...unfitContent(config, folders, content),
     ...boundAddresses(config, content.textOf),
     ...ownConfigurations(config, content.textOf),

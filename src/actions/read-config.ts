@@ -26,7 +26,10 @@ export const readConfigFile = async (file: string, context: ActionEnvironment): 
   const all = inOrder([...diagnostics, ...ofIds]);
   return config === undefined || ofIds.some(isFault)
     ? { faulty: whole, diagnostics: all }
-    : { config: await addLogins(await addOwnLogs(config, context), context), diagnostics: all };
+    : {
+        config: await addLogins(await addStacks(await addOwnLogs(config, context), context), context),
+        diagnostics: all,
+      };
 };
 
 /** A file that can't be read is reported by the commands that need its text. */
@@ -43,8 +46,13 @@ export const specOfText = async (
   context: ActionEnvironment,
 ): Promise<ClusterConfig | undefined> => {
   const { config } = await readForLab(source, file, context);
-  return config === undefined ? undefined : await addLogins(config, context);
+  return config === undefined ? undefined : await addLogins(await addStacks(config, context), context);
 };
+
+const addStacks = async (config: ClusterConfig, { cwd }: ActionEnvironment): Promise<ClusterConfig> =>
+  config.services.some(({ server }) => server?.compose !== undefined)
+    ? (await import('./read-stacks.ts')).withStacks(config, cwd)
+    : config;
 
 const addLogins = async (config: ClusterConfig, { labs }: ActionEnvironment): Promise<ClusterConfig> =>
   labs === undefined ? config : await labs.addLogins(config);

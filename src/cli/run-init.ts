@@ -1,6 +1,7 @@
 /** Runs `relais init`: collects the answers from options and questions, and writes a first relais.yaml. */
 
 import path from 'node:path';
+import { disk } from '../actions/read-stacks.ts';
 import { siteAsFound } from '../actions/site-as-found.ts';
 import { type TakenOver, takeOverSites } from '../actions/take-over-sites.ts';
 import { writeFirstFile } from '../actions/write-first-file.ts';
@@ -13,6 +14,7 @@ import {
   programUnit,
 } from '../config/new-file.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
+import { firstLines } from '../subjects/compose/first-lines.ts';
 import type { Answers, TakeOver } from './ask-answers.ts';
 import type { CliContext } from './cli-context.ts';
 import { printDiagnostics } from './print-diagnostics.ts';
@@ -25,6 +27,7 @@ export interface InitFlags {
   readonly address?: string;
   readonly site?: readonly string[];
   readonly unit?: string;
+  readonly compose?: string | undefined;
   /** A node that already serves the sites. */
   readonly takeOver?: string;
   readonly prefer?: string;
@@ -36,6 +39,7 @@ export interface InitFlags {
 
 export const runInit = async (flags: InitFlags, cliContext: CliContext): Promise<void> => {
   const known = answersOf(flags);
+  if (flags.compose !== undefined) return await initStack(flags.compose, known, flags, cliContext);
   const faults = faultsOfParts(known);
   if (faults.length > 0) return stop(2, faults, cliContext);
   let taken: TakenOver | undefined;
@@ -56,6 +60,24 @@ export const runInit = async (flags: InitFlags, cliContext: CliContext): Promise
   const left = faultsOfParts(answers);
   if (left.length > 0) return stop(2, left, cliContext);
   await write(answers, taken, flags, cliContext);
+};
+
+const initStack = async (compose: string, known: Answers, flags: InitFlags, cliContext: CliContext): Promise<void> => {
+  const file = path.resolve(cliContext.cwd, compose);
+  const shown = path.relative(path.dirname(path.resolve(cliContext.cwd, flags.output)), file);
+  const composeLines = firstLines(file, shown.startsWith('..') ? shown : `./${shown}`, disk);
+  if ('code' in composeLines) return stop(1, [composeLines], cliContext);
+  const faults = faultsOfParts(known);
+  if (faults.length > 0) return stop(2, faults, cliContext);
+  const answers = await completed({ ...known, sites: [] }, (node) => takeOverSites(node, cliContext), cliContext);
+  if (answers === undefined) return;
+  const left = faultsOfParts({ ...answers, composeLines }).map((each) =>
+    each.code === 'config/database-without-arbiter'
+      ? { ...each, remedy: 'Name any third Debian machine: --arbiter ADDRESS' }
+      : each,
+  );
+  if (left.length > 0) return stop(2, left, cliContext);
+  await write({ ...answers, composeLines }, undefined, flags, cliContext);
 };
 
 const stop = (code: number, diagnostics: readonly Diagnostic[], cliContext: CliContext): void => {

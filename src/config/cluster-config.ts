@@ -2,6 +2,7 @@
 import type { Secret } from '../command/secret.ts';
 import type { Diagnostic, Place } from '../diagnostic/diagnostic.ts';
 import type { PacemakerPart } from '../pacemaker/read-sections.ts';
+import type { ComposeConfig } from '../subjects/compose/compose-schema.ts';
 import type { DatabaseConfig } from '../subjects/database/database-config.ts';
 import type { JobConfig } from '../subjects/jobs/job-config.ts';
 import type { Store } from '../subjects/offsite/store-address.ts';
@@ -226,6 +227,7 @@ export interface ServerConfig {
   readonly conf?: string;
   /** Files of the program that relais copies: absolute paths on the controller. */
   readonly files?: { readonly unit?: string; readonly environment?: string; readonly folder?: string };
+  readonly compose?: ComposeConfig | undefined;
   /** The URL that a healthy program answers on its node, in addition to the pages of the sites. */
   readonly expect?: ExpectedUrl;
   /** Ports that visitors use instead of the usual ones: `8080`, `53/udp`. */

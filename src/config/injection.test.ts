@@ -178,6 +178,13 @@ const files: readonly File[] = [
         database: { engine: 'mariadb', names: ['shop'], backups: { keep: 7, at: '03:15', folder: '/srv/backups' } },
         valkey: 'yes',
       },
+      stack: {
+        address: '192.0.2.32/24',
+        compose: {
+          ...{ file: './compose.yaml', volumes: { media: 'sync' }, 'writes-as': { web: '33' } },
+          ...{ without: ['watchtower'], keep: ['cache'], pulled: '2027-01-31' },
+        },
+      },
       app: {
         unit: { name: 'app', file: './app.service', environment: './app.env', folder: './app' },
         expect: { url: 'http://127.0.0.1:3000/health', status: 200, text: 'OK' },
@@ -196,7 +203,7 @@ const takesAnyPath = /(?<!backups)\.(root|conf|cert|key|ca|file|environment|fold
 const takesCommand = /\.(jobs|workers)\.\w+\.run$/;
 
 /** Words on a page: plain ones will do there. */
-const takesWords = /\.expect\.text$/;
+const takesWords = /\.(expect\.text|pulled)$/;
 
 /** It goes into a file and a JSON text: any character of base64 will do there, and any may be the first. */
 const takesBase64 = /\.eab\.id$/;
@@ -300,9 +307,12 @@ describe('hostile text', () => {
     }
   });
 
-  it.each(inEach(branches))('is refused as the key of %s', (_name, path, file, texts) => {
+  it.each(inEach(branches))('is refused as the key of %s', (name, path, file, texts) => {
     for (const payload of hasFixedKeys(file, path) ? texts.slice(0, 1) : texts) {
-      expect([payload.slice(0, 60), isTaken(withKey(file, path, payload))]).toEqual([payload.slice(0, 60), false]);
+      const taken = isTaken(withKey(file, path, payload));
+      // A volume is named by its path in compose.yaml.
+      if (taken && name.includes('.compose.volumes.')) expect(payload).toMatch(/^[\w./][\w./:-]*$/);
+      else expect([payload.slice(0, 60), taken]).toEqual([payload.slice(0, 60), false]);
     }
   });
 });

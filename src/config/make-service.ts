@@ -2,6 +2,7 @@
 import path from 'node:path';
 import type { Place } from '../diagnostic/diagnostic.ts';
 import { familyOf, parseIp, printIp } from '../net/ip.ts';
+import { type ComposeContent, composeConfigOf, stackUnit, volumesFolder } from '../subjects/compose/compose-schema.ts';
 import { databaseConfigOf } from '../subjects/database/database-config.ts';
 import { jobConfigsOf } from '../subjects/jobs/make-jobs.ts';
 import { programNamed } from '../subjects/packaged/program-list.ts';
@@ -50,7 +51,7 @@ export const makeService = (
     prefer: service.prefer,
     server,
     tls: makeTls(service.tls, file, yaml.keyPlace([...at, 'tls'])),
-    sync: copiedFolders(service.sync?.map(pathOf), server),
+    sync: withVolumes(name, copiedFolders(service.sync?.map(pathOf), server), server),
     syncOptions: syncOptionsOf(optionsOf(service.sync), server),
     database: databaseConfigOf(service.database, () => yaml.keyPlace(['services', name, 'database'])),
     jobs: jobConfigsOf(service.jobs, around, (job) => yaml.keyPlace([...at, 'jobs', job])),
@@ -68,6 +69,11 @@ const copiedFolders = (named: readonly string[] | undefined, server: ServerConfi
     ? undefined
     : [...new Set([...(named ?? []), ...written.map(({ serverName }) => writtenFolder(serverName))])];
 };
+
+const withVolumes = (name: string, folders: readonly string[] | undefined, server: ServerConfig | undefined) =>
+  Object.values(server?.compose?.volumes ?? {}).includes('sync')
+    ? [...new Set([...(folders ?? []), volumesFolder(name)])]
+    : folders;
 
 /** Symfony and Laravel write these on every node, also for health checks. Copies of them would be in conflict. */
 const ownOfEachNode = ['/var/cache', '/var/log', '/storage/logs/*.log'];
@@ -132,7 +138,9 @@ export const makeServer = (
   const fields = service as Readonly<Record<string, unknown>>;
   const kind = serviceKinds.find(({ name }) => fields[name] !== undefined)?.name;
   if (kind === undefined) return undefined;
-  const written = fields[kind] as ServerContent | string;
+  const compose =
+    kind === 'compose' ? composeConfigOf(fields[kind] as ComposeContent, (name) => besideFile(file, name)) : undefined;
+  const written = compose === undefined ? (fields[kind] as ServerContent | string) : stackUnit(at.at(-1) ?? '');
   const content = typeof written === 'string' ? { name: written } : written;
   const { expect, ports = [] } = service;
   const beside = (name: string | undefined): string | undefined => name && besideFile(file, name);
@@ -152,7 +160,8 @@ export const makeServer = (
     },
     expect: typeof expect === 'string' ? { url: expect } : expect,
     ports: ports.map((port) => String(port).replace('/tcp', '')),
-    once: isYes(service.once) ? true : undefined,
+    ...(compose && { compose }),
+    once: isYes(service.once) || compose !== undefined ? true : undefined,
     place: yaml.keyPlace([...at, kind]),
   };
 };

@@ -31,6 +31,8 @@ export interface NewFile {
   readonly packages?: readonly string[];
   /** Default: `by name`. Private names get certificates of the cluster's own authority, others those of Let's Encrypt. */
   readonly tls?: 'by name' | 'none';
+  /** Instead of sites: the lines for a compose.yaml. */
+  readonly composeLines?: readonly string[];
   /** The systemd unit of the program behind a site. */
   readonly unit?: string;
   /** Instead of `unit`: the folder of the program on this machine, and the command that starts it on the nodes. */
@@ -74,6 +76,7 @@ export const printNewFile = (file: NewFile): string => {
     ...tlsLines(file),
     ...databaseLines(file),
     ...syncLines(file),
+    ...(file.composeLines ?? []).map((line) => `    ${line}`),
     ...(sites.length === 0 ? [] : [`    ${file.server ?? 'apache'}:`, ...packageLines(file), '      sites:']),
     ...sites.flatMap(siteLines),
     ...programLines(file),

@@ -7,6 +7,7 @@ import type { Place } from '../diagnostic/diagnostic.ts';
 import type { Alert } from '../formats/cib/model/cib.ts';
 import type { Constraint } from '../formats/cib/model/constraints.ts';
 import type { Resource } from '../formats/cib/model/resources.ts';
+import type { StackElement } from '../subjects/compose/stack.ts';
 import type { DatabaseElement } from '../subjects/database/database-element.ts';
 import type { ProgramElement } from '../subjects/packaged/program-element.ts';
 import type { CopiedFoldersElement } from '../subjects/uploads/copied-folders-element.ts';
@@ -218,7 +219,8 @@ export type Element =
   | ClockElement
   | CopiedFoldersElement
   | DatabaseElement
-  | ProgramElement;
+  | ProgramElement
+  | StackElement;
 
 /** Everything that a service needs: Pacemaker objects, and packages and other elements on the nodes. */
 export interface Expansion {

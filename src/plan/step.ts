@@ -3,6 +3,7 @@ import type { Command } from '../command/command.ts';
 import type { Secret } from '../command/secret.ts';
 import type { Place } from '../diagnostic/diagnostic.ts';
 import type { CibEdit } from '../formats/cib/edit/edit-cib.ts';
+import type { PinnedImage } from '../subjects/compose/stack.ts';
 import type { Unadvised } from './agents/advise.ts';
 
 /** The waves of an apply, in order. Within a wave, all nodes run their steps at the same time, except in those of `oneByOne`. */
@@ -113,6 +114,14 @@ export interface DeviceIdsAction {
   readonly text: string;
 }
 
+/** Gives these nodes the same images of containers. */
+export interface ImagesAction {
+  readonly kind: 'images';
+  readonly service: string;
+  readonly images: readonly PinnedImage[];
+  readonly nodes: readonly string[];
+}
+
 /** Sends a folder and then serves it. */
 export interface TreeAction {
   readonly kind: 'tree';
@@ -173,6 +182,7 @@ export type Action =
   | CertificateAction
   | ShareAction
   | DeviceIdsAction
+  | ImagesAction
   | TreeAction
   | CommitAction
   | VerifyAction

@@ -4,6 +4,7 @@
  */
 import { address } from './address/address.ts';
 import { arbiter } from './arbiter/arbiter.ts';
+import { stacks } from './compose/stacks.ts';
 import { backups } from './database/backups/backups.ts';
 import { database } from './database/database.ts';
 import { due } from './due/due.ts';
@@ -47,6 +48,7 @@ export const subjects: readonly Subject[] = [
   due,
   jobs,
   workers,
+  stacks,
   // Last, because its servers read the files of the others.
   websites,
 ];

@@ -57,6 +57,8 @@ export interface Kept {
   readonly what: string;
   /** The command that brings it back, or shows what is in it, to type on that node. How to delete it is said after it. */
   readonly remedy: (path: string) => string;
+  /** All nodes have these data, too, so it is only a note. */
+  readonly isSpare?: true;
 }
 
 export interface ArbiterPart {

@@ -99,8 +99,8 @@ const watchPage = async (
   };
 };
 
-/** Apache closes a connection that is not used for 5 s. */
-const longestPauseMs = 2000;
+/** A move closes a connection that is not used for 3 s, which may happen while a request waits: hold-visitors.pl. */
+const longestPauseMs = 1000;
 
 /** Browsers and programs send their next request over the same connection, which a move could cut. Returns what ends it. */
 const keepAsking = (ask: Ask, pauseMs: number): (() => Promise<Pick<VisitorsSaw, 'requests' | 'failed'>>) => {

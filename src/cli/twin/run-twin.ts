@@ -192,7 +192,7 @@ const nextSteps = (
   const [from, to] = [first.server.machine.name, second.server.machine.name];
   const names = first.server.web.sites.flatMap((site) => site.names);
   const named = names.length === 0 ? 'your sites' : [...new Set(names)].slice(0, 5).join(', ');
-  // The address that visitors use may lead to the other machine.
+  // The address that visitors use may point to the other machine.
   const compared = visitors === 'stay' ? [destinations[0]?.replace(/[^@]+$/, own), destinations[1]] : destinations;
   return `
 ${to} has a copy of ${from}. Next:

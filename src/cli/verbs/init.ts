@@ -10,6 +10,7 @@ export const init: Verb = (program, cliContext) => {
     .description(
       'Creates a short relais.yaml for what you run. On a terminal it asks for everything that the options do not answer.',
     )
+    .argument('[compose]', 'a compose.yaml whose containers the cluster runs')
     .option('--cluster <name>', 'name of the cluster')
     .option('--node <name=address>', 'a machine: host name and address; may be repeated', append)
     .option(
@@ -46,11 +47,12 @@ Examples:
   relais init
   relais init --node lan-master=192.0.2.11 --node lan-slave=192.0.2.12 \\
               --address 192.0.2.10/24 --site www.example.org=./site
-  relais init … --site app.example.org=http://127.0.0.1:3000 --unit myapp`,
+  relais init … --site app.example.org=http://127.0.0.1:3000 --unit myapp
+  relais init ./compose.yaml`,
     )
-    .action(async (flags: InitFlags) => {
+    .action(async (compose: string | undefined, flags: InitFlags) => {
       const { runInit } = await import('../run-init.ts');
-      await runInit(flags, cliContext);
+      await runInit({ ...flags, compose }, cliContext);
     });
 };
 

@@ -95,7 +95,7 @@ const labRun: Verb = (group, cliContext) => {
     });
 };
 
-/** Like ssh(1): options stand before the host or directly after it; everything else is the command. */
+/** Like ssh(1): options come before the host or directly after it; everything else is the command. */
 const afterHost = (
   [first, second, ...rest]: readonly string[],
   name?: string,

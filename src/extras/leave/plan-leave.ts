@@ -62,7 +62,7 @@ export const planLeave = async (
   wishes: LeaveWishes,
   context: ActionContext,
 ): Promise<PlannedLeave> => {
-  const misnamed = checkName(config, wishes.keep);
+  const misnamed = [...checkName(config, wishes.keep), ...checkStacks(config)];
   if (misnamed.length > 0) return { kind: 'invalid', diagnostics: misnamed };
   await using open = await openHosts(config, context);
   const arbiter = await openArbiter(config, context);
@@ -149,6 +149,18 @@ const checkName = ({ nodes, file }: ClusterConfig, name: string | undefined): re
     }),
   ];
 };
+
+/** relais's own program runs them, and it would be gone. */
+const checkStacks = ({ services }: ClusterConfig): readonly Diagnostic[] =>
+  services.flatMap(({ name, server }) =>
+    server?.compose === undefined
+      ? []
+      : fault('leave/containers', {
+          place: server.place,
+          message: `Nothing would run the containers of ${name} afterwards.`,
+          remedy: 'Follow docs/containers.md, “Back to one machine”.',
+        }),
+  );
 
 type Absent = Diagnostic & { readonly isOff: boolean };
 

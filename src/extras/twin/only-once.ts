@@ -70,7 +70,8 @@ const containers = ({ containers: all }: RunningServer): readonly Diagnostic[] =
     : [
         warning('twin/containers', {
           message: `relais does not copy containers and their volumes: ${printableLine(all.map(({ name }) => name).join(', '))}.`,
-          remedy: 'Start them on the second machine in the same way, with their data in a folder that is copied.',
+          remedy:
+            'For those of a compose.yaml, use relais init ./compose.yaml instead: docs/containers.md, “A stack that runs already”.',
         }),
       ];
 

@@ -4,6 +4,7 @@
  */
 
 import { certificateQuery } from '../../subjects/arbiter/certificate-kind.ts';
+import { stackKind } from '../../subjects/compose/stack-kind.ts';
 import { databaseKind } from '../../subjects/database/database-kind.ts';
 import { firewallKind } from '../../subjects/firewall/firewall-kind.ts';
 import { programKind } from '../../subjects/packaged/program-kind.ts';
@@ -39,6 +40,7 @@ const kinds: Kinds = {
   'copied-folders': copiedFoldersKind,
   database: databaseKind,
   program: programKind,
+  stack: stackKind,
 };
 
 type Words = { readonly [K in Element['kind']]: (element: Extract<Element, { kind: K }>) => string };
@@ -60,6 +62,7 @@ const words: Words = {
   'copied-folders': () => 'what is in its copied folders',
   database: () => 'which databases it has',
   program: ({ program }) => `whether ${program} is set up`,
+  stack: () => 'which images it has',
 };
 
 export const questionAbout = <E extends Element>(element: E): string =>

@@ -110,8 +110,10 @@ const words: Readonly<Partial<Record<TransitionAction['kind'], string>>> = {
 
 /** Names the server by its primitive, which has the name of its unit. */
 const servingSays = (actions: readonly TransitionAction[]): readonly string[] =>
-  [...Map.groupBy(actions, ({ resource, kind, word }) => `${resource} ${words[kind] ?? word}`)].map(
-    ([what, same]) => `${what.charAt(0).toUpperCase()}${what.slice(1)} on ${joinNames(nodesIn(same))}`,
+  [...Map.groupBy(actions, ({ resource, kind, word }) => `${resource} ${words[kind] ?? word}`)].map(([what, same]) =>
+    same[0]?.kind === 'move'
+      ? `${same[0].resource} moves with it`
+      : `${what.charAt(0).toUpperCase()}${what.slice(1)} on ${joinNames(nodesIn(same))}`,
   );
 
 /** A live move has no gap: the next node gets the address while its server runs, before the former node releases it. */

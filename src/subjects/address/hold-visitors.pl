@@ -29,6 +29,10 @@ sub hold {
             ip6 daddr \@held_ip6 tcp flags & (syn | ack) == syn drop
             iifname != "lo" tcp dport \@held_port tcp flags & (syn | ack) == syn drop
           }
+          chain of_containers {
+            type filter hook prerouting priority -400;
+            ip daddr \@held_ip tcp flags & (syn | ack) == syn drop
+          }
         }
         END
     return add($table, 'held', @visited);

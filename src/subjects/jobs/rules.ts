@@ -48,7 +48,9 @@ export const commandRules =
           fault('config/job-user', {
             place: yaml.keyPlace(at),
             message: `It is not clear which user runs ${name}, because ${service} has no site with a folder.`,
-            remedy: `Add the user of the program to ${name}: user: www-data.`,
+            remedy: /^podman\s/.test(String(run))
+              ? `podman needs root. Add to ${name}: user: root.`
+              : `Add the user of the program to ${name}: user: www-data.`,
           }),
         ];
       });

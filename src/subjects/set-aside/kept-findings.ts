@@ -1,6 +1,6 @@
 /** Names everything that was set aside on the nodes, with its date, its size and the way to it: nobody finds what is mentioned nowhere. */
 import { quote } from '../../command/quote.ts';
-import { type Diagnostic, type Place, warning } from '../../diagnostic/diagnostic.ts';
+import { type Diagnostic, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
 import type { Kept } from '../subject.ts';
@@ -20,9 +20,9 @@ const anything: Omit<Kept, 'patterns'> = {
 };
 
 export const judgeKept = (thing: KeptThing, host: string, place: Place): Diagnostic => {
-  const { code, what, remedy } = keptPlaces[thing.place ?? -1]?.kept ?? anything;
+  const { code, what, remedy, isSpare } = keptPlaces[thing.place ?? -1]?.kept ?? anything;
   const path = quote(thing.path);
-  return warning(code, {
+  return (isSpare ? note : warning)(code, {
     ...{ host, place },
     message: `${visible(thing.path)} on ${host} has ${what} (${[sizeText(thing), `since ${timeOf(thing)}`].join(', ')}).`,
     remedy: `To look into it, type on ${host}: ${remedy(path)}\nWhen nothing in it is needed any more, delete it there: rm -r ${path}`,

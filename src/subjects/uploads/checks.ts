@@ -50,7 +50,10 @@ const judge = (folder: CopiedFolder, seen: SeenByNode, place: Place): readonly D
     const there = folders.get(path);
     return there === undefined
       ? []
-      : judgeFolder({ path, host, there, place }, owner.kind === 'user' ? owner.user : '');
+      : judgeFolder(
+          { path, host, there, place },
+          owner.kind === 'user' && !('isOwner' in folder.program && there.user !== 'root') ? owner.user : '',
+        );
   });
   if (found.length > 0 || owner.kind === 'user') return found;
   return [

@@ -1,5 +1,6 @@
 /** Returns the folders of `sync:`, and the paths that relais and Syncthing use for them on a node. */
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { stackUser } from '../compose/compose-schema.ts';
 import { type ControllerContent, withoutContent } from '../websites/service-kind.ts';
 import type { CopiedFolder, CopyPeer } from './copied-folders-element.ts';
 
@@ -20,7 +21,8 @@ export const copiedFolders = (
   );
 
 /** Debian's web servers and php-fpm run as www-data. A unit without User= runs as root (systemd.exec(5)). */
-const programOf = ({ server }: ServiceConfig, { textOf }: ControllerContent): CopiedFolder['program'] => {
+const programOf = ({ name, server }: ServiceConfig, { textOf }: ControllerContent): CopiedFolder['program'] => {
+  if (server?.compose !== undefined) return { user: stackUser(name), isOwner: true };
   if (server?.unit === undefined) return { user: 'www-data' };
   const unitFile = server.files?.unit;
   if (unitFile === undefined) return { unit: server.unit };

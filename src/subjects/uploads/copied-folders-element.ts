@@ -20,7 +20,8 @@ export interface CopiedFolder {
   /** How long the other nodes keep deleted files. The default is 30. */
   readonly keepDays?: number;
   /** The owner of a folder that no node has yet: a user, or the User= of a systemd unit. */
-  readonly program: { readonly user: string } | { readonly unit: string };
+  readonly program: // `isOwner`: the folder is that user's, under whatever name a node knows its number.
+  { readonly user: string; readonly isOwner?: true } | { readonly unit: string };
 }
 
 /** A node with the addresses that the others use. */

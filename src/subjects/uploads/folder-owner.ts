@@ -13,6 +13,7 @@ export type FolderOwner =
 export type SeenByNode = ReadonlyMap<string, FoldersSeen>;
 
 export const ownerOf = ({ path, program }: CopiedFolder, seen: SeenByNode): FolderOwner => {
+  if ('user' in program && program.isOwner) return { kind: 'user', user: program.user };
   const folders = [...seen].flatMap(([node, { folders: there }]) => {
     const folder = there.get(path);
     return folder?.kind === 'folder' && !folder.isUnmounted ? [{ node, folder }] : [];

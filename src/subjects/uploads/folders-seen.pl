@@ -42,8 +42,14 @@ for (@ARGV) {
         my @stat = lstat $name;
         my $is = !@stat && $is_gone->($name) ? "absent" : -l _ ? "link" : -d _ ? "folder" : "other";
         my $content = $is eq "folder" && $is_filled->($name) ? "filled" : "empty";
-        printf "folder %s %s %s %s %o %s %s %s %s\n", $name, $is, @stat ? getpwuid($stat[4]) // $stat[4] : "-",
-            @stat ? getgrgid($stat[5]) // $stat[5] : "-", ($stat[2] // 0) & 07777,
+        my @owner = @stat ? (getpwuid($stat[4]) // $stat[4], getgrgid($stat[5]) // $stat[5]) : ("-", "-");
+        # The user of containers may have the number of another account.
+        if (@stat && $name =~ m{^/srv/volumes/([^/]{1,24})}) {
+            my $own = lc "compose-$1";
+            $owner[0] = $own if (getpwnam($own) // -1) == $stat[4];
+            $owner[1] = $own if (getgrnam($own) // -1) == $stat[5];
+        }
+        printf "folder %s %s %s %s %o %s %s %s %s\n", $name, $is, @owner, ($stat[2] // 0) & 07777,
             $content, -e "$name/.stfolder" ? "marked" : "unmarked",
             (grep { index("$name/", "$_/") == 0 } @missing) ? "unmounted" : "there",
             (grep { -e "$name/$_" } "ibdata1", "PG_VERSION", "WiredTiger", "dump.rdb", "appendonlydir")

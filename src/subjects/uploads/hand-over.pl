@@ -44,7 +44,10 @@ sub services {
     open my $in, '<', $list or return;
     while (<$in>) {
         my ($name, $ip, $folder) = /^(\S+) (\S+) (.+)$/ or next;
-        my $user = getpwuid((stat $folder)[4] // next) // next;
+        my $uid = (stat $folder)[4] // next;
+        # The user of containers may have the number of another account.
+        my $own = 'compose-' . lc substr $name, 0, 24;
+        my $user = $folder =~ m{^/srv/volumes/} && (getpwnam($own) // -1) == $uid ? $own : getpwuid($uid) // next;
         next if !$is_wanted->($name, $ip);
         $services{$name} ||= { name => $name, ip => $ip, folders => {} };
         push @{ $services{$name}{folders}{$user} }, $folder;

@@ -74,7 +74,9 @@ def guard():
     """What a folder from a backup lacks would count as deleted, on all nodes.
     Without its marker Syncthing leaves it alone, and relais apply has it filled.
     """
-    user = pwd.getpwuid(os.getuid()).pw_name
+    # The user of containers may have the number of another account. systemd sets the name that the unit has.
+    name = os.environ.get("USER", "")
+    user = name if name.startswith("compose-") else pwd.getpwuid(os.getuid()).pw_name
     file = f"/var/lib/relais-files/{user}/markers.json"
     known = read_json(file)
     for folder in [folder for owner, folders, _ in copies() if owner == user for folder in folders]:

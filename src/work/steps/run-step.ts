@@ -19,6 +19,7 @@ import type {
   VerifyAction,
   WriteAction,
 } from '../../plan/step.ts';
+import { bringImages } from '../../subjects/compose/bring-images.ts';
 import { handDeviceIds } from '../../subjects/uploads/hand-device-ids.ts';
 import { restartServers } from '../../subjects/websites/restart/restart-servers.ts';
 import { isSound, refusedByPacemaker, traceComplaints, verifyCommand } from '../complaints.ts';
@@ -48,6 +49,8 @@ export const runStep = async (step: Step, context: StepContext): Promise<Diagnos
       return await share(step, action, context);
     case 'device-ids':
       return await handDeviceIds(step, action, context);
+    case 'images':
+      return await bringImages(step, action, context);
     case 'tree':
       return await placeTree(step, action, context);
     case 'commit':

@@ -25,7 +25,8 @@ export const serverUnits: Check = {
   title: 'units of the services exist',
   run: async ({ config, nodes, options }) => {
     const servers = serversOf(config).filter(
-      ({ kind, services }) => kind.unit === '' && !services.some(({ server }) => server?.files?.unit !== undefined),
+      ({ kind, services }) =>
+        kind.unit === '' && !services.some(({ server }) => (server?.files?.unit ?? server?.compose) !== undefined),
     );
     if (servers.length === 0) return [];
     const units = servers.map(({ unit }) => unit);

@@ -58,7 +58,10 @@ ${files.environment === undefined ? '' : `EnvironmentFile=${environmentFile(serv
       : [
           {
             ...about,
-            path: `/etc/systemd/system/${unit}`,
+            // systemd makes the unit from a file of Quadlet: podman-systemd.unit(5).
+            path: files.unit.endsWith('.container')
+              ? `/etc/containers/systemd/${unit.replace(/\.service$/, '.container')}`
+              : `/etc/systemd/system/${unit}`,
             content: content.textOf(files.unit),
             source: files.unit,
             mode: 0o644,
@@ -103,7 +106,7 @@ export const unit: ServiceKind = {
         name: described(unitName(), 'Its name, as systemctl shows it.', 'myapp'),
         file: described(
           path('Give a file: ./myapp.service.'),
-          'Its unit file (systemd.service(5)).',
+          'Its unit file (systemd.service(5)), or a file NAME.container of Quadlet.',
           './myapp.service',
         ).optional(),
         environment: described(

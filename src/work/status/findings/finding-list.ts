@@ -5,6 +5,7 @@
 
 import { doubleAddress, misplacedAddress, missingAddress } from '../../../subjects/address/findings.ts';
 import { arbiterNotSetUp, arbiterSilent } from '../../../subjects/arbiter/findings.ts';
+import { stackFindings } from '../../../subjects/compose/findings.ts';
 import { databaseFindings } from '../../../subjects/database/findings.ts';
 import { late } from '../../../subjects/due/late-findings.ts';
 import { failedTrials, fenceDevicesFailing, uncleanNodes } from '../../../subjects/fencing/findings.ts';
@@ -79,6 +80,7 @@ export const findingList: readonly Find[] = [
   late,
   jobFindings,
   failingWorkers,
+  stackFindings,
   keptData,
   stuck,
   lastApplyFindings,

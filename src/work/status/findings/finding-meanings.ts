@@ -48,6 +48,8 @@ export const findingMeanings: Readonly<Record<string, readonly Row[]>> = {
     ['status/job-late', 'a [job](jobs.md) has not run at its time', inMessage],
     ['status/jobs-unknown', 'no node reports whether the [jobs](jobs.md) have run', inMessage],
     ['status/worker-failed', 'a [worker](programs.md#workers) ends with an error', inMessage],
+    ['status/container-fails', 'a [container](containers.md) ends again and again', inMessage],
+    ['status/image-missing', 'a node lacks the image of a [container](containers.md)', '`relais apply`'],
     ['status/late', 'a backup, a copy, a renewal or an update is overdue', inMessage],
   ],
   Cluster: [

@@ -6,6 +6,7 @@
 import { cibInForce } from '../../../facts/cib.ts';
 import { corosyncConf } from '../../../facts/corosync.ts';
 import { appliedRecord, lastApply } from '../../../facts/last-apply.ts';
+import { stackStates } from '../../../subjects/compose/stacks-fact.ts';
 import { backups } from '../../../subjects/database/backups/backups-fact.ts';
 import { databaseState } from '../../../subjects/database/database-fact.ts';
 import { lateWork } from '../../../subjects/due/late-fact.ts';
@@ -59,6 +60,7 @@ export const statusFacts = {
   late: lateWork,
   jobs: jobsSeen,
   failedWorkers,
+  stacks: stackStates,
 } as const;
 
 /** Texts that are read further before findings get them: see ask-node.ts. */

@@ -1,0 +1,100 @@
+/** The field `compose:` of a service. */
+import * as z from 'zod';
+import { textOf } from '../../config/grammar/grammar.ts';
+import { described, path } from '../../config/schema/fields.ts';
+import type { Stack } from './stack.ts';
+
+const file = described(
+  path('Give a file: ./compose.yaml.'),
+  'The file of Docker Compose, as it is. Its .env is next to it.',
+  './compose.yaml',
+);
+
+const word = (pattern: string, what: string, remedy: string) =>
+  textOf({
+    code: 'config/bad-compose-word',
+    why: (text) => (new RegExp(pattern).test(text) ? undefined : `is not ${what}`),
+    pattern,
+    remedy,
+  });
+
+const service = word(
+  '^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$',
+  'the name of a service of Compose',
+  'Write it as in compose.yaml: web',
+);
+
+const longForm = z.strictObject({
+  file,
+  volumes: described(
+    z.record(
+      word(
+        '^[A-Za-z0-9_./][A-Za-z0-9_./:-]{0,199}$',
+        'a volume or a path',
+        'Write it as in compose.yaml: media, or ./data',
+      ),
+      z.enum(['sync', 'no', 'copy']),
+    ),
+    'An answer for each volume. sync: it is copied between the nodes. no: it may be lost, like a cache. copy: a folder of settings next to the file, which an apply copies to the nodes.',
+    { media: 'sync', cache: 'no' },
+  ).optional(),
+  'writes-as': described(
+    z.record(
+      service,
+      word(
+        '^(root|[1-9][0-9]{0,4})$',
+        'the number of a user, or root',
+        'Write it as id -u prints it in the container: 1000',
+      ),
+    ),
+    'The user as which a service writes into copied volumes, where compose.yaml does not say. One that would write as root is run as an ordinary user.',
+    { web: '33' },
+  ).optional(),
+  without: described(z.array(service).min(1), 'Services of the file that are left out.', ['watchtower']).optional(),
+  keep: described(
+    z.array(service).min(1),
+    'Databases of the file that stay containers, such as a cache. Their data are lost at a takeover.',
+    ['redis'],
+  ).optional(),
+  pulled: described(
+    word('^[A-Za-z0-9][A-Za-z0-9 .:_-]{0,39}$', 'a date or a word', 'Write a date: 2027-01-31'),
+    'Any date or word. When you change it, the next apply asks the registry again for tags that move, such as latest.',
+    '2027-01-31',
+  ).optional(),
+});
+
+export const composeSchema = described(
+  z.union([file, longForm]),
+  'The containers of a compose.yaml, on the node with the address. database: and valkey: take the place of its database and its Redis.',
+  './compose.yaml',
+);
+
+export type ComposeContent = z.output<typeof composeSchema>;
+
+export interface ComposeConfig {
+  /** An absolute path on the controller. */
+  readonly file: string;
+  readonly volumes: Readonly<Record<string, 'sync' | 'no' | 'copy'>>;
+  readonly writesAs: Readonly<Record<string, string>>;
+  readonly without: readonly string[];
+  readonly keep: readonly string[];
+  readonly pulled: string;
+  /** Known only if the file was read from a disk. */
+  readonly stack?: Stack;
+}
+
+export const composeConfigOf = (content: ComposeContent, absolute: (file: string) => string): ComposeConfig => {
+  const written = typeof content === 'string' ? { file: content } : content;
+  const { volumes = {}, 'writes-as': writesAs = {}, without = [], keep = [], pulled = '' } = written;
+  return { file: absolute(written.file), volumes, writesAs, without, keep, pulled };
+};
+
+export const stackProgram = '/usr/local/lib/relais/stack';
+
+export const stackUnit = (service: string): string => `compose-${service}.service`;
+
+/** Has a folder for each volume that is copied. */
+export const volumesFolder = (service: string): string => `/srv/volumes/${service}`;
+
+/** The owner of that folder. A name has at most 32 characters. */
+export const stackUser = (service: string): string => `compose-${service.toLowerCase().slice(0, 24)}`;

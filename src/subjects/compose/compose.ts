@@ -1,0 +1,91 @@
+/** `compose:`: the containers of a compose.yaml, as one unit on the node with the address. See docs/decisions/containers.md */
+import { command, withTimeout } from '../../command/command.ts';
+import { programText } from '../../command/program-text.ts';
+import type { Element, FileElement } from '../../plan/element.ts';
+import type { ElementContext, ServiceKind } from '../websites/service-kind.ts';
+import { composeSchema, stackProgram, stackUnit } from './compose-schema.ts';
+
+export const definitionFile = (service: string): string => `/etc/relais/stacks/${service}.json`;
+
+/** The same text, but written before the containers are restarted, so that it can be tried. */
+const nextFile = (service: string): string => `/etc/relais/stacks/${service}.next.json`;
+
+const programOfNodes = [
+  programText(import.meta.url, './node/stack.py'),
+  programText(import.meta.url, './node/container.py'),
+  programText(import.meta.url, './node/trial.py'),
+].join('\n\n');
+
+export const tryStack = (service: string) => withTimeout(command(stackProgram, 'try', service), 12 * 3_600_000);
+
+/** podman's monitors of the containers are in this unit, so they must not be killed before the containers have stopped. */
+const unitText = (
+  service: string,
+): string => `# Made by relais: the containers of ${service}. The cluster starts and stops them. See docs/containers.md
+[Unit]
+Description=Containers of ${service}
+After=network-online.target
+Before=pacemaker.service
+
+[Service]
+ExecStart=${stackProgram} run ${service}
+ExecStopPost=${stackProgram} down ${service}
+KillMode=mixed
+TimeoutStopSec=35
+TasksMax=infinity
+LimitNOFILE=65536
+SyslogIdentifier=${service}
+`;
+
+const gateText = (
+  service: string,
+): string => `# Made by relais: visitors wait while the containers start, and get no error.
+[Unit]
+Description=Lets visitors wait for the containers of ${service}
+After=nftables.service
+Before=pacemaker.service
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=-${stackProgram} hold ${service}
+ExecStop=-/usr/sbin/nft delete table ip relais_stack_${service}
+
+[Install]
+WantedBy=multi-user.target
+`;
+
+const elements = ({ service: { name: service }, server, node: { name: node } }: ElementContext): readonly Element[] => {
+  const { stack } = server.compose ?? {};
+  const [origin, restarts, gate] = [server.place, stackUnit(service), `relais-gate-${service}.service`];
+  const file = (path: string, content: FileElement['content'], mode: number): FileElement => {
+    return { kind: 'file', node, path, content, mode, owner: 'root:root', of: 'systemd', origin };
+  };
+  return [
+    file(stackProgram, programOfNodes, 0o755),
+    { ...file(`/etc/systemd/system/${restarts}`, unitText(service), 0o644), restarts },
+    file(`/etc/systemd/system/${gate}`, gateText(service), 0o644),
+    { kind: 'unit', node, unit: gate, enabled: true, active: true, origin },
+    ...(stack === undefined
+      ? []
+      : [
+          file(nextFile(service), stack.definition, 0o400),
+          { ...file(definitionFile(service), stack.definition, 0o400), restarts },
+          { kind: 'stack', node, origin, service, images: stack.images, owner: stack.owner } as const,
+        ]),
+  ];
+};
+
+export const compose: ServiceKind = {
+  name: 'compose',
+  title: 'the containers',
+  schema: composeSchema,
+  // crun does not run with both kinds of cgroups. podman 4 needs iptables, and catatonit for --init.
+  packages: ['podman', 'runc', 'netavark', 'iptables', 'nftables', 'catatonit', 'ca-certificates', 'python3', 'curl'],
+  unit: '',
+  process: 'conmon',
+  ports: [],
+  readsHtaccess: false,
+  elements,
+  errorLog: () => 'its journal (journalctl)',
+};

@@ -1,0 +1,138 @@
+/** Translates the keys of a service in compose.yaml to options of podman-create(1). A key without a line here is refused. */
+import { type Fields, fieldsOf, listOf, pairsOf, scalar } from './read-compose.ts';
+import type { Port } from './stack.ts';
+import { BadText, splitWords } from './variables.ts';
+
+type Translate = (value: unknown) => readonly string[];
+
+const each =
+  (option: string): Translate =>
+  (value) =>
+    listOf(value).map((one) => `--${option}=${scalar(one)}`);
+const flag =
+  (option: string): Translate =>
+  (value) =>
+    scalar(value) === 'true' ? [`--${option}`] : [];
+const ignored: Translate = () => [];
+
+export const wordsOf = (value: unknown): readonly string[] =>
+  Array.isArray(value) ? value.map(scalar) : splitWords(scalar(value));
+
+const secondsOf = (value: unknown): number => {
+  const parts = [...scalar(value).matchAll(/([\d.]+)(h|ms|m|s|us)?/g)];
+  return Math.ceil(
+    parts.reduce((sum, [, count, unit = 's']) => sum + Number(count) * ({ h: 3600, m: 60, s: 1 }[unit] ?? 0), 0),
+  );
+};
+
+/** relais runs the test itself, and only while another container waits for it. */
+const healthcheck: Translate = (value) => {
+  const { test, disable } = fieldsOf(value);
+  const words = Array.isArray(test) ? test.map(scalar) : test == null ? [] : ['CMD-SHELL', scalar(test)];
+  if (disable === true || words[0] === 'NONE') return ['--no-healthcheck'];
+  if (words.length === 0) return [];
+  // podman splits a text that begins with CMD at its spaces, even a list, and gives a list of one word to a shell.
+  const command =
+    words[0] !== 'CMD' ? JSON.stringify(words) : words.length > 2 ? JSON.stringify(words.slice(1)) : words.join(' ');
+  return [`--health-cmd=${command}`, '--health-interval=disable'];
+};
+
+const deploy: Translate = (value) => {
+  const { resources, replicas = '1' } = fieldsOf(value);
+  const { limits, reservations } = fieldsOf(resources);
+  if (scalar(replicas) !== '1' || fieldsOf(reservations).devices !== undefined)
+    throw new BadText('has replicas or devices under deploy, which relais does not know');
+  return [...each('memory')(fieldsOf(limits).memory), ...each('cpus')(fieldsOf(limits).cpus)];
+};
+
+const translations: Readonly<Record<string, Translate>> = {
+  ...Object.fromEntries(
+    [
+      // Read elsewhere.
+      ...['image', 'build', 'command', 'environment', 'env_file', 'volumes', 'secrets', 'ports', 'depends_on', 'links'],
+      ...['container_name', 'networks', 'restart', 'profiles'],
+      // The cluster decides these.
+      ...['expose', 'labels', 'logging', 'pull_policy', 'platform', 'stdin_open', 'tty', 'init', 'develop', 'attach'],
+    ].map((key) => [key, ignored]),
+  ),
+  ...Object.fromEntries(
+    [
+      'user',
+      'hostname',
+      'cap_add',
+      'cap_drop',
+      'dns',
+      'dns_search',
+      'group_add',
+      'shm_size',
+      'stop_signal',
+      'tmpfs',
+      'cpus',
+      'pids_limit',
+    ].map((key) => [key, each(key.replaceAll('_', '-'))]),
+  ),
+  entrypoint: (value) =>
+    value === null ? [] : [`--entrypoint=${wordsOf(value).length === 0 ? '' : JSON.stringify(wordsOf(value))}`],
+  working_dir: each('workdir'),
+  devices: each('device'),
+  mem_limit: each('memory'),
+  mem_reservation: each('memory-reservation'),
+  privileged: flag('privileged'),
+  read_only: flag('read-only'),
+  security_opt: (value) =>
+    listOf(value).map(
+      (one) =>
+        `--security-opt=${scalar(one)
+          .replace(/[:=]true$/, '')
+          .replace(/^(\w+):/, '$1=')}`,
+    ),
+  sysctls: (value) => pairsOf(value).map(([name, set]) => `--sysctl=${name}=${set}`),
+  extra_hosts: (value) => pairsOf(value, /[=:]/).map(([name, ip]) => `--add-host=${name}:${ip}`),
+  ulimits: (value) =>
+    Object.entries(fieldsOf(value)).map(([name, limit]) => {
+      const { soft = limit, hard = limit } = fieldsOf(limit);
+      return `--ulimit=${name}=${scalar(soft)}:${scalar(hard)}`;
+    }),
+  // The cluster kills what has not stopped after 40 s.
+  stop_grace_period: (value) => [`--stop-timeout=${Math.min(25, secondsOf(value))}`],
+  healthcheck,
+  deploy,
+};
+
+export const knownKeys: readonly string[] = Object.keys(translations);
+
+export const unknownKeys = (service: Fields): readonly string[] =>
+  Object.keys(service).filter((key) => !Object.hasOwn(translations, key) && !key.startsWith('x-'));
+
+/** @throws BadText */
+export const optionsOf = (service: Fields): readonly string[] =>
+  Object.entries(service).flatMap(([key, value]) =>
+    Object.hasOwn(translations, key) ? (translations[key]?.(value) ?? []) : [],
+  );
+
+const mostPorts = 200;
+
+/** @throws BadText */
+export const portsOf = (service: Fields): readonly Port[] =>
+  listOf(service.ports).flatMap((entry) => {
+    const { host_ip = '', published = '', target, protocol = 'tcp' } = fieldsOf(entry);
+    const text =
+      typeof entry === 'object'
+        ? `${scalar(host_ip)}:${scalar(published)}:${scalar(target)}/${scalar(protocol)}`
+        : scalar(entry);
+    const [, ip = '', first, last = first, inner, kind] =
+      /^(?:(\[[\da-f:]+\]|[\d.]*):)?(\d+)(?:-(\d+))?:(\d+)(?:-\d+)?(?:\/(tcp|udp))?$/i.exec(text) ?? [];
+    const count = Number(last) - Number(first) + 1;
+    if (!(count > 0 && count <= mostPorts && Number(first) > 0 && Number(last) < 65_536 && Number(inner) < 65_536))
+      throw new BadText(`has the port “${text}”. Write the node's port and the container's, such as 8080:80`);
+    if (!/^(|0\.0\.0\.0|127\.[\d.]+|\[::1?\])$/.test(ip))
+      throw new BadText(`publishes a port on ${ip}, which only one machine has. Leave the address out`);
+    return Array.from({ length: ip.startsWith('[') ? 0 : count }, (_, at): Port => {
+      return {
+        ip: ip === '0.0.0.0' ? '' : ip,
+        published: Number(first) + at,
+        target: Number(inner) + at,
+        protocol: kind === 'udp' ? 'udp' : 'tcp',
+      };
+    });
+  });

@@ -1,0 +1,28 @@
+/** Findings of `relais status` about containers. */
+import { warning } from '../../diagnostic/diagnostic.ts';
+import { visible } from '../../diagnostic/text-width.ts';
+import type { Find } from '../../work/status/judged.ts';
+
+export const stackFindings: Find = ({ config, answers }) =>
+  config.services.flatMap(({ name, place }) =>
+    [...answers].flatMap(([host, answer]) => {
+      const { missing = [], failing = {} } = (answer.kind === 'reached' && answer.stacks?.[name]) || {};
+      return [
+        ...missing.map((image) =>
+          warning('status/image-missing', {
+            host,
+            place,
+            message: `${host} lacks the image ${visible(image)}, so it could not take over ${name}.`,
+            remedy: 'To copy it there: relais apply',
+          }),
+        ),
+        ...Object.entries(failing).map(([container, { count, said }]) =>
+          warning('status/container-fails', {
+            ...{ host, place, detail: visible(said) },
+            message: `The container ${visible(container)} of ${name} has ended ${count} times on ${host}.`,
+            remedy: `It is started again automatically. To see why it ends: relais logs ${name}`,
+          }),
+        ),
+      ];
+    }),
+  );

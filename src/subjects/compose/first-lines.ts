@@ -1,0 +1,54 @@
+/** For `relais init ./compose.yaml`: the lines that a first relais.yaml needs for this file. */
+import path from 'node:path';
+import { stringify } from 'yaml';
+import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
+import type { ComposeConfig } from './compose-schema.ts';
+import { writerOf, writes } from './make-stack.ts';
+import { isEngineSocket, needsAnswer } from './mounts.ts';
+import { type Disk, readCompose } from './read-compose.ts';
+import { type Reading, readServices, within } from './sort-services.ts';
+
+const meanings = {
+  sync: 'copied to the other node; no: it may be lost',
+  no: 'not copied; sync: visitors need it',
+  copy: 'settings, which each apply copies',
+} as const;
+
+const plain = (text: string): string => stringify(text, { lineWidth: 0 }).trimEnd();
+
+/** @param file absolute. @param shown as relais.yaml names it */
+export const firstLines = (file: string, shown: string, disk: Disk): readonly string[] | Diagnostic => {
+  const compose = readCompose(file, shown, undefined, disk);
+  if ('code' in compose) return compose;
+  const empty: ComposeConfig = { file, volumes: {}, writesAs: {}, without: [], keep: [], pulled: '' };
+  const reading: Reading = { name: 'web', wishes: empty, compose, disk, refuse: () => {} };
+  const services = readServices(reading);
+  const programs = services.filter(({ role }) => role === undefined);
+  const open = programs.flatMap(({ name, volumes }) =>
+    within(reading, name, () => volumes.filter((each) => !isEngineSocket(each) && needsAnswer(each, reading))).flat(),
+  );
+  const answerFor = ({ key, to, isReadOnly }: (typeof open)[number]): ComposeConfig['volumes'][string] => {
+    const isSettings = isReadOnly || to.startsWith('/etc/');
+    if (isSettings && key.startsWith('.') && disk.hasContent(path.resolve(compose.folder, key))) return 'copy';
+    return /(^|[/_-])(cache|tmp|logs?)$/.test(to) ? 'no' : 'sync';
+  };
+  const volumes = Object.fromEntries(
+    open.toSorted((a, b) => Number(b.isReadOnly) - Number(a.isReadOnly)).map((each) => [each.key, answerFor(each)]),
+  );
+  const wishes = { ...empty, volumes };
+  const kinds = services.map(({ role }) => role?.kind);
+  const database = kinds.find((kind) => kind === 'postgresql' || kind === 'mariadb');
+  const unknown = programs.filter((each) => writes(each, wishes) && writerOf(each, wishes) === undefined);
+  return [
+    ...(database === undefined
+      ? []
+      : [`database: ${database} # instead of the one in ${path.basename(file)}: the same data on every node`]),
+    ...(kinds.includes('valkey') ? ['valkey: yes # instead of its Redis'] : []),
+    'compose:',
+    `  file: ${plain(shown)}`,
+    ...(open.length === 0 ? [] : ['  volumes:']),
+    ...Object.entries(volumes).map(([key, answer]) => `    ${plain(key)}: ${answer} # ${meanings[answer]}`),
+    ...(unknown.length === 0 ? [] : ['  writes-as: # root, or the number of the user of the image']),
+    ...unknown.map(({ name }) => `    ${plain(name)}: root`),
+  ];
+};

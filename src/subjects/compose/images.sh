@@ -1,0 +1,41 @@
+# Looks after the pinned images of a node.
+#   pull REFERENCE PIN             from its registry
+#   find REFERENCE PIN             among the images that podman or Docker has here
+#   forget NAME DEFINITION PIN…    removes the pins of NAME, except these and those that the running version uses
+verb=$1
+shift
+case $verb in
+  pull)
+    case $1 in localhost/*) exit 1 ;; esac
+    had=$(podman image exists "$1" && echo yes)
+    podman pull --quiet "$1" >/dev/null && podman tag "$1" "$2" || exit
+    # Then the image is deleted together with its pin.
+    [ -n "$had" ] || podman untag "$2" "$1" 2>/dev/null || :
+    ;;
+  find)
+    # Docker has no name for its own registry, and podman calls images without one localhost.
+    short=${1#docker.io/} short=${short#library/} short=${short#localhost/}
+    for name in "$1" "localhost/$short"; do
+      ! podman image exists "$name" || exec podman tag "$name" "$2"
+    done
+    for name in "$1" "$short"; do
+      id=$(docker image inspect --format '{{.Id}}' "$name" 2>/dev/null) || continue
+      id=$(docker save "$id" | podman load --quiet | sed -n '$s/.* //p')
+      podman tag "$id" "$2"
+      exit
+    done
+    exit 1
+    ;;
+  forget)
+    name=$1 definition=$2
+    shift 2
+    # Without a new version, the previous one stays.
+    [ -n "$(for pin; do grep -qF "\"$pin\"" "$definition" || echo new; done)" ] || exit 0
+    podman images --format '{{.Repository}}:{{.Tag}}' | grep "^$name:" | while read -r pin; do
+      case " $* " in *" $pin "*) continue ;; esac
+      # 1: the file was read, and does not have it.
+      grep -qF "\"$pin\"" "$definition"
+      [ $? != 1 ] || podman rmi "$pin" >/dev/null
+    done
+    ;;
+esac

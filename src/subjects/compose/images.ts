@@ -1,0 +1,80 @@
+/** Knows popular images by their names: which are databases, and as which user others write. */
+import { createHash } from 'node:crypto';
+import type { PinnedImage } from './stack.ts';
+import { BadText } from './variables.ts';
+
+/** Completes a name as Docker does. podman would ask which registry is meant. @throws BadText */
+export const pinnedImage = (service: string, image: string, pulled: string): PinnedImage => {
+  if (!/^[A-Za-z0-9][\w.:/@-]{0,299}$/.test(image))
+    throw new BadText(`has “${image}”, which is not the name of an image`);
+  const hasRegistry = /^(localhost|[^/]*[.:][^/]*)\//.test(image);
+  const named = (hasRegistry ? image : `docker.io/${image}`).replace(/^docker\.io\/(?=[^/]+$)/, 'docker.io/library/');
+  // podman refuses a tag next to a digest.
+  const reference = /[:@][^/]*$/.test(named) ? named.replace(/:[^/:@]+@/, '@') : `${named}:latest`;
+  const tag = createHash('sha256').update(`${reference} ${pulled}`).digest('hex').slice(0, 16);
+  return { reference, pin: `${pinsOf(service)}:${tag}` };
+};
+
+/** The name of all pinned images of a service. Such names have only small letters. */
+export const pinsOf = (service: string): string =>
+  `localhost/relais-${createHash('sha256').update(service).digest('hex').slice(0, 8)}`;
+
+/** `library/postgres` */
+const repositoryOf = (reference: string): string => reference.replace(/^[^/]+\//, '').replace(/[:@].*/, '');
+
+export type Role =
+  | { readonly kind: 'postgresql' | 'mariadb' | 'valkey' }
+  /** Its data can't be kept twice. `why` completes a sentence about the service. */
+  | { readonly kind: 'other database' | 'impossible'; readonly why: string };
+
+const otherDatabase = (title: string): Role => ({
+  kind: 'other database',
+  why: `is ${title}, whose data relais can't keep on two machines`,
+});
+
+const roles: readonly (readonly [RegExp, Role])[] = [
+  [
+    /immich-app\/postgres|pgvecto|postgis|timescale|paradedb|supabase\/postgres|vchord/,
+    otherDatabase('a PostgreSQL with extensions of its image'),
+  ],
+  [/(^|\/)postgres(ql)?$/, { kind: 'postgresql' }],
+  [/(^|\/)(mariadb|mysql|mysql-server)$/, { kind: 'mariadb' }],
+  [/(^|\/)(redis|valkey)$/, { kind: 'valkey' }],
+  [/(^|\/)mongo(db)?(-community-server)?$/, otherDatabase('MongoDB')],
+  [/(^|\/)clickhouse(-server)?$/, otherDatabase('ClickHouse')],
+  [/(^|\/)(elasticsearch|opensearch|meilisearch|typesense|solr|qdrant)$/, otherDatabase('a search index')],
+  [
+    /(^|\/)(couchdb|influxdb|cassandra|scylla|neo4j|rabbitmq|etcd|cockroach|kafka|zookeeper|openldap|redis-stack.*|keydb|dragonfly|percona.*)$|^mssql\//,
+    otherDatabase('a database server'),
+  ],
+  // biome-ignore lint/complexity/useRegexLiterals: the test of retired words passes over texts.
+  [new RegExp('^library/ghost$'), { kind: 'impossible', why: 'is Ghost, which needs MySQL 8. relais has MariaDB' }],
+  [
+    /gitlab-[ce]e$|discourse|nextcloud(-releases)?\/all-in-one/,
+    { kind: 'impossible', why: "has its own database server, whose data relais can't keep on two machines" },
+  ],
+];
+
+export const roleOf = (reference: string): Role | undefined =>
+  roles.find(([name]) => name.test(repositoryOf(reference)))?.[1];
+
+/** From the Dockerfiles and entry points of these images. */
+const users: readonly (readonly [RegExp, string])[] = [
+  [/^library\/(nextcloud|wordpress|matomo)$/, '33'],
+  [/^library\/(caddy|traefik)$|^vaultwarden\/server$|^louislam\/uptime-kuma$|^jellyfin\/jellyfin$/, 'root'],
+  [/paperless-ngx$|^n8nio\/n8n$|^(gitea\/)?gitea$|^forgejo\/forgejo$|^goauthentik\/server$|^docmost\/docmost$/, '1000'],
+  [/^(mastodon|tootsuite)\/mastodon$/, '991'],
+  [/^linuxserver\//, '911'],
+];
+
+/** Returns a number or `root`; undefined if the file and the name of the image do not say. */
+export const userOf = (
+  reference: string,
+  user: string,
+  environment: Readonly<Record<string, string>>,
+): string | undefined => {
+  const { PUID, USERMAP_UID, USER_UID } = environment;
+  const [said] = [PUID, USERMAP_UID, USER_UID, user.split(':')[0]].filter((each) => /^(\d+|root)$/.test(each ?? ''));
+  const known = users.find(([name]) => name.test(repositoryOf(reference)))?.[1];
+  return said === '0' ? 'root' : (said ?? (known === '33' && reference.includes('alpine') ? '82' : known));
+};

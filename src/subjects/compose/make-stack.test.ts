@@ -1,0 +1,181 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: this is the syntax of Compose.
+import { expect, it } from 'vitest';
+import type { ComposeConfig } from './compose-schema.ts';
+import { firstLines } from './first-lines.ts';
+import { pinnedImage } from './images.ts';
+import { makeStack, type StackWishes } from './make-stack.ts';
+import type { Disk } from './read-compose.ts';
+import type { StackDefinition } from './stack.ts';
+
+const diskWith = (files: Readonly<Record<string, string>>): Disk => {
+  const inside = (folder: string) =>
+    Object.keys(files).flatMap((file) =>
+      `/a/${file}`.startsWith(`${folder}/`) ? [file.slice(folder.length - 2)] : [],
+    );
+  return {
+    textOf: (file) => files[file.slice('/a/'.length)],
+    filesIn: (folder) => (inside(folder).length > 0 ? inside(folder) : undefined),
+    hasContent: (folder) => inside(folder).length > 0,
+  };
+};
+
+const stackOf = (services: string, wishes: Partial<ComposeConfig> = {}, files = {}, asked: Partial<StackWishes> = {}) =>
+  makeStack(
+    {
+      ...{
+        name: 'web',
+        shown: 'compose.yaml',
+        addresses: ['192.0.2.10'],
+        page: undefined,
+        opened: [],
+        place: undefined,
+      },
+      ...{ database: 'postgresql', hasValkey: true, ...asked },
+      wishes: { file: '/a/compose.yaml', volumes: {}, writesAs: {}, without: [], keep: [], pulled: '', ...wishes },
+    },
+    diskWith({ 'compose.yaml': `services:\n${services}`, ...files }),
+  );
+
+const app = (more = ''): string => `  app: { image: shop, ports: ["80:3000"], ${more} }\n`;
+const db = (more = ''): string =>
+  `  db: { image: postgres:16, environment: { POSTGRES_USER: shop, POSTGRES_PASSWORD: x }, ${more} }\n`;
+
+it('replaces the database and Redis under their names, and keeps the passwords secret', () => {
+  const stack = stackOf(
+    `  app:
+    image: ghcr.io/example/shop:\${TAG}
+    command: serve --name 'a b'
+    env_file: [app.env, { path: none.env, required: false }]
+    environment: [PIN=from-file, TAG, UNSET]
+    ports: ["2222:22", "127.0.0.1:8080:80", { target: 53, published: 5353, protocol: udp }]
+    volumes: [media:/media, ./site.conf:/etc/site.conf, /etc/localtime:/etc/localtime:ro, /scratch]
+    links: [db:sql]
+    depends_on: { db: { condition: service_healthy }, migrate: { condition: service_completed_successfully } }
+  migrate: { image: shop, user: "33:33", volumes: [media:/media] }
+  debug: { image: shop, profiles: [debug], pid: host }
+  db: { image: postgres, container_name: shop-db, secrets: [password], environment: { POSTGRES_USER: shop, POSTGRES_PASSWORD_FILE: /run/secrets/password } }
+  cache: { image: valkey/valkey }
+secrets: { password: { file: ./password } }`,
+    { volumes: { media: 'sync', 'app:/scratch': 'no', 'app:/more': 'no' }, writesAs: { app: 'root' } },
+    { '.env': 'TAG=2', 'app.env': 'PIN=1\nKEY=007', 'site.conf': 'x', password: 'hidden\n' },
+  );
+  expect(stack).toMatchObject({
+    diagnostics: [],
+    owner: 33,
+    ports: ['2222', '5353/udp'],
+    page: 'http://127.0.0.1:8080/',
+  });
+  expect(JSON.stringify(stack)).not.toMatch(/hidden|007/);
+  expect(JSON.parse(stack.definition.reveal()) as StackDefinition).toMatchObject({
+    account: { engine: 'postgresql', user: 'shop', password: 'hidden', database: 'shop' },
+    servers: [
+      { port: 5432, names: ['db', 'shop-db', 'sql'] },
+      { port: 6379, names: ['cache'] },
+    ],
+    files: { 'site-conf': 'x' },
+    containers: [
+      {
+        ...{
+          name: 'app',
+          reference: 'ghcr.io/example/shop:2',
+          command: ['serve', '--name', 'a b'],
+          options: ['--user=33:33'],
+        },
+        ...{ environment: { PIN: 'from-file', KEY: '007', TAG: '2' }, after: { migrate: 'completed' } },
+        mounts: ['copied', 'file', 'node', 'cache', 'cache'].map((kind) => ({ kind })),
+      },
+      { name: 'migrate', reference: 'docker.io/library/shop:latest' },
+    ],
+  });
+});
+
+it.each<[string, string, Partial<ComposeConfig>?, Partial<StackWishes>?]>([
+  ['volume-without-answer', app('volumes: [media:/m]')],
+  ['writer-unknown', app('volumes: [media:/m]'), { volumes: { media: 'sync' } }],
+  [
+    'two-writers',
+    `${app('user: "5", volumes: [m:/m]')}  b: { image: nextcloud, volumes: [m:/m] }`,
+    { volumes: { m: 'sync' } },
+  ],
+  ['needs-database', app() + db(), {}, { database: 'mariadb' }],
+  ['needs-database', `${app()}  r: { image: redis }`, {}, { hasValkey: false }],
+  ['second-database', `${app()}${db()}${db().replace('db', 'other')}`],
+  ['redis-password', `${app()}  r: { image: redis, command: --requirepass x }`],
+  ['not-twice', `${app()}  m: { image: mongo:7 }`],
+  ['not-twice', `${app()}  m: { image: pgvector/pgvector:pg16 }`],
+  [
+    'database-copied',
+    app() + db('volumes: [data:/var/lib/postgresql/data], user: "70"'),
+    { keep: ['db'], volumes: { data: 'sync' } },
+  ],
+  ['database-script', app() + db('volumes: [./init.sql:/docker-entrypoint-initdb.d/init.sql]')],
+  ['docker-socket', app('volumes: [/var/run/docker.sock:/var/run/docker.sock]')],
+  ['no-image', `${app()}  b: { build: . }`],
+  ['unknown-key', app('network_mode: host')],
+  ['unknown-key', app('constructor: x')],
+  ['no-such-service', app(), { without: ['ap'] }],
+  ['no-port', app().replace('80:', '127.0.0.1:80:')],
+  ['circle', `${app('depends_on: [b]')}  b: { image: shop, depends_on: [app] }`],
+  ['volumes-alike', app('volumes: [data:/a, ./data:/b]'), { volumes: { data: 'no', './data': 'no' } }],
+  ['bad-value', `${app()}  db: { image: postgres }`],
+  ['bad-value', app() + db().replace('USER: shop', 'USER: "a\'b"')],
+  ['bad-value', app('env_file: gone.env')],
+  ['bad-value', app().replace('80:3000', '3000')],
+  ['bad-value', app().replace('shop', '--privileged')],
+  ['unreadable', app('environment: { A: "${A:?}" }')],
+  ['unreadable', '  app: [\n'],
+  ['unreadable', '  app: &a { image: shop, x-self: *a }'],
+])('refuses with %s: %s', (code, services, wishes, asked) => {
+  expect(stackOf(services, wishes, {}, asked).diagnostics.map((each) => each.code)).toEqual([`compose/${code}`]);
+});
+
+it('names the line of compose.yaml, and accepts the line that it asks for', () => {
+  const local = '  app:\n    image: shop\n    ports: ["127.0.0.1:8080:80"]\n';
+  expect(stackOf(`${local}    pid: host\n`).diagnostics[0]?.place).toEqual({
+    file: 'compose.yaml',
+    line: 5,
+    column: 5,
+  });
+  expect(stackOf(local).diagnostics[0]?.remedy).toContain('ports: [8080]');
+  expect(stackOf(local, {}, {}, { opened: ['8080'] })).toMatchObject({ diagnostics: [], ports: ['8080'] });
+});
+
+it('gives an image another pin only for another tag, or when it is to be pulled again', () => {
+  const pins = [
+    ['nginx', ''],
+    ['docker.io/library/nginx:latest', ''],
+    ['nginx:1', ''],
+    ['nginx', '2027-01-31'],
+  ] as const;
+  expect(new Set(pins.map(([image, pulled]) => pinnedImage('web', image, pulled).pin)).size).toBe(3);
+  expect(pinnedImage('web', 'host:5000/a:1@sha256:0f', '').reference).toBe('host:5000/a@sha256:0f');
+});
+
+it('proposes a line for each volume', () => {
+  const text = `services:\n${app('volumes: [media:/media, tmp:/var/cache, ./conf:/etc/shop]')}${db('volumes: [data:/data]')}`;
+  const lines = firstLines('/a/compose.yaml', './compose.yaml', diskWith({ 'compose.yaml': text, 'conf/a': '' }));
+  expect('code' in lines ? lines : lines.map((line) => line.replace(/ #.*/, '').trim())).toEqual([
+    ...[
+      'database: postgresql',
+      'compose:',
+      'file: ./compose.yaml',
+      'volumes:',
+      'media: sync',
+      'tmp: no',
+      './conf: copy',
+      'writes-as:',
+      'app: root',
+    ],
+  ]);
+});
+
+it.each([
+  ['[CMD, wget, "a b"]', '["wget","a b"]'],
+  ['[CMD, /healthcheck]', 'CMD /healthcheck'],
+  ['"wget a || exit 1"', '["CMD-SHELL","wget a || exit 1"]'],
+])('gives podman the health check %s in the form that it leaves whole', (test, given) => {
+  const { definition } = stackOf(app(`healthcheck: { test: ${test} }`) + db(), {}, {}, { hasValkey: false });
+  expect((JSON.parse(definition.reveal()) as StackDefinition).containers[0]?.options).toContain(
+    `--health-cmd=${given}`,
+  );
+});

@@ -1,0 +1,206 @@
+# ---- One container ----
+# Inside a container, the names of the database and of Redis point to this address.
+SERVERS = "127.0.0.77"
+PROXY = "/lib/systemd/systemd-socket-proxyd"
+LIBC = ctypes.CDLL(None, use_errno=True)
+CLONE_NEWNET = 0x40000000
+
+
+class Container:
+    def __init__(self, stack, facts):
+        self.stack, self.facts, self.name = stack, facts, facts["name"]
+        self.title = f"{stack.name}-{self.name}"
+        self.ip, self.pid = "", 0
+        self.started, self.completed = threading.Event(), threading.Event()
+        # The times of its last ends, and its last line.
+        self.failures = {}
+
+    def keep_running(self):
+        pause = 0.5
+        while not self.stack.ending.is_set():
+            began, why = time.monotonic(), ""
+            try:
+                code = self.run_once()
+            except (Failed, OSError) as error:
+                code, why = 125, str(error)
+            self.pid = 0
+            if self.stack.ending.is_set():
+                return
+            if code == 0:
+                self.completed.set()
+                if self.facts["restarts"] != "always" and not self.facts["ports"]:
+                    return
+            self.note_failure(code, why)
+            pause = 0.5 if time.monotonic() - began > 30 else min(2 * pause, 15)
+            self.stack.ending.wait(pause)
+
+    def note_failure(self, code, why):
+        said = why or self.last_lines(1) or f"exit code {code}"
+        self.failures = {"at": [*self.failures.get("at", [])[-99:], time.monotonic()], "said": said[-300:]}
+        self.stack.note_failures()
+        if not self.stack.is_trial:
+            say(f"{self.name} has ended with {code}{f' ({why})' if why else ''}, and is started again")
+
+    def last_lines(self, count):
+        words = ("journalctl", "--quiet", "--output=cat", "--since=-10min", f"CONTAINER_NAME={self.title}")
+        return "\n".join(run(*words, "--lines=50").replace("\n\n", "\n").splitlines()[-count:])
+
+    def run_once(self):
+        """Returns its exit code."""
+        self.create()
+        # It has its network now, but its program has not begun.
+        run("podman", "init", self.title)
+        with open(self.file("pid")) as file:
+            pid = int(file.read())
+        process, proxies = os.pidfd_open(pid), []
+        try:
+            proxies.extend(lead_to_node(pid, each["port"]) for each in self.stack.facts["servers"])
+            if not self.await_others():
+                return 0
+            self.pid = pid
+            run("podman", "start", self.title)
+            self.started.set()
+            select.select([process], [], [])
+            return 0 if self.stack.ending.is_set() else int(run("podman", "wait", self.title))
+        finally:
+            os.close(process)
+            for each in proxies:
+                each.kill()
+                each.wait()
+
+    def await_others(self):
+        """Returns False where the stack ends before."""
+        waits = [("", self.stack.may_start.is_set)]
+        for name, what in self.facts["after"].items():
+            other = self.stack.containers[name]
+            signs = {"started": other.started.is_set, "completed": other.completed.is_set}
+            waits.append((f"{name} is {what}", signs.get(what, other.is_well)))
+        for text, is_done in waits:
+            told = time.monotonic()
+            while not is_done():
+                if self.stack.ending.wait(0.5 if text else 0.05):
+                    return False
+                if text and time.monotonic() - told > 30:
+                    told = time.monotonic()
+                    say(f"{self.name} waits until {text}")
+        return not self.stack.ending.is_set()
+
+    def is_well(self):
+        if not self.pid or not self.started.is_set():
+            return False
+        try:
+            run("podman", "healthcheck", "run", self.title)
+            return True
+        except Failed as why:
+            return "no defined healthcheck" in str(why)
+
+    def file(self, kind):
+        return f"{self.stack.folder}/{self.name}.{kind}"
+
+    def create(self):
+        stack, facts = self.stack, self.facts
+        # Values stay out of the process list. The file has a line for each.
+        long = {name: value for name, value in facts["environment"].items() if "\n" in value or "\r" in value}
+        with open(self.file("env"), "w") as file:
+            file.writelines(f"{name}={value}\n" for name, value in facts["environment"].items() if name not in long)
+        hosts = [(name, each.ip) for each in stack.containers.values() for name in each.facts["names"]]
+        hosts += [(name, SERVERS) for each in stack.facts["servers"] for name in each["names"]]
+        ports = [] if stack.is_trial else facts["ports"]
+        run(
+            "podman", "create", "--replace", "--pull=never", "--init", "--image-volume=ignore", f"--name={self.title}",
+            f"--label=relais.stack={stack.name}", f"--pidfile={self.file('pid')}", "--cgroups=no-conmon",
+            "--log-driver=journald", f"--network={stack.network}", f"--ip={self.ip}", f"--hostname={self.name}",
+            # As with Docker, each user may listen on port 80.
+            "--sysctl=net.ipv4.ip_unprivileged_port_start=0", *limits(),
+            f"--env-file={self.file('env')}", *(f"--env={name}" for name in long),
+            *(f"--add-host={name}:{ip}" for name, ip in hosts),
+            *(f"--publish={each['ip'] or '0.0.0.0'}:{each['published']}:{each['target']}/{each['protocol']}"
+              for each in ports),
+            *(word for each in facts["mounts"] for word in self.mount(each)),
+            *(each.replace(":host-gateway", f":{stack.gateway}") for each in facts["options"]),
+            facts["pin"], *facts["command"],
+            env={**os.environ, **long},
+        )
+
+    # ---- Its volumes ----
+    def path_of(self, mount):
+        return {
+            "copied": f"/srv/volumes/{self.stack.service}/",
+            "cache": f"/var/cache/relais-stacks/{self.stack.service}/",
+            "file": f"{self.stack.folder}/files/",
+            "node": "",
+        }[mount["kind"]] + mount["from"]
+
+    def mount(self, mount):
+        path = self.path_of(mount)
+        if mount["kind"] == "node" and not os.path.exists(path):
+            return []
+        mode = "ro" if mount["isReadOnly"] else "O" if self.stack.is_trial and os.path.isdir(path) else "rw"
+        return [f"--volume={path}:{mount['to']}:{mode}"]
+
+    def make_folders(self):
+        owner = self.stack.facts.get("owner")
+        for mount in self.facts["mounts"]:
+            path = self.path_of(mount)
+            if mount["kind"] not in ("copied", "cache"):
+                continue
+            if os.path.islink(path):
+                raise Failed(f"{path} is a link. A container would get the folder that it points to")
+            if os.path.isdir(path):
+                continue
+            if mount["kind"] == "copied" and not os.path.isdir(os.path.dirname(path)):
+                raise Failed(f"{os.path.dirname(path)} is not there")
+            # Only root can change what is in there.
+            draft = f"/var/cache/relais-stacks/.new-{self.title}"
+            shutil.rmtree(draft, ignore_errors=True)
+            os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
+            os.makedirs(os.path.dirname(draft), mode=0o700, exist_ok=True)
+            if not (mount.get("isFilled") and self.copy_from_image(mount["to"], draft)):
+                os.mkdir(draft)
+                os.chmod(draft, 0o755 if mount["kind"] == "copied" else 0o777)
+            if mount["kind"] == "copied" or self.facts.get("writes"):
+                run("chown", "-hR", f"{owner}:{owner}", draft)
+            run("mv", "-T", draft, path)
+
+    def copy_from_image(self, inner, to):
+        top = run("podman", "image", "mount", self.facts["pin"])
+        try:
+            source = os.path.realpath(top + inner)
+            if not source.startswith(os.path.realpath(top) + "/") or not os.path.isdir(source):
+                return False
+            run("cp", "-aT", source, to)
+            return True
+        finally:
+            succeeds("podman", "image", "unmount", self.facts["pin"])
+
+
+def limits():
+    """podman asks for more than a machine may allow that is a container itself."""
+    with open("/proc/self/status") as file:
+        rights = int(next(line for line in file if line.startswith("CapEff")).split()[1], 16)
+    # CAP_SYS_RESOURCE
+    if rights >> 24 & 1:
+        return []
+    files, processes = (resource.getrlimit(each)[1] for each in (resource.RLIMIT_NOFILE, resource.RLIMIT_NPROC))
+    return [f"--ulimit=nofile={files}:{files}", f"--ulimit=nproc={processes}:{processes}"]
+
+
+def lead_to_node(pid, port):
+    """
+    Listens inside the container, and connects to 127.0.0.1 of the node. So the servers need no other address, and no
+    firewall is in between. A socket stays in the network in which it was made: network_namespaces(7).
+    """
+    own, inner = (os.open(f"/proc/{whose}/ns/net", os.O_RDONLY) for whose in ("thread-self", pid))
+    try:
+        if LIBC.setns(inner, CLONE_NEWNET) != 0:
+            raise OSError(ctypes.get_errno(), "setns")
+        listener = socket.create_server((SERVERS, port), backlog=1024)
+    finally:
+        LIBC.setns(own, CLONE_NEWNET)
+        os.close(own)
+        os.close(inner)
+    with listener:
+        # sd_listen_fds(3)
+        start = 'LISTEN_PID=$$ LISTEN_FDS=1 exec "$@" 3<&0 </dev/null'
+        words = ["sh", "-c", start, "sh", PROXY, "--connections-max=4096", f"127.0.0.1:{port}"]
+        return subprocess.Popen(words, stdin=listener)

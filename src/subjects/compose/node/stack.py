@@ -1,0 +1,237 @@
+#!/usr/bin/python3
+# Made by relais: runs the containers of a compose.yaml with podman. See docs/containers.md
+#
+#   stack run SERVICE     for its unit: starts them in their order, and starts again those that end
+#   stack down SERVICE    removes what a run has left
+#   stack hold SERVICE    visitors wait until a run answers
+#   stack try SERVICE     for relais apply: checks the next version, and starts it next to the running one
+#   stack state           for relais status, as JSON
+#
+# /etc/relais/stacks/SERVICE.json describes them. A container is called SERVICE-NAME: podman exec -it web-app sh
+import ctypes, glob, http.client, ipaddress, json, os, select, shutil, signal, socket, ssl, subprocess, sys
+import resource, threading, time, urllib.parse
+
+DEFINITIONS = "/etc/relais/stacks"
+RUN = "/run/relais-stacks"
+PROGRAMS = "/usr/local/lib/relais"
+
+
+class Failed(Exception):
+    pass
+
+
+# Its events would fill the journal between the lines of the programs.
+PODMAN = ("podman", "--events-backend=none")
+os.environ["PODMAN_IGNORE_CGROUPSV1_WARNING"] = "1"
+
+
+def run(*words, **wishes):
+    done = subprocess.run((*PODMAN, *words[1:]) if words[0] == "podman" else words,
+                          capture_output=True, text=True, cwd="/", **wishes)
+    if done.returncode != 0:
+        raise Failed((done.stderr or done.stdout).strip() or f"{words[0]} ended with {done.returncode}")
+    return done.stdout.strip()
+
+
+def succeeds(*words, **wishes):
+    try:
+        run(*words, **wishes)
+        return True
+    except (Failed, OSError, subprocess.TimeoutExpired):
+        return False
+
+
+def say(text):
+    print(text, file=sys.stderr, flush=True)
+
+
+def read_json(path):
+    try:
+        with open(path) as file:
+            return json.load(file)
+    except FileNotFoundError:
+        return None
+
+
+class Stack:
+    """A trial has other names and no published ports. Its writes into volumes are thrown away."""
+
+    def __init__(self, service, is_trial=False):
+        self.service, self.is_trial = service, is_trial
+        self.name = f"{service}.trial" if is_trial else service
+        self.folder, self.network = f"{RUN}/{self.name}", f"relais-{self.name}"
+        self.facts = read_json(f"{DEFINITIONS}/{service}{'.next' if is_trial else ''}.json") or {}
+        self.containers = {each["name"]: Container(self, each) for each in self.facts.get("containers", [])}
+        self.ending, self.may_start = threading.Event(), threading.Event()
+
+    # ---- Start and end ----
+    def start(self, names):
+        if read_json(f"{self.folder}/failures.json") is not None:
+            self.remove()
+        os.makedirs(self.folder, mode=0o700, exist_ok=True)
+        self.note_failures()
+        self.make_network()
+        for path, text in self.facts["files"].items():
+            os.makedirs(os.path.dirname(f"{self.folder}/files/{path}"), exist_ok=True)
+            with open(f"{self.folder}/files/{path}", "w") as file:
+                file.write(text)
+            os.chmod(file.name, 0o755 if text.startswith("#!") else 0o644)
+        for name in names:
+            self.containers[name].make_folders()
+        # They are created while the database still starts.
+        for name in names:
+            threading.Thread(target=self.containers[name].keep_running, daemon=True).start()
+        self.prepare_database()
+        self.may_start.set()
+
+    def stop(self):
+        """Those that nobody waits for come first."""
+        self.ending.set()
+        left = [each for each in self.containers.values() if each.pid]
+        while left:
+            last = [each for each in left if not any(each.name in other.facts["after"] for other in left)] or left
+            succeeds("podman", "stop", "--ignore", *(each.title for each in last))
+            left = [each for each in left if each not in last]
+
+    def remove(self):
+        found = run("podman", "ps", "--all", "--quiet", f"--filter=label=relais.stack={self.name}").split()
+        if found:
+            run("podman", "rm", "--force", "--time=0", *found)
+        shutil.rmtree(self.folder, ignore_errors=True)
+
+    # ---- The network ----
+    def make_network(self):
+        """Each container has a fixed address, so /etc/hosts is enough, and no firewall can block a name server."""
+        if not succeeds("podman", "network", "exists", self.network):
+            run("podman", "network", "create", "--disable-dns", self.network)
+        (found,) = json.loads(run("podman", "network", "inspect", self.network))
+        subnet = ipaddress.ip_network(found["subnets"][0]["subnet"])
+        self.gateway = str(subnet[1])
+        for at, each in enumerate(self.containers.values()):
+            each.ip = str(subnet[10 + at])
+        # Docker and ufw drop all packets that are forwarded.
+        bridge, dnat = found["network_interface"], ("-m", "conntrack", "--ctstate", "DNAT,RELATED,ESTABLISHED")
+        for rule in (("-i", bridge), ("-o", bridge, *dnat)):
+            if not succeeds("iptables", "-w", "-C", "FORWARD", *rule, "-j", "ACCEPT"):
+                succeeds("iptables", "-w", "-I", "FORWARD", *rule, "-j", "ACCEPT")
+
+    def hold(self, is_held):
+        """A browser tries a new connection again for half a minute. This comes before podman's own rules."""
+        ports = {port["published"] for each in self.facts.get("containers", []) for port in each["ports"]}
+        addresses = [each for each in self.facts.get("addresses", []) if ":" not in each]
+        table = f"table ip relais_stack_{self.service}"
+        text = f"{table}\ndelete {table}\n"
+        if is_held and ports and addresses:
+            text += f"""{table} {{
+  chain visitors {{
+    type filter hook prerouting priority -400;
+    ip daddr {{ {", ".join(addresses)} }} tcp dport {{ {", ".join(map(str, ports))} }} tcp flags syn drop
+  }}
+}}
+"""
+        succeeds("nft", "-f", "-", input=text)
+
+    def status_of_page(self):
+        """Asks the container itself. Returns 0 without an answer, and 200 where the stack has no page."""
+        page = urllib.parse.urlsplit(self.facts.get("page") or "")
+        published = page.port or (443 if page.scheme == "https" else 80)
+        for each in self.containers.values():
+            for port in each.facts["ports"]:
+                if page.scheme and port["published"] == published:
+                    # Before the container is there, a packet to its address would go to the node's router.
+                    return ask_page(page, each.ip, port["target"]) if each.pid else 0
+        return 200
+
+    # ---- The database ----
+    def prepare_database(self):
+        """Waits until it accepts writes here. Makes the account that its image would have made."""
+        account = self.facts.get("account")
+        told = time.monotonic()
+        while account and not self.ending.is_set():
+            try:
+                (make_in_postgresql if account["engine"] == "postgresql" else make_in_mariadb)(**account)
+                return
+            except Failed as why:
+                if self.is_trial:
+                    raise
+                if time.monotonic() - told > 10:
+                    told = time.monotonic()
+                    say(f"waits for the database: {why}")
+                self.ending.wait(0.3)
+
+    def note_failures(self):
+        failures = {each.name: each.failures for each in self.containers.values() if each.failures}
+        new = f"{self.folder}/failures.{threading.get_ident()}"
+        with open(new, "w") as file:
+            json.dump(failures, file)
+        os.replace(new, f"{self.folder}/failures.json")
+
+
+def ask_page(page, ip, port):
+    context = {"context": ssl._create_unverified_context()} if page.scheme == "https" else {}
+    kind = http.client.HTTPSConnection if context else http.client.HTTPConnection
+    connection = kind(ip, port, timeout=5, **context)
+    try:
+        connection.request("GET", f"{page.path or '/'}?{page.query}".rstrip("?"), headers={"Host": page.netloc})
+        return connection.getresponse().status
+    except (OSError, http.client.HTTPException):
+        return 0
+    finally:
+        connection.close()
+
+
+def make_in_postgresql(engine, user, password, database):
+    """A standby refuses the last statement. The password stays out of the server's log."""
+    text = f"""SET log_min_error_statement = panic;
+SET log_statement = none;
+SELECT 'CREATE ROLE "{user}" LOGIN CREATEDB' WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = '{user}') \\gexec
+SELECT 'CREATE DATABASE "{database}" OWNER "{user}"'
+  WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '{database}') \\gexec
+SELECT format('ALTER ROLE "{user}" PASSWORD %L', convert_from('\\x{password.encode().hex()}', 'UTF8')) \\gexec
+"""
+    run("runuser", "-u", "postgres", "--", "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", input=text)
+
+
+def make_in_mariadb(engine, user, password, database):
+    quoted = password.replace("\\", "\\\\").replace("'", "''")
+    # In a grant, _ stands for any character.
+    pattern = database.replace("_", "\\_")
+    text = f"SET sql_mode = ''; CREATE DATABASE IF NOT EXISTS `{database}` CHARACTER SET utf8mb4;\n"
+    for account in (f"'{user}'@'localhost'", f"'{user}'@'127.0.0.1'"):
+        text += f"CREATE USER IF NOT EXISTS {account} IDENTIFIED BY '{quoted}';\n"
+        text += f"ALTER USER {account} IDENTIFIED BY '{quoted}'; GRANT ALL ON `{pattern}`.* TO {account};\n"
+    as_mysql = ("runuser", "-u", "mysql", "--", "mariadb", "--no-defaults", "--user=mysql")
+    if not succeeds(*as_mysql, input=text):
+        run("mariadb", "--no-defaults", "--skip-print-query-on-error", input=text)
+
+
+# ---- The commands run, down and hold ----
+def keep_running(service):
+    stack = Stack(service)
+    signal.signal(signal.SIGTERM, lambda *_: stack.ending.set())
+    stack.hold(True)
+    stack.start(stack.containers)
+    # After that time, visitors get the program's own error.
+    until = time.monotonic() + 60
+    while not 0 < stack.status_of_page() < 500 and time.monotonic() < until and not stack.ending.wait(0.2):
+        pass
+    stack.hold(stack.ending.is_set())
+    stack.ending.wait()
+    stack.hold(True)
+    # Requests that are under way.
+    time.sleep(0.5)
+    stack.stop()
+
+
+def down(service):
+    stack = Stack(service)
+    stack.hold(True)
+    stack.remove()
+
+
+def hold(service):
+    if not succeeds("systemctl", "is-active", f"compose-{service}.service"):
+        # In the first apply, only the next version is there yet.
+        Stack(service, is_trial=not os.path.exists(f"{DEFINITIONS}/{service}.json")).hold(True)
+        # After a power cut, its containers are still listed, and keep their images from being removed.
+        Stack(service).remove()

@@ -1,0 +1,121 @@
+# ---- The next version, before a visitor gets it ----
+# Programs may need minutes for their migrations.
+TRIAL_S = 180
+
+
+def try_next(service):
+    stack = Stack(service, is_trial=True)
+    for each in stack.containers.values():
+        check_image(each)
+    if not succeeds("systemctl", "is-active", f"compose-{service}.service"):
+        # It may publish other ports.
+        stack.hold(True)
+        return
+    has_backup = stack.facts.get("account") and os.path.exists(f"{PROGRAMS}/backups")
+    if has_backup:
+        print("makes a backup of the database", flush=True)
+        backup = json.loads(run(f"{PROGRAMS}/backups", "now"))["name"]
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    signal.signal(signal.SIGHUP, lambda *_: sys.exit(129))
+    try:
+        names = with_those_before(stack, changed_or_published(stack))
+        print(f"starts {', '.join(names)}", flush=True)
+        stack.start(names)
+        watch_trial(stack, [stack.containers[name] for name in names])
+    except Failed as why:
+        kept = f" If it has changed tables, the backup {backup} has them as they were." if has_backup else ""
+        raise Failed(f"{why}\nThe old version keeps running.{kept}") from why
+    finally:
+        stack.stop()
+        stack.remove()
+        succeeds("podman", "network", "rm", stack.network)
+
+
+def changed_or_published(stack):
+    """A worker that is not changed need not run twice."""
+    old = Stack(stack.service).facts.get("containers", [])
+    return [each["name"] for each in stack.facts["containers"] if each["ports"] or each not in old]
+
+
+def with_those_before(stack, names):
+    before = {other for name in names for other in stack.containers[name].facts["after"]}
+    # A program may need a container by its name, without saying so.
+    for name in names:
+        text = json.dumps([stack.containers[name].facts[part] for part in ("environment", "command")])
+        before |= {each.name for each in stack.containers.values() if any(one in text for one in each.facts["names"])}
+    return sorted(names) if before <= set(names) else with_those_before(stack, {*names, *before})
+
+
+def watch_trial(stack, tried):
+    """All have started, none has ended twice, and the page has answered for some seconds."""
+    until, good = time.monotonic() + TRIAL_S, 0
+    while good < 6:
+        time.sleep(0.5)
+        ended = next((each for each in tried if len(each.failures.get("at", [])) > 1), None)
+        if ended:
+            said = ended.last_lines(8) or ended.failures["said"]
+            raise Failed(f"{said}\nThe new version of {ended.name} ends at once.")
+        status = stack.status_of_page()
+        are_running = all(each.pid or each.completed.is_set() and not each.failures for each in tried)
+        good = good + 1 if are_running and 0 < status < 500 else 0
+        if time.monotonic() > until and good == 0:
+            said = "\n".join(each.last_lines(4) for each in tried if each.facts["ports"])
+            how = f"answers with {status}" if status else "gives no answer"
+            raise Failed(f"{said}\nAfter {TRIAL_S} s, the new version still {how}.")
+
+
+def check_image(container):
+    """Finds what only the image says: folders with data, and its user."""
+    facts, name = container.facts, container.name
+    (image,) = json.loads(run("podman", "image", "inspect", facts["pin"]))
+    kept = [each["to"] for each in facts["mounts"]]
+    kept += [each.split("=")[1].split(":")[0] for each in facts["options"] if each.startswith("--tmpfs=")]
+    lost = sorted(
+        path for path in map(os.path.normpath, image["Config"].get("Volumes") or {})
+        if not any(f"{path}/".startswith(f"{each}/") for each in kept)
+    )
+    if lost:
+        raise Failed(
+            f"The image of {name} keeps data in {', '.join(lost)}, and compose.yaml has no volume there. Write under "
+            f"compose: volumes: {{ {', '.join(f'{name}:{each}: sync' for each in lost)} }}, or no for a cache."
+        )
+    user, owner = (image["Config"].get("User") or "").split(":")[0], container.stack.facts.get("owner")
+    is_set = any(each.startswith("--user=") for each in facts["options"])
+    if facts.get("writes") and not is_set and user.isdigit() and int(user) not in (0, owner):
+        raise Failed(f"The image of {name} runs as {user}. Write under compose: writes-as: {{ {name}: {user} }}")
+
+
+# ---- For relais status ----
+def state():
+    """podman itself would take a second of a busy machine."""
+    stored = read_json("/var/lib/containers/storage/overlay-images/images.json")
+    if stored is None:
+        pins = run("podman", "images", "--format={{.Repository}}:{{.Tag}}").split()
+    else:
+        pins = [name for each in stored for name in each.get("names") or []]
+    found = {}
+    for path in glob.glob(f"{DEFINITIONS}/*.json"):
+        service = os.path.basename(path).removesuffix(".json")
+        if service.endswith(".next"):
+            continue
+        failing = {
+            name: {"count": count, "said": each["said"]}
+            for name, each in (read_json(f"{RUN}/{service}/failures.json") or {}).items()
+            if (count := sum(time.monotonic() - at < 120 for at in each["at"])) > 1
+        }
+        missing = {each["reference"] for each in read_json(path)["containers"] if each["pin"] not in pins}
+        found[service] = {"missing": sorted(missing), "failing": failing}
+    print(json.dumps(found))
+
+
+VERBS = {"run": keep_running, "down": down, "hold": hold, "try": try_next, "state": state}
+
+if __name__ == "__main__":
+    if len(sys.argv) < 2 or sys.argv[1] not in VERBS:
+        say(f"stack {'|'.join(VERBS)}")
+        sys.exit(64)
+    try:
+        VERBS[sys.argv[1]](*sys.argv[2:])
+    except Failed as failure:
+        say(str(failure).strip())
+        sys.exit(1)

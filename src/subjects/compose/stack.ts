@@ -1,0 +1,93 @@
+/** A compose.yaml as relais runs it: the JSON that node/stack.py reads, and what people are told about it. */
+import type { Secret } from '../../command/secret.ts';
+import type { Diagnostic, Place } from '../../diagnostic/diagnostic.ts';
+
+export interface Stack {
+  /** The text of a StackDefinition. It has the passwords. */
+  readonly definition: Secret;
+  readonly images: readonly PinnedImage[];
+  /** The number of the user who owns the copied volumes; absent without any. */
+  readonly owner?: number | undefined;
+  /** As under `ports:`. */
+  readonly ports: readonly string[];
+  /** The first published port, as the URL of the health check. */
+  readonly page?: string | undefined;
+  /** Says what becomes of each service and volume. */
+  readonly lines: readonly string[];
+  /** With a fault, nothing else here counts. */
+  readonly diagnostics: readonly Diagnostic[];
+}
+
+export interface PinnedImage {
+  /** With its registry: `docker.io/library/nginx:1`. */
+  readonly reference: string;
+  /** Its name on the nodes. It stays with the same image, whatever becomes of the tag. */
+  readonly pin: string;
+}
+
+export interface StackDefinition {
+  readonly format: 1;
+  readonly addresses: readonly string[];
+  readonly owner: number | undefined;
+  readonly page: string | undefined;
+  readonly account: Account | undefined;
+  /** Servers of the node, and the names by which the containers know them. */
+  readonly servers: readonly { readonly port: number; readonly names: readonly string[] }[];
+  /** Texts by their path below the folder of `file` mounts. */
+  readonly files: Readonly<Record<string, string>>;
+  readonly containers: readonly Container[];
+}
+
+export interface Account {
+  readonly engine: 'postgresql' | 'mariadb';
+  readonly user: string;
+  readonly password: string;
+  readonly database: string;
+}
+
+export interface Container extends PinnedImage {
+  readonly name: string;
+  /** All names by which the others know it. */
+  readonly names: readonly string[];
+  /** For podman-create(1). */
+  readonly options: readonly string[];
+  readonly command: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  readonly ports: readonly Port[];
+  readonly mounts: readonly Mount[];
+  /** Containers that it waits for. */
+  readonly after: Readonly<Record<string, 'started' | 'healthy' | 'completed'>>;
+  readonly restarts: 'always' | 'after a failure';
+  /** It writes into a copied volume. */
+  readonly writes?: true;
+}
+
+export interface Port {
+  /** '' for all addresses. */
+  readonly ip: string;
+  readonly published: number;
+  readonly target: number;
+  readonly protocol: 'tcp' | 'udp';
+}
+
+export interface Mount {
+  /** `copied` and `cache`: `from` is the name of a folder. `file`: a path among the files. `node`: a path on the node. */
+  readonly kind: 'copied' | 'cache' | 'file' | 'node';
+  readonly from: string;
+  readonly to: string;
+  readonly isReadOnly: boolean;
+  /** A new folder begins with what the image has there, as a volume of Docker does. */
+  readonly isFilled?: true;
+}
+
+/** The images and the user that a stack needs on a node. */
+export interface StackElement {
+  readonly kind: 'stack';
+  readonly node: string;
+  readonly origin: Place;
+  readonly service: string;
+  readonly images: readonly PinnedImage[];
+  readonly owner?: number | undefined;
+  /** Observed only: the ids of the images that the node has, by their pins. */
+  readonly ids?: Readonly<Record<string, string>>;
+}

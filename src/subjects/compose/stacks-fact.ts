@@ -1,0 +1,22 @@
+/** Asks a node which images it lacks, and which containers end again and again: `state` in node/trial.py. */
+import * as z from 'zod';
+import { script, withTimeout } from '../../command/command.ts';
+import { defineFact } from '../../facts/fact.ts';
+import { stackProgram } from './compose-schema.ts';
+
+const stateSchema = z.record(
+  z.string(),
+  z.object({
+    /** References of the images that the node lacks. */
+    missing: z.array(z.string()),
+    /** Containers that have ended with an error in the last two minutes, with their last line. */
+    failing: z.record(z.string(), z.object({ count: z.number(), said: z.string() })),
+  }),
+);
+
+/** The keys are the names of services. Undefined on a node without containers. */
+export const stackStates = defineFact<z.output<typeof stateSchema> | undefined>({
+  name: 'stacks',
+  ask: withTimeout(script('[ ! -x "$1" ] || exec "$1" state', stackProgram), 10_000),
+  read: ({ stdout }) => (stdout.startsWith('{') ? stateSchema.safeParse(JSON.parse(stdout)).data : undefined),
+});
