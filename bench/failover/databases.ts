@@ -151,10 +151,10 @@ export const databaseSetups: readonly DatabaseSetup[] = [
     ...postgresql,
     ...{
       name: 'postgresql-three',
-      configured: 'as postgresql, with three nodes and no arbiter',
+      configured: 'as postgresql, with three nodes',
       faults: ['power-off'],
     },
-    hosts: ['one', 'two', 'three'],
+    hosts: ['one', 'two', 'three', 'arbiter'],
     isWhole: `${areJoined(3)} && ${state} | grep -Eq '${isInStep}' && ${isApacheReady}`,
   },
   patroni,
