@@ -1,7 +1,7 @@
 /** Sorts the services of a compose.yaml: containers, servers that relais replaces, and what can't be kept twice. */
 import type { Place } from '../../diagnostic/diagnostic.ts';
-import type { ComposeConfig } from './compose-schema.ts';
 import { nearest } from '../../diagnostic/nearest.ts';
+import type { ComposeConfig } from './compose-schema.ts';
 import { knownKeys, unknownKeys } from './container-options.ts';
 import { pinnedImage, type Role, roleOf } from './images.ts';
 import { secretsOf, type Volume, volumesOf } from './mounts.ts';
