@@ -96,7 +96,7 @@ describe('Hetzner Cloud', () => {
     provider.setMode('readonly');
     const off = program.run('one', 20, 'off', 'two');
     await expect.poll(() => provider.requests.join('\n'), { timeout: 10_000 }).toMatch(/poweroff.*: 403/);
-    expect(await program.run('one', 10, 'status')).toContain('token_readonly');
+    await expect.poll(() => program.run('one', 10, 'status'), { timeout: 10_000 }).toContain('token_readonly');
     provider.setMode('ok');
     expect(await off).toBe('0');
     expect([...provider.off]).toEqual(['node102']);
