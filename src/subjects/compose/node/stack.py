@@ -229,8 +229,14 @@ def down(service):
     stack.remove()
 
 
+def is_stopped(service):
+    """Fails where systemd gives no answer: visitors of running containers must not be held."""
+    state = run("systemctl", "show", "--property=ActiveState", "--value", f"compose-{service}.service")
+    return state in ("inactive", "failed")
+
+
 def hold(service):
-    if not succeeds("systemctl", "is-active", f"compose-{service}.service"):
+    if is_stopped(service):
         # In the first apply, only the next version is there yet.
         Stack(service, is_trial=not os.path.exists(f"{DEFINITIONS}/{service}.json")).hold(True)
         # After a power cut, its containers are still listed, and keep their images from being removed.

@@ -7,7 +7,7 @@ def try_next(service):
     stack = Stack(service, is_trial=True)
     for each in stack.containers.values():
         check_image(each)
-    if not succeeds("systemctl", "is-active", f"compose-{service}.service"):
+    if is_stopped(service):
         # It may publish other ports.
         stack.hold(True)
         return
