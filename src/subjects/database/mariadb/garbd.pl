@@ -3,7 +3,7 @@
 #
 #   garbd FOLDER NOTES UNIT PARAMETERS...   in FOLDER garbd notes who was in the last group; in NOTES stands with what it was started, by the UNIT's file
 #   garbd leave NOTES                       before it stops: when all machines are shut down at once, it stays until the nodes are gone. Then all have noted the
-#                                           same last group, and Galera goes on by itself when they are back
+#                                           same last group, and Galera goes on by itself when they are back. If both nodes stay, it leaves in order
 #
 # It ends, and systemd starts it again, when garbd
 #   is alone      all nodes have left in order: as the last member it would bar them from coming back
@@ -18,6 +18,8 @@ use Digest::SHA;
 if ($ARGV[0] eq 'leave') {
     my $turns = qx(systemctl is-system-running) =~ /^stopping/ ? 12 : 0;
     while ($turns-- > 0 && -e "$ARGV[1]/member") { select undef, undef, undef, 0.5 }
+    exit if !-e "$ARGV[1]/member" || !$ENV{MAINPID} || !kill 'TERM', $ENV{MAINPID};
+    for (1 .. 50) { last if !kill 0, $ENV{MAINPID}; select undef, undef, undef, 0.1 }
     exit;
 }
 my ($folder, $notes, $unit, @parameters) = @ARGV;
@@ -30,10 +32,13 @@ if (!$garbd) {
 }
 $| = 1;
 my ($is_primary, $had_group, $members, $since, $text) = (0, 0, 0, time, '');
+my $is_stopped;
+$SIG{TERM} = sub { $is_stopped = 1 };
 while (1) {
+    stop() if $is_stopped;
     my $waiting = '';
     vec($waiting, fileno $log, 1) = 1;
-    if (select $waiting, undef, undef, 1) {
+    if (select($waiting, undef, undef, 1) > 0) {
         sysread($log, $text, 65536, length $text) or last;
         while ($text =~ s/^(.*)\n//) {
             my $line = $1;
@@ -53,6 +58,15 @@ while (1) {
     leave('no majority for long') if !$is_primary && $members > 1 && time - $since > 90;
 }
 exit 1;
+
+# The nodes would wait for a garbd that was killed. If it is back before they have noticed, all lose the majority.
+# A single node must not be left as a group of its own: it would accept writes without any other vote.
+sub stop {
+    unlink "$notes/member";
+    if ($is_primary && $members > 2) { kill 'TERM', $garbd; print while <$log>; unlink "$folder/gvwstate.dat" }
+    else { kill 'KILL', $garbd }
+    exit;
+}
 
 sub leave {
     unlink "$notes/member";
