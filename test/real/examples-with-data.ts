@@ -7,6 +7,8 @@ import { expect } from 'vitest';
 import type { HostKind } from '../support/host-kinds.ts';
 import { type Blog, type Entry, findMissing, installWordPress, publish } from './wordpress-author.ts';
 
+type Place = Blog & { readonly patienceMs?: number };
+
 interface ExampleWithData {
   /** Its folder in examples/. */
   readonly name: string;
@@ -19,16 +21,20 @@ interface ExampleWithData {
   /** What a person does after it. */
   readonly begin?: (place: Blog) => Promise<unknown>;
   /** Rejects where the site does not confirm it. */
-  readonly write: (place: Blog, title: string) => Promise<Entry>;
+  readonly write: (place: Place, title: string) => Promise<Entry>;
   /** Returns the entries that a visitor does not find. */
   readonly findMissing: (place: Blog, entries: readonly Entry[]) => Promise<readonly string[]>;
 }
 
 /** Sends the form, or requests the page. @returns the answer; undefined for an error, and where there is none */
-const ask = ({ ip, site }: Blog, page: string, form?: Readonly<Record<string, string>>): Promise<string | undefined> =>
+const ask = (
+  { ip, site, patienceMs = 10_000 }: Place,
+  page: string,
+  form?: Readonly<Record<string, string>>,
+): Promise<string | undefined> =>
   new Promise((resolve) => {
     const headers = { host: site, 'content-type': 'application/x-www-form-urlencoded' };
-    const [method, signal] = [form === undefined ? 'GET' : 'POST', AbortSignal.timeout(10_000)];
+    const [method, signal] = [form === undefined ? 'GET' : 'POST', AbortSignal.timeout(patienceMs)];
     const request = http.request({ host: ip, path: page, method, headers, agent: false, signal }, (response) => {
       let text = '';
       response.setEncoding('utf8');

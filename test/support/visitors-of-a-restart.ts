@@ -1,9 +1,11 @@
 /**
  * Visitors of a site that needs something which starts again, each in a network of its own: prints how they fared, as JSON. Run by
- * hold-visitors.real.test.ts as `node visitors-of-a-restart.ts site PID ADDRESS VISITED SECONDS`, where the process PID is in the visitors' network.
+ * hold-visitors.real.test.ts as `node visitors-of-a-restart.ts site PID ADDRESS VISITED SECONDS [programs]`, where the process PID is in the visitors' network.
+ * `programs` never send a request again, and their server ends connections as Apache and nginx do.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import http from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -22,6 +24,7 @@ export interface Fared {
 }
 
 const downloadBytes = 60_000_000;
+const arePrograms = process.argv.includes('programs');
 
 /** Carries out numbered requests, unless what it needs starts again. Like Apache it closes a connection that was not used for 5 s. */
 const serve = async (pid: string, ip: string, visited: string, seconds: string): Promise<Fared> => {
@@ -32,13 +35,21 @@ const serve = async (pid: string, ip: string, visited: string, seconds: string):
     return setTimeout(() => {
       if (isDown) response.statusCode = 503;
       else carriedOut.push(url);
+      if (arePrograms && existsSync('/run/relais-closing')) response.setHeader('connection', 'close');
       response.end();
     }, 30);
   });
   server.keepAliveTimeout = 5000;
   server.listen(80, '::');
   await once(server, 'listening');
-  const visitors = spawn('nsenter', [`--net=/proc/${pid}/ns/net`, process.execPath, import.meta.filename, 'visit', ip]);
+  const visitors = spawn('nsenter', [
+    `--net=/proc/${pid}/ns/net`,
+    process.execPath,
+    import.meta.filename,
+    'visit',
+    ip,
+    ...(arePrograms ? ['programs'] : []),
+  ]);
   const fared = text(visitors.stdout);
   await pause(2000);
   const restart = command('sh', '-c', 'echo down; sleep "$1"; echo up', 'sh', seconds);
@@ -68,7 +79,8 @@ const visit = async (host: string): Promise<Omit<Fared, 'repeated' | 'said'>> =>
     const [path, began] = [`/${requests}`, performance.now()];
     requests += 1;
     const first = await get(host, path, agent);
-    const { status } = first.status === 'ECONNRESET' && first.isReused ? await get(host, path, agent) : first;
+    const { status } =
+      first.status === 'ECONNRESET' && first.isReused && !arePrograms ? await get(host, path, agent) : first;
     if (status !== '200') errors[status] = (errors[status] ?? 0) + 1;
     longestMs = Math.max(longestMs, Math.round(performance.now() - began));
   };
@@ -76,7 +88,7 @@ const visit = async (host: string): Promise<Omit<Fared, 'repeated' | 'said'>> =>
     const agent = new http.Agent({ keepAlive: true, maxSockets: 1 });
     while (!isOver) {
       await ask(agent);
-      await pause(((at * 7919) % 30) * 100);
+      await pause(((at * 7919) % 30) * (arePrograms ? 50 : 100));
     }
     agent.destroy();
   });

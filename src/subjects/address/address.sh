@@ -177,8 +177,9 @@ quiet_announcer() {
 # Has the web servers end their connections between two requests.
 # Otherwise a visitor's next request on an open connection would be cut off.
 end_connections() {
-  [ ! -e "$closing" ] || return 0
-  : >"$closing"
+  # An empty one is that of hold-visitors.pl.
+  [ ! -s "$closing" ] || return 0
+  echo leaves >"$closing"
   ! systemctl is-active --quiet haproxy.service || systemctl reload --no-block haproxy.service
   # A reload ends HTTP/2, too. But it closes idle connections at once, where a request may just be on its way.
   # So nginx first gets the 5 seconds for which Apache keeps them.

@@ -4,8 +4,31 @@
 
 # Several services may be interrupted at once.
 sub table { my ($first) = @_; return 'relais_hold_' . $first =~ s/\W/_/gr }
-sub release { my ($first) = @_; return system 'nft delete table inet ' . table($first) . ' 2>/dev/null' }
 sub nft { my ($text) = @_; open my $nft, '|-', 'nft -f - 2>/dev/null' or return; print {$nft} $text; return close $nft }
+sub filter_of { return '( ' . join(' or ', map { /:/ ? "src [$_]" : /\./ ? "src $_" : "sport = :$_" } @_) . ' )' }
+sub connections { my $filter = filter_of(@_); return split /\n(?=\S)/, `ss -HtnOi state established '$filter'` }
+
+# While it exists, Apache and nginx end each connection with its next answer. The address agent writes a word into it.
+sub closing { return '/run/relais-closing' }
+
+sub release {
+    my ($first) = @_;
+    unlink closing() if -z closing();
+    return system 'nft delete table inet ' . table($first) . ' 2>/dev/null';
+}
+
+# A request that waits on an open connection may end with a reset. Browsers send it again, but programs may not.
+# So these connections first get 3 s to end by themselves, while all visitors are served.
+sub end_connections {
+    my (@visited) = @_;
+    # Nobody waits for that where a server fails: /usr/local/lib/relais/health
+    return if grep { my $seen; open $seen, '<', $_ and (<$seen> // '') !~ / well\b/ } glob '/run/relais-*.seen';
+    open my $mark, '>>', closing() or return;
+    my $began = time;
+    my $is_kept = sub { /\bbytes_sent:/ && /\blastsnd:(\d+)/ && $1 < 3000 && $1 > 1000 * (time - $began) - 100 };
+    sleep 0.1 while time < $began + 3 && grep { $is_kept->() } connections(@visited);
+    return;
+}
 
 # New connections wait: their clients try again after a second. All ends by itself after 150 s, whatever becomes of us.
 sub hold {
@@ -49,12 +72,12 @@ sub add {
 # That is dropped first, so that none is carried out and gets no answer.
 sub finish_requests {
     my (@visited) = @_;
-    my $filter = '( ' . join(' or ', map { /:/ ? "src [$_]" : /\./ ? "src $_" : "sport = :$_" } @visited) . ' )';
+    my $filter = filter_of(@visited);
     my ($began, %is_ended) = time;
     while (1) {
         my ($is_busy, @ending, @closing);
         # A connection without a request so far stays: on a busy machine its first one may be under way.
-        for my $line (split /\n(?=\S)/, `ss -HtnOi state established '$filter'`) {
+        for my $line (connections(@visited)) {
             my ($unread, $unsent, $to, $from) = split ' ', $line;
             # A server that listens for both families sees IPv4 as [::ffff:192.0.2.1].
             my ($ip, $port) = $from =~ /^\[?(?:::ffff:(?=\d+\.))?([\da-f.:]+?)\]?:(\d+)$/ or next;

@@ -10,6 +10,7 @@ const impossible = await realHostsImpossible();
 
 const inOwnNetworks = `set -e
 ip link set lo up
+mount -t tmpfs tmpfs /run
 unshare --net sleep 60 &
 visitors=$!
 trap 'kill $visitors' EXIT
@@ -28,7 +29,7 @@ shift 2
 const visit = async (...words: readonly string[]): Promise<Fared> => {
   const program = fileURLToPath(new URL('../../../test/support/visitors-of-a-restart.ts', import.meta.url));
   const answer = await askTool(
-    ['unshare', '--net', 'sh', '-c', inOwnNetworks, 'sh', program, process.execPath, ...words],
+    ['unshare', '--net', '--mount', 'sh', '-c', inOwnNetworks, 'sh', program, process.execPath, ...words],
     { timeoutMs: 60_000 },
   );
   expect(answer.stderr).toBe('');
@@ -40,8 +41,9 @@ describe.skipIf(impossible !== undefined)('visitors of a site whose database sta
     ['by the address', '192.0.2.20', '192.0.2.20,2001:db8::20', '3'],
     ['by IPv6', '2001:db8::20', '192.0.2.20,2001:db8::20', '3'],
     ['by the port, and for longer than their server keeps a connection', '192.0.2.20', '80,443', '7'],
-  ])('wait %s', async (_, ip, visited, seconds) => {
-    const { said, requests, longestMs, ...fared } = await visit(ip, visited, seconds);
+    ['as long, although they are programs that send no request twice', '192.0.2.20', '80,443', '7', 'programs'],
+  ])('wait %s', async (_, ip, visited, seconds, kind = 'browsers') => {
+    const { said, requests, longestMs, ...fared } = await visit(ip, visited, seconds, kind);
     expect(fared).toEqual({ errors: {}, repeated: 0, downloadedBytes: 60_000_000 });
     expect(requests).toBeGreaterThan(100);
     const [, heldSeconds = ''] = /new visitors waited for ([\d.]+) s/.exec(said) ?? [];

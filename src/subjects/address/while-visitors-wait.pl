@@ -20,11 +20,12 @@ if ((fork // die "fork: $!\n") == 0) {
     release(@visited) if !sysread $ended, my $done, 1;
     POSIX::_exit(0);
 }
+end_connections(@visited);
 my $began = time;
 if (hold(@visited)) {
     finish_requests(@visited);
     # A first request that is at work looks like a connection at rest where it uses TLS.
-    while ($uses ne '' && time < $began + 8 && `$uses` =~ /\S/) { sleep 0.1 }
+    while ($uses ne '' && time < $began + 8 && (() = connections(@visited)) && `$uses` =~ /\S/) { sleep 0.1 }
 }
 my $code = system @program;
 release(@visited);

@@ -16,6 +16,7 @@ let missing: number[] | undefined;
 
 /** Visitors wait by way of src/subjects/address/, which has tests of its own. Here the last request uploads a picture. */
 const holding = `sub table { return 'table' }
+sub end_connections { system('log', 'connections end') }
 sub hold { system('log', 'visitors wait') }
 sub finish_requests { system('log', 'requests end'); open my $upload, '>', $ENV{UPLOAD} }
 sub release { system('log', 'visitors go on') }`;
@@ -83,7 +84,8 @@ const goesOver = ['scan relais-databases', 'scan /data'];
 it('most goes over while visitors are served; then they wait for the rest, and late requests go over after them', async () => {
   missing = [500, 3, 0, 0, 2, 0, 1, 0];
   expect((await handOver('leave')).done).toEqual([
-    ...['databases take', ...goesOver, 'visitors wait', 'requests end', 'databases last', ...goesOver],
+    ...['connections end', 'databases take', ...goesOver],
+    ...['visitors wait', 'requests end', 'databases last', ...goesOver],
   ]);
   expect(missing).toEqual([0]);
   expect((await handOver('left')).done).toEqual(['visitors go on', 'databases left', ...goesOver]);

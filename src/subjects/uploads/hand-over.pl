@@ -192,6 +192,7 @@ sub leave {
     # Pacemaker also stops what does not run.
     return if !is_here($ips[0]);
     if (my ($other) = others_with_it()) { return note("$ips[0] is on $other, too: it leaves this node at once") }
+    end_connections(@ips);
     hand_over('take', 30, @services);
     hold(@ips);
     finish_requests(@ips);

@@ -85,7 +85,7 @@ describe.skipIf(impossible !== undefined).each(cases)(
     it('fails no request, and loses no entry', { timeout: 5_400_000 }, async () => {
       const example = examplesWithData.find((each) => each.name === name);
       if (example === undefined) throw new Error(name);
-      const place = { ip: addressIn(lab(), 100), site: example.site };
+      const place = { ip: addressIn(lab(), 100), site: example.site, patienceMs: 60_000 };
       cpSync(path.join(examples, name), folder, {
         recursive: true,
         filter: (file) => !file.endsWith('/wordpress/wordpress'),
@@ -115,6 +115,10 @@ describe.skipIf(impossible !== undefined).each(cases)(
         const { exitCode, stderr } = await upgrading;
         process.stderr.write(stderr.replaceAll(/^.* running for .*\n/gm, ''));
         expect([exitCode, refused], stderr).toEqual([0, []]);
+        // Its own visitors keep a connection open, too.
+        expect(stderr.match(/\w+(?= of \d+ requests failed)/g)).toEqual(
+          engine === 'mariadb' ? ['none', 'none'] : ['none'],
+        );
       });
       expect(written.flatMap(({ errors }) => [...errors])).toEqual([]);
       expect(await example.findMissing(place, entries)).toEqual([]);

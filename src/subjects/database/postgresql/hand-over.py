@@ -23,11 +23,11 @@ WAIT = "/usr/local/lib/relais/while-visitors-wait"
 
 def uses():
     """Prints something as long as requests use it.
-    A connection that rests for longer belongs to a program that keeps it.
+    A connection that rests for longer, or is old, belongs to a program that keeps it. Health checks use that, too.
     """
     clients = (
         "backend_type = 'client backend' AND usename <> 'postgres' "
-        "AND (state <> 'idle' OR state_change > now() - interval '2 s')"
+        "AND (state <> 'idle' OR state_change > now() - interval '2 s' AND backend_start > now() - interval '15 s')"
     )
     print(
         output(
