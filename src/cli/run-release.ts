@@ -58,7 +58,9 @@ export const runRelease = async (file: string, options: UpgradeOptions, cliConte
     return;
   }
   if (!options.yes && !(await mayBegin(cliContext))) return;
-  const mayGiveUp = options.yes ? undefined : (node: string) => askYes(lastQuestion(node, wishes.release), cliContext);
+  const mayGiveUp = options.yes
+    ? undefined
+    : (node: string) => askYes(lastQuestion(node, config, wishes.release), cliContext);
   const result = await carryOutRelease(
     config,
     plan,
@@ -134,11 +136,21 @@ const mayBegin = async (cliContext: CliContext): Promise<boolean> => {
   return false;
 };
 
-const lastQuestion = (node: string, { debian: [from, to] }: ReleaseStep): string =>
-  `Debian ${to} serves the visitors now: try your sites. ${node} is the last node with Debian ${from}.\nFrom here on there is no way back, except a backup. Upgrade ${node}?`;
+const lastQuestion = (node: string, { services }: ClusterConfig, { debian: [from, to] }: ReleaseStep): string =>
+  [
+    `Debian ${to} serves the visitors now: try your sites. ${node} is the last node with Debian ${from}.`,
+    ...(services.some(({ prefer }) => prefer === node)
+      ? [`If you say no, the visitors return to Debian ${from}, because the file prefers ${node}.`]
+      : []),
+    `From here on there is no way back, except a backup. Upgrade ${node}?`,
+  ].join('\n');
 
-const resultText = (result: ReleaseResult, { again }: ReleaseWishes): string => {
-  const { outcome, upgraded, headline, elapsedMs } = result;
-  const done = upgraded.length === 0 ? 'stopped after' : `${upgraded.join(', ')} upgraded in`;
-  return `${done} ${elapsed(elapsedMs)}. ${visitorsText(result)}${headline}${outcome === 'done' ? '' : ` To continue: ${again}`}`;
+const resultText = (result: ReleaseResult, { again, part, release }: ReleaseWishes): string => {
+  const { outcome, upgraded, headline, elapsedMs, verdict } = result;
+  const [names, time] = [upgraded.join(', '), elapsed(elapsedMs)];
+  const seen = `${visitorsText(result)}${headline}`;
+  if (outcome !== 'done')
+    return `stopped after ${time}${names === '' ? '' : `, with ${names} upgraded`}. ${seen} To continue: ${again}`;
+  const isWhole = verdict === 'green' && part !== 'database';
+  return `${names} upgraded in ${time}.${isWhole ? ` All nodes have Debian ${release.debian[1]}.` : ''} ${seen}`;
 };

@@ -191,9 +191,9 @@ const changesOf = (seen: MachineSeen, { debian, php, python }: ReleaseStep): rea
     ...ifAny([...settings, ...lines('pool')], (names) => `carried over from PHP ${php[0]} to ${php[1]}: ${names}`),
     ...ifAny(
       lines('used-environment'),
-      (names) => `made for Python ${python[0]}; make it again when relais asks: ${names}`,
+      (names) => `${names} was made for Python ${python[0]}: relais stops, and says how to make it again`,
     ),
-    ...ifAny(unused, (names) => `made for Python ${python[0]}, and will not work afterwards: ${names}`),
+    ...ifAny(unused, (names) => `${names} was made for Python ${python[0]}, and will not work afterwards`),
     ...ifAny(
       lines('names-version'),
       (names) => `edit this, because it names PHP ${php[0]} or Python ${python[0]}: ${names}`,

@@ -4,7 +4,7 @@
 #   packages   that service: runs apt. It starts again at a boot, until apt has finished
 #   follow     starts that service, and prints its output
 #   join       the cluster may start again
-#   end        removes what was only needed for the upgrade
+#   end        removes what was only needed for the upgrade, and prints the new versions of changed configuration files
 #
 # Above this text are the versions, such as $debian and $new_debian, $engine, $role (node or arbiter),
 # $held (units that must not run half upgraded), and the functions of own-settings.sh and carry-over.sh.
@@ -181,6 +181,7 @@ end() {
   systemctl daemon-reload
   rm -rf "$next"
   cd "$home"
+  find /etc \( -name '*.dpkg-dist' -o -name '*.ucf-dist' \) -cnewer words 2>/dev/null | sort
   rm -rf hold-* next switched words removed manual disabled pages-* program php phase
 }
 

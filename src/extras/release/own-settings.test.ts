@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { ownSettings } from './look-at-machine.ts';
+import { remakeEnvironment } from './try-servers.ts';
 
 const top = mkdtempSync(path.join(tmpdir(), 'relais-settings-'));
 afterAll(() => rmSync(top, { recursive: true }));
@@ -64,6 +65,16 @@ it("pins only cards that udev named by its own rules, by their own address and n
     '#!/bin/sh\n[ "$5" != eno2 ] || echo "3: eno2: link/ether 02:00:00:00:00:01 brd ff:ff:ff:ff:ff:ff permaddr 02:00:00:00:00:02"\n',
   );
   expect(call('cards')).toBe('eno1 02:00:00:00:00:01\neno2 02:00:00:00:00:02\n');
+});
+
+it.each([
+  ['true', '-m venv --upgrade --system-site-packages my env'],
+  ['false', '-m venv --upgrade my env'],
+])('makes a virtual environment again as it was, with include-system-site-packages = %s', (value, words) => {
+  put('my env/pyvenv.cfg', `home = /usr/bin\ninclude-system-site-packages = ${value}\n`);
+  put('my env/bin/python', '#!/bin/sh\n');
+  put('bin/python3', '#!/bin/sh\necho "$*"\n');
+  expect(call(remakeEnvironment('my env'))).toBe(`${words}\n`);
 });
 
 it('finds no pools on a machine without that PHP, and does not fail there', () => {

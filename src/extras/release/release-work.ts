@@ -50,19 +50,20 @@ export const stateOf = async (host: Host): Promise<ReleaseState> => {
   throw new WorkFault(fault('release/no-answer', { host: host.name, message, remedy, detail: answer.stderr.trim() }));
 };
 
-/** Runs a command as a step, and shows its lines. It runs on if the connection is lost. @returns what it printed */
+/** Runs a command as a step, and shows its lines. It runs on if the connection is lost, and Ctrl-C waits for it, unless it only watches. @returns what it printed */
 export const runStep = async (
   { report, again, context }: Stage,
   host: Host,
   title: string,
   what: Command,
-  failed: Pick<Diagnostic, 'code' | 'message'> & { readonly first?: string },
+  failed: Pick<Diagnostic, 'code' | 'message'> & { readonly first?: string; readonly onlyWatches?: true },
 ): Promise<string> => {
   const id = `${host.name}/${title}`;
   let printed = '';
   await step(report, id, title, async () => {
     const onLine = (text: string): void => report({ kind: 'line', id, text });
-    const { exitCode, stdout, stderr } = await host.run(what, { onLine, whenLost: 'finish' });
+    const ending = failed.onlyWatches ? { signal: context.signal } : ({ whenLost: 'finish' } as const);
+    const { exitCode, stdout, stderr } = await host.run(what, { onLine, ...ending });
     printed = stdout;
     if (exitCode === 0) return;
     const { code, message, first = `Fix what ${host.name} reports.` } = failed;

@@ -81,6 +81,13 @@ export const tryPages = (node: string, stage: Stage): Promise<void> =>
     }
   });
 
+/** `venv --upgrade` writes pyvenv.cfg again, and would take the packages of Debian away from an environment that uses them. */
+export const remakeEnvironment = (folder: string): string =>
+  [
+    `python3 -m venv --upgrade $(grep -qi '^include-system.*true' ${quote(`${folder}/pyvenv.cfg`)} && echo --system-site-packages) ${quote(folder)}`,
+    `${quote(`${folder}/bin/python`)} -m pip install -r ${quote(`${releaseFolder}/requirements${folder.replaceAll('/', '-')}.txt`)}`,
+  ].join(' && ');
+
 /** Workers and jobs have no page that would show it. */
 const needEnvironments = async (host: Host, { release, again }: Stage): Promise<void> => {
   const { stdout } = await host.run(
@@ -88,13 +95,11 @@ const needEnvironments = async (host: Host, { release, again }: Stage): Promise<
   );
   const folders = stdout.split('\n').filter(Boolean);
   if (folders.length === 0) return;
-  const remake = (folder: string): string =>
-    `python3 -m venv --upgrade ${quote(folder)} && ${quote(`${folder}/bin/python`)} -m pip install -r ${quote(`${releaseFolder}/requirements${folder.replaceAll('/', '-')}.txt`)}`;
   throw new WorkFault(
     fault('release/python-environment', {
       host: host.name,
       message: `${folders.join(', ')} on ${host.name} was made for Python ${release.python[0]}, which is ${release.python[1]} now. No visitor comes to ${host.name}.`,
-      remedy: `Type on ${host.name}: ${folders.map(remake).join('; ')}\nThen: ${again}`,
+      remedy: `Type on ${host.name}: ${folders.map(remakeEnvironment).join('; ')}\nThen: ${again}`,
     }),
   );
 };

@@ -7,7 +7,8 @@ import { hostOf, lookAgain, step, WorkFault } from '../../actions/planned-work/w
 import { type Command, script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { quote } from '../../command/quote.ts';
-import { fault } from '../../diagnostic/diagnostic.ts';
+import { fault, note } from '../../diagnostic/diagnostic.ts';
+import { visible } from '../../diagnostic/text-width.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { arbiterHost } from '../../subjects/arbiter/arbiter-names.ts';
 import { databaseState } from '../../subjects/database/database-fact.ts';
@@ -48,6 +49,14 @@ const run = (stage: Stage, host: Host, verb: 'begin' | 'join' | 'end', title: st
     message: `relais could not ${title}.`,
   });
 
+const cleanUp = async (stage: Stage, host: Host, title: string): Promise<void> => {
+  const files = (await run(stage, host, 'end', title)).split('\n').filter(Boolean);
+  if (files.length === 0) return;
+  const message = `${host.name} keeps its changed configuration files. The versions of the new packages are in ${visible(files.join(', '))}.`;
+  const remedy = 'Compare each with the file next to it, and then delete it.';
+  stage.context.notice([note('release/files-kept', { host: host.name, message, remedy })]);
+};
+
 /** Ends with a machine that runs the new release. */
 const installAndBoot = async (host: Host, address: string, stage: Stage): Promise<void> => {
   const { name } = host;
@@ -62,6 +71,7 @@ const installAndBoot = async (host: Host, address: string, stage: Stage): Promis
     code: 'release/packages-failed',
     message: `apt could not finish on ${name}. No visitor comes there, and no other machine was changed after it.`,
     first: `Fix what it reports; all its output is in /run/relais-release.log on ${name}.`,
+    onlyWatches: true,
   });
   if ((await stateOf(host)).underWay?.phase === 'boot') await rebootMachine(host, address, stage, context);
 };
@@ -70,7 +80,7 @@ export const upgradeArbiter = async (host: Host, stage: Stage): Promise<void> =>
   const hasBegun = (await stateOf(host)).underWay !== undefined;
   if (!hasBegun) await untilSound(stage);
   await installAndBoot(host, stage.config.arbiter?.address ?? '', stage);
-  await run(stage, host, 'end', 'clean up on the arbiter');
+  await cleanUp(stage, host, 'clean up on the arbiter');
 };
 
 /** Moves the visitors away from a node of the old release. One that could not rejoin the cluster has none. */
@@ -96,7 +106,7 @@ export const upgradeNode = (node: string, stage: Stage): Promise<void> =>
     await run(stage, host, 'join', `start the cluster on ${node}`);
     await awaitMember(node, stage, context);
     await resumeNode(node, { ...stage, before: { ...stage.before, viewOf: node } });
-    await run(stage, host, 'end', `clean up on ${node}`);
+    await cleanUp(stage, host, `clean up on ${node}`);
   });
 
 /** The last look before a node is stopped: all others are healthy, and have all services. */
@@ -107,12 +117,14 @@ const mustBeSpare = async (node: string, stage: Stage): Promise<void> => {
 };
 
 /**
- * MariaDB 11.8 sends a file by another name than 10.11 looks for, so an old node that restarts would never get what it has missed. The upgrade of
- * its package replaces the changed program.
+ * MariaDB 11.8 sends a file by another name than 10.11 looks for, so an old node that restarts would never get what it has missed. The added line
+ * counts only for that: a full copy would delete its data and then fail, and a node that gets Debian 12 again needs the old name from it. The
+ * upgrade of the package replaces the changed program.
  */
 const acceptNewDonor = script(
-  `! grep -qs "^INFO_FILE='xtrabackup_galera_info'" "$1" || sed -i "s/^INFO_FILE=.*/INFO_FILE='mariadb_backup_galera_info'/" "$1"`,
+  `grep -qs mariadb_backup_galera_info "$1" || sed -i "/^ *if . .checkf -eq 1 .; then$/i $2" "$1"`,
   '/usr/bin/wsrep_sst_mariabackup',
+  '[ ! -r "$dir/$IST_FILE" ] || cp "$dir/mariadb_backup_galera_info" "$MAGIC_FILE" 2>/dev/null || : # relais',
 );
 
 /** After a start, without a copy under way. */

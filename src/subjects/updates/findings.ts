@@ -82,10 +82,15 @@ const oldDatabase = (states: ReadonlyMap<string, ReleaseState>): readonly Diagno
   });
 
 /** Other warnings about a node that is held back would have remedies that do not help. */
-export const isExplainedByRelease = ({ host, severity, code }: Diagnostic, all: readonly Diagnostic[]): boolean =>
-  severity !== 'error' &&
-  /^status\/(node-(offline|pending|unknown)|database-(stopped|silent)|device-stopped|link-down)$/.test(code) &&
-  all.some((each) => each.host === host && (each.code === releaseUnfinished || each.code === releasesDiffer));
+export const isExplainedByRelease = ({ host, severity, code }: Diagnostic, all: readonly Diagnostic[]): boolean => {
+  const has = (wanted: string): boolean => all.some((each) => each.host === host && each.code === wanted);
+  if (severity === 'error') return false;
+  if (code === 'status/changed-by-hand') return has(releaseUnfinished);
+  return (
+    /^status\/(node-(offline|pending|unknown)|database-(stopped|silent)|device-stopped|link-down)$/.test(code) &&
+    (has(releaseUnfinished) || has(releasesDiffer))
+  );
+};
 
 /** An apply would start what is half upgraded. */
 export const noReleaseUnderWay: Check = {

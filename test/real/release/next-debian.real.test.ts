@@ -102,6 +102,8 @@ describe.skipIf(impossible !== undefined).each(cases)(
       for (const node of nodes)
         await on(node, "sed -i 's/^memory_limit.*/memory_limit = 333M/' /etc/php/8.2/fpm/php.ini");
 
+      await on('one', "echo '# mine' >>/etc/systemd/journald.conf");
+
       const entries: Entry[] = [];
       const written = await losesNothing(lab(), sites, async () => {
         let ended: Awaited<ReturnType<typeof run>> | undefined;
@@ -115,6 +117,7 @@ describe.skipIf(impossible !== undefined).each(cases)(
         const { exitCode, stderr } = await upgrading;
         process.stderr.write(stderr.replaceAll(/^.* running for .*\n/gm, ''));
         expect([exitCode, refused], stderr).toEqual([0, []]);
+        expect(stderr).toMatch(/one keeps its changed configuration files.*journald.conf.dpkg-dist/);
         // Its own visitors keep a connection open, too.
         expect(stderr.match(/\w+(?= of \d+ requests failed)/g)).toEqual(
           engine === 'mariadb' ? ['none', 'none'] : ['none'],

@@ -53,6 +53,42 @@ DEBIAN_FRONTEND=noninteractive xargs apt-get -qq purge --auto-remove >/dev/null`
   ]);
 };
 
+const failsWithNewPhp =
+  "<?php if (PHP_VERSION_ID >= 80400 && !file_exists('/var/lib/mended')) http_response_code(500); echo 1;";
+
+/**
+ * A cluster with numbered rows, and a page that fails on the first upgraded node until that has /var/lib/mended.
+ * @returns the node that serves, and the other one
+ */
+export const applyFragileSite = async (
+  lab: Lab,
+  admin: Admin,
+  folder: string,
+  engine: DatabaseName,
+): Promise<readonly [string, string]> => {
+  const [head, lines] = writeSites(lab, folder, [rowsIn(engine)]);
+  const { field, phpPackage, makeTable } = databases[engine];
+  put(folder, 'new/index.php', failsWithNewPhp);
+  put(
+    folder,
+    'relais.yaml',
+    `${head}services:
+  web:
+    address: ${addressIn(lab, 100)}/24
+    database: ${field}
+    apache:
+      packages: [${phpPackage}]
+      sites:
+${lines}        new.test: { root: ./new, php: yes }
+`,
+  );
+  await trimHosts(lab);
+  await admin.relais('apply', '--yes', '--output', 'plain');
+  const serving = await admin.serving();
+  await admin.on(serving, `touch /var/lib/mended\n${makeTable}`);
+  return [serving, serving === 'one' ? 'two' : 'one'];
+};
+
 /** Visitors write to each site while the work runs. Afterwards both nodes have everything that was acknowledged. */
 export const losesNothing = async (
   lab: Lab,
@@ -84,14 +120,19 @@ export const losesNothing = async (
   return written;
 };
 
-/** All machines have Debian 13, and nothing is left to do. Only the data of PostgreSQL 15 are still kept. */
-export const isUpgraded = async ({ on: onHost, run, status }: Admin): Promise<void> => {
+/** All machines have Debian 13, and nothing is left to do. */
+export const isUpgraded = async (admin: Admin): Promise<void> => {
   for (const machine of machines) {
     const left = 'ls /etc/systemd/system/*.d/zz-relais-* /var/lib/relais/release/phase 2>/dev/null';
-    expect(await onHost(machine, `. /etc/os-release; echo "$VERSION_ID"; dpkg --audit; ${left}; :`), machine).toBe(
+    expect(await admin.on(machine, `. /etc/os-release; echo "$VERSION_ID"; dpkg --audit; ${left}; :`), machine).toBe(
       '13',
     );
   }
+  await isSettled(admin);
+};
+
+/** The plan is empty, and the status GREEN. */
+export const isSettled = async ({ run, status }: Admin): Promise<void> => {
   const plan = await run('plan', '--detailed-exitcode');
   expect(plan.exitCode, plan.stdout + plan.stderr).toBe(0);
   await vi.waitFor(

@@ -3,21 +3,17 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { databases } from '../../../scripts/soak/databases.ts';
 import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
 import { powerOff, powerOn, waitForLogin } from '../../../src/extras/lab/power.ts';
 import { labForTests } from '../../support/lab-for-tests.ts';
 import { adminOf, patiently } from '../admin.ts';
 import { isAll } from '../extent.ts';
 import { startRelais } from '../start-relais.ts';
-import { addressIn, isUpgraded, losesNothing, machines, put, rowsIn, trimHosts, writeSites } from './old-cluster.ts';
+import { addressIn, applyFragileSite, isUpgraded, losesNothing, machines, rowsIn } from './old-cluster.ts';
 
 const impossible = await realHostsImpossible();
 const engines = isAll ? (['postgresql', 'mariadb'] as const) : (['postgresql'] as const);
 const words = ['upgrade', '--release', '13', '--yes'];
-
-const failsWithNewPhp =
-  "<?php if (PHP_VERSION_ID >= 80400 && !file_exists('/var/lib/mended')) http_response_code(500); echo 1;";
 
 describe.skipIf(impossible !== undefined).each(engines)('faults on the way to Debian 13, with %s', (engine) => {
   const { lab } = labForTests({ name: `faults-${engine}`, debian: '12', nodes: machines, hosts: engine });
@@ -73,32 +69,11 @@ describe.skipIf(impossible !== undefined).each(engines)('faults on the way to De
   const isInPhase = (phase: string): string => `grep -q ' ${phase}' /var/lib/relais/release/phase`;
 
   it('continues each time', { timeout: 7_200_000 }, async () => {
-    const sites = [rowsIn(engine)];
-    const [head, lines] = writeSites(lab(), folder, sites);
-    const { field, phpPackage, makeTable } = databases[engine];
-    put(folder, 'new/index.php', failsWithNewPhp);
-    put(
-      folder,
-      'relais.yaml',
-      `${head}services:
-  web:
-    address: ${addressIn(lab(), 100)}/24
-    database: ${field}
-    apache:
-      packages: [${phpPackage}]
-      sites:
-${lines}        new.test: { root: ./new, php: yes }
-`,
-    );
-    await trimHosts(lab());
-    await relais('apply', '--yes', '--output', 'plain');
-    const old = await admin.serving();
-    const first = old === 'one' ? 'two' : 'one';
-    await on(old, makeTable);
-    await on(old, 'apt-mark hold bash; touch /var/lib/mended');
+    const [old, first] = await applyFragileSite(lab(), admin, folder, engine);
+    await on(old, 'apt-mark hold bash');
     await on(old, /Type on \w+: (.*)/.exec(await fails('release/packages-held'))?.[1] ?? 'false');
 
-    await losesNothing(lab(), sites, async () => {
+    await losesNothing(lab(), [rowsIn(engine)], async () => {
       await interrupt('the arbiter loses its power in apt', 'arbiter', unpacked(40), () => cutPower('arbiter'));
       await firstNode(first, old);
       await secondNode(first, old);
@@ -109,6 +84,13 @@ ${lines}        new.test: { root: ./new, php: yes }
   });
 
   const firstNode = async (first: string, old: string): Promise<void> => {
+    const stopped = startRelais(folder, [...words, '--wait', '60']);
+    await vi.waitFor(() => on(first, unpacked(1)), patiently(1_200_000));
+    stopped.kill('SIGINT');
+    expect((await stopped.ended).exitCode).toBe(130);
+    // Ctrl-C does not wait for apt, and does not end it.
+    await on(first, 'systemctl is-active relais-release.service');
+    expect((await status()).findings.filter(({ remedy }) => remedy.includes('relais apply'))).toEqual([]);
     const killApt = () => on(first, 'systemctl kill --signal=KILL relais-release.service');
     await interrupt('apt is killed', first, unpacked(30), killApt);
     expect(await admin.remedyFor(`${first} is on its way to Debian 13`)).toBe(
@@ -148,6 +130,10 @@ ${lines}        new.test: { root: ./new, php: yes }
     await cutPower(old);
     await untilServed(first);
     await admin.remedyFor(`${old} can't rejoin the cluster`);
+    await vi.waitFor(
+      async () => expect(await on(old, '/usr/local/lib/relais/database state')).toMatch(/"state": ?"(ready|standby)"/),
+      patiently(180_000),
+    );
     await on(old, 'mkdir -p /usr/share/php8.4-common && mount -t tmpfs -o size=4k tmpfs /usr/share/php8.4-common');
     expect(await fails('release/packages-failed')).toContain('No space left');
     await on(old, 'umount /usr/share/php8.4-common');

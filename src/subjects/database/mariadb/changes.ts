@@ -202,7 +202,7 @@ const voteChange = (arbiter: Machine, nodes: readonly Machine[]): Change => {
           serviceImpact: {
             of: 'cluster',
             effect: 'unnoticed',
-            says: 'no writes for about 3 s while its vote starts again',
+            says: 'writes may wait for 3 s while its vote starts again',
           },
         }
       : {}),

@@ -1,7 +1,7 @@
 /** Runs the product as somebody at a terminal does, who answers its questions. */
 import { spawn } from 'node:child_process';
 import path from 'node:path';
-import { quote } from '../../../src/command/quote.ts';
+import { quote } from '../../src/command/quote.ts';
 
 interface Session {
   readonly exitCode: number;
@@ -11,13 +11,18 @@ interface Session {
   readonly elapsedMs: number;
 }
 
-const relais = path.join(import.meta.dirname, '..', '..', '..', 'bin', 'relais');
+const relais = path.join(import.meta.dirname, '..', '..', 'bin', 'relais');
 
-/** Whatever relais asks about going on is answered with yes. @param facts are what else it asks for, each once: words of the question, and the answer */
+/**
+ * Whatever relais asks about going on is answered with yes.
+ * @param facts are what else it asks for, each once: words of the question, and the answer
+ * @param refused words of a question that is answered with no
+ */
 export const runAtTerminal = (
   folder: string,
   words: readonly string[],
   facts: readonly (readonly [question: string, answer: string])[] = [],
+  refused?: string,
 ): Promise<Session> =>
   new Promise((resolve, reject) => {
     const began = performance.now();
@@ -42,7 +47,7 @@ export const runAtTerminal = (
       text = plain(output);
       const unread = text.slice(read);
       const at = open.findIndex(([question]) => unread.includes(question));
-      if (/\[y\/N\] $/.test(unread)) answer('y\n');
+      if (/\[y\/N\] $/.test(unread)) answer(refused !== undefined && unread.includes(refused) ? 'n\n' : 'y\n');
       else if (at !== -1) answer(`${open.splice(at, 1)[0]?.[1]}\r`);
     });
     child.on('error', reject);
