@@ -120,14 +120,19 @@ sub account_statement {
 # $_[0] seconds without any progress.
 sub await {
     my ($patience) = @_;
-    my ($said, $size, $since) = ('', -1, now());
+    my ($said, $size, $since, $grows, $attempts) = ('', -1, now(), 0, 0);
     while ((my $seen = look())->{state} ne 'ready') {
         my $state = $seen->{state};
         my $now =
             $state eq 'copying'
             ? (qx(du -sm '@{[ data_folder() // '/var/lib/mysql' ]}' 2>/dev/null) =~ /^(\d+)/)[0] // 0
             : 0;
-        ($size, $since) = ($now, now()) if $now != $size;
+        if ($now != $size) {
+            # A copy that fails and begins again and again changes its size, too.
+            $attempts++ if !$grows && $now > $size;
+            ($grows, $size) = ($now > $size, $now);
+            $since = now() if $attempts < 10;
+        }
         my $words =
             $state eq 'copying'
             ? sprintf('copies the data: %d MB', $now)
