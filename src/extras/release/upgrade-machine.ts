@@ -53,7 +53,7 @@ const cleanUp = async (stage: Stage, host: Host, title: string): Promise<void> =
   const files = (await run(stage, host, 'end', title)).split('\n').filter(Boolean);
   if (files.length === 0) return;
   const message = `${host.name} keeps its changed configuration files. The versions of the new packages are in ${visible(files.join(', '))}.`;
-  const remedy = 'Compare each with the file next to it, and then delete it.';
+  const remedy = 'Compare each with your file next to it, and copy the settings that you want.';
   stage.context.notice([note('release/files-kept', { host: host.name, message, remedy })]);
 };
 
