@@ -17,7 +17,8 @@ import { addressesOf } from '../../subjects/websites/served.ts';
 import type { PageAnswer } from '../../work/status/cluster-status.ts';
 import type { LeaveStep } from './leave-steps.ts';
 import { inTurn, lookAt } from './look.ts';
-import { checkAddresses, type LeavePlan } from './plan-leave.ts';
+import type { LeavePlan } from './plan-leave.ts';
+import { checkAddresses } from './refusals.ts';
 
 export interface LeaveResult {
   readonly outcome: 'done' | 'failed' | 'interrupted';
