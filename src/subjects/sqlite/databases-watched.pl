@@ -95,6 +95,8 @@ sub write_ignores {
     my @own = within([sort keys %$paths], $folder);
     # With (?d), what is left out does not keep a folder that was deleted on another node.
     my @lines = map { /^\Q$folder\E\t(.+)/ ? "(?d)$1" : () } split /\n/, slurp("$etc/files/except") // '';
+    # Files that wait for a comparison with another node's: see docs/decisions/copied-files.md.
+    unshift @lines, '#include .stfolder/held' if -e "$folder/.stfolder/held";
     push @lines, '// Written by relais: SQLite databases are copied as snapshots, never as live files.';
     for my $path (grep { $paths->{$_} eq 'database' } @own) {
         push @lines, map { pattern_of($path, $folder, $_) } '', '-wal', '-shm', '-journal';
