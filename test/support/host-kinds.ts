@@ -10,6 +10,10 @@ import { isAll } from '../real/extent.ts';
 
 const withPhpAndFiles = [...clusterPackages, 'php-fpm', 'syncthing', 'sqlite3', 'python3', 'perl'];
 const withDatabase = [...withPhpAndFiles, qdevicePackage, qnetdPackage, 'zstd'];
+const withMariadb = [...withDatabase, ...mariadb.packages, ...mariadb.votePackages, 'php-mysql'];
+const withPostgresql = [...withDatabase, ...postgresql.packages, ...postgresql.storePackages, 'php-pgsql'];
+/** Debian 12 has no Valkey. */
+const allOtherData = ['php-sqlite3', 'valkey-server', 'stunnel4', 'restic', 'rclone', 'openssh-client'];
 
 const kinds = {
   /** As Debian's installer leaves them. */
@@ -17,8 +21,11 @@ const kinds = {
   /** For a cluster with Apache. */
   furnished: clusterPackages,
   uploads: [...withPhpAndFiles, 'php-sqlite3'],
-  mariadb: [...withDatabase, ...mariadb.packages, ...mariadb.votePackages, 'php-mysql'],
-  postgresql: [...withDatabase, ...postgresql.packages, ...postgresql.storePackages, 'php-pgsql'],
+  mariadb: withMariadb,
+  postgresql: withPostgresql,
+  /** With SQLite, Valkey and a store for backups, on Debian 13. */
+  'mariadb-and-all': [...withMariadb, ...allOtherData],
+  'postgresql-and-all': [...withPostgresql, ...allOtherData],
 } as const;
 
 export type HostKind = keyof typeof kinds;
