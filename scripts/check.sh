@@ -1,16 +1,17 @@
 #!/bin/sh
-# npm run check: types, style and rooms, promises, dead code, shell programs, pure tests, within half a minute and without a host.
+# npm run check: types, style and rooms, promises, dead code, shell programs, Python, pure tests, without a host.
 # npm run lint: the same without the tests.
 . "$(dirname "$0")/set-up.sh"
 set +e
 export NO_COLOR=1
-names='types page style promises dead-code programs tests'
+names='types page style promises dead-code programs python tests'
 [ "${1:-}" != lint ] || names="${names% tests} rooms"
 
-if ! command -v shellcheck >/dev/null; then
-  echo 'Installing shellcheck (apt-get install shellcheck) …'
-  { apt-get -qq install shellcheck || { apt-get -qq update && apt-get -qq install shellcheck; }; } >/dev/null || exit 1
-fi
+for tool in shellcheck mypy; do
+  command -v "$tool" >/dev/null && continue
+  echo "Installing $tool (apt-get install $tool) …"
+  { apt-get -qq install "$tool" || { apt-get -qq update && apt-get -qq install "$tool"; }; } >/dev/null || exit 1
+done
 
 out=$(mktemp -d) || exit 1
 trap 'rm -rf "$out"' EXIT
@@ -35,6 +36,7 @@ run promises oxlint --type-aware --deny-warnings
 run dead-code knip --cache
 run programs sh -c 'git ls-files -co --exclude-standard "*.sh" bin | xargs shellcheck --shell=sh --severity=warning &&
   git ls-files -co --exclude-standard "*.pl" | xargs -r -n 1 perl -c'
+run python node scripts/python-lint.ts
 run rooms vitest run --project quick test/rooms.test.ts
 # A fifth of the random cases, and of the length of texts whose time is measured.
 run tests env RELAIS_FUZZ="${RELAIS_FUZZ:-0.2}" vitest run --project quick
