@@ -21,6 +21,9 @@ interface TestLabPlan {
   readonly watchdogs?: true;
 }
 
+/** With RELAIS_KEEP_LAB=WORD, a lab is called WORD-NAME, stays after the tests, and is used again as it is. */
+const kept = process.env.RELAIS_KEEP_LAB;
+
 /** Raises the lab before the tests of the describe block that it is called in, and takes it away after them. */
 export const labForTests = ({
   name,
@@ -30,7 +33,7 @@ export const labForTests = ({
   watchdogs,
 }: TestLabPlan): { readonly lab: () => Lab } => {
   let raised: Lab | undefined;
-  const unique = `test-${name}-${randomBytes(3).toString('hex')}`;
+  const unique = kept ? `${kept}-${name}` : `test-${name}-${randomBytes(3).toString('hex')}`;
   beforeAll(async () => {
     raised = await raiseLab({
       name: unique,
@@ -41,7 +44,7 @@ export const labForTests = ({
     });
   });
   afterAll(async () => {
-    await downLab(unique);
+    if (!kept) await downLab(unique);
   }, 300_000);
   return {
     lab: () => {

@@ -1,0 +1,67 @@
+/**
+ * A probe stands for one kind of data. Its page stores, replaces and deletes values by key, and it lists what a node has of them. visitors.ts writes with it, and
+ * judge.ts compares. A new kind of data needs a file here, and a place in the site's list of probes.
+ */
+import { randomBytes } from 'node:crypto';
+import type { Lab } from '../../../src/extras/lab/lab.ts';
+import { runOn } from '../../../src/extras/lab/log-in.ts';
+import type { Item, Promised, Value } from './judge.ts';
+
+export interface Probe extends Promised {
+  /** Its page is NAME.php. */
+  readonly name: string;
+  /** Files of the site, by name. */
+  readonly pages: Readonly<Record<string, string>>;
+  /** Debian packages that the page needs. */
+  readonly packages: readonly string[];
+  /** Makes the value of the nth write. @param bytes a size that a test asks for; probes with values of one size ignore it */
+  readonly make: (n: number, bytes?: number) => Sent;
+  /** Lists what the node itself has, not what it could fetch from another one. @throws Error if the node does not answer */
+  readonly read: (lab: Lab, node: string) => Promise<readonly Item[]>;
+}
+
+/** A value, and the body of the request that carries it. */
+export interface Sent {
+  readonly value: Value;
+  readonly type: string;
+  readonly body: Buffer;
+}
+
+/** A power cut may cost all but rows the writes of this long. */
+export const copiedWithinMs = 2000;
+
+/** The folder of `sync:`. */
+export const syncedFolder = '/var/www/data';
+
+/**
+ * Makes a page from PHP text, which finds `$do` (prepare, store, replace, delete), `$key` and `$value`. It calls `absent()` if there is nothing to replace or
+ * to delete. The page answers only after the text has run.
+ */
+export const pageOf = (text: string): string => `<?php
+ini_set('display_errors', '0');
+set_exception_handler(function ($e) { http_response_code(503); echo $e->getMessage(); });
+set_error_handler(function ($code, $text) { if (error_reporting() & $code) throw new ErrorException($text); });
+function absent() { http_response_code(410); exit; }
+[$do, $key, $value] = [$_GET['do'], (string) (int) $_GET['key'], $_POST['value'] ?? ''];
+${text}
+echo 'ok ', gethostname();
+`;
+
+export const makeText = (): Sent => {
+  const text = randomBytes(8).toString('hex');
+  return { value: textValue(text), type: 'application/x-www-form-urlencoded', body: Buffer.from(`value=${text}`) };
+};
+
+export const textValue = (text: string): Value => ({ content: text, bytes: text.length });
+
+/** Runs a script of sh as root. @returns the lines of its output @throws Error if it fails */
+export const linesOn = async (
+  lab: Lab,
+  node: string,
+  script: string,
+  ...words: readonly string[]
+): Promise<readonly string[]> => {
+  const { exitCode, stdout, stderr } = await runOn(lab, node, ['sh', '-c', script, 'sh', ...words]);
+  if (exitCode !== 0) throw new Error((stderr || stdout).trim().slice(0, 300) || `exit code ${exitCode}`);
+  return stdout.split('\n').filter((line) => line !== '');
+};

@@ -1,0 +1,208 @@
+/** Visitors who write with probes through the service address all the time, note each answer, and afterwards look for their data on each node. */
+import http from 'node:http';
+import { setTimeout as pass } from 'node:timers/promises';
+import type { Lab } from '../../../src/extras/lab/lab.ts';
+import { type Cut, cutBetween, describeDamages, type Judgement, judge, type Write } from './judge.ts';
+import type { Probe, Sent } from './probe.ts';
+
+export interface ProbedSite {
+  readonly lab: Lab;
+  readonly nodes: readonly string[];
+  readonly ip: string;
+  /** The name of the site that has the probes' pages. */
+  readonly site: string;
+}
+
+export interface Visitors {
+  /** All writes that may have happened, in the order in which they were sent. */
+  readonly writes: (probe: Probe) => readonly Write[];
+  /** What visitors got instead of the probe's last acknowledgement; '' after one. */
+  readonly lastError: (probe: Probe) => string;
+  /** Stores one more value, of this size. Returns after the answer. */
+  readonly store: (probe: Probe, bytes: number) => Promise<void>;
+  /** Notes that the hosts lost their power at some moment between the two times. */
+  readonly noteCut: (hosts: readonly string[], fromMs: number, untilMs: number) => Cut;
+  /** Looks on each node for all that was written until now, again and again until nothing is wrong or the time is over. Each damage is reported once. */
+  readonly check: (probe: Probe, patienceMs: number) => Promise<Checked>;
+  /** Returns when the last request has ended. */
+  readonly pause: () => Promise<void>;
+  readonly resume: () => void;
+}
+
+export interface Checked {
+  /** Broken promises, in a sentence each. */
+  readonly problems: readonly string[];
+  readonly lost: Judgement['lost'];
+}
+
+interface Diary {
+  readonly writes: Write[];
+  /** Acknowledged values that nobody has changed yet, the oldest first. A key is changed only once, so that no two writes of it can overtake each other. */
+  readonly unchanged: Write[];
+  /** Keys with a damage that was reported. */
+  readonly reported: Set<string>;
+  count: number;
+  error: string;
+}
+
+const everyMs = 400;
+
+/** Starts them. Call `pause` at the end. @throws Error if a page does not work within a minute */
+export const startVisitors = async (site: ProbedSite, probes: readonly Probe[]): Promise<Visitors> => {
+  await Promise.all(probes.map((probe) => prepare(site, probe)));
+  // By the clock: keys of a later run on the same hosts never meet those of an earlier one.
+  const firstKey = Date.now();
+  const diaries = new Map<Probe, Diary>();
+  const diaryOf = (probe: Probe): Diary => {
+    const diary = diaries.get(probe) ?? { writes: [], unchanged: [], reported: new Set(), count: 0, error: '' };
+    diaries.set(probe, diary);
+    return diary;
+  };
+  const cuts: Cut[] = [];
+  const open = new Set<Promise<void>>();
+  const visit = (probe: Probe, bytes?: number): Promise<void> => {
+    const one = write(site, probe, diaryOf(probe), firstKey, bytes).finally(() => open.delete(one));
+    open.add(one);
+    return one;
+  };
+  let timer: NodeJS.Timeout | undefined;
+  let turn = 0;
+  const resume = (): void => {
+    timer ??= setInterval(() => {
+      const probe = probes[turn++ % probes.length];
+      if (probe !== undefined) void visit(probe);
+    }, everyMs / probes.length);
+  };
+  resume();
+  return {
+    writes: (probe) => diaryOf(probe).writes,
+    lastError: (probe) => diaryOf(probe).error,
+    store: visit,
+    noteCut: (hosts, fromMs, untilMs) => {
+      const cut = cutBetween(
+        hosts,
+        fromMs,
+        untilMs,
+        probes.flatMap((probe) => diaryOf(probe).writes),
+      );
+      cuts.push(cut);
+      return cut;
+    },
+    check: (probe, patienceMs) => check(site, probe, diaryOf(probe), { cuts, firstKey, patienceMs }),
+    pause: async () => {
+      clearInterval(timer);
+      timer = undefined;
+      await Promise.all(open);
+    },
+    resume,
+  };
+};
+
+const prepare = async (site: ProbedSite, probe: Probe): Promise<void> => {
+  const limitMs = Date.now() + 60_000;
+  for (;;) {
+    const answer = await ask(site, `/${probe.name}.php?do=prepare&key=0`);
+    if (answer.kind === 'acknowledged') return;
+    if (Date.now() > limitMs) throw new Error(`${probe.name}.php does not work: ${answer.error}`);
+    await pass(1000);
+  }
+};
+
+/** Of six visitors, one replaces a value and one deletes one. */
+const write = async (site: ProbedSite, probe: Probe, diary: Diary, firstKey: number, bytes?: number): Promise<void> => {
+  const n = diary.count++;
+  const wish = bytes === undefined ? { 2: 'replace', 5: 'delete' }[n % 6] : undefined;
+  const old = wish === undefined ? undefined : takeOld(diary.unchanged, n);
+  const act = old === undefined ? 'store' : wish;
+  const sent = act === 'delete' ? undefined : probe.make(n, bytes);
+  const asked: Write = { key: old?.key ?? String(firstKey + n), value: sent?.value, sentMs: Date.now() };
+  diary.writes.push(asked);
+  const answer = await ask(site, `/${probe.name}.php?do=${act}&key=${asked.key}`, sent);
+  const at = diary.writes.lastIndexOf(asked);
+  diary.error = answer.kind === 'acknowledged' ? '' : answer.error;
+  if (answer.kind === 'not done') diary.writes.splice(at, 1);
+  if (answer.kind !== 'acknowledged') return;
+  const done = { ...asked, acknowledged: { atMs: Date.now(), node: answer.node } };
+  diary.writes[at] = done;
+  if (act === 'store') diary.unchanged.push(done);
+};
+
+/** Takes in turn the oldest value and the newest one. A large one goes first after two minutes, so that comparisons stay quick. */
+const takeOld = (unchanged: Write[], n: number): Write | undefined => {
+  const isLarge = ({ value }: Write): boolean => (value?.bytes ?? 0) >= 1_000_000;
+  const large = unchanged.findIndex((one) => isLarge(one) && Date.now() - one.sentMs > 120_000);
+  const isSmall = (one: Write): boolean => !isLarge(one);
+  const small = n % 12 < 6 ? unchanged.findIndex(isSmall) : unchanged.findLastIndex(isSmall);
+  const at = large < 0 ? small : large;
+  return at < 0 ? undefined : unchanged.splice(at, 1)[0];
+};
+
+type Answer =
+  | { readonly kind: 'acknowledged'; readonly node: string }
+  | { readonly kind: 'not done' | 'unknown'; readonly error: string };
+
+/** A visitor gives up after a second without a connection, so that no crowd waits for the site's return. */
+const ask = ({ ip, site }: ProbedSite, path: string, sent?: Sent): Promise<Answer> =>
+  new Promise((resolve) => {
+    let isConnected = false;
+    const headers = {
+      host: site,
+      'content-length': sent?.body.length ?? 0,
+      ...(sent && { 'content-type': sent.type }),
+    };
+    const request = http.request({ host: ip, path, method: 'POST', headers, agent: false, timeout: 1500 });
+    const fail = ({ message }: Error): void => resolve({ kind: isConnected ? 'unknown' : 'not done', error: message });
+    request.on('socket', (socket) =>
+      socket.once('connect', () => {
+        isConnected = true;
+        request.setTimeout(15_000);
+      }),
+    );
+    request.on('timeout', () => request.destroy(new Error('no answer')));
+    request.on('error', fail);
+    request.on('response', (response) => {
+      let text = '';
+      response.on('data', (part: Buffer) => (text += part.toString()));
+      response.on('error', fail);
+      response.on('end', () => {
+        const node = /^ok (\S+)$/.exec(text)?.[1];
+        const error = `HTTP ${response.statusCode} ${text.trim().slice(0, 200)}`;
+        if (response.statusCode === 200 && node !== undefined) resolve({ kind: 'acknowledged', node });
+        else resolve({ kind: response.statusCode === 410 ? 'not done' : 'unknown', error });
+      });
+    });
+    request.end(sent?.body);
+  });
+
+const check = async (
+  { lab, nodes }: ProbedSite,
+  probe: Probe,
+  { writes, reported }: Diary,
+  { cuts, firstKey, patienceMs }: { cuts: readonly Cut[]; firstKey: number; patienceMs: number },
+): Promise<Checked> => {
+  const untilMs = Date.now();
+  const isJudged = ({ key }: { readonly key: string }): boolean =>
+    !(Number.parseInt(key, 10) < firstKey) && !reported.has(key);
+  for (;;) {
+    await pass(2000);
+    const isLast = Date.now() > untilMs + patienceMs;
+    const unread: string[] = [];
+    const read = await Promise.all(
+      nodes.map((node) =>
+        probe.read(lab, node).then(
+          (items) => [[node, items.filter(isJudged)] as const],
+          ({ message }: Error) => {
+            unread.push(`${probe.name}: ${node} can't be read: ${message}`);
+            return [];
+          },
+        ),
+      ),
+    );
+    const evidence = { writes: writes.filter(isJudged), cuts, items: new Map(read.flat()), untilMs };
+    const { damages, lost } = judge(probe, evidence);
+    const problems = [...unread, ...describeDamages(probe.name, damages, cuts)];
+    if (problems.length > 0 && !isLast) continue;
+    for (const { key } of damages) reported.add(key);
+    return { problems, lost };
+  }
+};
