@@ -1,46 +1,104 @@
-/** Faults of a lab's hosts: without power, with a cable cut, without cluster traffic, frozen, or with a BMC that fails. */
+/** Faults of a lab's hosts: without power, with an old or a bare disk, with a cable cut, without cluster traffic, frozen, or with a BMC that fails. */
 import { Argument } from 'commander';
-import { type BmcMode, bmcModes } from '../../extras/lab/lab.ts';
+import { type BmcMode, bmcModes, type Lab } from '../../extras/lab/lab.ts';
+import type { CliContext } from '../cli-context.ts';
 import { meantLab } from '../meant-lab.ts';
 import type { Verb } from '../verb.ts';
 
-/** `relais lab power off|on|cycle HOST`. */
+/** `relais lab power off|on|cycle HOST…`. */
 export const labPower: Verb = (group, cliContext) => {
   group
     .command('power')
-    .summary("switch a host's power off or on")
-    .addArgument(new Argument('<what>', 'off is a sudden loss of power').choices(['off', 'on', 'cycle']))
-    .argument('<host>', "a node's name, or client")
+    .summary('switch the power of hosts off or on')
+    .addArgument(
+      new Argument('<what>', 'off is a sudden loss of power: what was not synced is lost').choices([
+        'off',
+        'on',
+        'cycle',
+      ]),
+    )
+    .argument('<host...>', "a node's name, or client; several lose their power at the same moment")
     .option('--name <name>', 'name of the lab, if there are several')
-    .option('--no-wait', 'do not wait until the host accepts logins')
-    .action(async (what: 'off' | 'on' | 'cycle', host: string, { name, wait }: PowerOptions) => {
-      const { powerOff, powerOn, waitForLogin } = await import('../../extras/lab/power.ts');
-      const { labStatus } = await import('../../extras/lab/lab-status.ts');
-      const lab = await meantLab(name, cliContext);
-      const beganAt = performance.now();
-      if (what !== 'on') {
-        await powerOff(lab, host);
-        cliContext.err(`${host} has no power.\n`);
-      }
-      if (what === 'off') return;
-      await powerOn(lab, host);
-      if (!wait) return;
-      if ((await labStatus(lab)).hosts.some((one) => one.name === host && one.cutLinks.includes(0))) {
-        cliContext.err(
-          `${host} boots, but accepts no login while its cable is cut. Reconnect it: relais lab cable heal ${host}\n`,
-        );
-        return;
-      }
-      await waitForLogin(lab, host, 60_000, cliContext.signal);
-      const { elapsed } = await import('../phrases.ts');
-      cliContext.err(`${host} is up and accepts logins (${elapsed(performance.now() - beganAt)}).\n`);
-    });
+    .option('--no-wait', 'do not wait until the hosts accept logins')
+    .option('--empty-files', 'leave all new files that were not synced empty, instead of missing or empty')
+    .action(
+      async (what: 'off' | 'on' | 'cycle', named: readonly string[], { name, wait, emptyFiles }: PowerOptions) => {
+        const { powerOffAll, powerOn, waitForLogin } = await import('../../extras/lab/power.ts');
+        const { limitOfPowerCuts } = await import('../../extras/lab/disks/choose-disks.ts');
+        const { hostOfLab } = await import('../../extras/lab/log-in.ts');
+        const lab = await meantLab(name, cliContext);
+        const names = [...new Set(named)];
+        const limit = limitOfPowerCuts(names.map((host) => hostOfLab(lab, host)));
+        const beganAt = performance.now();
+        if (what !== 'on') {
+          await powerOffAll(lab, names, emptyFiles ? 'data' : 'unsynced');
+          for (const host of names) cliContext.err(`${host} has no power.\n`);
+          if (limit !== undefined) cliContext.err(`${limit}\n`);
+        }
+        if (what === 'off') return;
+        await Promise.all(names.map((host) => powerOn(lab, host)));
+        if (!wait) return;
+        for (const host of names) {
+          if (await isCutOff(lab, host, cliContext)) continue;
+          await waitForLogin(lab, host, 60_000, cliContext.signal);
+          const { elapsed } = await import('../phrases.ts');
+          cliContext.err(`${host} is up and accepts logins (${elapsed(performance.now() - beganAt)}).\n`);
+        }
+      },
+    );
 };
 
 interface PowerOptions {
   readonly name?: string;
   readonly wait: boolean;
+  readonly emptyFiles?: true;
 }
+
+/** Whether the cable of a host that boots is cut. Prints that, too. */
+const isCutOff = async (lab: Lab, host: string, cliContext: CliContext): Promise<boolean> => {
+  const { labStatus } = await import('../../extras/lab/lab-status.ts');
+  if (!(await labStatus(lab)).hosts.some((one) => one.name === host && one.cutLinks.includes(0))) return false;
+  cliContext.err(
+    `${host} boots, but accepts no login while its cable is cut. Reconnect it: relais lab cable heal ${host}\n`,
+  );
+  return true;
+};
+
+/** `relais lab snapshot HOST`. */
+export const labSnapshot: Verb = (group, cliContext) => {
+  group
+    .command('snapshot')
+    .summary("save a host's disk, in place of its earlier snapshot")
+    .argument('<host>', "a node's name, or client")
+    .option('--name <name>', 'name of the lab, if there are several')
+    .action(async (host: string, { name }: { readonly name?: string }) => {
+      const { snapshotHost } = await import('../../extras/lab/snapshot.ts');
+      await snapshotHost(await meantLab(name, cliContext), host);
+      cliContext.err(`Saved the disk of ${host}. Go back to it: relais lab revert ${host}\n`);
+    });
+};
+
+/** `relais lab revert|reinstall HOST`. */
+export const labReplaceDisk: Verb = (group, cliContext) => {
+  for (const what of ['revert', 'reinstall'] as const) {
+    group
+      .command(what)
+      .summary(
+        what === 'revert'
+          ? "cut a host's power, and boot it from its snapshot"
+          : 'replace a host by a bare machine with the same name and addresses',
+      )
+      .argument('<host>', "a node's name, or client")
+      .option('--name <name>', 'name of the lab, if there are several')
+      .action(async (host: string, { name }: { readonly name?: string }) => {
+        const { reinstallHost, revertHost } = await import('../../extras/lab/snapshot.ts');
+        const lab = await meantLab(name, cliContext);
+        await (what === 'revert' ? revertHost : reinstallHost)(lab, host, cliContext.signal);
+        cliContext.err(what === 'revert' ? `${host} has the disk of its snapshot.\n` : `${host} is a bare machine.\n`);
+        await isCutOff(lab, host, cliContext);
+      });
+  }
+};
 
 /** `relais lab bmc [HOST] [MODE]`: simulates the BMCs that fence agents use to switch hosts off. */
 export const labBmc: Verb = (group, cliContext) => {

@@ -4,7 +4,7 @@ import { answerPrograms } from '../answer-programs.ts';
 import { meantLab } from '../meant-lab.ts';
 import type { LabUpOptions } from '../run-lab-up.ts';
 import type { Verb } from '../verb.ts';
-import { labBmc, labCable, labFreeze, labIsolate, labPower } from './lab-faults.ts';
+import { labBmc, labCable, labFreeze, labIsolate, labPower, labReplaceDisk, labSnapshot } from './lab-faults.ts';
 import { labProvider, labProviderHost } from './lab-provider.ts';
 
 /** `relais lab up`: creates the hosts that a file names. */
@@ -147,6 +147,8 @@ const verbs: readonly Verb[] = [
   labSsh,
   labRun,
   labPower,
+  labSnapshot,
+  labReplaceDisk,
   labBmc,
   labProvider,
   labProviderHost,

@@ -4,6 +4,8 @@ import { rmdir } from 'node:fs/promises';
 import { endBmcs } from './bmc.ts';
 import { availableEngines, chooseEngine, needRoot, openEngine } from './choose-engine.ts';
 import { closeArchives, removeDebCache } from './deb-cache.ts';
+import { listLabsWithDisks, removeDisks } from './disks/own-disk.ts';
+import { removePreparedImages } from './disks/prepared-image.ts';
 import type { EngineHost, LabEngine } from './engine.ts';
 import { codenames, type DebianRelease } from './lab.ts';
 import { labsFolder, listLabNames, readLab, removeLabFolder } from './lab-folder.ts';
@@ -31,11 +33,12 @@ const takeAway = async (engine: LabEngine, name: string): Promise<boolean> => {
   try {
     const hosts = (await engine.listHosts()).filter((host) => host.lab === name);
     const interfaces = (await listInterfaces()).filter((one) => one.lab === name);
-    const found = hosts.length > 0 || interfaces.length > 0 || (await listLabNames()).includes(name);
+    const found = hosts.length > 0 || interfaces.length > 0 || (await labsWithFolders()).includes(name);
     await endBmcs(name);
     await endProviders(name);
     await removeNetworks(name);
     await Promise.all(hosts.map((host) => removeHost(engine, host)));
+    await removeDisks(name);
     await removeLabFolder(name);
     await tidyUp();
     return found;
@@ -74,6 +77,7 @@ export const cleanLabs = async (keep: 'keep-images' | 'images-too'): Promise<Cle
   for (const lab of labs) for (const engine of engines) await takeAway(engine, lab);
   await removeTables();
   if (keep === 'keep-images') return { labs, images: [] };
+  await removePreparedImages();
   const images: string[] = [];
   for (const engine of engines) {
     for (const image of await engine.listImages()) {
@@ -89,8 +93,13 @@ export const cleanLabs = async (keep: 'keep-images' | 'images-too'): Promise<Cle
 export const labsWithRemains = async (engines: readonly LabEngine[]): Promise<readonly string[]> => {
   const hosts = (await Promise.all(engines.map((engine) => engine.listHosts()))).flat();
   const made = [...hosts, ...(await listInterfaces())].map((one) => one.lab);
-  return [...new Set([...made, ...(await listLabNames())])].sort();
+  return [...new Set([...made, ...(await labsWithFolders())])].sort();
 };
+
+const labsWithFolders = async (): Promise<readonly string[]> => [
+  ...(await listLabNames()),
+  ...(await listLabsWithDisks()),
+];
 
 /** Removes firewall tables of labs that have nothing else left. */
 const removeTables = async (): Promise<void> => {

@@ -8,6 +8,8 @@ export interface HostCreation {
   readonly lab: string;
   readonly host: string;
   readonly image: string;
+  /** A folder that the host gets as its /, instead of the image. Only with podman. */
+  readonly root?: string;
   /** Folders of this machine, mounted in the host. */
   readonly mounts: readonly { readonly from: string; readonly to: string }[];
 }
@@ -38,10 +40,13 @@ export interface LabEngine {
 
   /** Creates the host, powered off and without a network. */
   createHost(creation: HostCreation): Promise<void>;
-  /** Unpacks a tar archive at the root of its disk; the host may be off. */
+  /** Unpacks a tar archive at the root of a host that was created from an image; it may be off. */
   unpack(container: string, tar: Uint8Array): Promise<void>;
-  /** Powers it on, and returns the pid of its first process. The host boots when it gets its first network interface. */
-  startHost(container: string): Promise<number>;
+  /**
+   * Powers it on, and returns the pid of its first process. The host boots when it gets its first network interface.
+   * @param mountRoot called before the start, when no process of the host is left
+   */
+  startHost(container: string, mountRoot?: () => Promise<void>): Promise<number>;
   /** Kills all its processes at once. No error if it is already off. */
   killHost(container: string): Promise<void>;
   freezeHost(container: string): Promise<void>;

@@ -106,7 +106,7 @@ describe.skipIf(impossible !== undefined)('a lab of Debian 13', () => {
     const address = hostOfLab(lab(), 'two').address;
     const service = `${address.replace(/\d+$/, '')}77`;
     await say(lab(), 'two', 'ip', 'addr', 'add', `${service}/24`, 'dev', 'eth0');
-    await say(lab(), 'two', 'sh', '-c', 'echo written > /root/disk');
+    await say(lab(), 'two', 'sh', '-c', 'echo written > /root/disk; journalctl --sync; sync');
     expect(await answersArp(lab(), service)).toBe(true);
     await powerOff(lab(), 'two');
     expect(await answersArp(lab(), service)).toBe(false);

@@ -2,32 +2,46 @@
 
 import { openEngine } from './choose-engine.ts';
 import { cutCables } from './cut-cable.ts';
+import { mountDisk } from './disks/own-disk.ts';
+import { startWriteBack } from './disks/write-back.ts';
 import type { LabEngine } from './engine.ts';
-import type { Lab, LabHost } from './lab.ts';
+import { type Lab, LabError, type LabHost } from './lab.ts';
 import { lockPower } from './lab-lock.ts';
 import { aliasOf } from './lab-names.ts';
 import { awaitLogin, hostOfLab } from './log-in.ts';
-import { losePower } from './power-program.ts';
+import { diskRunsOn, type Loss, losePower, type RunningHost } from './power-program.ts';
 import { networkOfProvider } from './route-address.ts';
 import { askTool, runTool } from './tool.ts';
 import { giveWatchdog } from './watchdog.ts';
 
 /**
- * Cuts the power: kills every process without warning, and removes the network namespace, which could still answer for the host's
- * addresses.
+ * Cuts the power: loses what was not synced, kills every process without warning, and removes the network namespace, which could still
+ * answer for the host's addresses.
  */
-export const cutPower = async (engine: LabEngine, host: LabHost): Promise<void> => {
-  const pid = await engine.pidOf(host.container);
-  if (pid !== undefined) {
-    await killAtOnce(host, pid);
-    await engine.killHost(host.container);
+export const cutPower = (engine: LabEngine, host: LabHost): Promise<void> => cutPowerOfAll(engine, [host]);
+
+const cutPowerOfAll = async (engine: LabEngine, hosts: readonly LabHost[], loss?: Loss): Promise<void> => {
+  const pids = await Promise.all(hosts.map(({ container }) => engine.pidOf(container)));
+  const running = hosts.flatMap((host, at) => (pids[at] === undefined ? [] : [{ host, pid: String(pids[at]) }]));
+  try {
+    if (running.length > 0) await killAllAtOnce(running, loss);
+  } finally {
+    await Promise.all(running.map(({ host }) => engine.killHost(host.container)));
+    await Promise.all(hosts.map(unplug));
   }
-  await unplug(host);
 };
 
 /** The loss of power itself, without the engine, which takes a part of a second. A frozen host dies only at its thaw. @param pid its first process */
-export const killAtOnce = async (host: LabHost, pid: number): Promise<void> => {
-  await askTool(['sh', '-c', losePower(String(pid), host.links)]);
+export const killAtOnce = (host: LabHost, pid: number): Promise<void> => killAllAtOnce([{ host, pid: String(pid) }]);
+
+const killAllAtOnce = async (hosts: readonly RunningHost[], loss?: Loss): Promise<void> => {
+  const { stderr } = await askTool(['sh'], { stdin: losePower(hosts, loss) });
+  if (!stderr.includes(diskRunsOn)) return;
+  throw new LabError('lab/tool-failed', {
+    message: 'The power is off, but a disk could not be stopped: it keeps what was not synced.',
+    remedy: 'See the reason below. To continue anyway: relais lab up',
+    detail: stderr.trim(),
+  });
 };
 
 /** Powers on a host with its disk and network, and replaces a lost cable. No effect on a healthy host. */
@@ -43,11 +57,21 @@ export const givePower = async (engine: LabEngine, lab: Lab, host: LabHost): Pro
 const startAndPlugIn = async (engine: LabEngine, lab: Lab, host: LabHost): Promise<'done' | 'unchanged'> => {
   const running = await engine.pidOf(host.container);
   const cable = running === undefined ? 'missing' : await cableOf(host, running);
-  if (cable !== 'missing' && running !== undefined) await giveWatchdog(lab, host, running);
+  if (cable !== 'missing' && running !== undefined) await startPrograms(lab, host, running);
   if (cable === 'well') return 'unchanged';
   if (cable === 'loose') await attachToSwitches(lab, host);
-  else await plugIn(lab, host, running ?? (await engine.startHost(host.container)));
+  else await plugIn(lab, host, running ?? (await start(engine, host)));
   return 'done';
+};
+
+/** @returns its first process */
+const start = async (engine: LabEngine, { container, disk }: LabHost): Promise<number> =>
+  engine.startHost(container, disk === undefined ? undefined : () => mountDisk(disk));
+
+/** Starts the programs that run on this machine as long as the host does. @param pid its first process */
+const startPrograms = async (lab: Lab, host: LabHost, pid: number): Promise<void> => {
+  if (host.disk !== undefined) await startWriteBack(host.disk, pid);
+  await giveWatchdog(lab, host, pid);
 };
 
 /** Connects the cables of a host that waits for them. @param pid its first process */
@@ -59,7 +83,7 @@ const plugIn = async (lab: Lab, host: LabHost, pid: number): Promise<void> => {
   ]);
   await runTool(['ip', '-batch', '-'], { stdin: outside.join('\n') });
   await attachToSwitches(lab, host);
-  await giveWatchdog(lab, host, pid);
+  await startPrograms(lab, host, pid);
   const gateway = lab.networks[0]?.gateway ?? '';
   // The values of a Debian server. Without the second one, hosts would inherit this machine's forwarding, and a node that has released the
   // address would forward visitors to the next holder, which hides the interruption.
@@ -110,6 +134,12 @@ const unplug = async (host: LabHost): Promise<void> => {
 /** Cuts the power without warning. No effect if the host is off. @throws LabError lab/no-such-host */
 export const powerOff = async (lab: Lab, hostName: string): Promise<void> => {
   await cutPower(await openEngine(lab.engine), hostOfLab(lab, hostName));
+};
+
+/** Like `powerOff`, for several hosts at the same moment. @param loss default: `unsynced`. @throws LabError lab/no-such-host */
+export const powerOffAll = async (lab: Lab, hostNames: readonly string[], loss?: Loss): Promise<void> => {
+  const hosts = [...new Set(hostNames)].map((name) => hostOfLab(lab, name));
+  await cutPowerOfAll(await openEngine(lab.engine), hosts, loss);
 };
 
 /** Powers on the host, and returns when it starts to boot. @throws LabError lab/no-such-host */

@@ -1,30 +1,28 @@
 /** Creates a lab: all hosts in parallel, until each accepts a login. Existing hosts stay unchanged. */
 
-import { randomBytes } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
-import { packTar, type SmallFile } from '../../hosts/tar.ts';
 import { holds, parseSubnet, type Subnet } from '../../net/ip.ts';
 import type { Report } from '../../progress/progress.ts';
 import { ensureBmcs } from './bmc.ts';
 import { chooseEngine, needPackage, openEngine } from './choose-engine.ts';
 import { refuseTaken, takenSubnets } from './choose-subnets.ts';
 import { cutCables } from './cut-cable.ts';
-import { archivesPath, openArchives } from './deb-cache.ts';
+import { limitOfPowerCuts, withDisks } from './disks/choose-disks.ts';
+import { prepareImage } from './disks/prepared-image.ts';
 import type { LabEngine } from './engine.ts';
 import { growLab, isNamed } from './grow-lab.ts';
 import { ensureImage } from './image.ts';
 import { labUser } from './image-recipe.ts';
 import { type Lab, LabError, type LabHost, type LabPlan } from './lab.ts';
-import { clientKeyPath, ensureKeys, hostKeyFiles, knownHostsPath, readLab, writeLab } from './lab-folder.ts';
+import { clientKeyPath, ensureKeys, knownHostsPath, readLab, writeLab } from './lab-folder.ts';
 import { lockLab, lockNetworks } from './lab-lock.ts';
 import { listInterfaces } from './lab-names.ts';
 import { layOut } from './lay-out.ts';
 import { awaitLogin } from './log-in.ts';
+import { makeHost } from './make-host.ts';
 import { layNetworks } from './networks.ts';
 import { givePower } from './power.ts';
 import { ensureProviders, refuseMovingAddresses } from './provider-host.ts';
-import { apiNames } from './providers/provider-list.ts';
 
 /**
  * Creates the hosts of the plan, and adds missing ones to an existing lab. Other hosts of the lab stay unchanged. After an interruption,
@@ -42,13 +40,17 @@ export const raiseLab = async (plan: LabPlan, report: Report = () => {}, signal?
     const lab = await prepare(plan, engine, new Set(states.keys()), report, signal);
     await ensureKeys(lab.name, [...lab.hosts, lab.client]);
     const cut = await cutCables(lab);
+    const hosts = [...lab.hosts.filter((host) => isNamed(plan, host)), lab.client];
+    const isMissing = ({ container }: LabHost): boolean => (states.get(container) ?? 'new') === 'new';
+    const needsDisk = hosts.some((host) => isMissing(host) && host.disk !== undefined);
+    const prepared = needsDisk ? await prepareImage(lab.image, report, signal) : undefined;
     await Promise.all(
-      [...lab.hosts.filter((host) => isNamed(plan, host)), lab.client].map((host) =>
+      hosts.map((host) =>
         step(report, host, async () => {
           const state = states.get(host.container);
           if (state === 'frozen') await engine.thawHost(host.container);
           if (state === 'new') await engine.removeHost(host.container);
-          if (state === undefined || state === 'new') await makeHost(engine, lab, host);
+          if (isMissing(host)) await makeHost(engine, lab, host, prepared);
           const outcome = await givePower(engine, lab, host);
           // Nobody can log in to a host whose cable was cut on purpose.
           if (!cut.has(host.links[0]?.outside ?? '')) await awaitLogin(lab, host, 60_000, signal);
@@ -56,6 +58,8 @@ export const raiseLab = async (plan: LabPlan, report: Report = () => {}, signal?
         }),
       ),
     );
+    const limit = limitOfPowerCuts(lab.hosts);
+    if (limit !== undefined) report({ kind: 'said', text: limit });
     await ensureProviders(lab);
     const bmcs = plan.bmcs ?? lab.bmcs;
     return bmcs === undefined ? lab : await ensureBmcs(lab, bmcs, report, signal);
@@ -83,11 +87,13 @@ const prepare = async (
   // New hosts use the same image, even if a newer relais would build another one.
   const kept = known !== undefined && (await engine.imageExists(known.image));
   const image = kept ? known.image : await ensureImage(engine, plan.debian, plan.packages ?? [], report, signal);
-  return lay(grown === undefined ? () => newLab(plan, engine, image) : () => ({ ...grown, ...wishesOf(plan), image }));
+  return lay(async () =>
+    withDisks(grown === undefined ? await newLab(plan, engine, image) : { ...grown, ...wishesOf(plan), image }, known),
+  );
 };
 
 /** Chooses addresses and creates the networks, under a lock, so that two labs never choose the same. */
-const lay = async (choose: () => Lab | Promise<Lab>): Promise<Lab> => {
+const lay = async (choose: () => Promise<Lab>): Promise<Lab> => {
   const lock = await lockNetworks();
   try {
     const lab = await choose();
@@ -121,18 +127,6 @@ const wishesOf = ({ file, watchdogs, providers }: LabPlan): Pick<Lab, 'file' | '
   ...(watchdogs !== undefined && { watchdogs }),
   ...(providers !== undefined && { providers }),
 });
-
-const makeHost = async (engine: LabEngine, lab: Lab, host: LabHost): Promise<void> => {
-  const archives = await openArchives(lab.debian, host.container);
-  await engine.createHost({
-    container: host.container,
-    lab: lab.name,
-    host: host.name,
-    image: lab.image,
-    mounts: [{ from: archives, to: archivesPath }],
-  });
-  await engine.unpack(host.container, await firstDisk(lab, host));
-};
 
 const step = async (report: Report, host: LabHost, work: () => Promise<'done' | 'unchanged'>): Promise<void> => {
   const id = `lab/raise/${host.name}`;
@@ -188,58 +182,3 @@ export const hasSshd = (address: string, port = 22): Promise<boolean> =>
     socket.once('data', (bytes) => end(bytes.toString('latin1').startsWith('SSH-')));
     socket.on('error', () => end(false)).on('close', () => end(false));
   });
-
-/** The uid that useradd gives the first user. */
-const labUserId = 1000;
-
-/** Files that are different on each host, written before its first boot. */
-const firstDisk = async (lab: Lab, host: LabHost): Promise<Uint8Array> => {
-  const keys = await hostKeyFiles(lab.name, host.name);
-  const authorized = await readFile(`${clientKeyPath(lab.name)}.pub`, 'utf8');
-  const home = `home/${labUser}`;
-  const entries: readonly SmallFile[] = [
-    { path: 'etc/hostname', mode: 0o644, content: `${host.name}\n` },
-    { path: 'etc/hosts', mode: 0o644, content: hostsFile(host.name, lab) },
-    { path: 'etc/resolv.conf', mode: 0o644, content: await resolvConf() },
-    { path: 'etc/machine-id', mode: 0o444, content: `${machineId()}\n` },
-    ...keys.map(({ name, text }) => ({
-      path: `etc/ssh/${name}`,
-      mode: name.endsWith('.pub') ? 0o644 : 0o600,
-      content: text,
-    })),
-    { path: `${home}/.ssh/`, mode: 0o700, uid: labUserId },
-    { path: `${home}/.ssh/authorized_keys`, mode: 0o600, uid: labUserId, content: authorized },
-  ];
-  return packTar(entries);
-};
-
-/**
- * Like Debian's installer for a host with a dynamic address. The last line keeps lab hosts away from the real APIs of providers, where a
- * token from the environment could switch off machines in production.
- */
-const hostsFile = (name: string, { networks }: Lab): string =>
-  [
-    '127.0.0.1\tlocalhost',
-    `127.0.1.1\t${name}`,
-    '',
-    '# The following lines are desirable for IPv6 capable hosts',
-    '::1     localhost ip6-localhost ip6-loopback',
-    'ff02::1 ip6-allnodes',
-    'ff02::2 ip6-allrouters',
-    '',
-    `${networks[0]?.gateway}\t${apiNames.join(' ')}`,
-    '',
-  ].join('\n');
-
-/** This machine's DNS servers, without those on its loopback interface, which lab hosts can't reach. */
-const resolvConf = async (): Promise<string> => {
-  for (const path of ['/etc/resolv.conf', '/run/systemd/resolve/resolv.conf']) {
-    const text = await readFile(path, 'utf8').catch(() => '');
-    const servers = [...text.matchAll(/^nameserver\s+(\d[\d.]+)/gm)].map((match) => match[1] ?? '');
-    const reachable = servers.filter((server) => !server.startsWith('127.'));
-    if (reachable.length > 0) return reachable.map((server) => `nameserver ${server}\n`).join('');
-  }
-  return 'nameserver 9.9.9.9\nnameserver 1.1.1.1\n';
-};
-
-const machineId = (): string => randomBytes(16).toString('hex');

@@ -13,6 +13,8 @@ interface EngineQuirks {
   readonly global: readonly string[];
   /** Options that allow systemd as the first process. */
   readonly systemd: readonly string[];
+  /** Options for a host without its own disk. */
+  readonly onImage: readonly string[];
   /** Additional capabilities, resource limits and security options. */
   readonly rights: readonly string[];
   /** Shell lines that run in the host before init, with the engine's own /sys/fs/cgroup. */
@@ -71,7 +73,8 @@ const powerOnScript = (beforeInit: readonly string[]): string =>
     'exec /sbin/init',
   ].join('\n');
 
-export const containerEngine = ({ kind, global, systemd, rights, beforeInit, unpack }: EngineQuirks): LabEngine => {
+export const containerEngine = (quirks: EngineQuirks): LabEngine => {
+  const { kind, global, systemd, onImage, rights, beforeInit, unpack } = quirks;
   const argv = (...words: string[]): string[] => [kind, ...global, ...words];
   const inspect = async (containers: readonly string[]): Promise<readonly Inspected[]> => {
     if (containers.length === 0) return [];
@@ -141,10 +144,12 @@ export const containerEngine = ({ kind, global, systemd, rights, beforeInit, unp
       await runTool(argv('rmi', tag));
     },
 
-    createHost: async ({ container, lab, host, image, mounts }: HostCreation) => {
+    createHost: async ({ container, lab, host, image, root, mounts }: HostCreation) => {
       const labels = ['--label', `${labLabel}=${lab}`, '--label', `${hostLabel}=${host}`];
       const volumes = mounts.flatMap(({ from, to }) => ['--volume', `${from}:${to}`]);
       const fixed = ['--name', container, '--hostname', host, '--network', 'none', '--shm-size', '256m'];
+      // Without an image, podman does not tell systemd that it runs in a container.
+      const disk = root === undefined ? [...onImage, image] : ['--env', `container=${kind}`, '--rootfs', root];
       await runTool(
         argv(
           'create',
@@ -153,7 +158,7 @@ export const containerEngine = ({ kind, global, systemd, rights, beforeInit, unp
           ...volumes,
           ...systemd,
           ...rights,
-          image,
+          ...disk,
           'sh',
           '-c',
           powerOnScript(beforeInit),
@@ -169,9 +174,10 @@ export const containerEngine = ({ kind, global, systemd, rights, beforeInit, unp
         await rm(folder, { recursive: true, force: true });
       }
     },
-    startHost: async (container) => {
+    startHost: async (container, mountRoot) => {
       // An engine that was killed during the start reports the host as off, although its first process waits for the cable.
       await killHost(container);
+      await mountRoot?.();
       await runTool(argv('start', container));
       const pid = await pidOf(container);
       if (pid !== undefined) return pid;

@@ -19,6 +19,7 @@ export const docker = async (): Promise<LabEngine | string> => {
       ...['--tmpfs', '/run', '--tmpfs', '/run/lock', '--tmpfs', '/tmp', '--env', 'container=docker'],
       ...['--stop-signal', 'SIGRTMIN+3'],
     ],
+    onImage: [],
     rights: [...(await machineRights()), ...confined],
     beforeInit: [
       // systemd's own hierarchy: with cgroup v1 the one of its name, with v2 the only one.

@@ -10,14 +10,11 @@ export const lacksRunc = 'runc is not installed, and podman needs it on this mac
 
 export const isBusy = 'podman info gave no answer for a minute';
 
-/**
- * Containers run inside a host, and a host sees no cgroup but its own. An overlay does not work on the host's own
- * overlay, so the folders of images are volumes. Docker allows /dev/console (5:1) to each container.
- */
-const forContainers = [
-  ...['--cgroupns', 'private', '--device-cgroup-rule', 'c 5:1 rwm'],
-  ...['--volume', '/var/lib/containers', '--volume', '/var/lib/docker'],
-];
+/** Containers run inside a host, and a host sees no cgroup but its own. Docker allows /dev/console (5:1) to each container. */
+const forContainers = ['--cgroupns', 'private', '--device-cgroup-rule', 'c 5:1 rwm'];
+
+/** An overlay does not work on the host's own overlay, so the folders of images are volumes. */
+const imageFolders = ['--volume', '/var/lib/containers', '--volume', '/var/lib/docker'];
 
 const ownCgroupsAndNetwork = [
   // With cgroup v1, podman mounts the whole machine's hierarchy of systemd over the host's own.
@@ -43,6 +40,7 @@ export const podman = async (): Promise<LabEngine | string> => {
     kind: 'podman',
     global: runtime,
     systemd: ['--systemd', 'always', '--no-hosts', ...forContainers],
+    onImage: imageFolders,
     rights: await machineRights(),
     beforeInit: ownCgroupsAndNetwork,
     unpack: ['--archive=false'],

@@ -1,0 +1,96 @@
+/** Creates one host of a lab, powered off, with the files that make it different from the others. */
+import { randomBytes } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { packTar, type SmallFile } from '../../hosts/tar.ts';
+import { archivesPath, openArchives } from './deb-cache.ts';
+import { copyDisk, mountDisk, rootOf, unmountDisk } from './disks/own-disk.ts';
+import { prepareImage } from './disks/prepared-image.ts';
+import type { LabEngine } from './engine.ts';
+import { labUser } from './image-recipe.ts';
+import type { Lab, LabHost } from './lab.ts';
+import { clientKeyPath, hostKeyFiles } from './lab-folder.ts';
+import { apiNames } from './providers/provider-list.ts';
+import { runTool } from './tool.ts';
+
+/**
+ * Its container must not exist. An earlier disk is replaced.
+ * @param prepared the result of `prepareImage` for the lab's image, if the caller has it. @throws LabError
+ */
+export const makeHost = async (engine: LabEngine, lab: Lab, host: LabHost, prepared?: string): Promise<void> => {
+  const { container, disk } = host;
+  const mounts = [{ from: await openArchives(lab.debian, container), to: archivesPath }];
+  const creation = { container, lab: lab.name, host: host.name, image: lab.image, mounts };
+  const files = await firstDisk(lab, host);
+  if (disk === undefined) {
+    await engine.createHost(creation);
+    return await engine.unpack(container, files);
+  }
+  await unmountDisk(disk);
+  await copyDisk(prepared ?? (await prepareImage(lab.image, () => {})), disk);
+  await mountDisk(disk);
+  // The engine's own `cp` would write into a layer that the host never sees. The mount at power-on writes these files to the disk.
+  await runTool(['tar', '--extract', '--numeric-owner', '--directory', rootOf(disk)], { stdin: files });
+  await engine.createHost({ ...creation, root: rootOf(disk) });
+};
+
+/** The uid that useradd gives the first user. */
+const labUserId = 1000;
+
+/** Files that are different on each host, written before its first boot. */
+const firstDisk = async (lab: Lab, host: LabHost): Promise<Uint8Array> => {
+  const keys = await hostKeyFiles(lab.name, host.name);
+  const authorized = await readFile(`${clientKeyPath(lab.name)}.pub`, 'utf8');
+  const home = `home/${labUser}`;
+  const entries: readonly SmallFile[] = [
+    { path: 'etc/hostname', mode: 0o644, content: `${host.name}\n` },
+    { path: 'etc/hosts', mode: 0o644, content: hostsFile(host.name, lab) },
+    { path: 'etc/resolv.conf', mode: 0o644, content: await resolvConf() },
+    { path: 'etc/machine-id', mode: 0o444, content: `${machineId()}\n` },
+    ...keys.map(({ name, text }) => ({
+      path: `etc/ssh/${name}`,
+      mode: name.endsWith('.pub') ? 0o644 : 0o600,
+      content: text,
+    })),
+    { path: `${home}/.ssh/`, mode: 0o700, uid: labUserId },
+    { path: `${home}/.ssh/authorized_keys`, mode: 0o600, uid: labUserId, content: authorized },
+    ...(host.disk === undefined ? [] : [{ path: 'usr/local/bin/sync', mode: 0o755, content: syncOfOneHost }]),
+  ];
+  return packTar(entries);
+};
+
+const syncOfOneHost = `#!/bin/sh
+# Made by relais lab. All hosts share one kernel, so a plain sync would also save the disks of the others.
+[ $# -gt 0 ] || set -- --file-system /
+exec /bin/sync "$@"
+`;
+
+/**
+ * Like Debian's installer for a host with a dynamic address. The last line keeps lab hosts away from the real APIs of providers, where a
+ * token from the environment could switch off machines in production.
+ */
+const hostsFile = (name: string, { networks }: Lab): string =>
+  [
+    '127.0.0.1\tlocalhost',
+    `127.0.1.1\t${name}`,
+    '',
+    '# The following lines are desirable for IPv6 capable hosts',
+    '::1     localhost ip6-localhost ip6-loopback',
+    'ff02::1 ip6-allnodes',
+    'ff02::2 ip6-allrouters',
+    '',
+    `${networks[0]?.gateway}\t${apiNames.join(' ')}`,
+    '',
+  ].join('\n');
+
+/** This machine's DNS servers, without those on its loopback interface, which lab hosts can't reach. */
+const resolvConf = async (): Promise<string> => {
+  for (const path of ['/etc/resolv.conf', '/run/systemd/resolve/resolv.conf']) {
+    const text = await readFile(path, 'utf8').catch(() => '');
+    const servers = [...text.matchAll(/^nameserver\s+(\d[\d.]+)/gm)].map((match) => match[1] ?? '');
+    const reachable = servers.filter((server) => !server.startsWith('127.'));
+    if (reachable.length > 0) return reachable.map((server) => `nameserver ${server}\n`).join('');
+  }
+  return 'nameserver 9.9.9.9\nnameserver 1.1.1.1\n';
+};
+
+const machineId = (): string => randomBytes(16).toString('hex');

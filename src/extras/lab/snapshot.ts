@@ -1,0 +1,142 @@
+/** Replaces the disk of a lab host: by its snapshot, or by that of a bare machine. */
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { openEngine } from './choose-engine.ts';
+import { cutCables } from './cut-cable.ts';
+import { needForDisks } from './disks/choose-disks.ts';
+import { copyDisk, fileOf, loopDeviceOf, moveDisk, unmountDisk } from './disks/own-disk.ts';
+import type { LabEngine } from './engine.ts';
+import { ensureImage } from './image.ts';
+import { type Lab, LabError, type LabHost } from './lab.ts';
+import { lockPower } from './lab-lock.ts';
+import { awaitLogin, hostOfLab } from './log-in.ts';
+import { makeHost } from './make-host.ts';
+import { cutPower, givePower } from './power.ts';
+
+/**
+ * Saves the host's disk, in place of its earlier snapshot. Like a provider's snapshot, that of a running host lacks what the host has not
+ * synced. The host continues, and loses nothing.
+ * @throws LabError lab/no-such-host, lab/no-own-disk
+ */
+export const snapshotHost = async (lab: Lab, hostName: string): Promise<void> => {
+  const host = hostOfLab(lab, hostName);
+  const disk = ownDiskOf(host);
+  const engine = await openEngine(lab.engine);
+  const unfinished = `${snapshotOf(disk)}.new`;
+  await withoutPowerOn(lab, host, async () => {
+    const state = (await engine.listHosts()).find(({ container }) => container === host.container)?.state;
+    // After a clean shutdown, the last writes are still in memory.
+    if (state !== 'running' && state !== 'frozen') await unmountDisk(disk);
+    if (state === 'running') await copyWhileRunning(engine, host, disk, unfinished);
+    else await copyWhenStill(disk, unfinished);
+    await moveDisk(unfinished, snapshotOf(disk));
+  });
+};
+
+/** Freezes the host only if it writes too often, because the other nodes may notice that. */
+const copyWhileRunning = async (engine: LabEngine, host: LabHost, disk: string, to: string): Promise<void> => {
+  for (let tries = 0; tries < 2; tries += 1) if (await copyAtOneMoment(disk, to)) return;
+  await engine.freezeHost(host.container);
+  try {
+    await copyWhenStill(disk, to);
+  } finally {
+    await engine.thawHost(host.container);
+  }
+};
+
+/** The kernel continues to write for a frozen host, but has finished after 35 s. */
+const copyWhenStill = async (disk: string, to: string): Promise<void> => {
+  while (!(await copyAtOneMoment(disk, to)));
+};
+
+/** @returns false if the disk has changed during the copy, which is then worthless */
+const copyAtOneMoment = async (disk: string, to: string): Promise<boolean> => {
+  const before = await writesTo(disk);
+  await copyDisk(disk, to);
+  const after = await writesTo(disk);
+  return after.underWay === 0 && after.finished === before.finished;
+};
+
+/** Counts writes and discards: Documentation/block/stat.rst of Linux. */
+const writesTo = async (disk: string): Promise<{ readonly finished: number; readonly underWay: number }> => {
+  const device = await loopDeviceOf(disk);
+  if (device === undefined) return { finished: 0, underWay: 0 };
+  const numbers = async (name: string): Promise<readonly number[]> =>
+    (await readFile(`/sys/block/${device}/${name}`, 'utf8')).trim().split(/\s+/).map(Number);
+  // In this order, a write that ends in between is in one of the two.
+  const [, underWay = 0] = await numbers('inflight');
+  const { 6: written = 0, 13: discarded = 0 } = await numbers('stat');
+  return { finished: written + discarded, underWay };
+};
+
+/**
+ * Cuts the power, restores the disk of the snapshot, and boots. Returns when the host accepts logins, unless its cable is cut. The snapshot
+ * stays.
+ * @throws LabError lab/no-such-host, lab/no-own-disk, lab/no-snapshot
+ */
+export const revertHost = async (lab: Lab, hostName: string, signal?: AbortSignal): Promise<void> => {
+  const host = hostOfLab(lab, hostName);
+  const disk = ownDiskOf(host);
+  if (!existsSync(fileOf(snapshotOf(disk)))) {
+    throw new LabError('lab/no-snapshot', {
+      message: `${host.name} has no snapshot.`,
+      remedy: `Take one first: relais lab snapshot ${host.name}`,
+    });
+  }
+  await replaceDisk(lab, host, signal, async () => {
+    await unmountDisk(disk);
+    await copyDisk(snapshotOf(disk), disk);
+  });
+};
+
+/**
+ * Cuts the power, and boots a new machine from the lab's image in its place, with the same name, addresses and ssh keys. Returns when it
+ * accepts logins, unless its cable is cut. A snapshot stays.
+ * @throws LabError lab/no-such-host
+ */
+export const reinstallHost = async (lab: Lab, hostName: string, signal?: AbortSignal): Promise<void> => {
+  const host = hostOfLab(lab, hostName);
+  const engine = await openEngine(lab.engine);
+  const isKept = await engine.imageExists(lab.image);
+  const image = isKept ? lab.image : await ensureImage(engine, lab.debian, [], () => {}, signal);
+  await replaceDisk(lab, host, signal, async () => {
+    await engine.removeHost(host.container);
+    await makeHost(engine, { ...lab, image }, host);
+  });
+};
+
+const replaceDisk = async (
+  lab: Lab,
+  host: LabHost,
+  signal: AbortSignal | undefined,
+  replace: () => Promise<void>,
+): Promise<void> => {
+  const engine = await openEngine(lab.engine);
+  await withoutPowerOn(lab, host, async () => {
+    await cutPower(engine, host);
+    await replace();
+  });
+  await givePower(engine, lab, host);
+  if (!(await cutCables(lab)).has(host.links[0]?.outside ?? '')) await awaitLogin(lab, host, 60_000, signal);
+};
+
+/** A BMC or a provider may want to power on the host meanwhile. */
+const withoutPowerOn = async (lab: Lab, host: LabHost, work: () => Promise<void>): Promise<void> => {
+  const lock = await lockPower(lab.name, host.name);
+  try {
+    await work();
+  } finally {
+    await lock.release();
+  }
+};
+
+const snapshotOf = (disk: string): string => join(disk, 'snapshot');
+
+const ownDiskOf = ({ name, disk }: LabHost): string => {
+  if (disk !== undefined) return disk;
+  throw new LabError('lab/no-own-disk', {
+    message: `${name} has no disk of its own, so it can't have a snapshot.`,
+    remedy: `For snapshots, ${needForDisks}.`,
+  });
+};
