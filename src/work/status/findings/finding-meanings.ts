@@ -206,7 +206,7 @@ export const findingMeanings: Readonly<Record<string, readonly Row[]>> = {
     ],
     [
       'status/uploads-away status/entries-away',
-      'the last files or entries are only on a lost node',
+      'the newest files or rows are only on the offline node',
       'start it; keep its disk',
     ],
     [
@@ -235,7 +235,7 @@ export const findingMeanings: Readonly<Record<string, readonly Row[]>> = {
   'Differences from the file': [
     ['status/not-applied', 'the file has changes that are not applied', '`relais plan`, then `relais apply`'],
     ['status/half-applied', 'the last apply did not finish', '`relais apply`, or `relais rollback`'],
-    ['status/changed-by-hand', 'somebody changed what the next failure or reboot needs', '`relais apply`'],
+    ['status/changed-by-hand', 'a manual change may break the next failover or reboot', '`relais apply`'],
     ['status/cib-changed status/file-changed', 'somebody changed the CIB or a file by hand', '`relais plan` shows it'],
     [
       'apply/unconfirmed',
