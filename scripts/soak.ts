@@ -8,6 +8,8 @@ import path from 'node:path';
 import { realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
 import { downLab } from '../src/extras/lab/down-lab.ts';
 import { runOn } from '../src/extras/lab/log-in.ts';
+import { sqlite } from '../test/support/probes/tables.ts';
+import { uploads } from '../test/support/probes/uploads.ts';
 import { endWith, invalid, readOptions } from './read-options.ts';
 import { databases, isDatabaseName } from './soak/databases.ts';
 import { faults, faultsFor } from './soak/faults.ts';
@@ -16,7 +18,6 @@ import { chanceOf } from './soak/random.ts';
 import { isClean, reportOf } from './soak/report.ts';
 import { drawRound, drawSeries, type Played, playRound, type Watched } from './soak/round.ts';
 import { watchCluster } from './soak/status-watch.ts';
-import { stores } from './soak/stores.ts';
 import { startVisitors } from './soak/visitors.ts';
 import { writersFor } from './soak/writers.ts';
 
@@ -28,8 +29,8 @@ const usage = `npm run soak -- [--minutes 40] [--seed 7] [--only FAULT]… [--se
   --series N    N faults in each round, one soon after the other, before the cluster is healthy again
   --database E  the site has a database on both nodes (E: mariadb or postgresql), and visitors write rows: none that was acknowledged may be lost
   --fencing F   bmc: each node has one. none: a lost node may still run, and have the address (bmc)
-  --files       visitors upload files and write into an SQLite database, too: all that was acknowledged has to be on both nodes after each round.
-                What only a machine that lost its power had is entered as relais status says
+  --files       visitors also store, replace and delete uploads and rows of an SQLite database. After each round both nodes must have the same, by
+                content, and all that was acknowledged, except in the last 2 s of a node's power. Rows that were set aside are entered as relais status says
   --name NAME   of the lab; one that stands is used as it is (soak)
   --keep        leaves the lab standing for the next run
 
@@ -66,7 +67,7 @@ if (engine !== undefined && !isDatabaseName(engine))
 const database = engine === undefined ? undefined : databases[engine];
 const { fencing } = options;
 if (fencing !== 'bmc' && fencing !== 'none') endWith(invalid(usage, `--fencing ${fencing}: choose bmc or none.`));
-const stored = { database, fencing, stores: options.files ? stores : [] } as const;
+const stored = { database, fencing, probes: options.files ? [uploads, sqlite] : [] } as const;
 const possible = faultsFor(stored);
 const unknown = options.only.find((name) => !possible.some((fault) => fault.name === name));
 if (unknown !== undefined)
@@ -111,7 +112,7 @@ const playRounds = async (place: Place, folder: string, played: Played[], summar
   const watched: Watched = {
     site: await startVisitors(place, { serverName: siteName, path: '/', everyMs: 100 }, spanMs + graceMs),
     status: watchCluster(place),
-    writers: await Promise.all(writersFor(place).map((start) => start(place, spanMs + graceMs))),
+    writers: (await Promise.all(writersFor(place).map((start) => start(place, spanMs + graceMs)))).flat(),
   };
   try {
     if ((await watched.status.untilGreen(0, 120_000)) === undefined)

@@ -1,8 +1,8 @@
 /** What goes wrong in a soak: how it begins and ends, how long visitors may miss their page, and what status and why have to say. */
 import { cutCable, heal, healCable, isolate } from '../../src/extras/lab/cut-cable.ts';
 import { hostOfLab } from '../../src/extras/lab/log-in.ts';
-import { freeze, powerOff, powerOn, thaw } from '../../src/extras/lab/power.ts';
-import { inside, type Node, nodes, type Place, runRelais } from './place.ts';
+import { freeze, powerOffAll, powerOn, thaw } from '../../src/extras/lab/power.ts';
+import { arbiter, inside, type Node, nodes, type Place, runRelais } from './place.ts';
 
 export interface Fault {
   readonly name: string;
@@ -25,6 +25,8 @@ export interface Fault {
   readonly endsWithBoot?: true;
   /** A node may lose its power, or is switched off by the others: what it wrote last is only on its disk. */
   readonly losesNode?: boolean;
+  /** It also hits the node that serves, whichever node was drawn. */
+  readonly hitsBoth?: true;
   /** It is only caused where the cluster has one. */
   readonly needs?: 'database' | 'bmc';
 }
@@ -63,16 +65,27 @@ const noProgram = /^status\/(error-page|no-page)$/;
 const signalDatabase = (name: string) => (place: Place, node: Node) =>
   inside(place, node, `kill -${name} $(${place.database?.processes})`);
 
+/** Both kinds of power cut: one loses all that was not synced, the other keeps names and lengths without the data. */
+const powerCuts = (
+  { name, weight, ...fault }: Omit<Fault, 'inject' | 'heal'>,
+  hostsOf: (node: Node) => readonly string[],
+): readonly Fault[] =>
+  (['unsynced', 'data'] as const).map((kind) => ({
+    ...{ ...fault, name: kind === 'data' ? `${name}-empty-files` : name, weight: weight / 2 },
+    inject: ({ lab }, node) => powerOffAll(lab, hostsOf(node), kind),
+    heal: ({ lab }, node) => Promise.all(hostsOf(node).map((host) => powerOn(lab, host))),
+  }));
+
+/** After the boot, the web server answers before the program behind it. */
+const blackout = { losesNode: true, hitsBoth: true, lastsS: [3, 8], mostGapS: 60, red: noProgram } as const;
+
 /** pacemakerd starts each of them again. */
 const daemons = ['based', 'controld', 'execd', 'fenced', 'attrd', 'schedulerd'];
 
 export const faults: readonly Fault[] = [
-  {
-    ...lostNode,
-    ...{ name: 'power-off', weight: 5, endsWithBoot: true, why: /power was cut/ },
-    inject: ({ lab }, node) => powerOff(lab, node),
-    heal: ({ lab }, node) => powerOn(lab, node),
-  },
+  ...powerCuts({ ...lostNode, name: 'power-off', weight: 6, endsWithBoot: true, why: /power was cut/ }, (node) => [
+    node,
+  ]),
   {
     ...lostNode,
     ...{ name: 'pull-cable', weight: 4, why: /cable|no link|lost sight/ },
@@ -105,11 +118,7 @@ export const faults: readonly Fault[] = [
       ...(isFenced ? { mostGapS: takeoverS, losesNode: true } : { mostGapS: 0.6 }),
     };
   }),
-  {
-    ...{ name: 'arbiter-off', weight: 3, lastsS: [8, 25], mostGapS: 0.6 },
-    inject: ({ lab }) => powerOff(lab, 'arbiter'),
-    heal: ({ lab }) => powerOn(lab, 'arbiter'),
-  },
+  ...powerCuts({ name: 'arbiter-off', weight: 3, lastsS: [8, 25], mostGapS: 0.6 }, () => [arbiter]),
   {
     ...{ name: 'bmc-silent', weight: 3, lastsS: [12, 45], mostGapS: 0.6, red: /^status\/fence-device-failed$/ },
     needs: 'bmc',
@@ -137,19 +146,15 @@ export const faults: readonly Fault[] = [
       weight: 5,
       needs: 'database',
       losesNode: true,
+      hitsBoth: true,
       lastsS: [8, 20],
       mostGapS: takeoverS,
     },
     inject: (place) => onBoth((node, other) => inside(place, node, dropFrom(addressOf(place, other)))),
     heal: (place) => onBoth((node) => inside(place, node, 'nft delete table inet soak || :')),
   },
-  {
-    ...{ name: 'both-nodes-off', weight: 3, needs: 'database', losesNode: true, lastsS: [3, 8], mostGapS: 60 },
-    // After the boot, the web server answers before the program behind it.
-    red: noProgram,
-    inject: ({ lab }) => onBoth((node) => powerOff(lab, node)),
-    heal: ({ lab }) => onBoth((node) => powerOn(lab, node)),
-  },
+  ...powerCuts({ ...blackout, name: 'both-nodes-off', weight: 2, needs: 'database' }, () => nodes),
+  ...powerCuts({ ...blackout, name: 'all-off', weight: 4 }, () => [...nodes, arbiter]),
 ];
 
 export const faultsFor = ({ database, fencing }: Pick<Place, 'database' | 'fencing'>): readonly Fault[] =>

@@ -10,17 +10,19 @@ import { runOn, sshOfLab, withLabLogin } from '../../src/extras/lab/log-in.ts';
 import { raiseLab } from '../../src/extras/lab/raise-lab.ts';
 import type { Host } from '../../src/hosts/host.ts';
 import { openSshHost } from '../../src/hosts/ssh.ts';
+import { type Probe, syncedFolder } from '../../test/support/probes/probe.ts';
 import type { SoakDatabase } from './databases.ts';
-import { type Store, storedFolder } from './stores.ts';
 
 export const nodes = ['na', 'nb'] as const;
 export type Node = (typeof nodes)[number];
-const arbiter = 'arbiter';
+export const arbiter = 'arbiter';
 
 export const siteName = 'inform.test';
 export const programName = 'app.test';
 /** Its program writes numbered rows into the database that its service has. */
 export const rowsName = 'rows.test';
+/** It has the pages of the probes. */
+export const probesName = 'probes.test';
 
 export interface Place {
   readonly lab: Lab;
@@ -29,8 +31,8 @@ export interface Place {
   /** Absent where the site has none. */
   readonly database?: SoakDatabase | undefined;
   readonly fencing: 'bmc' | 'none';
-  /** Empty where the site has none. */
-  readonly stores: readonly Store[];
+  /** For data in the copied folder. Empty where the site has none. */
+  readonly probes: readonly Probe[];
   readonly config: ClusterConfig;
   /** The service's address. */
   readonly ip: string;
@@ -47,7 +49,7 @@ export interface Ended {
   readonly elapsedMs: number;
 }
 
-type Stored = Pick<Place, 'database' | 'stores' | 'fencing'>;
+type Stored = Pick<Place, 'database' | 'probes' | 'fencing'>;
 
 /** What stands already is left standing. @param say hears what is under way */
 export const setUpPlace = async (
@@ -80,7 +82,7 @@ export const setUpPlace = async (
   return place;
 };
 
-const writeProject = (folder: string, lab: Lab, { database, stores, fencing }: Stored): void => {
+const writeProject = (folder: string, lab: Lab, { database, probes, fencing }: Stored): void => {
   const put = (file: string, text: string): void => {
     mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
     writeFileSync(path.join(folder, file), text);
@@ -91,14 +93,18 @@ const writeProject = (folder: string, lab: Lab, { database, stores, fencing }: S
     put(`${name}-password`, `${bmc?.password}\n`);
     return `{ ipmi: ${bmc?.ip}, ipport: ${bmc?.port ?? 623}, username: ${bmc?.username}, password: { file: ./${name}-password }, cipher: 3 }`;
   };
-  const packages = [...(database ? [database.phpPackage] : []), ...(stores.length > 0 ? ['php-sqlite3'] : [])];
+  const packages = [...(database ? [database.phpPackage] : []), ...probes.flatMap((probe) => probe.packages)];
+  const pages = Object.fromEntries([
+    ['index.html', 'probes\n'],
+    ...probes.flatMap((probe) => Object.entries(probe.pages)),
+  ]) as Record<string, string>;
   const written = [
     ...(database ? [{ name: 'rows', site: rowsName, pages: database.pages }] : []),
-    ...stores.map(({ name, site, pages }) => ({ name, site, pages })),
+    ...(probes.length > 0 ? [{ name: 'probes', site: probesName, pages }] : []),
   ];
   const lines = {
     database: database ? `    database: ${database.field}\n` : '',
-    sync: stores.length > 0 ? `    sync: [${storedFolder}]\n` : '',
+    sync: probes.length > 0 ? `    sync: [${syncedFolder}]\n` : '',
     packages: packages.length > 0 ? `      packages: [${packages.join(', ')}]\n` : '',
     sites: written.map(({ name, site }) => `        ${site}: { root: ./${name}, php: yes }\n`).join(''),
   };

@@ -20,10 +20,14 @@ export const reportOf = (
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, same]) => row(name, same));
   const faults = played.reduce((sum, { round }) => sum + round.injected.length, 0);
+  const entered = played.reduce((sum, { round }) => sum + (round.entered?.count ?? 0), 0);
   const looks = played.reduce((sum, { round }) => sum + round.looks.length, 0);
   return [
     `Seed ${seed}: ${played.length} rounds with ${faults} faults, ${looks} looks of relais status, ${violations.length} violations.${run === 'whole' ? '' : ' The run was cut short.'}`,
     ...summaries,
+    ...(entered === 0
+      ? []
+      : [`${entered} acknowledged rows of SQLite were set aside, and entered as relais status said.`]),
     '',
     ...rows,
     '',

@@ -3,8 +3,6 @@ import { writeFileSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pass } from 'node:timers/promises';
-import { openEngine } from '../../src/extras/lab/choose-engine.ts';
-import { hostOfLab } from '../../src/extras/lab/log-in.ts';
 import { watchHolders } from '../../src/extras/lab/watch-holders.ts';
 import { enterLostEntries } from './enter-lost.ts';
 import type { Fault } from './faults.ts';
@@ -13,6 +11,7 @@ import { type Node, nodes, type Place, runRelais } from './place.ts';
 import type { Chance } from './random.ts';
 import type { StatusWatch } from './status-watch.ts';
 import { type Gap, longestGap, type Visitors } from './visitors.ts';
+import { bootOf } from './watch-power.ts';
 import type { Writer } from './writers.ts';
 
 export interface Watched {
@@ -141,7 +140,7 @@ export const playRound = async (
     looks: status.between(fromMs, untilMs),
     told: await newestMove(place),
     slowness: slowness(),
-    handOverS: place.stores.length > 0 ? 3.3 : 0,
+    handOverS: place.probes.length > 0 ? 3.3 : 0,
   };
   const isBudgeted = plan.hits.length === 1 && plan.verb === undefined;
   const found = await Promise.all(
@@ -203,12 +202,8 @@ const inject = async ({ fault, node, fromS, untilS }: Hit, place: Place, holder:
     // A frozen process is gone after a reboot. What stays broken keeps the cluster from getting healthy, which is a violation.
     await fault.heal?.(place, node).catch(() => {});
   }
-  return { fault, node, served: node === holder, fromMs, untilMs: Date.now(), endedItself };
+  return { fault, node, served: node === holder || fault.hitsBoth === true, fromMs, untilMs: Date.now(), endedItself };
 };
-
-/** The first process of a host, another one after each boot; undefined without power. */
-const bootOf = async ({ lab }: Place, node: Node): Promise<number | undefined> =>
-  (await openEngine(lab.engine)).pidOf(hostOfLab(lab, node).container);
 
 const workMeanwhile = async (
   { verb }: RoundPlan,

@@ -1,13 +1,14 @@
 /**
- * Who writes to the cluster all the time of a soak, and knows what has to be there afterwards. A further one is a Store in stores.ts, or a Writer here.
+ * Who writes to the cluster all the time of a soak, and knows what has to be there afterwards. A further one is a probe of test/support/probes, or a Writer here.
  */
 import { setTimeout as pass } from 'node:timers/promises';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { writeRowsWhile } from '../../test/support/numbered-rows.ts';
+import { startVisitors as startProbes } from '../../test/support/probes/visitors.ts';
 import type { SoakDatabase } from './databases.ts';
-import { inside, type Node, nodes, type Place, programName, rowsName, siteName } from './place.ts';
-import type { Store } from './stores.ts';
+import { inside, type Node, nodes, type Place, probesName, programName, rowsName, siteName } from './place.ts';
 import { longestGap, startVisitors, type Visit } from './visitors.ts';
+import { watchPower } from './watch-power.ts';
 
 export interface Writer {
   readonly name: string;
@@ -25,7 +26,7 @@ export interface Writer {
   readonly stop: () => Promise<void>;
 }
 
-export type StartWriter = (place: Place, spanMs: number) => Promise<Writer>;
+export type StartWriter = (place: Place, spanMs: number) => Promise<Writer | readonly Writer[]>;
 
 /** Asks the program behind the web server. */
 const programVisitor: StartWriter = async (place, spanMs) => {
@@ -60,44 +61,29 @@ const versionReader: StartWriter = async (place, spanMs) => {
   };
 };
 
+/** Stores numbers in the database; each that was acknowledged has to be on every node afterwards. */
 const rowWriter =
   (database: SoakDatabase): StartWriter =>
-  async (place, spanMs) => {
-    await inside(place, await acceptingNode(place), database.makeTable);
-    return await numberWriter({ ...database, name: 'rows', site: rowsName })(place, spanMs);
-  };
-
-/** Stores numbers by a site; each that was acknowledged has to be on every node afterwards. */
-const numberWriter =
-  (store: Omit<Store, 'pages'>): StartWriter =>
   async (place) => {
+    await inside(place, await acceptingNode(place), database.makeTable);
     const acknowledged: { readonly number: number; readonly atMs: number }[] = [];
     const stopped = Promise.withResolvers<void>();
-    const writing = writeRowsWhile({ ip: place.ip, site: store.site }, () => stopped.promise, {
+    const writing = writeRowsWhile({ ip: place.ip, site: rowsName }, () => stopped.promise, {
       ...{ everyMs: 400, timeoutMs: 10_000 },
       onAcknowledged: (number) => acknowledged.push({ number, atMs: Date.now() }),
     });
     const writesBetween = (fromMs: number, untilMs: number): readonly Visit[] =>
-      acknowledged
-        .filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs)
-        .map(({ atMs }) => ({ askedMs: atMs, doneMs: atMs, outcome: 'page' }));
+      visitsAt(acknowledged, fromMs, untilMs);
     return {
-      name: store.name,
+      name: 'rows',
       writesBetween,
-      isAcknowledged: (wanted) => acknowledged.some(({ number }) => number === wanted),
       check: async (fromMs, untilMs, mostGapS) => {
         const numbers = acknowledged.map(({ number }) => number);
-        const { seconds } = longestGap(writesBetween(fromMs, untilMs), fromMs, untilMs);
-        const mostS = mostGapS + store.mostWriteDelayS;
-        const lost = await Promise.all(nodes.map((node) => lostOn(place, store, node, numbers)));
-        return [
-          ...(seconds > mostS
-            ? [`Nothing was accepted for ${seconds.toFixed(1)} s, and ${mostS.toFixed(1)} s are allowed.`]
-            : []),
-          ...lost.flat(),
-        ];
+        const lost = await Promise.all(nodes.map((node) => lostOn(place, database, node, numbers)));
+        const mostS = mostGapS + database.mostWriteDelayS;
+        return [...refusedTooLong(writesBetween(fromMs, untilMs), fromMs, untilMs, mostS), ...lost.flat()];
       },
-      summary: () => `${acknowledged.length} ${store.name} were acknowledged.`,
+      summary: () => `${acknowledged.length} rows were acknowledged.`,
       stop: async () => {
         stopped.resolve();
         await writing;
@@ -105,10 +91,58 @@ const numberWriter =
     };
   };
 
+/** How much longer files and SQLite's rows may be refused than pages. */
+const mostFileDelayS = 2;
+
+/** One writer for each probe. */
+const probeWriters: StartWriter = async (place) => {
+  const visitors = await startProbes({ lab: place.lab, nodes, ip: place.ip, site: probesName }, place.probes);
+  const stopWatch = watchPower(place, (node, fromMs, untilMs) => visitors.noteCut([node], fromMs, untilMs));
+  return place.probes.map((probe): Writer => {
+    const acknowledged = () => visitors.writes(probe).flatMap((write) => write.acknowledged ?? []);
+    const writesBetween = (fromMs: number, untilMs: number): readonly Visit[] =>
+      visitsAt(acknowledged(), fromMs, untilMs);
+    let lostCount = 0;
+    return {
+      name: probe.name,
+      writesBetween,
+      isAcknowledged: (number) => visitors.writes(probe).some((one) => one.key === String(number) && one.acknowledged),
+      check: async (fromMs, untilMs, mostGapS) => {
+        const { problems, lost } = await visitors.check(probe, 60_000);
+        lostCount = problems.length === 0 ? lost.length : lostCount;
+        const mostS = mostGapS + mostFileDelayS;
+        return [...refusedTooLong(writesBetween(fromMs, untilMs), fromMs, untilMs, mostS), ...problems];
+      },
+      summary: () =>
+        `${probe.name}: ${acknowledged().length} writes were acknowledged; ${lostCount} were lost in the last ${probe.mayLoseMs / 1000} s of a node's power.`,
+      stop: async () => {
+        await Promise.all([visitors.pause(), stopWatch()]);
+      },
+    };
+  });
+};
+
+const visitsAt = (times: readonly { readonly atMs: number }[], fromMs: number, untilMs: number): readonly Visit[] =>
+  times
+    .filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs)
+    .map(({ atMs }) => ({ askedMs: atMs, doneMs: atMs, outcome: 'page' }));
+
+const refusedTooLong = (
+  writes: readonly Visit[],
+  fromMs: number,
+  untilMs: number,
+  mostS: number,
+): readonly string[] => {
+  const { seconds } = longestGap(writes, fromMs, untilMs);
+  return seconds > mostS
+    ? [`Nothing was accepted for ${seconds.toFixed(1)} s, and ${mostS.toFixed(1)} s are allowed.`]
+    : [];
+};
+
 /** A standby applies the newest rows a moment after it has them, and a server may just be starting again. */
 const lostOn = async (
   { lab, signal }: Place,
-  { findLost, name }: Pick<Store, 'findLost' | 'name'>,
+  { findLost }: SoakDatabase,
   node: Node,
   numbers: readonly number[],
 ): Promise<readonly string[]> => {
@@ -117,8 +151,8 @@ const lostOn = async (
     const lost = await findLost(lab, node, numbers).catch((error: Error) => error.message);
     if (lost.length === 0) return [];
     if (Date.now() > untilMs) {
-      if (typeof lost === 'string') return [`The ${name} of ${node} cannot be read: ${lost}`];
-      return [`${node} lacks ${lost.length} of ${numbers.length} acknowledged ${name}, such as ${lost[0]}.`];
+      if (typeof lost === 'string') return [`The rows of ${node} cannot be read: ${lost}`];
+      return [`${node} lacks ${lost.length} of ${numbers.length} acknowledged rows, such as ${lost[0]}.`];
     }
     await pass(1000, undefined, { signal });
   }
@@ -133,9 +167,9 @@ const acceptingNode = async ({ lab }: Place): Promise<Node> => {
   throw new Error('No node has a database that accepts writes.');
 };
 
-export const writersFor = ({ database, stores }: Pick<Place, 'database' | 'stores'>): readonly StartWriter[] => [
+export const writersFor = ({ database, probes }: Pick<Place, 'database' | 'probes'>): readonly StartWriter[] => [
   programVisitor,
   versionReader,
   ...(database === undefined ? [] : [rowWriter(database)]),
-  ...stores.map(numberWriter),
+  ...(probes.length === 0 ? [] : [probeWriters]),
 ];

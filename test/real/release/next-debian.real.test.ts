@@ -5,7 +5,6 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, describe, expect, it } from 'vitest';
 import { databases } from '../../../scripts/soak/databases.ts';
-import { storedFolder, stores } from '../../../scripts/soak/stores.ts';
 import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
 import { labForTests } from '../../support/lab-for-tests.ts';
 import { adminOf } from '../admin.ts';
@@ -22,6 +21,7 @@ import {
   trimHosts,
   writeSites,
 } from './old-cluster.ts';
+import { storedFolder, stores } from './stores.ts';
 
 const impossible = await realHostsImpossible();
 const examples = path.join(import.meta.dirname, '../../../examples');

@@ -4,11 +4,11 @@ import { loadavg } from 'node:os';
 import path from 'node:path';
 import { expect, vi } from 'vitest';
 import { type DatabaseName, databases } from '../../../scripts/soak/databases.ts';
-import type { Store } from '../../../scripts/soak/stores.ts';
 import type { Lab } from '../../../src/extras/lab/lab.ts';
 import { hostOfLab } from '../../../src/extras/lab/log-in.ts';
 import { printRows, type RowsWritten, writeRowsWhile } from '../../support/numbered-rows.ts';
 import { type adminOf, on, patiently } from '../admin.ts';
+import type { Store } from './stores.ts';
 
 export const nodes = ['one', 'two'] as const;
 export const machines = [...nodes, 'arbiter'];

@@ -1,7 +1,7 @@
-/** Where visitors of a soak store numbered things, besides a database: as uploaded files, and as rows of an SQLite database. */
-import type { Lab } from '../../src/extras/lab/lab.ts';
-import { runOn } from '../../src/extras/lab/log-in.ts';
-import { missingIn } from '../../test/support/numbered-rows.ts';
+/** Where visitors of a cluster that is upgraded store numbered things, besides a database: as uploaded files, and as rows of an SQLite database. */
+import type { Lab } from '../../../src/extras/lab/lab.ts';
+import { runOn } from '../../../src/extras/lab/log-in.ts';
+import { missingIn } from '../../support/numbered-rows.ts';
 
 export interface Store {
   readonly name: string;
@@ -11,8 +11,6 @@ export interface Store {
   readonly pages: Readonly<Record<string, string>>;
   /** Those of the numbers that the node does not have. @throws Error where it cannot be asked */
   readonly findLost: (lab: Lab, node: string, acknowledged: readonly number[]) => Promise<readonly number[]>;
-  /** How much longer writes may be missing than pages. */
-  readonly mostWriteDelayS: number;
 }
 
 /** The folder of `sync:`. */
@@ -46,7 +44,6 @@ $n = $all ? (int) basename(end($all)) : 0;`),
     const text = `cd ${storedFolder}/uploads && find . -name '*.txt' -size ${bytes}c -printf '%f\\n'`;
     return missingIn((await ask(lab, node, text)).replaceAll('.txt', ''), acknowledged);
   },
-  mostWriteDelayS: 2,
 };
 
 /** Its name needs care everywhere. */
@@ -72,7 +69,6 @@ $n = (int) $db->query('SELECT max(n) FROM entries')->fetchColumn();`),
       await ask(lab, node, `runuser -u www-data -- sqlite3 -readonly "${databaseFile}" 'SELECT n FROM entries'`),
       acknowledged,
     ),
-  mostWriteDelayS: 2,
 };
 
 export const stores: readonly Store[] = [uploads, entries];
