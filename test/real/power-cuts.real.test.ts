@@ -1,0 +1,237 @@
+/**
+ * A site with every kind of data loses its power while visitors write. After each event the cluster must become GREEN without help, and each node must have
+ * what was acknowledged. RELAIS_RUNS=5 repeats the events. To choose some: npm run test:hosts -- power-cuts -t 'mariadb.*snapshot'
+ */
+import { randomInt } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { loadavg } from 'node:os';
+import { setTimeout as pass } from 'node:timers/promises';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
+import { powerOffAll, powerOn, waitForLogin } from '../../src/extras/lab/power.ts';
+import { revertHost, snapshotHost } from '../../src/extras/lab/snapshot.ts';
+import { labForTests } from '../support/lab-for-tests.ts';
+import type { Cut, Write } from '../support/probes/judge.ts';
+import { logins } from '../support/probes/logins.ts';
+import type { Probe } from '../support/probes/probe.ts';
+import { databaseName, rowsIn, sqlite } from '../support/probes/tables.ts';
+import { largestUploadBytes, uploads } from '../support/probes/uploads.ts';
+import { valkey } from '../support/probes/valkey.ts';
+import { startVisitors, type Visitors } from '../support/probes/visitors.ts';
+import { adminOf, patiently } from './admin.ts';
+import { keepLogs } from './keep-logs.ts';
+import { arbiter, nodes, siteWithData } from './site-with-data.ts';
+
+const impossible = await realHostsImpossible();
+
+const runs = Number(process.env.RELAIS_RUNS ?? 1);
+if (!Number.isInteger(runs) || runs < 1) throw new Error('RELAIS_RUNS is not a number above 0.');
+
+const events = ['the serving node', 'the other node', 'the arbiter', 'all machines', 'a snapshot'] as const;
+const kinds = ['unsynced', 'data'] as const;
+const cases = Array.from({ length: runs }, (_, at) => at + 1).flatMap((run) =>
+  kinds.flatMap((kind) => events.map((event) => ({ run, kind, event }))),
+);
+type Case = (typeof cases)[number];
+
+/** These only end a wait for something that will not come. How long things took is printed. */
+const recoveryLimitMs = 240_000;
+const copyLimitMs = 45_000;
+
+describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as const)('power cuts with %s', (engine) => {
+  const { lab } = labForTests({ name: `cuts-${engine}`, nodes: [...nodes, arbiter], hosts: `${engine}-and-all` });
+  const rows = rowsIn[engine];
+  const probes = [rows, uploads, sqlite, valkey, logins];
+  let site: ReturnType<typeof siteWithData>;
+  let visitors: Visitors;
+  let isServing = true;
+  const reported = new Set<string>();
+  /** Lost at an earlier event. */
+  const counted = new Set<Write>();
+  const { run, relais, status } = adminOf(lab, () => site.folder);
+
+  beforeAll(async () => {
+    site = siteWithData(lab(), {
+      probes,
+      top: ['backups: arbiter'],
+      service: [
+        `database: { engine: ${engine}, names: [${databaseName}] }`,
+        'valkey: yes',
+        'jobs: { tidy: { every: 1 minute, run: sleep 5, repeat: yes } }',
+      ],
+    });
+    await relais('apply', '--yes', '--output', 'plain');
+    visitors = await startVisitors(site, probes);
+    await untilGreen();
+  }, 1_800_000);
+  afterAll(async () => {
+    await visitors?.pause();
+    if (site !== undefined) rmSync(site.folder, { recursive: true });
+  });
+
+  const acknowledged = (probe: Probe, sinceMs: number): readonly Write[] =>
+    visitors.writes(probe).filter((write) => write.acknowledged !== undefined && write.sentMs >= sinceMs);
+
+  const untilStored = (sinceMs: number, count: number): Promise<void> =>
+    vi.waitFor(
+      () => {
+        const refused = probes.filter((probe) => acknowledged(probe, sinceMs).length < count);
+        const errors = refused.map((probe) => `${probe.name} (${visitors.lastError(probe)})`);
+        if (errors.length > 0) throw new Error(`Visitors can't store ${errors.join(', ')}.`);
+      },
+      { timeout: recoveryLimitMs, interval: 100 },
+    );
+
+  /** Findings that have failed an event do not fail the later ones, so that a long run shows more than its first failure. */
+  const untilGreen = async (): Promise<void> => {
+    const limitMs = Date.now() + recoveryLimitMs;
+    let [before, sinceMs] = ['', Date.now()];
+    for (;;) {
+      const { verdict, findings } = await status();
+      const all = findings
+        .filter(({ severity }) => severity !== 'note')
+        .map(({ code, message }) => `${code}: ${message}`);
+      const fresh = all.filter((finding) => !reported.has(finding)).join('\n  ');
+      if (verdict === 'green' || (all.length > 0 && fresh === '')) return;
+      if (fresh !== before) [before, sinceMs] = [fresh, Date.now()];
+      if (Date.now() > Math.min(limitMs, sinceMs + recoveryLimitMs / 2)) {
+        for (const finding of all) reported.add(finding);
+        throw new Error(`The cluster stays ${verdict.toUpperCase()}:\n  ${fresh}`);
+      }
+      await pass(2000);
+    }
+  };
+
+  const check = async () => {
+    const checked = await Promise.all(
+      probes.map(async (probe) => ({ probe, ...(await visitors.check(probe, copyLimitMs)) })),
+    );
+    return { checked, problems: checked.flatMap(({ problems }) => problems) };
+  };
+
+  const cutPower = async (hosts: readonly string[], kind: Case['kind']): Promise<Cut> => {
+    const fromMs = Date.now();
+    await powerOffAll(lab(), hosts, kind);
+    return visitors.noteCut(hosts, fromMs, Date.now());
+  };
+
+  /** The cut comes at any moment of a large upload's way to the disks, or just after the time in which that may be lost. */
+  const cutWhileWriting = async (hosts: readonly string[], kind: Case['kind']): Promise<Cut> => {
+    await visitors.store(uploads, largestUploadBytes);
+    await pass(randomInt(3000));
+    const cut = await cutPower(hosts, kind);
+    // The others go on alone, so that the host returns to data that are newer than its own.
+    if (hosts.length === 1) await untilStored(Date.now(), 6);
+    return cut;
+  };
+
+  /** What only the lost disk had can't come back, so both nodes have everything before it is replaced. */
+  const goBackToSnapshot = async (node: string, kind: Case['kind']): Promise<Cut> => {
+    const beforeMs = Date.now();
+    // The lab may freeze the host for the copy. Without fencing, that is another fault than the one of this event.
+    await visitors.pause();
+    await snapshotHost(lab(), node);
+    await untilGreen();
+    visitors.resume();
+    const afterMs = Date.now();
+    await untilStored(afterMs, 12);
+    await vi.waitFor(
+      () => {
+        for (const probe of probes) {
+          const old = new Set(visitors.writes(probe).flatMap(({ key, sentMs }) => (sentMs < beforeMs ? [key] : [])));
+          const changes = acknowledged(probe, afterMs).filter(({ key }) => old.has(key));
+          const ways = new Set(changes.map(({ value }) => (value === undefined ? 'deleted' : 'replaced')));
+          expect([...ways].toSorted(), `${probe.name} of the snapshot`).toEqual(['deleted', 'replaced']);
+        }
+      },
+      { timeout: recoveryLimitMs, interval: 400 },
+    );
+    await visitors.pause();
+    expect((await check()).problems, 'before the way back').toEqual([]);
+    await powerOffAll(lab(), [node], kind);
+    visitors.resume();
+    const cut = { hosts: [node], atMs: Date.now() };
+    await untilStored(cut.atMs, 3);
+    await revertHost(lab(), node);
+    return cut;
+  };
+
+  const cause = ({ run, kind, event }: Case): Promise<Cut> => {
+    const serving = visitors.writes(uploads).findLast((write) => write.acknowledged)?.acknowledged?.node ?? '';
+    const other = nodes.find((node) => node !== serving) ?? '';
+    // Over two runs, each of the nodes goes back after each kind of cut.
+    if (event === 'a snapshot') return goBackToSnapshot((run + kinds.indexOf(kind)) % 2 === 1 ? serving : other, kind);
+    const hosts = {
+      'the serving node': [serving],
+      'the other node': [other],
+      'the arbiter': [arbiter],
+      'all machines': [...nodes, arbiter],
+    };
+    return cutWhileWriting(hosts[event], kind);
+  };
+
+  /** @returns what is wrong afterwards */
+  const play = async (one: Case, fromMs: number): Promise<readonly string[]> => {
+    await untilStored(fromMs, 3);
+    const cut = await cause(one);
+    const poweredMs = Date.now();
+    await Promise.all(cut.hosts.map((host) => powerOn(lab(), host)));
+    await Promise.all(cut.hosts.map((host) => waitForLogin(lab(), host, recoveryLimitMs)));
+    await untilStored(poweredMs, 1);
+    const unhealthy = await untilGreen().then(
+      () => [],
+      ({ message }: Error) => [message],
+    );
+    const greenMs = Date.now();
+    const { checked, problems } = await check();
+    await untilStored(greenMs, 1);
+    isServing = true;
+    const counts = checked.map(({ probe, lost }) => {
+      const ages = lost.flatMap((write) => (counted.has(write) ? [] : [cut.atMs - (write.acknowledged?.atMs ?? 0)]));
+      for (const write of lost) counted.add(write);
+      const oldest = ages.length === 0 ? '' : ` (oldest ${seconds(Math.max(...ages))})`;
+      return `${probe.name} ${acknowledged(probe, fromMs).length}/${ages.length}${oldest}`;
+    });
+    const sincePower = (atMs = Number.NaN): string => seconds(atMs - poweredMs);
+    const times = [
+      ...(cut.hosts.length > 1
+        ? [`first order ${sincePower(acknowledged(rows, poweredMs)[0]?.acknowledged?.atMs)}`]
+        : []),
+      `${reported.size === 0 ? 'GREEN' : 'not GREEN, looked until'} ${sincePower(greenMs)}`,
+    ];
+    process.stdout.write(
+      `${engine}, run ${one.run}, ${one.event} (${cut.hosts.join(' ')}), ${one.kind}: acknowledged/lost ${counts.join(', ')}; after the power: ${times.join(', ')}; ` +
+        `${seconds(Date.now() - fromMs)} in all; load ${loadavg()[0]?.toFixed(0)}\n`,
+    );
+    return [...unhealthy, ...problems];
+  };
+
+  it.for(cases)('run $run: $event, cut of kind $kind', { timeout: 1_800_000 }, async (one, { skip }) => {
+    skip(!isServing, 'the site has not come back after an earlier event');
+    const fromMs = Date.now();
+    isServing = false;
+    const problems = await play(one, fromMs).catch(({ message }: Error) => [message]);
+    if (problems.length === 0) return;
+    const folder = await keepLogs(lab(), fromMs - 30_000, {
+      'status.txt': (await run('status')).stdout,
+      'writes.json': JSON.stringify(probes.map((probe) => [probe.name, visitors.writes(probe)])),
+    });
+    const text = `${problems.join('\n')}\nThe logs are in ${folder}`;
+    // A long run shows its failures as they come.
+    process.stdout.write(`${text}\n`);
+    expect.fail(text);
+  });
+
+  it('leaves nothing for an apply to do, and the job runs', async ({ skip }) => {
+    skip(!isServing, 'the site has not come back after an earlier event');
+    await relais('plan', '--detailed-exitcode');
+    const sinceMs = Date.now();
+    await vi.waitFor(async () => {
+      const [job] = (await status()).jobs ?? [];
+      expect(job?.state).toBe('ok');
+      expect(Date.parse(job?.endedAt ?? '')).toBeGreaterThan(sinceMs - 60_000);
+    }, patiently(recoveryLimitMs));
+  });
+});
+
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
