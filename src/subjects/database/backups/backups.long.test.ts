@@ -8,9 +8,10 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { hostname, tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeEach, expect, it } from 'vitest';
 import type { BackupsSeen } from './backups-fact.ts';
@@ -32,6 +33,7 @@ const program = readFileSync(path.join(import.meta.dirname, 'backups.pl'), 'utf8
   .replace('use strict;', 'BEGIN { *CORE::GLOBAL::time = sub () { CORE::time() + $ENV{AHEAD} } } use strict;')
   .replaceAll('/usr/local/lib/relais/database state', at('database'))
   .replaceAll('/etc/relais/backups', at('settings'))
+  .replaceAll('/var/lib/systemd/timers/stamp-relais-backup.timer', at('stamp'))
   .replaceAll('/run/relais-backup-failure', at('failure'))
   .replaceAll('/usr/local/lib/relais/due', at('due'));
 
@@ -52,12 +54,12 @@ if ($what eq 'size') { print "1000000\\n" }
 elsif ($what eq 'copy') { exit 1 if -e '${at('broken')}'; open my $out, '>', "$text/data.xb.zst"; print {$out} 'x' x 1e6 }
 elsif ($text =~ /information_schema/) { print "1\\n" }
 elsif ($text =~ /^UPDATE .*SET node = '([^']+)', seen_at = (\\d+)/) { print "$1\\t$2\\n" }
-elsif ($text =~ /^SELECT node/) { print "\\t\\t0\\t0\\n" }
+elsif ($text =~ /^SELECT node/) { print $ENV{TURN} || "\\t\\t0\\t0", "\\n" }
 `,
   );
 });
 
-const run = (command: 'now' | 'nightly' | 'state', { aheadS = 0 } = {}) => {
+const run = (command: 'now' | 'nightly' | 'state', { aheadS = 0, turn = '' } = {}) => {
   const { status, stdout, stderr } = spawnSync('perl', ['-e', program, '--', command], {
     encoding: 'utf8',
     env: {
@@ -65,6 +67,7 @@ const run = (command: 'now' | 'nightly' | 'state', { aheadS = 0 } = {}) => {
       PATH: `${root}:${search}`,
       RELAIS_BACKUP_DATABASE: at('engine'),
       AHEAD: `${aheadS}`,
+      TURN: turn,
     },
   });
   return { status, stdout, stderr };
@@ -104,6 +107,25 @@ it('makes one a night, and deletes those that are older than the days that it ke
   expect(run('nightly').stdout).toContain('"name"');
   expect(run('nightly').stdout).toBe('');
   expect(names().length).toBe(4);
+});
+
+it('repeats a killed backup at once on its own node, and within a minute on another one', () => {
+  const turnOf = (node: string, ageS: number) => ({ turn: `${node}\t\t${Math.round(Date.now() / 1000) - ageS}\t0` });
+  expect(run('now', turnOf('another', 0))).toMatchObject({ status: 1, stderr: 'another is making a backup.\n' });
+  expect(run('now', turnOf('another', 60)).status).toBe(0);
+  expect(run('now', turnOf(hostname(), 0)).status).toBe(0);
+});
+
+it('lets the timer count a night as missed until its backup is made', () => {
+  write('stamp', '');
+  const lastNight = new Date();
+  if (lastNight.setHours(4, 30, 0, 0) > Date.now()) lastNight.setDate(lastNight.getDate() - 1);
+  write('broken', '');
+  expect(run('nightly').status).toBe(1);
+  expect(statSync(at('stamp')).mtimeMs).toBeLessThan(lastNight.getTime());
+  rmSync(at('broken'));
+  expect(run('nightly').status).toBe(0);
+  expect(statSync(at('stamp')).mtimeMs).toBeGreaterThanOrEqual(lastNight.getTime());
 });
 
 it('deletes the oldest where there is no room, and never the last good one', () => {

@@ -35,8 +35,12 @@ $node =~ s/[^\w.-]//g;
 
 # The others begin at once, a node with visitors after the first of them, or if none of them did.
 my $wait_for_others_s = 300;
-# The node that has the turn renews it every 20 s. After that long without it another node may take it.
-my $turn_ends_s = 120;
+# The node that has the turn renews it. If it does not, another node may take it. The node itself need not wait.
+my ($renew_every_s, $turn_ends_s) = (10, 45);
+# The lock of the folder, while this process has the turn.
+my $lock;
+# systemd.timer(5), Persistent=: the time of this file says when the timer last started a backup.
+my $timer_stamp = '/var/lib/systemd/timers/stamp-relais-backup.timer';
 # Never taken from the disk: a full one stops the database.
 my $spare = 1 << 30;
 # A clock is set back by less than that in daily use.
@@ -54,8 +58,19 @@ my $command = $commands{ $ARGV[0] // '' } or die "Usage: backups nightly|now|sta
 exit $command->();
 
 # ---- The commands ----
+# systemd notes a start, and not an end. So the night counts as missed until its backup is made:
+# after a power cut, the timer starts it again.
 sub nightly {
     note_age('begin', $patience_s);
+    set_timer_stamp(last_due() - 60);
+    my $code = make_when_due();
+    set_timer_stamp(time) if $code == 0;
+    return $code;
+}
+
+sub set_timer_stamp { my ($at) = @_; flush($timer_stamp) if utime $at, $at, $timer_stamp; return }
+
+sub make_when_due {
     # As long as the database waits for the other nodes, after a power failure for instance.
     # The clock may be set meanwhile.
     for (my $waited_s = 0; $waited_s < 6 * 3600; $waited_s += 10) {
@@ -76,7 +91,7 @@ sub now {
     my $state = database_state();
     return refuse("The database is not ready here ($state->{state}).") if !has_all_data($state);
     my $turn = turn() or return refuse('The database does not answer.');
-    return refuse("$turn->{node} is making a backup.") if $turn->{is_taken} || !take_turn();
+    return refuse(($turn->{node} || $node) . ' is making a backup.') if $turn->{is_taken} || !take_turn();
     return make_in_turn();
 }
 
@@ -127,18 +142,35 @@ SQL
     return {
         node => $owner,
         good_on => $good_on,
-        is_taken => ($owner // '') ne '' && abs($seen_at - time) < $turn_ends_s,
+        is_taken => ($owner // '') ne '' && $owner ne $node && abs($seen_at - time) < $turn_ends_s,
         good_at => is_in_future($good_at // 0) ? 0 : $good_at // 0
     };
 }
 
+# With the lock, a turn in this node's name is that of a backup that was killed.
 sub take_turn {
+    # make() reports a folder that can't be used.
+    return 0 if !(eval { take_lock() } // 1);
     return 1 if $settings{single};
     my $at = time;
-    my $free = "(node = '' OR ABS(seen_at - $at) >= $turn_ends_s)";
+    my $free = "(node IN ('', '$node') OR ABS(seen_at - $at) >= $turn_ends_s)";
     my $has = sql("UPDATE relais.backup_turn SET node = '$node', seen_at = $at WHERE id = 1 AND $free; "
             . "SELECT node, seen_at FROM relais.backup_turn WHERE id = 1");
-    return ($has // '') eq "$node\t$at\n";
+    return 1 if ($has // '') eq "$node\t$at\n";
+    undef $lock;
+    return 0;
+}
+
+# `backups state` holds it for a moment, so one try is not enough.
+sub take_lock {
+    return 1 if $lock;
+    make_folder();
+    open my $file, '>', "$folder/.lock" or die "$folder/.lock: $!\n";
+    for (1 .. 3) {
+        if (flock $file, Fcntl::LOCK_EX | Fcntl::LOCK_NB) { $lock = $file; return 1 }
+        select undef, undef, undef, 0.1;
+    }
+    return 0;
 }
 
 sub make_in_turn {
@@ -186,9 +218,7 @@ sub make_folder {
 }
 
 sub make {
-    make_folder();
-    open my $lock, '>', "$folder/.lock" or die "$folder/.lock: $!\n";
-    flock $lock, Fcntl::LOCK_EX | Fcntl::LOCK_NB or die "A backup is being made here.\n";
+    take_lock() or die "A backup is being made here.\n";
     # Remains of a backup that a power failure cut off.
     File::Path::remove_tree(glob "$folder/.making-*");
     remove_old();
@@ -213,6 +243,7 @@ sub make {
             version => $version
         );
         write_file("$making/about.json", $json->encode(\%about));
+        flush($making);
         \%about;
     };
     my $why = $@;
@@ -287,14 +318,18 @@ sub copy {
     }
     my $is_full = 0;
     my $renewed_at = time;
+    # The copy ends with this process, which gives its turn back first.
+    my $is_ended = 0;
+    local @SIG{qw(HUP INT TERM)} = (sub { $is_ended = 1; kill 'TERM', -$copier }) x 3;
     while (waitpid($copier, POSIX::WNOHANG()) == 0) {
         if (!$is_full && free_bytes() < $spare / 2) { $is_full = 1; kill 'TERM', -$copier }
-        if (time - $renewed_at >= 20) {
+        if (time - $renewed_at >= $renew_every_s) {
             $renewed_at = time;
             on_turn("UPDATE relais.backup_turn SET seen_at = " . time . " WHERE id = 1 AND node = '$node'");
         }
         select undef, undef, undef, 0.5;
     }
+    die "The backup was interrupted.\n" if $is_ended;
     return if $? == 0 && !$is_full;
     die "The disk of $folder was nearly full.\n" if $is_full;
     my ($said) = grep { /error|fail|denied|unknown/i } reverse read_lines($log);
@@ -358,7 +393,7 @@ sub role {
     return 0;
 }
 
-sub is_locked { open my $lock, '<', "$folder/.lock" or return 0; return !flock $lock, Fcntl::LOCK_SH | Fcntl::LOCK_NB }
+sub is_locked { open my $file, '<', "$folder/.lock" or return 0; return !flock $file, Fcntl::LOCK_SH | Fcntl::LOCK_NB }
 
 sub state {
     my ($failure) = sort { $b->{at} <=> $a->{at} } map {
