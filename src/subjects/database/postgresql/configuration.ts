@@ -21,6 +21,8 @@ export const waitProgram = '/usr/local/lib/relais/while-visitors-wait';
 export const roleProgram = '/usr/local/lib/relais/database-role-changed';
 /** Lists all that a machine needs to serve the same data. */
 export const needsProgram = '/usr/local/lib/relais/database-needs';
+/** Gives a node a full copy of the data. */
+export const copyProgram = '/usr/local/lib/relais/database-copy';
 export const startProgram = '/usr/local/lib/relais/run-patroni';
 
 /** The program above reads there what it has to know of the cluster. */
@@ -93,8 +95,7 @@ export const patroniText = (config: Cluster, { name, address }: Pick<NodeConfig,
           unix_socket_directories: '/var/run/postgresql',
           ...{ ssl: 'on', ssl_ca_file: authority, ssl_cert_file: own, ssl_key_file: own },
         },
-        // Otherwise a copy begins up to 5 minutes later, with the next checkpoint (pg_basebackup).
-        basebackup: [{ checkpoint: 'fast' }],
+        ...{ create_replica_methods: ['relais_copy'], relais_copy: { command: copyProgram } },
         pre_promote: roleProgram,
         callbacks: { on_start: roleProgram, on_role_change: roleProgram, on_stop: roleProgram },
       },

@@ -8,6 +8,7 @@ import { visitorsWaitProgram } from '../../address/hold-visitors.ts';
 import { arbiterHost } from '../../arbiter/arbiter-names.ts';
 import type { DatabaseElement } from '../database-element.ts';
 import {
+  copyProgram,
   databaseProgram,
   dropInText,
   needsProgram,
@@ -74,6 +75,7 @@ export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Pl
     file('/usr/local/lib/relais/patroni.py', programOfNodes),
     file(waitProgram, visitorsWaitProgram, 0o755),
     file(roleProgram, roleChanged, 0o755),
+    file(copyProgram, programText(import.meta.url, './copy-data.sh'), 0o755),
     file(startProgram, runPatroni, 0o755),
     file(needsProgram, needsText, 0o755),
     file(settingsFile, settings),

@@ -81,6 +81,7 @@ def keep():
     """
     settle_upgrade()
     folder = data_folder()
+    discard_half_copy(folder)
     cluster = Cluster()
     name = f"kept/{cluster.own}"
     try:
@@ -96,6 +97,31 @@ def keep():
         set_aside(folder)
     # Left there, it would count against this node after it has taken over.
     cluster.remove(name)
+
+
+# database-copy writes the name of an empty folder there, and deletes the file when the copy is on the disk.
+COPY_MARK = "/var/lib/postgresql/relais-copying"
+
+
+def discard_half_copy(folder: str) -> None:
+    """Patroni neither starts a copy that was cut off, nor repeats it. No server has run with it: it has no own rows."""
+    try:
+        with open(COPY_MARK) as file:
+            # After a kill of Patroni alone, the copy still runs, and holds this lock.
+            fcntl.flock(file, fcntl.LOCK_EX)
+        with open(COPY_MARK) as file:
+            marked = file.read().rstrip("\n")
+    except FileNotFoundError:
+        return
+    # A server writes postmaster.opts at its start, and pg_basebackup does not copy that file.
+    if marked == folder and os.path.isdir(folder) and not os.path.exists(f"{folder}/postmaster.opts"):
+        note("The last copy of the data was cut off: it begins again")
+        tablespaces = [link for link in glob.glob(f"{folder}/pg_tblspc/*") if os.path.isdir(link)]
+        for each in (*tablespaces, folder):
+            # As the owner, who could have put a link there.
+            run(*as_postgres("find", f"{each}/", "-mindepth", "1", "-delete"), cwd="/")
+        run("sync", "--file-system", folder)
+    os.remove(COPY_MARK)
 
 
 def folder_mb(folder):

@@ -107,6 +107,8 @@ def correct():
 if __name__ == "__main__":
     from patroni.version import __version__ as version
 
+    # For database-copy. Patroni takes its own variables out of the environment.
+    os.environ["RELAIS_POSTGRESQL_BIN"] = os.environ.get("PATRONI_POSTGRESQL_BIN_DIR", "")
     if tuple(int(each) for each in re.findall(r"\d+", version)[:2]) >= (3, 1):
         os.execv(PROGRAM, [PROGRAM, *sys.argv[1:]])
     from patroni.__main__ import main
