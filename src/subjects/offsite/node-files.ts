@@ -33,6 +33,18 @@ export const offsiteText = [
   programText(import.meta.url, './node/sender.py'),
 ].join('\n\n');
 
+const moduleFile = (name: string, content: string): NodeFile => ({
+  path: `/usr/local/lib/relais/relais_offsite/${name}`,
+  content,
+  mode: 0o644,
+});
+
+/** Only a node of a cluster needs them. */
+export const offsiteModules: readonly NodeFile[] = [
+  moduleFile('__init__.py', programText(import.meta.url, './node/relais_offsite/__init__.py')),
+  moduleFile('caught_up.py', programText(import.meta.url, './node/relais_offsite/caught_up.py')),
+];
+
 export interface SentFolder {
   readonly path: string;
   /** `copied`: Syncthing's marker has to be in it. `also`: it has to be there. `if there`: it may be missing. */

@@ -30,7 +30,7 @@ const stateSchema = z.object({
   role: z.enum(['sends', 'waits']).optional(),
   files: sent.optional(),
   log: sent.optional(),
-  /** The key is the job: files, log, base, store, room, clock, sqlite, clean. */
+  /** The key is the job: files, log, base, store, room, clock, sqlite, clean, behind. */
   troubles: z.record(z.string(), z.object({ since: z.number(), why: z.string() })).default({}),
   /** Bytes. */
   room: z.object({ free: z.number(), used: z.number().optional() }).nullish(),

@@ -16,6 +16,7 @@ import { storeFarEnough } from './checks.ts';
 import {
   accessFiles,
   type OffsiteSettings,
+  offsiteModules,
   offsitePackages,
   offsiteProgram,
   offsiteUnit,
@@ -41,7 +42,8 @@ export const offsite: Subject = {
 export const makeSiteId = script(
   `set -e; mkdir -p "$1"; cd "$1"
 od -An -N8 -tx1 /dev/urandom | tr -d ' ' >id
-echo backups >purpose`,
+echo backups >purpose
+sync id purpose .`,
   siteFolder,
 );
 
@@ -59,7 +61,7 @@ const nodeElements = (
       ...{ kind: 'shared', ...about, folder: siteFolder, sha256: '', make: makeSiteId },
       ...{ title: 'the name by which the store knows these nodes', files: ['id', 'purpose'], purpose: 'backups' },
     },
-    ...[...accessFiles(backups), ...senderFiles(settings), ...ownFiles(config, content)].map(
+    ...[...offsiteModules, ...accessFiles(backups), ...senderFiles(settings), ...ownFiles(config, content)].map(
       (file): Element => ({ kind: 'file', ...about, ...file, owner: 'root:root', of: 'systemd' }),
     ),
     ...units.map((unit): Element => ({ kind: 'unit', ...about, unit, enabled: true, active: true })),

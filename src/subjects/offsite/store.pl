@@ -37,13 +37,7 @@ exit $commands{$command}->();
 # ---- Adding and reading ----
 sub add {
     refuse_full();
-    repair();
-    open my $shared, '>>', "$home/$name.lock" or die "$home: $!\n";
-    flock $shared, LOCK_SH;
-    # The file stays if this session does not end in order.
-    my $session = "$home/sessions/$name.$$." . time;
-    open my $mark, '>', $session or die "$session: $!\n";
-    system 'sync', "$home/sessions";
+    my $session = begin_session();
     local $SIG{$_} = 'IGNORE' for qw(HUP PIPE);
     my $server = fork // die "fork: $!\n";
     exec @serve or POSIX::_exit(127) if !$server;
@@ -54,9 +48,26 @@ sub add {
         $is_full = kill 'KILL', $server;
     }
     refuse_full() if $is_full;
-    # rclone does not wait for the disk.
-    unlink $session if !$is_full && system('sync', '--file-system', $home) == 0;
+    end_session($session) if !$is_full;
     return 0;
+}
+
+# The file stays if the session does not end in order. The lock keeps repair() away while it lasts.
+sub begin_session {
+    repair();
+    open my $shared, '>>', "$home/$name.lock" or die "$home: $!\n";
+    flock $shared, LOCK_SH;
+    my $file = "$home/sessions/$name.$$." . time;
+    open my $mark, '>', $file or die "$file: $!\n";
+    system 'sync', "$home/sessions";
+    return { file => $file, lock => $shared };
+}
+
+# rclone does not wait for the disk.
+sub end_session {
+    my ($session) = @_;
+    unlink $session->{file} if system('sync', '--file-system', $home) == 0;
+    return;
 }
 
 sub read_only {
@@ -93,6 +104,9 @@ sub repair {
     my @damaged = grep { Digest::SHA->new(256)->addfile($_)->hexdigest ne substr $_, -64 } keys %written;
     my ($lost_at) = sort { $a <=> $b } map { $written{$_} } grep { m{/(?:data/..|index)/\w+\z} } @damaged;
     my @after = grep { defined $lost_at && $written{$_} >= $lost_at && m{/(?:index|snapshots)/\w+\z} } keys %written;
+    push @damaged, half_made();
+    # No session is left, so their locks are nobody's. That of a clean-up would stop all backups for half an hour.
+    unlink glob "$repository/locks/*";
     my $aside = "$home/damaged/$name-" . time;
     File::Path::make_path($aside) if @damaged;
     rename $_, "$aside/" . (s{^\Q$repository\E/}{}r =~ tr{/}{-}r) for @damaged, @after;
@@ -100,21 +114,37 @@ sub repair {
     return;
 }
 
+# A repository that was cut off while restic made it has no backups, and could neither be opened nor made again.
+sub half_made {
+    my @files = grep { -e } "$repository/config", glob "$repository/keys/*";
+    my @backups = glob "$repository/{snapshots,index,data/*}/*";
+    my $whole = grep { -s } @files;
+    return @backups || $whole >= 2 && -s "$repository/config" ? () : @files;
+}
+
 # ---- Cleaning up ----
 sub forget {
+    my $session = begin_session();
+    forget_wished();
+    end_session($session);
+    return 0;
+}
+
+sub forget_wished {
     chomp(($ENV{RESTIC_PASSWORD}, my @wished) = <STDIN>);
-    repair();
     restic('unlock');
     my %stays = map { $_ => 1 } staying();
     my @ids = grep { /\A[0-9a-f]{64}\z/ && -e "$repository/snapshots/$_" && !$stays{$_} } @wished;
     restic('forget', splice @ids, 0, 500) while @ids;
-    return 0;
+    return;
 }
 
 sub prune {
-    forget();
+    my $session = begin_session();
+    forget_wished();
     # Where the disk is nearly full, it only deletes, and copies nothing.
     restic('prune', free_bytes() < 2 * $spare ? qw(--max-repack-size 0) : ());
+    end_session($session);
     return 0;
 }
 

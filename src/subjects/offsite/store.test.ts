@@ -70,6 +70,30 @@ it('sets aside what a power cut has damaged, and the lists and snapshots from th
   expect([...staying, ...going].filter((each) => existsSync(each))).toEqual(staying);
 });
 
+it('removes the lock of a clean-up that a power cut has ended, and no lock while nothing was cut off', () => {
+  const { root, write, ask } = makeStore();
+  write(`${root}/listed`, '[]');
+  const lock = write(`all/locks/${idOf('lock')}`, 'lock', 50);
+  expect(ask('forget all', 'password\n').status).toBe(0);
+  expect(ask('read all').status).toBe(0);
+  expect(existsSync(lock)).toBe(true);
+  write('sessions/all.1.1', '', 100);
+  expect(ask('read all').status).toBe(0);
+  expect(existsSync(lock)).toBe(false);
+});
+
+it.each([
+  ['an empty repository', [], false],
+  ['one with backups', ['snapshots'], true],
+])('sets aside the key of %s whose config a power cut has emptied, unless it is needed', (_, folders, stays) => {
+  const { write, ask } = makeStore();
+  write('sessions/all.1.1', '', 100);
+  const files = [write('all/config', '', 50), write(`all/keys/${idOf('key')}`, 'key', 50)];
+  for (const folder of folders) write(`all/${folder}/${idOf('old')}`, 'old', 500);
+  expect(ask('read all').status).toBe(0);
+  expect(files.map((each) => existsSync(each))).toEqual([stays, stays]);
+});
+
 it('can be read when it is full, and refuses other commands and folders', () => {
   const { ask } = makeStore();
   expect(ask('add all', '', '1e18').stderr).toContain('The store is full');

@@ -44,6 +44,7 @@ def forget_chains():
     """For a time in which the log was off: it has a hole that its files do not show."""
     with suppress(FileNotFoundError):
         os.remove(CHAIN)
+        sync(HOME)
     with suppress(*FAILURES):
         note(unlogged=[*state().get("unlogged", [])[-50:], *(each["position"] for each in bases())])
 
@@ -97,6 +98,18 @@ def check_base_in_store():
         with alone("log"):
             if own_chain() == chain:
                 os.remove(CHAIN)
+
+
+def refuse_old_log() -> None:
+    """For a node that begins to send. Its chain may be as old as the snapshot from which the machine was restored."""
+    ENGINE.refuse_unless_logging()
+    chain = own_chain()
+    if not is_continued(chain) or ENGINE.has_crashed(chain["position"]):
+        raise Broken("The store has no backup from this node that its log continues.")
+    ENGINE.await_log()
+    check_base_in_store()
+    if own_chain() is None:
+        raise Broken("The store no longer has this node's backup of the database.")
 
 
 def look_at_log():

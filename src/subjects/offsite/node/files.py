@@ -128,7 +128,10 @@ def copy_database(path, found, copy):
     owner = ["setpriv", f"--reuid={found.st_uid}", f"--regid={found.st_gid}", "--clear-groups"]
     as_owner = owner if os.getuid() == 0 else []
     run(*as_owner, f"{PROGRAMS}/offsite-sqlite", "take", path, "", f"{copy}.new", limit=3600)
+    # about.json says next that this copy is up to date.
+    sync(f"{copy}.new")
     os.replace(f"{copy}.new", copy)
+    sync(os.path.dirname(copy))
 
 
 def send_files(era, seen=None):

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -B
 # Made by relais: sends backups to the store off the site, and fetches them from there. See docs/backups.md
 #
 #   offsite run                  for relais-offsite.service: sends whatever changes, if it is this node's turn
@@ -49,13 +49,24 @@ def read_json(path, missing=None):
 
 
 def write_json(path, value):
-    """Whole, or not at all."""
+    """Whole, or not at all, also after a power cut."""
     os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)
     with open(f"{path}.new", "w") as file:
         json.dump(value, file, sort_keys=True)
         file.flush()
         os.fsync(file.fileno())
     os.replace(f"{path}.new", path)
+    sync(os.path.dirname(path))
+
+
+def sync(*paths: str) -> None:
+    """Waits until these files or folders are on the disk."""
+    for path in paths:
+        file = os.open(path, os.O_RDONLY | os.O_NONBLOCK)
+        try:
+            os.fsync(file)
+        finally:
+            os.close(file)
 
 
 def run(*words, limit=None, **options):

@@ -1,6 +1,7 @@
 # ---- The two repositories of restic. Debian 12 has its version 0.14, so nothing newer is used. ----
 REPOSITORIES = ("all", "log")
 KNOWN_HOSTS = f"{HOME}/known_hosts"
+CACHE = f"{ROOT}/var/cache/relais-offsite"
 # restic tries again for a quarter of an hour, and the next turn is in seconds.
 MOST_RETRIES = 5
 
@@ -26,7 +27,7 @@ def restic_words(repository, *words, reads=False):
     else:
         way = []
         place = f"{STORE['url']}/{repository}"
-    local = ["--password-file", f"{ETC}/password", "--cache-dir", f"{ROOT}/var/cache/relais-offsite"]
+    local = ["--password-file", f"{ETC}/password", "--cache-dir", CACHE]
     return ["restic", "--repo", place, *way, *local, *(["--no-lock"] if reads else []), *words]
 
 
@@ -64,6 +65,17 @@ def restic(repository, *words, reads=False, stdin=subprocess.DEVNULL, limit=8640
     return printed
 
 
+def repair_cache() -> None:
+    """restic does not sync its cache, so a power cut may cut its last files short. Their names are their digests."""
+    paths = [path for path in glob.glob(f"{CACHE}/**", recursive=True) if re.search(r"/\w+/[0-9a-f]{64}$", path)]
+    written = {path: found.st_mtime for path in paths for found in stats(path) if stat.S_ISREG(found.st_mode)}
+    last = max(written.values(), default=0)
+    for path in (path for path, at in written.items() if at > last - 600):
+        with suppress(FileNotFoundError), open(path, "rb") as file:
+            if hashlib.file_digest(file, "sha256").hexdigest() != os.path.basename(path):
+                os.remove(path)
+
+
 def later(seconds, work, *values):
     timer = threading.Timer(seconds, work, values)
     timer.daemon = True
@@ -86,6 +98,7 @@ def refuse_silent_s3():
             raise Refused(f"The store does not answer ({error.strerror or error}).") from None
 
 
+LOCKED = "The store is locked: it is being cleaned up, or another node uses it."
 NO_REPOSITORY = "The store has no backups. If it was emptied, begin again: relais backup now"
 
 
@@ -99,7 +112,7 @@ def explain(said):
         (r"Host key verification failed", f"The store has another ssh key. If that is right: rm {KNOWN_HOSTS}"),
         (r"Permission denied \(.*\)", "The store does not accept the key of the nodes. To see it: relais backup key"),
         (r"ssh: [^\n]*", "The store does not answer ({})."),
-        (r"already locked", "The store is locked: it is being cleaned up, or another node uses it."),
+        (r"already locked", LOCKED),
         (r"(?i)access denied|access key|signature[^\n]*match", "The store refuses the keys for S3 ({})."),
         (r"(config/?>?\S*:? .*|repository )(does not exist|no such file)|does not exist\.?\s+Is there", NO_REPOSITORY),
     ]

@@ -1,7 +1,9 @@
 # ---- The command run ----
 # A node that sends without trouble says so in a node attribute, which ends with the node.
 # A node without visitors goes before one with them, and else the first in relais.yaml. Two at once do no harm.
+# A node that has not caught up with the others leaves it to the one with the visitors: see `catch_up`.
 ATTRIBUTE = "relais-offsite"
+APPLIED_ATTRIBUTE = "relais-offsite-applied"
 UNIT = "relais-offsite.service"
 TEST_UNIT = "relais-offsite-test.service"
 EVERY_S = 20
@@ -11,13 +13,18 @@ IDLE_S = 600
 SPARE_S = 1800
 # The findings of `take_turns`. Others: the nodes that send. Changes: counts up whenever a node begins or ends that.
 turn = {"is_own": False, "is_serving": True, "others": {}, "gone": [], "changes": 0}
+# Absences: counts up whenever this node may have missed something. Caught up: the count at which it last had all.
+turn.update(absences=0, caught_up=None, applied_elsewhere={})
+# Sessions and SQLite's databases follow within seconds, and do not report it.
+SETTLE_S = 10
 eras = {}
 
 
 def run_forever():
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     note(beganAt=state().get("beganAt", int(time.time())))
-    jobs = [(keep_files, "files"), (look_after_store, "store"), (test_weekly, "weekly")]
+    repair_cache()
+    jobs = [(keep_files, "files"), (look_after_store, "store"), (test_weekly, "weekly"), (catch_up, "behind")]
     for job, name in jobs + ([(keep_log, "log"), (keep_base, "base")] if ENGINE.name else []):
         threading.Thread(target=repeat, args=(job, name), daemon=True).start()
     began = changed_at()
@@ -29,7 +36,8 @@ def run_forever():
 
 
 def changed_at():
-    return [each.st_mtime_ns for path in (sys.argv[0], *sorted(glob.glob(f"{ETC}/*"))) for each in stats(path)]
+    paths = sorted([sys.argv[0], *glob.glob(f"{PROGRAMS}/relais_offsite/*.py"), *glob.glob(f"{ETC}/*")])
+    return [each.st_mtime_ns for path in paths for each in stats(path)]
 
 
 def repeat(job, name):
@@ -62,14 +70,20 @@ def is_due(memory, key, seconds):
 # ---- Whose turn it is ----
 def take_turns():
     own, nodes = SETTINGS["node"], SETTINGS["nodes"]
-    is_serving = len(nodes) == 1 or any(map(has_address, SETTINGS["addresses"]))
+    held = [has_address(ip) for ip in SETTINGS["addresses"]] if len(nodes) > 1 else [True]
+    is_serving = any(held)
     said = attribute(ATTRIBUTE) if len(nodes) > 1 else {}
     rank = lambda node, role: (role == "serving", nodes.index(node))
     role = "serving" if is_serving else "standby"
     others = {node: each for node, each in said.items() if node != own and node in nodes and each != "no"}
     is_first = all(rank(own, role) < rank(node, each) for node, each in others.items())
-    # A node that is cut off has old files.
-    is_own = is_first and (is_serving or own in said and succeeds("corosync-quorumtool", "-s"))
+    # A node that is cut off has old files. So has one that served alone while the other one did, too.
+    is_member = own in said and succeeds("corosync-quorumtool", "-s")
+    turn["is_learning"] = is_member and not (is_serving and all(held))
+    turn["absences"] += not turn["is_learning"]
+    if len(nodes) > 1:
+        exchange_applies()
+    is_own = is_first and (turn["caught_up"] == turn["absences"] or is_serving and not others)
     wanted = role if is_own and is_sending() else "no"
     if len(nodes) > 1 and said.get(own) != wanted:
         succeeds("attrd_updater", "--private", "--name", ATTRIBUTE, "--update", wanted)
@@ -80,6 +94,43 @@ def take_turns():
     gone = [node for node in nodes if node not in said and own in said]
     turn.update(is_own=is_own, is_serving=is_serving, others=others, seen=seen, changes=changes, gone=gone)
     note(role="sends" if is_own else "waits")
+
+
+def exchange_applies() -> None:
+    """Notes the last apply of each other node. It is empty for one with an earlier version of this program."""
+    # Single servers and restores do not have this module.
+    from relais_offsite.caught_up import last_apply
+
+    applied, own = attribute(APPLIED_ATTRIBUTE), last_apply()
+    if applied.pop(SETTINGS["node"], None) != own:
+        succeeds("attrd_updater", "--private", "--name", APPLIED_ATTRIBUTE, "--update", own)
+    others = [node for node in attribute(ATTRIBUTE) if node != SETTINGS["node"]] if not applied else []
+    turn["applied_elsewhere"] = {**dict.fromkeys(others, ""), **applied}
+
+
+def catch_up(memory: dict[str, tuple[int, float]]) -> int:
+    """Lets this node take its turn once it has all that the others have. What it sends becomes the newest state."""
+    absences, first_seen = turn["absences"], memory.pop("complete", None)
+    if not turn.get("is_learning") or turn["caught_up"] == absences:
+        return 2
+    from relais_offsite.caught_up import why_behind
+
+    if SETTINGS["addresses"] and not turn["applied_elsewhere"]:
+        raise Refused("No other node says what it has, so this node can't know whether its data are the newest.")
+    has_valkey = any(each["path"] == "/var/lib/valkey" for each in SETTINGS["folders"])
+    copied = {"files": SETTINGS["servicesWithFiles"], "valkey": has_valkey}
+    if why := why_behind(turn["applied_elsewhere"], {name for name, is_there in copied.items() if is_there}):
+        raise Refused(why)
+    if first_seen is None or first_seen[0] != absences:
+        first_seen = (absences, time.monotonic())
+    memory["complete"] = first_seen
+    # The jobs base and log report what is wrong with the database.
+    with suppress(*FAILURES):
+        if time.monotonic() - first_seen[1] >= SETTLE_S:
+            if ENGINE.name:
+                refuse_old_log()
+            turn["caught_up"] = absences
+    return SETTLE_S
 
 
 def has_address(ip):
@@ -158,8 +209,9 @@ def keep_log(memory):
     if turn["is_own"]:
         send_if_changed("log", at, digest, memory, lambda: send_log(era_of("log")))
     elif is_due(memory, "sent", SPARE_S):
-        ENGINE.refuse_unless_logging()
-        send_log(0)
+        with suppress(Broken):
+            refuse_old_log()
+            send_log(0)
         memory["sent"] = time.monotonic()
     return EVERY_S
 
@@ -206,7 +258,10 @@ def look_after_store(memory):
         # The node that sends reports these.
         note_trouble("clean", None)
         note_trouble("sqlite", None)
-    if turn["is_own"] and memory.get("gone") != turn["gone"]:
+    # A machine that lost its power while it cleaned up has left its lock.
+    is_locked = any(each["why"] == LOCKED for each in state().get("troubles", {}).values())
+    if turn["is_own"] and memory.get("gone") != turn["gone"] or is_locked and is_due(memory, "unlocked", 60):
+        memory["unlocked"] = time.monotonic()
         for repository in REPOSITORIES:
             with alone(repository):
                 remove_locks(repository, turn["gone"])
@@ -276,8 +331,10 @@ def now():
         check_base_in_store()
         send_base(lambda: era_by_hand("log"))
         send_log(era_by_hand("log"))
-    send_files(era_by_hand("all"))
-    print(json.dumps({"store": STORE["name"], **state()["files"]}))
+    # The other node sends the files meanwhile.
+    if state().get("role") != "waits" or "behind" not in state().get("troubles", {}):
+        send_files(era_by_hand("all"))
+    print(json.dumps({"store": STORE["name"], **state().get("files", {})}))
 
 
 ENGINE = {"mariadb": MariaDB, "postgresql": PostgreSQL}.get(SETTINGS.get("engine"), NoDatabase)()

@@ -1,0 +1,95 @@
+"""Finds out whether this node's files are as new as those of the others, so that it may send them to the store.
+
+A node may come from a crash, or from last week's snapshot. It can't see that on its own disk, so it asks the programs
+that copy its data, and compares its last apply with that of the other nodes.
+"""
+
+import hashlib
+import json
+import os
+import subprocess
+import time
+from contextlib import suppress
+from pathlib import Path
+
+ROOT = Path(os.environ.get("RELAIS_ROOT") or "/")
+PROGRAMS = ROOT / "usr/local/lib/relais"
+# The node with the address writes a key every second, and a copy appends it to its file.
+VALKEY_FILE_AGE_S = 10
+
+
+def why_behind(applied_elsewhere: dict[str, str], copied: set[str]) -> str | None:
+    """Returns a sentence, or None if this node has caught up.
+
+    `applied_elsewhere` has the result of `last_apply` on each other node. `copied` has "files" and "valkey", as far as
+    the cluster has them.
+    """
+    return (
+        missed_apply(applied_elsewhere)
+        or (files_behind() if "files" in copied else None)
+        or (valkey_behind() if "valkey" in copied else None)
+    )
+
+
+# ---- relais.yaml, the sites, and /etc ----
+def last_apply() -> str:
+    """Returns ID:DIGEST for the last apply that succeeded here. The digest covers what a restore takes from it."""
+    for folder in sorted((ROOT / "var/lib/relais/history").glob("[0-9]*"), reverse=True):
+        if b'"outcome":"done"' in content_of(folder / "outcome.json"):
+            digest = hashlib.sha256(content_of(folder / "relais.yaml"))
+            digest.update(content_of(ROOT / "etc/relais/offsite/own-files.json"))
+            for site in sorted((ROOT / "srv/relais").glob("*")):
+                with suppress(OSError):
+                    digest.update(os.fsencode(f"{site.name} {(site / 'current').readlink()}\n"))
+            return f"{folder.name}:{digest.hexdigest()[:16]}"
+    return "0:none"
+
+
+def missed_apply(applied_elsewhere: dict[str, str]) -> str | None:
+    """A later apply with the same result does not count: no further apply would have anything to do here."""
+    own_id, _, own_digest = last_apply().partition(":")
+    for node, applied in sorted(applied_elsewhere.items()):
+        other_id, _, other_digest = applied.partition(":")
+        if other_id > own_id and other_digest != own_digest:
+            return f"This node lacks the apply {other_id}, which {node} has. To update it: relais apply"
+    return None
+
+
+def content_of(path: Path) -> bytes:
+    try:
+        return path.read_bytes()
+    except FileNotFoundError:
+        return b""
+
+
+# ---- The data of visitors ----
+def files_behind() -> str | None:
+    asked = ask("files", "caught-up")
+    if asked.returncode == 0:
+        return None
+    return f"This node does not have all files yet: {asked.stdout.strip() or 'the copy does not answer'}"
+
+
+def valkey_behind() -> str | None:
+    try:
+        state = json.loads(ask("valkey", "state").stdout)
+    except ValueError:
+        return "Valkey does not answer on this node."
+    if state.get("role") == "writes":
+        return None
+    if not state.get("copied"):
+        return "Valkey does not have the data of the other node yet."
+    # After a full copy, Valkey writes to temporary files until it has rewritten all data. The store gets the files.
+    ages_s: list[float] = []
+    for name in ("valkey", "redis"):
+        for path in (ROOT / "var/lib" / name / "appendonlydir").glob("*.incr.aof"):
+            with suppress(FileNotFoundError):
+                ages_s.append(abs(time.time() - path.stat().st_mtime))
+    if min(ages_s, default=0) > VALKEY_FILE_AGE_S:
+        return "Valkey has not written the data of the other node to its disk yet."
+    return None
+
+
+def ask(program: str, command: str) -> subprocess.CompletedProcess[str]:
+    words = [str(PROGRAMS / program), command]
+    return subprocess.run(words, capture_output=True, text=True, errors="replace", timeout=60, check=False)
