@@ -119,6 +119,7 @@ const carryOut = async (work: CarryOutWork, context: ActionContext): Promise<App
   const steps = plan.steps.map(({ id: step, node, wave, title }) => ({ id: step, node, wave, title }));
   const watch = openTransaction({
     hosts,
+    arbiter: work.arbiter,
     steps: plan.steps,
     texts: {
       about: {

@@ -7,6 +7,7 @@ import { type Diagnostic, fault, warning } from '../diagnostic/diagnostic.ts';
 import { type FileElement, sha256Of, textOf } from '../plan/element.ts';
 import type { Observed } from '../plan/observed.ts';
 import { offsiteFolder, passwordOnNode, passwordText, s3KeysOnNode } from '../subjects/offsite/node-files.ts';
+import { syncFolderOf } from './sync-folder.ts';
 
 type Read = (password: PasswordConfig) => Promise<PasswordConfig | undefined>;
 
@@ -69,10 +70,13 @@ const letters = 'abcdefghjkmnpqrstuvwxyz23456789';
 export const makePasswordFile = async (path: string): Promise<Secret | undefined> => {
   const group = (): string => Array.from({ length: 5 }, () => letters.charAt(randomInt(letters.length))).join('');
   const text = Array.from({ length: 5 }, group).join('-');
-  return await writeFile(path, `${text}\n`, { mode: 0o600, flag: 'wx', flush: true }).then(
-    () => secret(text),
-    () => undefined,
-  );
+  try {
+    await writeFile(path, `${text}\n`, { mode: 0o600, flag: 'wx', flush: true });
+  } catch {
+    return undefined;
+  }
+  await syncFolderOf(path);
+  return secret(text);
 };
 
 export const keepPassword = (path: string, store: string): Diagnostic =>

@@ -87,7 +87,7 @@ const keep = async (files: ReadonlyMap<string, string>, folder: string): Promise
   const draft = `${folder}.${process.pid}.new`;
   await mkdir(draft, { recursive: true });
   try {
-    await Promise.all([...files].map(([name, text]) => writeFile(path.join(draft, name), text)));
+    await Promise.all([...files].map(([name, text]) => writeFile(path.join(draft, name), text, { flush: true })));
     await rename(draft, folder);
   } finally {
     await rm(draft, { recursive: true, force: true });

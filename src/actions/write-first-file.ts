@@ -5,6 +5,7 @@ import path from 'node:path';
 import type { NewFile } from '../config/new-file.ts';
 import { printJsonSchema } from '../config/schema-at.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
+import { syncFolderOf } from './sync-folder.ts';
 import type { TakenOver } from './take-over-sites.ts';
 
 interface FirstFile {
@@ -29,7 +30,7 @@ export const writeFirstFile = async (
     if (whenThere === 'refuse' && (await isThere(file))) return alreadyThere(file);
     await mkdir(staged);
     for (const { name, content } of beside) await put(path.join(staged, name), content);
-    await writeFile(path.join(staged, 'relais.yaml'), text);
+    await writeFile(path.join(staged, 'relais.yaml'), text, { flush: true });
     for (const { name } of beside) {
       await rename(path.join(staged, name), path.join(folder, name));
       made.push(name);
@@ -37,6 +38,7 @@ export const writeFirstFile = async (
     const draft = path.join(staged, 'relais.yaml');
     // A link fails when the file exists, a rename replaces it. Both are atomic.
     await (whenThere === 'replace' ? rename(draft, file) : link(draft, file).catch(copyInstead(draft, file)));
+    await syncFolderOf(file);
   } catch (error) {
     for (const name of made) await rm(path.join(folder, name), { recursive: true, force: true });
     const { code } = error as NodeJS.ErrnoException;
@@ -70,12 +72,14 @@ const alreadyThere = (file: string): Diagnostic =>
 
 /** @param content a file's text, or a folder as tar.gz */
 const put = async (to: string, content: string | Uint8Array): Promise<void> => {
-  if (typeof content === 'string') return await writeFile(to, content);
+  if (typeof content === 'string') return await writeFile(to, content, { flush: true });
   await mkdir(to);
   const { status, stderr } = spawnSync('tar', ['-xz', '--no-same-owner', '-C', to], { input: content });
   if (status !== 0) throw new Error(`tar: ${String(stderr).trim().slice(0, 200)}`);
   // The folder has the mode from the node, which may allow only its owner.
   await chmod(to, 0o755);
+  // One syncfs(2) for all its files, where the system has it.
+  spawnSync('sync', ['-f', to]);
 };
 
 /** Some file systems do not support links. */

@@ -3,6 +3,7 @@ import { lstat, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import type { ActionEnvironment } from './action-context.ts';
+import { syncFolderOf } from './sync-folder.ts';
 
 interface OwnFile {
   /** The path as typed. */
@@ -31,8 +32,9 @@ export const writeOwnFile = async (
   }
   const draft = `${target}.${process.pid}.tmp`;
   try {
-    await writeFile(draft, content, { flag: 'wx', mode: 0o600 });
+    await writeFile(draft, content, { flag: 'wx', mode: 0o600, flush: true });
     await rename(draft, target);
+    await syncFolderOf(target);
     return undefined;
   } catch (error) {
     await rm(draft, { force: true });

@@ -60,8 +60,9 @@ for my $file (glob(
         print $out $text;
         close $out or die "$file: $!\n";
         chmod $mode, "$file.new";
-        rename "$file.new", $file or die "$file: $!\n";
+        system('sync', "$file.new") == 0 && rename "$file.new", $file or die "$file: $!\n";
     }
+    system 'sync', '-f', '/etc';
     system 'systemctl', 'daemon-reload' if $file =~ /\.service$/;
     system 'networkctl', 'reload' if $is_other && $file =~ /\.conf$/;
 }

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Command } from '../command/command.ts';
 import { shellLine } from '../command/quote.ts';
+import { saveToDisk } from '../command/save-to-disk.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { fault } from '../diagnostic/diagnostic.ts';
 import { clusterXmlAnswer } from '../facts/cib.ts';
@@ -22,6 +23,7 @@ const crmMon = (active: 'yes' | 'no'): string =>
 /** What was done to it, in words that a test can read. */
 const actionOf = (command: Command): string => {
   const line = shellLine(command);
+  if (command === saveToDisk) return 'save';
   if (line.includes('crm_mon')) return 'health';
   if (line.includes('head -c "$3" >about.json')) return 'begin';
   if (line.includes('OnActiveSec')) return 'arm';
@@ -39,6 +41,8 @@ const actionOf = (command: Command): string => {
 interface World {
   /** In order; notes and health are left out. */
   readonly actions: string[];
+  /** The last action before each wait for the disk. */
+  savedAfter?: string[];
   active: 'yes' | 'no';
   isShut: boolean;
   exitCodes: Record<string, number>;
@@ -56,7 +60,8 @@ const hostOf = (world: World, way: 'old' | 'new'): Host => ({
   run: async (command) => {
     if (world.isLost && way === 'old') throw new HostError('one', 'lost', 'ssh ended');
     const action = actionOf(command);
-    if (!['note', 'health', 'put off'].includes(action))
+    if (action === 'save') world.savedAfter?.push(world.actions.at(-1) ?? '');
+    if (!['note', 'health', 'put off', 'save'].includes(action))
       world.actions.push(way === 'new' ? `${action} (anew)` : action);
     const stands = action === 'ask how it stands' ? `${world.stands?.shift()}\n` : '';
     const stdout = action === 'health' ? clusterXmlAnswer({ view: crmMon(world.active) }) : stands;
@@ -281,6 +286,15 @@ describe('an apply under guard', () => {
       await play(world, restart('held anew'), 'files');
       expect(world.actions).toEqual(['begin', 'end']);
     });
+  });
+
+  it('is confirmed only once its changes are on the disk, and fails where they can’t be written', async () => {
+    world.savedAfter = [];
+    expect((await play(world, [step('prepare', 'admin')])).outcome).toBe('done');
+    expect([world.savedAfter, world.actions.at(-2)]).toEqual([['arm'], `disarm ${id} (anew)`]);
+    world.exitCodes.save = 1;
+    const { outcome, diagnostics } = await play(world, [step('files')]);
+    expect([outcome, diagnostics.map(({ code }) => code)]).toEqual(['failed', ['apply/not-on-disk']]);
   });
 
   it('puts everything back when no new connection comes in', async () => {

@@ -1,10 +1,11 @@
 /** Connects an apply with its lock, its record on the nodes, and the rollback timers. */
+import { saveToDisk } from '../command/save-to-disk.ts';
 import { type Diagnostic, fault, note } from '../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../hosts/host.ts';
 import { leftHeld } from '../plan/maintenance-mode.ts';
-import { type Step, waves } from '../plan/step.ts';
+import { type Step, type Wave, waves } from '../plan/step.ts';
 import type { Report } from '../progress/progress.ts';
-import { qdeviceUnit } from '../subjects/arbiter/arbiter-names.ts';
+import { arbiterHost, qdeviceUnit } from '../subjects/arbiter/arbiter-names.ts';
 import { restoreVersion } from '../subjects/websites/restart/restart-servers.ts';
 import type { ApplyResult, StepRecord, Watch } from './apply.ts';
 import type { HistoryTexts } from './history/begin-history.ts';
@@ -19,6 +20,7 @@ import { notSettled } from './steps/settle.ts';
 
 export interface TransactionOptions {
   readonly hosts: ReadonlyMap<string, Host>;
+  readonly arbiter?: Host | undefined;
   readonly steps: readonly Step[];
   readonly texts: HistoryTexts;
   readonly lock: Lock;
@@ -50,6 +52,8 @@ export const openTransaction = (options: TransactionOptions): Watch => {
     }
   };
   const allLost = (): readonly string[] => (lock.lost().length === hosts.size ? lock.lost() : []);
+  const machines = new Map(options.arbiter === undefined ? hosts : [...hosts, [arbiterHost, options.arbiter]]);
+  const lastWave = waves.findLast((wave) => steps.some((step) => step.wave === wave));
   /** Undoes the changes on a node where a server did not start. Undoes them on all nodes if no other node uses them yet. */
   const restoreNode = async (host: Host, records: readonly StepRecord[], report: Report): Promise<Diagnostic> => {
     const begun = new Set(records.flatMap((record) => (record.outcome === 'not reached' ? [] : [record.id])));
@@ -98,13 +102,17 @@ export const openTransaction = (options: TransactionOptions): Watch => {
         const risky = records.some((record) => steps.some((step) => step.id === record.id && step.risk === 'admin'));
         const shut =
           risky && records.every(({ outcome }) => outcome === 'done') ? await rollbackTimer.wayIn() : undefined;
-        return shut === undefined ? [] : [lockedOut(shut)];
+        if (shut !== undefined) return [lockedOut(shut)];
+        if (wave === lastWave) return await saveOn(machines, steps);
+        return savedAtOnce.has(wave) ? await saveOn(machines, records) : [];
       }),
     end: async (result, report) => {
       const ended = rollbackTimer.isTimerSet()
         ? await confirmOrRollBack(result, { rollbackTimer, lost: allLost(), id }, report)
         : await finishMaintenanceMode(result, hosts, report);
       rollbackTimer.close();
+      // A failed apply may keep its changes, too. It has an error to report already.
+      if (ended.outcome === 'failed' || ended.outcome === 'interrupted') await explained(() => saveOn(machines, steps));
       const compared = await compareAfterUndo(ended, options.notAsBefore);
       options.leaves?.(undefined);
       const why = ended.outcome === 'done' ? undefined : ended.diagnostics[0]?.message;
@@ -116,6 +124,27 @@ export const openTransaction = (options: TransactionOptions): Watch => {
     },
   };
 };
+
+/** Later waves rely on what other programs write in these. No visitor waits between them and the next wave. */
+const savedAtOnce: ReadonlySet<Wave> = new Set(['stage', 'certificates', 'files']);
+
+/** Waits for the disks of the machines that have one of the steps. @throws HostError */
+const saveOn = async (
+  machines: ReadonlyMap<string, Host>,
+  steps: readonly Pick<Step, 'node'>[],
+): Promise<readonly Diagnostic[]> => {
+  const changed = [...machines].filter(([name]) => steps.some(({ node }) => node === name));
+  const answers = await Promise.all(changed.map(async ([name, host]) => ({ name, ...(await host.run(saveToDisk)) })));
+  return answers.flatMap(({ name, exitCode, stderr }) => (exitCode === 0 ? [] : [notOnDisk(name, stderr.trim())]));
+};
+
+const notOnDisk = (node: string, said: string): Diagnostic =>
+  fault('apply/not-on-disk', {
+    message: `${node} could not write the changes to its disk. A power cut may lose them.`,
+    remedy: `Look for errors of the disk on ${node}: journalctl -k -p err. Then run relais apply again.`,
+    host: node,
+    detail: said,
+  });
 
 interface Compared {
   readonly result: ApplyResult;

@@ -1,6 +1,7 @@
 /** What the commands of an apply do to a node of the model: acts come as effects in their order. */
 import { posix } from 'node:path';
 import type { Command } from '../../src/command/command.ts';
+import { saveToDiskInShell } from '../../src/command/save-to-disk.ts';
 import { cibFile } from '../../src/facts/cib.ts';
 import { corosyncConfFile } from '../../src/facts/corosync.ts';
 import { installMarker } from '../../src/facts/packages.ts';
@@ -79,6 +80,7 @@ const tools: readonly Tool[] = [
   { words: /^systemctl daemon-reload/, runStep: () => ({ effects: [] }) },
   // Waits for quorum before Pacemaker starts.
   { words: 'corosync-quorumtool -s | grep', runStep: () => ({ effects: [] }) },
+  { words: saveToDiskInShell, runStep: () => ({ effects: [] }) },
   { words: comparePages, runStep: () => ({ effects: [] }) },
   {
     words: /^systemctl start /,
@@ -245,7 +247,7 @@ const tools: readonly Tool[] = [
   },
   {
     // Before another's corosync.conf is replaced, it is kept.
-    words: '[ ! -f "$1" ] || [ -e "$2" ] ||',
+    words: '[ ! -f "$1" ] || [ -s "$2" ] ||',
     runStep: () => ({ effects: [] }),
   },
 ];

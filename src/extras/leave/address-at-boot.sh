@@ -68,7 +68,7 @@ add_lines() {
   { if [ -e "$file" ]; then cat "$file"; elif [ -n "$2" ]; then printf '%s\n' "$2"; fi; cat; } >"$file.new" || return
   chmod 644 "$file.new"
   sync "$file.new"
-  mv -f "$file.new" "$file"
+  mv -f "$file.new" "$file" && sync "${file%/*}"
 }
 head='# The address of the web site.'
 case $program in

@@ -30,7 +30,7 @@ while kill -0 $writer 2>/dev/null; do
   sleep 0.5
 done
 wait $writer && [ ! -e .failed ] && zstd -q -t .new.sql.zst && sync .new.sql.zst || exit 1
-mv .new.sql.zst "databases-$(date +%Y-%m-%d-%H%M).sql.zst"
+mv .new.sql.zst "databases-$(date +%Y-%m-%d-%H%M).sql.zst" && sync . || exit 1
 # There is one a night: as many as the days of "keep" stay however old they are, since the clock may be wrong.
 find . -maxdepth 1 -name 'databases-*.sql.zst' | sort | head -n "-$keep" | while read -r old; do
   find "$old" -mtime "+$keep" -delete

@@ -94,7 +94,7 @@ sub write_text {
     close $file or die "$path.new: $!\n";
     chown @$owner, "$path.new";
     chmod $mode, "$path.new";
-    rename "$path.new", $path or die "$path: $!\n";
+    system('sync', '--', "$path.new") == 0 && rename "$path.new", $path or die "$path: $!\n";
     return;
 }
 

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { type Command, command, script, withTimeout } from '../../command/command.ts';
 import { writeFile } from '../../command/file.ts';
 import { programText } from '../../command/program-text.ts';
+import { saveToDisk } from '../../command/save-to-disk.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { takeBlockAway } from '../../plan/elements/block.ts';
 import { maintenanceOnStep } from '../../plan/maintenance-mode.ts';
@@ -68,8 +69,11 @@ export const leaveSteps = (leaving: Leaving): readonly (readonly LeaveStep[])[] 
     stage === 'left' ? [] : [lastStep(leaving)],
     packages === 'keep' ? [] : packageSteps(machines),
   ];
-  return phases.filter((steps) => steps.length > 0);
+  return phases.filter((steps) => steps.length > 0).map((steps) => steps.map(saved));
 };
+
+/** The next phase deletes what this one has made needless. */
+const saved = (step: LeaveStep): LeaveStep => ({ ...step, commands: [...step.commands, saveToDisk] });
 
 export const packageSteps = (machines: readonly string[]): readonly LeaveStep[] =>
   machines.map((on) => ({
@@ -116,6 +120,7 @@ const keptSteps = (leaving: Leaving): readonly LeaveStep[] => {
         ...(ports.get(keep) ?? []),
         ...(backupsOf(config) === undefined ? [] : [named('write backups', writeFile(dumpProgram, dumpText, program))]),
         named('hand-on', command('perl', '-e', programText(import.meta.url, './hand-on.pl'), '--', '', ...tests)),
+        saveToDisk,
         named('alone', script(': >/var/lib/relais/alone')),
       ],
     },

@@ -36,6 +36,7 @@ def rewrite(path, change):
         file.write(change(text))
         os.fchown(file.fileno(), owner.st_uid, owner.st_gid)
         os.fchmod(file.fileno(), owner.st_mode)
+        file.flush()
         os.fsync(file.fileno())
     os.replace(f"{path}.new", path)
 
@@ -87,6 +88,8 @@ def prepare():
         os.makedirs(os.path.dirname(NOTE), exist_ok=True)
         with open(f"{NOTE}.new", "w") as file:
             json.dump({"folder": configuration(), "settings": changed_settings()}, file)
+            file.flush()
+            os.fsync(file.fileno())
         os.replace(f"{NOTE}.new", NOTE)
     run("systemctl", "--quiet", "disable", "--now", "relais-database.service")
     sql(server()[2], "CHECKPOINT")

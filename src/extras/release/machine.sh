@@ -18,7 +18,8 @@ export LC_ALL=C.UTF-8 UCF_FORCE_CONFFOLD=1
 umask 022
 
 set_phase() {
-  echo "$new_debian $*" >"$home/phase.new" && sync "$home/phase.new" && mv "$home/phase.new" "$home/phase"
+  echo "$new_debian $*" >"$home/phase.new" && sync "$home/phase.new" && mv "$home/phase.new" "$home/phase" &&
+    sync "$home"
 }
 apt() {
   apt-get -q -y -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confdef \
@@ -54,6 +55,7 @@ begin() {
     units_that_are disabled >"$home/disabled"
   fi
   printf '%s\n' "$1" >"$home/program.new"
+  sync "$home/program.new"
   mv "$home/program.new" "$home/program"
   # shellcheck disable=SC2086 # lists of units
   { hold hold-services $held; [ "$role" != node ] || hold hold-cluster $cluster; }
@@ -122,6 +124,7 @@ switch_sources() {
     for each in /etc/apt/sources.list /etc/apt/sources.list.d; do
       [ ! -e "$each" ] || cp -a "$each" "$home/sources-new"
     done
+    sync -f "$home"
     mv "$home/sources-new" "$home/sources-before"
   fi
   for each in "$home"/next/sources.list "$home"/next/sources.list.d/*; do
@@ -130,6 +133,7 @@ switch_sources() {
   [ ! -d "$next/lists" ] || cp -a "$next/lists/." /var/lib/apt/lists/
   sync -f /etc/apt
   : >"$home/switched"
+  sync "$home"
 }
 
 # shellcheck disable=SC2046 # a list of names

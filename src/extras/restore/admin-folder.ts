@@ -118,6 +118,8 @@ const writeNew = async (
     await using handle = await open(temporary, 'wx', mode);
     await handle.chmod(mode);
     for await (const part of parts) await handle.writeFile(part);
+    // A file that is there is never written again, also if a power cut has emptied it.
+    await handle.sync();
   }
   await rename(temporary, file);
   return true;

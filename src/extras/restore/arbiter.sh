@@ -36,5 +36,6 @@ for path in "/etc/relais/database/$cluster" "/var/lib/relais-garbd/$cluster" \
   mv -T --backup=numbered "$path" "$kept$path"
 done
 systemctl daemon-reload
+sync -f /etc "$kept"
 touch "$kept/whole"
-sync "$kept/whole"
+sync "$kept/whole" "$kept"

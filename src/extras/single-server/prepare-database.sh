@@ -8,7 +8,7 @@ if [ "$1" = mariadb ]; then
   has_log=$(ask_mariadb "SELECT @@log_bin AND @@binlog_format = 'ROW'")
   [ "$has_log" = 0 ] || exit 0
   file=/etc/mysql/mariadb.conf.d/69-relais-log.cnf
-  (umask 022 && printf '%s' "$2" >"$file")
+  (umask 022 && printf '%s' "$2" >"$file" && sync "$file" "${file%/*}")
   systemctl restart mariadb.service && exit
   rm -f "$file"
   systemctl restart mariadb.service
@@ -35,6 +35,7 @@ if ! grep -q '# relais$' "$access"; then
     WHERE type = 'local' AND user_name && '{postgres,all}' AND database && '{all}' ORDER BY line_number LIMIT 1")
   sed -i '1i local replication relais_replication peer map=relais-local # relais' "$access"
   [ "$way" != peer ] || sed -i '1i local all postgres peer map=relais-local # relais' "$access"
+  sync -f "$access"
 fi
 # Otherwise each backup deletes log that has not been copied yet.
 [ "$(ask "SELECT setting FROM pg_settings WHERE name = 'wal_keep_size'")" -ge 512 ] ||

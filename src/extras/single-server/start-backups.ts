@@ -67,7 +67,8 @@ const ofBackups = {
   remedy: 'Correct the cause, and run the same command again: it continues.',
 };
 
-const enable = 'systemctl daemon-reload && for unit; do systemctl --quiet enable --now "$unit" || exit; done';
+const enable =
+  'systemctl daemon-reload && for unit; do systemctl --quiet enable --now "$unit" || exit; done && sync -f /etc';
 
 export const stopBackups = withTimeout(
   script(programText(import.meta.url, './stop-backups.sh'), offsiteFolder),

@@ -13,3 +13,4 @@ rm -rf "$1" /etc/relais/backups /etc/relais/database/pg_service.conf /etc/mysql/
 for folder in /etc/postgresql/*/*; do
   [ ! -d "$folder" ] || sed -i '/# relais$/d; /^relais-local /d' "$folder/pg_hba.conf" "$folder/pg_ident.conf"
 done
+sync -f /etc

@@ -1,6 +1,7 @@
 /** Copies a running server to its second machine while it serves. On the server itself, its cron jobs and timers get a condition. */
 import { command } from '../../command/command.ts';
 import { quote } from '../../command/quote.ts';
+import { saveToDisk } from '../../command/save-to-disk.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { readOutput } from '../../hosts/read-output.ts';
@@ -74,6 +75,7 @@ const runCopy = async ({ first, second, address, signal }: Copy, report: Report)
     await on(first).run('let relais continue with the certificate', certificate);
   }
   await run('prepare the start of programs', settleSecond(second.server.machine.name, plan.units));
+  for (const machine of [first, second]) await on(machine).run('wait for the disk', saveToDisk);
   return notes;
 };
 

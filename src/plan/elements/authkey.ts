@@ -95,7 +95,8 @@ cp -- "$2" "$1.relais-new"
 chown root:root "$1.relais-new"
 chmod 0400 "$1.relais-new"
 sync "$1.relais-new"
-mv -f -- "$1.relais-new" "$1"`;
+mv -f -- "$1.relais-new" "$1"
+sync "\${1%/*}"`;
 
 type Keys = ReadonlyMap<string, AuthkeyElement | undefined>;
 

@@ -47,7 +47,8 @@ ${more}
 chmod --reference="$1" "$new"
 chown --reference="$1" "$new"
 sync "$new"
-mv -f "$new" "$1"`;
+mv -f "$new" "$1"
+sync "\${1%/*}/"`;
 
 /** The new lines come on stdin. */
 const replace = rewrite(`{ printf '%s\\n' "$2"; cat; printf '%s\\n' "$3"; } >> "$new"`);

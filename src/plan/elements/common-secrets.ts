@@ -3,9 +3,12 @@ import { look } from '../../command/command.ts';
 import type { SharedElement } from '../element.ts';
 import type { Change, ElementKind } from '../element-kind.ts';
 
-/** Prints the digest of all files, then their purpose. A bare Debian has perl-base alone, without Digest::SHA, and none of the files. */
+/**
+ * Prints the digest of all files, then their purpose. An empty file, as a power cut leaves it, counts as missing.
+ * A bare Debian has perl-base alone, without Digest::SHA, and none of the files.
+ */
 const body = `my ($folder, @files) = @ARGV;
--e "$folder/$_" or return $code = 3 for @files;
+-s "$folder/$_" or return $code = 3 for @files;
 require Digest::SHA;
 my $all = Digest::SHA->new(256);
 for my $name (@files) {

@@ -15,9 +15,11 @@ done
 [ -z "$masked" ] || systemctl mask --runtime --quiet $masked 2>/dev/null
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l LC_ALL=C.UTF-8
 apt="apt-get -q -y -o DPkg::Lock::Timeout=120 -o Dpkg::Use-Pty=0"
+keep_settings="-o Dpkg::Options::=--force-confold"
 if [ -e "$marker" ]; then
   echo "An earlier installation was cut off: dpkg --configure -a"
-  dpkg --configure -a || exit
+  # After a power cut, some packages are unpacked in part, and others lack those that they depend on.
+  dpkg --configure -a || $apt install --fix-broken --no-remove --no-install-recommends $keep_settings || exit
 fi
 fresh=
 [ -n "$(find /var/lib/apt/lists -maxdepth 1 -name '*_Packages*' -mmin -720 2>/dev/null | head -n 1)" ] || {
@@ -32,7 +34,10 @@ for name; do
 done
 set -- $wanted
 : > "$marker"
-install() { $apt install --no-install-recommends -o Dpkg::Options::=--force-confold "$@"; }
+sync "$marker" "$(dirname "$marker")"
+install() { $apt install --no-install-recommends $keep_settings "$@"; }
 install "$@" || { [ -z "$fresh" ] && $apt update && install "$@"; } ||
   { code=$?; dpkg --audit | grep -q . || rm -f "$marker"; exit $code; }
+# dpkg syncs what it unpacks. The scripts of packages do not sync the keys and settings that they make.
+sync -f /etc /var/lib || exit
 rm -f "$marker"

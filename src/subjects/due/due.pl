@@ -19,6 +19,7 @@
 # and after a boot there is time to catch up.
 use strict;
 use warnings;
+use IO::Handle ();
 
 # Above this text stand late-jobs.pl, troubles.pl, and where the notes are: $own of root, $others of other users.
 our ($own, $others);
@@ -27,12 +28,12 @@ my $notify = $ENV{RELAIS_NOTIFY} // '/usr/local/lib/relais/notify';
 sub refuse { print STDERR "due: $_[0]\n"; exit 1 }
 sub text_of { open my $file, '<', $_[0] or return ''; local $/; return scalar(<$file>) // '' }
 
-# The new text is there as a whole, or not at all.
+# The new text is there as a whole, or not at all. Work whose note is empty after a power cut would never be late.
 sub write_text {
     my ($path, $text) = @_;
     open my $file, '>', "$path.new$$" or refuse("$path: $!");
     print {$file} $text;
-    close $file and rename "$path.new$$", $path or refuse("$path: $!");
+    $file->flush && $file->sync && close $file and rename "$path.new$$", $path or refuse("$path: $!");
 }
 
 if (@ARGV == 1 && $ARGV[0] eq 'watch') { watch() }
@@ -46,7 +47,7 @@ sub note {
         or refuse("$name is not the name of a unit, such as relais-backup.timer");
     $seconds =~ /\A[1-9]\d{0,8}\z/ or refuse("$seconds is not a number of seconds");
     my $file = $> == 0 ? "$own/$name" : "$others/$>.$name";
-    return if $only_first && -e $file;
+    return if $only_first && -s $file;
     if ($> == 0) { mkdir $_ for $own =~ s{/[^/]+\z}{}r, $own }
     my ($boot, $uptime) = machine_time();
     s/\s+/ /g for @words;

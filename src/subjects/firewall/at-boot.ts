@@ -66,6 +66,7 @@ place() {
   chmod 0644 "$1.relais-new"
   sync "$1.relais-new"
   mv -f "$1.relais-new" "$1"
+  sync "\${1%/*}"
 }
 # Units of the admin's own that load a firewall come first, and bring this one along whenever they are started.
 loaders=

@@ -26,7 +26,8 @@ const php = ['php', 'php-cli'];
 
 const makePassword = `set -e; umask 077; mkdir -p "$1"; cd "$1"
 { LC_ALL=C tr -dc A-HJ-NP-Za-km-z2-9 </dev/urandom | head -c 20; echo; } >password
-echo password >purpose`;
+echo password >purpose
+sync password purpose .`;
 
 const elementsOf = (service: ServiceConfig, { site, program }: ProgramSite, node: string): readonly Element[] => {
   const { name, title, account } = program;

@@ -81,3 +81,4 @@ SQL
 fi
 sync -f .
 as_owner mv .relais-unfinished .relais-set-up
+sync .

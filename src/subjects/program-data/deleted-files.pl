@@ -82,7 +82,7 @@ sub fetch {
     return 1 if link $from, $to;
     return 0 unless $!{EXDEV} || $!{EPERM};
     unlink $temp;
-    system('cp', '-p', '--', $from, $temp) == 0 && link($temp, $to) or return 0;
+    system('cp', '-p', '--', $from, $temp) == 0 && system('sync', '--', $temp) == 0 && link($temp, $to) or return 0;
     return unlink $temp;
 }
 while (my $line = <STDIN>) {
@@ -105,4 +105,5 @@ while (my $line = <STDIN>) {
 
 # Tells watch-copies.py that no program wrote them.
 if ($back && $versions =~ m{^(.*?)/versions(?:/|\z)} && open my $note, '>', "$1/restored") { print $note "$began\n" }
+system 'sync', '-f', '--', $folder if $back;
 print "back $back\n";

@@ -45,6 +45,8 @@ $SIG{$_} = sub { exit 143 }
 
 my %does = (place => \&place, back => \&back, away => \&away, keep => \&keep);
 ($does{$what} // refuse(64, "no such work: $what"))->(@rest);
+# One syncfs(2) for all renames, however many files the site has.
+run('sync', '-f', $site) if -d $site;
 exit 0;
 
 # ---- Files, folders and links ----
@@ -227,6 +229,7 @@ sub split_off {
     local $/ = \65536;
     print $tar $_ while <$old>;
     close $tar or refuse(1, "$version can't be copied");
+    run('sync', '-f', "$copy.new");
     note_unknown($name);
     move("$copy.new", $copy);
     write_lines("$copy.complete");

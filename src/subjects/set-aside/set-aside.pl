@@ -5,14 +5,16 @@
 #
 # Renames PATH, a file or a folder, to BASENAME.kept-2026-12-23-063459, or with -2, -3, … behind it where that exists.
 # It stays in its folder, or goes to FOLDER, which has to be there and on the same file system. Prints the new path.
-# Exit code 0: all of it is at the new path. Any other: nothing was changed, and stderr says why.
+# Exit code 0: all of it is at the new path, and on the disk.
+# Any other: nothing was changed, and stderr says why.
 #
 # Root may call this, and the owner of a site in folders of its own. Stop what writes there first.
 # A link is renamed itself, not what it leads to. `relais status` names what lies there until an admin deletes it:
 # what root has set aside, and what is at one of the places that a Subject lists as `kept` (src/subjects/subject.ts).
 use strict;
 use warnings;
-use Fcntl qw(O_WRONLY O_CREAT O_EXCL);
+use Fcntl qw(O_RDONLY O_WRONLY O_CREAT O_EXCL O_NONBLOCK);
+use IO::Handle ();
 use POSIX ();
 
 # A line for each path that root has set aside.
@@ -35,6 +37,9 @@ my $new;
 END { my $code = $?; give_back(); $? = $code }
 $SIG{$_} = sub { exit 143 }
     for qw(HUP INT TERM);
+# The caller may have written it a moment ago, and replaces it next.
+if ($is_folder) { system 'sync', '-f', '--', $path }
+elsif (!-l $path && -f _) { sync_path($path) }
 reserve();
 note($new);
 rename $path,
@@ -44,11 +49,14 @@ rename $path,
         : $!{EBUSY} ? "$path is the top of a file system, which can't be renamed"
         : "$path can't become $new: $!"
     );
+sync_path($_) for $folder, $own // '.';
 print "$new\n";
 $new = undef;
 exit 0;
 
 sub refuse { print STDERR "set-aside: $_[0]. Nothing was changed.\n"; exit 1 }
+
+sub sync_path { sysopen my $file, $_[0], O_RDONLY | O_NONBLOCK or return; return $file->sync }
 
 sub reserve {
     # A name has at most 255 bytes.
@@ -75,4 +83,5 @@ sub note {
     return if $> != 0 || $_[0] =~ /\n/;
     open my $lines, '>>', $list or return;
     print {$lines} "$_[0]\n";
+    $lines->flush && $lines->sync;
 }

@@ -11,15 +11,15 @@ fail() { echo "relais: $*" >&2; failed=1 why=$*; }
 put() {
   mkdir -p "${pem%/*}" && chmod 755 "${pem%/*}" &&
     cat "$1" "$2" >"$pem.relais-new" && chmod 0400 "$pem.relais-new" || return 1
-  sync "$pem.relais-new"
-  mv -f -- "$pem.relais-new" "$pem" && note_line
+  sync "$pem.relais-new" && mv -f -- "$pem.relais-new" "$pem" && sync "${pem%/*}" || return 1
+  note_line
   put=yes
 }
 
 # ---- Certificates that relais signs ----
 # What it was made for. A certificate of an ACME authority counts as made once that was asked:
 # an apply that was cut off before asks the next time.
-note_line() { [ "$what:$issuer" = ensure:auto ] || printf '%s\n' "$line" >"$pem.line"; }
+note_line() { [ "$what:$issuer" = ensure:auto ] || { printf '%s\n' "$line" >"$pem.line" && sync "$pem.line"; }; }
 new_key() { openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$work/key" 2>"$work/said"; }
 sign_by_authority() {
   printf '%s\n' "subjectAltName=$names" basicConstraints=CA:FALSE \
@@ -53,7 +53,7 @@ answer_challenges() {
   umask 077
   [ -n "$answer" ] || return 0
   if cmp -s "$answer.relais-new" "$answer"; then rm -f "$answer.relais-new"; return; fi
-  mv -f "$answer.relais-new" "$answer"
+  sync "$answer.relais-new" && mv -f "$answer.relais-new" "$answer" && sync "${answer%/*}"
   # An apply has the server read all of its configuration afterwards.
   [ "$what" = ensure ] || reload
 }
@@ -130,6 +130,8 @@ note_limit() {
 # Orders one certificate for the names. @returns 0 where there is a new one or the one at hand is still good;
 # the names that are refused stand in $work/refused.
 order() {
+  # uacme syncs nothing. With a key that a power cut has emptied, it would fail for ever.
+  [ -s "$acme/private/$1/key.pem" ] || rm -f "$acme/private/$1/key.pem" "$acme/$1/cert.pem"
   for turn in 1 2 3; do
     while
       : >"$work/asked"
@@ -141,7 +143,7 @@ order() {
       # Their order is another each time.
       [ $code -gt 1 ] && grep -q 'failed to parse challenge' "$work/said" && [ "$(date +%s)" -lt $give_up ]
     do :; done
-    [ $code -gt 1 ] || return 0
+    [ $code -gt 1 ] || { sync -f "$acme"; return; }
     refused "$@" >"$work/refused"
     [ ! -s "$work/refused" ] || return 1
     # One that was set up again knows no account.
@@ -180,7 +182,7 @@ fetch() {
       set -- $wanted
       for name; do rm -f "$acme/refused/$name"; done
       cat "$acme/$1/cert.pem" "$acme/private/$1/key.pem" | cmp -s - "$pem" ||
-        put "$acme/$1/cert.pem" "$acme/private/$1/key.pem"
+        put "$acme/$1/cert.pem" "$acme/private/$1/key.pem" || fail "$pem can't be written"
       return
     fi
     [ -s "$work/refused" ] ||

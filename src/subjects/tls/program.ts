@@ -65,10 +65,12 @@ export const makeAuthority = `umask 077
 mkdir -p "$1" && cd "$1" || exit 1
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout ca.key.new -out ca.pem.new -days 3650 -subj "/CN=$3 (relais)" \\
   -addext basicConstraints=critical,CA:TRUE,pathlen:0 -addext keyUsage=critical,keyCertSign,cRLSign -addext "nameConstraints=critical,$2" 2>&1 || exit 1
-printf '%s\\n' "$2" >purpose
-mv ca.key.new ca.key && mv ca.pem.new ca.pem`;
+# The purpose comes last: without it, the next apply begins again.
+rm -f purpose && sync ca.key.new ca.pem.new && mv ca.key.new ca.key && mv ca.pem.new ca.pem &&
+printf '%s\\n' "$2" >purpose && sync purpose .`;
 
 /** sh: creates the key of the account in the folder $1. */
 export const makeAcmeAccount = `umask 077
-mkdir -p "$1/private" && rm -f "$1/registered" && printf '%s\\n' "$2" >"$1/purpose" &&
-openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$1/private/key.pem" 2>&1`;
+mkdir -p "$1/private" && rm -f "$1/registered" "$1/purpose" &&
+openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$1/private/key.pem" 2>&1 &&
+sync "$1/private/key.pem" "$1/private" && printf '%s\\n' "$2" >"$1/purpose" && sync "$1/purpose" "$1"`;

@@ -85,6 +85,7 @@ set -e
 cd ..
 sync -f "$new"
 mv "$new" "$2"
+sync .
 for old in [0-9]*; do echo "$old"; done | sort | head -n "-$most" | while read -r old; do
   [ -e "$old/armed" ] || rm -rf "$old"
 done

@@ -44,13 +44,17 @@ done`;
 const end = `umask 077
 cd "$1/$2" && cat >outcome.new || exit
 # After a rollback, the outcome is already there, but perhaps not what the comparison with the state before has found.
-if [ -e fired ] && ! grep -q '"failed"' outcome.new; then rm outcome.new; else sync outcome.new; mv outcome.new outcome.json; fi
+if [ -e fired ] && ! grep -q '"failed"' outcome.new; then rm outcome.new; else sync outcome.new; mv outcome.new outcome.json; sync .; fi
 cd ..
 ${forgetKeys}`;
 
 /** Deletes from the record that the undo of an apply left something: nothing differs from the file any more. */
 export const forgetLeft = (id: string): Command =>
-  script(`sed -i 's/,"failed":"[^"]*"//' "$1/$2/outcome.json"`, historyFolder, id);
+  script(
+    `sed -i 's/,"failed":"[^"]*"//' "$1/$2/outcome.json" && sync -- "$1/$2/outcome.json" "$1/$2"`,
+    historyFolder,
+    id,
+  );
 
 /** Records the outcome, unless a rollback timer has already done so. */
 export const endHistory = (id: string, outcome: string): Command =>

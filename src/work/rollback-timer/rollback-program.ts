@@ -1,5 +1,6 @@
 /** The program with which a node undoes an apply, without ssh or the controller. */
 import { programText } from '../../command/program-text.ts';
+import { saveToDiskInShell } from '../../command/save-to-disk.ts';
 import { cibFile } from '../../facts/cib.ts';
 import { historyFolder, lockFile } from '../../facts/last-apply.ts';
 import { maintenanceModeId } from '../../plan/maintenance-mode.ts';
@@ -19,4 +20,5 @@ without_status='${withoutStatus}'
 forget_keys() {
 ${forgetKeys}
 }
+save_to_disk() { ${saveToDiskInShell}; }
 ${programText(import.meta.url, './rollback.sh')}`;

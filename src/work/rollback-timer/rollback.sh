@@ -7,7 +7,7 @@
 # The same folder has `put-back` (restore.sh) and `carried`: the ids of earlier applies that were not confirmed
 # either, oldest first.
 # Above this text stand $id, $timer, $lock, $history, $cib, $sbd_unit, $sbd_settings, $maintenance_id,
-# $without_status and the function forget_keys.
+# $without_status and the functions forget_keys and save_to_disk.
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8
 export PATH LC_ALL
 umask 022
@@ -218,6 +218,7 @@ for each in $reversed; do
 done
 
 # ---- 7. The outcome ----
+save_to_disk || fail "the restored files could not be written to the disk"
 umask 077
 failed=$(printf '%s' "$failed" | tr -d '"\\' | tr -c '[:print:]' ' ' | cut -c 1-800)
 for each in $chain; do
@@ -226,6 +227,7 @@ for each in $chain; do
     "${failed:+,\"failed\":\"$failed\"}" >"$each/outcome.new"
   sync "$each/outcome.new"
   mv "$each/outcome.new" "$each/outcome.json"
+  sync "$each"
 done
 tidy_up
 [ -z "$failed" ] || { echo "relais: some changes could not be undone:$failed" >&2; exit 1; }

@@ -47,6 +47,8 @@ rm "$2/armed" 2>/dev/null || { [ ! -e "$2/fired" ] || {
 }; }
 systemctl stop "$3.timer" 2>/dev/null
 rm -f "/etc/systemd/system/$3.service" "/etc/systemd/system/$3.timer" "/etc/systemd/system/timers.target.wants/$3.timer"
+# After a power cut, the file armed would be back, and the timer would undo a confirmed apply.
+sync -- "$2" 2>/dev/null
 :`,
     historyFolder,
     id,

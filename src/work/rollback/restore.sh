@@ -77,7 +77,7 @@ folder_back() {
     return
   fi
   rm -rf -- "$name.relais-back" "$name.relais-gone"
-  cp -a -- "$kept" "$name.relais-back" || { fail "$name can't be put back"; return; }
+  cp -a -- "$kept" "$name.relais-back" && sync -f -- "$name.relais-back" || { fail "$name can't be put back"; return; }
   [ ! -e "$name" ] || mv -T -- "$name" "$name.relais-gone"
   mv -T -- "$name.relais-back" "$name"
   rm -rf -- "$name.relais-gone"

@@ -59,11 +59,11 @@ crm_diff --original "$work/old.xml" --new "$work/new.xml" > "$work/patch.xml"
 keep() {
   # The status is none of the configuration, and most of the bytes; nor is relais's own maintenance mode.
   awk '/<nvpair .*id="${maintenanceModeId}"/ { next } /<status\\/>/ { next } /<status[ >]/ { on = 1 } !on { print } /<\\/status>/ { on = 0 }' "$1" >"$work/kept.xml" &&
-    gzip -c "$work/kept.xml" >"$2.new" && mv "$2.new" "$2"
+    gzip -c "$work/kept.xml" >"$2.new" && sync "$2.new" && mv "$2.new" "$2" && sync "\${2%/*}"
 }
 if [ -n "$2" ]; then
   [ -e "$2/cib-before.xml.gz" ] || keep "$work/old.xml" "$2/cib-before.xml.gz" || exit ${unsent}
-  [ -n "$4" ] || [ ! -e "$2/cib-after.xml.gz" ] || { cp "$2/cib-after.xml.gz" "$2/cib-between.new" && mv "$2/cib-between.new" "$2/cib-between.xml.gz"; } || exit ${unsent}
+  [ -n "$4" ] || [ ! -e "$2/cib-after.xml.gz" ] || { cp "$2/cib-after.xml.gz" "$2/cib-between.new" && sync "$2/cib-between.new" && mv "$2/cib-between.new" "$2/cib-between.xml.gz"; } || exit ${unsent}
   keep "$work/new.xml" "$2/cib-after.xml.gz" || exit ${unsent}
 fi
 cibadmin --patch --sync-call --xml-file "$work/patch.xml"

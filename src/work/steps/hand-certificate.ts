@@ -86,7 +86,9 @@ ${scratchFolder('dir')}
 cat >"$dir/authority"
 rm -rf -- "$1"
 corosync-qdevice-net-certutil -i -c "$dir/authority"
-[ -z "$2" ] || corosync-qdevice-net-certutil -r -n "$2"`;
+[ -z "$2" ] || corosync-qdevice-net-certutil -r -n "$2"
+# The tool does not sync the password of its database.
+sync -f "$1"`;
 
 const withTools = (text: string, stdin: string | Uint8Array, ...parameters: readonly string[]): Command =>
   withTimeout(withStdin(script(text, nodeCertificates, ...parameters), stdin), 60_000);

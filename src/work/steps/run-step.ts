@@ -82,7 +82,8 @@ export const verify = async (
 };
 
 /** Saves only the first file that is not from relais. */
-const keep = '[ ! -f "$1" ] || [ -e "$2" ] || [ "$(head -n 1 -- "$1")" = "$3" ] || cp -p -- "$1" "$2"';
+const keep =
+  '[ ! -f "$1" ] || [ -s "$2" ] || [ "$(head -n 1 -- "$1")" = "$3" ] || { cp -p -- "$1" "$2" && sync -- "$2"; }';
 
 /** Replaces a file at once. A file that is not from relais is saved first. */
 const writeFile = async (step: Step, action: WriteAction, context: StepContext): Promise<Diagnostic | undefined> => {
@@ -173,7 +174,8 @@ corosync-keygen -l -s 2048 -k "$new" >/dev/null
 chmod 0400 "$new"
 chown root:root "$new"
 sync "$new"
-mv -f "$new" "$1"`;
+mv -f "$new" "$1"
+sync "\${1%/*}"`;
 
 /** Creates the cluster's key on one node and copies it to the others. It is never written to the controller's disk. */
 const handAuthkey = async (
@@ -216,7 +218,7 @@ const share = async (step: Step, action: ShareAction, context: StepContext): Pro
   for (const name of action.files) {
     const path = `${action.folder}/${name}`;
     const content = await host.read(path);
-    if (content === undefined)
+    if (content === undefined || content.length === 0)
       return stepFailed(step, noFile(path), 'Run relais apply again. It checks again which node has the file.');
     for (const node of action.to) {
       const other = context.hosts.get(node);
@@ -230,7 +232,7 @@ const share = async (step: Step, action: ShareAction, context: StepContext): Pro
 const noFile = (path: string): CommandResult => ({
   exitCode: 1,
   stdout: '',
-  stderr: `${path} does not exist`,
+  stderr: `${path} is missing or empty`,
   elapsedMs: 0,
 });
 

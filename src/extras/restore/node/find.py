@@ -94,7 +94,9 @@ def opened_log(snapshot):
     known = read_json(OPENED, {})
     if known.get("id") != snapshot["id"] or not all(map(os.path.exists, known["opened"][1])):
         write_json(OPENED, {})
-        write_json(OPENED, {"id": snapshot["id"], "opened": offsite.open_source(snapshot)})
+        opened = offsite.open_source(snapshot)
+        save_to_disk(offsite.FETCHED)
+        write_json(OPENED, {"id": snapshot["id"], "opened": opened})
     return read_json(OPENED)["opened"]
 
 

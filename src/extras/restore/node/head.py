@@ -44,12 +44,18 @@ def is_done(part):
     return part in state()["done"]
 
 
-def note_done(part):
-    """Files and database come back side by side, and both note their parts."""
-    os.sync()
+def note_done(part: str, *folders: str) -> None:
+    """A part counts once it is on the disk: in /etc, /var/lib or these folders, which may be disks of their own."""
+    save_to_disk(f"{ROOT}/etc", f"{ROOT}/var/lib", *folders)
+    # Files and database come back side by side, and both note their parts.
     with open(f"{HERE}/state.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         write_json(STATE, {**state(), "done": [*state()["done"], part]})
+
+
+def save_to_disk(*folders: str) -> None:
+    """restic, tar and cp do not wait for the disk."""
+    run("sync", "--file-system", "--", ROOT or "/", *filter(os.path.exists, folders))
 
 
 def say(text):
@@ -63,6 +69,7 @@ def fetch_old(snapshot):
     shutil.rmtree(OLD, ignore_errors=True)
     wanted = (f"--include={each}" for each in (*(ROOT + path for path in offsite.QUIET), offsite.ABOUT))
     restic("all", "restore", snapshot, "--target", OLD, *wanted, reads=True)
+    save_to_disk(OLD)
     write_json(f"{OLD}/snapshot.json", snapshot)
 
 

@@ -10,7 +10,7 @@ def database(_):
     offsite.TRIAL = f"{place}/.relais-restore" if os.path.ismount(place) else f"{place}.relais-restore"
     if not is_done("database"):
         recover(engine, chosen)
-        note_done("database")
+        note_done("database", offsite.TRIAL)
     if not is_done("room for the database"):
         run("systemctl", "stop", *engine.units())
         for each in engine.places_with_data():
@@ -19,10 +19,10 @@ def database(_):
             # This file shows Debian's package that the data are of its release.
             if not re.fullmatch(r"debian-.*\.flag", name):
                 set_aside(f"{place}/{name}")
-        note_done("room for the database")
+        note_done("room for the database", place)
     if not is_done("database moved"):
         engine.move_to(place)
-        note_done("database moved")
+        note_done("database moved", place)
     for folder in (offsite.TRIAL, offsite.FETCHED):
         shutil.rmtree(folder, ignore_errors=True)
     say("starts the server")

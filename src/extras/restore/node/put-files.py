@@ -142,14 +142,14 @@ def put_folder(folder, real, without_databases):
                 put_sqlite(entry, stage + place)
         give_to_owners(stage + real, new_numbers())
         make_room(path)
-        note_done(f"room {path}")
+        note_done(f"room {path}", path)
     move_into(stage + real, path)
     # The marks of a site's versions have to be younger than their files, or these count as changed by hand.
     marks = glob.glob("/srv/relais/*/versions/*.complete") if path == "/srv/relais" else []
     for mark in sorted(marks, key=os.path.getmtime):
         time.sleep(0.02)
         os.utime(mark)
-    note_done(f"files {path}")
+    note_done(f"files {path}", path)
     shutil.rmtree(stage)
 
 

@@ -43,4 +43,5 @@ fi
 umask 022
 mkdir -p "${3%/*}" || exit
 umask 077
-cat "$1" "$2" >"$3.relais-new" && chmod 0400 "$3.relais-new" && mv -f -- "$3.relais-new" "$3"
+cat "$1" "$2" >"$3.relais-new" && chmod 0400 "$3.relais-new" && sync "$3.relais-new" &&
+  mv -f -- "$3.relais-new" "$3" && sync "${3%/*}"

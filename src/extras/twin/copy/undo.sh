@@ -100,5 +100,6 @@ tar --list --gzip --file="$folder/etc.tar.gz" | sed 's|^|/|; s|/$||' | sort >"$k
 find /etc ! -type d | sort | comm -13 "$kept" - | tr '\n' '\0' | xargs -0 -r rm -f --
 tar --extract --gzip --directory=/ --file="$folder/etc.tar.gz" --preserve-permissions --overwrite || exit
 rm -f /usr/local/bin/only-beside /var/lib/relais/second-machine
+sync -f /etc "$folder" || exit
 rm -rf "$folder"
 systemctl daemon-reload

@@ -28,7 +28,7 @@ if [ -e "$since" ]; then
     [ ! -e "$path" ] || printf '%s\n' "$path"
   done <"$folder/own" >>"$changed"
   sort -u "$changed" | comm -23 - "$packaged" >"$stays"
-  cp "$stays" "$folder/own.new" && mv "$folder/own.new" "$folder/own" || exit
+  cp "$stays" "$folder/own.new" && sync "$folder/own.new" && mv "$folder/own.new" "$folder/own" || exit
 fi
 # Folders that are copied all the time stay anyway.
 [ ! -e /etc/relais/hand-over ] || cut -d ' ' -f 3- /etc/relais/hand-over >"$packaged"
@@ -60,10 +60,12 @@ if [ ! -e "$folder/present" ]; then
         fi ;;
     esac
   done
-  list >"$folder/present.new" && mv "$folder/present.new" "$folder/present" || exit
+  list >"$folder/present.new" && sync -f "$folder" && mv "$folder/present.new" "$folder/present" || exit
 fi
 tar --extract --directory=/ --preserve-permissions --no-overwrite-dir \
   --keep-directory-symlink --anchored --no-wildcards --exclude-from="$stays" || exit
 list | comm -13 "$folder/present" - >>"$folder/folders"
+# The copy is on the disks before the links to the replaced files go. One path stands for each file system.
+stat -L -c '%d %n' -- "$folder" "$@" 2>/dev/null | sort -u -k 1,1 | cut -d ' ' -f 2- | xargs -d '\n' sync -f || exit
 rm -f "$folder/present" "$folder/filled"
 keep_replaced

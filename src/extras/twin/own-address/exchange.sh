@@ -132,11 +132,14 @@ arm() {
     : >"$folder/armed" &&
     sync -f "$folder/armed" &&
     systemctl daemon-reload &&
-    systemctl --quiet enable --now "${timer##*/}.timer"
+    systemctl --quiet enable --now "${timer##*/}.timer" &&
+    sync -f /etc
 }
 disarm() {
   systemctl --quiet disable "${timer##*/}.timer" 2>/dev/null
   rm -f "$timer.service" "$timer.timer"
+  # After a power cut, the timer would be back.
+  sync -f /etc /var/lib
   systemctl stop --no-block "${timer##*/}.timer" 2>/dev/null
   systemctl daemon-reload
 }

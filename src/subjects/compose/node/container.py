@@ -160,7 +160,10 @@ class Container:
                 os.chmod(draft, 0o755 if mount["kind"] == "copied" else 0o777)
             if mount["kind"] == "copied" or self.facts.get("writes"):
                 run("chown", "-hR", f"{owner}:{owner}", draft)
+            # A folder that is there is never filled again, also if a power cut has emptied its files.
+            run("sync", "-f", draft)
             run("mv", "-T", draft, path)
+            run("sync", "-f", path)
 
     def copy_from_image(self, inner, to):
         top = run("podman", "image", "mount", self.facts["pin"])

@@ -31,7 +31,7 @@ case $1 in
       zstd -q -3 >"$2/data.xb.zst"
     rm -rf "$scratch"
     note_position "$3" >"$2/.position" || rm -f "$2/.position"
-    tail -n 1 "$3" | grep -q 'completed OK!' && zstd -q -t "$2/data.xb.zst" && sync "$2/data.xb.zst"
+    tail -n 1 "$3" | grep -q 'completed OK!' && zstd -q -t "$2/data.xb.zst" && find "$2" -exec sync {} +
     ;;
   *) exit 64 ;;
 esac

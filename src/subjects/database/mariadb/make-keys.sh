@@ -5,5 +5,7 @@ umask 077
 mkdir -p "$1"
 openssl req -x509 -newkey rsa:2048 -nodes -days 36500 -subj "/CN=relais database" \
   -keyout "$1/node.key.new" -out "$1/node.pem.new" 2>/dev/null
+sync "$1/node.key.new" "$1/node.pem.new"
 mv "$1/node.key.new" "$1/node.key"
 mv "$1/node.pem.new" "$1/node.pem"
+sync "$1"

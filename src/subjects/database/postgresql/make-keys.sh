@@ -31,6 +31,7 @@ basicConstraints = critical, CA:true
 keyUsage = critical, keyCertSign, cRLSign
 subjectKeyIdentifier = hash
 END
+  sync ca.key.new ca.pem.new
   mv ca.key.new ca.key
   mv ca.pem.new ca.pem
 fi
@@ -52,6 +53,8 @@ END
     -set_serial "0x$(openssl rand -hex 16)" -extfile machine.ext -out machine.crt 2>/dev/null
   # The certificate first: what reads only a key finds it all the same.
   cat machine.crt machine.key >machine.new
+  sync machine.new
   mv machine.new "$address.pem"
   rm -f machine.key machine.csr machine.ext machine.crt
 done
+sync .

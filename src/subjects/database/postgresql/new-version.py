@@ -6,7 +6,6 @@ UPGRADE = "/var/lib/relais/database-upgrade.json"
 
 def note_upgrade(**facts):
     write_text(UPGRADE, json.dumps({**read_json(UPGRADE), **facts}))
-    run("sync", UPGRADE, os.path.dirname(UPGRADE))
 
 
 def lock_upgrade():
@@ -212,7 +211,6 @@ def begin_new_version():
     for name in ("status", "history", "failsafe"):
         cluster.remove(name)
     hand_to_patroni(cluster, new)
-    run("sync", ENVIRONMENT, os.path.dirname(ENVIRONMENT))
     note_upgrade(phase="started")
 
 

@@ -43,10 +43,18 @@ def read_json(path):
         return {}
 
 
-def write_text(path, text):
+def write_text(path: str, text: str) -> None:
+    """Whole or not at all, also after a power cut. In /run, a sync costs nothing."""
     with open(f"{path}.new", "w") as file:
         file.write(text)
+        file.flush()
+        os.fsync(file.fileno())
     os.replace(f"{path}.new", path)
+    folder = os.open(os.path.dirname(path), os.O_RDONLY)
+    try:
+        os.fsync(folder)
+    finally:
+        os.close(folder)
 
 
 def note(text):

@@ -76,7 +76,7 @@ def choose_server():
 def write_as_owner(path, text):
     """In a folder of the database's user, who could put a link there. Root would write where that leads."""
     owner = os.stat(os.path.dirname(path))
-    words = ["sh", "-c", 'cat >"$1.new" && mv -f "$1.new" "$1"', "sh", path]
+    words = ["sh", "-c", 'cat >"$1.new" && sync "$1.new" && mv -f "$1.new" "$1" && sync "${1%/*}"', "sh", path]
     run(*words, input=text, user=owner.st_uid, group=owner.st_gid, extra_groups=[], cwd="/")
 
 
@@ -87,6 +87,8 @@ def hand_to_patroni(cluster, server):
     with open(conf) as file:
         if "overwritten by Patroni" not in file.read() and os.path.exists(base):
             os.remove(base)
+    # pg_createcluster does not sync the settings that it writes.
+    run("sync", "--file-system", conf)
     keep_former(os.path.dirname(conf))
     write_as_owner(f"{server.configuration}/start.conf", "# relais: Patroni starts this server.\nmanual\n")
     write_environment(cluster, server, json.loads(cluster.stored("config") or "{}"))

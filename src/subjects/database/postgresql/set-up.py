@@ -229,6 +229,7 @@ def make(user, *names):
     os.makedirs(os.path.dirname(MADE), exist_ok=True)
     with open(MADE, "a") as file:
         file.writelines(f"{name}\n" for name in names)
+    run("sync", MADE, os.path.dirname(MADE))
 
 
 # ---- The commands. The head of this program describes them. ----

@@ -55,6 +55,7 @@
 # ==== database ====
 use strict;
 use warnings;
+use IO::Handle ();
 use Sys::Syslog ();
 
 # ---- Files ----
@@ -73,13 +74,19 @@ sub first_line {
     return $line;
 }
 
-# Readers see the old text or the new one, never a part.
+# Readers see the old text or the new one, never a part, also after a power cut. In /run, a sync costs nothing.
 sub write_file {
     my ($path, $text) = @_;
     open my $file, '>', "$path.new" or return;
     print $file $text;
-    close $file or return;
-    return rename "$path.new", $path;
+    $file->flush && $file->sync && close $file or return;
+    return rename("$path.new", $path) && sync_folder_of($path);
+}
+
+sub sync_folder_of {
+    my ($path) = @_;
+    open my $folder, '<', $path =~ s{[^/]*\z}{.}r or return;
+    return $folder->sync;
 }
 
 sub json {

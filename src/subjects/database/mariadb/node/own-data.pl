@@ -49,7 +49,9 @@ sub hard_link {
         && system('find', $data, qw(-mindepth 1 -maxdepth 1 ! -name relais-kept.sst -exec cp -al -t), $making, '{}',
             '+') == 0
         && write_file("$making/relais-history", ($history || 'none') . "\n")
-        && rename $making, $copy;
+        && system('sync', '-f', $making) == 0
+        && rename($making, $copy)
+        && sync_folder_of($copy);
     # MariaDB's own user has to get there when it is looked into: see missing.pl.
     system 'chmod', '711', "$data/relais-kept.sst" if -d "$data/relais-kept.sst";
     system 'rm', '-rf', $making if !$is_made;

@@ -60,6 +60,7 @@ sub resume {
     my $data = data_folder() // return;
     unlink "$data/gvwstate.dat";
     system qw(sed -i), 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/', "$data/grastate.dat";
+    system 'sync', "$data/grastate.dat", $data;
     system 'galera_new_cluster';
     return;
 }

@@ -1,0 +1,69 @@
+/**
+ * A file that is renamed into place without a sync is empty after a power cut. This test reads the source: it finds a
+ * program that renames and never syncs. It can't tell whether a sync stands at the right place: the tests on hosts cut the power.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { expect, it } from 'vitest';
+
+const src = path.join(import.meta.dirname, '../src');
+
+const renames =
+  /(?:^|[\s;&|({`'"])mv (?:-\w+ |-- )*["$\w./]|"mv",|\bos\.(?:replace|rename)\(|\brename[ (]["$]|\bawait \(?[^;\n]*\brename\(/m;
+const syncs =
+  /(?:^|[\s;&|({`])sync (?:-f |-- )*(?:["$./]|\w+\.)|['"]sync['"], |\bsync\(|fsync\(|->sync\b|flush: true|save_to_disk/m;
+
+const withoutComments = (text: string): string => text.replace(/^\s*(?:#|\/\/|\/?\*).*$/gm, '');
+
+const isUnsynced = (text: string): boolean => renames.test(withoutComments(text)) && !syncs.test(withoutComments(text));
+
+const inMemory = 'the file is in /run';
+const learnsAgain = 'a copy, which learns from the other node after a crash';
+const onlyMoves = 'it moves what is on the disk already';
+
+/** Programs that need no sync of their own, and why. */
+const exceptions: Readonly<Record<string, string>> = {
+  'actions/known-agents.ts': 'a cache: a file that can’t be read is ignored',
+  'checks/cluster.ts': 'a remedy for the admin',
+  'extras/leave/remove.sh': onlyMoves,
+  'extras/leave/single-mariadb.sh': onlyMoves,
+  'extras/release/judge-machine.ts': 'a remedy for the admin',
+  'extras/restore/node/put-database.py': 'note_done syncs each part before it counts',
+  'extras/restore/node/put-files.py': 'note_done syncs each part before it counts',
+  'plan/elements/file.ts': 'a link, which has no content',
+  'plan/gone-changes.ts': onlyMoves,
+  'plan/leave-database.sh': onlyMoves,
+  'plan/removed-nodes.ts': onlyMoves,
+  'subjects/compose/node/stack.py': inMemory,
+  'subjects/database/postgresql/closer-look.py': 'empty files, of which only the name counts',
+  'subjects/jobs/same-jobs.ts': 'a remedy for the admin',
+  'subjects/metrics/metrics.pl': 'written again every few seconds',
+  'subjects/offsite/node/postgresql.py': 'the folder of a trial, which is made again',
+  'subjects/provider/provider.pl': inMemory,
+  'subjects/sessions/copy-sessions.py': inMemory,
+  'subjects/sqlite/databases.pl': learnsAgain,
+  'subjects/sqlite/first-databases.ts': 'a remedy for the admin',
+  'subjects/uploads/clean-versions.py': 'a note that is written again',
+  'subjects/uploads/prepare-copy.sh': onlyMoves,
+  'subjects/uploads/watch-copies.py': learnsAgain,
+};
+
+it.each([
+  ['cat >"$1.new" && mv -f -- "$1.new" "$1"', 'sync "$1.new"'],
+  ['os.replace(f"{path}.new", path)', 'os.fsync(file.fileno())'],
+  ['close $file and rename "$path.new", $path;', '$file->sync;'],
+  ['await rename(draft, target);', 'await writeFile(draft, text, { flush: true });'],
+])('finds %s, unless the program has %s', (rename, sync) => {
+  expect([rename, `# ${sync}\n${rename}`, `${sync}\n${rename}`].map(isUnsynced)).toEqual([true, true, false]);
+});
+
+it('every program that renames a file into place syncs, or is listed with its reason', () => {
+  const found = readdirSync(src, { recursive: true, encoding: 'utf8' })
+    // The lab stands for the hardware, and the importers only read other programs' commands.
+    .filter((file) => /\.(?:sh|pl|py|ts)$/.test(file) && !/\.test\.ts$|^extras\/(?:lab|import)\//.test(file))
+    .filter((file) => isUnsynced(readFileSync(path.join(src, file), 'utf8')));
+  expect(
+    found.filter((file) => !(file in exceptions)),
+    'Sync the new file before the rename, and its folder after it. If it may be lost, add it to `exceptions`.',
+  ).toEqual([]);
+});
