@@ -6,6 +6,7 @@ import {
   mkdtempSync,
   readFileSync,
   rmSync,
+  statSync,
   unlinkSync,
   utimesSync,
   writeFileSync,
@@ -13,10 +14,9 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { programText } from '../../command/program-text.ts';
+import { sessionsProgram } from './sessions.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-sessions-'));
-const program = programText(import.meta.url, './copy-sessions.py');
 const ports = { one: 21_971, two: 21_972 } as const;
 type Node = keyof typeof ports;
 const running = new Map<Node, ChildProcess>();
@@ -30,7 +30,10 @@ const write = (node: Node, name: string, content: string): void => writeFileSync
 const arrives = (node: Node, name: string, content: string | undefined): Promise<void> =>
   vi.waitFor(() => expect(contentOn(node, name)).toBe(content), patience);
 
-const start = (node: Node): void => {
+/** Addresses of visitors: this machine has the first. */
+const addresses = { serves: ['127.0.0.1'], waits: [] };
+
+const start = (node: Node, role: keyof typeof addresses = 'waits'): void => {
   const own = path.join(folder, node);
   const other = node === 'one' ? 'two' : 'one';
   mkdirSync(path.join(own, 'sessions'), { recursive: true });
@@ -38,18 +41,23 @@ const start = (node: Node): void => {
     folder: path.join(own, 'sessions'),
     port: ports[node],
     nodes: { [other]: ['127.0.0.1'] },
-    addresses: [],
+    addresses: addresses[role],
   };
   writeFileSync(path.join(own, 'sessions.json'), JSON.stringify(settings));
-  writeFileSync(
-    path.join(own, 'program.py'),
-    program
-      .replace('/etc/relais/sessions.json', path.join(own, 'sessions.json'))
-      .replaceAll('/etc/relais/node-key/', `${folder}/`)
-      .replace('/run/relais-sessions/state', path.join(own, 'state'))
-      .replace('open_connection(address, self.settings["port"]', `open_connection(address, ${ports[other]}`),
-  );
-  running.set(node, spawn('python3', [path.join(own, 'program.py')], { stdio: 'inherit' }));
+  for (const made of ['relais_sessions', 'disk']) mkdirSync(path.join(own, made), { recursive: true });
+  for (const [name, text] of Object.entries(sessionsProgram)) {
+    writeFileSync(
+      path.join(own, name === 'sessions' ? 'program.py' : name),
+      text
+        .replace('/etc/relais/sessions.json', path.join(own, 'sessions.json'))
+        .replaceAll('/etc/relais/node-key/', `${folder}/`)
+        .replace('/run/relais-sessions/state', path.join(own, 'state'))
+        .replace('/var/lib/relais/sessions', path.join(own, 'disk'))
+        .replace(/open_connection\(address, [^,]+/, `open_connection(address, ${ports[other]}`),
+    );
+  }
+  rmSync(path.join(own, 'state'), { force: true });
+  running.set(node, spawn('python3', ['-B', path.join(own, 'program.py')], { stdio: 'inherit' }));
 };
 const stop = async (node: Node): Promise<void> => {
   const child = running.get(node);
@@ -120,4 +128,147 @@ it('a node that was away gets all sessions, and those of before do not replace n
   await arrives('two', 'both', 'newer');
   await arrives('two', 'new', 'x');
   expect(contentOn('one', 'both')).toBe('newer');
+});
+
+const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+
+/** Both have compared their sessions, and all that followed from it has arrived. */
+const areSettled = async (): Promise<void> => {
+  await areConnected();
+  for (const [from, to] of [
+    ['one', 'two'],
+    ['two', 'one'],
+  ] as const) {
+    const name = `mark${process.hrtime.bigint()}`;
+    write(from, name, 'x');
+    await arrives(to, name, 'x');
+  }
+};
+
+const onBoth = (name: string): readonly (string | undefined)[] => [contentOn('one', name), contentOn('two', name)];
+
+const share = async (sessions: Readonly<Record<string, string>>): Promise<void> => {
+  for (const [name, content] of Object.entries(sessions)) write('one', name, content);
+  for (const [name, content] of Object.entries(sessions)) await arrives('two', name, content);
+};
+
+const logOut = (node: Node, name: string): void => {
+  write(node, name, contentOn(node, name) ?? '');
+  unlinkSync(fileOn(node, name));
+};
+
+/** As a power cut leaves a file: its time has reached the disk, and its content has not. */
+const damage = (node: Node, name: string, content: string): void => {
+  const { mtimeNs } = statSync(fileOn(node, name), { bigint: true });
+  write(node, name, content);
+  const time = `@${mtimeNs / 10n ** 9n}.${String(mtimeNs % 10n ** 9n).padStart(9, '0')}`;
+  expect(spawnSync('touch', ['-d', time, fileOn(node, name)]).status).toBe(0);
+};
+
+/** Returns the way back to the present disk of a node. */
+const snapshotOf = (node: Node): (() => void) => {
+  const copy = mkdtempSync(path.join(folder, 'snapshot-'));
+  expect(
+    spawnSync('cp', ['-a', ...['sessions', 'disk'].map((each) => path.join(folder, node, each)), copy]).status,
+  ).toBe(0);
+  return () => {
+    for (const each of ['sessions', 'disk']) rmSync(path.join(folder, node, each), { recursive: true });
+    expect(spawnSync('cp', ['-a', `${copy}/.`, path.join(folder, node)]).status).toBe(0);
+  };
+};
+
+it('sessions that a power cut has damaged are replaced, also on the node with the visitors', async () => {
+  await share({ empty: 'user|i:1;', zeros: 'user|i:2;', stale: 'user|i:3;', later: 'user|i:4;' });
+  await stop('two');
+  damage('two', 'empty', '');
+  damage('two', 'zeros', 'user\0\0\0\0\0');
+  damage('two', 'stale', 'user|i:0;');
+  write('two', 'later', '');
+  write('two', 'onlyHere', 'user|i:5;');
+  start('two', 'serves');
+  await areSettled();
+  const wanted = ['empty', 'zeros', 'stale', 'later', 'onlyHere'];
+  expect(wanted.map(onBoth)).toEqual(wanted.map((_, at) => [`user|i:${at + 1};`, `user|i:${at + 1};`]));
+});
+
+it('after a power cut of both, each gets what only the other has whole', async () => {
+  await share({ first: 'user|i:1;', second: 'user|i:2;' });
+  await Promise.all([stop('one'), stop('two')]);
+  damage('one', 'first', '');
+  damage('two', 'second', '');
+  start('one', 'serves');
+  start('two');
+  await areSettled();
+  expect([...onBoth('first'), ...onBoth('second')]).toEqual(['user|i:1;', 'user|i:1;', 'user|i:2;', 'user|i:2;']);
+});
+
+it('a logout while the other node is off stays, also if both start again and it is used there', async () => {
+  await share({ gone: 'user|i:1;', emptied: 'user|i:2;', again: 'user|i:3;', used: 'user|i:4;' });
+  await stop('two');
+  for (const name of ['gone', 'again', 'used']) logOut('one', name);
+  write('one', 'emptied', '');
+  await pause(100);
+  write('one', 'again', 'user|i:9;');
+  await pause(2000);
+  await stop('one');
+  write('two', 'used', 'user|i:4;');
+  start('two', 'serves');
+  start('one');
+  await areSettled();
+  expect(['gone', 'emptied', 'again', 'used'].map(onBoth)).toEqual([
+    [undefined, undefined],
+    ['', ''],
+    ['user|i:9;', 'user|i:9;'],
+    [undefined, undefined],
+  ]);
+});
+
+it('a node that goes back to a snapshot brings nothing old, even if it has the visitors at once', async () => {
+  await share({ basket: 'items|i:1;', ended: 'x', expired: 'x' });
+  await pause(1100);
+  const goBack = snapshotOf('two');
+  await share({ basket: 'items|i:2;', since: 'x' });
+  logOut('one', 'ended');
+  for (const node of ['one', 'two'] as const) unlinkSync(fileOn(node, 'expired'));
+  await arrives('two', 'ended', undefined);
+  await stop('two');
+  goBack();
+  start('two', 'serves');
+  await areSettled();
+  expect(['basket', 'since', 'ended', 'expired'].map(onBoth)).toEqual([
+    ['items|i:2;', 'items|i:2;'],
+    ['x', 'x'],
+    [undefined, undefined],
+    [undefined, undefined],
+  ]);
+});
+
+it('a session of last week does not come back, though its removal is forgotten', async () => {
+  await Promise.all([stop('one'), stop('two')]);
+  const lastWeek = new Date(Date.now() - 7 * 86_400_000);
+  for (const node of ['one', 'two'] as const) {
+    write(node, 'lastWeek', 'x');
+    utimesSync(fileOn(node, 'lastWeek'), lastWeek, lastWeek);
+  }
+  start('one');
+  await vi.waitFor(() => expect(existsSync(path.join(folder, 'one', 'state'))).toBe(true), patience);
+  unlinkSync(fileOn('one', 'lastWeek'));
+  await pause(2000);
+  await stop('one');
+  start('one');
+  start('two');
+  await areSettled();
+  expect(onBoth('lastWeek')).toEqual([undefined, undefined]);
+});
+
+it('a node whose disk is not mounted, or whose clean-up took all, ends nothing and gets all', async () => {
+  await share({ stays: 'x', cleaned: 'x' });
+  await pause(1100);
+  unlinkSync(fileOn('two', 'cleaned'));
+  await pause(500);
+  await stop('two');
+  rmSync(path.join(folder, 'two', 'sessions'), { recursive: true });
+  start('two');
+  await areSettled();
+  expect([...onBoth('stays'), ...onBoth('cleaned')]).toEqual(['x', 'x', 'x', 'x']);
 });

@@ -13,7 +13,7 @@ const config = { ...configFor, services };
 const [one = '', two = ''] = config.nodes.map(({ name }) => name);
 const now = Math.floor(Date.now() / 1000);
 
-/** @param state what copy-sessions.py wrote on the first node about the second one. */
+/** @param state what the program wrote on the first node about the second one. */
 const messagesFor = (state: object, offline?: string): readonly string[] => {
   const stdout = JSON.stringify({ [two]: { waiting: 0, ...state } });
   const sessions = copiedSessions.read({ exitCode: 0, stdout, stderr: '', elapsedMs: 0 });

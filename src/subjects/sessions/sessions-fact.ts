@@ -1,4 +1,4 @@
-/** Reads whether a node's sessions reach the other nodes: copy-sessions.py writes it. */
+/** Reads whether a node's sessions reach the other nodes: relais_sessions/service.py writes it. */
 import * as z from 'zod';
 import { script, withTimeout } from '../../command/command.ts';
 import { defineFact } from '../../facts/fact.ts';

@@ -15,6 +15,18 @@ const program = '/usr/local/lib/relais/sessions';
 const folder = '/var/lib/php/sessions';
 export const sessionsPort = 21_990;
 
+/** The files of the program, by their paths below /usr/local/lib/relais. */
+export const sessionsProgram: Readonly<Record<string, string>> = {
+  'relais_sessions/__init__.py': programText(import.meta.url, './node/relais_sessions/__init__.py'),
+  'relais_sessions/changes.py': programText(import.meta.url, './node/relais_sessions/changes.py'),
+  'relais_sessions/compare.py': programText(import.meta.url, './node/relais_sessions/compare.py'),
+  'relais_sessions/folder.py': programText(import.meta.url, './node/relais_sessions/folder.py'),
+  'relais_sessions/link.py': programText(import.meta.url, './node/relais_sessions/link.py'),
+  'relais_sessions/removals.py': programText(import.meta.url, './node/relais_sessions/removals.py'),
+  'relais_sessions/service.py': programText(import.meta.url, './node/relais_sessions/service.py'),
+  sessions: programText(import.meta.url, './node/copy-sessions.py'),
+};
+
 const addressesOf = ({ address, links }: Pick<NodeConfig, 'address' | 'links'>): readonly string[] => [
   ...new Set([address, ...links]),
 ];
@@ -46,6 +58,9 @@ RestartSec=1
 # A visitor's next page may come from the other node.
 Nice=-10
 RuntimeDirectory=relais-sessions
+# The names of removed sessions.
+StateDirectory=relais/sessions
+StateDirectoryMode=0700
 CapabilityBoundingSet=CAP_CHOWN CAP_DAC_OVERRIDE CAP_FOWNER
 NoNewPrivileges=yes
 ProtectSystem=strict
@@ -69,7 +84,9 @@ export const sessions: Subject = {
       return { kind: 'file', node: node.name, path, content, mode, owner: 'root:root', of: 'systemd', origin };
     };
     return [
-      file(program, programText(import.meta.url, './copy-sessions.py'), 0o755),
+      ...Object.entries(sessionsProgram).map(([name, text]) =>
+        file(`/usr/local/lib/relais/${name}`, text, name === 'sessions' ? 0o755 : 0o644),
+      ),
       file('/etc/relais/sessions.json', settingsOf(config, node)),
       file(`/etc/systemd/system/${sessionsUnit}`, unitText(config)),
       { kind: 'unit', node: node.name, unit: sessionsUnit, enabled: true, active: true, origin },
