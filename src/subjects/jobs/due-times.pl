@@ -21,7 +21,7 @@ sub due_time {
     # the clock was wrong before, and a job would wait until the clock gets there.
     if ($base > time) {
         my ($first, $second) = next_times($calendar, time, 2);
-        $base = time if !$second || $base - time >= ($second - $first) / 2;
+        $base = wrong_since($service, $job, $base, $run) if !$second || $base - time >= ($second - $first) / 2;
     }
     my $known = "$state/$service:$job.due";
     my ($of, $due) = split ' ', text_of($known);
@@ -30,4 +30,16 @@ sub due_time {
     $due //= 0;
     write_text($known, "$base/$written $due") if -d $state && $> == 0;
     return $due;
+}
+
+# Returns when a time in the future was first seen, or the last run since. From the present, a job would never be due.
+sub wrong_since {
+    my ($service, $job, $future, $run) = @_;
+    my $note = "$state/$service:$job.ahead";
+    my ($of, $since) = split ' ', text_of($note);
+    if (($of // '') ne $future || $since > time) {
+        $since = time;
+        write_text($note, "$future $since") if -d $state && $> == 0;
+    }
+    return $run && $run->{begun} > $since && $run->{begun} <= time ? $run->{begun} : $since;
 }

@@ -30,6 +30,22 @@ LogLevelMax=notice
 `;
 };
 
+export const followerUnit = 'relais-jobs-record.service';
+
+export const followerText = `# Made by relais: see docs/jobs.md
+[Unit]
+Description=Writes the record of jobs that run on another node to this disk
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=${jobsAgentFile} follow
+Restart=always
+RestartSec=2
+
+[Install]
+WantedBy=multi-user.target
+`;
+
 export const timerText = (service: string, { name, calendar }: JobConfig): string => `# Made by relais
 [Unit]
 Description=Starts the job ${name} of ${service}

@@ -62,6 +62,7 @@ beforeEach(() => {
       .replace('(POSIX::uname())[1]', '$ENV{NODE}')
       .replace('{ select undef, undef, undef, $_[0] }', '{}')
       .replace('exec $0, $command, $service', 'exit 0')
+      .replace('while (stat $0)[9] == $program_at', 'while 0')
       .replace('#!/usr/bin/perl\n', '#!/usr/bin/perl\nBEGIN { *CORE::GLOBAL::time = sub { $ENV{NOW} } }\n');
     writeFileSync(at(`jobs-${node}`), text, { mode: 0o755 });
   }
@@ -286,4 +287,53 @@ it('sends its record again at a stop, also as its own value, which a node that w
   call('one', ['stop']);
   call('one', ['start']);
   expect(begins('one', 'mail')).toBe(false);
+});
+
+const allLosePowerAndReturn = (...returning: readonly Node[]): void => {
+  for (const node of nodes) losesPower(node);
+  for (const node of returning) call(node, ['monitor']);
+};
+
+it('has each beginning and end on the disk of the other node, which may return alone', () => {
+  call('one', ['start']);
+  now = seconds('07:00:00');
+  begins('one', 'mail');
+  ends('one', 'mail');
+  call('two', ['follow']);
+  allLosePowerAndReturn('two');
+  call('two', ['start']);
+  expect([begins('two', 'mail'), known('two', 'mail')]).toEqual([false, 'one:ok']);
+});
+
+it.each(['old', 'empty'])('forgets no run of either node when one with an %s record has served alone', (kind) => {
+  call('one', ['start']);
+  const snapshot = kind === 'old' ? readFileSync(at('one/disk/web')) : '';
+  for (const node of ['one', 'two', 'one'] as const) {
+    call(node, ['stop']);
+    call(node === 'one' ? 'two' : 'one', ['start']);
+  }
+  now = seconds('06:30:00');
+  // By hand: the other node has no reason to run it.
+  expect(call('two', ['begin', 'web', 'mail'])).toBe(0);
+  ends('two', 'mail');
+  writeFileSync(at('one/disk/web'), snapshot);
+  allLosePowerAndReturn('one');
+  call('one', ['start']);
+  expect(begins('one', 'index')).toBe(true);
+  ends('one', 'index');
+  call('two', ['monitor']);
+  call('one', ['stop']);
+  call('two', ['start']);
+  expect([begins('two', 'index'), known('two', 'index'), known('two', 'mail')]).toEqual([false, 'one:ok', 'two:ok']);
+});
+
+it('runs at its next time although the record has a run from a clock that was far ahead', () => {
+  call('one', ['start']);
+  now = seconds('07:00:00') + 400 * 86_400;
+  begins('one', 'mail');
+  ends('one', 'mail');
+  now = seconds('09:00:00');
+  expect(begins('one', 'mail')).toBe(false);
+  now = seconds('07:00:00') + 86_400;
+  expect([begins('one', 'mail'), begins('one', 'mail')]).toEqual([true, false]);
 });

@@ -3,6 +3,7 @@
 #   begin SERVICE JOB   before a run: succeeds only where the job has to run
 #   end SERVICE JOB     after a run: notes its result
 #   show                for `relais status`
+#   follow              runs all the time: writes the record of the node with the jobs to the disk of this one
 #   catch-up SERVICE    starts what should have begun
 #   start, stop, monitor, meta-data   of Pacemaker, for the service $OCF_RESKEY_service
 use strict;
@@ -27,6 +28,7 @@ mkdir $state if $> == 0;
 exit begin() if $action eq 'begin';
 exit end_run() if $action eq 'end';
 exit catch_up(5) if $action eq 'catch-up';
+exit follow() if $action eq 'follow';
 exit show() if $action eq 'show';
 exit take() if $action eq 'start';
 exit release() if $action eq 'stop';
@@ -58,7 +60,7 @@ sub begin {
     my $by_clock = unlink("$state/$service:$job.late") || $ENV{TRIGGER_UNIT};
     my $turn = turn();
     if ($turn eq '') {
-        if ($by_clock) { note_others() } else { print "$job runs only on the node with the address of $service.\n" }
+        print "$job runs only on the node with the address of $service.\n" if !$by_clock;
         return 1;
     }
     my ($row) = grep { $_->[1] eq $job } jobs();
@@ -92,15 +94,6 @@ sub claim {
         return 1;
     });
     return 0;
-}
-
-# This node notes what the other one does, in case both lose power. One process does it for all jobs of that moment.
-sub note_others {
-    open my $lock, '>', "$state/$service.note" or return;
-    flock $lock, LOCK_EX | LOCK_NB or return;
-    wait_for(3);
-    my $latest = latest_record($service);
-    keep_record($service, $latest) if turn() eq '' && is_newer($latest, own_record($service));
 }
 
 # A machine that was frozen, or lost its network, may have lost the service without knowing it. That needs a new ring,
@@ -206,17 +199,33 @@ sub report {
     send_notice($how eq 'ok' ? $text : "$text To see what to do, run: relais status");
 }
 
+# On the other nodes ---------------------------------------------------------------------------------------------------
+
+# After a power cut of all nodes, this one may return alone. systemd starts a newer version of this program.
+sub follow {
+    my $program_at = (stat $0)[9];
+    do {
+        for (rows('service')) {
+            $service = $_->[0];
+            learn_record($service) if turn() eq '';
+        }
+        wait_for(1);
+    } while (stat $0)[9] == $program_at;
+    return 0;
+}
+
 # Pacemaker ------------------------------------------------------------------------------------------------------------
 
 # The jobs begin to run on this node. A run that another node has begun and not ended was cut off.
 sub take {
-    my $latest = latest_record($service);
+    my @shared = values %{ shared_records($service) };
     my @turns = values %{ values_of("relais-turn-$service") };
     my @cut;
     my $record = change_record($service, sub {
         my ($record) = @_;
-        %$record = %$latest;
-        $record->{turn} = 1 + (sort { $b <=> $a } $record->{turn}, @turns)[0];
+        %$record = %{ merged($record, @shared) };
+        # With the time, a node whose record is old or lost does not use a turn again.
+        $record->{turn} = 1 + (sort { $b <=> $a } $record->{turn}, @turns, time)[0];
         for my $name (sort keys %{ $record->{jobs} }) {
             my $run = $record->{jobs}{$name};
             next if $run->{state} ne 'running' || $run->{node} eq node_name() && -e "$state/$service:$name.runs";
@@ -277,8 +286,7 @@ sub is_active { return `systemctl is-active '@{[unit_of($_[0])]}'` =~ /^(?:activ
 sub monitor {
     # A node that joins learns what has run meanwhile. After a power cut of all nodes, they learn it from their disks.
     if (!$ENV{OCF_RESKEY_CRM_meta_interval} && turn() eq '') {
-        my $latest = latest_record($service);
-        keep_record($service, $latest) if is_newer($latest, own_record($service));
+        my $latest = learn_record($service);
         share_record($service, $latest, node_name()) if $latest->{turn};
     }
     return 7 if turn() eq '';

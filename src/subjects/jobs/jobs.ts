@@ -11,7 +11,7 @@ import { addressId } from '../address/address-resource.ts';
 import type { Subject } from '../subject.ts';
 import { readyAttribute, serverOf } from '../websites/servers.ts';
 import { commandUsers } from './check-users.ts';
-import { jobUnit, serviceText, timerText } from './job-units.ts';
+import { followerText, followerUnit, jobUnit, serviceText, timerText } from './job-units.ts';
 import { jobsList } from './jobs-agent.ts';
 import { commandRules } from './rules.ts';
 
@@ -37,6 +37,8 @@ const elements = (config: ClusterConfig, { name: node }: NodeConfig): readonly E
   const rows = [...config.nodes.map(({ name }) => ['node', name]), ...servers];
   return [
     file(jobsList, rows.map((row) => `${row.join('\t')}\n`).join('')),
+    file(`/etc/systemd/system/${followerUnit}`, followerText),
+    { kind: 'unit', node, unit: followerUnit, enabled: true, active: true, origin },
     ...services.flatMap((service) =>
       (service.jobs ?? []).flatMap((job): readonly Element[] => {
         const unit = jobUnit(service.name, job.name);

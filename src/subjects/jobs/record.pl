@@ -3,8 +3,8 @@
 #
 #   TURN SEQ JOB:BEGUN:NODE:STATE:ENDED:BEFORE …
 #
-# TURN    counts how often the jobs have begun to run on a node. A node with a lower one has lost the service, and may
-#         not know it yet
+# TURN    grows whenever the jobs begin to run on a node. A node with a lower one has lost the service, and may not
+#         know it yet
 # SEQ     counts the changes
 # BEGUN   when the job last began, in seconds since 1970, and on which NODE
 # STATE   running; ok; cut, if a failure or a move ended it; otherwise how it failed: the exit status, or the name of
@@ -65,10 +65,30 @@ sub shared_records {
 
 sub own_record { return read_record(text_of("$records/$_[0]")) }
 
-sub latest_record {
+# The newest record, with later runs from the others. A node that went back to a snapshot may have served alone: then
+# each record has runs that the other one lacks.
+sub merged {
+    my ($newest, @older) = sort { is_newer($b, $a) - is_newer($a, $b) } @_;
+    my %jobs = %{ $newest->{jobs} };
+    # Within a turn, the newest one is right: it may have withdrawn a run.
+    for my $runs (map { $_->{jobs} } grep { $_->{turn} != $newest->{turn} } @older) {
+        for my $job (keys %$runs) {
+            my $begun = $runs->{$job}{begun};
+            # A run in the future is from a wrong clock, and would hide all real ones.
+            $jobs{$job} = $runs->{$job} if $begun <= time + 60 && (!$jobs{$job} || $begun > $jobs{$job}{begun});
+        }
+    }
+    return { %$newest, jobs => \%jobs };
+}
+
+# Adds what the other nodes know to the record on this disk, and returns that.
+sub learn_record {
     my ($service) = @_;
-    my $latest = own_record($service);
-    for (values %{ shared_records($service) }) { $latest = $_ if is_newer($_, $latest) }
+    my @shared = values %{ shared_records($service) };
+    my $lock = lock_record($service);
+    my $own = own_record($service);
+    my $latest = merged($own, @shared);
+    keep_record($service, $latest) if record_text($latest) ne record_text($own);
     return $latest;
 }
 
@@ -96,9 +116,12 @@ sub lock_record {
 
 sub keep_record {
     my ($service, $record) = @_;
-    mkdir $records;
+    sync_folder("$records/..") if mkdir $records;
     write_text("$records/$service", record_text($record));
+    sync_folder($records);
 }
+
+sub sync_folder { my $folder; open($folder, '<', $_[0]) && $folder->sync or die "$_[0]: $!\n" }
 
 sub share_record {
     my ($service, $record, @nodes) = @_;
