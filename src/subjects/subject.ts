@@ -57,8 +57,8 @@ export interface Kept {
   readonly what: string;
   /** The command that brings it back, or shows what is in it, to type on that node. How to delete it is said after it. */
   readonly remedy: (path: string) => string;
-  /** All nodes have these data, too, so it is only a note. */
-  readonly isSpare?: true;
+  /** Nothing has to be done, for example because all nodes have these data. `status` stays GREEN. */
+  readonly isNote?: true;
 }
 
 export interface ArbiterPart {

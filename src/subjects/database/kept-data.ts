@@ -7,7 +7,7 @@ export const keptDatabases: readonly Kept[] = [
     what: 'the data of the former version of PostgreSQL, without the entries since',
     patterns: ['/var/lib/postgresql/*/*.kept-*-former'],
     remedy: (path) => `ls ${path}`,
-    isSpare: true,
+    isNote: true,
   },
   {
     code: 'status/database-kept',

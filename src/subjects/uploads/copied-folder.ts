@@ -69,3 +69,5 @@ const runtimeFolder = '/run/relais-files';
 export const apiSocket = (user: string): string => `${runtimeFolder}/${user}/api.sock`;
 
 export const copyUnit = (user: string): string => `relais-files@${user}.service`;
+
+export const flushUnit = (user: string): string => `relais-files-flush@${user}.service`;

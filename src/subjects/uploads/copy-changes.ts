@@ -176,7 +176,7 @@ const taskFor = (path: string, user: string, node: string, seen: SeenByNode): re
     readConfigurationXml(copies.get(user)?.configuration ?? '').folders.includes(path);
   if (isCopied(there)) {
     // The disk is new or restored. With the old index, all missing files would count as deleted.
-    const says = `${path} is not the folder that was copied before (a new disk?), and gets the missing files from the other nodes`;
+    const says = `${path} is not the folder that was copied before (a new disk?), and gets the files of the other nodes`;
     return [{ what: folder.isFilled ? 'index' : 'refill', path, says }];
   }
   if (!folder.isFilled) {
@@ -223,6 +223,6 @@ const startStep = (about: About, user: string, paths: readonly string[]): Step =
   // Before Pacemaker starts an address.
   wave: 'reload',
   title: `start ${copyUnit(user)}`,
-  action: { kind: 'run', commands: [withTimeout(script(startProgram, user, ...paths), 90_000)] },
+  action: { kind: 'run', commands: [withTimeout(script(startProgram, user, ...paths), 1_800_000)] },
   backupTargets: [{ kind: 'unit', unit: copyUnit(user) }],
 });

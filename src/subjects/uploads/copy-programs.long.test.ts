@@ -80,7 +80,8 @@ describe('before Syncthing starts', () => {
       for (const name of ['cert.pem', 'index-v2/a', 'markers.json', 'versions/a']) put(`state/${user}/${name}`, 'x');
       expect(run('prepare-copy.sh', user, task, at('srv/uploads')).status).toBe(0);
       expect(called()).toEqual([`stop ${unit}`]);
-      expect(readdirSync(at(`state/${user}`)).toSorted()).toEqual(['cert.pem', 'versions']);
+      expect(readdirSync(at(`state/${user}`)).toSorted()).toEqual(['cert.pem', 'restored-folders', 'versions']);
+      expect(readFileSync(at(`state/${user}/restored-folders`), 'utf8')).toBe(`${at('srv/uploads')}\n`);
       expect(existsSync(at('srv/uploads'))).toBe(task === 'refill');
     },
   );

@@ -13,6 +13,7 @@ import {
   copyProgramFile,
 } from './copied-folder.ts';
 import type { CopiedFolder } from './copied-folders-element.ts';
+import { filesCommand, filesModules } from './files-package.ts';
 
 /** curl reads the state of Syncthing. */
 export const copyPackages = (config: ClusterConfig): readonly string[] =>
@@ -36,7 +37,9 @@ export const copyElements = (
     ...(folders.some(({ except }) => except !== undefined)
       ? [file(`${configurationFolder}/except`, exceptLines(folders))]
       : []),
+    ...filesModules.map(({ path, text }) => file(path, text)),
     file('/etc/systemd/system/relais-files@.service', unitText(config)),
+    file('/etc/systemd/system/relais-files-flush@.service', flushService),
     file('/etc/systemd/system/relais-files-watch.service', watchService),
     file('/etc/systemd/system/relais-files-watch.timer', watchTimer),
     { kind: 'unit', node, unit: 'relais-files-watch.timer', enabled: true, active: true, origin },
@@ -52,21 +55,22 @@ export const copyOpenings = (config: ClusterConfig, node: NodeConfig): readonly 
 };
 
 /**
- * Syncthing rewrites its configuration, and an older release may reject the result. So it starts with a new copy. The copies in /run show what is running.
+ * The program `start` examines the folders after a boot, and then becomes Syncthing. The copies in /run show what is running.
  * It stops after Pacemaker, which sends the last files. There is no RequiresMountsFor=, because the unit would never start if a disk is mounted late. The
  * marker in the folder protects against a missing disk. Syncthing 2 does not know --no-default-folder, and fails for it; all releases read the variable.
  * The kernel allows few watched folders on a small machine. For any beyond that, Syncthing would look for changes once an hour (FAQ, "inotify limit").
  */
 const watches = '/proc/sys/fs/inotify/max_user_watches';
+const allowWatches = `-+/bin/sh -c '[ "$$(cat ${watches})" -ge 1048576 ] || echo 1048576 >${watches}'`;
 
 const unitText = ({
   nodes,
 }: ClusterConfig): string => `# Made by relais: copies the folders that %i owns to the other nodes. See docs/uploads.md
 [Unit]
 Description=Copies the folders of %i to the other nodes
-After=network-online.target
+After=network-online.target relais-files-flush@%i.service
 Before=pacemaker.service
-Wants=network-online.target
+Wants=network-online.target relais-files-flush@%i.service
 StartLimitIntervalSec=0
 
 [Service]
@@ -76,14 +80,13 @@ StateDirectoryMode=0700
 RuntimeDirectory=relais-files/%i
 RuntimeDirectoryMode=0700
 Environment=HOME=/var/lib/relais-files/%i STNOUPGRADE=1 STNODEFAULTFOLDER=1
-ExecStartPre=-+/bin/sh -c '[ "$$(cat ${watches})" -ge 1048576 ] || echo 1048576 >${watches}'
-ExecStartPre=/usr/bin/install -m 600 /etc/relais/files/%i.xml /var/lib/relais-files/%i/config.xml
+ExecStartPre=${allowWatches}
 ExecStartPre=/usr/bin/mkdir -p /var/lib/relais-files/%i/databases
 ExecStartPre=/usr/bin/install -m 600 /etc/relais/files/%i.xml /run/relais-files/%i/started.xml
 ExecStartPre=/usr/bin/install -m 600 /etc/systemd/system/relais-files@.service /run/relais-files/%i/started.service
 ExecStartPre=${copyProgramFile} guard
 ExecStartPre=-/usr/local/lib/relais/databases ignore
-ExecStart=/usr/bin/syncthing serve --home=/var/lib/relais-files/%i --no-browser --no-restart --logflags=0
+ExecStart=${filesCommand('start')}
 Restart=always
 RestartSec=5
 SuccessExitStatus=3 4
@@ -97,6 +100,27 @@ MemoryHigh=512M
 
 [Install]
 WantedBy=multi-user.target
+`;
+
+/** It is not enabled: it starts and ends with the copies of its user, and continues while Syncthing restarts. */
+const flushService = `# Made by relais: writes new files in the folders of %i to the disk at once. See docs/uploads.md
+[Unit]
+Description=Writes new files in the copied folders of %i to the disk
+StopWhenUnneeded=yes
+StartLimitIntervalSec=0
+
+[Service]
+User=%i
+StateDirectory=relais-files/%i
+StateDirectoryMode=0700
+ExecStartPre=${allowWatches}
+ExecStart=${filesCommand('flush')}
+Restart=always
+RestartSec=1
+NoNewPrivileges=yes
+CapabilityBoundingSet=
+ProtectSystem=full
+IPAddressDeny=any
 `;
 
 const watchProgram = programText(import.meta.url, './watch-copies.py');

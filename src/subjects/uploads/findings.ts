@@ -3,7 +3,7 @@ import { quote } from '../../command/quote.ts';
 import { type Diagnostic, fault, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
-import { copyUnit } from './copied-folder.ts';
+import { copyUnit, flushUnit } from './copied-folder.ts';
 import type { CopyTrouble } from './copies-fact.ts';
 
 interface Seen {
@@ -59,7 +59,7 @@ const leftAside = (folder: string, host: string, place: Place): Diagnostic =>
 const lastSecond = (host: string, place: Place): Diagnostic =>
   note('status/uploads-away', {
     ...{ host, place },
-    message: `Files from the last second before ${host} failed may be only there.`,
+    message: `Files from the last seconds before ${host} failed may be only there.`,
     remedy: `Start ${host}: the files are then copied automatically. Do not erase its disk before.`,
   });
 
@@ -84,6 +84,8 @@ const codes: Readonly<Record<string, string>> = {
   unwatched: 'status/copied-late',
   late: 'status/copied-late',
   incomplete: 'status/copy-incomplete',
+  held: 'status/copy-incomplete',
+  unflushed: 'status/written-late',
 };
 
 interface Words {
@@ -167,6 +169,19 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     severity: 'yellow',
     message: `${peer} does not have all of ${folder} yet: ${count} of ${items} files are missing.`,
     remedy: `Wait until they are there, before you move the services or stop a node: relais status --watch. If the number does not fall, see why on ${peer}: journalctl -u 'relais-files@*' -n 20`,
+  }),
+  held: ({ folder, host, user, peers = [], count, names }) => ({
+    severity: 'yellow',
+    message: `${count === 0 ? 'The files' : `${count} ${count === 1 ? 'file' : 'files'}`} of ${folder} on ${host} may be old or incomplete, and ${count === 1 ? 'is' : 'are'} not copied before a comparison with another node${count === 0 ? '' : `: ${names}`}.`,
+    remedy:
+      peers.length > 0
+        ? `The comparison begins when ${peers.join(' or ')} is back.`
+        : `${waitAMinute}. If this stays, see why on ${host}: journalctl -u ${copyUnit(user)} -n 20`,
+  }),
+  unflushed: ({ folder, host, user }) => ({
+    severity: 'yellow',
+    message: `A power cut of ${host} would lose the last 30 s of files in ${folder}: ${flushUnit(user)} does not run there.`,
+    remedy: `See why on ${host}: journalctl -u ${flushUnit(user)} -n 20. Start it there: systemctl restart ${flushUnit(user)}`,
   }),
   conflicts: ({ folder, names }) => ({
     severity: 'yellow',

@@ -28,6 +28,10 @@ sub prepare {
             $refuse->(
                 "no other node is connected by TCP port 22000 and up, or relais-files\@$user.service does not run there"
             ) if !%$peers;
+            my $end = time + 60;
+            sleep 0.5 while is_holding(@folders) && time < $end;
+            $refuse->('files from before the last boot are not compared with those of another node yet')
+                if is_holding(@folders);
             scan_changed($user, $_) for @folders;
             my $began = time;
             my ($least, $last, $since) = (9**20, '', $began);
@@ -104,8 +108,12 @@ sub is_here {
     return bind $socket, $family == AF_INET6 ? pack_sockaddr_in6(0, $address) : pack_sockaddr_in(0, $address);
 }
 
+# Whether files wait for a comparison with another node's. Syncthing counts them as neither there nor missing.
+sub is_holding { return scalar grep { -s "$_/.stfolder/held" } @_ }
+
 sub has_all {
     my ($user, @folders) = @_;
+    return 0 if -e "/var/lib/relais-files/$user/behind";
     return 0 if defined trouble($user, @folders) || !%{ peers($user) };
     return !grep {
         my $s = api($user, 'GET', 'db/status?folder=' . encode($_));

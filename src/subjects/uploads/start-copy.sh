@@ -9,7 +9,9 @@ is_up() {
 systemctl --quiet enable "$unit" && systemctl restart "$unit" || exit
 turn=0
 until is_up "$@"; do
-  turn=$((turn + 1))
+  # The examination of a large folder takes minutes.
+  [ -e "${socket%/*}/examining" ] && [ "$(systemctl show --value --property=NRestarts "$unit")" = 0 ] ||
+    turn=$((turn + 1))
   [ $turn -lt 300 ] || { journalctl --quiet --unit="$unit" --output=cat --lines=8 >&2; exit 1; }
   sleep 0.2
 done

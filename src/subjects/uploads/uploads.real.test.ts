@@ -8,6 +8,7 @@ import { adminOf, patiently } from '../../../test/real/admin.ts';
 import { isAll } from '../../../test/real/extent.ts';
 import { labForTests } from '../../../test/support/lab-for-tests.ts';
 import { realHostsImpossible } from '../../extras/lab/choose-engine.ts';
+import { powerOff, powerOffAll, powerOn, waitForLogin } from '../../extras/lab/power.ts';
 
 const impossible = await realHostsImpossible();
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-copied-'));
@@ -24,7 +25,7 @@ members.commit()`;
 
 describe.skipIf(impossible !== undefined)('folders that programs write into', () => {
   const { lab } = labForTests({ name: 'copied', nodes: ['one', 'two'], hosts: 'uploads' });
-  const { relais, status, tryOn } = adminOf(lab, () => folder);
+  const { relais, status, on, tryOn } = adminOf(lab, () => folder);
 
   const filesOn = async (node: string): Promise<readonly string[]> =>
     (await tryOn(node, `ls ${uploads}`)).trim().split('\n');
@@ -114,6 +115,57 @@ systemctl daemon-reload; systemctl --quiet enable --now relais-sync.timer`,
     await relais('apply', '--yes', '--output', 'plain');
     await haveAll(before);
     expect(await relais('plan')).toContain('Nothing to do');
+  });
+
+  const contentOn = (node: string): Promise<string> =>
+    tryOn(node, `cd ${uploads} && find . -type f ! -path './.st*' ! -name 'members.db*' | sort | xargs md5sum`);
+  const isGreenWith = (content: string): Promise<void> =>
+    vi.waitFor(async () => {
+      expect([await contentOn('one'), await contentOn('two')]).toEqual([content, content]);
+      const { verdict, findings } = await status();
+      expect(verdict, JSON.stringify(findings)).toBe('green');
+    }, patiently(180_000));
+  const switchOn = (node: string): Promise<void> => powerOn(lab(), node).then(() => waitForLogin(lab(), node, 120_000));
+
+  it('stay as they are on the other node when a node is restored from an archive, and applied', async () => {
+    const state = '/var/lib/relais-files';
+    await Promise.all(['changed', 'deleted'].map((name) => write('two', name)));
+    await haveAll(['changed', 'deleted']);
+    await on('two', `tar -cPf /root/saved.tar ${uploads} ${state} || [ $? = 1 ]`);
+    await on('two', `echo newer >${uploads}/changed; rm ${uploads}/deleted`);
+    const content = await contentOn('two');
+    await vi.waitFor(async () => expect(await contentOn('one')).toBe(content), patience);
+    const units = 'relais-files@www-data relais-files-flush@www-data relais-hand-over';
+    const restore = `mv ${uploads} /root/uploads; mv ${state} /root/state; tar -xPf /root/saved.tar`;
+    await on('two', `systemctl stop ${units}; ${restore}; systemctl start ${units}`);
+    await isNamed(/uploads on two is empty or not mounted/);
+    await relais('apply', '--yes', '--output', 'plain');
+    await isGreenWith(content);
+    const kept = (await status()).findings.find(({ code }) => code === 'status/files-kept');
+    const [, list = 'false'] = /type on two: (.*)/.exec(kept?.remedy ?? '') ?? [];
+    expect((await on('two', list)).match(/\w+$/gm)?.toSorted()).toEqual(['changed', 'deleted']);
+  });
+
+  it('are on the disk after 2 s, also when the other node is off', async () => {
+    await powerOff(lab(), 'two');
+    const upload = `mkdir -p ${uploads}/a/b; head -c 5M /dev/urandom >${uploads}/a/b/new; echo last >${uploads}/changed`;
+    await on('one', `runuser -u www-data -- sh -c '${upload}'; sleep 2`);
+    const content = await contentOn('one');
+    await powerOffAll(lab(), ['one'], 'data');
+    await Promise.all(['one', 'two'].map(switchOn));
+    await isGreenWith(content);
+  });
+
+  it('are copied again when their disk is mounted late, and nothing counts as deleted meanwhile', async () => {
+    const content = await contentOn('one');
+    await on('two', `systemctl stop relais-files@www-data; mv ${uploads} /root/disk; mkdir ${uploads}; sync -f /`);
+    await powerOff(lab(), 'two');
+    await switchOn('two');
+    await isNamed(/uploads on two is empty or not mounted/);
+    expect(await tryOn('two', '/usr/local/lib/relais/files caught-up || echo refused')).toMatch(/refused$/);
+    await on('two', `rm /root/disk/changed; mv -T /root/disk ${uploads}`);
+    await isGreenWith(content);
+    await vi.waitFor(() => on('two', '/usr/local/lib/relais/files caught-up'), patience);
   });
 
   it('are red where a node was reinstalled, and copied again after an apply', async () => {

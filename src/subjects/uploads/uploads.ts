@@ -10,7 +10,7 @@ import { databasesNotCopied, foldersToCopy } from './checks.ts';
 import { copyChanges } from './copy-changes.ts';
 import { copyElements, copyOpenings, copyPackages } from './copy-unit.ts';
 import { handOverElements, handOverPackages } from './hand-over.ts';
-import { replacedDatabases } from './replaced-databases.ts';
+import { doubtfulFiles, replacedDatabases } from './kept-files.ts';
 
 /** A folder belongs to one service, because with two addresses it would have two writers. No folder may be inside another one. */
 const syncedOnce: Rule = ({ services, isSound }, yaml) => {
@@ -40,7 +40,7 @@ const syncedOnce: Rule = ({ services, isSound }, yaml) => {
 export const uploads: Subject = {
   name: 'uploads',
   rules: [syncedOnce],
-  kept: [replacedDatabases],
+  kept: [doubtfulFiles, replacedDatabases],
   packages: (config) => [...copyPackages(config), ...handOverPackages(config)],
   elements: (config, node, content) => [...copyElements(config, node, content), ...handOverElements(config, node)],
   openings: copyOpenings,

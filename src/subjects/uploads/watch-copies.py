@@ -3,6 +3,7 @@
 # Python, since Pacemaker brings it and Syncthing answers in JSON.
 #   state   prints it as JSON, for relais status
 #   watch   notes what Syncthing forgets, wakes a folder whose disk is back, and tells people (a timer calls it)
+#   caught-up   fails, with the reason, until this node has learned from another one since its boot
 #   guard   before Syncthing starts, as its user: sees that the folders are those that it knows
 import datetime, glob, http.client, json, os, pwd, re, shutil, socket, stat, subprocess, sys, time, urllib.parse
 import xml.etree.ElementTree as xml
@@ -15,7 +16,7 @@ DAY = 86400
 # From one look to the next, in seconds: relais-files-watch.timer.
 PERIOD = 30
 # What may pass by itself, and within how many seconds: Syncthing starts and connects, and a lost node boots.
-PASSING = {"stopped": 60, "unconnected": 60, "missing": 300}
+PASSING = {"stopped": 60, "unconnected": 60, "missing": 300, "held": 120}
 MANY = 100
 
 
@@ -62,7 +63,12 @@ def read_json(path):
 def write_json(path, value):
     with open(f"{path}.new", "w") as file:
         json.dump(value, file)
+        file.flush()
+        os.fsync(file.fileno())
     os.replace(f"{path}.new", path)
+    folder = os.open(os.path.dirname(path), os.O_RDONLY)
+    os.fsync(folder)
+    os.close(folder)
 
 
 def marker_of(folder):
@@ -139,10 +145,19 @@ def may_pass(trouble):
     return not trouble.get("strangers")
 
 
+def is_examining(user: str) -> bool:
+    """Whether the folders are being examined before Syncthing starts. A large one takes minutes."""
+    try:
+        return time.time() - os.path.getmtime(f"/run/relais-files/{user}/examining") > 5
+    except OSError:
+        return False
+
+
 def mark_passing(troubles, record):
     now = time.time()
     for each in troubles:
-        if 0 <= now - record.get("since", {}).get(key_of(each), now) < PASSING.get(each["kind"], 0) and may_pass(each):
+        is_young = 0 <= now - record.get("since", {}).get(key_of(each), now) < PASSING.get(each["kind"], 0)
+        if (is_young or (each["kind"] == "stopped" and is_examining(each["user"]))) and may_pass(each):
             each["passing"] = True
     return troubles
 
@@ -259,7 +274,32 @@ def look_at_user(user, folders, peers, record):
         # Visitors may have come since the last look.
         if written and time.time() - written["at"] < DAY and not holds(folder):
             troubles.append({"kind": "written-here", "folders": [folder], **written})
-    return {"troubles": troubles + databases(user, away), "folders": seen}
+    return {"troubles": troubles + after_power_cut(user, folders, away) + databases(user, away), "folders": seen}
+
+
+def after_power_cut(user: str, folders: list[str], away: list[str]) -> list[dict[str, object]]:
+    """Files that wait for a comparison with another node's, and files that are not written to the disk at once."""
+    troubles: list[dict[str, object]] = []
+    records = read_json(f"/var/lib/relais-files/{user}/examined.json")
+    for folder in folders:
+        record = records.get(folder, {})
+        names = record.get("held", [])
+        if names or record.get("holds_all"):
+            about = {"user": user, "folders": [folder], "peers": away}
+            troubles.append({"kind": "held", **about, "count": len(names), "names": names[:3]})
+    if records and subprocess.run(["systemctl", "is-active", "--quiet", f"relais-files-flush@{user}"]).returncode:
+        troubles.append({"kind": "unflushed", "user": user, "folders": folders})
+    return troubles
+
+
+def why_behind() -> str:
+    """Returns '' once each user's Syncthing has learned from another node since the boot."""
+    for user, folders, _ in copies():
+        if not os.path.exists(f"/run/relais-files/{user}/api.sock"):
+            return f"{', '.join(folders)} is not copied: relais-files@{user}.service does not run"
+        if os.path.exists(f"/var/lib/relais-files/{user}/behind"):
+            return f"{', '.join(folders)} was not compared with another node's since the boot"
+    return ""
 
 
 def databases(user, away):
@@ -411,7 +451,7 @@ def note_changes(record):
                 late = find_late(api, folder) if is_held else []
                 if late:
                     note_late(noted, late, now)
-                wake(api, user, folder, status)
+                wake(user, folder, status)
                 if now - since_start > PERIOD and status.get("state") == "idle" and noted.get("lookedAgain") != started:
                     noted["lookedAgain"] = started
                     look_again(api, folder)
@@ -475,12 +515,12 @@ def is_known(api, folder, name, changed):
 
 
 # ---- The watch, and its messages ----
-def wake(api, user, folder, status):
-    """By itself Syncthing looks again once an hour."""
+def wake(user: str, folder: str, status: dict[str, str]) -> None:
+    """A disk that was mounted late is examined at a start of the unit, and not copied before."""
     if "marker" in (status.get("error") or "") and marker_of(folder):
         subprocess.run(["runuser", "-u", user, "--", __file__, "guard"])
         if marker_of(folder):
-            api.ask("db/scan", "POST", limit=20, folder=folder)
+            subprocess.run(["systemctl", "try-restart", "--no-block", f"relais-files@{user}.service"])
 
 
 def look_again(api, folder):
@@ -511,6 +551,8 @@ def sentence(trouble):
         ),
         "conflicts": f"Files in {folder} were changed on two nodes: {names}.",
         "deleted": f"{trouble.get('count')} files in {folder} were deleted. The other nodes still have them.",
+        "held": f"Files of {folder} on {HERE} are not copied until they were compared with another node's.",
+        "unflushed": f"A power cut of {HERE} would lose the last 30 s of files in {folder}.",
         "unwatched": f"New files in {folder} may be copied late: {trouble.get('said')}",
         "late": f"{trouble.get('count')} files of {folder} were copied late: {names}.",
         "rows-kept": f"{trouble.get('count')} entries of {folder} are missing on the site. They are in {names}.",
@@ -574,5 +616,9 @@ if __name__ == "__main__":
         watch()
     elif task == "guard":
         guard()
+    elif task == "caught-up":
+        if reason := why_behind():
+            print(reason)
+            sys.exit(1)
     else:
-        sys.exit("relais: state, watch, or guard")
+        sys.exit("relais: state, watch, caught-up, or guard")

@@ -7,7 +7,7 @@ has_all() {
   /usr/local/lib/relais/files state | python3 -c 'import json, sys
 state = json.load(sys.stdin)
 sys.exit(any(each["missing"] for each in state["folders"])
-    or any(each["kind"] in ("stopped", "unconnected") for each in state["troubles"]))' || return
+    or any(each["kind"] in ("stopped", "unconnected", "held") for each in state["troubles"]))' || return
   for service in $(cut -d ' ' -f 1 /etc/relais/hand-over | sort -u); do
     [ "$(crm_attribute --quiet --query --lifetime reboot --name "files-complete-$service" 2>/dev/null)" = 1 ] || return
   done

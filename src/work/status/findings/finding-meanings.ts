@@ -189,6 +189,12 @@ export const findingMeanings: Readonly<Record<string, readonly Row[]>> = {
     ['status/valkey-not-copied', 'a node does not get what programs write to Valkey', inMessage],
     ['status/valkey-kept', 'data of Valkey that only one node had', inMessage],
     ['status/sessions-not-copied', 'visitors would log in again after a move', inMessage],
+    ['status/written-late', 'a power cut would lose the files of the last 30 s', inMessage],
+    [
+      'status/files-kept',
+      'files that were not whole, or not the newest, were set aside',
+      'look at them, then delete them',
+    ],
     ['status/copied-late', 'files are copied up to two minutes late', inMessage],
     ['status/changed-twice', 'a file was changed on two nodes', 'compare both versions, and delete one'],
     ['status/many-deleted', 'many files were deleted at once', '`relais files restore FOLDER`'],

@@ -1,0 +1,29 @@
+/** The Python package that keeps copied folders whole through power cuts: see docs/decisions/copied-files.md. */
+import { programText } from '../../command/program-text.ts';
+import { configurationFile } from './copied-folder.ts';
+
+const library = '/usr/local/lib/relais';
+
+/** For `ExecStart=` of a unit whose instance is the user. -P keeps the working directory out of the search path. */
+export const filesCommand = (command: 'start' | 'flush'): string =>
+  `/usr/bin/env PYTHONPATH=${library} /usr/bin/python3 -BP -m relais_files ${command} ${configurationFile('%i')}`;
+
+export const filesModules = Object.entries({
+  __init__: programText(import.meta.url, './node/relais_files/__init__.py'),
+  __main__: programText(import.meta.url, './node/relais_files/__main__.py'),
+  aside: programText(import.meta.url, './node/relais_files/aside.py'),
+  boot: programText(import.meta.url, './node/relais_files/boot.py'),
+  catch_up: programText(import.meta.url, './node/relais_files/catch_up.py'),
+  checkpoint: programText(import.meta.url, './node/relais_files/checkpoint.py'),
+  decide: programText(import.meta.url, './node/relais_files/decide.py'),
+  disk: programText(import.meta.url, './node/relais_files/disk.py'),
+  examine: programText(import.meta.url, './node/relais_files/examine.py'),
+  flush: programText(import.meta.url, './node/relais_files/flush.py'),
+  kernel: programText(import.meta.url, './node/relais_files/kernel.py'),
+  offline: programText(import.meta.url, './node/relais_files/offline.py'),
+  record: programText(import.meta.url, './node/relais_files/record.py'),
+  settings: programText(import.meta.url, './node/relais_files/settings.py'),
+  sqlite: programText(import.meta.url, './node/relais_files/sqlite.py'),
+  start: programText(import.meta.url, './node/relais_files/start.py'),
+  syncthing: programText(import.meta.url, './node/relais_files/syncthing.py'),
+}).map(([name, text]) => ({ path: `${library}/relais_files/${name}.py`, text }));

@@ -1,0 +1,19 @@
+/** Where data of copied folders lie that gave way to another node's. */
+import type { Kept } from '../subject.ts';
+
+/** See node/relais_files/aside.py. Nothing has to be done about them, and a power cut must end GREEN without help. */
+export const doubtfulFiles: Kept = {
+  patterns: ['/var/lib/relais-files/*/kept/files.kept-*'],
+  code: 'status/files-kept',
+  what: 'files that were not whole after a power cut, or not as new as those of another node',
+  remedy: (path) => `find ${path} ! -type d -ls`,
+  isNote: true,
+};
+
+/** See `keep` in ../sqlite/databases.pl. Where entries are missing, watch-copies.py counts them. */
+export const replacedDatabases: Kept = {
+  patterns: ['/var/lib/relais-files/*/kept/replaced.*', '/var/lib/relais-files/*/kept/*.kept-*'],
+  code: 'status/entries-kept',
+  what: 'an SQLite database that was replaced by that of another node',
+  remedy: (path) => `sqlite3 -readonly ${path} .dump`,
+};

@@ -1,0 +1,72 @@
+"""Takes files out of a copied folder without losing them."""
+
+import os
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from itertools import count
+from pathlib import Path
+
+from relais_files.disk import move_file
+from relais_files.settings import Settings
+
+_BEGAN = time.strftime("%Y-%m-%d-%H%M%S")
+_BLOCK = 1 << 20
+
+
+def set_aside(settings: Settings, path: Path, found: os.stat_result) -> bool:
+    """Moves a file to where `relais status` names it. Returns False if it has changed since `found`."""
+    below = path.relative_to("/")
+    target = _first_free(lambda n: settings.state / "kept" / f"files.kept-{_BEGAN}{f'-{n + 1}' if n else ''}" / below)
+    return move_file(path, target, found)
+
+
+def keep_as_version(settings: Settings, path: Path, found: os.stat_result) -> bool:
+    """Moves a file to where Syncthing keeps deleted and replaced files, for `relais files restore`."""
+    folder = settings.state / "versions" / path.parent.relative_to("/")
+    stem, ending = split_ending(path.name)
+    now = time.time()
+    target = _first_free(lambda n: folder / f"{stem}~{time.strftime('%Y%m%d-%H%M%S', time.localtime(now - n))}{ending}")
+    # A name has at most 255 bytes.
+    return move_file(path, target, found) if len(os.fsencode(target.name)) < 256 else set_aside(settings, path, found)
+
+
+def split_ending(name: str) -> tuple[str, str]:
+    """Splits at the last dot, as Syncthing does."""
+    stem, dot, ending = name.rpartition(".")
+    return (stem, dot + ending) if dot else (name, "")
+
+
+def drop_redundant(settings: Settings) -> bool:
+    """Deletes each file set aside whose content is in the copied folder again. Returns whether others are left."""
+    for top in settings.state.glob("kept/files.kept-*"):
+        for parent, folders, files in os.walk(top, topdown=False):
+            for kept in (Path(parent, name) for name in files + folders):
+                with suppress(OSError):
+                    if kept.is_dir() and not kept.is_symlink():
+                        kept.rmdir()
+                    elif _is_contained(kept, "/" / kept.relative_to(top)):
+                        kept.unlink()
+        with suppress(OSError):
+            top.rmdir()
+    return any(settings.state.glob("kept/files.kept-*"))
+
+
+def _is_contained(kept: Path, live: Path) -> bool:
+    """Returns whether the live file begins with all that the kept one has. A power cut leaves zeros for lost data."""
+    if kept.is_symlink() or live.is_symlink():
+        return kept.readlink() == live.readlink()
+    if not live.is_file() or live.stat().st_size < kept.stat().st_size:
+        return False
+    with kept.open("rb") as ours, live.open("rb") as theirs:
+        is_at_end = False
+        while block := ours.read(_BLOCK):
+            other, data = theirs.read(len(block)), block.rstrip(b"\0")
+            if (is_at_end and data) or not other.startswith(data):
+                return False
+            is_at_end = is_at_end or block != other
+    return True
+
+
+def _first_free(path_of: Callable[[int], Path]) -> Path:
+    return next(path for path in map(path_of, count()) if not os.path.lexists(path))

@@ -1,0 +1,189 @@
+"""Writes each changed file to the disk within a second. Programs do not ask for that, and Linux waits for 30 s."""
+
+import math
+import os
+import select
+import signal
+import stat
+import subprocess
+import time
+from contextlib import ExitStack, suppress
+from pathlib import Path
+
+from relais_files import kernel
+from relais_files.boot import Boot
+from relais_files.checkpoint import MAX_UNFINISHED, Checkpoint, write_checkpoint
+from relais_files.disk import inspect, walk
+from relais_files.settings import Folder, Settings
+
+# Changes within this time are written together.
+PAUSE_S = 0.2
+# The clock for the times of files advances in steps of up to 10 ms.
+CLOCK_STEP_S = 0.02
+# For more files, one call for the whole file system is quicker.
+MAX_SINGLE_FILES = 500
+# A file that stays open for longer is a log or the like, and has no end to wait for.
+MAX_WRITING_S = 60
+
+
+def flush_forever(settings: Settings, boot: Boot) -> None:
+    """Returns after SIGTERM, and after a change of this program or its settings. systemd then starts it again."""
+    signals: list[int] = []
+    signal.signal(signal.SIGTERM, lambda number, _: signals.append(number))
+    sources = [Path(__file__).parent, settings.configuration.parent]
+    version = [path.stat().st_mtime_ns for path in sources]
+    watchers = [Watcher(folder) for folder in settings.folders if not folder.has_snapshots]
+    written, was_busy = Checkpoint(0, (), had_visitors=False), True
+    while True:
+        is_last = bool(signals) or version != [path.stat().st_mtime_ns for path in sources]
+        began_at = time.time() - CLOCK_STEP_S
+        is_busy = sum(watcher.flush() for watcher in watchers) > 0
+        unfinished = sorted(inode for watcher in watchers for inode in watcher.unfinished())
+        checkpoint = Checkpoint(
+            flushed_until=began_at if len(unfinished) <= MAX_UNFINISHED else began_at - MAX_WRITING_S,
+            unfinished=tuple(unfinished[:MAX_UNFINISHED]),
+            had_visitors=any(watcher.folder.has_visitors() for watcher in watchers),
+        )
+        if is_last and _is_shutting_down():
+            checkpoint = Checkpoint(math.inf, (), checkpoint.had_visitors)
+        # The last file of a round may be newer than the round's checkpoint, so one more follows.
+        if is_busy or was_busy or is_last or checkpoint.unfinished != written.unfinished:
+            write_checkpoint(settings.state, boot.name, checkpoint)
+            written = checkpoint
+        if is_last:
+            return
+        was_busy = is_busy
+        if not is_busy:
+            select.select([watcher.inotify for watcher in watchers if watcher.inotify is not None], [], [], 0.5)
+        if not signals:
+            time.sleep(PAUSE_S)
+
+
+def _is_shutting_down() -> bool:
+    with suppress(OSError, subprocess.TimeoutExpired):
+        asked = subprocess.run(["systemctl", "is-system-running"], capture_output=True, check=False, timeout=5)
+        return asked.stdout.strip() == b"stopping"
+    return False
+
+
+class Watcher:
+    """Collects the changes in one folder."""
+
+    def __init__(self, folder: Folder) -> None:
+        self.folder = folder
+        self.inotify: int | None = None
+        # Device and inode: they change when a disk is mounted there.
+        self._identity: tuple[int, int] | None = None
+        self._parents: dict[int, str] = {}
+        self._changed: set[str] = set()
+        # Name → since when a program writes it, by the monotonic clock.
+        self._open_since: dict[str, float] = {}
+        # The kernel's limits allow no watch for some folder.
+        self._is_blind = False
+
+    def flush(self) -> bool:
+        """Writes all changes up to now to the disk. Returns whether there were any."""
+        top = inspect(self.folder.path)
+        if top is None:
+            return False
+        if self._identity != (top.st_dev, top.st_ino) or not self._collect():
+            self._identity = (top.st_dev, top.st_ino)
+            self._watch_all()
+            kernel.sync_file_system(self.folder.path)
+            return True
+        names, self._changed = self._changed, set()
+        if self._is_blind or len(names) > MAX_SINGLE_FILES or not self._sync_files(names):
+            kernel.sync_file_system(self.folder.path)
+        return bool(names) or self._is_blind
+
+    def unfinished(self) -> list[int]:
+        """Returns the inodes of the files that are being written."""
+        recent = [name for name, since in self._open_since.items() if time.monotonic() < since + MAX_WRITING_S]
+        return [found.st_ino for name in recent if (found := inspect(self.folder.path / name))]
+
+    def _watch_all(self) -> None:
+        if self.inotify is not None:
+            os.close(self.inotify)
+        self.inotify, self._is_blind = None, False
+        self._parents, self._open_since = {}, {}
+        try:
+            self.inotify = kernel.open_inotify()
+        except OSError as error:
+            self._go_blind(error)
+        self._watch("")
+        for name, entry in walk(self.folder):
+            if entry.is_dir(follow_symlinks=False):
+                self._watch(name)
+        self._changed = set()
+
+    def _watch(self, name: str) -> None:
+        if self.inotify is None or self._is_blind:
+            return
+        try:
+            self._parents[kernel.add_watch(self.inotify, self.folder.path / name)] = name
+        except (FileNotFoundError, NotADirectoryError, PermissionError):
+            pass  # It is gone, or it is not copied either.
+        except OSError as error:
+            self._go_blind(error)
+
+    def _go_blind(self, error: OSError) -> None:
+        print(f"{self.folder.path} can't be watched ({error}). Its whole disk is synced instead.", flush=True)
+        self._is_blind = True
+
+    def _collect(self) -> bool:
+        """Returns False if the kernel has dropped events."""
+        for watch, mask, base in [] if self.inotify is None else kernel.read_events(self.inotify):
+            if mask & kernel.QUEUE_OVERFLOW:
+                return False
+            parent = self._parents.pop(watch, None) if mask & kernel.WATCH_REMOVED else self._parents.get(watch)
+            name = f"{parent}/{base}" if parent else base
+            if parent is not None and base and self.folder.is_copied(name):
+                self._note(parent, name, mask)
+        return True
+
+    def _note(self, parent: str, name: str, mask: int) -> None:
+        self._changed.add(name)
+        if mask & (kernel.CREATE | kernel.DELETE | kernel.MOVED_FROM | kernel.MOVED_TO):
+            self._changed.add(parent)
+        if mask & kernel.IS_FOLDER:
+            if mask & (kernel.CREATE | kernel.MOVED_TO):
+                self._add_folder(name)
+        elif mask & (kernel.CLOSE_WRITE | kernel.DELETE | kernel.MOVED_FROM):
+            self._open_since.pop(name, None)
+        elif mask & kernel.MODIFY or (mask & kernel.CREATE and self._is_empty(name)):
+            # A new link has its content at once, and is never closed.
+            self._open_since.setdefault(name, time.monotonic())
+
+    def _add_folder(self, top: str) -> None:
+        """Files may have arrived in it before its watch."""
+        self._watch(top)
+        for name, entry in walk(self.folder, top):
+            self._changed.add(name)
+            if entry.is_dir(follow_symlinks=False):
+                self._watch(name)
+
+    def _is_empty(self, name: str) -> bool:
+        found = inspect(self.folder.path / name)
+        return found is not None and found.st_size == 0
+
+    def _sync_files(self, names: set[str]) -> bool:
+        """Returns False if one of them may not be opened."""
+        with ExitStack() as opened:
+            descriptors = []
+            for name in names:
+                try:
+                    found = inspect(self.folder.path / name)
+                    # A link is written with its folder.
+                    if found is None or not (stat.S_ISREG(found.st_mode) or stat.S_ISDIR(found.st_mode)):
+                        continue
+                    descriptor = os.open(self.folder.path / name, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
+                except FileNotFoundError:
+                    continue  # Its new name comes with the next events.
+                except OSError:
+                    return False
+                opened.callback(os.close, descriptor)
+                descriptors.append(descriptor)
+                kernel.start_writing(descriptor)
+            for descriptor in descriptors:
+                os.fsync(descriptor)
+        return True

@@ -1,0 +1,95 @@
+"""Reads what relais has configured for one user on this node, in /etc/relais/files."""
+
+import re
+import socket
+from dataclasses import dataclass
+from pathlib import Path
+from xml.etree import ElementTree
+
+# The id of the folder with the snapshots of SQLite databases.
+SNAPSHOTS = "relais-databases"
+
+
+@dataclass(frozen=True)
+class Folder:
+    """A folder that Syncthing copies."""
+
+    id: str
+    path: Path
+    # The address of its service.
+    address: str | None
+    # Matches the names that `except:` leaves out.
+    excepted: re.Pattern[str] | None
+
+    @property
+    def has_snapshots(self) -> bool:
+        """Snapshots are on the disk before they get their names, and can be made again."""
+        return self.id == SNAPSHOTS
+
+    @property
+    def marker(self) -> Path:
+        """Syncthing stops copying a folder without it: the disk may not be mounted."""
+        return self.path / ".stfolder"
+
+    def has_visitors(self) -> bool:
+        """Returns whether this node has the service's address. A socket can't bind to any other."""
+        if self.address is None:
+            return False
+        try:
+            with socket.socket(socket.AF_INET6 if ":" in self.address else socket.AF_INET, socket.SOCK_DGRAM) as probe:
+                probe.bind((self.address, 0))
+        except OSError:
+            return False
+        return True
+
+    def is_copied(self, name: str) -> bool:
+        """Returns False for Syncthing's own files and for `except:`. The name is relative to the folder."""
+        if name.partition("/")[0] in {".stfolder", ".stignore"} or name.rpartition("/")[2].startswith(".syncthing."):
+            return False
+        return self.excepted is None or not self.excepted.fullmatch(name)
+
+
+@dataclass(frozen=True)
+class Settings:
+    """The copies of one user."""
+
+    configuration: Path
+    # The user's key, Syncthing's index, and the records of these programs.
+    state: Path
+    api_socket: Path
+    folders: tuple[Folder, ...]
+    # The ids of all nodes, this one included.
+    devices: tuple[str, ...]
+
+
+def read_settings(configuration: Path, state: Path) -> Settings:
+    """Reads Syncthing's configuration, and the files `addresses` and `except` next to it."""
+    root = ElementTree.parse(configuration).getroot()
+    addresses = {path: address for address, path in _read_pairs(configuration.with_name("addresses"), " ")}
+    exceptions = _read_pairs(configuration.with_name("except"), "\t")
+    folders = tuple(
+        Folder(
+            id=each.attrib["id"],
+            path=Path(each.attrib["path"]),
+            address=addresses.get(each.attrib["path"]),
+            excepted=_compile([pattern for path, pattern in exceptions if path == each.attrib["path"]]),
+        )
+        for each in root.findall("folder")
+    )
+    devices = tuple(each.attrib["id"] for each in root.findall("device"))
+    return Settings(configuration, state, Path(root.findtext("gui/address", "")), folders, devices)
+
+
+def _read_pairs(file: Path, separator: str) -> list[tuple[str, str]]:
+    lines = file.read_text(encoding="utf-8").splitlines() if file.exists() else []
+    return [(first, second) for first, _, second in (line.partition(separator) for line in lines)]
+
+
+def _compile(patterns: list[str]) -> re.Pattern[str] | None:
+    wildcards = {"**": ".*", "*": "[^/]*", "?": "[^/]"}
+    alternatives = [
+        ("" if pattern.startswith("/") else "(?:.*/)?")
+        + "".join(wildcards.get(part, re.escape(part)) for part in re.split(r"(\*\*|\*|\?)", pattern.lstrip("/")))
+        for pattern in patterns
+    ]
+    return re.compile(f"(?:{'|'.join(alternatives)})(?:/.*)?", re.DOTALL) if alternatives else None
