@@ -35,6 +35,8 @@ export const setUpTutorial = async (cluster: TutorialCluster, site: string): Pro
   await onHost(lab, replica, awaitShop);
   const files = readdirSync(site).flatMap((name) => [name, readFileSync(path.join(site, name), 'utf8')]);
   await Promise.all(tutorialHosts.map((host) => onHost(lab, host, serveShop, ...files)));
+  // A real cluster is older than half a minute at its first power cut, so its set-up is on the disk.
+  await Promise.all(tutorialHosts.map((host) => onHost(lab, host, 'sync --file-system /')));
   const holder = await awaitOneHolder(cluster);
   if (holder !== primary) throw new DemoFailure(`the tutorials' cluster began on ${holder}, not on ${primary}`);
 };
