@@ -73,7 +73,7 @@ export const labSnapshot: Verb = (group, cliContext) => {
     .option('--name <name>', 'name of the lab, if there are several')
     .action(async (host: string, { name }: { readonly name?: string }) => {
       const { snapshotHost } = await import('../../extras/lab/snapshot.ts');
-      await snapshotHost(await meantLab(name, cliContext), host);
+      await snapshotHost(await meantLab(name, cliContext), host, cliContext.signal);
       cliContext.err(`Saved the disk of ${host}. Go back to it: relais lab revert ${host}\n`);
     });
 };

@@ -18,7 +18,9 @@ const look = [
   'echo "== tables"; nft list tables',
   'echo "== mounts"; cut -d" " -f2 /proc/mounts | grep -F "$PWD" | sort',
   'echo "== settings"; cat /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv4/conf/up0/forwarding',
-  'echo "== state"; find "$XDG_STATE_HOME" "$XDG_CACHE_HOME" -type f | sort',
+  'echo "== loops"; losetup --list --noheadings --output BACK-FILE | grep -F "$PWD" | sort',
+  'echo "== state"; find "$XDG_STATE_HOME" "$XDG_CACHE_HOME" -xdev -name lab-images -prune -o -type f -print | sort',
+  'echo "== prepared"; find "$XDG_STATE_HOME" -maxdepth 4 -path "*/lab-images/*/disk.img" -printf "%f\\n"',
   '}',
 ].join('\n');
 
@@ -69,8 +71,10 @@ describe.skipIf(impossible !== undefined)('relais lab clean', () => {
     expect(during?.get('containers')).toContain('relais-one-node1\n');
     expect(during?.get('tables')).toContain('relais_lab_two');
     expect(during?.get('settings')).toBe('0\n1\n');
+    expect(during?.get('loops')).toContain('two/node1/disk.img');
     expect(after?.get('state')).toBe('');
-    for (const what of ['containers', 'images', 'links', 'tables', 'mounts', 'settings']) {
+    expect(after?.get('prepared')).toBe('disk.img\n');
+    for (const what of ['containers', 'images', 'links', 'tables', 'mounts', 'loops', 'settings']) {
       expect(after?.get(what), what).toBe(before?.get(what));
     }
     expect(bare?.get('images')).toBe('');

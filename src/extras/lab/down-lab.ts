@@ -39,6 +39,9 @@ const takeAway = async (engine: LabEngine, name: string): Promise<boolean> => {
     await removeNetworks(name);
     await Promise.all(hosts.map((host) => removeHost(engine, host)));
     await removeDisks(name);
+    // The engine's commands outlive a relais that was killed, so one of them may have made a host since.
+    const late = (await engine.listHosts()).filter((host) => host.lab === name);
+    await Promise.all(late.map((host) => removeHost(engine, host)));
     await removeLabFolder(name);
     await tidyUp();
     return found;

@@ -56,7 +56,8 @@ const ensureTag = async (engine: LabEngine, tag: string, make: () => Promise<voi
   }
 };
 
-const reported = async (report: Report, title: string, work: () => Promise<void>): Promise<void> => {
+/** Reports work that is done once for an image. */
+export const reported = async (report: Report, title: string, work: () => Promise<void>): Promise<void> => {
   const startedAt = performance.now();
   report({ kind: 'started', id: 'lab/image', title });
   await work();

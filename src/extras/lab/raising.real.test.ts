@@ -1,18 +1,26 @@
+import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { readdir, rm } from 'node:fs/promises';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { setTimeout as pass } from 'node:timers/promises';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { openEngine, realHostsImpossible } from './choose-engine.ts';
+import { diskOf, disksOfLab, rootOf } from './disks/own-disk.ts';
 import { downLab, labsWithRemains } from './down-lab.ts';
 import type { Lab } from './lab.ts';
-import { labFolder } from './lab-folder.ts';
-import { tableName } from './lab-names.ts';
+import { labFolder, readLab } from './lab-folder.ts';
+import { bridgeName, tableName } from './lab-names.ts';
 import { labStatus } from './lab-status.ts';
 import { hostOfLab, runOn, sshWords } from './log-in.ts';
 import { raiseLab } from './raise-lab.ts';
 import { askTool, runTool } from './tool.ts';
 
 const impossible = await realHostsImpossible();
+
+const main = join(import.meta.dirname, '../../main.ts');
 
 describe.skipIf(impossible !== undefined)('raising and removing labs', () => {
   const made: string[] = [];
@@ -114,6 +122,45 @@ describe.skipIf(impossible !== undefined)('raising and removing labs', () => {
     expect(await downLab(name)).toBe(false);
   });
 
+  it.each([
+    ['up', 'a disk is mounted', (name: string) => existsSync(rootOf(diskOf(name, 'node1')))],
+    ['up', 'a host starts', (name: string) => existsSync(join(diskOf(name, 'node1'), 'pid'))],
+    ['down', 'its hosts end', (name: string) => !existsSync(`/sys/class/net/${bridgeName(name, 0)}`)],
+  ])('leaves nothing behind after lab %s was killed when %s', async (verb, _when, isTime) => {
+    const name = newName();
+    if (verb === 'down') await raiseLab({ name, debian: '13', hosts: [{ name: 'node1' }] });
+    const words = [main, 'lab', verb, '--name', name, ...(verb === 'up' ? ['--nodes', '1'] : [])];
+    const relais = spawn(process.execPath, words, { stdio: 'ignore' });
+    const ended = once(relais, 'exit');
+    while (relais.exitCode === null && !isTime(name)) await pass(10);
+    relais.kill('SIGKILL');
+    expect(await ended).toEqual([null, 'SIGKILL']);
+    const lab = (await readLab(name)) as Lab;
+    expect(await remains(lab, [])).not.toEqual([]);
+    await downLab(name);
+    expect(await remains(lab, [])).toEqual([]);
+  });
+
+  it('works without loop devices, and reports what a power cut does not show then', async () => {
+    const name = newName();
+    const folder = await mkdtemp(join(tmpdir(), 'relais-no-loop-'));
+    onTestFinished(() => rm(folder, { recursive: true }));
+    const refusal = '#!/bin/sh\necho "mount: failed to setup loop device" >&2; exit 32\n';
+    await writeFile(join(folder, 'mount'), refusal, { mode: 0o755 });
+    const env = { PATH: `${folder}:${process.env.PATH}` };
+    const relais = (...words: string[]): ReturnType<typeof askTool> =>
+      askTool([process.execPath, main, 'lab', ...words, '--name', name], { env, timeoutMs: 200_000 });
+    const limit = { exitCode: 0, stderr: expect.stringContaining('A power cut of node1 keeps what was not synced') };
+    expect(await relais('up', '--nodes', '1')).toMatchObject(limit);
+    const lab = (await readLab(name)) as Lab;
+    await runOn(lab, 'node1', ['sh', '-c', 'echo first >/root/file']);
+    expect(await relais('power', 'cycle', 'node1')).toMatchObject(limit);
+    expect((await runOn(lab, 'node1', ['cat', '/root/file'])).stdout).toBe('first\n');
+    expect((await relais('snapshot', 'node1')).stderr).toContain('lab/no-own-disk');
+    expect((await relais('reinstall', 'node1')).exitCode).toBe(0);
+    expect((await runOn(lab, 'node1', ['ls', '/root'])).stdout).toBe('');
+  });
+
   it('keeps what hosts have downloaded for the next ones', async () => {
     const plan = { name: newName(), debian: '13' as const, hosts: [{ name: 'one' }] };
     const fetch = async (lab: Lab): Promise<string> => {
@@ -126,7 +173,7 @@ describe.skipIf(impossible !== undefined)('raising and removing labs', () => {
   });
 });
 
-/** Interfaces, tables, mounts and folders of the lab that are there. */
+/** Interfaces, tables, mounts, loop devices, containers, processes and folders of the lab that are there. */
 const remains = async (lab: Lab, outside: readonly string[]): Promise<readonly string[]> => {
   const links = (await runTool(['ip', '-br', 'link'])).split('\n').map((line) => line.split(/[ @]/)[0] ?? '');
   const tables = (await runTool(['nft', 'list', 'tables']))
@@ -134,6 +181,15 @@ const remains = async (lab: Lab, outside: readonly string[]): Promise<readonly s
     .filter((line) => line.endsWith(` ${tableName(lab.name)}`));
   const mounts = (await runTool(['cat', '/proc/mounts'])).split('\n').filter((line) => line.includes(lab.name));
   const folders = (await readdir(join(labFolder(lab.name), '..')).catch(() => [])).filter((one) => one === lab.name);
+  const lists = [
+    ['losetup', '--list'],
+    [lab.engine, 'ps', '--all', '--format', '{{.Names}}'],
+    ['ps', 'axww', '-o', 'args'],
+  ];
+  const listed = (await Promise.all(lists.map((words) => runTool(words)))).join('').split('\n');
+  // The engine's own helpers may need a moment longer.
+  const others = listed.filter((line) => line.includes(lab.name) && !line.includes('conmon'));
+  const disks = [disksOfLab(lab.name)].filter((folder) => existsSync(folder));
   const wanted = [...outside, ...lab.networks.map((network) => network.bridge)];
-  return [...links.filter((link) => wanted.includes(link)), ...tables, ...mounts, ...folders];
+  return [...links.filter((link) => wanted.includes(link)), ...tables, ...mounts, ...others, ...disks, ...folders];
 };

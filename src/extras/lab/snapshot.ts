@@ -19,7 +19,7 @@ import { cutPower, givePower } from './power.ts';
  * synced. The host continues, and loses nothing.
  * @throws LabError lab/no-such-host, lab/no-own-disk
  */
-export const snapshotHost = async (lab: Lab, hostName: string): Promise<void> => {
+export const snapshotHost = async (lab: Lab, hostName: string, signal?: AbortSignal): Promise<void> => {
   const host = hostOfLab(lab, hostName);
   const disk = ownDiskOf(host);
   const engine = await openEngine(lab.engine);
@@ -28,26 +28,32 @@ export const snapshotHost = async (lab: Lab, hostName: string): Promise<void> =>
     const state = (await engine.listHosts()).find(({ container }) => container === host.container)?.state;
     // After a clean shutdown, the last writes are still in memory.
     if (state !== 'running' && state !== 'frozen') await unmountDisk(disk);
-    if (state === 'running') await copyWhileRunning(engine, host, disk, unfinished);
-    else await copyWhenStill(disk, unfinished);
+    if (state === 'running') await copyWhileRunning(engine, host, disk, unfinished, signal);
+    else await copyWhenStill(disk, unfinished, signal);
     await moveDisk(unfinished, snapshotOf(disk));
   });
 };
 
 /** Freezes the host only if it writes too often, because the other nodes may notice that. */
-const copyWhileRunning = async (engine: LabEngine, host: LabHost, disk: string, to: string): Promise<void> => {
+const copyWhileRunning = async (
+  engine: LabEngine,
+  host: LabHost,
+  disk: string,
+  to: string,
+  signal?: AbortSignal,
+): Promise<void> => {
   for (let tries = 0; tries < 2; tries += 1) if (await copyAtOneMoment(disk, to)) return;
   await engine.freezeHost(host.container);
   try {
-    await copyWhenStill(disk, to);
+    await copyWhenStill(disk, to, signal);
   } finally {
     await engine.thawHost(host.container);
   }
 };
 
 /** The kernel continues to write for a frozen host, but has finished after 35 s. */
-const copyWhenStill = async (disk: string, to: string): Promise<void> => {
-  while (!(await copyAtOneMoment(disk, to)));
+const copyWhenStill = async (disk: string, to: string, signal?: AbortSignal): Promise<void> => {
+  while (!(await copyAtOneMoment(disk, to))) signal?.throwIfAborted();
 };
 
 /** @returns false if the disk has changed during the copy, which is then worthless */

@@ -5,7 +5,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rename, rm, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { onceItLasts, type Report } from '../../../progress/progress.ts';
+import type { Report } from '../../../progress/progress.ts';
+import { reported } from '../image.ts';
 import { labsFolder } from '../lab-folder.ts';
 import { lockImage } from '../lab-lock.ts';
 import { askTool, runTool } from '../tool.ts';
@@ -22,15 +23,15 @@ export const prepareImage = async (image: string, report: Report, signal?: Abort
   const id = (await runTool(['podman', 'image', 'inspect', '--format', '{{.Id}}', image])).trim().slice(0, 12);
   const folder = join(preparedFolder(), id);
   if (existsSync(folder)) return folder;
-  return await onceItLasts('Prepare the disk of the hosts', report, async () => {
+  await reported(report, 'Prepare the image for the disks of hosts', async () => {
     const lock = await lockImage(id);
     try {
       if (!existsSync(folder)) await prepare(id, folder, signal);
-      return folder;
     } finally {
       await lock.release();
     }
   });
+  return folder;
 };
 
 const copyImage = `content=$(podman image mount "$1") || exit
