@@ -9,7 +9,7 @@ import { needPackage } from '../../extras/lab/choose-engine.ts';
 
 type Files = Record<string, string>;
 
-const patience = { timeout: 45_000, interval: 250 };
+const patience = { timeout: 90_000, interval: 250 };
 
 const write = ({ uploads }: CopyingNode, files: Files): void => {
   for (const [name, text] of Object.entries(files)) {
@@ -79,8 +79,9 @@ describe.concurrent('after a boot', { timeout: 240_000 }, () => {
     write(two, { 'begun on two': 'first' });
     await allHave([one, two], { old: 'old', 'begun on two': 'first' });
     const loseIndexes = [one.saveIndex(), two.saveIndex()];
-    write(one, { both: 'whole', empty: 'whole' });
-    await allHave([two], { old: 'old', 'begun on two': 'first', both: 'whole', empty: 'whole' });
+    const sent = { both: 'whole', empty: 'whole', 'replaced later': 'first' };
+    write(one, sent);
+    await allHave([two], { old: 'old', 'begun on two': 'first', ...sent });
     const unsent = { 'new/unsent': 'whole', 'begun on two': 'second' };
     await two.crash(await moment());
     write(one, unsent);
@@ -89,9 +90,10 @@ describe.concurrent('after a boot', { timeout: 240_000 }, () => {
     truncateSync(path.join(one.uploads, 'empty'));
     await one.boot();
     // Visitors get no empty file meanwhile.
-    expect(one.files()).toEqual({ old: 'old', both: 'whole', ...unsent });
+    expect(one.files()).toEqual({ old: 'old', both: 'whole', 'replaced later': 'first', ...unsent });
+    write(one, { 'replaced later': 'second' });
     await two.boot();
-    await allHave([one, two], { old: 'old', both: 'whole', empty: 'whole', ...unsent });
+    await allHave([one, two], { old: 'old', ...sent, 'replaced later': 'second', ...unsent });
     await vi.waitFor(() => expect([one.aside(), two.aside()]).toEqual([{}, {}]), patience);
   });
 

@@ -11,6 +11,7 @@ export const filesCommand = (command: 'start' | 'flush'): string =>
 export const filesModules = Object.entries({
   __init__: programText(import.meta.url, './node/relais_files/__init__.py'),
   __main__: programText(import.meta.url, './node/relais_files/__main__.py'),
+  announce: programText(import.meta.url, './node/relais_files/announce.py'),
   aside: programText(import.meta.url, './node/relais_files/aside.py'),
   boot: programText(import.meta.url, './node/relais_files/boot.py'),
   catch_up: programText(import.meta.url, './node/relais_files/catch_up.py'),

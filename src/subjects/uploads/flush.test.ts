@@ -98,6 +98,32 @@ describe.skipIf(!hasPython)('the disk gets', () => {
   });
 });
 
+it.skipIf(!hasPython)('Syncthing is asked for finished and deleted files, not for open ones or databases', async () => {
+  const asked = await python(
+    `
+import queue
+from relais_files import announce, syncthing
+home = pathlib.Path(tempfile.mkdtemp(dir=sys.argv[2]))
+os.chdir(home)
+folder, asked = settings.Folder("a", home, "127.0.0.1", None), queue.Queue()
+syncthing.Syncthing.ask = lambda *_, folder, sub: asked.put(sub)
+pathlib.Path("deleted").touch()
+watcher = flush.Watcher(folder)
+watcher.flush()
+os.remove("deleted")
+pathlib.Path("closed").write_text("x")
+pathlib.Path("shop").write_text("SQLite format 3\\0")
+still_open = open("open", "w")
+watcher.flush()
+announce.Announcer(settings.Settings(home, home, home, (), ()), folder).add(watcher.take_finished())
+names = asked.get(timeout=20)
+while len(names) < 2: names += asked.get(timeout=20)
+print(json.dumps(sorted(names)))`,
+    null,
+  );
+  expect(asked).toEqual(['closed', 'deleted']);
+});
+
 it.skipIf(!hasPython)('a checkpoint is read as it was written, or as unknown if a power cut has torn it', async () => {
   const checkpoint = fc.tuple(
     fc.double({ min: 1, max: 4e9, noNaN: true }),

@@ -64,7 +64,9 @@ class CatchUp:
                 self._syncthing.scan(folder.id)
                 present = [name for name in record.held if inspect(folder.path / name)]
                 self._hold(folder, present, holds_all=record.holds_all)
-        self._await_index()
+        self._await_index(QUIET_STEPS)
+        if any(self._is_second(folder) for folder in learning):
+            self._await_index(2 * QUIET_STEPS)
         for folder in learning:
             self._settle(folder)
             self._drop_forgotten(folder)
@@ -86,7 +88,7 @@ class CatchUp:
         connections = self._syncthing.ask("GET", "system/connections")["connections"]
         return [peer for peer in self._peers() if connections.get(peer, {}).get("connected")]
 
-    def _await_index(self) -> None:
+    def _await_index(self, quiet_steps: int) -> None:
         """A node without files sends no entries, so a longer silence counts, too."""
         counts: deque[int] = deque(maxlen=QUIET_STEPS * 5)
         while self._peers():
@@ -101,10 +103,17 @@ class CatchUp:
                 for peer in peers
             ]
             counts.append(sum(known))
-            steps = QUIET_STEPS if counts[-1] > 0 else QUIET_STEPS * 5
+            steps = quiet_steps if counts[-1] > 0 else QUIET_STEPS * 5
             recent = list(counts)[-steps:]
             if len(recent) == steps and max(recent) - min(recent) < MAX_QUIET_ENTRIES:
                 return
+
+    def _is_second(self, folder: Folder) -> bool:
+        """Two nodes may hold the same name. The one with visitors may have changed its file since, so it goes first."""
+        record = self._records[folder.id]
+        if folder.has_snapshots or folder.has_visitors():
+            return False
+        return record.holds_all or any(self._syncthing.announced(folder.id, name) is None for name in record.held)
 
     def _settle(self, folder: Folder) -> None:
         record = self._records[folder.id]

@@ -11,9 +11,10 @@ from contextlib import ExitStack, suppress
 from pathlib import Path
 
 from relais_files import kernel
+from relais_files.announce import Announcer
 from relais_files.boot import Boot
 from relais_files.checkpoint import MAX_UNFINISHED, Checkpoint, write_checkpoint
-from relais_files.disk import inspect, walk
+from relais_files.disk import inspect, sync_path, walk
 from relais_files.settings import Folder, Settings
 
 # Changes within this time are written together.
@@ -33,7 +34,9 @@ def flush_forever(settings: Settings, boot: Boot) -> None:
     sources = [Path(__file__).parent, settings.configuration.parent]
     version = [path.stat().st_mtime_ns for path in sources]
     watchers = [Watcher(folder) for folder in settings.folders if not folder.has_snapshots]
+    announcers = [Announcer(settings, watcher.folder) for watcher in watchers]
     written, was_busy = Checkpoint(0, (), had_visitors=False), True
+    index_sizes: dict[Path, int] = {}
     while True:
         is_last = bool(signals) or version != [path.stat().st_mtime_ns for path in sources]
         began_at = time.time() - CLOCK_STEP_S
@@ -53,10 +56,24 @@ def flush_forever(settings: Settings, boot: Boot) -> None:
         if is_last:
             return
         was_busy = is_busy
+        for watcher, announcer in zip(watchers, announcers, strict=True):
+            announcer.add(watcher.take_finished())
+        index_sizes = _sync_index(settings.state, index_sizes)
         if not is_busy:
             select.select([watcher.inotify for watcher in watchers if watcher.inotify is not None], [], [], 0.5)
         if not signals:
             time.sleep(PAUSE_S)
+
+
+def _sync_index(state: Path, before: dict[Path, int]) -> dict[Path, int]:
+    """Syncthing does not sync the log of its index. The less that loses, the fewer files are held after a power cut."""
+    sizes = {}
+    for log in state.glob("index-*/*.log"):
+        with suppress(FileNotFoundError):
+            sizes[log] = log.stat().st_size
+            if sizes[log] != before.get(log):
+                sync_path(log)
+    return sizes
 
 
 def _is_shutting_down() -> bool:
@@ -76,6 +93,7 @@ class Watcher:
         self._identity: tuple[int, int] | None = None
         self._parents: dict[int, str] = {}
         self._changed: set[str] = set()
+        self._finished: set[str] = set()
         # Name → since when a program writes it, by the monotonic clock.
         self._open_since: dict[str, float] = {}
         # The kernel's limits allow no watch for some folder.
@@ -100,6 +118,11 @@ class Watcher:
         """Returns the inodes of the files that are being written."""
         recent = [name for name, since in self._open_since.items() if time.monotonic() < since + MAX_WRITING_S]
         return [found.st_ino for name in recent if (found := inspect(self.folder.path / name))]
+
+    def take_finished(self) -> set[str]:
+        """Returns the files that were closed, renamed or deleted since the last call."""
+        names, self._finished = self._finished, set()
+        return {name for name in names if name not in self._open_since}
 
     def _watch_all(self) -> None:
         if self.inotify is not None:
@@ -148,8 +171,9 @@ class Watcher:
         if mask & kernel.IS_FOLDER:
             if mask & (kernel.CREATE | kernel.MOVED_TO):
                 self._add_folder(name)
-        elif mask & (kernel.CLOSE_WRITE | kernel.DELETE | kernel.MOVED_FROM):
+        elif mask & (kernel.CLOSE_WRITE | kernel.DELETE | kernel.MOVED_FROM | kernel.MOVED_TO):
             self._open_since.pop(name, None)
+            self._finished.add(name)
         elif mask & kernel.MODIFY or (mask & kernel.CREATE and self._is_empty(name)):
             # A new link has its content at once, and is never closed.
             self._open_since.setdefault(name, time.monotonic())

@@ -46,13 +46,13 @@ class Syncthing:
     def __init__(self, api_socket: Path) -> None:
         self._socket = api_socket
 
-    def ask(self, method: str, path: str, text: str | None = None, **query: str | int) -> Any:
+    def ask(self, method: str, path: str, text: str | None = None, **query: str | int | list[str]) -> Any:
         """Returns the JSON of the answer. A scan takes as long as its folder needs, so there is no timeout."""
         connection = http.client.HTTPConnection("localhost")
         connection.sock = socket.socket(socket.AF_UNIX)
         try:
             connection.sock.connect(str(self._socket))
-            url = f"/rest/{path}?{urlencode(query, errors='surrogateescape')}"
+            url = f"/rest/{path}?{urlencode(query, doseq=True, errors='surrogateescape')}"
             connection.request(method, url, text, headers={"X-API-Key": "relais"})
             answer = connection.getresponse()
             body = answer.read()
