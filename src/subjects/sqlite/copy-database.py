@@ -9,6 +9,7 @@
 #                                                (''). If a program writes the database, or has written it since SEEN
 #                                                (sizes and times of its files), it stays as it is: exit code 3
 #   copy-database keep DATABASE COPY             copies all of it
+#   copy-database check DATABASE                 prints `damaged` or `whole`
 #   copy-database hold MARK DATABASE...          has programs wait before they write, in the background:
 #                                                until MARK is gone
 #
@@ -182,6 +183,17 @@ def take(database, base, copy):
     print("whole")
 
 
+def check(database: str) -> None:
+    """A lock, or a part of SQLite that only its program has, is not damage."""
+    try:
+        source = sqlite3.connect(f"file:{urllib.parse.quote(os.fsencode(database))}?mode=rw", uri=True)
+        (result,) = source.execute("pragma quick_check(1)").fetchone()
+        is_damaged = result.startswith("*** in database")
+    except sqlite3.DatabaseError as error:
+        is_damaged = error.sqlite_errorname.startswith(("SQLITE_CORRUPT", "SQLITE_NOTADB"))
+    print("damaged" if is_damaged else "whole")
+
+
 # ---- Letting nobody write ----
 
 
@@ -252,6 +264,7 @@ def place(base, part, database, seen):
     if not os.path.exists(database) or not restore(whole, database, seen):
         remove_logs(database)
         os.rename(whole, database)
+        sync(os.path.dirname(os.path.abspath(database)))
     elif os.path.exists(whole):
         os.remove(whole)
 
@@ -327,14 +340,14 @@ def remove_logs(database):
             os.remove(path)
 
 
-tasks = {"take": (take, 3), "place": (place, 4), "keep": (keep, 2), "hold": (hold, None)}
+tasks = {"take": (take, 3), "place": (place, 4), "keep": (keep, 2), "check": (check, 1), "hold": (hold, None)}
 
 if __name__ == "__main__":
     task, count = tasks.get(sys.argv[1] if len(sys.argv) > 1 else "", (None, 0))
-    if task is None or len(sys.argv) < 4 or count not in (None, len(sys.argv) - 2):
+    if task is None or len(sys.argv) - 2 < (count or 2) or count not in (None, len(sys.argv) - 2):
         sys.exit(
             "usage: copy-database take DATABASE BASE COPY "
-            "| place BASE PART DATABASE SEEN | keep DATABASE COPY | hold MARK DATABASE..."
+            "| place BASE PART DATABASE SEEN | keep DATABASE COPY | check DATABASE | hold MARK DATABASE..."
         )
     try:
         task(*sys.argv[2:])

@@ -1,5 +1,4 @@
-# The second half of databases.pl; both are one file on a node.
-# Finds the databases, watches them, and compares what was set aside.
+# The last part of the program `databases`, which begins with databases.pl: finds the databases, and watches them.
 
 # ---- Which databases there are ----
 # The names that the file leaves out by `except:`, as one pattern for each folder.
@@ -154,7 +153,7 @@ sub is_here {
 
 # Tells Syncthing about a new snapshot, which it would otherwise find a second later.
 sub send_now {
-    my $socket = IO::Socket::UNIX->new(Peer => '/run/relais-files/' . getpwuid($>) . '/api.sock') or return;
+    my $socket = IO::Socket::UNIX->new(Peer => syncthing_socket()) or return;
     print {$socket} "POST /rest/db/scan?folder=relais-databases&sub=$node HTTP/1.0\r\n"
         . "Host: localhost\r\nX-API-Key: relais\r\nContent-Length: 0\r\n\r\n";
     return scalar <$socket>;
@@ -174,15 +173,39 @@ sub is_only_here {
     return @others && !grep { my %found = read_list($_); $found{$path} } @others;
 }
 
-# Returns what is to be done with a database now, if anything: \&take or \&place.
+# Returns what is to be done with a database now, if anything, as a function.
 sub task_for {
     my ($path, $is_writer) = @_;
+    return \&repair if is_unchecked($path);
     my ($entry, $best) = ($known->{$path}, newest($path));
-    my $is_newer = $best && !($entry && %{ $entry->{version} } && covers($entry->{version}, $best->{version}));
-    if (!$is_writer) { return $is_newer ? \&place : is_only_here($path, $entry, $best) ? \&take : undef }
+    my $is_newer = is_news($best, $entry);
+    if (!$is_writer) {
+        return own_snapshot($path) || !-s $path ? undef : \&take_again if $is_newer && is_worse($best, $entry);
+        return $is_newer ? \&place : is_only_here($path, $entry, $best) ? \&take : undef;
+    }
     # The program here has none yet, and another node does.
-    return \&place if $is_newer && !$best->{gone} && is_absent($path);
-    return $entry && $entry->{seen} eq look($path) || !$entry && is_absent($path) ? undef : \&take;
+    return \&place_while_serving if $is_newer && !$best->{gone} && is_absent($path);
+    my $is_unchanged = $entry ? $entry->{seen} eq look($path) : is_absent($path);
+    if ($is_newer && $entry && %{ $entry->{version} } && !$best->{gone}) {
+        my $is_only_behind = covers($best, $entry) && !went_back($entry, $best, $node);
+        return \&place_while_serving if $is_only_behind ? $is_unchanged : must_yield($entry, $best, $node);
+    }
+    return $is_unchanged ? undef : \&take;
+}
+
+sub place_while_serving {
+    my ($path) = @_;
+    place($path) or return 0;
+    # A visitor may have written it again already.
+    @{ $known->{$path} }{qw(seen served served_in)} = ('', 1, boot());
+    return 1;
+}
+
+# The node with the visitors has lost what this one has.
+sub take_again {
+    my ($path) = @_;
+    $known->{$path}{seen} = '';
+    return take($path);
 }
 
 # The address may move while this process waits for the lock.
@@ -191,7 +214,7 @@ sub look_after {
     task_for($path, is_here($ip)) && !is_held($path) or return;
     my $task;
     locked(sub { $task = !is_held($path) && task_for($path, is_here($ip)); $task && $task->($path) })
-        && $task == \&take
+        && $task != \&place
         && send_now();
     return 1;
 }
@@ -199,15 +222,13 @@ sub look_after {
 # Returns the used processor time in seconds, with that of other programs.
 sub work_done { my @times = times; return $times[0] + $times[1] + $times[2] + $times[3] }
 
-my (%look_again_at, %is_compared);
-
 # Unlike the time of day, this clock never jumps.
 sub now { return clock_gettime(CLOCK_MONOTONIC) }
 
 # Pauses so that a large database takes a tenth of a processor at most, and is read half of the time at most.
 sub watch {
     my ($ip, @folders) = @_;
-    my ($paths, $survey_at, $note_at, $confirm_at, %not_before) = ([], 0, 0, 0);
+    my ($paths, $survey_at, $note_at, $confirm_at, $answer_at, $blind_at, %not_before) = ([], 0, 0, 0, 0, now());
     my $program_at = (stat $0)[9];
     # Ends with its parent process, and after an update of this program.
     while (getppid != 1 && (stat $0)[9] == $program_at) {
@@ -218,7 +239,16 @@ sub watch {
             $survey_at = now() + 10 + 100 * (now() - $began);
         }
         # A database that was just set aside is named at once.
-        compare_kept(1) if grep { is_database($_) && !$is_compared{$_} } names($kept);
+        compare_kept(1) if has_new_kept();
+        if (now() >= $answer_at) {
+            my $start = now();
+            enter_offers($ip, mounted(@folders));
+            compare_kept() if has_offers();
+            $answer_at = now() + 1 + 10 * (now() - $start);
+        }
+        # Another node would have sent better data by then.
+        $blind_at = now() if !has_learned();
+        unlink map { boot_copy($_) } @$paths if now() > $blind_at + 120;
         # Rows whose list was deleted are named again after a minute, unless they have arrived.
         if (now() >= $confirm_at && grep { -e "$_.sql" && !-e list_of($_) } names($kept)) {
             my $start = now();
@@ -230,8 +260,9 @@ sub watch {
             next if now() < ($not_before{$path} // 0);
             my ($start, $worked) = (now(), work_done());
             look_after($ip, $path) or next;
-            my @pauses = (10 * (work_done() - $worked), now() - $start);
-            $not_before{$path} = now() + ($pauses[0] > $pauses[1] ? $pauses[0] : $pauses[1]);
+            my $work = work_done() - $worked;
+            # For a small database, most of the work is the start of Python.
+            $not_before{$path} = now() + (-s $path && -s _ < 10e6 ? 0.3 : highest(10 * $work, now() - $start));
         }
         # Where this does not come round any more, `relais status` says so.
         # A database that fails has a finding of its own.
@@ -244,7 +275,7 @@ sub watch {
             );
             $note_at = now() + 60;
         }
-        sleep 1;
+        sleep 0.2;
     }
     return;
 }
@@ -298,61 +329,20 @@ sub note_behind {
     my ($path, $entry) = @_;
     delete $entry->{behind};
     my $last = newest($path) or return;
-    my ($writer) = $last->{file} =~ m{^\Q$snapshots\E/([^/]+)/};
-    return if -e last_mark($last->{file});
-    $entry->{behind} = { node => $writer, at => int $last->{at} };
+    return if $last->{writer} eq $node || -e last_mark($last->{file});
+    $entry->{behind} = { node => $last->{writer}, at => int $last->{at} };
     # A snapshot of this node, even if nobody writes here, has the other one compare what it alone has.
     $entry->{seen} = '';
     return;
 }
 
-# Finds out what only the databases in `kept` have. The rows go to a file beside them, as SQL, and to all nodes,
-# because they are entered where the visitors are. `relais status` names that file with the command, which deletes it.
-# A database of which the live one has everything is not needed.
-sub compare_kept {
-    my ($is_first) = @_;
-    $known = read_known();
-    my %paths = map { key($_) => $_ } keys %$known;
-    for my $file (grep { is_database($_) } names($kept), names("$kept/without-address")) {
-        my $path = $paths{ $file =~ m{/[^/.]+\.([^/]+)\z} ? $1 : '' } // next;
-        my $version = whole_version($path) // next;
-        next if $is_compared{$file}++ && $is_first;
-        my $list = list_of($file);
-        next if is_absent($path) || -e $list;
-        my $is_entered = -e "$file.sql";
-        my $rows =
-            run(600, 'missing-rows', $is_entered ? 'entered' : 'all', $file, $path, grep { -e } former_of($file));
-        if (!defined $rows) { warn "$file: not compared with $path: $@\n"; next }
-        # The result is worth nothing if another process has replaced the live file during the comparison.
-        next if locked(sub { whole_version($path) // 'none' }) ne $version;
-        if ($rows eq '') { unlink $file, "$file.sql", former_of($file); next }
-        if ($file =~ m{/without-address/}) {
-            add_to("$kept/without-address/" . key($path) . '.sql', $rows) && unlink $file;
-            next;
-        }
-        # Entries that were entered on another node arrive here a moment later.
-        next if $is_entered && now() < ($look_again_at{$file} //= now() + 60);
-        delete $look_again_at{$file};
-        mkdir File::Basename::dirname($list);
-        spew("$file.sql", "$rows");
-        spew($list, "-- $path\n$rows");
-    }
-    return;
-}
-
-# Returns the version of a live file. It has none while it is being replaced: then it may still have the rows that
-# were set aside, and lose them a moment later.
-sub whole_version {
+# Before the address arrives.
+sub arrive {
     my ($path) = @_;
-    my $entry = $known->{$path};
-    return $entry->{placing} ? undef : version_text($entry->{version});
-}
-
-sub add_to {
-    my ($file, $text) = @_;
-    open my $out, '>>:raw', $file or return 0;
-    print {$out} $text or return 0;
-    return close $out;
+    repair($path) if is_unchecked($path) || is_absent($path);
+    my $best = newest($path);
+    place($path) if $best && !is_worse($best, $known->{$path});
+    return;
 }
 
 # ---- The commands ----
@@ -365,7 +355,12 @@ elsif ($what eq 'compare') { compare_kept() }
 elsif ($what eq 'first') {
     my $ip = shift @folders;
     # Nobody writes here while the address is away: nothing will be missing if this node fails.
-    for my $path (@{ survey(mounted(@folders)) }) { look_after($ip, $path); mark_last($path) if !is_here($ip) }
+    for my $path (@{ survey(mounted(@folders)) }) {
+        locked(sub { repair($path) }) if is_unchecked($path);
+        look_after($ip, $path);
+        mark_last($path) if !is_here($ip);
+    }
+    enter_offers($ip, mounted(@folders));
 }
 else {
     # Visitors wait during all of these except `take`, so there is no time to search the folders.
@@ -376,11 +371,14 @@ else {
     locked(sub {
         for my $path (@$paths) {
             eval {
-                my $is_changed = $what eq 'place' ? place($path) : take($path);
-                my $entry = $known->{$path} or next;
+                my $is_changed = $what eq 'place' ? arrive($path) : take($path);
+                my $entry = $known->{$path} or return;
                 $entry->{served} = $what eq 'place' || $is_changed ? 1 : 0 if $what =~ /^(?:place|left)$/;
                 mark_last($path) if $what eq 'last';
-                note_behind($path, $entry) if $what eq 'place';
+                return if $what ne 'place';
+                $entry->{served_in} = boot();
+                note_behind($path, $entry);
+                copy_at_boot($path);
             };
             warn $@ if $@;
         }

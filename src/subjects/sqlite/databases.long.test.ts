@@ -1,7 +1,5 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import {
-  chmodSync,
-  copyFileSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -15,9 +13,9 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { installDatabases } from '../../../test/support/database-programs.ts';
 
 const here = (name: string): string => path.join(import.meta.dirname, name);
-const text = ['databases.pl', 'databases-watched.pl'].map((name) => readFileSync(here(name), 'utf8')).join('\n');
 
 let root = '';
 /** The folder as both nodes know it; each node's own lies beside it while another is asked. */
@@ -31,12 +29,7 @@ beforeEach(() => {
     mkdirSync(path.join(root, node, 'state'));
     // Stands for Syncthing, at its best.
     symlinkSync(path.join(root, 'copied'), path.join(root, node, 'state', 'databases'));
-    const program = text.replace('Sys::Hostname::hostname()', `'${node}'`).replace("'/etc/relais'", `'${root}/etc'`);
-    writeFileSync(path.join(root, node, 'databases'), program);
-    for (const beside of ['copy-database', 'missing-rows']) {
-      copyFileSync(here(`${beside}.py`), path.join(root, node, beside));
-      chmodSync(path.join(root, node, beside), 0o755);
-    }
+    installDatabases(root, node);
   }
 });
 afterEach(() => rmSync(root, { recursive: true }));
@@ -126,7 +119,8 @@ describe.skipIf(!hasSqlite)('SQLite databases on two nodes', () => {
     run('one', 'first', elsewhere);
     run('one', 'compare');
     expect(entries('one')).toBe('a,b');
-    expect(keptRows('one')).toEqual([expect.stringContaining("'last'")]);
+    run('two', 'first', served);
+    expect(entries('two')).toBe('a,b,last');
   });
 
   it('are on both nodes where only the one without the address had them before the first apply', () => {
@@ -158,7 +152,7 @@ describe.skipIf(!hasSqlite)('SQLite databases on two nodes', () => {
     expect(entries('two').split(',').toSorted()).toEqual(["it's one", 'next', 'only one', 'only two']);
   });
 
-  it('keep what only a dead machine had, and name it once that is back', () => {
+  it('keep what only a dead machine had, and get it once that is back', () => {
     write('one', 'a');
     move('one', 'two');
     move('two', 'one');
@@ -171,7 +165,8 @@ describe.skipIf(!hasSqlite)('SQLite databases on two nodes', () => {
     run('one', 'place');
     expect(entries('one')).toBe('a,b,c');
     run('one', 'compare');
-    expect(keptRows('one')).toEqual([`INSERT INTO "entries" ("text") VALUES ('lost');`]);
+    run('two', 'first', served);
+    expect(entries('two')).toBe('a,b,c,lost');
   });
 
   it('take nothing from a late request once their last snapshot has gone over: it fails, instead of being lost', () => {
@@ -226,7 +221,8 @@ describe.skipIf(!hasSqlite)('SQLite databases on two nodes', () => {
     run('one', 'place');
     expect(entries('one')).toBe('a,b');
     run('one', 'compare');
-    expect(keptRows('one')).toEqual([`INSERT INTO "entries" ("text") VALUES ('late');`]);
+    run('one', 'first', served);
+    expect(entries('one')).toBe('a,b,late');
   });
 
   it('are never replaced by what is older', () => {

@@ -12,14 +12,15 @@
 #                                         instead of being told that its entry is stored
 #   databases left FOLDER...              after it has left: finds databases that were written nevertheless
 #   databases place FOLDER...             places the newest snapshots before ADDRESS arrives
-#   databases compare                     writes down which rows only the databases in `kept` have
+#   databases compare                     offers, or writes down, the rows that only the databases in `kept` have
 #
 # A live file is never copied, because 18 of 20 such copies were corrupt.
 # Syncthing copies the snapshots; each node has its own folder for them:
 #   VERSION.db             the whole database
 #   VERSION~BASE.part      the pages that differ from BASE.db: what changes in a large database is sent alone
 #   VERSION.gone           the database was deleted
-# The version says how many snapshots each node had made of this database (lan-master=812,lan-slave=40).
+#   VERSION.about          its digest, and the numbers that its version leaves out
+# The version has the number of each node's last snapshot of this database (lan-master=812,lan-slave=40,v2).
 # A snapshot replaces a live file only if it includes everything in there.
 # Otherwise the live file is first copied to the folder `kept`, where nothing is ever overwritten.
 use strict;
@@ -28,8 +29,10 @@ use Digest::SHA;
 use Fcntl qw(:flock :DEFAULT);
 use File::Basename ();
 use File::Find ();
+use IO::Handle;
 use IO::Socket::UNIX;
 use JSON::PP ();
+use List::Util ();
 use POSIX ();
 use Socket qw(:DEFAULT inet_pton pack_sockaddr_in6);
 use Sys::Hostname ();
@@ -44,9 +47,14 @@ my $usual = '(?:db|db3|sqlite|sqlite3)';
 my $programs = File::Basename::dirname($0);
 my $etc = '/etc/relais';
 
-# Path of a database => version (a number for each node), seen (size and time of its files), served (1:
-# the programs of visitors write here, so nothing may get lost), gone (1:
-# deleted), failing (since when there is no snapshot, and why), placing (1: its content is just being replaced).
+# Path of a database =>
+#   version, gaps       what the live file includes; count, counted_in: this node's last number, and its boot
+#   seen, written       size and time of its files then, and the latest of these times
+#   checked             the boot and the disk with which repair() has looked at it
+#   served, served_in   1: the programs of visitors write here, so nothing may get lost; the boot in which they did
+#   gone                1: deleted
+#   failing             since when there is no snapshot, and why
+#   placing             1: its content is just being replaced
 my $known = {};
 
 # ---- Files and locks ----
@@ -56,8 +64,16 @@ sub spew {
     my ($file, $text) = @_;
     open my $out, '>:raw', "$file.new" or die "$file.new: $!\n";
     print {$out} $text or die "$file.new: $!\n";
-    close $out && rename "$file.new", $file or die "$file: $!\n";
+    $out->flush && $out->sync && close($out) && rename("$file.new", $file) or die "$file: $!\n";
+    sync_path(File::Basename::dirname($file));
     return;
+}
+
+# Brings a file, or the names in a folder, to the disk.
+sub sync_path {
+    my ($path) = @_;
+    open my $in, '<', $path or return $!{ENOENT} || die "$path: $!\n";
+    return $in->sync || die "$path: $!\n";
 }
 
 sub read_known {
@@ -73,7 +89,9 @@ sub write_known {
 # Runs $work while no other process does the same, with the current notes.
 sub locked {
     my ($work) = @_;
-    mkdir $_ for $snapshots, "$snapshots/$node", "$state/drafts", $kept;
+    for ($snapshots, "$snapshots/$node", $kept, map { "$state/$_" } qw(drafts history at-boot)) {
+        sync_path(File::Basename::dirname($_)) if mkdir;
+    }
     sysopen my $lock, "$state/databases.lock", O_RDWR | O_CREAT, 0600 or die "$state/databases.lock: $!\n";
     flock $lock, LOCK_EX;
     $known = read_known();
@@ -122,14 +140,24 @@ sub is_database {
 # Whether there is no such file. No answer, such as that of a disk with errors, is not a no.
 sub is_absent { my ($path) = @_; return !lstat $path && ($!{ENOENT} || $!{ENOTDIR}) }
 
-# Whether Syncthing's marker is above a file. Without it, its disk may not be mounted.
-sub is_mounted {
+# Syncthing's marker above a file. Without it, its disk may not be mounted.
+sub marker_of {
     my ($path) = @_;
-    while ($path =~ s{/[^/]*\z}{} && length $path) { return 1 if -e "$path/.stfolder" }
-    return 0;
+    while ($path =~ s{/[^/]*\z}{} && length $path) { return "$path/.stfolder" if -e "$path/.stfolder" }
+    return;
 }
 
-# ---- Versions and their snapshots ----
+sub is_mounted { my ($path) = @_; return defined marker_of($path) }
+
+sub note_seen {
+    my ($entry, $seen) = @_;
+    @$entry{qw(seen written)} = ($seen, written_at($seen));
+    return;
+}
+
+sub new_entry { my ($path) = @_; return { version => {}, seen => '', checked => start_of($path) } }
+
+# ---- The names of snapshots ----
 # Makes a file name of a path, with / and % as in a URL. Syncthing copies no names that are not UTF-8.
 # A long name ends with a digest.
 sub key {
@@ -142,52 +170,10 @@ sub key {
     return $start . Digest::SHA::sha256_hex($path);
 }
 
-sub version_text {
-    my ($version) = @_;
-    return join ',', map { "$_=$version->{$_}" } sort keys %$version;
-}
-
-# Whether the first version includes everything of the other one.
-sub covers {
-    my ($one, $other) = @_;
-    return !grep { ($one->{$_} // 0) < $other->{$_} } keys %$other;
-}
-
 sub names {
     my ($folder) = @_;
     opendir my $in, $folder or return;
     return map { "$folder/$_" } grep { !/^\./ } sort readdir $in;
-}
-
-# Finds the newest snapshot of a database from the other nodes.
-# If two exclude each other, it is the one with more changes: no clock decides.
-sub newest {
-    my ($path) = @_;
-    my ($best, $most);
-    for my $file (map { names("$_/" . key($path)) } grep { $_ ne "$snapshots/$node" } names($snapshots)) {
-        my ($folder, $text, $base, $kind) = $file =~ m{^(.*)/([^/~]+)(?:~([^/]+))?\.(db|gone|part)$} or next;
-        # Syncthing may copy the part first.
-        next if $kind eq 'part' && !-e "$folder/$base.db";
-        my %version = map { /^(.+)=(\d+)$/ ? ($1, $2) : () } split /,/, $text;
-        my $changes = 0;
-        $changes += $_ for values %version;
-        next
-            if $best
-            && !covers(\%version, $best->{version})
-            && (covers($best->{version}, \%version) || $changes <= $most);
-        my @content = $kind eq 'part' ? ("$folder/$base.db", $file) : ($file, '');
-        ($best, $most) = (
-            {
-                file => $file,
-                content => \@content,
-                version => \%version,
-                gone => $kind eq 'gone',
-                at => (stat $file)[9] // 0
-            },
-            $changes
-        );
-    }
-    return $best;
 }
 
 # The newest snapshot of this node: a whole database, and the part that belongs to it, if there is one.
@@ -205,13 +191,15 @@ sub number_of { my ($file) = @_; return $file =~ m{[/,]\Q$node\E=(\d+)[^/~]*(?:~
 # Takes a snapshot if the database was written since the last one. Returns whether there is a new one.
 sub take {
     my ($path) = @_;
+    repair($path) if is_unchecked($path);
     my ($entry, $seen) = ($known->{$path}, look($path));
     return 0 if $entry && $seen eq $entry->{seen} && !$entry->{gone};
     return take_deletion($path) if is_absent($path);
-    $entry = $known->{$path} ||= { version => {}, seen => '' };
-    my $folder = "$snapshots/$node/" . key($path);
+    $entry = $known->{$path} ||= new_entry($path);
+    # Its program has not written it yet, or it has lost everything.
+    if (-z $path) { $entry->{seen} = $seen; return 0 }
     my $draft = "$state/drafts/" . key($path);
-    my ($base, $part) = own_snapshot($path);
+    my ($base, $part) = $entry->{needs_whole} ? () : own_snapshot($path);
     my $what = run(1800, 'copy-database', 'take', $path, $base // '', $draft);
     if (!defined $what) {
         $entry->{failing} = { since => int($entry->{failing} ? $entry->{failing}{since} : time), said => $@ };
@@ -219,14 +207,21 @@ sub take {
         return 0;
     }
     chomp $what;
-    # After a recent write, the next look must compare the content again.
-    $entry->{seen} = is_recent($path) ? '' : $seen;
-    delete $entry->{failing};
+    my $was_recent = is_recent($path);
     # The head of a part has 8 bytes.
-    if ($what eq 'part' && ($part ? slurp($part) eq slurp($draft) : -s $draft == 8)) { unlink $draft; return 0 }
-    chmod +(stat $path)[2] & 0777, $draft;
-    publish($path, $draft, $what eq 'part' ? ($base =~ m{([^/]+)\.db$}, 'part') : ('', 'db'));
-    return 1;
+    my $is_new = $what ne 'part' || ($part ? slurp($part) ne slurp($draft) : -s $draft != 8);
+    # A power cut must not take the live file back behind its snapshot. SQLite does not sync the end of its journal.
+    sync_path($_) for "$path-wal", $path, File::Basename::dirname($path);
+    if ($is_new) {
+        chmod +(stat $path)[2] & 0777, $draft;
+        publish($path, $draft, $what eq 'part' ? ($base =~ m{([^/]+)\.db$}, 'part') : ('', 'db'));
+    }
+    else { unlink $draft }
+    note_seen($entry, $seen);
+    # After a recent write, the next look must compare the content again.
+    $entry->{seen} = '' if $was_recent;
+    delete @$entry{qw(failing needs_whole)};
+    return $is_new ? 1 : 0;
 }
 
 # Only what this node itself had can have been deleted here.
@@ -236,8 +231,9 @@ sub take_deletion {
     return 0 if !$entry || $entry->{gone} || !%{ $entry->{version} } || !is_mounted($path);
     my $draft = "$state/drafts/" . key($path);
     spew($draft, '');
-    $entry->{seen} = look($path);
+    sync_path(File::Basename::dirname($path));
     publish($path, $draft, '', 'gone');
+    note_seen($entry, look($path));
     return $entry->{gone} = 1;
 }
 
@@ -246,64 +242,81 @@ sub publish {
     my ($path, $draft, $base, $kind) = @_;
     my $entry = $known->{$path};
     my $folder = "$snapshots/$node/" . key($path);
-    mkdir $folder;
+    sync_path("$snapshots/$node") if mkdir $folder;
     my @former = names($folder);
-    # A number must not be used twice, even after a crash between these lines.
-    my ($count) = sort { $b <=> $a } $entry->{count} // 0, $entry->{version}{$node} // 0, map { number_of($_) } @former;
     # A slow node may still be getting the last one, and would get none if each went with the next.
-    my %is_needed = map { $_ => 1 } own_snapshot($path), "$folder/$base.db";
-    $entry->{version}{$node} = $entry->{count} = $count + 1;
-    $entry->{served} = 1;
+    my @last = $entry->{needs_whole} ? () : own_snapshot($path);
+    my %is_needed = map { ($_ => 1, about_of($_) => 1) } @last, "$folder/$base.db";
+    count_on($entry, map { number_of($_) } @former);
+    @$entry{qw(served served_in)} = (1, boot());
     # Programs have written it since a replacement failed: it must not be overwritten without a look.
     delete @$entry{qw(gone placing)};
-    rename $draft, "$folder/" . version_text($entry->{version}) . ($base eq '' ? '' : "~$base") . ".$kind"
-        or die "$folder: $!\n";
+    # The notes first: no other node may know a number that this one has forgotten.
+    write_known();
+    my $file = "$folder/" . version_text($entry->{version}) . ',v2' . ($base eq '' ? '' : "~$base") . ".$kind";
+    spew("$draft.about", $json->encode({ gaps => $entry->{gaps}, digest => digest_of($draft) }));
+    rename("$draft.about", about_of($file)) && rename($draft, $file) or die "$folder: $!\n";
+    sync_path($folder);
     unlink grep { !$is_needed{$_} } @former;
+    remember($path, $_) for read_snapshot($file);
     return;
 }
 
 # ---- Placing a snapshot ----
+# Whether a snapshot has something that the live file lacks.
+sub is_news { my ($best, $entry) = @_; return $best && !($entry && %{ $entry->{version} } && covers($entry, $best)) }
+
+# Whether it comes from a node that has lost something of the live file here.
+sub is_worse { my ($best, $entry) = @_; return $entry && must_yield($best, $entry, $best->{writer}) }
+
 # Gives the live file the content of the newest snapshot. Returns whether there was a newer one.
 sub place {
     my ($path) = @_;
-    my $best = newest($path) or return 0;
-    my $entry = $known->{$path} ||= { version => {}, seen => '' };
-    return 0 if %{ $entry->{version} } && covers($entry->{version}, $best->{version});
+    repair($path) if is_unchecked($path);
+    my $best = newest($path);
+    return 0 if !is_news($best, $known->{$path});
+    my $entry = $known->{$path} ||= new_entry($path);
     my $seen = look($path);
     # A file whose replacement was cut off is worth nothing, and what it had before was looked at then.
-    my $is_included = $entry->{placing} || $seen eq $entry->{seen} && covers($best->{version}, $entry->{version});
-    my $file;
-    if (!$is_included && -s $path) {
-        $file = keep($path, $entry);
-        # Both nodes had the last snapshot: only later entries are missing now.
-        keep_former($path, $file) if covers($best->{version}, $entry->{version});
-    }
+    my $is_included = $entry->{placing} || $seen eq $entry->{seen} && covers($best, $entry);
+    my $file = !$is_included && -s $path ? keep($path, $entry, $best) : undef;
     if ($best->{gone}) { set_aside_deleted($path, $seen) }
-    else {
-        my $is_new = is_absent($path);
-        make_folders($path) if $is_new;
-        my $was_cut_off = $entry->{placing};
-        $entry->{placing} = 1;
-        write_known();
-        if (!defined run(1800, 'copy-database', 'place', @{ $best->{content} }, $path, $seen)) {
-            my $why = $@;
-            # Nothing was changed: a program writes it, or the snapshot is gone. The next attempt looks at it again.
-            if ($? >> 8 == 3) {
-                delete $entry->{placing} if !$was_cut_off || look($path) ne $seen;
-                unlink $file, former_of($file), "$file.sql", list_of($file) if defined $file;
-            }
-            die "$path: not replaced: $why\n";
-        }
-        chmod +(stat $best->{file})[2] & 0777, $path if $is_new;
+    elsif (!replace_content($path, $entry, $best, $seen)) {
+        my $why = $@;
+        discard($file) if defined $file && !$entry->{placing};
+        die "$path: not replaced: $why\n";
     }
-    $known->{$path} = {
-        version => $best->{version},
-        seen => look($path),
-        count => $entry->{count} // 0,
+    $entry = $known->{$path} = {
+        %$best{qw(version gaps)},
+        (map { defined $entry->{$_} ? ($_ => $entry->{$_}) : () } qw(checked counted_in)),
+        count => highest($entry->{count}, $best->{version}{$node}),
         $best->{gone} ? (gone => 1) : ()
     };
+    note_seen($entry, look($path));
+    write_known();
+    unlink boot_copy($path), names(history_folder($path));
+    remember($path, $best);
     # The snapshots of this node are outdated, and other nodes must not take them for new ones.
-    unlink names("$snapshots/$node/" . key($path));
+    my %is_needed = map { $_ => 1 } files_of($best);
+    unlink grep { !$is_needed{$_} } names("$snapshots/$node/" . key($path));
+    return 1;
+}
+
+# Returns whether it worked, with the reason in $@. The caller ends `placing`.
+sub replace_content {
+    my ($path, $entry, $snapshot, $seen) = @_;
+    my $is_new = is_absent($path);
+    make_folders($path) if $is_new;
+    my $was_cut_off = $entry->{placing};
+    $entry->{placing} = 1;
+    write_known();
+    if (!defined run(1800, 'copy-database', 'place', @{ $snapshot->{content} }, $path, $seen)) {
+        # Nothing was changed: a program writes it, or the snapshot is gone. The next attempt looks at it again.
+        delete $entry->{placing} if $? >> 8 == 3 && (!$was_cut_off || look($path) ne $seen);
+        return 0;
+    }
+    chmod +(stat $snapshot->{file})[2] & 0777, $path if $is_new;
+    sync_path($_) for "$path-wal", $path, File::Basename::dirname($path);
     return 1;
 }
 
@@ -312,7 +325,10 @@ sub make_folders {
     my ($path) = @_;
     is_mounted($path) or die "$path: its folder is not mounted\n";
     my $at = '';
-    for my $part (split m{/}, File::Basename::dirname($path)) { $at .= "$part/"; mkdir $at if $at ne '/' }
+    for my $part (split m{/}, File::Basename::dirname($path)) {
+        $at .= "$part/";
+        sync_path("$at..") if mkdir $at;
+    }
     return;
 }
 
@@ -327,49 +343,6 @@ sub set_aside_deleted {
     for my $part (split m{/}, File::Basename::dirname($path)) { $at .= "/$part" if length $part; mkdir $at }
     save($path, free_name("$at/$stem~" . POSIX::strftime('%Y%m%d-%H%M%S', localtime), $ending));
     unlink $path, "$path-wal", "$path-shm", "$path-journal";
-    return;
-}
-
-# ---- Keeping what would be replaced ----
-# Copies a live file that has something of its own, before it is replaced.
-# Entries from a time when another node had the visitors are kept apart.
-sub keep {
-    my ($path, $entry) = @_;
-    my $is_visitors = $entry->{served} || !%{ $entry->{version} };
-    my $folder = $is_visitors ? $kept : "$kept/without-address";
-    mkdir $folder;
-    my $file = free_name("$folder/" . POSIX::strftime('%Y-%m-%dT%H-%M-%S', localtime), '.' . key($path));
-    save($path, $file);
-    return $file;
-}
-
-sub former_of { my ($file) = @_; return "$kept/before/" . File::Basename::basename($file) }
-
-# Where all nodes get the rows that only this copy has.
-sub list_of { my ($file) = @_; return "$snapshots/$node/entries/" . File::Basename::basename($file) . '.sql' }
-
-sub keep_former {
-    my ($path, $file) = @_;
-    my ($base, $part) = own_snapshot($path) or return;
-    mkdir "$kept/before";
-    run(600, 'copy-database', 'place', $base, $part // '', former_of($file), '- - -') // warn "$path: $@\n";
-    return;
-}
-
-sub free_name {
-    my ($start, $end) = @_;
-    my ($name, $count) = ("$start$end", 1);
-    $name = "$start-" . ++$count . $end while !is_absent($name);
-    return $name;
-}
-
-# A file that SQLite cannot read is copied as it is, with its log.
-sub save {
-    my ($path, $to) = @_;
-    return if defined run(600, 'copy-database', 'keep', $path, $to);
-    unlink $to;
-    for my $ending (grep { $_ eq '' || -s "$path$_" } '', '-wal', '-journal') {
-        system('cp', '-p', '--', "$path$ending", "$to$ending") == 0 or die "$path: not copied to $to\n";
-    }
+    sync_path(File::Basename::dirname($path));
     return;
 }

@@ -7,15 +7,24 @@ export const databasesPackages = ['python3', 'sqlite3'];
 
 export const copyDatabaseText = programText(import.meta.url, './copy-database.py');
 
+/** By their names in /usr/local/lib/relais. */
+export const databasesPrograms: Readonly<Record<string, string>> = {
+  databases: [
+    programText(import.meta.url, './databases.pl'),
+    programText(import.meta.url, './databases-versions.pl'),
+    programText(import.meta.url, './databases-kept.pl'),
+    programText(import.meta.url, './databases-entries.pl'),
+    programText(import.meta.url, './databases-watched.pl'),
+  ].join('\n'),
+  'copy-database': copyDatabaseText,
+  'missing-rows': programText(import.meta.url, './missing-rows.py'),
+  'enter-rows': programText(import.meta.url, './enter-rows.py'),
+};
+
 export const databasesElements = (node: string, origin: Place): readonly FileElement[] => {
   const program = (name: string, content: string): FileElement => ({
     ...{ kind: 'file', node, origin, of: 'systemd', mode: 0o755, owner: 'root:root' },
     ...{ path: `/usr/local/lib/relais/${name}`, content },
   });
-  const watched = programText(import.meta.url, './databases-watched.pl');
-  return [
-    program('databases', `${programText(import.meta.url, './databases.pl')}\n${watched}`),
-    program('copy-database', copyDatabaseText),
-    program('missing-rows', programText(import.meta.url, './missing-rows.py')),
-  ];
+  return Object.entries(databasesPrograms).map(([name, text]) => program(name, text));
 };

@@ -1,8 +1,6 @@
 /** Two nodes that write, move, lose their power and return in any order: each acknowledged entry is on the site, or is named with what enters it. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
-  chmodSync,
-  copyFileSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -11,20 +9,12 @@ import {
   readFileSync,
   renameSync,
   rmSync,
-  writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Chance, chanceOf } from '../../../scripts/soak/random.ts';
-
-const here = (name: string): string => path.join(import.meta.dirname, name);
-/** What `watch` does all the time, once. */
-const oneLook = `elsif ($what eq 'look') { my $ip = shift @folders; look_after($ip, $_) for @{ survey(@folders) }; compare_kept() }\nelse {`;
-const text = ['databases.pl', 'databases-watched.pl']
-  .map((name) => readFileSync(here(name), 'utf8'))
-  .join('\n')
-  .replace(/\nelse \{(?=\n {4}# Visitors wait)/, () => `\n${oneLook}`);
+import { installDatabases, reboot } from '../../../test/support/database-programs.ts';
 
 const nodes = ['one', 'two'] as const;
 type Node = (typeof nodes)[number];
@@ -62,14 +52,7 @@ beforeEach(() => {
   for (const node of nodes) {
     mkdirSync(path.join(root, node, 'www/.stfolder'), { recursive: true });
     mkdirSync(snapshots(node, node), { recursive: true });
-    writeFileSync(
-      path.join(root, node, 'databases'),
-      text.replace('Sys::Hostname::hostname()', `'${node}'`).replace("'/etc/relais'", `'${root}/etc'`),
-    );
-    for (const beside of ['copy-database', 'missing-rows']) {
-      copyFileSync(here(`${beside}.py`), path.join(root, node, beside));
-      chmodSync(path.join(root, node, beside), 0o755);
-    }
+    installDatabases(root, node);
   }
 });
 afterEach(() => rmSync(root, { recursive: true }));
@@ -97,10 +80,10 @@ class Cluster {
     steps[chance.pick(Object.keys(steps) as (keyof typeof steps)[], (name) => weights[name])]();
   }
 
-  /** All is well again, visitors write once more, and an admin types what status says. */
+  /** All is well again, visitors write once more, and an admin types what status says. Returns the entries that are not there once. */
   settle(): readonly number[] {
     for (const node of nodes) this.boot(node);
-    for (let turn = 0; turn < 3; turn += 1) {
+    for (let turn = 0; turn < 4; turn += 1) {
       if (turn < 2) this.write(this.#holder);
       for (const node of nodes) {
         this.look(node);
@@ -112,8 +95,8 @@ class Cluster {
       for (const name of existsSync(list) ? readdirSync(list) : [])
         sql(holder, readFileSync(path.join(list, name), 'utf8'));
     }
-    const there = new Set(sql(holder, 'select n from entries').split('\n').map(Number));
-    return this.acknowledged.filter((number) => !there.has(number));
+    const there = sql(holder, 'select n from entries').split('\n').map(Number);
+    return this.acknowledged.filter((number) => there.filter((each) => each === number).length !== 1);
   }
 
   write(node: Node | undefined): void {
@@ -169,6 +152,7 @@ class Cluster {
   boot(node: Node): void {
     if (this.#up.has(node)) return;
     this.done.push(`${node} boots`);
+    reboot(root, node);
     this.#up.add(node);
     if (this.#holder === undefined) this.#serve(node);
   }

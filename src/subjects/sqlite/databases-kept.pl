@@ -1,0 +1,82 @@
+# A part of the program `databases`, after databases.pl.
+
+# ---- Keeping what would be replaced ----
+# Copies a live file that has something of its own, before it is replaced.
+# Entries from a time when another node had the visitors are kept apart.
+sub keep {
+    my ($path, $entry, $best) = @_;
+    my $went_back = %{ $entry->{version} } && went_back($entry, $best, $node);
+    # All of it is from before later snapshots of this node, so rows that only it has were deleted since.
+    if ($went_back && ($entry->{served_in} // '') ne boot() && !-e boot_copy($path) && covers($best, $entry)) {
+        my $file = outdated_name($path);
+        save($path, $file);
+        return $file;
+    }
+    my $is_visitors = $entry->{served} || !%{ $entry->{version} };
+    my $folder = $is_visitors ? $kept : "$kept/without-address";
+    mkdir $_ for $folder, "$kept/before";
+    sync_path($kept);
+    my $file = new_name("$folder/", $path);
+    my $id = Digest::SHA::sha1_hex(join "\0", $node, $path, version_text($entry->{version}), look($path));
+    my $is_exact = keep_former($path, $entry, $best, former_of($file), $went_back);
+    spew(note_of($file), $json->encode({ id => $id, may_offer => $is_exact })) if $is_visitors;
+    save($path, $file);
+    return $file;
+}
+
+# Writes the last state that both nodes had: only what was written since is missing. Returns whether that is certain.
+sub keep_former {
+    my ($path, $entry, $best, $to, $went_back) = @_;
+    my @own = covers($best, $entry) ? map { read_snapshot($_) } (own_snapshot($path))[-1] // () : ();
+    my $common = List::Util::first { covers($best, $_) && !$_->{gone} && is_sound($_) } history($path), @own;
+    my $from_boot = -e boot_copy($path) && ($went_back || !$common);
+    my @content = $from_boot ? (boot_copy($path), '') : $common ? @{ $common->{content} } : return 0;
+    if (!defined run(600, 'copy-database', 'place', @content, $to, '- - -')) { warn "$path: $@\n"; return 0 }
+    return !$from_boot == !$went_back ? 1 : 0;
+}
+
+sub former_of { my ($file) = @_; return "$kept/before/" . File::Basename::basename($file) }
+
+# Has the id of a kept database, and whether its changes may be entered automatically.
+sub note_of { my ($file) = @_; return former_of($file) . '.json' }
+
+# Where all nodes get the rows that only this copy has.
+sub list_of { my ($file) = @_; return "$snapshots/$node/entries/" . File::Basename::basename($file) . '.sql' }
+
+sub discard {
+    my ($file) = @_;
+    return unlink $file, "$file.sql", list_of($file), former_of($file), note_of($file);
+}
+
+sub new_name {
+    my ($start, $path) = @_;
+    return free_name($start . POSIX::strftime('%Y-%m-%dT%H-%M-%S', localtime), '.' . key($path));
+}
+
+# For a live file that is older than a snapshot. Nothing in it is missing on the site.
+sub outdated_name {
+    my ($path) = @_;
+    sync_path($kept) if mkdir "$kept/outdated";
+    return new_name("$kept/outdated/", $path);
+}
+
+sub free_name {
+    my ($start, $end) = @_;
+    my ($name, $count) = ("$start$end", 1);
+    $name = "$start-" . ++$count . $end while !is_absent($name);
+    return $name;
+}
+
+# A file that SQLite cannot read is copied as it is, with its log.
+sub save {
+    my ($path, $to) = @_;
+    if (!defined run(600, 'copy-database', 'keep', $path, $to)) {
+        unlink $to;
+        for my $ending (grep { $_ eq '' || -s "$path$_" } '', '-wal', '-journal') {
+            system('cp', '-p', '--', "$path$ending", "$to$ending") == 0 or die "$path: not copied to $to\n";
+            sync_path("$to$ending");
+        }
+    }
+    sync_path(File::Basename::dirname($to));
+    return;
+}
