@@ -3,7 +3,13 @@ import { type Command, command, script, withTimeout } from '../../command/comman
 import { type Diagnostic, isFault } from '../../diagnostic/diagnostic.ts';
 import type { ActionContext } from '../action-context.ts';
 import { awaitWell } from '../await-well.ts';
-import { servicesOn, untilDatabaseFollows, untilFilesArrived, untilProviderMoves } from './ready-to-leave.ts';
+import {
+  servicesOn,
+  untilDatabaseFollows,
+  untilFilesArrived,
+  untilProviderMoves,
+  untilValkeyFollows,
+} from './ready-to-leave.ts';
 import { hostOf, lookAgain, mustRun, step, type WorkContext, WorkFault } from './work-step.ts';
 
 /**
@@ -19,6 +25,7 @@ export const leaveNode = async (
   const asked = hostOf(on, on.before.viewOf ?? '');
   const services = servicesOn(node, on);
   await untilProviderMoves(node, services, on);
+  await untilValkeyFollows({ node, services }, on, context);
   await untilDatabaseFollows(node, undefined, on, context);
   await untilFilesArrived(node, services, on, context);
   context.leaves?.(`${node} may be in standby. Let it serve again: relais resume ${node}`);

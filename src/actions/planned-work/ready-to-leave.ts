@@ -1,4 +1,5 @@
 /** Before a service leaves a node: the other nodes have all its files and data, and the provider of rented servers lets its address move. */
+import { setTimeout as pause } from 'node:timers/promises';
 import { script, withTimeout } from '../../command/command.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { databaseProgram } from '../../subjects/database/database-fact.ts';
@@ -6,6 +7,7 @@ import { engineOf } from '../../subjects/database/engines.ts';
 import { providerProgram, routedAddresses } from '../../subjects/provider/provider-elements.ts';
 import { providerKind } from '../../subjects/provider/provider-kinds.ts';
 import { awaitFiles, type FilesMissing } from '../../subjects/uploads/hand-over-wait.ts';
+import { valkeyState } from '../../subjects/valkey/valkey-fact.ts';
 import type { ActionContext } from '../action-context.ts';
 import { hostOf, step, type WorkContext, WorkFault } from './work-step.ts';
 
@@ -79,6 +81,41 @@ export const untilDatabaseFollows = async (
         ...{ host: node, place },
         message: `The database can't follow: ${stderr.trim().split('\n').at(-1) ?? ''}.`,
         remedy: 'The services stay where they are. To see the reason: relais status',
+      }),
+    );
+  });
+};
+
+/** A node that has just started needs some seconds for its copy. */
+const valkeyTries = 15;
+
+/**
+ * @param to where the services go; any other node when absent
+ * @throws WorkFault when Valkey accepts writes on this node, and that one does not copy them; nothing has changed then
+ */
+export const untilValkeyFollows = async (
+  { node, to, services }: { readonly node: string; readonly to?: string; readonly services: readonly string[] },
+  on: WorkContext,
+  { signal }: ActionContext,
+): Promise<void> => {
+  const place = on.config.services.find(({ name, valkey }) => valkey !== undefined && services.includes(name))?.valkey;
+  const targets = on.before.nodes.flatMap(({ name, state }) =>
+    name !== node && state === 'online' && name === (to ?? name) ? [name] : [],
+  );
+  if (place === undefined || targets.length === 0 || !on.hosts.has(node)) return;
+  const stateOn = async (name: string) => valkeyState.read(await hostOf(on, name).run(valkeyState.ask, { signal }));
+  await step(on.report, `${node}/valkey`, 'wait until another node has all data of Valkey', async () => {
+    for (let tried = 0; tried < valkeyTries; tried++) {
+      const [here, ...there] = await Promise.all([node, ...targets].map(stateOn));
+      // If it accepts no writes here, the move is the cure.
+      if ((here !== undefined && here.role !== 'writes') || there.some((each) => each?.copied === true)) return;
+      await pause(1000, undefined, { signal });
+    }
+    throw new WorkFault(
+      fault('work/valkey-not-there', {
+        ...{ host: node, place },
+        message: `Valkey can't follow: ${targets.join(' or ')} does not get what programs write to it.`,
+        remedy: 'The services stay where they are, so that nothing is lost. To see the reason: relais status',
       }),
     );
   });

@@ -158,7 +158,7 @@ const backendsOfOwnSites = ({ server }: ServiceConfig, backends: readonly Backen
     : [];
 
 /** @param attributes node attributes that must all have these values. */
-const ruledLocation = (
+export const ruledLocation = (
   id: string,
   rsc: string,
   score: string,

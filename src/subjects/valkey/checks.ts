@@ -31,7 +31,7 @@ export const valkeyInUse: Check = {
 
 export const judgeServersBefore = (seen: readonly Before[], place: Place): readonly Diagnostic[] => {
   const servers = seen.flatMap(({ host, words }) => {
-    const [, keys = '', appended, cli = ''] = /^(\d+|\?) (yes|no) (\S+)$/.exec(words) ?? [];
+    const [, keys = '', appended, cli = ''] = /^(\d+|\?) (yes|no) (\S+(?: --askpass)?)$/.exec(words) ?? [];
     return keys === '' || keys === '0' ? [] : [{ host, keys, isKept: appended === 'yes', cli }];
   });
   const again = 'Then run the same command again.';
@@ -67,3 +67,33 @@ export const judgeServersBefore = (seen: readonly Before[], place: Place): reado
       : []),
   ];
 };
+
+/** relais's program on the nodes and the servers themselves send these: node/relais_valkey/. */
+const neededCommands = /^(auth|client|config|failover|info|mget|mset|ping|psync|replconf|replicaof|save|select|wait)$/i;
+
+export const valkeyCommands: Check = {
+  id: 'valkey-commands',
+  title: 'Valkey has the commands for a takeover',
+  run: async ({ config, nodes, options }) => {
+    const place = config.services.flatMap(({ valkey }) => valkey ?? [])[0];
+    if (place === undefined) return [];
+    const list = script(programText(import.meta.url, './renamed-commands.sh'), '/etc');
+    const found = nodes.map(async ({ node, host }) => {
+      const { stdout } = await host.run(withTimeout(list, 15_000), options);
+      return judgeRenamedCommands(node.name, stdout, place);
+    });
+    return (await Promise.all(found)).flat();
+  },
+};
+
+/** @param listed by renamed-commands.sh. */
+export const judgeRenamedCommands = (host: string, listed: string, place: Place): readonly Diagnostic[] =>
+  [...listed.matchAll(/^(valkey|redis) (\d+) (\S+) (.+)$/gm)].flatMap(([, server, line, name = '', file = '']) =>
+    neededCommands.test(name)
+      ? fault('check/valkey-command-renamed', {
+          ...{ host, place },
+          message: `${visible(file)} on ${host} has rename-command ${name} in line ${line}. Without this command, Valkey can't take over or copy data.`,
+          remedy: `Delete that line. Only programs of the nodes can reach the server, and requirepass limits it further.\nThen type on ${host}: systemctl restart ${server}-server`,
+        })
+      : [],
+  );

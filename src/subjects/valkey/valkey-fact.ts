@@ -1,4 +1,4 @@
-/** The state of a node's Valkey, as its own program reports it: see valkey.py. */
+/** The state of a node's Valkey, as its own program reports it: see node/relais_valkey/commands.py. */
 import * as z from 'zod';
 import { script, withTimeout } from '../../command/command.ts';
 import { defineFact } from '../../facts/fact.ts';
@@ -11,6 +11,12 @@ const stateSchema = z.object({
   /** False if its last writes did not get to the disk. */
   disk: z.boolean().optional(),
   why: z.string().optional(),
+  /** Debian's name of the package's programs, unit and files. */
+  server: z.enum(['valkey', 'redis']).optional(),
+  /** The log file of a stopped server; '' if it writes to the journal. */
+  log: z.string().optional(),
+  /** The nodes whose servers refuse the password of this copy. */
+  otherPassword: z.array(z.string()).optional(),
 });
 
 export type ValkeySeen = z.output<typeof stateSchema>;

@@ -1,6 +1,6 @@
 /**
  * `valkey: yes`: programs find Valkey, or Redis on Debian 12, at localhost:6379 of every node. The server of the node with the address accepts writes, and the
- * others copy it. The address agent has them change places: see valkey.py. Sentinel would be a second vote, which may choose another node than the cluster.
+ * others copy it. The address agent has them change places: see node/relais_valkey/. Sentinel would be a second vote, which may choose another node than the cluster.
  */
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
@@ -8,11 +8,13 @@ import type { Rule } from '../../config/draft.ts';
 import { isYes } from '../../config/schema/fields.ts';
 import { valueAt } from '../../config/yaml-path.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
+import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
+import { addressId, ruledLocation } from '../address/address-resource.ts';
 import { visitorsWaitProgram } from '../address/hold-visitors.ts';
 import { waitProgram } from '../database/postgresql/configuration.ts';
 import type { Subject } from '../subject.ts';
-import { valkeyInUse } from './checks.ts';
+import { valkeyCommands, valkeyInUse } from './checks.ts';
 
 const valkeyProgram = '/usr/local/lib/relais/valkey';
 const linkFile = '/etc/relais/valkey-link.conf';
@@ -48,20 +50,27 @@ const onlyOne: Rule = ({ services }, yaml) => {
   );
 };
 
+export const copyOptions =
+  '--repl-diskless-sync-delay 0 --repl-timeout 10 --repl-ping-replica-period 2 --repl-backlog-size 16mb';
+
 /**
- * The options follow those of the file, so they win. It starts as a copy of nobody: valkey.py compares the data of all nodes before it accepts writes. Otherwise a
+ * The options follow those of the file, so they win. It starts as a copy of nobody: roles.py compares the data of all nodes before it accepts writes. Otherwise a
  * server that has lost its data would have the others delete theirs.
+ * `+` runs a command as root, and `-` starts the server even if that fails: systemd.service(5).
  */
 const dropIn = ({ program, file }: (typeof servers)[number], announcedPort: number): string =>
   `# Made by relais: the cluster decides which node accepts writes. See docs/sessions.md
 [Unit]
 Before=pacemaker.service
+StartLimitIntervalSec=0
 
 [Service]
+ExecStartPre=-+${valkeyProgram} repair
+ExecStartPost=-+/bin/rm -f /run/relais-valkey/starting
 ExecStart=
 ExecStart=${program} ${file} --supervised systemd --daemonize no --bind 127.0.0.1 127.0.0.2 -::1 --port 6379 --appendonly yes \\
-  --replicaof 127.0.0.1 1 --replica-announce-ip 127.0.0.1 --replica-announce-port ${announcedPort} --repl-diskless-sync-delay 0 \\
-  --repl-timeout 10 --repl-ping-replica-period 2 --repl-backlog-size 16mb
+  --replicaof 127.0.0.1 1 --replica-announce-ip 127.0.0.1 --replica-announce-port ${announcedPort} \\
+  ${copyOptions}
 Restart=always
 RestartSec=1
 `;
@@ -144,11 +153,19 @@ RuntimeDirectoryPreserve=yes
 WantedBy=multi-user.target
 `;
 
-const program = [
-  programText(import.meta.url, './valkey.py'),
-  programText(import.meta.url, './take-over.py'),
-  programText(import.meta.url, './watch.py'),
-].join('\n\n');
+const modules = {
+  '__init__.py': programText(import.meta.url, './node/relais_valkey/__init__.py'),
+  'cluster.py': programText(import.meta.url, './node/relais_valkey/cluster.py'),
+  'commands.py': programText(import.meta.url, './node/relais_valkey/commands.py'),
+  'history.py': programText(import.meta.url, './node/relais_valkey/history.py'),
+  'machine.py': programText(import.meta.url, './node/relais_valkey/machine.py'),
+  'protocol.py': programText(import.meta.url, './node/relais_valkey/protocol.py'),
+  'repair.py': programText(import.meta.url, './node/relais_valkey/repair.py'),
+  'roles.py': programText(import.meta.url, './node/relais_valkey/roles.py'),
+  'server_settings.py': programText(import.meta.url, './node/relais_valkey/server_settings.py'),
+  'servers.py': programText(import.meta.url, './node/relais_valkey/servers.py'),
+  'watch.py': programText(import.meta.url, './node/relais_valkey/watch.py'),
+};
 
 const elements = (config: ClusterConfig, node: NodeConfig): readonly Element[] => {
   const service = valkeyService(config);
@@ -166,7 +183,8 @@ const elements = (config: ClusterConfig, node: NodeConfig): readonly Element[] =
     ports: Object.fromEntries(config.nodes.map((each) => [each.name, portOf(config, each)])),
   };
   return [
-    file(valkeyProgram, program, 0o755),
+    ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/relais_valkey/${name}`, text)),
+    file(valkeyProgram, programText(import.meta.url, './node/valkey.py'), 0o755),
     file(waitProgram, visitorsWaitProgram, 0o755),
     file('/etc/relais/valkey.json', `${JSON.stringify(settings, undefined, 2)}\n`),
     file(linkFile, linkText(config, node)),
@@ -181,12 +199,30 @@ const elements = (config: ClusterConfig, node: NodeConfig): readonly Element[] =
   ];
 };
 
+/**
+ * Higher than any preference, and lower than the score of a web server that answers, because some pages may not need Valkey. It is a bonus: if Valkey is dead on
+ * all nodes, the address stays.
+ */
+const readyScore = '500';
+
+/** watch.py sets the node attribute to 1 where the server runs and has the current data. */
+const constraints = (config: ClusterConfig): readonly Constraint[] => {
+  const service = valkeyService(config);
+  if (service === undefined) return [];
+  const address = addressId(service);
+  return [ruledLocation(`${address}-where-valkey-has-the-data`, address, readyScore, { 'valkey-ready': '1' })];
+};
+
+const keptIn = (name: string): readonly string[] => [`/var/lib/valkey/${name}`, `/var/lib/redis/${name}`];
+const openKept = (path: string): string => `${valkeyProgram} kept ${path} keys "*"`;
+
 export const valkey: Subject = {
   name: 'valkey',
   rules: [onlyOne],
   packages: (config) =>
     valkeyService(config) === undefined ? [] : ['valkey-server|redis-server', 'stunnel4', 'python3'],
   elements,
+  constraints,
   openings: (config, node) =>
     valkeyService(config) === undefined
       ? []
@@ -197,13 +233,27 @@ export const valkey: Subject = {
             from: config.nodes.filter(({ name }) => name !== node.name).flatMap(addressesOf),
           },
         ],
-  checks: [valkeyInUse],
+  checks: [valkeyInUse, valkeyCommands],
   kept: [
+    // A power cut may cost these, so they are only a note.
     {
-      patterns: ['/var/lib/valkey/*.kept-*', '/var/lib/redis/*.kept-*'],
+      patterns: keptIn('last-seconds.*.kept-*'),
+      code: 'status/valkey-kept',
+      what: 'what Valkey got in its last seconds before a failure',
+      remedy: openKept,
+      isSpare: true,
+    },
+    {
+      patterns: [...keptIn('unreadable.aof.kept-*'), ...keptIn('appendonlydir.kept-*')],
+      code: 'status/valkey-kept',
+      what: 'damaged data of Valkey, which started without them',
+      remedy: (path) => `${valkeyProgram} kept ${path}`,
+    },
+    {
+      patterns: keptIn('*.kept-*'),
       code: 'status/valkey-kept',
       what: 'data of Valkey that no other node has',
-      remedy: (path) => `${valkeyProgram} kept ${path} keys "*"`,
+      remedy: openKept,
     },
   ],
 };

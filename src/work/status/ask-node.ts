@@ -37,6 +37,7 @@ const alwaysAnswered: Readonly<Record<string, string>> = {
   diskRooms: 'whether its disks are full',
   changedOnDisk: 'whether files were changed',
   copies: 'whether files are copied',
+  valkey: 'whether Valkey runs',
   late: 'whether work is late',
   kept: 'whether data were set aside',
 };

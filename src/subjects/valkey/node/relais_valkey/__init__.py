@@ -1,0 +1,1 @@
+"""Made by relais: the parts of /usr/local/lib/relais/valkey. Begin with commands.py."""

@@ -1,0 +1,187 @@
+"""This node: its settings, its address, its way to the servers, and where its programs find Valkey."""
+
+import fcntl
+import json
+import os
+import shutil
+import socket
+import subprocess
+import syslog
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field
+
+from .protocol import Address, Server
+from .server_settings import read_settings
+
+SETTINGS = "/etc/relais/valkey.json"
+PROGRAM = "/usr/local/lib/relais/valkey"
+# For send_programs_to: they wait while another server takes over, and try again after a second.
+NOWHERE = 0
+
+FORGET_RULES = "table inet relais_valkey\ndelete table inet relais_valkey\n"
+WAIT_RULES = """table inet relais_valkey {
+          chain wait {
+            type filter hook output priority 0;
+            oifname "lo" tcp dport 6379 tcp flags & (syn | ack) == syn ip daddr != 127.0.0.2 drop;
+          }
+        }"""
+# A client that is refused at ::1 tries 127.0.0.1.
+REDIRECT_RULES = """table inet relais_valkey {
+          chain redirect_to {
+            type nat hook output priority -100;
+            ip daddr 127.0.0.1 tcp dport 6379 redirect to :PORT;
+          }
+          chain refuse { type filter hook output priority 0; ip6 daddr ::1 tcp dport 6379 reject with tcp reset; }
+        }"""
+
+
+def installed_name() -> str:
+    """Programs, user, unit and folders of Debian's package all have this name."""
+    return "valkey" if shutil.which("valkey-server") else "redis"
+
+
+@dataclass
+class Machine:
+    name: str
+    # The address of the service.
+    address: str
+    # For each node, the port at 127.0.0.1 that leads to its server: relais-valkey-link.service.
+    ports: dict[str, int]
+    server_file: str
+    # Programs use 127.0.0.1, which may lead to the server of another node. This one is always the node's own.
+    own: Address = ("127.0.0.2", 6379)
+    # A server that copies this address accepts no writes, and no other server can copy it.
+    nobody: Address = ("127.0.0.1", 1)
+    folder: str = "/run/relais-valkey"
+    set_aside_program: str = "/usr/local/lib/relais/set-aside"
+    rules_seen_at: float = field(default=0, init=False)
+
+    # ---- Servers ----
+
+    def connect(self, node: str, limit_s: float = 2) -> Server:
+        server = Server(self.own if node == self.name else ("127.0.0.1", self.ports[node]), limit_s)
+        try:
+            server.log_in(self.passwords())
+            if server.password and server.password not in self.known_passwords():
+                self.remember("passwords", json.dumps([server.password, *self.known_passwords()[:3]]))
+        except OSError:
+            server.close()
+            raise
+        return server
+
+    def passwords(self) -> Iterator[str]:
+        """A server keeps its password until its next start, whatever the file has by now."""
+        yield from self.known_passwords()
+        if password := read_settings(self.server_file).get("requirepass"):
+            yield password
+
+    def known_passwords(self) -> list[str]:
+        return list(json.loads(self.recall("passwords") or "[]"))
+
+    def restart_with_settings(self) -> None:
+        """Debian starts the server when it is installed, and an admin's may have run before: without our options."""
+        try:
+            with Server(("127.0.0.1", 6379), 1) as server:
+                server.log_in(self.passwords())
+                # With our options, this may also be the server of another node.
+                if server.setting("replica-announce-port") in map(str, self.ports.values()):
+                    return
+        except OSError:
+            return
+        for unit in ("valkey-server.service", "redis-server.service"):
+            if succeeds("systemctl", "is-active", "--quiet", unit):
+                succeeds("systemctl", "restart", unit)
+
+    # ---- The address, and programs ----
+
+    def has_address(self) -> bool:
+        """Nothing else can be bound to."""
+        with socket.socket(socket.AF_INET6 if ":" in self.address else socket.AF_INET, socket.SOCK_DGRAM) as probe:
+            try:
+                probe.bind((self.address, 0))
+            except OSError:
+                return False
+            return True
+
+    def hand_over_while_visitors_wait(self, node: str) -> None:
+        wait = "/usr/local/lib/relais/while-visitors-wait"
+        subprocess.run([wait, self.address, "", PROGRAM, "hand-over", node], check=False)
+
+    def send_programs_to(self, port: int | None) -> None:
+        """Has localhost:6379 lead to this port. None: to the node's own server."""
+        rules = FORGET_RULES
+        if port is not None:
+            rules += WAIT_RULES if port == NOWHERE else REDIRECT_RULES.replace("PORT", str(port))
+        if self.recall("writes-at") == rules and (port is None or self.has_rules()):
+            return
+        subprocess.run(["nft", "-f", "-"], input=rules, text=True, stderr=subprocess.DEVNULL, check=False)
+        self.remember("writes-at", rules)
+        with suppress(OSError), self.connect(self.name) as own:
+            own.end_clients()
+
+    def has_rules(self) -> bool:
+        """A firewall that starts again deletes the rules of others. Looks once a second at most."""
+        if time.monotonic() < self.rules_seen_at + 1:
+            return True
+        self.rules_seen_at = time.monotonic()
+        return succeeds("nft", "list", "table", "inet", "relais_valkey")
+
+    # ---- Files ----
+
+    def remember(self, name: str, text: str) -> None:
+        """Until the next boot, and only for root."""
+        os.makedirs(self.folder, exist_ok=True)
+        new = f"{self.folder}/{name}.{os.getpid()}"
+        with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w") as file:
+            file.write(text)
+        os.replace(new, f"{self.folder}/{name}")
+
+    def recall(self, name: str) -> str:
+        try:
+            with open(f"{self.folder}/{name}") as file:
+                return file.read()
+        except OSError:
+            return ""
+
+    def forget(self, name: str) -> None:
+        with suppress(FileNotFoundError):
+            os.unlink(f"{self.folder}/{name}")
+
+    @contextmanager
+    def alone(self) -> Iterator[None]:
+        """The address agent and the watch never act at the same time."""
+        os.makedirs(self.folder, exist_ok=True)
+        with open(f"{self.folder}/lock", "w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            yield
+
+    def set_aside(self, path: str) -> str:
+        """Returns its new path, which is on the disk."""
+        done = subprocess.run([self.set_aside_program, path], check=True, stdout=subprocess.PIPE, text=True)
+        sync_folder(os.path.dirname(path))
+        return done.stdout.strip()
+
+    def note(self, text: str) -> None:
+        syslog.openlog("relais", 0, syslog.LOG_DAEMON)
+        syslog.syslog(syslog.LOG_NOTICE, text)
+
+
+def this_machine() -> Machine:
+    with open(SETTINGS) as file:
+        settings = json.load(file)
+    name = installed_name()
+    return Machine(settings["own"], settings["address"], settings["ports"], f"/etc/{name}/{name}.conf")
+
+
+def sync_folder(path: str) -> None:
+    folder = os.open(path, os.O_RDONLY | os.O_DIRECTORY)
+    try:
+        os.fsync(folder)
+    finally:
+        os.close(folder)
+
+
+def succeeds(*command: str) -> bool:
+    return subprocess.run(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, check=False).returncode == 0
