@@ -45,6 +45,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'subjects/sqlite/first-databases.ts': 'a remedy for the admin',
   'subjects/uploads/clean-versions.py': 'a note that is written again',
   'subjects/uploads/prepare-copy.sh': onlyMoves,
+  'subjects/valkey/node/relais_valkey/servers.py': 'set-aside syncs it next',
   'subjects/uploads/watch-copies.py': learnsAgain,
 };
 

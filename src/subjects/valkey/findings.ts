@@ -75,7 +75,7 @@ const judgeServer = (seen: Seen, place: Place): Diagnostic | undefined => {
 /** The server writes why it does not start into its own log. Only mistakes in its configuration are in the journal. */
 const remedyForStopped = ({ host, why = '', server, log = '' }: Seen): string => {
   if (why.startsWith('LOADING')) return 'It is reading its data. Wait, then check again: relais status';
-  if (why.includes('unknown command')) return 'A rename-command takes away what relais needs. To see it: relais check';
+  if (why.includes('unknown command')) return 'A rename-command removes what relais needs. To see it: relais check';
   const units = server === undefined ? '-u valkey-server -u redis-server' : `-u ${server}-server`;
   const reason = `journalctl ${units} -n 20${log === '' ? '' : `; tail -n 20 ${visible(quote(log))}`}`;
   const start = server === undefined ? '' : `\nTo start it again there: systemctl restart ${server}-server`;

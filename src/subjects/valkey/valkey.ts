@@ -241,7 +241,7 @@ export const valkey: Subject = {
       code: 'status/valkey-kept',
       what: 'what Valkey got in its last seconds before a failure',
       remedy: openKept,
-      isSpare: true,
+      isNote: true,
     },
     {
       patterns: [...keptIn('unreadable.aof.kept-*'), ...keptIn('appendonlydir.kept-*')],

@@ -1,4 +1,4 @@
-"""What the watch asks of Corosync, and reports to Pacemaker."""
+"""Asks Corosync for the quorum, and reports to Pacemaker whether this node is ready."""
 
 import glob
 import os

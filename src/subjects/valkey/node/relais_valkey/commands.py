@@ -79,7 +79,7 @@ def read_state(machine: Machine) -> dict[str, object]:
 
 
 def open_kept(path: str, command: list[str]) -> int:
-    """A second server reads a copy of a dump, which no program reaches. What is damaged is only shown."""
+    """A second server reads a copy of a dump, which no program reaches. Damaged files are only shown."""
     if os.path.isdir(path):
         print("The server could not read these files:", flush=True)
         return subprocess.run(["ls", "-l", "--", path], check=False).returncode

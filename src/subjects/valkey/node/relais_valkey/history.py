@@ -106,7 +106,7 @@ def begin_term(history: History, info: dict[str, str], origin: Origin) -> Histor
 
 
 def advance(history: History, info: dict[str, str], passed_ms: int) -> History:
-    """Adds what has happened since it was written. Its time goes on even if the clock was set back."""
+    """Adds what has happened since it was written. Its time advances even if the clock was set back."""
     since, _, before = history.counter.partition(":")
     since_now, _, count = read_counter(info).partition(":")
     # After a save or a hand-over, nobody knows. One change too many only sets aside what is not needed.
@@ -124,8 +124,8 @@ def advance(history: History, info: dict[str, str], passed_ms: int) -> History:
 
 
 @dataclass(frozen=True)
-class Lead:
-    """What one server has got since the last moment that it has in common with another one."""
+class Surplus:
+    """The changes that one server has got since the last moment that it has in common with another one."""
 
     changes: int
     span_ms: int
@@ -136,14 +136,14 @@ class Lead:
         """Whether it is only what a server got just before it failed."""
         return self.origin is None and self.span_ms <= LAST_SECONDS_MS
 
-    def has_replaced(self, other: "Lead") -> bool:
-        """Whether visitors have gone on here, and the other server has only what it got while it failed."""
+    def has_replaced(self, other: "Surplus") -> bool:
+        """Whether visitors have continued here, and the other server has only what it got while it failed."""
         if self.origin is None or other.origin is not None:
             return False
         return other.span_ms <= (TAKEOVER_S * 1000 if self.origin == "copy" else LAST_SECONDS_MS)
 
 
-def find_leads(one: History, other: History) -> tuple[Lead, Lead] | None:
+def find_surpluses(one: History, other: History) -> tuple[Surplus, Surplus] | None:
     """Returns None if they have no term in common."""
     names = {term.name for term in other.terms}
     common = next((term.name for term in reversed(one.terms) if term.name in names), None)
@@ -157,11 +157,12 @@ def find_leads(one: History, other: History) -> tuple[Lead, Lead] | None:
     changes, at_ms = min(end[0] for end in ends), min(end[1] for end in ends)
     is_counted = one.changes is not None and other.changes is not None
 
-    def lead(history: History, term: Term | None) -> Lead:
+    def surplus(history: History, term: Term | None) -> Surplus:
         span_ms = history.now_ms - at_ms
-        return Lead((history.changes or 0) - changes if is_counted else span_ms, span_ms, term.origin if term else None)
+        count = (history.changes or 0) - changes if is_counted else span_ms
+        return Surplus(count, span_ms, term.origin if term else None)
 
-    return lead(one, following[0]), lead(other, following[1])
+    return surplus(one, following[0]), surplus(other, following[1])
 
 
 def term_after(name: str, history: History) -> Term | None:
@@ -171,10 +172,10 @@ def term_after(name: str, history: History) -> Term | None:
 
 def is_better(one: History, other: History) -> bool:
     """Whether the other server has to copy this one. False in both directions if they have the same."""
-    leads = find_leads(one, other)
-    if leads is None:
+    surpluses = find_surpluses(one, other)
+    if surpluses is None:
         return is_better_stranger(one, other)
-    own, others = leads
+    own, others = surpluses
     if own.changes > 0 and others.changes > 0 and (own.has_replaced(others) or others.has_replaced(own)):
         return own.has_replaced(others)
     return own.changes > max(others.changes, 0)
@@ -190,8 +191,8 @@ def is_better_stranger(one: History, other: History) -> bool:
 
 
 def find_loss(own: History, source: History) -> Literal["nothing", "last seconds", "more"]:
-    """What a server loses when it copies another one."""
-    leads = find_leads(own, source)
-    if own.keys == 0 or (leads and leads[0].changes <= 0):
+    """Returns what a server loses when it copies another one."""
+    surpluses = find_surpluses(own, source)
+    if own.keys == 0 or (surpluses and surpluses[0].changes <= 0):
         return "nothing"
-    return "last seconds" if leads and leads[0].is_last_seconds() else "more"
+    return "last seconds" if surpluses and surpluses[0].is_last_seconds() else "more"

@@ -47,10 +47,10 @@ class Machine:
     name: str
     # The address of the service.
     address: str
-    # For each node, the port at 127.0.0.1 that leads to its server: relais-valkey-link.service.
+    # For each node, the port at 127.0.0.1 that connects to its server: relais-valkey-link.service.
     ports: dict[str, int]
     server_file: str
-    # Programs use 127.0.0.1, which may lead to the server of another node. This one is always the node's own.
+    # Programs use 127.0.0.1, which may be the server of another node. This one is always the node's own.
     own: Address = ("127.0.0.2", 6379)
     # A server that copies this address accepts no writes, and no other server can copy it.
     nobody: Address = ("127.0.0.1", 1)
@@ -86,7 +86,7 @@ class Machine:
             with Server(("127.0.0.1", 6379), 1) as server:
                 server.log_in(self.passwords())
                 # With our options, this may also be the server of another node.
-                if server.setting("replica-announce-port") in map(str, self.ports.values()):
+                if server.setting("replica-announce-port") != "0":
                     return
         except OSError:
             return
@@ -110,7 +110,7 @@ class Machine:
         subprocess.run([wait, self.address, "", PROGRAM, "hand-over", node], check=False)
 
     def send_programs_to(self, port: int | None) -> None:
-        """Has localhost:6379 lead to this port. None: to the node's own server."""
+        """Redirects localhost:6379 to this port. None: to the node's own server."""
         rules = FORGET_RULES
         if port is not None:
             rules += WAIT_RULES if port == NOWHERE else REDIRECT_RULES.replace("PORT", str(port))
@@ -160,7 +160,6 @@ class Machine:
     def set_aside(self, path: str) -> str:
         """Returns its new path, which is on the disk."""
         done = subprocess.run([self.set_aside_program, path], check=True, stdout=subprocess.PIPE, text=True)
-        sync_folder(os.path.dirname(path))
         return done.stdout.strip()
 
     def note(self, text: str) -> None:

@@ -1,8 +1,8 @@
 """Before the server starts: makes its append-only files readable, and sets aside what has to go for that.
 
 The files are a base, the writes since then in one or more increments, and a manifest that lists them. After a power
-cut the last increment may end in zeros, and the server then refuses to start. What is left has its own history, so
-the server learns the rest from another node.
+cut the last increment may end in zeros, and the server then refuses to start. The rest has its own history, so
+the server learns what it lacks from another node.
 """
 
 import glob

@@ -18,7 +18,7 @@ LEAVING_S = 60
 @dataclass
 class Others:
     seen: list[Seen] = field(default_factory=list)
-    # By node, why it could not be asked.
+    # The nodes that could not be asked, each with the reason.
     silent: dict[str, OSError] = field(default_factory=dict)
 
     def writer(self) -> Seen | None:
@@ -44,7 +44,7 @@ def look_at_others(machine: Machine) -> Others:
 
 
 def take_over(machine: Machine, own: Server, wait_s: float) -> None:
-    """Goes as far as it can within about this time. Called again, it goes on."""
+    """Goes as far as it can within about this time. Called again, it continues."""
     here = look_at(machine.name, own)
     if here.accepts_writes():
         machine.send_programs_to(None)

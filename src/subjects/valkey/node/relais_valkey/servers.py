@@ -1,4 +1,4 @@
-"""What can be seen of one server, and the steps that change its role. roles.py decides on them."""
+"""The state of one server, and the steps that change its role. roles.py decides on them."""
 
 import os
 import re
@@ -11,7 +11,7 @@ from .history import TAKEOVER_S, History, advance, begin_term, find_loss, is_bet
 from .machine import Machine
 from .protocol import Refused, Server
 
-# A copy connects again automatically, and deletes its data if the other server has lost its own meanwhile.
+# A copy connects again automatically, and deletes its data if the other server has lost its own since.
 # So it has a password that works only while copy_from lets it in, after it has compared the two.
 NO_PASSWORD = "relais compares the data first"
 
@@ -92,11 +92,11 @@ def stop_writes(machine: Machine, node: str, server: Server) -> None:
         record(server, advance(seen.history, seen.info, 0))
     server.ask("REPLICAOF", *machine.nobody)
     server.end_clients()
-    machine.note(f"Valkey accepts no more writes on {node}")
+    machine.note(f"Valkey no longer accepts writes on {node}")
 
 
 def pass_on(machine: Machine, server: Server, to: Seen) -> bool:
-    """Has a server give its task to one of its copies. Writes wait meanwhile, and none is lost."""
+    """Has a server give its task to one of its copies. Writes wait during that time, and none is lost."""
     allow_connection(server, to.password)
     try:
         server.ask("FAILOVER", "TO", "127.0.0.1", machine.ports[to.node], "TIMEOUT", 5000)

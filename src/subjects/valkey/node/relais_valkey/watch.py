@@ -58,7 +58,7 @@ class Watcher:
         # The last one that it has seen, for the case that a program empties all databases.
         self.history = History()
         self.recorded_at = time.monotonic()
-        # By condition, since when it holds.
+        # The moment since which each condition holds.
         self.since: dict[str, float] = {}
         self.last_error = ""
 
@@ -101,6 +101,10 @@ class Watcher:
         """Returns whether the node is ready, or None for a state that should end soon."""
         machine = self.machine
         here = look_at(machine.name, own)
+        # An admin's server that listens on all addresses answers here, too.
+        if own.setting("replica-announce-port") == "0":
+            machine.restart_with_settings()
+            raise OSError("it does not run with the options of relais")
         if self.lasts("hand-over", here.is_handing_over()) > HAND_OVER_S:
             own.ask("FAILOVER", "ABORT")
         if here.is_handing_over():
