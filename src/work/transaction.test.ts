@@ -290,10 +290,10 @@ describe('an apply under guard', () => {
 
   it('is confirmed only once its changes are on the disk, and fails where they can’t be written', async () => {
     world.savedAfter = [];
-    expect((await play(world, [step('prepare', 'admin')])).outcome).toBe('done');
+    expect((await play(world, [step('prepare', 'admin')], undefined)).outcome).toBe('done');
     expect([world.savedAfter, world.actions.at(-2)]).toEqual([['arm'], `disarm ${id} (anew)`]);
     world.exitCodes.save = 1;
-    const { outcome, diagnostics } = await play(world, [step('files')]);
+    const { outcome, diagnostics } = await play(world, [step('files')], undefined);
     expect([outcome, diagnostics.map(({ code }) => code)]).toEqual(['failed', ['apply/not-on-disk']]);
   });
 
