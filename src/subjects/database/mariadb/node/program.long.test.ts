@@ -223,6 +223,19 @@ it('has the node with the newest data begin again when all wait, once the other 
   await soon(() => expect(read(one, 'log')).toContain('start --no-block mariadb.service'));
 }, 90_000);
 
+it('does not end a server that has found its group after a power cut, and still opens its tables', async () => {
+  const [one, two] = [makeNode('one', { position: 9 }), makeNode('two', { position: 12 })];
+  const joined = 'WSREP: Shifting CLOSED -> OPEN (TO: 0)\nWSREP: Shifting JOINED -> SYNCED (TO: 9)\n';
+  writeFileSync(path.join(one, 'journal'), joined);
+  watch(one);
+  watch(two);
+  await soon(() => expect(read(two, 'attributes').match(/database-position/g)?.length).toBeGreaterThan(2));
+  expect(read(one, 'run.json')).toContain('"state":"joining"');
+  expect(read(one, 'log')).not.toContain('kill');
+  writeFileSync(path.join(one, 'journal'), `${joined}WSREP: Shifting SYNCED -> OPEN (TO: 9)\n`);
+  await soon(() => expect(read(two, 'log')).toContain('new cluster'));
+}, 90_000);
+
 it('begins again where a node died while another one got its copy: half a copy is not the newest', async () => {
   const one = makeNode('one', {});
   const two = makeNode('two', { position: 12 });

@@ -70,7 +70,7 @@ sub resume {
 sub end_waiting {
     my ($why) = @_;
     my $seen = look();
-    return 0 if $seen->{state} !~ /^(?:waiting|joining|copying)$/;
+    return 0 if $seen->{state} !~ /^(?:waiting|joining|copying)$/ || !$seen->{members} && has_found_group();
     kill_server($why) or return 0;
     system qw(systemctl stop mariadb.service);
     return 1;

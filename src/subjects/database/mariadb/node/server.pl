@@ -124,6 +124,15 @@ sub without_answer {
     return (free_mb() // 100) < 12 ? 'full' : 'joining';
 }
 
+# A server that starts first finds its group, and then opens its tables, which takes long after a crash.
+# It does not answer until then, so only its journal says that it has a majority and all data.
+sub has_found_group {
+    my $start = readlink('/run/systemd/units/invocation:mariadb.service') // return 0;
+    my ($state) = reverse map { /WSREP: Shifting \S+ -> (\w+)/ }
+        qx(journalctl --quiet --output=cat --lines=2000 _SYSTEMD_INVOCATION_ID=$start 2>/dev/null);
+    return ($state // '') =~ /^(?:JOINED|SYNCED|DONOR)$/ ? 1 : 0;
+}
+
 sub is_copying {
     return -d (data_folder() // '') . '/.sst'
         || grep { (first_line($_) // '') =~ /wsrep_sst_/ } glob '/proc/[0-9]*/cmdline';

@@ -35,7 +35,7 @@ sub watch {
         if ($state eq 'joining' && !$seen->{members} && time - $since > 20 && $last =~ /^(joining|waiting|damaged)$/) {
             my $why = damage();
             $seen->{why} = $why if defined $why;
-            $state = defined $why ? 'damaged' : 'waiting';
+            $state = defined $why ? 'damaged' : has_found_group() ? 'joining' : 'waiting';
         }
         if ($state ne $last) {
             # It counts as waiting since it left the group.
