@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # Made by relais: copies an SQLite database while programs read and write it.
-# Runs as its owner, for the program `databases` beside it.
+# Runs as its owner, for the program `databases` next to it.
 #
 #   copy-database take DATABASE BASE COPY        compares it with an earlier copy, BASE, and prints what is in COPY:
 #                                                `part`, the pages that differ, or `whole`, the database.

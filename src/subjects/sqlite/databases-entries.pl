@@ -1,10 +1,10 @@
-# A part of the program `databases`, after databases.pl: brings what only a database in `kept` has to the live one.
+# A part of the program `databases`, after databases.pl: adds what only a database in `kept` has to the live one.
 #
 # The node that has the kept database offers its changes, and the node with the visitors enters them if that needs no
 # judgement: see enter-rows. Otherwise the rows are listed for the admin. In each node's folder of snapshots:
 #   offers/ID          a line about the database, and a line with the changes
 #   answers/ID         begun; refused; or entered, with the version that has them
-#   settled/ID         the rows are in the live database. So an older state of a disk does not bring them again
+#   settled/ID         the rows are in the live database. So an older state of a disk does not offer them again
 #   entries/NAME.sql   the rows for the admin
 my (%look_again_at, %is_compared, %offered_at);
 my $line_json = JSON::PP->new->canonical;
@@ -26,14 +26,17 @@ sub share {
 sub has_new_kept { return grep { !$is_compared{$_} && is_database($_) } names($kept) }
 sub has_offers { return scalar(() = names("$snapshots/$node/offers")) }
 
-# Finds out what only the databases in `kept` have. The rows go to a file beside them, as SQL, and to all nodes,
+# Finds out what only the databases in `kept` have. The rows go to a file next to them, as SQL, and to all nodes,
 # because they are entered where the visitors are. `relais status` names that file with the command, which deletes it.
 # A database of which the live one has everything is not needed.
 sub compare_kept {
     my ($is_first) = @_;
-    $known = read_known();
+    my $list_kept = sub { [grep { is_database($_) } names($kept), names("$kept/without-address")] };
+    return if !@{ $list_kept->() };
+    # Another process may be setting one aside, and has not replaced its live file yet.
+    my $files = locked($list_kept);
     my %paths = map { key($_) => $_ } keys %$known;
-    for my $file (grep { is_database($_) } names($kept), names("$kept/without-address")) {
+    for my $file (@$files) {
         my $path = $paths{ $file =~ m{/[^/.]+\.([^/]+)\z} ? $1 : '' };
         $is_compared{$file} = 1 if !defined $path;
         my $version = whole_version($path // next) // next;

@@ -1,7 +1,7 @@
 # A part of the program `databases`, after databases.pl.
 
 # ---- Keeping what would be replaced ----
-# Copies a live file that has something of its own, before it is replaced.
+# Copies a live file with changes that no snapshot has, before it is replaced.
 # Entries from a time when another node had the visitors are kept apart.
 sub keep {
     my ($path, $entry, $best) = @_;
@@ -70,8 +70,10 @@ sub free_name {
 # A file that SQLite cannot read is copied as it is, with its log.
 sub save {
     my ($path, $to) = @_;
-    if (!defined run(600, 'copy-database', 'keep', $path, $to)) {
-        unlink $to;
+    my $draft = "$state/drafts/" . key($path);
+    unlink $draft;
+    if (!defined run(600, 'copy-database', 'keep', $path, $draft) || !rename $draft, $to) {
+        unlink $draft;
         for my $ending (grep { $_ eq '' || -s "$path$_" } '', '-wal', '-journal') {
             system('cp', '-p', '--', "$path$ending", "$to$ending") == 0 or die "$path: not copied to $to\n";
             sync_path("$to$ending");

@@ -50,7 +50,7 @@ sub went_back {
     return $theirs > $own || is_in_gap($one, $writer, $theirs);
 }
 
-# Where each of two versions has something of its own, that of the node with the visitors counts, unless it has lost
+# If each of two versions has changes that the other lacks, that of the serving node counts, unless it has lost
 # something. But a node that has served for long on its own is not set back: the other one's rows are kept instead.
 sub must_yield {
     my ($one, $other, $writer) = @_;

@@ -69,7 +69,7 @@ sub spew {
     return;
 }
 
-# Brings a file, or the names in a folder, to the disk.
+# Writes a file, or the names in a folder, to the disk.
 sub sync_path {
     my ($path) = @_;
     open my $in, '<', $path or return $!{ENOENT} || die "$path: $!\n";

@@ -7,7 +7,7 @@ export const databasesPackages = ['python3', 'sqlite3'];
 
 export const copyDatabaseText = programText(import.meta.url, './copy-database.py');
 
-/** By their names in /usr/local/lib/relais. */
+/** The keys are their names in /usr/local/lib/relais. */
 export const databasesPrograms: Readonly<Record<string, string>> = {
   databases: [
     programText(import.meta.url, './databases.pl'),

@@ -5,7 +5,7 @@
   enter-rows enter OFFER DATABASE   makes the changes in the last line of OFFER, all or none, and prints them
 
 Exit code 1, with the reason: a person has to decide. 3: the database is busy, try again.
-Runs as the owner of the database, for the program `databases` beside it.
+Runs as the owner of the database, for the program `databases` next to it.
 """
 
 import json
@@ -20,10 +20,10 @@ from typing import Any
 
 Row = dict[str, Any]
 MOST_CHANGES = 10_000
-# Visitors cannot write meanwhile.
+# Visitors cannot write during that time.
 LONGEST_ENTERING_S = 3
 BUSY = 3
-# Many programs declare no foreign keys. Such a name is taken for one.
+# Many programs declare no foreign keys. Such a name counts as one.
 REFERENCE = re.compile(r"(?i:(^|_)(u?id|ref|parent|fk)s?($|_))|[a-z]I[dD]s?$")
 
 
@@ -43,7 +43,7 @@ class Change:
 @dataclass
 class Offer:
     changes: list[Change]
-    # By changed table: its definition, and its highest number in BEFORE.
+    # For each changed table: its definition, and its highest number in BEFORE.
     definitions: dict[str, list[str]]
     last_numbers: dict[str, int]
     # Rows that new values may refer to, as [table, key].

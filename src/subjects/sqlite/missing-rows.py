@@ -5,7 +5,7 @@
 #   missing-rows entered KEPT DATABASE [BEFORE]   what is left after that SQL was run: rows may have another number then
 #
 # It prints nothing if DATABASE has everything. All are only read.
-# Runs as their owner, for the program `databases` beside it.
+# Runs as their owner, for the program `databases` next to it.
 import os, sqlite3, sys, urllib.parse
 
 

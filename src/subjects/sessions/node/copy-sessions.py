@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""Made by relais: copies PHP's sessions to the other nodes. The program is in relais_sessions, beside this file."""
+"""Made by relais: copies PHP's sessions to the other nodes. The program is in relais_sessions, next to this file."""
 
 import asyncio
 

@@ -42,7 +42,7 @@ class Folder:
         for unfinished in glob.glob(self.at(".relais-*")):
             os.unlink(unfinished)
         found = self.scan()
-        # Each file as it was last seen or written. What came from another node is not sent back.
+        # Each file as it was last seen or written. A copy from another node is not sent back.
         self.seen = {name: Seen(about.st_mtime_ns, about.st_size) for name, about in found.items()}
         # See Copy for these three.
         last = max((about.st_ctime_ns for about in found.values()), default=0)

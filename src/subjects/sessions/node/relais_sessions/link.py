@@ -109,7 +109,7 @@ class Sender:
 
     def __init__(self, node: Node, name: str, addresses: list[str], port: int) -> None:
         self.node, self.name, self.addresses, self.port = node, name, addresses, port
-        # By the name of a session: more for the head of its frame.
+        # The sessions to send, each with more for the head of its frame.
         self.waiting: dict[str, Head] = {}
         self.unanswered = 0
         self.news = asyncio.Event()
