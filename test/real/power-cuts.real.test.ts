@@ -34,6 +34,11 @@ const cases = Array.from({ length: runs }, (_, at) => at + 1).flatMap((run) =>
 );
 type Case = (typeof cases)[number];
 
+interface Span {
+  readonly beforeMs: number;
+  readonly afterMs: number;
+}
+
 /** These only end a wait for something that will not come. How long things took is printed. */
 const recoveryLimitMs = 240_000;
 const copyLimitMs = 45_000;
@@ -48,6 +53,8 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
   const reported = new Set<string>();
   /** Lost at an earlier event. */
   const counted = new Set<Write>();
+  /** Each node has one snapshot, which gets older from run to run. */
+  const snapshots = new Map<string, Span>();
   const { run, relais, status } = adminOf(lab, () => site.folder);
 
   beforeAll(async () => {
@@ -125,15 +132,20 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
     return cut;
   };
 
-  /** What only the lost disk had can't come back, so both nodes have everything before it is replaced. */
-  const goBackToSnapshot = async (node: string, kind: Case['kind']): Promise<Cut> => {
+  const takeSnapshot = async (node: string): Promise<Span> => {
     const beforeMs = Date.now();
     // The lab may freeze the host for the copy. Without fencing, that is another fault than the one of this event.
     await visitors.pause();
     await snapshotHost(lab(), node);
     await untilGreen();
     visitors.resume();
-    const afterMs = Date.now();
+    return { beforeMs, afterMs: Date.now() };
+  };
+
+  /** What only the lost disk had can't come back, so both nodes have everything before it is replaced. */
+  const goBackToSnapshot = async (node: string, kind: Case['kind']): Promise<Cut> => {
+    const { beforeMs, afterMs } = snapshots.get(node) ?? (await takeSnapshot(node));
+    snapshots.set(node, { beforeMs, afterMs });
     await untilStored(afterMs, 12);
     await vi.waitFor(
       () => {

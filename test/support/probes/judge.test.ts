@@ -79,6 +79,11 @@ it('does not miss what the program itself has deleted for its age', () => {
   expect(found(evidence, { ...files, keptMs: 70_000 })).toEqual(['missing on one']);
 });
 
+it('finds a logout that is undone, however old', () => {
+  const evidence = evidenceOf([stored(first, 1000), stored(undefined, 2000)], undefined, first);
+  expect(found(evidence, { ...files, keptMs: 50_000 })).toEqual(['back from the dead on two']);
+});
+
 it('accepts only the last value of any history that was acknowledged long before the cut', () => {
   const value = fc.constantFrom(first, second, undefined);
   fc.assert(

@@ -77,9 +77,10 @@ export const judge = (promised: Promised, evidence: Evidence): Judgement => {
   const lost: Write[] = [];
   for (const [key, history] of histories) {
     const write = history.at(-1);
-    if (write === undefined || isExpired(history, promised, untilMs)) continue;
+    if (write === undefined) continue;
+    const mayBeGone = isExpired(history, promised, untilMs);
     const found = nodes.map(({ node, byKey }) => ({ node, has: byKey.get(key) ?? [] }));
-    const allowed = allowedValues(history, promised, evidence);
+    const allowed = [...(mayBeGone ? [undefined] : []), ...allowedValues(history, promised, evidence)];
     const isSettled = (write.acknowledged?.atMs ?? write.sentMs) <= untilMs;
     const wrong = found.flatMap(({ node, has }) => {
       const kind = damageOf(has, allowed, history);
@@ -87,7 +88,7 @@ export const judge = (promised: Promised, evidence: Evidence): Judgement => {
       return kind === undefined || (!isSettled && has.length === 1) ? [] : [{ kind, node, key, write }];
     });
     damages.push(...wrong);
-    if (!isSettled) continue;
+    if (!isSettled || mayBeGone) continue;
     const odd = found.find(({ has }) => !isSame(has[0], found[0]?.has[0]));
     if (wrong.length === 0 && odd !== undefined) damages.push({ kind: 'unlike its copy', node: odd.node, key, write });
     if (write.acknowledged !== undefined && found.some(({ has }) => !isSame(has[0], write.value))) lost.push(write);
