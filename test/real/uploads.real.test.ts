@@ -112,7 +112,7 @@ describe.skipIf(impossible !== undefined)('the entries of a guestbook', () => {
     expect(written.accepted.length).toBeGreaterThan(10);
   });
 
-  it('lack those of the last seconds after a power cut, and status names them when the machine is back', async () => {
+  it('lack those of the last seconds after a power cut, and have them again when the machine is back', async () => {
     await vi.waitFor(async () => expect((await status()).verdict).toBe('green'), { timeout: 180_000, interval: 2000 });
     const node = await serving();
     const written = await writeWhile(ip, 'power-cut', async () => {
@@ -125,10 +125,10 @@ describe.skipIf(impossible !== undefined)('the entries of a guestbook', () => {
     expect(lost.length).toBeLessThan(mostLostInACut);
     expect(lost.filter((text) => !text.startsWith('power-cut'))).toEqual([]);
     await powerOn(lab(), addressOf(node));
-    const list = 'cat /var/lib/relais-files/*/kept/*.sql';
+    const list = 'runuser -u www-data -- sqlite3 -readonly /var/www/guestbook/guestbook.db .dump';
     await vi.waitFor(
       async () => {
-        const { stdout } = await runOn(lab(), node, ['sh', '-c', list]);
+        const { stdout } = await runOn(lab(), addressOf(await serving()), ['sh', '-c', list]);
         expect(lost.filter((text) => !stdout.includes(`'${text}'`))).toEqual([]);
       },
       { timeout: 120_000, interval: 2000 },
