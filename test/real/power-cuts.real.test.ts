@@ -122,9 +122,10 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
     return visitors.noteCut(hosts, fromMs, Date.now());
   };
 
-  /** The cut comes at any moment of a large upload's way to the disks, or just after the time in which that may be lost. */
+  /** The cut comes at any moment of a large upload's and a deletion's way to the disks, or just after the time in which that may be lost. */
   const cutWhileWriting = async (hosts: readonly string[], kind: Case['kind']): Promise<Cut> => {
     await visitors.store(uploads, largestUploadBytes);
+    await visitors.deleteOldest(uploads);
     await pass(randomInt(3000));
     const cut = await cutPower(hosts, kind);
     // The others go on alone, so that the host returns to data that are newer than its own.
@@ -147,6 +148,7 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
     const { beforeMs, afterMs } = snapshots.get(node) ?? (await takeSnapshot(node));
     snapshots.set(node, { beforeMs, afterMs });
     await untilStored(afterMs, 12);
+    await visitors.deleteOldest(uploads);
     await vi.waitFor(
       () => {
         for (const probe of probes) {

@@ -14,6 +14,8 @@ export interface Probe extends Promised {
   readonly pages: Readonly<Record<string, string>>;
   /** Debian packages that the page needs. */
   readonly packages: readonly string[];
+  /** One write in so many is a deletion: a multiple of 6, which is the default. */
+  readonly deletesOneIn?: number;
   /** Makes the value of the nth write. @param bytes a size that a test asks for; probes with values of one size ignore it */
   readonly make: (n: number, bytes?: number) => Sent;
   /** Lists what the node itself has, not what it could fetch from another one. @throws Error if the node does not answer */

@@ -39,6 +39,8 @@ for folder, _, names in os.walk(sys.argv[1]):
 
 export const uploads: Probe = {
   ...{ name: 'uploads', mayLoseMs: copiedWithinMs, packages: [], make },
+  // `relais status` rightly warns of 100 files that are deleted within ten minutes.
+  deletesOneIn: 30,
   pages: {
     '.user.ini': 'upload_max_filesize = 32M\npost_max_size = 32M\n',
     // A new folder every hundred writes: a folder has to reach the disk, too.

@@ -20,6 +20,8 @@ export interface Visitors {
   readonly lastError: (probe: Probe) => string;
   /** Stores one more value, of this size. Returns after the answer. */
   readonly store: (probe: Probe, bytes: number) => Promise<void>;
+  /** Deletes the oldest value. Returns after the answer. */
+  readonly deleteOldest: (probe: Probe) => Promise<void>;
   /** Notes that the hosts lost their power at some moment between the two times. */
   readonly noteCut: (hosts: readonly string[], fromMs: number, untilMs: number) => Cut;
   /** Looks on each node for all that was written until now, again and again until nothing is wrong or the time is over. Each damage is reported once. */
@@ -60,8 +62,8 @@ export const startVisitors = async (site: ProbedSite, probes: readonly Probe[]):
   };
   const cuts: Cut[] = [];
   const open = new Set<Promise<void>>();
-  const visit = (probe: Probe, bytes?: number): Promise<void> => {
-    const one = write(site, probe, diaryOf(probe), firstKey, bytes).finally(() => open.delete(one));
+  const visit = (probe: Probe, wish = nextWish(probe, diaryOf(probe).count)): Promise<void> => {
+    const one = write(site, probe, diaryOf(probe), firstKey, wish).finally(() => open.delete(one));
     open.add(one);
     return one;
   };
@@ -77,7 +79,8 @@ export const startVisitors = async (site: ProbedSite, probes: readonly Probe[]):
   return {
     writes: (probe) => diaryOf(probe).writes,
     lastError: (probe) => diaryOf(probe).error,
-    store: visit,
+    store: (probe, bytes) => visit(probe, { act: 'store', bytes }),
+    deleteOldest: (probe) => visit(probe, { act: 'delete', of: 'oldest' }),
     noteCut: (hosts, fromMs, untilMs) => {
       const cut = cutBetween(
         hosts,
@@ -108,13 +111,22 @@ const prepare = async (site: ProbedSite, probe: Probe): Promise<void> => {
   }
 };
 
-/** Of six visitors, one replaces a value and one deletes one. */
-const write = async (site: ProbedSite, probe: Probe, diary: Diary, firstKey: number, bytes?: number): Promise<void> => {
+type Wish =
+  | { readonly act: 'store'; readonly bytes?: number }
+  | { readonly act: 'replace' | 'delete'; readonly of: 'oldest' | 'newest' };
+
+/** Most visitors store a value. The others change the oldest one and the newest one in turn. */
+const nextWish = ({ deletesOneIn = 6 }: Probe, n: number): Wish => {
+  const of = n % 12 < 6 ? 'oldest' : 'newest';
+  if (n % 6 === 2) return { act: 'replace', of };
+  return n % deletesOneIn === 5 ? { act: 'delete', of } : { act: 'store' };
+};
+
+const write = async (site: ProbedSite, probe: Probe, diary: Diary, firstKey: number, wish: Wish): Promise<void> => {
   const n = diary.count++;
-  const wish = bytes === undefined ? { 2: 'replace', 5: 'delete' }[n % 6] : undefined;
-  const old = wish === undefined ? undefined : takeOld(diary.unchanged, n);
-  const act = old === undefined ? 'store' : wish;
-  const sent = act === 'delete' ? undefined : probe.make(n, bytes);
+  const old = wish.act === 'store' ? undefined : takeOld(diary.unchanged, wish.of);
+  const act = old === undefined ? 'store' : wish.act;
+  const sent = act === 'delete' ? undefined : probe.make(n, wish.act === 'store' ? wish.bytes : undefined);
   const asked: Write = { key: old?.key ?? String(firstKey + n), value: sent?.value, sentMs: Date.now() };
   diary.writes.push(asked);
   const answer = await ask(site, `/${probe.name}.php?do=${act}&key=${asked.key}`, sent);
@@ -127,12 +139,12 @@ const write = async (site: ProbedSite, probe: Probe, diary: Diary, firstKey: num
   if (act === 'store') diary.unchanged.push(done);
 };
 
-/** Takes in turn the oldest value and the newest one. A large one goes first after two minutes, so that comparisons stay quick. */
-const takeOld = (unchanged: Write[], n: number): Write | undefined => {
+/** A large value goes first after two minutes, so that comparisons stay quick. */
+const takeOld = (unchanged: Write[], of: 'oldest' | 'newest'): Write | undefined => {
   const isLarge = ({ value }: Write): boolean => (value?.bytes ?? 0) >= 1_000_000;
   const large = unchanged.findIndex((one) => isLarge(one) && Date.now() - one.sentMs > 120_000);
   const isSmall = (one: Write): boolean => !isLarge(one);
-  const small = n % 12 < 6 ? unchanged.findIndex(isSmall) : unchanged.findLastIndex(isSmall);
+  const small = of === 'oldest' ? unchanged.findIndex(isSmall) : unchanged.findLastIndex(isSmall);
   const at = large < 0 ? small : large;
   return at < 0 ? undefined : unchanged.splice(at, 1)[0];
 };
