@@ -21,6 +21,8 @@ interface EngineQuirks {
   readonly beforeInit: readonly string[];
   /** Options that make `cp` keep the owners in the archive. */
   readonly unpack: readonly string[];
+  /** Returns the template with which `ps` prints a label. */
+  readonly listedLabel: (name: string) => string;
 }
 
 const states: Readonly<Record<string, EngineHost['state']>> = {
@@ -74,7 +76,7 @@ const powerOnScript = (beforeInit: readonly string[]): string =>
   ].join('\n');
 
 export const containerEngine = (quirks: EngineQuirks): LabEngine => {
-  const { kind, global, systemd, onImage, rights, beforeInit, unpack } = quirks;
+  const { kind, global, systemd, onImage, rights, beforeInit, unpack, listedLabel } = quirks;
   const argv = (...words: string[]): string[] => [kind, ...global, ...words];
   const inspect = async (containers: readonly string[]): Promise<readonly Inspected[]> => {
     if (containers.length === 0) return [];
@@ -83,6 +85,15 @@ export const containerEngine = (quirks: EngineQuirks): LabEngine => {
     if (exitCode !== 0 && containers.length > 1)
       return (await Promise.all(containers.map((container) => inspect([container])))).flat();
     return stdout.split('\n').flatMap(readInspected);
+  };
+  /** Also finds a host whose removal was interrupted, which podman can't inspect. It has no disk any more, so it counts as new. */
+  const list = async (): Promise<readonly EngineHost[]> => {
+    const format = `{{.Names}}|{{.Status}}|${listedLabel(labLabel)}|${listedLabel(hostLabel)}`;
+    const lines = await runTool(argv('ps', '--all', '--filter', `label=${hostLabel}`, '--format', format));
+    return lines.split('\n').flatMap((line) => {
+      const [container = '', status, lab = '', host] = line.split('|');
+      return host === undefined ? [] : [{ container, lab, host, state: status === 'Removing' ? 'new' : 'off' }];
+    });
   };
   const pidOf = async (container: string): Promise<number | undefined> => {
     const [host] = await inspect([container]);
@@ -199,7 +210,7 @@ export const containerEngine = (quirks: EngineQuirks): LabEngine => {
     removeHost: async (container) => {
       await killHost(container);
       const answer = await askTool(argv('rm', '--force', '--volumes', container));
-      if (answer.exitCode === 0 || (await inspect([container])).length === 0) return;
+      if (answer.exitCode === 0 || !(await list()).some((host) => host.container === container)) return;
       throw new LabError('lab/tool-failed', {
         message: `${kind} could not remove ${container}.`,
         remedy: 'Fix the error below, then type the same command again.',
@@ -207,8 +218,12 @@ export const containerEngine = (quirks: EngineQuirks): LabEngine => {
       });
     },
     listHosts: async () => {
-      const ids = await runTool(argv('ps', '--all', '--quiet', '--filter', `label=${hostLabel}`));
-      return (await inspect(ids.split('\n').filter((id) => id !== ''))).map(({ pid: _, ...host }) => host);
+      const listed = await list();
+      const inspected = await inspect(listed.map(({ container }) => container));
+      return listed.map((host) => ({
+        ...host,
+        state: inspected.find(({ container }) => container === host.container)?.state ?? host.state,
+      }));
     },
     pidOf,
     execWords: (container, words, streams) =>

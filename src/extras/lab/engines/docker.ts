@@ -28,5 +28,6 @@ export const docker = async (): Promise<LabEngine | string> => {
       'done',
     ],
     unpack: [],
+    listedLabel: (name) => `{{.Label "${name}"}}`,
   });
 };

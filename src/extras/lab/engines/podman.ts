@@ -44,6 +44,7 @@ export const podman = async (): Promise<LabEngine | string> => {
     rights: await machineRights(),
     beforeInit: ownCgroupsAndNetwork,
     unpack: ['--archive=false'],
+    listedLabel: (name) => `{{index .Labels "${name}"}}`,
   });
   const runc = runtime[1] ?? (info.host.ociRuntime.name === 'runc' ? 'runc' : undefined);
   return runc === undefined ? engine : { ...engine, exec: execByRunc(runc, engine.exec) };
