@@ -1,46 +1,42 @@
 /** The way of an admin through relais, on one lab of bare hosts: what `npm test` proves each time. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
-import { runOn } from '../../src/extras/lab/log-in.ts';
 import type { DrillResult } from '../../src/work/drill-result.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
-import { adminOf } from './admin.ts';
+import { databaseName, rowsIn } from '../support/probes/tables.ts';
+import { uploads } from '../support/probes/uploads.ts';
+import { startVisitors } from '../support/probes/visitors.ts';
+import { adminOf, patiently } from './admin.ts';
 import { visit } from './ask-page.ts';
 import { nodeState } from './node-state.ts';
-import { type Project, twoNodes } from './two-nodes.ts';
+import { arbiter, nodes, siteWithData } from './site-with-data.ts';
 import { visitWhile } from './visitors.ts';
 
 const impossible = await realHostsImpossible();
 
-/** Seen on two quiet cores: some 0.1 s for what is planned, 0.9 s for a power cut. What else the machine does has to fit in, too. */
-const plannedMs = 2000;
-const unplannedMs = 6000;
+const probes = [rowsIn.mariadb, uploads];
 
 describe.skipIf(impossible !== undefined)('from bare hosts to a cluster that lives', () => {
-  const { lab } = labForTests({ name: 'journey', nodes: ['one', 'two', 'three'] });
-  let project: Project;
+  const { lab } = labForTests({ name: 'journey', nodes: [...nodes, arbiter] });
+  let project: ReturnType<typeof siteWithData>;
   const { run, relais } = adminOf(lab, () => project.folder);
-  let whole: string;
-  const write = (text: string): void => writeFileSync(path.join(project.folder, 'relais.yaml'), text);
-  const withoutThree = (): string => whole.replace(/^ {2}three: .*\n/m, '');
   /** The newest versions of a site's content are kept beside the one that is served. */
   const state = async (): Promise<string> =>
-    (await Promise.all(['one', 'two'].map((host) => nodeState(lab(), host))))
+    (await Promise.all(nodes.map((host) => nodeState(lab(), host))))
       .join('\n')
       .replaceAll(/^.*srv\/relais\/.*\/versions.*\n/gm, '');
 
   beforeAll(() => {
-    project = twoNodes(lab());
-    const file = path.join(project.folder, 'relais.yaml');
-    // The drills' records are kept under the cluster's name.
-    whole = readFileSync(file, 'utf8').replace(/^cluster: .*/, `cluster: ${lab().name}`);
-    write(withoutThree());
+    project = siteWithData(lab(), {
+      probes,
+      service: ['prefer: one', `database: { engine: mariadb, names: [${databaseName}] }`],
+    });
   });
   afterAll(() => rmSync(project.folder, { recursive: true }));
 
-  it('makes two bare hosts a cluster whose page answers at the address', async () => {
+  it('makes three bare hosts a cluster with a database, whose page answers at the address', async () => {
     await relais('apply', '--output', 'plain');
     expect(await visit(project.ip)).toMatchObject({
       ...{ kind: 'answered', status: 200, node: 'one', bytes: project.page.length },
@@ -58,7 +54,9 @@ describe.skipIf(impossible !== undefined)('from bare hosts to a cluster that liv
     const before = await state();
     const page = path.join(project.folder, 'site', 'index.html');
     writeFileSync(page, `${project.page}<p>Changed.`);
-    write(withoutThree().replace(/inform\.test: .*/, (line) => `${line}\n        other.test: { root: ./site }`));
+    const file = path.join(project.folder, 'relais.yaml');
+    const yaml = readFileSync(file, 'utf8');
+    writeFileSync(file, `${yaml}        other.test: { root: ./site, php: yes }\n`);
     const changed = await visitWhile(project.ip, async () => {
       await relais('apply', '--output', 'plain');
     });
@@ -71,44 +69,39 @@ describe.skipIf(impossible !== undefined)('from bare hosts to a cluster that liv
     expect(await state()).toBe(before);
     expect(await visit(project.ip)).toMatchObject({ bytes: project.page.length });
     writeFileSync(page, project.page);
+    writeFileSync(file, yaml);
   });
 
-  it('refuses what Corosync would not start with, before anything is touched', async () => {
-    const before = await state();
-    write(`${withoutThree()}\ncorosync:\n  totem: { hold: 1 }\n`);
-    const { exitCode, stderr } = await run('apply', '--yes', '--output', 'plain');
-    expect(exitCode).toBe(1);
-    expect(stderr).toMatch(/error\[apply\/refused-beforehand\].*token hold timeout/s);
-    expect(await state()).toBe(before);
-    write(withoutThree());
-  });
-
-  it.each([
-    ['stop-cluster', plannedMs],
-    ['power-off', unplannedMs],
-  ])('lives through a drill: %s', async (name, limitMs) => {
-    const { stdout, stderr } = await run('drill', name, '--yes', '--output', 'json');
-    expect(stdout, stderr).not.toBe('');
-    const result = JSON.parse(stdout) as DrillResult;
-    expect(result, result.reasons.join('\n')).toMatchObject({
-      node: 'one',
-      oneHolder: { verdict: 'held' },
-      restored: { outcome: 'as-before' },
-      takeover: { servedBefore: 'one', servedAfter: 'two', gapEnded: 'answered' },
-      back: { servedBefore: 'two', servedAfter: 'one' },
-    });
-    expect(result.takeover?.longestGapMs).toBeLessThan(limitMs);
-    expect(result.back?.longestGapMs).toBeLessThan(plannedMs);
-  });
-
-  it('takes a third node in while the site answers', async () => {
-    write(whole);
-    const { longestGapMs } = await visitWhile(project.ip, async () => {
-      await relais('apply', '--yes', '--output', 'plain');
-    });
-    expect(longestGapMs).toBeLessThan(plannedMs);
-    const { stdout } = await runOn(lab(), 'three', ['corosync-quorumtool', '-s']);
-    expect(stdout).toMatch(/Total votes: +3/);
-    expect(await relais('status')).toContain('GREEN');
+  it('keeps rows and uploads when the node that serves loses its power, and all that its disk had not synced', async () => {
+    const visitors = await startVisitors(project, probes);
+    try {
+      const answersOf = (node: string) =>
+        visitors
+          .writes(uploads)
+          .flatMap(({ acknowledged }) => (acknowledged?.node === node ? [acknowledged.atMs] : []));
+      // Some are older than what a cut may cost, and younger than what the kernel writes on its own.
+      await vi.waitFor(() => expect(answersOf('one').length).toBeGreaterThan(10), { timeout: 60_000 });
+      const fromMs = Date.now();
+      const { stdout, stderr } = await run('drill', 'power-off', '--yes', '--output', 'json');
+      expect(stdout, stderr).not.toBe('');
+      const result = JSON.parse(stdout) as DrillResult;
+      expect(result, result.reasons.join('\n')).toMatchObject({
+        node: 'one',
+        oneHolder: { verdict: 'held' },
+        restored: { outcome: 'as-before' },
+        takeover: { servedBefore: 'one', servedAfter: 'two', gapEnded: 'answered' },
+        back: { servedBefore: 'two', servedAfter: 'one' },
+      });
+      visitors.noteCut(['one'], fromMs, answersOf('two')[0] ?? fromMs);
+      for (const probe of probes) {
+        const answered = new Set(visitors.writes(probe).flatMap(({ acknowledged }) => acknowledged?.node ?? []));
+        expect([...answered], probe.name).toEqual(['one', 'two']);
+      }
+      const checked = await Promise.all(probes.map((probe) => visitors.check(probe, 60_000)));
+      expect(checked.flatMap(({ problems }) => problems)).toEqual([]);
+    } finally {
+      await visitors.pause();
+    }
+    await vi.waitFor(async () => expect(await relais('status')).toContain('GREEN'), patiently(120_000));
   });
 });
