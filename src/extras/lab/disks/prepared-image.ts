@@ -10,7 +10,7 @@ import { reported } from '../image.ts';
 import { labsFolder } from '../lab-folder.ts';
 import { lockImage } from '../lab-lock.ts';
 import { askTool, runTool } from '../tool.ts';
-import { fileOf } from './own-disk.ts';
+import { fileOf, listLabsWithDisks } from './own-disk.ts';
 
 /** A sparse file: it takes only the space of its content. */
 const diskSize = '64G';
@@ -64,8 +64,9 @@ export const formatDisk = async (folder: string, size: string): Promise<void> =>
   await rm(content, { recursive: true });
 };
 
-/** Call it only when no lab is left. */
+/** No effect while a lab has disks, because its hosts would lose their /usr. */
 export const removePreparedImages = async (): Promise<void> => {
+  if ((await listLabsWithDisks()).length > 0) return;
   // A relais that was killed while it prepared an image has left that mounted.
   for (const name of await readdir(preparedFolder()).catch(() => [])) {
     if (name.endsWith('.new')) await askTool(['podman', 'image', 'unmount', name.replace('.new', '')]);
