@@ -6,7 +6,7 @@ import { fileOf } from './disks/own-disk.ts';
 import type { Lab, LabHost } from './lab.ts';
 
 /**
- * What a power cut loses. `unsynced`: all that is not on the disk at that moment, as a real one. A new file is missing, or empty if the journal
+ * The kind of a power cut. `unsynced`: all that is not on the disk at that moment, as a real one. A new file is missing, or empty if the journal
  * has committed since. `data`: the journal commits first, so every new file is there, but empty.
  */
 export type Loss = 'unsynced' | 'data';

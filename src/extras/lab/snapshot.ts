@@ -127,7 +127,7 @@ const replaceDisk = async (
   if (!(await cutCables(lab)).has(host.links[0]?.outside ?? '')) await awaitLogin(lab, host, 60_000, signal);
 };
 
-/** A BMC or a provider may want to power on the host meanwhile. */
+/** A BMC or a provider may want to power on the host during that time. */
 const withoutPowerOn = async (lab: Lab, host: LabHost, work: () => Promise<void>): Promise<void> => {
   const lock = await lockPower(lab.name, host.name);
   try {
@@ -142,7 +142,7 @@ const snapshotOf = (disk: string): string => join(disk, 'snapshot');
 const ownDiskOf = ({ name, disk }: LabHost): string => {
   if (disk !== undefined) return disk;
   throw new LabError('lab/no-own-disk', {
-    message: `${name} has no disk of its own, so it can't have a snapshot.`,
+    message: `${name} does not have its own disk, so it can't have a snapshot.`,
     remedy: `For snapshots, ${needForDisks}.`,
   });
 };

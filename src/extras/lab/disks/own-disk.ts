@@ -1,5 +1,5 @@
 /**
- * Gives a lab host an ext4 disk of its own, so that a power cut loses what the host has not synced. Killing a container does not: the
+ * Gives a lab host its own ext4 disk, so that a power cut loses what the host has not synced. Killing a container does not: the
  * kernel keeps its page cache.
  *
  * A disk is a folder with `disk.img`, the link `prepared` to the prepared image that it began as, and the mount point `mounted`. The file
@@ -53,7 +53,7 @@ export const moveDisk = async (from: string, to: string): Promise<void> => {
 const mountBoth = `cd "$1" && mkdir -p mounted && mount -t ext4 -o loop,noinit_itable,discard disk.img mounted &&
 mount -t overlay -o lowerdir=prepared/usr,upperdir=mounted/usr-changes,workdir=mounted/usr-work overlay mounted/root/usr`;
 
-/** Mounts the disk afresh, which replays its journal after a power cut. @throws LabError */
+/** Mounts the disk again, which replays its journal after a power cut. @throws LabError */
 export const mountDisk = async (disk: string): Promise<void> => {
   const mount = ['sh', '-c', mountBoth, 'relais', disk];
   for (let tries = 1; ; tries += 1) {
@@ -84,7 +84,7 @@ export const unmountDisk = async (disk: string): Promise<void> => {
   const until = performance.now() + unmountLimitMs;
   for (let pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, 500)) {
     if (existsSync(mountPointOf(disk))) await askTool(['umount', '--lazy', mountPointOf(disk)]);
-    // Each mount namespace that began meanwhile has a copy of the mount. Removing the mount point ends these, too.
+    // Each mount namespace that began during that time has a copy of the mount. Removing the mount point ends these, too.
     const isGone = await rmdir(mountPointOf(disk)).then(
       () => true,
       (error: NodeJS.ErrnoException) => error.code === 'ENOENT',
