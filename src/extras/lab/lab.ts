@@ -45,7 +45,7 @@ export interface LabHost {
   readonly container: string;
   /** In order: eth0, eth1, … */
   readonly links: readonly LabLink[];
-  /** The folder of its own disk. A host without one keeps what it has not synced over a power cut. */
+  /** The folder with its own disk. A host without one keeps what it has not synced over a power cut. */
   readonly disk?: string;
 }
 
