@@ -63,10 +63,13 @@ sub begin_session {
     return { file => $file, lock => $shared };
 }
 
-# rclone does not wait for the disk.
+# rclone does not wait for the disk. The time of NAME.synced says until when no power cut can take anything.
 sub end_session {
     my ($session) = @_;
-    unlink $session->{file} if system('sync', '--file-system', $home) == 0;
+    my $began = time;
+    return if system('sync', '--file-system', $home) != 0;
+    utime $began, $began, $session->{file};
+    rename $session->{file}, "$home/$name.synced";
     return;
 }
 
@@ -103,6 +106,9 @@ sub repair {
     File::Find::find({ wanted => $wanted, no_chdir => 1 }, $repository) if -d $repository;
     my @damaged = grep { Digest::SHA->new(256)->addfile($_)->hexdigest ne substr $_, -64 } keys %written;
     my ($lost_at) = sort { $a <=> $b } map { $written{$_} } grep { m{/(?:data/..|index)/\w+\z} } @damaged;
+    # A node that dies while it sends leaves half a file, too. What others have sent and synced since then is whole.
+    my $synced_at = (stat "$home/$name.synced")[9] // 0;
+    $lost_at = $synced_at if defined $lost_at && $lost_at < $synced_at && $synced_at <= time;
     my @after = grep { defined $lost_at && $written{$_} >= $lost_at && m{/(?:index|snapshots)/\w+\z} } keys %written;
     push @damaged, half_made();
     # No session is left, so their locks are nobody's. That of a clean-up would stop all backups for half an hour.

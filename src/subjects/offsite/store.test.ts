@@ -70,6 +70,18 @@ it('sets aside what a power cut has damaged, and the lists and snapshots from th
   expect([...staying, ...going].filter((each) => existsSync(each))).toEqual(staying);
 });
 
+it('keeps what was sent in order after a node died with half a file, also through a power cut', () => {
+  const { write, ask } = makeStore();
+  const file = (folder: string, text: string, ageS: number, content = text) =>
+    write(`all/${folder}/${idOf(text)}`, content, ageS);
+  expect(ask('add all').status).toBe(0);
+  write('sessions/all.1.1', '', 300);
+  const staying = [file('index', 'a', 200), file('snapshots', 'b', 200)];
+  const going = [file('data/00', 'c', 290, ''), file('index', 'd', -1), file('snapshots', 'e', -1)];
+  expect(ask('read all').status).toBe(0);
+  expect([...staying, ...going].filter((each) => existsSync(each))).toEqual(staying);
+});
+
 it('removes the lock of a clean-up that a power cut has ended, and no lock while nothing was cut off', () => {
   const { root, write, ask } = makeStore();
   write(`${root}/listed`, '[]');

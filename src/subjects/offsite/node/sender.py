@@ -18,6 +18,8 @@ turn.update(absences=0, caught_up=None, applied_elsewhere={})
 # Sessions and SQLite's databases follow within seconds, and do not report it.
 SETTLE_S = 10
 eras = {}
+# Set when a send has failed: the store may have lost its power, and its last files with it.
+store_in_doubt = threading.Event()
 
 
 def run_forever():
@@ -51,6 +53,8 @@ def repeat(job, name):
             note_trouble(name, None)
         except FAILURES as why:
             pause = EVERY_S
+            if name in ("files", "log"):
+                store_in_doubt.set()
             with suppress(OSError):
                 note_trouble(name, str(why))
         except Exception as error:
@@ -249,7 +253,9 @@ def is_being_changed():
 
 
 def look_after_store(memory):
-    if is_due(memory, "looked", 60 if state().get("troubles") else IDLE_S):
+    if store_in_doubt.is_set() or is_due(memory, "looked", 60 if state().get("troubles") else IDLE_S):
+        store_in_doubt.clear()
+        memory.pop("looked", None)
         look_at_store()
         if ENGINE.name:
             check_base_in_store()
