@@ -11,14 +11,13 @@ const src = path.join(import.meta.dirname, '../src');
 const renames =
   /(?:^|[\s;&|({`'"])mv (?:-\w+ |-- )*["$\w./]|"mv",|\bos\.(?:replace|rename)\(|\brename[ (]["$]|\bawait \(?[^;\n]*\brename\(/m;
 const syncs =
-  /(?:^|[\s;&|({`])sync (?:-f |-- )*(?:["$./]|\w+\.)|['"]sync['"], |\bsync\(|fsync\(|->sync\b|flush: true|save_to_disk/m;
+  /(?:^|[\s;&|({`])sync (?:-f |-- )*(?:["$./]|\w+\.)|['"]sync['"], |\bsync\(|fsync\(|->sync\b|flush: true|sync_path|save_to_disk/m;
 
 const withoutComments = (text: string): string => text.replace(/^\s*(?:#|\/\/|\/?\*).*$/gm, '');
 
 const isUnsynced = (text: string): boolean => renames.test(withoutComments(text)) && !syncs.test(withoutComments(text));
 
 const inMemory = 'the file is in /run';
-const learnsAgain = 'a copy, which learns from the other node after a crash';
 const onlyMoves = 'it moves what is on the disk already';
 
 /** Programs that need no sync of their own, and why. */
@@ -40,13 +39,12 @@ const exceptions: Readonly<Record<string, string>> = {
   'subjects/metrics/metrics.pl': 'written again every few seconds',
   'subjects/offsite/node/postgresql.py': 'the folder of a trial, which is made again',
   'subjects/provider/provider.pl': inMemory,
-  'subjects/sessions/copy-sessions.py': inMemory,
-  'subjects/sqlite/databases.pl': learnsAgain,
+  'subjects/sessions/node/relais_sessions/service.py': inMemory,
+  'subjects/sqlite/databases-versions.pl': 'copy-database has synced the file',
   'subjects/sqlite/first-databases.ts': 'a remedy for the admin',
   'subjects/uploads/clean-versions.py': 'a note that is written again',
   'subjects/uploads/prepare-copy.sh': onlyMoves,
   'subjects/valkey/node/relais_valkey/servers.py': 'set-aside syncs it next',
-  'subjects/uploads/watch-copies.py': learnsAgain,
 };
 
 it.each([

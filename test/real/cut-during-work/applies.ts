@@ -1,12 +1,13 @@
 /** Power cuts during an apply, just after it, and during the renewal of a certificate. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 import { acmeFolder } from '../../../src/subjects/tls/program.ts';
+import { patiently } from '../admin.ts';
 import { raisePebble } from '../pebble.ts';
 import { arbiter, nodes } from '../site-with-data.ts';
 import { startRelais } from '../start-relais.ts';
-import { apply, holdWhen, type Moment, type Scene, writeVersion } from './scene.ts';
+import { apply, holdWhen, limitMs, type Moment, type Scene, writeVersion } from './scene.ts';
 
 const expectVersion = async ({ on, site }: Scene, version: string): Promise<void> => {
   for (const node of nodes) expect(await on(node, `cat /srv/relais/${site.site}/current/version.txt`)).toBe(version);
@@ -25,7 +26,10 @@ export const duringApply: Moment = async (scene) => {
   await scene.powerOff(active);
   await scene.powerOn(active);
   expect((await applying.ended).exitCode).not.toBe(0);
-  await scene.untilGreen();
+  // The cluster is not GREEN until the apply is finished.
+  await vi.waitFor(async () => {
+    expect((await scene.status()).nodes.map(({ state }) => state)).toEqual(['online', 'online']);
+  }, patiently(limitMs));
   await apply(scene);
   await expectVersion(scene, version);
 };
