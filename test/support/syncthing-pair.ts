@@ -11,7 +11,7 @@ import { configurationXml } from '../../src/subjects/uploads/configuration-xml.t
 import { apiSocket, stateFolder } from '../../src/subjects/uploads/copied-folder.ts';
 import { deviceIdOf } from '../../src/subjects/uploads/device-id.ts';
 
-export const filesPackageFolder = path.join(import.meta.dirname, '..', '..', 'src', 'subjects', 'uploads', 'node');
+const filesPackageFolder = path.join(import.meta.dirname, '..', '..', 'src', 'subjects', 'uploads', 'node');
 
 /** The id of the copied folder. Its path differs between the nodes. */
 export const folderId = '/uploads';

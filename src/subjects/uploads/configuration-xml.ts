@@ -44,6 +44,7 @@ ${own.map((address) => `    <listenAddress>${listenUrl(address, port)}</listenAd
 /**
  * fsWatcherDelayS: a new file is sent after a second. caseSensitiveFS: without it, large folders are twenty times slower. maxConflicts: keeps all conflict
  * copies. cleanoutDays: 0 is never; clean-versions.py deletes by keepDays. autoNormalize: does not rename files that a program knows by their names.
+ * pullerPauseS: a file that could not be fetched, for example while the other node restarted, would wait for a minute.
  */
 const folderXml = (
   { path, keepDays = 30 }: CopiedFolder,
@@ -57,6 +58,7 @@ const folderXml = (
     <versioning type="simple"><param key="keep" val="${mostVersions}"/><param key="cleanoutDays" val="0"/><param key="keepDays" val="${keepDays}"/><fsPath>${escapeValue(versionsFolder(user, path))}</fsPath><fsType>basic</fsType></versioning>
     <caseSensitiveFS>true</caseSensitiveFS>
     <maxConflicts>-1</maxConflicts>
+    <pullerPauseS>5</pullerPauseS>
   </folder>
 `;
 
@@ -70,6 +72,7 @@ const databasesXml = (user: string, devices: readonly { readonly id: string }[])
     ${devices.map(({ id }) => `<device id="${id}"/>`).join('')}
     <minDiskFree unit="%">5</minDiskFree>
     <caseSensitiveFS>true</caseSensitiveFS>
+    <pullerPauseS>5</pullerPauseS>
   </folder>
 `;
 

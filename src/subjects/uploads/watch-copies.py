@@ -178,6 +178,18 @@ def lacking(api, folder, device):
     return completion["needItems"] + completion["needDeletes"]
 
 
+def lacking_names(api: Api, folder: str, device: str) -> list[str]:
+    """Returns the first names that another node has not fetched yet."""
+    answer = api.ask("db/remoteneed", folder=folder, device=device, perpage=MANY)
+    return [each["name"] for each in answer.get("files") or []]
+
+
+def is_stuck(api: Api, folder: str, device: str, before: object) -> bool:
+    """While visitors upload, some file is always on its way. It counts if it was missing at the last look, too."""
+    names = lacking_names(api, folder, device)
+    return isinstance(before, list) and bool(before) and (len(names) >= MANY or not set(names).isdisjoint(before))
+
+
 def look_at_user(user, folders, peers, record):
     api = Api(user)
     try:
@@ -244,7 +256,7 @@ def look_at_user(user, folders, peers, record):
         noted = record.get("folders", {}).get(folder, {})
         for id, name in others.items():
             lacks = 0 if name in away else lacking(api, folder, id)
-            if not lacks or not noted.get("lacking", {}).get(name):
+            if not lacks or not is_stuck(api, folder, id, noted.get("lacking", {}).get(name)):
                 continue
             reason = why_unreachable(user, name)
             if reason:
@@ -446,7 +458,7 @@ def note_changes(record):
                     noted["written"] = {"at": now, "names": local[-1:]}
                 noted["held"] = is_held
                 status = api.ask("db/status", folder=folder)
-                noted["lacking"] = {name: lacking(api, folder, id) for id, name in peers.items() if id != own}
+                noted["lacking"] = {name: lacking_names(api, folder, id) for id, name in peers.items() if id != own}
                 note_deletions(noted, status, now)
                 late = find_late(api, folder) if is_held else []
                 if late:

@@ -117,6 +117,24 @@ print(json.dumps(found))`;
   },
 );
 
+it.skipIf(!hasPython)('a node lacks files if it lacked the same one at the last look, or lacks many', async () => {
+  const stuck = `
+class Api:
+    def ask(self, what, **wishes): return {"files": [{"name": name} for name in now] or None}
+found = []
+for before, now in given: found.append(watch.is_stuck(Api(), folder, "TWO", before))
+print(json.dumps(found))`;
+  const many = Array.from({ length: 100 }, (_, at) => `${at}.png`);
+  const looks = [
+    [['a'], ['b']],
+    [['a'], []],
+    [null, many],
+    [['a'], ['b', 'a']],
+    [['a'], many],
+  ];
+  expect(await python(stuck, looks)).toEqual([false, false, false, true, true]);
+});
+
 it.skipIf(!hasPython)('people are told once of what lasts, and again only after it was gone', async () => {
   const tell = `
 told, record = [], {}
