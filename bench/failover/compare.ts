@@ -12,7 +12,7 @@ import type { DatabaseSetup } from './databases.ts';
 import type { Fault } from './faults.ts';
 import { type Measured, measure, type Outage, type Place, settle, watch } from './measure.ts';
 import { measureEntries } from './measure-entries.ts';
-import type { Setup, Site } from './setups.ts';
+import { saveSetUp, type Setup, type Site } from './setups.ts';
 import { markdownTable, plainTable, printGap, rowsOf, type Series } from './table.ts';
 
 export interface Comparison {
@@ -93,6 +93,7 @@ const pageTrial = (setup: Setup, faults: readonly Fault[]): Trial => ({
   faults: faults.map(({ name }) => name),
   begin: async ({ lab, site, folder, signal, closing }) => {
     await setup.install(lab, site, folder);
+    await saveSetUp(lab);
     const client = await openSshHost(lab.client.name, sshOfLab(lab, lab.client.name), { signal });
     closing.defer(() => client.close());
     const place: Place = { lab, client, site, setup, signal };
@@ -109,6 +110,7 @@ const databaseTrial = (setup: DatabaseSetup, faults: readonly DatabaseFault[]): 
   faults: faults.map(({ name }) => name),
   begin: async (stage) => {
     await setup.install(stage.lab, stage.site, stage.folder);
+    await saveSetUp(stage.lab);
     return faults.map((fault) => () => measureEntries({ ...stage, setup }, fault));
   },
 });

@@ -41,6 +41,11 @@ export const onHost = async (lab: Lab, host: string, text: string, ...words: rea
 
 export const nodesOf = ({ hosts }: Lab): readonly LabHost[] => hosts.filter(({ name }) => name !== 'arbiter');
 
+/** A real cluster is older than half a minute at its first power cut, so its set-up is on the disk. */
+export const saveSetUp = async (lab: Lab): Promise<void> => {
+  await Promise.all(lab.hosts.map(({ name }) => onHost(lab, name, 'sync --file-system /')));
+};
+
 export const onAll = async (lab: Lab, textFor: (host: LabHost, index: number) => string): Promise<void> => {
   await Promise.all(nodesOf(lab).map((host, index) => onHost(lab, host.name, textFor(host, index))));
 };

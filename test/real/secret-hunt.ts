@@ -50,7 +50,7 @@ const findsIn = (said: string): readonly Find[] => {
 
 /** The whole file system of a lab's host. */
 export const huntOn = async (lab: Lab, host: string, secrets: Secrets, sinceS: number): Promise<readonly Find[]> => {
-  const words = ['perl', '-e', program, String(sinceS), '/', '/run', '/dev/shm', '/tmp', '/var/tmp'];
+  const words = ['perl', '-e', program, String(sinceS), '/', '/usr', '/run', '/dev/shm', '/tmp', '/var/tmp'];
   const { stdout } = await runOn(lab, host, words, { stdin: input(secrets), timeoutMs: 300_000 });
   return findsIn(stdout);
 };

@@ -154,7 +154,7 @@ services:
     const was = before.get(name) ?? new Map();
     const found = await differences(lab(), name, was, await stateOf(lab(), name));
     expect(unexplained(roles[name], found)).toEqual([]);
-    const named = await on(name, "find / -xdev -name '*relais*' ! -path '/proc/*' ! -path '/tmp/*'");
+    const named = await on(name, "find / /usr -xdev -name '*relais*' ! -path '/proc/*' ! -path '/tmp/*'");
     // The copy of the data stays as it was, with the tables that relais had in it.
     const isInCopy = (file: string): boolean => roles[name] === 'other' && file === '/var/lib/mysql/relais';
     expect(named.split('\n').filter((file) => !namedByRelais.test(file) && !isInCopy(file))).toEqual([]);
