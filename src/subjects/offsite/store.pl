@@ -106,7 +106,7 @@ sub repair {
     File::Find::find({ wanted => $wanted, no_chdir => 1 }, $repository) if -d $repository;
     my @damaged = grep { Digest::SHA->new(256)->addfile($_)->hexdigest ne substr $_, -64 } keys %written;
     my ($lost_at) = sort { $a <=> $b } map { $written{$_} } grep { m{/(?:data/..|index)/\w+\z} } @damaged;
-    # A node that dies while it sends leaves half a file, too. What others have sent and synced since then is whole.
+    # A node that dies while it sends leaves half a file, too. Later files that were synced are whole.
     my $synced_at = (stat "$home/$name.synced")[9] // 0;
     $lost_at = $synced_at if defined $lost_at && $lost_at < $synced_at && $synced_at <= time;
     my @after = grep { defined $lost_at && $written{$_} >= $lost_at && m{/(?:index|snapshots)/\w+\z} } keys %written;
