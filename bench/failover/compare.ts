@@ -12,7 +12,7 @@ import type { DatabaseSetup } from './databases.ts';
 import type { Fault } from './faults.ts';
 import { type Measured, measure, type Outage, type Place, settle, watch } from './measure.ts';
 import { measureEntries } from './measure-entries.ts';
-import { saveSetUp, type Setup, type Site } from './setups.ts';
+import { type Setup, type Site, saveSetUp } from './setups.ts';
 import { markdownTable, plainTable, printGap, rowsOf, type Series } from './table.ts';
 
 export interface Comparison {
