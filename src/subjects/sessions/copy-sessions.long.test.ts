@@ -215,9 +215,10 @@ it('a logout while the other node is off stays, also if both start again and it 
   start('two', 'serves');
   start('one');
   await areSettled();
-  expect(['gone', 'emptied', 'again', 'used'].map(onBoth)).toEqual([
+  // The other node deletes its copy of an emptied session, and may get the empty file. Neither has a login.
+  expect(onBoth('emptied').map((content) => content ?? '')).toEqual(['', '']);
+  expect(['gone', 'again', 'used'].map(onBoth)).toEqual([
     [undefined, undefined],
-    ['', ''],
     ['user|i:9;', 'user|i:9;'],
     [undefined, undefined],
   ]);
