@@ -1,6 +1,6 @@
 /**
  * The power fails while relais works. The work must continue or be repeated, no row may be lost, and each backup that counts must be whole.
- * Each moment is tried once, with alternating kinds of cut. RELAIS_RUNS=5 repeats each five times with both kinds.
+ * Each moment is tried once with each engine, so once with each kind of cut. RELAIS_RUNS=5 does that five times.
  * To choose some: npm run test:hosts -- cut-during-work -t 'mariadb.*send'
  */
 import { rmSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { powerOffAll, powerOn, waitForLogin } from '../../src/extras/lab/power.ts';
 import { offsiteProgram } from '../../src/subjects/offsite/node-files.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
-import { databaseName, rowsIn } from '../support/probes/tables.ts';
+import { databaseName, type Engine, rowsIn } from '../support/probes/tables.ts';
 import { startVisitors, type Visitors } from '../support/probes/visitors.ts';
 import { adminOf, patiently } from './admin.ts';
 import { afterApply, duringApply, duringRenewal } from './cut-during-work/applies.ts';
@@ -22,6 +22,7 @@ import {
   senderDuringSend,
   storeDuringSend,
 } from './cut-during-work/sends.ts';
+import { runNumbers } from './extent.ts';
 import { keepLogs } from './keep-logs.ts';
 import { arbiter, nodes, siteWithData } from './site-with-data.ts';
 
@@ -40,17 +41,16 @@ const moments: Readonly<Record<string, Moment>> = {
   'just after an apply': afterApply,
 };
 
-const runs = process.env.RELAIS_RUNS === undefined ? undefined : Number(process.env.RELAIS_RUNS);
-if (runs !== undefined && !(Number.isInteger(runs) && runs > 0))
-  throw new Error('RELAIS_RUNS is not a number above 0.');
-
 const kinds = ['data', 'unsynced'] as const;
-const cases = Array.from({ length: runs === undefined ? 1 : 2 * runs }).flatMap((_, turn) =>
-  Object.entries(moments).map(([name, moment], at) => ({
-    ...{ name, moment, run: 1 + (turn >> 1) },
-    kind: kinds[(turn + at) % 2] ?? 'data',
-  })),
-);
+const casesWith = (engine: Engine) =>
+  runNumbers.flatMap((run) =>
+    Object.entries(moments).map(([name, moment], at) => ({
+      name,
+      moment,
+      run,
+      kind: kinds[(run + at + Number(engine === 'mariadb')) % 2] ?? 'data',
+    })),
+  );
 
 /** About 20 MB, so that a copy of the database lasts long enough to be caught. */
 const ballast = {
@@ -130,19 +130,23 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
       await on(nodes[0], `${offsiteProgram} restic ${repository} check --no-lock --read-data --quiet`);
   };
 
-  it.for(cases)('run $run: a cut $name, of kind $kind', { timeout: 1_800_000 }, async ({ name, moment, kind }) => {
-    const fromMs = Date.now();
-    try {
-      await moment(await sceneFor(kind));
-      await expectAllWhole();
-    } catch (error) {
-      const folder = await keepLogs(lab(), fromMs, { 'status.txt': (await run('status')).stdout });
-      process.stdout.write(`${engine}, a cut ${name}, ${kind}: ${error}\nThe logs are in ${folder}\n`);
-      throw error;
-    }
-    const seconds = Math.round((Date.now() - fromMs) / 1000);
-    process.stdout.write(
-      `${engine}, a cut ${name}, ${kind}: whole after ${seconds} s; load ${loadavg()[0]?.toFixed(0)}\n`,
-    );
-  });
+  it.for(casesWith(engine))(
+    'run $run: a cut $name, of kind $kind',
+    { timeout: 1_800_000 },
+    async ({ name, moment, kind }) => {
+      const fromMs = Date.now();
+      try {
+        await moment(await sceneFor(kind));
+        await expectAllWhole();
+      } catch (error) {
+        const folder = await keepLogs(lab(), fromMs, { 'status.txt': (await run('status')).stdout });
+        process.stdout.write(`${engine}, a cut ${name}, ${kind}: ${error}\nThe logs are in ${folder}\n`);
+        throw error;
+      }
+      const seconds = Math.round((Date.now() - fromMs) / 1000);
+      process.stdout.write(
+        `${engine}, a cut ${name}, ${kind}: whole after ${seconds} s; load ${loadavg()[0]?.toFixed(0)}\n`,
+      );
+    },
+  );
 });
