@@ -72,10 +72,10 @@ export const makePasswordFile = async (path: string): Promise<Secret | undefined
   const text = Array.from({ length: 5 }, group).join('-');
   try {
     await writeFile(path, `${text}\n`, { mode: 0o600, flag: 'wx', flush: true });
+    await syncFolderOf(path);
   } catch {
     return undefined;
   }
-  await syncFolderOf(path);
   return secret(text);
 };
 

@@ -2,12 +2,15 @@
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-/** Does nothing on a file system that can't sync a folder, such as some shared folders of virtual machines. */
+/** Some shared folders of virtual machines can't be synced, and neither can a folder that may be written and not read. */
+const notSupported: ReadonlySet<string | undefined> = new Set(['EINVAL', 'ENOTSUP', 'ENOSYS', 'EACCES', 'EPERM']);
+
+/** Does nothing where the folder can't be synced. @throws Error for any other failure, such as one of the disk */
 export const syncFolderOf = async (file: string): Promise<void> => {
   try {
     await using folder = await open(dirname(file), 'r');
     await folder.sync();
-  } catch {
-    // The file itself is written.
+  } catch (error) {
+    if (!notSupported.has((error as NodeJS.ErrnoException).code)) throw error;
   }
 };

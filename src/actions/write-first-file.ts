@@ -24,6 +24,7 @@ export const writeFirstFile = async (
   const folder = path.dirname(file);
   const staged = path.join(folder, `.relais-init.${process.pid}`);
   const made: string[] = [];
+  let isInPlace = false;
   try {
     for (const { name } of beside)
       if (await isThere(path.join(folder, name))) return alreadyThere(path.join(folder, name));
@@ -38,9 +39,10 @@ export const writeFirstFile = async (
     const draft = path.join(staged, 'relais.yaml');
     // A link fails when the file exists, a rename replaces it. Both are atomic.
     await (whenThere === 'replace' ? rename(draft, file) : link(draft, file).catch(copyInstead(draft, file)));
+    isInPlace = true;
     await syncFolderOf(file);
   } catch (error) {
-    for (const name of made) await rm(path.join(folder, name), { recursive: true, force: true });
+    for (const name of isInPlace ? [] : made) await rm(path.join(folder, name), { recursive: true, force: true });
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'EEXIST') return alreadyThere(file);
     return fault('init/not-written', {
