@@ -21,10 +21,10 @@ def set_aside(settings: Settings, path: Path, found: os.stat_result) -> bool:
     return move_file(path, target, found)
 
 
-def keep_as_version(settings: Settings, path: Path, found: os.stat_result) -> bool:
-    """Moves a file to where Syncthing keeps deleted and replaced files, for `relais files restore`."""
+def keep_as_version(settings: Settings, path: Path, found: os.stat_result, name: str = "") -> bool:
+    """Moves a file to where Syncthing keeps old files, for `relais files restore`, under its name or the given one."""
     folder = settings.state / "versions" / path.parent.relative_to("/")
-    stem, ending = split_ending(path.name)
+    stem, ending = split_ending(name or path.name)
     now = time.time()
     target = _first_free(lambda n: folder / f"{stem}~{time.strftime('%Y%m%d-%H%M%S', time.localtime(now - n))}{ending}")
     # A name has at most 255 bytes.

@@ -181,7 +181,9 @@ class CatchUp:
 
     def _remove(self, folder: Folder, path: Path, found: os.stat_result, verdict: Verdict) -> bool:
         if not folder.has_snapshots:
-            return (keep_as_version if verdict is Verdict.OUTDATED else set_aside)(self._settings, path, found)
+            if verdict is Verdict.OUTDATED:
+                return keep_as_version(self._settings, path, found)
+            return set_aside(self._settings, path, found)
         if not is_unchanged(path, found):
             return False
         path.unlink()
@@ -215,7 +217,7 @@ class CatchUp:
                 stem, _, rest = copy.name.rpartition(".sync-conflict-")
                 path = parent / (stem + split_ending(rest)[1])
                 replaced, found = self._replaced.get(path), inspect(copy)
-                if replaced is not None and found is not None and is_same(found.st_size, found.st_mtime, replaced):
-                    # The other node keeps it, as it keeps every file that was deleted here.
-                    copy.unlink()
+                if replaced is None or found is None or not is_same(found.st_size, found.st_mtime, replaced):
+                    continue
+                if keep_as_version(self._settings, copy, found, path.name):
                     del self._replaced[path]
