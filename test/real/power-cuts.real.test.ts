@@ -1,8 +1,9 @@
 /**
  * A site with every kind of data loses its power while visitors write. After each event the cluster must become GREEN without help, and each node must have
- * what was acknowledged. RELAIS_RUNS=5 repeats the events. To choose some: npm run test:hosts -- power-cuts -t 'mariadb.*snapshot'
+ * what was acknowledged. RELAIS_RUNS=5 repeats the events, and RELAIS_SNAPSHOT_MINUTES=60 waits until the snapshots are that old.
+ * To choose some: npm run test:hosts -- power-cuts -t 'mariadb.*snapshot'
  */
-import { randomInt } from 'node:crypto';
+import { randomInt, randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { setTimeout as pass } from 'node:timers/promises';
@@ -10,28 +11,30 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { powerOffAll, powerOn, waitForLogin } from '../../src/extras/lab/power.ts';
 import { revertHost, snapshotHost } from '../../src/extras/lab/snapshot.ts';
+import { offsiteProgram } from '../../src/subjects/offsite/node-files.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
 import type { Cut, Write } from '../support/probes/judge.ts';
 import { logins } from '../support/probes/logins.ts';
-import type { Probe } from '../support/probes/probe.ts';
+import { type Probe, syncedFolder } from '../support/probes/probe.ts';
 import { databaseName, rowsIn, sqlite } from '../support/probes/tables.ts';
 import { largestUploadBytes, uploads } from '../support/probes/uploads.ts';
 import { valkey } from '../support/probes/valkey.ts';
 import { startVisitors, type Visitors } from '../support/probes/visitors.ts';
 import { adminOf, patiently } from './admin.ts';
+import { runNumbers } from './extent.ts';
 import { keepLogs } from './keep-logs.ts';
 import { arbiter, nodes, siteWithData } from './site-with-data.ts';
 
 const impossible = await realHostsImpossible();
 
-const runs = Number(process.env.RELAIS_RUNS ?? 1);
-if (!Number.isInteger(runs) || runs < 1) throw new Error('RELAIS_RUNS is not a number above 0.');
-
-const events = ['the serving node', 'the other node', 'the arbiter', 'all machines', 'a snapshot'] as const;
+const events = ['the serving node', 'the other node', 'the arbiter', 'all machines'] as const;
 const kinds = ['unsynced', 'data'] as const;
-const cases = Array.from({ length: runs }, (_, at) => at + 1).flatMap((run) =>
-  kinds.flatMap((kind) => events.map((event) => ({ run, kind, event }))),
-);
+const casesOf = <Event>(some: readonly Event[]) =>
+  runNumbers.flatMap((run) => kinds.flatMap((kind) => some.map((event) => ({ run, kind, event }))));
+/** The snapshots are taken first and used last. */
+const cases = [...casesOf(events), ...casesOf(['a snapshot'] as const)];
+const snapshotAgeMs = 60_000 * Number(process.env.RELAIS_SNAPSHOT_MINUTES ?? 0);
+if (!(snapshotAgeMs >= 0)) throw new Error('RELAIS_SNAPSHOT_MINUTES is not a number.');
 type Case = (typeof cases)[number];
 
 interface Span {
@@ -43,6 +46,8 @@ interface Span {
 const recoveryLimitMs = 240_000;
 const copyLimitMs = 45_000;
 
+const words = `${syncedFolder}/words`;
+
 describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as const)('power cuts with %s', (engine) => {
   const { lab } = labForTests({ name: `cuts-${engine}`, nodes: [...nodes, arbiter], hosts: `${engine}-and-all` });
   const rows = rowsIn[engine];
@@ -53,9 +58,11 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
   const reported = new Set<string>();
   /** Lost at an earlier event. */
   const counted = new Set<Write>();
-  /** Each node has one snapshot, which gets older from run to run. */
+  /** Each node has one. */
   const snapshots = new Map<string, Span>();
-  const { run, relais, status } = adminOf(lab, () => site.folder);
+  /** A file got this word before a node went back to its snapshot. */
+  const waysBack: { readonly word: string; readonly node: string; readonly atMs: number }[] = [];
+  const { run, relais, status, on } = adminOf(lab, () => site.folder);
 
   beforeAll(async () => {
     site = siteWithData(lab(), {
@@ -70,6 +77,8 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
     await relais('apply', '--yes', '--output', 'plain');
     visitors = await startVisitors(site, probes);
     await untilGreen();
+    await untilStored(0, 24);
+    for (const node of nodes) snapshots.set(node, await takeSnapshot(node));
   }, 1_800_000);
   afterAll(async () => {
     await visitors?.pause();
@@ -145,8 +154,8 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
 
   /** What only the lost disk had can't come back, so both nodes have everything before it is replaced. */
   const goBackToSnapshot = async (node: string, kind: Case['kind']): Promise<Cut> => {
-    const { beforeMs, afterMs } = snapshots.get(node) ?? (await takeSnapshot(node));
-    snapshots.set(node, { beforeMs, afterMs });
+    const { beforeMs, afterMs } = snapshots.get(node) ?? expect.fail(`${node} has no snapshot.`);
+    await pass(Math.max(0, afterMs + snapshotAgeMs - Date.now()));
     await untilStored(afterMs, 12);
     await visitors.deleteOldest(uploads);
     await vi.waitFor(
@@ -160,6 +169,12 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
       },
       { timeout: recoveryLimitMs, interval: 400 },
     );
+    const word = randomUUID();
+    await on(node, `runuser -u www-data -- sh -c 'echo ${word} >>${words}'`);
+    await vi.waitFor(
+      () => Promise.all(nodes.map((each) => on(each, `grep -q ${word} ${words}`))),
+      patiently(copyLimitMs),
+    );
     await visitors.pause();
     expect((await check()).problems, 'before the way back').toEqual([]);
     await powerOffAll(lab(), [node], kind);
@@ -167,6 +182,8 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
     const cut = { hosts: [node], atMs: Date.now() };
     await untilStored(cut.atMs, 3);
     await revertHost(lab(), node);
+    waysBack.push({ word, node, atMs: Date.now() });
+    process.stdout.write(`${node} goes back by ${Math.round((Date.now() - afterMs) / 60_000)} minutes\n`);
     return cut;
   };
 
@@ -220,20 +237,45 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
     return [...unhealthy, ...problems];
   };
 
-  it.for(cases)('run $run: $event, cut of kind $kind', { timeout: 1_800_000 }, async (one, { skip }) => {
-    skip(!isServing, 'the site has not come back after an earlier event');
-    const fromMs = Date.now();
-    isServing = false;
-    const problems = await play(one, fromMs).catch(({ message }: Error) => [message]);
-    if (problems.length === 0) return;
-    const folder = await keepLogs(lab(), fromMs - 30_000, {
-      'status.txt': (await run('status')).stdout,
-      'writes.json': JSON.stringify(probes.map((probe) => [probe.name, visitors.writes(probe)])),
-    });
-    const text = `${problems.join('\n')}\nThe logs are in ${folder}`;
-    // A long run shows its failures as they come.
-    process.stdout.write(`${text}\n`);
-    expect.fail(text);
+  it.for(cases)(
+    'run $run: $event, cut of kind $kind',
+    { timeout: 1_800_000 + snapshotAgeMs },
+    async (one, { skip }) => {
+      skip(!isServing, 'the site has not come back after an earlier event');
+      const fromMs = Date.now();
+      isServing = false;
+      const problems = await play(one, fromMs).catch(({ message }: Error) => [message]);
+      if (problems.length === 0) return;
+      const folder = await keepLogs(lab(), fromMs - 30_000, {
+        'status.txt': (await run('status')).stdout,
+        'writes.json': JSON.stringify(probes.map((probe) => [probe.name, visitors.writes(probe)])),
+      });
+      const text = `${problems.join('\n')}\nThe logs are in ${folder}`;
+      // A long run shows its failures as they come.
+      process.stdout.write(`${text}\n`);
+      expect.fail(text);
+    },
+  );
+
+  it('has sent nothing of a snapshot to the store', async ({ skip }) => {
+    skip(!isServing || waysBack.length === 0, 'no node has gone back to a snapshot');
+    const restic = `${offsiteProgram} restic all`;
+    const last = waysBack.at(-1);
+    const sent = await vi.waitFor(async () => {
+      const text = await on(nodes[0], `${restic} snapshots --json --tag kind=files`);
+      const all = (JSON.parse(text) as { id: string; time: string; tags: string[] }[]).map((one) => ({
+        ...one,
+        atMs: Date.parse(one.time),
+      }));
+      const byLast = all.filter(({ atMs, tags }) => atMs > (last?.atMs ?? 0) && tags.includes(`node=${last?.node}`));
+      expect(byLast, `what ${last?.node} has sent since`).not.toEqual([]);
+      return all;
+    }, patiently(recoveryLimitMs));
+    for (const { id, atMs } of sent) {
+      const word = waysBack.findLast((way) => way.atMs < atMs)?.word;
+      if (word !== undefined) expect(await on(nodes[0], `${restic} dump ${id} ${words}`), id).toContain(word);
+    }
+    expect(await relais('backup', 'test')).toMatch(/ 0 rows missing of [1-9]/);
   });
 
   it('leaves nothing for an apply to do, and the job runs', async ({ skip }) => {
