@@ -1,7 +1,7 @@
 /** Power cuts during a nightly backup, just after one, and during a full copy of the database. */
 import { expect, vi } from 'vitest';
 import { patiently } from '../admin.ts';
-import { holdWhen, limitMs, type Moment, sql } from './scene.ts';
+import { holdWhen, limitMs, type Moment, sql, untilSentBy } from './scene.ts';
 
 const folder = '/var/backups/relais';
 const settings = '/etc/relais/backups /etc/systemd/system/relais-backup.timer';
@@ -13,6 +13,8 @@ sync ${settings} /var/tmp/night.tar /etc/relais; systemctl daemon-reload`;
 
 export const duringNightlyBackup: Moment = async (scene) => {
   const { on, spare } = scene;
+  // Otherwise the sender may still need a backup, and make it in place of the timer.
+  await untilSentBy(scene, spare);
   await holdWhen(scene, spare, {
     first: bringNightForward,
     condition: `[ -n "$(find ${folder}/.making-* -type f -size +100k 2>/dev/null)" ]`,
