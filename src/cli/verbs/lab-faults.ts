@@ -1,5 +1,5 @@
 /** Faults of a lab's hosts: without power, with an old or a bare disk, with a cable cut, without cluster traffic, frozen, or with a BMC that fails. */
-import { Argument } from 'commander';
+import { Argument, type Command } from 'commander';
 import { type BmcMode, bmcModes, type Lab } from '../../extras/lab/lab.ts';
 import type { CliContext } from '../cli-context.ts';
 import { meantLab } from '../meant-lab.ts';
@@ -22,7 +22,13 @@ export const labPower: Verb = (group, cliContext) => {
     .option('--no-wait', 'do not wait until the hosts accept logins')
     .option('--empty-files', 'leave all new files that were not synced empty, instead of missing or empty')
     .action(
-      async (what: 'off' | 'on' | 'cycle', named: readonly string[], { name, wait, emptyFiles }: PowerOptions) => {
+      async (
+        what: 'off' | 'on' | 'cycle',
+        named: readonly string[],
+        { name, wait, emptyFiles }: PowerOptions,
+        command: Command,
+      ) => {
+        if (what === 'on' && emptyFiles) command.error('error: --empty-files needs off or cycle', { exitCode: 2 });
         const { powerOffAll, powerOn, waitForLogin } = await import('../../extras/lab/power.ts');
         const { limitOfPowerCuts } = await import('../../extras/lab/disks/choose-disks.ts');
         const { hostOfLab } = await import('../../extras/lab/log-in.ts');
@@ -73,7 +79,12 @@ export const labSnapshot: Verb = (group, cliContext) => {
     .option('--name <name>', 'name of the lab, if there are several')
     .action(async (host: string, { name }: { readonly name?: string }) => {
       const { snapshotHost } = await import('../../extras/lab/snapshot.ts');
-      await snapshotHost(await meantLab(name, cliContext), host, cliContext.signal);
+      const { elapsed } = await import('../phrases.ts');
+      const frozenMs = await snapshotHost(await meantLab(name, cliContext), host, cliContext.signal);
+      if (frozenMs > 0)
+        cliContext.err(
+          `${host} was frozen for ${elapsed(frozenMs)}, because it writes all the time. Other nodes may have taken it for lost.\n`,
+        );
       cliContext.err(`Saved the disk of ${host}. Go back to it: relais lab revert ${host}\n`);
     });
 };

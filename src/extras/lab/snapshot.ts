@@ -17,38 +17,43 @@ import { cutPower, givePower } from './power.ts';
 /**
  * Saves the host's disk, in place of its earlier snapshot. Like a provider's snapshot, that of a running host lacks what the host has not
  * synced. The host continues, and loses nothing.
+ * @returns for how many milliseconds the host was frozen for the copy
  * @throws LabError lab/no-such-host, lab/no-own-disk
  */
-export const snapshotHost = async (lab: Lab, hostName: string, signal?: AbortSignal): Promise<void> => {
+export const snapshotHost = async (lab: Lab, hostName: string, signal?: AbortSignal): Promise<number> => {
   const host = hostOfLab(lab, hostName);
   const disk = ownDiskOf(host);
   const engine = await openEngine(lab.engine);
   const unfinished = `${snapshotOf(disk)}.new`;
+  let frozenMs = 0;
   await withoutPowerOn(lab, host, async () => {
     const state = (await engine.listHosts()).find(({ container }) => container === host.container)?.state;
     // After a clean shutdown, the last writes are still in memory.
     if (state !== 'running' && state !== 'frozen') await unmountDisk(disk);
-    if (state === 'running') await copyWhileRunning(engine, host, disk, unfinished, signal);
+    if (state === 'running') frozenMs = await copyWhileRunning(engine, host, disk, unfinished, signal);
     else await copyWhenStill(disk, unfinished, signal);
     await moveDisk(unfinished, snapshotOf(disk));
   });
+  return frozenMs;
 };
 
-/** Freezes the host only if it writes too often, because the other nodes may notice that. */
+/** Freezes the host only if it writes too often, because the other nodes may notice that. @returns for how long */
 const copyWhileRunning = async (
   engine: LabEngine,
   host: LabHost,
   disk: string,
   to: string,
   signal?: AbortSignal,
-): Promise<void> => {
-  for (let tries = 0; tries < 2; tries += 1) if (await copyAtOneMoment(disk, to)) return;
+): Promise<number> => {
+  for (let tries = 0; tries < 2; tries += 1) if (await copyAtOneMoment(disk, to)) return 0;
+  const beganMs = performance.now();
   await engine.freezeHost(host.container);
   try {
     await copyWhenStill(disk, to, signal);
   } finally {
     await engine.thawHost(host.container);
   }
+  return performance.now() - beganMs;
 };
 
 /** The kernel continues to write for a frozen host, but has finished after 35 s. */
