@@ -175,7 +175,7 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     message: `${count === 0 ? 'The files' : `${count} ${count === 1 ? 'file' : 'files'}`} of ${folder} on ${host} may be old or incomplete, and ${count === 1 ? 'is' : 'are'} not copied before a comparison with another node${count === 0 ? '' : `: ${names}`}.`,
     remedy:
       peers.length > 0
-        ? `The comparison begins when ${peers.join(' or ')} is back.`
+        ? `The comparison begins when ${host} has a connection to ${peers.join(' or ')}.`
         : `${waitAMinute}. If this stays, see why on ${host}: journalctl -u ${copyUnit(user)} -n 20`,
   }),
   unflushed: ({ folder, host, user }) => ({
