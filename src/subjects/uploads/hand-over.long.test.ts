@@ -1,6 +1,6 @@
 /** What programs write is on the other nodes before the address is: hand-over.pl, beside a Syncthing and commands that only write down what is asked. */
 import { spawn } from 'node:child_process';
-import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { tmpdir, userInfo } from 'node:os';
 import path from 'node:path';
@@ -96,6 +96,7 @@ it('most goes over while visitors are served; then they wait for the rest, and l
 it('a node leaves at once where another one has the address, too', async () => {
   writeFileSync(at('holders'), 'resource web-ip is running on: one\nresource web-ip is running on: two\n');
   expect((await handOver('leave')).done).toEqual(['']);
+  expect(existsSync(at('relais-left-127.0.0.1'))).toBe(true);
 });
 
 it('the newest databases are in place before visitors come', async () => {

@@ -191,6 +191,7 @@ sub leave {
     my @services = own_services() or return;
     # Pacemaker also stops what does not run.
     return if !is_here($ips[0]);
+    note_leaving();
     if (my ($other) = others_with_it()) { return note("$ips[0] is on $other, too: it leaves this node at once") }
     end_connections(@ips);
     hand_over('take', 30, @services);
@@ -203,10 +204,14 @@ sub leave {
 
 sub left {
     my @services = own_services() or return;
+    note_leaving();
     release($ips[0]);
     hand_over('left', 20, @services) if unlink mark_file();
     return;
 }
+
+# Its time tells /usr/local/lib/relais/files until when visitors wrote here.
+sub note_leaving { open my $stamp, '>', "/run/relais-left-$ips[0]"; return }
 
 # After a split or a freeze two nodes have the address: one of them is to let go at once.
 # Its files follow, and its databases are kept.

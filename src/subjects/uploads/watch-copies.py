@@ -96,11 +96,24 @@ def guard():
     write_json(file, known)
 
 
+def addresses_of(folder: str) -> list[str]:
+    """Returns the address of the folder's service. Raises OSError if nobody has said it."""
+    with open("/etc/relais/files/addresses") as file:
+        return [line.split()[0] for line in file if line.split()[1] == folder]
+
+
+def left_at(folder: str) -> float:
+    """Returns when its address last left this node, or 0. Visitors may come and go between two looks."""
+    try:
+        return max((os.path.getmtime(f"/run/relais-left-{each}") for each in addresses_of(folder)), default=0)
+    except OSError:
+        return 0
+
+
 def holds(folder):
     """Whether visitors reach the folder's program on this node; None where nobody said which address that takes."""
     try:
-        with open("/etc/relais/files/addresses") as file:
-            addresses = [line.split()[0] for line in file if line.split()[1] == folder]
+        addresses = addresses_of(folder)
     except OSError:
         return None
     return any(
@@ -447,7 +460,7 @@ def note_changes(record):
                     noted["heldAt"] = now
                     noted.pop("written", None)
                 # On a busy node Syncthing finds the last uploads some time after the address has left.
-                since_left = noted.get("heldAt", 0) + 2 * PERIOD
+                since_left = max(noted.get("heldAt", 0), left_at(folder)) + 2 * PERIOD
                 local = [
                     path
                     for kind, path in changed

@@ -33,7 +33,8 @@ watch.Api, watch.copies = Api, lambda: [("www-data", [folder], {})]
 record, found = {}, []
 for held, seconds, writes, *by in given:
     clock += seconds
-    watch.restored = lambda _, at=clock: (at - 5, at) if by else (0, 0)
+    watch.restored = lambda _, at=clock: (at - 5, at) if by == ["relais"] else (0, 0)
+    watch.left_at = lambda _, at=clock: at - 4 if by == ["visitors"] else 0
     watch.holds = lambda _: held
     if writes:
         name = f"{len(events)}.png"
@@ -46,7 +47,7 @@ print(json.dumps(found))
 `;
 
 const noted = (
-  ...of: readonly (readonly [held: boolean, seconds: number, writtenSecondsAgo: number, by?: 'relais'])[]
+  ...of: readonly (readonly [held: boolean, seconds: number, writtenSecondsAgo: number, by?: 'relais' | 'visitors'])[]
 ): Promise<unknown> => python(looks, of);
 
 it.skipIf(!hasPython)(
@@ -61,6 +62,10 @@ it.skipIf(!hasPython)('a program that writes where no visitors are is reported u
   expect(await noted([true, 30, 0], [false, 30, 0], [false, 90, 1], [false, 30, 0], [true, 30, 0])).toEqual([
     ...[false, false, true, true, false],
   ]);
+});
+
+it.skipIf(!hasPython)('nor is an upload of visitors who came and left between two looks', async () => {
+  expect(await noted([false, 90, 0], [false, 30, 10, 'visitors'], [false, 90, 2])).toEqual([false, false, true]);
 });
 
 it.skipIf(!hasPython)('a file that relais has just restored is not taken for a stray writer', async () => {
