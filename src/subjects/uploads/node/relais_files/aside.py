@@ -7,8 +7,10 @@ from contextlib import suppress
 from itertools import count
 from pathlib import Path
 
-from relais_files.disk import move_file
+from relais_files.decide import is_same
+from relais_files.disk import inspect, move_file
 from relais_files.settings import Settings
+from relais_files.syncthing import Announced
 
 _BEGAN = time.strftime("%Y-%m-%d-%H%M%S")
 _BLOCK = 1 << 20
@@ -35,6 +37,22 @@ def split_ending(name: str) -> tuple[str, str]:
     """Splits at the last dot, as Syncthing does."""
     stem, dot, ending = name.rpartition(".")
     return (stem, dot + ending) if dot else (name, "")
+
+
+def drop_conflict_copies(settings: Settings, outdated: dict[Path, Announced]) -> None:
+    """Syncthing sees a conflict between a released file and another state of it, and keeps both.
+
+    A copy of the outdated state becomes an old version, and its name leaves `outdated`.
+    """
+    for parent in {path.parent for path in outdated}:
+        for copy in parent.glob("*.sync-conflict-*"):
+            stem, _, rest = copy.name.rpartition(".sync-conflict-")
+            path = parent / (stem + split_ending(rest)[1])
+            known, found = outdated.get(path), inspect(copy)
+            if known is None or found is None or not is_same(found.st_size, found.st_mtime, known):
+                continue
+            if keep_as_version(settings, copy, found, path.name):
+                del outdated[path]
 
 
 def drop_redundant(settings: Settings) -> bool:

@@ -11,7 +11,7 @@ from collections import deque
 from contextlib import suppress
 from pathlib import Path
 
-from relais_files.aside import drop_redundant, keep_as_version, set_aside, split_ending
+from relais_files.aside import drop_conflict_copies, drop_redundant, keep_as_version, set_aside
 from relais_files.decide import HeldFile, Verdict, decide, is_same
 from relais_files.disk import inspect, is_unchanged, walk
 from relais_files.record import MAX_HELD, FolderRecord, write_held, write_records
@@ -51,6 +51,8 @@ class CatchUp:
         self._own_id = ""
         # Files of this node that replace older ones elsewhere.
         self._replaced: dict[Path, Announced] = {}
+        # Files that stay because the other nodes had the same. These may change them before they are released.
+        self._same: dict[Path, Announced] = {}
 
     def run(self) -> None:
         """Raises OSError while Syncthing does not answer."""
@@ -75,8 +77,9 @@ class CatchUp:
             self._records[folder.id].is_learning = False
         write_records(self._settings.state, self._records)
         self._await_files()
+        drop_conflict_copies(self._settings, self._same)
         for step in range(TIDY_STEPS):
-            self._drop_conflict_copies()
+            drop_conflict_copies(self._settings, self._replaced)
             if step % 10 == 0 and not drop_redundant(self._settings) and not self._replaced:
                 return
             time.sleep(STEP_S)
@@ -175,6 +178,8 @@ class CatchUp:
         verdict = decide(own, other)
         if verdict is Verdict.REPLACES and other is not None:
             self._replaced[path] = other
+        if verdict is Verdict.STAYS and other is not None and other.kind == "file":
+            self._same[path] = other
         if verdict in {Verdict.STAYS, Verdict.REPLACES}:
             return True
         return self._remove(folder, path, found, verdict)
@@ -209,15 +214,3 @@ class CatchUp:
                     self._records[folder.id].is_behind = False
                     write_records(self._settings.state, self._records)
             time.sleep(STEP_S / 2)
-
-    def _drop_conflict_copies(self) -> None:
-        """Syncthing sees a conflict between a released file and the one that it replaces, and keeps both."""
-        for parent in {path.parent for path in self._replaced}:
-            for copy in parent.glob("*.sync-conflict-*"):
-                stem, _, rest = copy.name.rpartition(".sync-conflict-")
-                path = parent / (stem + split_ending(rest)[1])
-                replaced, found = self._replaced.get(path), inspect(copy)
-                if replaced is None or found is None or not is_same(found.st_size, found.st_mtime, replaced):
-                    continue
-                if keep_as_version(self._settings, copy, found, path.name):
-                    del self._replaced[path]

@@ -12,6 +12,7 @@ from relais_files.syncthing import Indexed, Syncthing
 
 # Syncthing neither scans nor changes a folder whose marker is missing.
 MISSING_MARKER = ".stfolder-examined"
+MAX_START_S = 120
 
 
 def serve_command(home: Path) -> list[str]:
@@ -37,12 +38,24 @@ def read_indexes(settings: Settings, folders: list[Folder]) -> dict[str, dict[st
         with subprocess.Popen(serve_command(home), env=environment, stdout=subprocess.DEVNULL) as process:
             try:
                 syncthing = _await_api(process, Syncthing(api_socket))
-                return {folder.id: syncthing.list_all(folder.id) for folder in folders}
+                return {folder.id: read_index(syncthing, folder.id) for folder in folders}
             finally:
                 process.kill()
     finally:
         shutil.rmtree(home, ignore_errors=True)
         api_socket.unlink(missing_ok=True)
+
+
+def read_index(syncthing: Syncthing, folder: str) -> dict[str, Indexed]:
+    """Syncthing answers requests before it has added its folders."""
+    limit = time.monotonic() + MAX_START_S
+    while True:
+        try:
+            return syncthing.list_all(folder)
+        except OSError as error:
+            if "no such folder" not in str(error) or time.monotonic() > limit:
+                raise
+        time.sleep(0.1)
 
 
 def _copy_index_file(source: str, target: str) -> None:
