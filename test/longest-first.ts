@@ -10,11 +10,13 @@ const longest: readonly string[] = [
   'install.long',
   'hetzner.long',
   'sqlite/databases.long',
+  'after-boot.long',
 ];
 
 const rankOf = ({ moduleId }: TestSpecification): number => {
   const rank = longest.findIndex((end) => moduleId.endsWith(`/${end}.test.ts`));
-  return rank === -1 ? longest.length : rank;
+  if (rank !== -1) return rank;
+  return longest.length + (moduleId.endsWith('.long.test.ts') ? 0 : 1);
 };
 
 export class LongestFirst extends BaseSequencer {
