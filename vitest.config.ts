@@ -3,7 +3,7 @@ import { LongestFirst } from './test/longest-first.ts';
 
 const pure = {
   include: ['src/**/*.test.ts', 'test/**/*.test.ts'],
-  exclude: ['**/*.real.test.ts', '**/node_modules/**'],
+  exclude: ['**/*.real.test.ts', '**/*.story.test.ts', '**/node_modules/**'],
   // One process reads file after file: what they import is read once, which halves the time. No test may leave anything behind.
   isolate: false,
   maxWorkers: 2,
@@ -29,6 +29,7 @@ export default defineConfig({
       { test: { ...pure, name: 'pure', maxWorkers: 4 } },
       { test: { ...pure, name: 'quick', exclude: [...pure.exclude, '**/*.long.test.ts'] } },
       { test: { ...hosts, name: 'journey', include: [journey] } },
+      { test: { ...hosts, name: 'stories', include: ['test/stories/*.story.test.ts'] } },
       {
         test: {
           ...hosts,

@@ -23,20 +23,25 @@ export const raisePebble = async (lab: Lab, ip: string): Promise<Pebble> => {
     timeoutMs: 300_000,
   });
   if (exitCode !== 0) throw new Error(stderr);
-  const told = (what: string): Promise<string> =>
-    new Promise((resolve, reject) => {
-      get({ host: address, port: 15_000, path: `/${what}/0`, ca, agent: false }, (response) => {
-        let text = '';
-        response.on('data', (chunk: Buffer) => (text += chunk.toString()));
-        response.on('end', () => resolve(text));
-      }).on('error', reject);
-    });
   return {
     ca,
-    root: await told('roots'),
-    signer: `${await told('intermediates')}\n${await told('intermediate-keys')}`,
+    root: await ask(lab, ca, 'roots'),
+    signer: `${await ask(lab, ca, 'intermediates')}\n${await ask(lab, ca, 'intermediate-keys')}`,
   };
 };
+
+/** Who signs the certificates of the lab's running pebble. */
+export const rootOfPebble = async (lab: Lab): Promise<string> =>
+  await ask(lab, (await runOn(lab, 'client', ['cat', '/srv/pebble/cert.pem'])).stdout, 'roots');
+
+const ask = ({ client }: Lab, ca: string, what: string): Promise<string> =>
+  new Promise((resolve, reject) => {
+    get({ host: client.address, port: 15_000, path: `/${what}/0`, ca, agent: false }, (response) => {
+      let text = '';
+      response.on('data', (chunk: Buffer) => (text += chunk.toString()));
+      response.on('end', () => resolve(text));
+    }).on('error', reject);
+  });
 
 /** $1 is its address, $2 the one where names lead. */
 const startPebble = `set -e

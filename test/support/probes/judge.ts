@@ -24,6 +24,8 @@ export interface Write {
 export interface Cut {
   readonly hosts: readonly string[];
   readonly atMs: number;
+  /** With the disks lost, too: how far the backups may be behind. */
+  readonly mayLoseMs?: number;
 }
 
 export interface Promised {
@@ -110,9 +112,9 @@ const allowedValues = (
     ({ acknowledged }) =>
       acknowledged !== undefined &&
       acknowledged.atMs <= untilMs &&
-      !cuts.some(({ hosts, atMs }) => {
+      !cuts.some(({ hosts, atMs, mayLoseMs: byCutMs = 0 }) => {
         const ageMs = atMs - acknowledged.atMs;
-        return hosts.includes(acknowledged.node) && ageMs >= 0 && ageMs < mayLoseMs;
+        return hosts.includes(acknowledged.node) && ageMs >= 0 && ageMs < Math.max(mayLoseMs, byCutMs);
       }),
   );
   const values = history.map(({ value }) => value);

@@ -1,6 +1,6 @@
 /**
  * A probe stands for one kind of data. Its page stores, replaces and deletes values by key, and it lists what a node has of them. visitors.ts writes with it, and
- * judge.ts compares. A new kind of data needs a file here, and a place in the site's list of probes.
+ * judge.ts compares. A new kind of data needs a file here, and a place in a story's site.
  */
 import { randomBytes } from 'node:crypto';
 import type { Lab } from '../../../src/extras/lab/lab.ts';
@@ -43,7 +43,7 @@ export const pageOf = (text: string): string => `<?php
 ini_set('display_errors', '0');
 set_exception_handler(function ($e) { http_response_code(503); echo $e->getMessage(); });
 set_error_handler(function ($code, $text) { if (error_reporting() & $code) throw new ErrorException($text); });
-function absent() { http_response_code(410); exit; }
+function absent() { http_response_code(410); exit('it is not there'); }
 [$do, $key, $value] = [$_GET['do'], (string) (int) $_GET['key'], $_POST['value'] ?? ''];
 ${text}
 echo 'ok ', gethostname();

@@ -18,12 +18,16 @@ export interface Visitors {
   readonly writes: (probe: Probe) => readonly Write[];
   /** What visitors got instead of the probe's last acknowledgement; '' after one. */
   readonly lastError: (probe: Probe) => string;
+  /** What visitors got instead of an acknowledgement since then, once they had a connection: an error, no answer, or not what they had stored. */
+  readonly failures: (probe: Probe, sinceMs: number) => readonly string[];
   /** Stores one more value, of this size. Returns after the answer. */
   readonly store: (probe: Probe, bytes: number) => Promise<void>;
   /** Deletes the oldest value. Returns after the answer. */
   readonly deleteOldest: (probe: Probe) => Promise<void>;
   /** Notes that the hosts lost their power at some moment between the two times. */
   readonly noteCut: (hosts: readonly string[], fromMs: number, untilMs: number) => Cut;
+  /** Notes that all nodes were lost for good, with what they had stored after `savedMs`. */
+  readonly noteLoss: (savedMs: number) => void;
   /** Looks on each node for all that was written until now, again and again until nothing is wrong or the time is over. Each damage is reported once. */
   readonly check: (probe: Probe, patienceMs: number) => Promise<Checked>;
   /** Returns when the last request has ended. */
@@ -43,27 +47,48 @@ interface Diary {
   readonly unchanged: Write[];
   /** Keys with a damage that was reported. */
   readonly reported: Set<string>;
+  readonly failures: { readonly atMs: number; readonly text: string }[];
   count: number;
   error: string;
+  /** Who gave the last acknowledgement. */
+  node?: string;
 }
 
-const everyMs = 400;
-
-/** Starts them. Call `pause` at the end. @throws Error if a page does not work within a minute */
-export const startVisitors = async (site: ProbedSite, probes: readonly Probe[]): Promise<Visitors> => {
+/**
+ * Starts them. Call `pause` at the end.
+ * @param everyMs between two writes of a probe
+ * @throws Error if a page does not work within a minute
+ */
+export const startVisitors = async (site: ProbedSite, probes: readonly Probe[], everyMs = 400): Promise<Visitors> => {
   await Promise.all(probes.map((probe) => prepare(site, probe)));
   // By the clock: keys of a later run on the same hosts never meet those of an earlier one.
   const firstKey = Date.now();
   const diaries = new Map<Probe, Diary>();
   const diaryOf = (probe: Probe): Diary => {
-    const diary = diaries.get(probe) ?? { writes: [], unchanged: [], reported: new Set(), count: 0, error: '' };
+    const diary = diaries.get(probe) ?? {
+      writes: [],
+      unchanged: [],
+      reported: new Set(),
+      failures: [],
+      count: 0,
+      error: '',
+    };
     diaries.set(probe, diary);
     return diary;
   };
   const cuts: Cut[] = [];
   const open = new Set<Promise<void>>();
   const visit = (probe: Probe, wish = nextWish(probe, diaryOf(probe).count)): Promise<void> => {
-    const one = write(site, probe, diaryOf(probe), firstKey, wish).finally(() => open.delete(one));
+    const diary = diaryOf(probe);
+    const one = write(site, probe, diary, firstKey, wish)
+      .then(async (node) => {
+        const former = diary.node;
+        if (node !== undefined) diary.node = node;
+        // The first visitor of another node looks for the last thing that the former one has stored.
+        if (former !== undefined && former !== diary.node)
+          await write(site, probe, diary, firstKey, { act: 'replace', of: 'newest', from: former });
+      })
+      .finally(() => open.delete(one));
     open.add(one);
     return one;
   };
@@ -79,6 +104,7 @@ export const startVisitors = async (site: ProbedSite, probes: readonly Probe[]):
   return {
     writes: (probe) => diaryOf(probe).writes,
     lastError: (probe) => diaryOf(probe).error,
+    failures: (probe, sinceMs) => diaryOf(probe).failures.flatMap(({ atMs, text }) => (atMs < sinceMs ? [] : [text])),
     store: (probe, bytes) => visit(probe, { act: 'store', bytes }),
     deleteOldest: (probe) => visit(probe, { act: 'delete', of: 'oldest' }),
     noteCut: (hosts, fromMs, untilMs) => {
@@ -90,6 +116,9 @@ export const startVisitors = async (site: ProbedSite, probes: readonly Probe[]):
       );
       cuts.push(cut);
       return cut;
+    },
+    noteLoss: (savedMs) => {
+      cuts.push({ hosts: site.nodes, atMs: Date.now(), mayLoseMs: Date.now() - savedMs });
     },
     check: (probe, patienceMs) => check(site, probe, diaryOf(probe), { cuts, firstKey, patienceMs }),
     pause: async () => {
@@ -113,7 +142,7 @@ const prepare = async (site: ProbedSite, probe: Probe): Promise<void> => {
 
 type Wish =
   | { readonly act: 'store'; readonly bytes?: number }
-  | { readonly act: 'replace' | 'delete'; readonly of: 'oldest' | 'newest' };
+  | { readonly act: 'replace' | 'delete'; readonly of: 'oldest' | 'newest'; readonly from?: string };
 
 /** Most visitors store a value. The others change the oldest one and the newest one in turn. */
 const nextWish = ({ deletesOneIn = 6 }: Probe, n: number): Wish => {
@@ -122,9 +151,16 @@ const nextWish = ({ deletesOneIn = 6 }: Probe, n: number): Wish => {
   return n % deletesOneIn === 5 ? { act: 'delete', of } : { act: 'store' };
 };
 
-const write = async (site: ProbedSite, probe: Probe, diary: Diary, firstKey: number, wish: Wish): Promise<void> => {
+/** @returns the node that has acknowledged it */
+const write = async (
+  site: ProbedSite,
+  probe: Probe,
+  diary: Diary,
+  firstKey: number,
+  wish: Wish,
+): Promise<string | undefined> => {
   const n = diary.count++;
-  const old = wish.act === 'store' ? undefined : takeOld(diary.unchanged, wish.of);
+  const old = wish.act === 'store' ? undefined : takeOld(diary.unchanged, wish.of, wish.from);
   const act = old === undefined ? 'store' : wish.act;
   const sent = act === 'delete' ? undefined : probe.make(n, wish.act === 'store' ? wish.bytes : undefined);
   const asked: Write = { key: old?.key ?? String(firstKey + n), value: sent?.value, sentMs: Date.now() };
@@ -132,18 +168,21 @@ const write = async (site: ProbedSite, probe: Probe, diary: Diary, firstKey: num
   const answer = await ask(site, `/${probe.name}.php?do=${act}&key=${asked.key}`, sent);
   const at = diary.writes.lastIndexOf(asked);
   diary.error = answer.kind === 'acknowledged' ? '' : answer.error;
-  if (answer.kind === 'not done') diary.writes.splice(at, 1);
-  if (answer.kind !== 'acknowledged') return;
+  if (answer.kind === 'not sent' || answer.kind === 'absent') diary.writes.splice(at, 1);
+  if (answer.kind === 'unknown' || answer.kind === 'absent')
+    diary.failures.push({ atMs: asked.sentMs, text: `${probe.name}: ${act} ${asked.key}: ${answer.error}` });
+  if (answer.kind !== 'acknowledged') return undefined;
   const done = { ...asked, acknowledged: { atMs: Date.now(), node: answer.node } };
   diary.writes[at] = done;
   if (act === 'store') diary.unchanged.push(done);
+  return answer.node;
 };
 
 /** A large value goes first after two minutes, so that comparisons stay quick. */
-const takeOld = (unchanged: Write[], of: 'oldest' | 'newest'): Write | undefined => {
+const takeOld = (unchanged: Write[], of: 'oldest' | 'newest', from?: string): Write | undefined => {
   const isLarge = ({ value }: Write): boolean => (value?.bytes ?? 0) >= 1_000_000;
-  const large = unchanged.findIndex((one) => isLarge(one) && Date.now() - one.sentMs > 120_000);
-  const isSmall = (one: Write): boolean => !isLarge(one);
+  const large = unchanged.findIndex((one) => from === undefined && isLarge(one) && Date.now() - one.sentMs > 120_000);
+  const isSmall = (one: Write): boolean => !isLarge(one) && (from === undefined || one.acknowledged?.node === from);
   const small = of === 'oldest' ? unchanged.findIndex(isSmall) : unchanged.findLastIndex(isSmall);
   const at = large < 0 ? small : large;
   return at < 0 ? undefined : unchanged.splice(at, 1)[0];
@@ -151,7 +190,7 @@ const takeOld = (unchanged: Write[], of: 'oldest' | 'newest'): Write | undefined
 
 type Answer =
   | { readonly kind: 'acknowledged'; readonly node: string }
-  | { readonly kind: 'not done' | 'unknown'; readonly error: string };
+  | { readonly kind: 'not sent' | 'absent' | 'unknown'; readonly error: string };
 
 /** A visitor gives up after a second without a connection, so that no crowd waits for the site's return. */
 const ask = ({ ip, site }: ProbedSite, path: string, sent?: Sent): Promise<Answer> =>
@@ -163,7 +202,7 @@ const ask = ({ ip, site }: ProbedSite, path: string, sent?: Sent): Promise<Answe
       ...(sent && { 'content-type': sent.type }),
     };
     const request = http.request({ host: ip, path, method: 'POST', headers, agent: false, timeout: 1500 });
-    const fail = ({ message }: Error): void => resolve({ kind: isConnected ? 'unknown' : 'not done', error: message });
+    const fail = ({ message }: Error): void => resolve({ kind: isConnected ? 'unknown' : 'not sent', error: message });
     request.on('socket', (socket) =>
       socket.once('connect', () => {
         isConnected = true;
@@ -180,7 +219,7 @@ const ask = ({ ip, site }: ProbedSite, path: string, sent?: Sent): Promise<Answe
         const node = /^ok (\S+)$/.exec(text)?.[1];
         const error = `HTTP ${response.statusCode} ${text.trim().slice(0, 200)}`;
         if (response.statusCode === 200 && node !== undefined) resolve({ kind: 'acknowledged', node });
-        else resolve({ kind: response.statusCode === 410 ? 'not done' : 'unknown', error });
+        else resolve({ kind: response.statusCode === 410 ? 'absent' : 'unknown', error });
       });
     });
     request.end(sent?.body);

@@ -1,0 +1,45 @@
+/** Faults from which the cluster recovers without the admin. */
+import { expect, vi } from 'vitest';
+import { patiently } from '../../real/admin.ts';
+import { limitMs, type Scene } from '../scene.ts';
+import type { StoryEvent } from '../story.ts';
+
+/** The other node takes over, and `status` names the lost one. */
+export const untilTakenOver = async (scene: Scene, lost: string): Promise<void> => {
+  await scene.untilStored(3);
+  await vi.waitFor(async () => {
+    const { verdict, headline, nodes, services } = await scene.admin.status();
+    expect(verdict, headline).toBe('yellow');
+    expect(nodes.filter(({ state }) => state !== 'online').map(({ name }) => name)).toEqual([lost]);
+    for (const { holders } of services) expect(holders).toEqual(scene.nodes.filter((node) => node !== lost));
+  }, patiently(limitMs));
+};
+
+export const powerCut: StoryEvent = {
+  name: 'power cut',
+  happen: async (scene) => {
+    const { active } = await scene.roles();
+    await scene.fail([active], () => scene.inLab('power', 'off', active));
+    await untilTakenOver(scene, active);
+    await scene.powerOn(active);
+  },
+};
+
+export const cutLink: StoryEvent = {
+  name: 'cut link',
+  happen: async (scene) => {
+    const { active } = await scene.roles();
+    await scene.fail([active], () => scene.inLab('cable', 'cut', active));
+    await untilTakenOver(scene, active);
+    await scene.inLab('cable', 'heal', active);
+  },
+};
+
+export const allOff: StoryEvent = {
+  name: 'all machines off',
+  happen: async (scene) => {
+    const all = [...scene.nodes, 'arbiter'];
+    await scene.fail(all, () => scene.inLab('power', 'off', '--empty-files', ...all));
+    await scene.powerOn(...all);
+  },
+};

@@ -1,0 +1,80 @@
+/** The admin's daily work. Visitors must not notice it. */
+import { expect } from 'vitest';
+import { type Scene, writeFiles } from '../scene.ts';
+import type { Version } from '../site.ts';
+import type { StoryEvent } from '../story.ts';
+
+export const apply = ['apply', '--yes', '--output', 'plain'] as const;
+
+export const writeVersion = ({ folder, site, network }: Scene, version: Version): void =>
+  writeFiles(folder, site.files(network, version));
+
+export const move: StoryEvent = {
+  name: 'move',
+  happen: async (scene) => {
+    const { spare } = await scene.roles();
+    await scene.unnoticed(() => scene.admin.relais('move', 'web', spare, '--yes'));
+    expect((await scene.roles()).active).toBe(spare);
+  },
+};
+
+export const reboot: StoryEvent = {
+  name: 'reboot',
+  happen: async (scene) => {
+    const { active } = await scene.roles();
+    const boots = () => scene.admin.on(active, 'ps -o lstart= 1; cat /proc/sys/kernel/random/boot_id');
+    const before = await boots();
+    await scene.unnoticed(() => scene.admin.relais('reboot', active, '--yes'));
+    expect(await boots()).not.toBe(before);
+  },
+};
+
+export const badDeploy: StoryEvent = {
+  name: 'bad deploy',
+  happen: async (scene) => {
+    writeVersion(scene, 'broken');
+    await scene.unnoticed(async () => {
+      const { exitCode, stderr } = await scene.admin.run(...apply);
+      expect([exitCode, stderr]).toEqual([1, expect.stringContaining('this version is broken')]);
+    });
+    writeVersion(scene, '1');
+  },
+};
+
+export const deploy: StoryEvent = {
+  name: 'deploy',
+  happen: async (scene) => {
+    writeVersion(scene, '2');
+    await scene.unnoticed(() => scene.admin.relais(...apply));
+    scene.version = '2';
+  },
+};
+
+export const rollback: StoryEvent = {
+  name: 'rollback',
+  happen: async (scene) => {
+    await scene.unnoticed(() => scene.admin.relais('rollback', '--yes', '--output', 'plain'));
+    writeVersion(scene, '1');
+    scene.version = '1';
+  },
+};
+
+export const leave: StoryEvent = {
+  name: 'leave',
+  happen: async (scene) => {
+    const { active } = await scene.roles();
+    await scene.unnoticed(() => scene.admin.relais('leave', '--keep', active, '--yes'));
+    scene.nodes = [active];
+  },
+};
+
+/** The lab leaves a host off after a reboot. */
+export const rebootAlone: StoryEvent = {
+  name: 'reboot of the plain server',
+  happen: async (scene) => {
+    const [server = ''] = scene.nodes;
+    scene.outages.push({ node: 'all', fromMs: Date.now(), untilMs: Number.POSITIVE_INFINITY });
+    await scene.admin.tryOn(server, 'systemctl reboot; sleep 600');
+    await scene.inLab('power', 'cycle', server);
+  },
+};

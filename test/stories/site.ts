@@ -1,0 +1,41 @@
+/** What a story needs to know of its site. */
+import type { DebianRelease } from '../../src/extras/lab/lab.ts';
+import type { Probe } from '../support/probes/probe.ts';
+import type { Engine } from '../support/probes/tables.ts';
+import type { WorkProbe } from '../support/probes/work/work-probe.ts';
+
+export interface Site {
+  /** Of its cluster and its lab. */
+  readonly name: string;
+  readonly debian: DebianRelease;
+  readonly engine: Engine;
+  /** The probes of each address for visitors. The first service is called `web`. */
+  readonly services: readonly (readonly Probe[])[];
+  readonly work: readonly WorkProbe[];
+  /** The admin's folder, by file name. The version `broken` gives no page. */
+  readonly files: (network: Network, version: Version) => Readonly<Record<string, string>>;
+}
+
+export type Version = '1' | '2' | 'broken';
+
+export const nodes = ['web1', 'web2'] as const;
+
+/** @param first the first three numbers, such as 10.231.84 */
+export const networkOf = (first: string) => ({
+  gateway: `${first}.1`,
+  web1: `${first}.11`,
+  web2: `${first}.12`,
+  arbiter: `${first}.13`,
+  /** For visitors. */
+  addresses: [`${first}.100`, `${first}.101`] as const,
+  /** The lab's host outside of the cluster. */
+  client: `${first}.254`,
+});
+
+export type Network = ReturnType<typeof networkOf>;
+
+/** The pages of probes as files of a folder. */
+export const pagesIn = (folder: string, probes: readonly Probe[]): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    probes.flatMap(({ pages }) => Object.entries(pages)).map(([name, text]) => [`${folder}/${name}`, text]),
+  );

@@ -1,0 +1,49 @@
+/** A PHP shop and a WordPress on Apache, with all that such a site has. */
+import { logins } from '../../support/probes/logins.ts';
+import { syncedFolder } from '../../support/probes/probe.ts';
+import { databaseName, rowsIn, sqlite } from '../../support/probes/tables.ts';
+import { uploads } from '../../support/probes/uploads.ts';
+import { noticesUrl } from '../../support/probes/work/listener.ts';
+import { jobs, notices, reportingJobs, reportingWorker, worker } from '../../support/probes/work/reported.ts';
+import { certificate, oneHolder, pageOfVersion, pages, wordpress } from '../../support/probes/work/served.ts';
+import { siteName } from '../../support/probes/work/work-probe.ts';
+import { pagesIn, type Site } from '../site.ts';
+
+const probes = [rowsIn.mariadb, uploads, sqlite, logins];
+
+export const siteA: Site = {
+  name: 'story-a',
+  debian: '13',
+  engine: 'mariadb',
+  services: [probes],
+  work: [oneHolder, pages, certificate, jobs, worker, notices, wordpress],
+  files: ({ web1, web2, arbiter, addresses, gateway, client }, version) => ({
+    'relais.yaml': `cluster: story-a
+nodes: { web1: ${web1}, web2: ${web2} }
+arbiter: ${arbiter}
+fencing: none
+failover: balanced
+backups: arbiter
+metrics: textfile
+notify: [{ webhook: "${noticesUrl(gateway)}" }]
+services:
+  web:
+    address: ${addresses[0]}/24
+    tls: { issuer: auto, redirect: no, directory: "https://${client}:14000/dir", ca: ./ca.pem }
+    database: { engine: mariadb, names: [${databaseName}] }
+    sync: [${syncedFolder}]
+    jobs:
+${reportingJobs(gateway, siteName)}
+    workers:
+      queue: { run: sh worker.sh, site: ${siteName} }
+    apache:
+      packages: [php-mysql, php-sqlite3]
+      sites:
+        ${siteName}: { root: ./shop, php: yes }
+        blog.test: { program: wordpress }
+`,
+    ...pagesIn('shop', probes),
+    'shop/index.php': pageOfVersion(version),
+    'shop/worker.sh': reportingWorker(gateway, version),
+  }),
+};

@@ -1,0 +1,93 @@
+/**
+ * Runs the events of a story on one lab of bare hosts, and checks everything after each. It stops at the first failure, and keeps the logs.
+ * scripts/story.ts sets the variables.
+ */
+import { rmSync } from 'node:fs';
+import { loadavg } from 'node:os';
+import path from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
+import { readLab } from '../../src/extras/lab/lab-folder.ts';
+import { keepLogs } from '../real/keep-logs.ts';
+import { runRelais } from '../real/run-relais.ts';
+import { networksForTests } from '../support/lab-for-tests.ts';
+import { folderOf, Scene, writeFiles } from './scene.ts';
+import { networkOf, type Site } from './site.ts';
+
+export interface StoryEvent {
+  readonly name: string;
+  readonly happen: (scene: Scene) => Promise<void>;
+}
+
+const { RELAIS_STORY_FROM: from, RELAIS_STORY_UNTIL: until, RELAIS_STORY_KEEP: keep } = process.env;
+
+const impossible = await realHostsImpossible();
+
+export const tell = (site: Site, all: readonly StoryEvent[]): void => {
+  const placeOf = (name: string): number => {
+    const at = all.findIndex((event) => event.name === name);
+    if (at < 0) throw new Error(`${site.name} has no event "${name}", but: ${all.map((one) => one.name).join(', ')}.`);
+    return at;
+  };
+  const events = all.slice(from ? placeOf(from) : 0, until ? placeOf(until) + 1 : all.length);
+
+  describe.skipIf(impossible !== undefined)(site.name, () => {
+    let scene: Scene | undefined;
+    let failed: string | undefined;
+    const say = (text: string): boolean => process.stdout.write(`${site.name}: ${text}\n`);
+    const takeDown = async (): Promise<void> => {
+      await runRelais('/', ['lab', 'down', '--name', site.name]);
+      rmSync(folderOf(site), { recursive: true, force: true });
+    };
+
+    beforeAll(async () => {
+      if (!from) await takeDown();
+      scene = from ? await joinScene(site) : await raiseScene(site);
+      await scene.listen();
+      if (from) await scene.welcomeVisitors();
+    });
+    afterAll(async () => {
+      await scene?.close();
+      if (keep) say(`the lab stays, with ${scene?.folder}. To remove it: relais lab down --name ${site.name}`);
+      else await takeDown();
+    });
+
+    it.for(events)('$name', { timeout: 3_000_000 }, async (event, { skip }) => {
+      if (scene === undefined || failed !== undefined) return skip(`the story has stopped at "${failed}"`);
+      const fromMs = Date.now();
+      failed = event.name;
+      try {
+        await event.happen(scene);
+        await scene.welcomeVisitors();
+        await scene.expectAllWell();
+      } catch (error) {
+        const status = await runRelais(folderOf(site), ['status', path.join(scene.folder, 'relais.yaml')]);
+        const logs = await keepLogs(scene.lab, fromMs - 30_000, {
+          'status.txt': status.stdout + status.stderr,
+          'reports.json': JSON.stringify(scene.reports),
+        });
+        say(`${event.name}: FAILED. The logs are in ${logs}`);
+        throw error;
+      }
+      failed = undefined;
+      say(
+        `${event.name}: all is well after ${Math.round((Date.now() - fromMs) / 1000)} s, load ${loadavg()[0]?.toFixed(0)}`,
+      );
+    });
+  });
+};
+
+const raiseScene = async (site: Site): Promise<Scene> => {
+  const [first = ''] = await networksForTests(1);
+  const folder = path.join(folderOf(site), 'lab');
+  writeFiles(folder, site.files(networkOf(first), '1'));
+  const { exitCode, stderr } = await runRelais(folder, ['lab', 'up', '--debian', site.debian]);
+  expect(exitCode, stderr).toBe(0);
+  return await joinScene(site);
+};
+
+const joinScene = async (site: Site): Promise<Scene> => {
+  const lab = await readLab(site.name);
+  if (lab === undefined) throw new Error(`There is no lab ${site.name}. An earlier run has to keep it: --keep`);
+  return new Scene(site, networkOf(lab.client.address.replace(/\.\d+$/, '')), lab);
+};
