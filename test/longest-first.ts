@@ -10,13 +10,11 @@ const longest: readonly string[] = [
   'install.long',
   'hetzner.long',
   'sqlite/databases.long',
-  'after-boot.long',
 ];
 
 const rankOf = ({ moduleId }: TestSpecification): number => {
   const rank = longest.findIndex((end) => moduleId.endsWith(`/${end}.test.ts`));
-  if (rank !== -1) return rank;
-  return longest.length + (moduleId.endsWith('.long.test.ts') ? 0 : 1);
+  return rank === -1 ? longest.length : rank;
 };
 
 export class LongestFirst extends BaseSequencer {
