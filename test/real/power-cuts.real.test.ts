@@ -45,6 +45,11 @@ interface Span {
 /** These only end a wait for something that will not come. How long things took is printed. */
 const recoveryLimitMs = 240_000;
 const copyLimitMs = 45_000;
+/** For each file that a node from a snapshot has to fetch. */
+const fileLimitMs = 100;
+
+/** After so many takeovers, Valkey sets aside all keys of a node from a snapshot (docs/sessions.md). An event has at most one. */
+const comparableEvents = 16;
 
 const words = `${syncedFolder}/words`;
 
@@ -55,6 +60,7 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
   let site: ReturnType<typeof siteWithData>;
   let visitors: Visitors;
   let isServing = true;
+  let eventCount = 0;
   const reported = new Set<string>();
   /** Lost at an earlier event. */
   const counted = new Set<Write>();
@@ -99,8 +105,8 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
     );
 
   /** Findings that have failed an event do not fail the later ones, so that a long run shows more than its first failure. */
-  const untilGreen = async (): Promise<void> => {
-    const limitMs = Date.now() + recoveryLimitMs;
+  const untilGreen = async (filesToFetch = 0): Promise<void> => {
+    const limitMs = Date.now() + recoveryLimitMs + filesToFetch * fileLimitMs;
     let [before, sinceMs] = ['', Date.now()];
     for (;;) {
       const { verdict, findings } = await status();
@@ -155,7 +161,9 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
   /** What only the lost disk had can't come back, so both nodes have everything before it is replaced. */
   const goBackToSnapshot = async (node: string, kind: Case['kind']): Promise<Cut> => {
     const { beforeMs, afterMs } = snapshots.get(node) ?? expect.fail(`${node} has no snapshot.`);
+    await visitors.pause();
     await pass(Math.max(0, afterMs + snapshotAgeMs - Date.now()));
+    visitors.resume();
     await untilStored(afterMs, 12);
     await visitors.deleteOldest(uploads);
     await vi.waitFor(
@@ -187,6 +195,15 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
     return cut;
   };
 
+  /** As the admin does who has looked at them. The probe shows that no key is missing. */
+  const deleteKeysOfSnapshot = async (node: string): Promise<void> => {
+    await vi.waitFor(
+      () => on(node, 'valkey-cli info replication | grep -Eq "master_link_status:up|connected_slaves:1"'),
+      patiently(recoveryLimitMs),
+    );
+    await on(node, 'rm -f /var/lib/valkey/dump.rdb.kept-*');
+  };
+
   const cause = ({ run, kind, event }: Case): Promise<Cut> => {
     const serving = visitors.writes(uploads).findLast((write) => write.acknowledged)?.acknowledged?.node ?? '';
     const other = nodes.find((node) => node !== serving) ?? '';
@@ -209,7 +226,9 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
     await Promise.all(cut.hosts.map((host) => powerOn(lab(), host)));
     await Promise.all(cut.hosts.map((host) => waitForLogin(lab(), host, recoveryLimitMs)));
     await untilStored(poweredMs, 1);
-    const unhealthy = await untilGreen().then(
+    const isBack = one.event === 'a snapshot';
+    if (++eventCount >= comparableEvents && isBack) await deleteKeysOfSnapshot(cut.hosts[0] ?? '');
+    const unhealthy = await untilGreen(isBack ? acknowledged(uploads, 0).length : 0).then(
       () => [],
       ({ message }: Error) => [message],
     );
