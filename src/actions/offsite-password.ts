@@ -1,6 +1,6 @@
 /** Finds the password of the backups off the site and the keys for S3, or makes the password where there is none yet. */
 import { randomInt } from 'node:crypto';
-import { writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { type Secret, secret } from '../command/secret.ts';
 import type { ClusterConfig, OffsiteConfig, PasswordConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault, warning } from '../diagnostic/diagnostic.ts';
@@ -72,8 +72,14 @@ export const makePasswordFile = async (path: string): Promise<Secret | undefined
   const text = Array.from({ length: 5 }, group).join('-');
   try {
     await writeFile(path, `${text}\n`, { mode: 0o600, flag: 'wx', flush: true });
+  } catch {
+    return undefined;
+  }
+  try {
     await syncFolderOf(path);
   } catch {
+    // Nothing uses it yet. If it stayed, the next run would take it without the warning to keep a copy.
+    await rm(path, { force: true });
     return undefined;
   }
   return secret(text);

@@ -215,7 +215,7 @@ const whyLost = (node: string, { atMs, by }: JournalEvent, events: readonly Jour
     if (apart !== undefined) return apart.says;
     return last.some(({ membership }) => membership?.state === 'lost' && membership.node === by)
       ? `${node} and ${by} lost sight of each other, and ${by} switched ${node} off`
-      : `${node} stopped suddenly: its power was cut, or it crashed`;
+      : `${node} stopped suddenly: its power was cut, or it crashed or froze`;
   }
   const lived = own.find((event) => event.lived !== undefined && event.atMs < atMs + 20 * causeMs);
   if (lived !== undefined && lived.lived !== 'boot') return lived.says;

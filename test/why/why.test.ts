@@ -17,7 +17,7 @@ const held = {
     ['kill-server', 1797903852, stayed, 'apache2 was killed on lan-master (9/KILL)'],
     ['kill-corosync', 1797903950, moved, 'corosync was killed on lan-master (9/KILL)'],
     ['stuck-address', 1797903988, stayed, 'web-ip could not stop on lan-master: Error occurred'],
-    ['power-off', 1797904027, moved, 'lan-master stopped suddenly: its power was cut, or it crashed'],
+    ['power-off', 1797904027, moved, 'lan-master stopped suddenly: its power was cut, or it crashed or froze'],
     ['freeze-node', 1797904062, moved, 'lan-master hung: nothing ran there for 3 s'],
     ['isolate', 1797904104, moved, 'lan-master and lan-slave lost sight of each other, and both continued to run'],
     [
@@ -46,7 +46,7 @@ const held = {
     ['stop-cluster', 1797915922, moved, 'the cluster was stopped on lan-master'],
     ['kill-server', 1797915971, stayed, 'apache2 was killed on lan-master (9/KILL)'],
     ['kill-corosync', 1797915996, moved, 'corosync was killed on lan-master (9/KILL)'],
-    ['power-off', 1797916023, moved, 'lan-master stopped suddenly: its power was cut, or it crashed'],
+    ['power-off', 1797916023, moved, 'lan-master stopped suddenly: its power was cut, or it crashed or froze'],
     ['freeze-node', 1797916065, moved, 'lan-master hung: nothing ran there for 4 s'],
     ['isolate', 1797916097, moved, 'lan-master and lan-slave lost sight of each other, and both continued to run'],
     [
