@@ -84,12 +84,25 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
     visitors = await startVisitors(site, probes);
     await untilGreen();
     await untilStored(0, 24);
-    for (const node of nodes) snapshots.set(node, await takeSnapshot(node));
+    const fromMs = Date.now();
+    try {
+      for (const node of nodes) snapshots.set(node, await takeSnapshot(node));
+    } catch (error) {
+      expect.fail(await withLogs([String(error)], fromMs));
+    }
   }, 1_800_000);
   afterAll(async () => {
     await visitors?.pause();
     if (site !== undefined) rmSync(site.folder, { recursive: true });
   });
+
+  const withLogs = async (problems: readonly string[], fromMs: number): Promise<string> => {
+    const folder = await keepLogs(lab(), fromMs - 30_000, {
+      'status.txt': (await run('status')).stdout,
+      'writes.json': JSON.stringify(probes.map((probe) => [probe.name, visitors.writes(probe)])),
+    });
+    return `${problems.join('\n')}\nThe logs are in ${folder}`;
+  };
 
   const acknowledged = (probe: Probe, sinceMs: number): readonly Write[] =>
     visitors.writes(probe).filter((write) => write.acknowledged !== undefined && write.sentMs >= sinceMs);
@@ -152,7 +165,8 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
     const beforeMs = Date.now();
     // The lab may freeze the host for the copy. Without fencing, that is another fault than the one of this event.
     await visitors.pause();
-    await snapshotHost(lab(), node);
+    const frozenMs = await snapshotHost(lab(), node);
+    process.stdout.write(`${node} was frozen for ${seconds(frozenMs)} for its snapshot\n`);
     await untilGreen();
     visitors.resume();
     return { beforeMs, afterMs: Date.now() };
@@ -265,11 +279,7 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
       isServing = false;
       const problems = await play(one, fromMs).catch(({ message }: Error) => [message]);
       if (problems.length === 0) return;
-      const folder = await keepLogs(lab(), fromMs - 30_000, {
-        'status.txt': (await run('status')).stdout,
-        'writes.json': JSON.stringify(probes.map((probe) => [probe.name, visitors.writes(probe)])),
-      });
-      const text = `${problems.join('\n')}\nThe logs are in ${folder}`;
+      const text = await withLogs(problems, fromMs);
       // A long run shows its failures as they come.
       process.stdout.write(`${text}\n`);
       expect.fail(text);
