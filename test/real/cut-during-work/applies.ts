@@ -1,5 +1,5 @@
 /** Power cuts during an apply, just after it, and during the renewal of a certificate. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, vi } from 'vitest';
 import { acmeFolder } from '../../../src/subjects/tls/program.ts';
@@ -13,16 +13,27 @@ const expectVersion = async ({ on, site }: Scene, version: string): Promise<void
   for (const node of nodes) expect(await on(node, `cat /srv/relais/${site.site}/current/version.txt`)).toBe(version);
 };
 
+/** So many that their unpacking lasts long enough to be caught. */
+const pageCount = 1500;
+
+const writePages = ({ site }: Scene, text: string): void => {
+  const folder = path.join(site.folder, 'site', 'many');
+  mkdirSync(folder, { recursive: true });
+  for (let n = 0; n < pageCount; n += 1) writeFileSync(path.join(folder, `${n}.txt`), `${text}, page ${n}\n`);
+};
+
 /** The node with the visitors has begun to unpack the new site. */
 export const duringApply: Moment = async (scene) => {
   const { site, active } = scene;
   const version = writeVersion(scene);
+  writePages(scene, version);
   const held = holdWhen(scene, active, {
     condition: `set -- /srv/relais/${site.site}/.new.*; [ -e "$1" ]`,
     pids: 'echo "$1" | sed "s/.*[.]//"',
   });
   const applying = startRelais(site.folder, ['apply', '--yes', '--output', 'plain']);
-  await held;
+  const first = await Promise.race([held, applying.ended]);
+  expect(first, 'the apply has ended before the cut').toBeTypeOf('string');
   await scene.powerOff(active);
   await scene.powerOn(active);
   expect((await applying.ended).exitCode).not.toBe(0);
@@ -32,6 +43,10 @@ export const duringApply: Moment = async (scene) => {
   }, patiently(limitMs));
   await apply(scene);
   await expectVersion(scene, version);
+  for (const node of nodes) {
+    const whole = await scene.on(node, `grep -rlF "$1" /srv/relais/${site.site}/current/many | wc -l`, version);
+    expect(Number(whole), `whole pages on ${node}`).toBe(pageCount);
+  }
 };
 
 export const afterApply: Moment = async (scene) => {
