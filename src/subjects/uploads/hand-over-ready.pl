@@ -2,13 +2,13 @@
 # and whether this one has.
 
 # Fails where the cluster does not run.
-# Nodes that lose each other for a moment take each other's attributes out of the CIB: then all are written again.
+# The CIB may lack the attribute, or have an older value (docs/decisions/address.md): then all are written again.
 sub mark {
     my ($service, $value) = @_;
     my $name = "files-complete-$service->{name}";
     return system(
         "{ attrd_updater --name '$name' --update $value --delay 0 &&
-        { crm_attribute --quiet --query --lifetime reboot --name '$name' ||
+        { crm_attribute --quiet --query --lifetime reboot --name '$name' | grep -qx $value ||
         attrd_updater --refresh; }; } >/dev/null 2>&1"
     ) == 0;
 }

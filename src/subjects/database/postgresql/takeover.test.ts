@@ -140,6 +140,23 @@ except IndexError:
   });
 });
 
+describe.skipIf(!hasPython)('the node attribute, 4 s after nodes have found each other', () => {
+  it.each([
+    ['is missing', '', ['database-ready=0', 'attrd_updater --refresh']],
+    ['still says that this node accepts writes', '1\n', ['database-ready=0', 'attrd_updater --refresh']],
+    ['is right', '0\n', ['database-ready=0']],
+  ])('is sent again if the one in the CIB %s', async (_, inCib, expected) => {
+    const code = `database.output = lambda *words: given if words[0] == "crm_attribute" else done.append(" ".join(words))
+watcher.told, watcher.confirmed = 0, watcher.confirmed - 4
+watcher.tell(0)
+before = list(done)
+database.read_membership = lambda: [-1]
+watcher.tell(0)
+print(json.dumps([before, done]))`;
+    expect(await python(code, inCib)).toEqual([[], expected]);
+  });
+});
+
 describe.skipIf(!hasPython)('a server that does not answer', () => {
   it.each([
     ['is stopped', 'T', 0.25],

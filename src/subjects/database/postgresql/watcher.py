@@ -34,6 +34,7 @@ class Watcher:
         self.state, self.since, self.silent, self.seen = "", time.time(), 0, {}
         self.entered = time.monotonic()
         self.told, self.confirmed, self.heard = None, time.monotonic(), 0.0
+        self.membership, self.unsettled_until = read_membership(), 0.0
         # Last state that Patroni itself reported.
         self.known = {}
         self.changed = threading.Event()
@@ -92,13 +93,23 @@ class Watcher:
             value = expected if time.monotonic() < until else value
             if value != self.told:
                 self.told = value if set_attribute("database-ready", value) else None
-        # Nodes that lose each other for a moment take each other's attributes out of the CIB,
-        # and it may stay without (Pacemaker 3.0.0).
-        if time.monotonic() - self.confirmed > 60:
-            self.confirmed = time.monotonic()
-            if not output("crm_attribute", "--quiet", "--query", "--lifetime", "reboot", "--name", "database-ready"):
+        self.confirm()
+
+    def confirm(self) -> None:
+        """The CIB may lack the attribute, or have an older value: see docs/decisions/address.md."""
+        if (membership := read_membership()) != self.membership:
+            self.membership, self.unsettled_until = membership, time.monotonic() + 30
+        pause_s = 3 if time.monotonic() < self.unsettled_until else 60
+        if self.told is None or time.monotonic() - self.confirmed < pause_s:
+            return
+        self.confirmed = time.monotonic()
+        in_cib = output("crm_attribute", "--quiet", "--query", "--lifetime", "reboot", "--name", "database-ready")
+        with self.telling:
+            is_right = in_cib.strip() == str(self.told)
+            if self.told is not None and not set_attribute("database-ready", self.told):
                 self.told = None
-                output("attrd_updater", "--refresh")
+        if not is_right:
+            output("attrd_updater", "--refresh")
 
     def expect_promotion(self):
         """The address starts while Patroni promotes the server."""
@@ -161,6 +172,14 @@ class Watcher:
         if time.monotonic() - self.handed_over > 90 or not self.handed_over:
             self.handed_over = time.monotonic()
             subprocess.Popen([PROGRAM, "hand-over"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+
+def read_membership() -> list[int]:
+    """Corosync stores the id of each new membership."""
+    try:
+        return [os.stat(file).st_mtime_ns for file in sorted(glob.glob("/var/lib/corosync/ringid_*"))]
+    except OSError:
+        return []
 
 
 def is_busy():

@@ -39,8 +39,8 @@ beforeEach(async () => {
   );
   putPressure(0);
   writeFileSync(path.join(folder, 'attrd_updater'), `#!/bin/sh\necho "$4" >>${folder}/ready\n`, { mode: 0o755 });
-  for (const name of ['logger', 'crm_attribute'])
-    writeFileSync(path.join(folder, name), '#!/bin/sh\n', { mode: 0o755 });
+  writeFileSync(path.join(folder, 'crm_attribute'), `#!/bin/sh\ntail -n 1 ${folder}/ready\n`, { mode: 0o755 });
+  writeFileSync(path.join(folder, 'logger'), '#!/bin/sh\n', { mode: 0o755 });
   answers = {};
   redirects = {};
   server = createServer(({ url: page = '' }, response) => {
@@ -361,8 +361,11 @@ it('leads visitors away from a server that has ended, on a busy machine, too', a
   expect(secondOf()).toBeLessThan(endedAt + 8);
 });
 
-it('puts its node attribute back soon after nodes have lost each other', async () => {
-  writeFileSync(path.join(folder, 'crm_attribute'), '#!/bin/sh\nexit 6\n', { mode: 0o755 });
+it.each([
+  ['lacks it', 'exit 6'],
+  ['has an older value', 'echo 0'],
+])('puts its node attribute back soon after nodes have lost each other, if the CIB %s', async (_, answer) => {
+  writeFileSync(path.join(folder, 'crm_attribute'), `#!/bin/sh\n${answer}\n`, { mode: 0o755 });
   writeFileSync(path.join(folder, 'attrd_updater'), `#!/bin/sh\necho "$1 $4" >>${folder}/ready\n`, { mode: 0o755 });
   children.push(
     spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),

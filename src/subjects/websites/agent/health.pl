@@ -90,7 +90,7 @@ sub watch {
     open my $notes, '>', $seen or die "$seen: $!\n";
     my $own = (stat $notes)[1];
     my ($last, $since, $confirmed_at, $tick) = ('', now(), now(), 0);
-    my $membership_at = membership_at();
+    my ($membership_at, $unsettled_until) = (membership_at(), 0);
     my $program_at = changed_at($0);
     my $revived_at = now();
     gave_sign();
@@ -114,13 +114,12 @@ sub watch {
             revive_daemons();
             $revived_at = now();
         }
-        # The attribute is confirmed every minute, and three seconds after nodes have lost or found each other.
+        # The attribute is confirmed every minute, and every 3 s just after nodes have lost or found each other.
         # That is before a lost node can serve again.
         if (membership_at() != $membership_at) {
-            $membership_at = membership_at();
-            $confirmed_at = now() - 57;
+            ($membership_at, $confirmed_at, $unsettled_until) = (membership_at(), now(), now() + 30);
         }
-        if (now() - $confirmed_at > 60) {
+        if (now() - $confirmed_at > (now() < $unsettled_until ? 3 : 60)) {
             $confirmed_at = now();
             confirm();
         }
@@ -517,13 +516,13 @@ sub is_left {
     return grep { time - changed_at($_) < 300 } @marks;
 }
 
-# Sets the attribute again if the CIB has lost it. Nodes that lose each other for a moment remove each other's
-# attributes, and those may stay missing (Pacemaker 3.0.0). Then a service moves without need to a node that is back.
+# Sets the attribute again if the CIB lacks it, or has an older value: see docs/decisions/address.md.
 sub confirm {
-    return if system("crm_attribute --quiet --query --lifetime reboot --name '$ready' >/dev/null 2>&1") == 0;
+    my ($in_cib) = qx(crm_attribute --quiet --query --lifetime reboot --name '$ready' 2>/dev/null) =~ /^([01])$/;
+    my $value = { well => 1, away => 0 }->{ first_line($state) // '' };
+    return if defined $in_cib && $in_cib == ($value // $in_cib);
     # An attrd that was started again has forgotten the value. One that has not changed is written only by a refresh.
-    my $is = first_line($state) // '';
-    set_ready($is eq 'well' ? 1 : 0) if $is =~ /^(well|away)$/;
+    set_ready($value) if defined $value;
     system 'attrd_updater', '--refresh';
 }
 

@@ -39,7 +39,7 @@ esac`,
 case $* in *REPLACE*) while [ -e "$NODE/rows-wait" ]; do sleep 0.2; done; [ ! -e "$NODE/refuses-rows" ] || { cat "$NODE/refuses-rows"; exit 1; }; exit ;; esac
 while read -r line; do case $line in *Uptime*) [ -e "$NODE/status" ] || exit 1; cat "$NODE/status"; printf 'Uptime\\t1\\n'; [ ! -e "$NODE/hangs-up" ] || exit ;; esac; done`,
     galera_new_cluster: `echo "new cluster" >>"$NODE/log"; cp "$NODE/ready" "$NODE/status"`,
-    crm_attribute: '[ -e "$NODE/database-ready" ]',
+    crm_attribute: 'cat "$NODE/database-ready"',
     'corosync-quorumtool': 'echo "Quorate:          $(cat "$NODE/quorate" 2>/dev/null || echo Yes)"',
     journalctl: 'cat "$NODE/journal" 2>/dev/null',
   };

@@ -72,10 +72,10 @@ sub watch {
         if ($state eq 'ready' && ($seen->{history} // $told_history) ne $told_history) {
             $told_history = $seen->{history} if set_attribute('database-history', $seen->{history});
         }
-        # Nodes that lose each other for a moment take each other's attributes out of the CIB,
-        # and it may stay without (Pacemaker 3.0.0).
-        # A Pacemaker that was started again has none at all.
-        if (now() - $confirmed_at > 60) { $confirmed_at = now(); confirm() or ($told, $told_history) = ('', '') }
+        if (now() - $confirmed_at > (is_unsettled() ? 3 : 60) && $told ne '') {
+            $confirmed_at = now();
+            confirm($told) or ($told, $told_history) = ('', '');
+        }
         # A server that somebody runs without the group is left alone.
         help($seen, $state, time - $since) if is_holding() || is_started_as_member();
         keep_events(($seen->{scheduler} // '') eq 'ON') if $state eq 'ready';
@@ -85,8 +85,17 @@ sub watch {
     return;
 }
 
+# Whether nodes have lost or found each other in the last half minute: Corosync stores the id of each new membership.
+sub is_unsettled {
+    return scalar grep { abs(time - ((stat)[9] // 0)) < 30 } glob '/var/lib/corosync/ringid_*';
+}
+
+# The CIB may lack the attribute, or have an older value: see docs/decisions/address.md.
+# A Pacemaker that was started again has none at all.
 sub confirm {
-    return 1 if system("crm_attribute --quiet --query --lifetime reboot --name 'database-ready' >/dev/null 2>&1") == 0;
+    my ($value) = @_;
+    my $in_cib = qx(crm_attribute --quiet --query --lifetime reboot --name database-ready 2>/dev/null);
+    return 1 if set_attribute('database-ready', $value) && $in_cib =~ /^$value$/;
     system 'attrd_updater --refresh >/dev/null 2>&1';
     return 0;
 }

@@ -45,19 +45,23 @@ class Cluster:
             self.reporter.start()
 
     def keep_attribute(self) -> None:
-        """Pacemaker forgets it at a restart, and nodes that lose each other for a moment delete each other's."""
+        """Pacemaker forgets it at a restart, and the CIB may have an older value: see docs/decisions/address.md."""
         while True:
             self.has_news.clear()
             value = str(int(self.is_ready))
-            is_set = output("crm_attribute", "--quiet", "--query", "--lifetime", "reboot", "--name", ATTRIBUTE) == value
+            is_set = read_attribute() == value
             if not is_set:
                 output("attrd_updater", "--name", ATTRIBUTE, "--update", value, "--delay", "0")
                 # A value that has not changed is written only by a refresh.
-                if not output("crm_attribute", "--quiet", "--query", "--lifetime", "reboot", "--name", ATTRIBUTE):
+                if read_attribute() != value:
                     output("attrd_updater", "--refresh")
             for _ in range(10):
                 if self.has_news.wait(2) or not is_set or self.is_unsettled():
                     break
+
+
+def read_attribute() -> str:
+    return output("crm_attribute", "--quiet", "--query", "--lifetime", "reboot", "--name", ATTRIBUTE)
 
 
 def read_membership() -> list[int]:
