@@ -426,7 +426,9 @@ def is_new(folder, path, since, back):
     if site.startswith("/srv/relais/") and glob.glob(f"{glob.escape(site)}/brought/*/{glob.escape(inner)}"):
         return False
     try:
-        changed = os.lstat(os.path.join(folder, path)).st_ctime
+        found = os.lstat(os.path.join(folder, path))
+        # A folder also changes with each file that Syncthing brings into it.
+        changed = 0 if stat.S_ISDIR(found.st_mode) else found.st_ctime
         return not CONFLICT.search(path) and changed > since and not back[0] <= changed <= back[1]
     except OSError:
         return False

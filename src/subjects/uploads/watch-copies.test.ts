@@ -40,14 +40,20 @@ for held, seconds, writes, *by in given:
         name = f"{len(events)}.png"
         open(os.path.join(folder, name), "w").close()
         events.append({"id": len(events) + 1, "type": "LocalChangeDetected", "data": {"folder": folder, "path": name, "action": "modified"}})
-        watch.os.lstat = lambda path, at=clock - writes: type("Stat", (), {"st_ctime": at})
+        mode = 0o40755 if by == ["a folder"] else 0o100644
+        watch.os.lstat = lambda path, at=clock - writes: type("Stat", (), {"st_ctime": at, "st_mode": mode})
     watch.note_changes(record)
     found.append("written" in record["folders"][folder])
 print(json.dumps(found))
 `;
 
 const noted = (
-  ...of: readonly (readonly [held: boolean, seconds: number, writtenSecondsAgo: number, by?: 'relais' | 'visitors'])[]
+  ...of: readonly (readonly [
+    held: boolean,
+    seconds: number,
+    writtenSecondsAgo: number,
+    by?: 'relais' | 'visitors' | 'a folder',
+  ])[]
 ): Promise<unknown> => python(looks, of);
 
 it.skipIf(!hasPython)(
@@ -66,6 +72,10 @@ it.skipIf(!hasPython)('a program that writes where no visitors are is reported u
 
 it.skipIf(!hasPython)('nor is an upload of visitors who came and left between two looks', async () => {
   expect(await noted([false, 90, 0], [false, 30, 10, 'visitors'], [false, 90, 2])).toEqual([false, false, true]);
+});
+
+it.skipIf(!hasPython)('nor is a folder, into which Syncthing brings files', async () => {
+  expect(await noted([false, 90, 0], [false, 30, 2, 'a folder'], [false, 30, 2])).toEqual([false, false, true]);
 });
 
 it.skipIf(!hasPython)('a file that relais has just restored is not taken for a stray writer', async () => {
