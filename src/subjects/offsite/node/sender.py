@@ -89,8 +89,10 @@ def take_turns():
         exchange_applies()
     is_own = is_first and (turn["caught_up"] == turn["absences"] or is_serving and not others)
     wanted = role if is_own and is_sending() else "no"
-    if len(nodes) > 1 and said.get(own) != wanted:
+    # Also each minute, because another node may have missed the change: see docs/decisions/address.md.
+    if len(nodes) > 1 and (said.get(own) != wanted or is_due(turn, "told", 60)):
         succeeds("attrd_updater", "--private", "--name", ATTRIBUTE, "--update", wanted)
+        turn["told"] = time.monotonic()
     seen = (is_own, wanted, others)
     changes = turn["changes"] + (seen != turn.get("seen"))
     if changes != turn["changes"]:
