@@ -110,7 +110,7 @@ const makeNode = (name: string, plan: NodePlan): string => {
     ['sleep until_noticed();', ''],
     ['sleep 10;', ''],
     ['now()) > 60) { $state', 'now()) > 1) { $state'],
-    ['$confirmed_at > 60', '$confirmed_at > 0.5'],
+    ['(is_unsettled() ? 3 : 60)', '0.5'],
     ['$elsewhere_at > 15', '$elsewhere_at > 3'],
     ['now() - $began < 10;', 'now() - $began < 0.5;'],
   ];
@@ -167,6 +167,9 @@ it('says it again to a Pacemaker that was started again, and takes no ended conn
   rmSync(path.join(node, 'database-ready'));
   await soon(() => expect(read(node, 'database-ready')).toBe('1\n'));
   expect(read(node, 'attributes')).not.toContain('database-ready 0');
+  // A change that Pacemaker has lost.
+  writeFileSync(path.join(node, 'database-ready'), '0\n');
+  await soon(() => expect(read(node, 'database-ready')).toBe('1\n'));
 }, 60_000);
 
 it.each([
