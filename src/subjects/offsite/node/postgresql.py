@@ -23,12 +23,16 @@ class PostgreSQL:
     def refuse_unless_logging(self):
         """A copy of another history, or with a gap that the server can't fill, begins again."""
         # Only time counts in which the server was ready and answered: after its restart, the copy needs some seconds.
-        stalled, self.stalled = self.stalled, 0
-        database_state()
-        if self.received() is not None:
+        # Two jobs call this at the same time, so neither may reset the time while it waits for the server.
+        is_stalled = False
+        try:
+            database_state()
+            is_stalled = self.received() is None
+        finally:
+            self.stalled = (self.stalled or time.monotonic()) if is_stalled else 0
+        if not is_stalled:
             return
-        self.stalled = stalled or time.monotonic()
-        if time.monotonic() - self.stalled > 45:
+        if time.monotonic() - (self.stalled or time.monotonic()) > 45:
             self.stalled = 0
             self.purge(None)
         raise Refused(f"The log of PostgreSQL does not arrive. To see why: journalctl -u {WAL_UNIT} -n 20")

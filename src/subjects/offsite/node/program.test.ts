@@ -209,3 +209,30 @@ print(json.dumps(len(purged)))`,
     expect(purged).toBe(count);
   },
 );
+
+it.skipIf(!hasPython)('deletes it, too, if two jobs look at the same time', async () => {
+  const purged = await python(
+    `program, engine, purged, now = sys.modules["offsite"], PostgreSQL(), [], 1
+engine.received, engine.purge, time.monotonic = lambda: None, purged.append, lambda: now
+def look():
+    with suppress(Refused):
+        engine.refuse_unless_logging()
+for now in (1, 31, 61):
+    # The second job begins while the first one waits for the server, and ends after it.
+    waiting, first_done = threading.Event(), threading.Event()
+    second = threading.Thread(target=look)
+    def database_state():
+        if threading.current_thread() is second:
+            waiting.set()
+            first_done.wait()
+        else:
+            second.start()
+            waiting.wait()
+    program.database_state = database_state
+    look()
+    first_done.set()
+    second.join()
+print(json.dumps(len(purged)))`,
+  );
+  expect(purged).toBe(1);
+});
