@@ -79,7 +79,9 @@ export const duringRenewal: Moment = async (scene) => {
   expect(before).toContain('Pebble');
   const key = `${acmeFolder}/private/${site.site}/key.pem`;
   await holdWhen(scene, spare, {
-    first: `rm ${key} ${acmeFolder}/${site.site}/cert.pem; systemctl start --no-block relais-certificates.service`,
+    // Without the sync, the cut may bring both back, and then no renewal is due.
+    first: `rm ${key} ${acmeFolder}/${site.site}/cert.pem; sync -f ${acmeFolder}
+systemctl start --no-block relais-certificates.service`,
     condition: `[ -s ${key} ]`,
     pids: 'pidof uacme',
   });
