@@ -19,7 +19,6 @@ sub keep {
     unlink run_file('.refused');
     # Without its settings it does not start either.
     my $data = data_folder() // return;
-    renew_identity($data);
     my $copy = copy_folder($data);
     my ($saved) = map { /^uuid:\s*(\S+)/ } text_lines("$data/grastate.dat");
     if (-e $copy) {

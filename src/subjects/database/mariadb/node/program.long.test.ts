@@ -305,19 +305,6 @@ it.each([
   60_000,
 );
 
-it('starts from the same disk under another identity each time, as the same member', () => {
-  const node = makeNode('one', {});
-  const member = 'eb064f7a-0168-11f2-8c98-eb4b43b65173';
-  const notes = `my_uuid: ${member}\n#vwbeg\nview_id: 3 ${member} 9\nbootstrap: 0\nmember: ${member} 0\n#vwend\n`;
-  const started = [1, 2, 3].map(() => {
-    writeFileSync(path.join(node, 'data', 'gvwstate.dat'), notes);
-    spawnSync('perl', [path.join(node, 'database'), 'keep'], environment(node));
-    return read(node, 'data/gvwstate.dat');
-  });
-  expect(new Set(started).size).toBeGreaterThan(1);
-  for (const text of started) expect(text.replace(/(?<=^my_uuid: \S{19})[\da-f]{4}/, '8c98')).toBe(notes);
-});
-
 it('deletes what the group has, too, where Galera has forgotten to which group the data belonged', async () => {
   const node = makeNode('one', {});
   writeFileSync(path.join(node, 'data', 'grastate.dat'), 'uuid:    00000000-0000-0000-0000-000000000000\n');

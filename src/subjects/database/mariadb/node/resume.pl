@@ -5,7 +5,6 @@
 # the one with the newest data begins again. The others hold still first, so that there is never a second group.
 use strict;
 use warnings;
-use Fcntl ();
 
 my $positions_at = 0;
 my ($held, $held_at);    # its position, where it holds still for another node
@@ -63,18 +62,6 @@ sub resume {
     system qw(sed -i), 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/', "$data/grastate.dat";
     system 'sync', "$data/grastate.dat", $data;
     system 'galera_new_cluster';
-    return;
-}
-
-# Galera tells the starts of a member apart by the fourth part of its UUID, and adds 1 at each start. After a snapshot
-# that may be the number of the start that has just died, and the others then break their group up.
-# The four characters are overwritten in place, so a power cut leaves the old ones or the new ones.
-sub renew_identity {
-    my ($data) = @_;
-    sysopen my $file, "$data/gvwstate.dat", Fcntl::O_RDWR() | Fcntl::O_NOFOLLOW() or return;
-    sysread $file, my $start, 45;
-    ($start // '') =~ /^(my_uuid: [\da-f-]{19})[\da-f]{4}-[\da-f]{12}$/ or return;
-    sysseek $file, length $1, 0 and syswrite $file, sprintf '%04x', rand 0x10000;
     return;
 }
 
