@@ -233,6 +233,7 @@ for now in (1, 31, 61):
     first_done.set()
     second.join()
 print(json.dumps(len(purged)))`,
+    [],
   );
   expect(purged).toBe(1);
 });
