@@ -102,3 +102,34 @@ print(json.dumps([turns()[0], turns(quorum=False)[0], turns()[0]]))`,
     expect(sends).toEqual([true, false, false]);
   });
 });
+
+it.skipIf(!hasPython)('says its role again each minute, and still writes the notes for late backups', async () => {
+  write(`${programs}/due`, '#!/bin/sh\n');
+  const seen = await python(
+    `import time
+said, asked, clock, usual = [], [], time.monotonic() + 1000, time.monotonic
+offsite.has_address = lambda ip: False
+offsite.attribute = lambda name: {"one": "serving", "two": "no"} if name == offsite.ATTRIBUTE else {}
+offsite.succeeds = lambda *words: said.append(words) or True
+offsite.is_sending = lambda: asked.append(clock) and False
+seen = []
+try:
+    time.monotonic = lambda: clock
+    for passed in (0, 5, 60):
+        clock += passed
+        said.clear()
+        offsite.take_turns()
+        asked.clear()
+        offsite.tell_people()
+        seen.append([any(offsite.ATTRIBUTE in words for words in said), bool(asked)])
+finally:
+    time.monotonic = usual
+print(json.dumps(seen))`,
+    [],
+  );
+  expect(seen).toEqual([
+    [true, true],
+    [false, false],
+    [true, true],
+  ]);
+});

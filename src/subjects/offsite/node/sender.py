@@ -90,9 +90,9 @@ def take_turns():
     is_own = is_first and (turn["caught_up"] == turn["absences"] or is_serving and not others)
     wanted = role if is_own and is_sending() else "no"
     # Also each minute, because another node may have missed the change: see docs/decisions/address.md.
-    if len(nodes) > 1 and (said.get(own) != wanted or is_due(turn, "told", 60)):
+    if len(nodes) > 1 and (said.get(own) != wanted or is_due(turn, "role_said", 60)):
         succeeds("attrd_updater", "--private", "--name", ATTRIBUTE, "--update", wanted)
-        turn["told"] = time.monotonic()
+        turn["role_said"] = time.monotonic()
     seen = (is_own, wanted, others)
     changes = turn["changes"] + (seen != turn.get("seen"))
     if changes != turn["changes"]:
