@@ -45,6 +45,7 @@
 #   server        how MariaDB is: the words above
 #   entries       whether entries arrive
 #   events        events run only on the node with the address
+#   join-group    when, and as who, MariaDB joins the others
 #   own-data      data that only this node may have: keep
 #   resume        starting the group again when no node accepts writes
 #   watch         watch, leave

@@ -14,7 +14,7 @@ sub copy_folder {
 
 # ---- Before each start. ----
 sub keep {
-    await_majority();
+    prepare_to_join();
     note_start();
     unlink run_file('.refused');
     # Without its settings it does not start either.
@@ -68,25 +68,6 @@ sub outside_of {
         return "InnoDB has files in $folder, which can't be kept beside a copy" if $real ne $data;
     }
     return;
-}
-
-# A node that reaches the arbiter, and not the other node, would break their group up: Galera wants each member to reach
-# all others. So it starts once this node is among the majority. One that begins a new group asks nobody.
-sub await_majority {
-    return if $ENV{_WSREP_NEW_CLUSTER};
-    my $said = 0;
-    until (has_majority()) {
-        note('MariaDB starts when this node reaches the others') if !$said++;
-        select undef, undef, undef, 0.5;
-    }
-    return;
-}
-
-# Without Corosync nobody knows, unless it is about to start.
-sub has_majority {
-    return $1 eq 'Yes' if qx(corosync-quorumtool -s 2>/dev/null) =~ /^Quorate:\s+(\w+)/m;
-    return qx(systemctl show --property=Job,ActiveState corosync.service 2>/dev/null) !~
-        /^(Job=[1-9]|ActiveState=activating)/m;
 }
 
 # ---- Once the group is known. ----

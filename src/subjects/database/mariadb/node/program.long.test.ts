@@ -40,7 +40,8 @@ case $* in *REPLACE*) while [ -e "$NODE/rows-wait" ]; do sleep 0.2; done; [ ! -e
 while read -r line; do case $line in *Uptime*) [ -e "$NODE/status" ] || exit 1; cat "$NODE/status"; printf 'Uptime\\t1\\n'; [ ! -e "$NODE/hangs-up" ] || exit ;; esac; done`,
     galera_new_cluster: `echo "new cluster" >>"$NODE/log"; cp "$NODE/ready" "$NODE/status"`,
     crm_attribute: 'cat "$NODE/database-ready"',
-    'corosync-quorumtool': 'echo "Quorate:          $(cat "$NODE/quorate" 2>/dev/null || echo Yes)"',
+    'corosync-quorumtool':
+      'echo "Nodes:            2"; echo "Quorate:          $(cat "$NODE/quorate" 2>/dev/null || echo Yes)"',
     journalctl: 'cat "$NODE/journal" 2>/dev/null',
   };
   mkdirSync(path.join(folder, 'bin'));
@@ -108,6 +109,7 @@ const makeNode = (name: string, plan: NodePlan): string => {
     ['$positions_at < 3', '$positions_at < 0.5'],
     ['$others_held_at < 4', '$others_held_at < 0.5'],
     ['sleep until_noticed();', ''],
+    ['until_noticed() + 2', '2'],
     ['sleep 10;', ''],
     ['now()) > 60) { $state', 'now()) > 1) { $state'],
     ['(is_unsettled() ? 3 : 60)', '0.5'],
@@ -349,6 +351,27 @@ it('starts MariaDB once the node is among the majority, and at once where it beg
   writeFileSync(path.join(node, 'quorate'), 'Yes');
   await starting;
 }, 30_000);
+
+it.each([
+  ['forgets its last group when another node goes on, which Pacemaker says only later', ['', '1'], false],
+  ['remembers its last group when the other node waits, too', ['', '0'], true],
+  ['remembers its last group when the other node has not yet noticed that it lost the majority', ['1', '0'], true],
+] as const)(
+  'MariaDB %s',
+  (_, [first, later], isRemembered) => {
+    const node = makeNode('one', {});
+    const word = path.join(makeNode('two', {}), 'database-ready');
+    writeFileSync(path.join(node, 'data', 'gvwstate.dat'), 'notes');
+    writeFileSync(word, first);
+    // The word changes once it was asked for three times.
+    const asked = path.join(folder, 'bin', 'attrd_updater');
+    const change = `echo >>"$NODE/asked"; [ "$(wc -l <"$NODE/asked")" -lt 3 ] || echo ${later} >${word}\n`;
+    writeFileSync(asked, readFileSync(asked, 'utf8').replace('\n', `\n${change}`));
+    expect(spawnSync('perl', [path.join(node, 'database'), 'keep'], environment(node)).status).toBe(0);
+    expect(existsSync(path.join(node, 'data', 'gvwstate.dat'))).toBe(isRemembered);
+  },
+  30_000,
+);
 
 it('leaves nothing behind where the data cannot be kept, which would look like data of this node alone', () => {
   const node = makeNode('one', {});
