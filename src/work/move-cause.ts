@@ -213,7 +213,8 @@ const whyLost = (node: string, { atMs, by }: JournalEvent, events: readonly Jour
     const last = own.filter((event) => event.atMs <= atMs && atMs - event.atMs < settledMs);
     const apart = last.find(({ lived }) => lived === 'no link' || lived === 'network restart');
     if (apart !== undefined) return apart.says;
-    return last.some(({ membership }) => membership?.state === 'lost' && membership.node === by)
+    // Corosync logs the silence at once. Pacemaker hears of it only when the wait for the arbiter is over.
+    return last.some(({ membership, silence }) => silence || (membership?.state === 'lost' && membership.node === by))
       ? `${node} and ${by} lost sight of each other, and ${by} switched ${node} off`
       : `${node} stopped suddenly: its power was cut, or it crashed or froze`;
   }

@@ -254,6 +254,16 @@ ${at}.3 two pacemaker-controld[3]:  notice: Result of migrate_from operation for
       'one and two lost sight of each other, and two switched one off',
     ],
     [
+      'a connection that was lost, though the node was switched off while it still waited for the arbiter',
+      [
+        '69.6 one corosync[8]:   [TOTEM ] A processor failed, forming new configuration: token timed out (1500ms)\n',
+        lost(70),
+        moved(71, 'Move'),
+        '80.0 one systemd[1]: Reached target basic.target - Basic System.\n',
+      ],
+      'one and two lost sight of each other, and two switched one off',
+    ],
+    [
       'a CIB manager that was killed, since the node was switched off for it though its cluster ran again',
       [
         '65.0 one pacemakerd[1]:  warning: pacemaker-based[3] terminated with signal 9 (Killed)\n',

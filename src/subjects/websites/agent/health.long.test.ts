@@ -41,6 +41,7 @@ beforeEach(async () => {
   writeFileSync(path.join(folder, 'attrd_updater'), `#!/bin/sh\necho "$4" >>${folder}/ready\n`, { mode: 0o755 });
   writeFileSync(path.join(folder, 'crm_attribute'), `#!/bin/sh\ntail -n 1 ${folder}/ready\n`, { mode: 0o755 });
   writeFileSync(path.join(folder, 'logger'), '#!/bin/sh\n', { mode: 0o755 });
+  writeFileSync(path.join(folder, 'journalctl'), `#!/bin/sh\necho "$*" >${folder}/journal\n`, { mode: 0o755 });
   answers = {};
   redirects = {};
   server = createServer(({ url: page = '' }, response) => {
@@ -374,6 +375,17 @@ it.each([
   await vi.waitFor(() => expect(ready()).toEqual(['--name 1']), within);
   writeFileSync(path.join(folder, 'ringid_1'), '');
   await vi.waitFor(() => expect(ready()).toEqual(['--name 1', '--name 1', '--refresh']), within);
+});
+
+it('has the journal written to the disk when nodes have lost each other, before this one is switched off', async () => {
+  children.push(
+    spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
+  );
+  const within = { timeout: 15_000, interval: 50 };
+  await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
+  expect(existsSync(path.join(folder, 'journal'))).toBe(false);
+  writeFileSync(path.join(folder, 'ringid_1'), '');
+  await vi.waitFor(() => expect(readFileSync(path.join(folder, 'journal'), 'utf8')).toBe('--sync\n'), within);
 });
 
 it('has systemd start pacemakerd again where one of its daemons is missing while the controller runs', async () => {

@@ -90,7 +90,7 @@ sub watch {
     open my $notes, '>', $seen or die "$seen: $!\n";
     my $own = (stat $notes)[1];
     my ($last, $since, $confirmed_at, $tick) = ('', now(), now(), 0);
-    my ($membership_at, $unsettled_until) = (membership_at(), 0);
+    my ($membership_at, $regrouped_at) = (membership_at(), -30);
     my $program_at = changed_at($0);
     my $revived_at = now();
     gave_sign();
@@ -98,6 +98,11 @@ sub watch {
     # It ends when this program is replaced, too. The agent then starts the new version.
     while (inode_of($seen) == $own && changed_at($0) == $program_at) {
         listen_for_a_second();
+        if (membership_at() != $membership_at) {
+            ($membership_at, $confirmed_at, $regrouped_at) = (membership_at(), now(), now());
+        }
+        # The others may switch this node off now, and only its own journal can tell `relais why` the reason.
+        system 'journalctl --sync >/dev/null 2>&1 &' if now() < $regrouped_at + 5;
         # Ports are checked every five seconds.
         next if !@pages && $tick++ % 5;
         next if awaits_https();
@@ -116,10 +121,7 @@ sub watch {
         }
         # The attribute is confirmed every minute, and every 3 s just after nodes have lost or found each other.
         # That is before a lost node can serve again.
-        if (membership_at() != $membership_at) {
-            ($membership_at, $confirmed_at, $unsettled_until) = (membership_at(), now(), now() + 30);
-        }
-        if (now() - $confirmed_at > (now() < $unsettled_until ? 3 : 60)) {
+        if (now() - $confirmed_at > (now() < $regrouped_at + 30 ? 3 : 60)) {
             $confirmed_at = now();
             confirm();
         }
