@@ -1,6 +1,9 @@
 /** The admin's daily work. Visitors must not notice it. */
-import { expect } from 'vitest';
-import { type Scene, writeFiles } from '../scene.ts';
+import { expect, vi } from 'vitest';
+import { openEngine } from '../../../src/extras/lab/choose-engine.ts';
+import { hostOfLab } from '../../../src/extras/lab/log-in.ts';
+import { patiently } from '../../real/admin.ts';
+import { limitMs, type Scene, writeFiles } from '../scene.ts';
 import type { Version } from '../site.ts';
 import type { StoryEvent } from '../story.ts';
 
@@ -75,6 +78,9 @@ export const rebootAlone: StoryEvent = {
     const [server = ''] = scene.nodes;
     scene.outages.push({ node: 'all', fromMs: Date.now(), untilMs: Number.POSITIVE_INFINITY });
     await scene.admin.tryOn(server, 'systemctl reboot; sleep 600');
-    await scene.inLab('power', 'cycle', server);
+    const engine = await openEngine(scene.lab.engine);
+    const { container } = hostOfLab(scene.lab, server);
+    await vi.waitFor(async () => expect(await engine.pidOf(container)).toBeUndefined(), patiently(limitMs));
+    await scene.powerOn(server);
   },
 };
