@@ -17,25 +17,30 @@ const hosts = {
   testTimeout: 900_000,
   hookTimeout: 900_000,
 };
+// Most long tests wait for programs more than they compute, and the journey for its hosts. Projects with the same number run side by side.
+const ofNpmTest = { maxWorkers: 4 };
 const journey = 'test/real/journey.real.test.ts';
+const install = 'test/install.real.test.ts';
+const exhaustive = ['src/config/injection.test.ts', 'test/killed/unanswered.long.test.ts', install];
 
 // pure: no root, no network, within minutes. quick: those of them that npm run check has.
+// exhaustive: all cases of the files of which npm test tries a share, and the installation by npm.
 // journey: one lab, what every change has to leave well. hosts: all else that wants real hosts.
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
     projects: [
-      // The long ones wait for programs more than they compute.
-      { test: { ...pure, name: 'pure', maxWorkers: 4 } },
+      { test: { ...pure, ...ofNpmTest, name: 'pure' } },
       { test: { ...pure, name: 'quick', exclude: [...pure.exclude, '**/*.long.test.ts'] } },
-      { test: { ...hosts, name: 'journey', include: [journey] } },
+      { test: { ...pure, name: 'exhaustive', include: exhaustive, exclude: [], env: { RELAIS_FUZZ: '4' } } },
+      { test: { ...hosts, ...ofNpmTest, name: 'journey', include: [journey] } },
       { test: { ...hosts, name: 'stories', include: ['test/stories/*.story.test.ts'] } },
       {
         test: {
           ...hosts,
           name: 'hosts',
           include: ['src/**/*.real.test.ts', 'test/**/*.real.test.ts'],
-          exclude: [journey, '**/node_modules/**'],
+          exclude: [journey, install, '**/node_modules/**'],
         },
       },
     ],

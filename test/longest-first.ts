@@ -5,11 +5,16 @@ import { mainFiles } from './real/main-files.ts';
 /** Ends of paths, without `.test.ts`. */
 const longest: readonly string[] = [
   ...['jobs-and-moves', 'provider', 'packaged', 'leave/leave', 'twin/twin', ...mainFiles].map((end) => `${end}.real`),
+  'journey.real',
   'agent/health.long',
   'node/program.long',
-  'install.long',
+  'going-back.long',
+  'after-boot.long',
   'hetzner.long',
   'sqlite/databases.long',
+  'site-content-killed.long',
+  'enter-rows.long',
+  'certificates.long',
 ];
 
 const rankOf = ({ moduleId }: TestSpecification): number => {

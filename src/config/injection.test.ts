@@ -231,8 +231,8 @@ const parentOf = (value: unknown, path: Path): Record<string | number, unknown> 
     unknown
   >;
 
-/** In npm run check each field has some two of the texts, and each text some ten fields. */
-const every = oneIn(1) ** 2;
+/** `npm test` tries some ten of the texts in each field, `npm run check` two, and CI all. */
+const every = oneIn(5);
 
 /** Those of what is the file's own: the rest has its turn in the bare one. Each with the texts that it is tried with. */
 const inEach = (

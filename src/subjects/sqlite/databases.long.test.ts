@@ -247,25 +247,28 @@ describe.skipIf(!hasSqlite)('SQLite databases on two nodes', () => {
     expect(execFileSync('sqlite3', [versions[0] ?? '', 'select text from entries'], { encoding: 'utf8' })).toBe('a\n');
   });
 
-  it.each([
-    "l'ete.db",
-    'with blank ',
-    '"quoted".db',
-    '-leading.sqlite',
-    'a\nb.db',
-    '100%.db',
-    'Größe.db3',
-    '[1]{2}*?\\.x',
-    'todo.sql',
-    `${'ä'.repeat(110)}.db`,
-  ])('have any name: %j', (name) => {
-    write('one', 'a', name);
+  it('have any name', () => {
+    const names = [
+      "l'ete.db",
+      'with blank ',
+      '"quoted".db',
+      '-leading.sqlite',
+      'a\nb.db',
+      '100%.db',
+      'Größe.db3',
+      '[1]{2}*?\\.x',
+      'todo.sql',
+      `${'ä'.repeat(110)}.db`,
+    ];
+    for (const name of names) write('one', 'a', name);
     move('one', 'two');
-    expect(entries('two', name)).toBe('a');
-    write('two', 'b', name);
+    for (const name of names) {
+      expect(entries('two', name), name).toBe('a');
+      write('two', 'b', name);
+    }
     move('two', 'one');
-    expect(entries('one', name)).toBe('a,b');
-  });
+    for (const name of names) expect(entries('one', name), name).toBe('a,b');
+  }, 120_000);
 
   it.each(['wal', 'delete'])(
     'get a snapshot while a program writes all the time, with journal_mode = %s',
