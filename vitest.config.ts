@@ -18,7 +18,7 @@ const hosts = {
   hookTimeout: 900_000,
 };
 // Most long tests wait for programs more than they compute, and the journey for its hosts. Projects with the same number run side by side.
-const ofNpmTest = { maxWorkers: 4 };
+const ofNpmTest = { maxWorkers: 5 };
 const journey = 'test/real/journey.real.test.ts';
 const install = 'test/install.real.test.ts';
 const exhaustive = ['src/config/injection.test.ts', 'test/killed/unanswered.long.test.ts', install];
