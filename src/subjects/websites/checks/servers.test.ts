@@ -6,7 +6,7 @@ import { hostFacts } from '../../../facts/fact-list.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { desiredState } from '../../../plan/desired.ts';
 import { withoutContent } from '../service-kind.ts';
-import { plannedConfigurations } from './servers.ts';
+import { plannedConfigurations, startedPrograms } from './servers.ts';
 
 const { config } = readConfig(
   `cluster: c
@@ -54,4 +54,23 @@ it('a fault elsewhere names the file on the node', async () => {
 it('a server that is not installed yet is asked by the apply', async () => {
   expect(await look(refusal('/etc/apache2/x'), 'curl\t8\tinstalled\n')).toEqual([]);
   expect(await look('', installed)).toEqual([]);
+});
+
+it.each([
+  ['for an admin’s own unit file', 'unit: { name: app, file: ./app.service }, expect: "http://127.0.0.1:3000/"', 1],
+  ['not for a stack, whose program comes with its unit', 'compose: ./compose.yaml', 0],
+])('checks on new machines whether the program exists: %s', async (_, field, faults) => {
+  const text = `cluster: c
+nodes: { one: 192.0.2.1, two: 192.0.2.2 }
+fencing: none
+services: { web: { address: 192.0.2.10/24, ${field} } }
+`;
+  const { config } = readConfig(text, 'relais.yaml');
+  if (config === undefined) throw new Error('The test has a broken file.');
+  const host: Partial<Host> = { run: async () => ({ exitCode: 1, stdout: '', stderr: '', elapsedMs: 1 }) };
+  const facts = valuesOf(hostFacts, []);
+  const nodes = config.nodes.map((node) => ({ node, host: host as Host, facts, agents: new Map(), clockAheadMs: 0 }));
+  const desired = desiredState(config, { ...withoutContent, textOf: () => '[Service]\nExecStart=/usr/bin/node app.js\n' });
+  const found = await startedPrograms.run({ config, desired, nodes, options: {}, unreachable: [] });
+  expect(found.map(({ code }) => code)).toEqual(Array(faults).fill('check/no-program'));
 });

@@ -99,7 +99,8 @@ export const startedPrograms: Check = {
       serversOf(config).flatMap((server) =>
         nodes.map(async (checked) => {
           const file = desired?.nodes.get(checked.node.name)?.get(`file /etc/systemd/system/${server.unit}`);
-          const program = startedProgram(textOf(file));
+          // A unit that relais makes, such as that of a stack, comes with its program.
+          const program = file?.kind === 'file' && file.source !== undefined ? startedProgram(textOf(file)) : undefined;
           if (program === undefined || !(await hasPackages(checked, packages, options))) return [];
           const { exitCode } = await checked.host.run(findProgram(program), options);
           return exitCode === 0 ? [] : [{ server, program, node: checked.node.name }];
