@@ -5,6 +5,7 @@ import type { ClusterConfig, ServiceConfig } from '../config/cluster-config.ts';
 import { makeStack } from '../subjects/compose/make-stack.ts';
 import type { Disk } from '../subjects/compose/read-compose.ts';
 import { BadText } from '../subjects/compose/variables.ts';
+import { portsOf, serversOf } from '../subjects/websites/servers.ts';
 
 const mostBytes = 1 << 20;
 
@@ -38,17 +39,24 @@ export const disk: Disk = {
 
 export const withStacks = (config: ClusterConfig, cwd: string): ClusterConfig => ({
   ...config,
-  services: config.services.map((service) => withStack(service, cwd)),
+  services: config.services.map((service) => withStack(service, portsOfSites(config), cwd)),
 });
 
-const withStack = (service: ServiceConfig, cwd: string): ServiceConfig => {
+const portsOfSites = (config: ClusterConfig): ReadonlyMap<string, string> =>
+  new Map(
+    serversOf(config)
+      .filter(({ services }) => services.some(({ server }) => server?.sites.length))
+      .flatMap((server) => portsOf(server).map((port) => [port, server.kind.title] as const)),
+  );
+
+const withStack = (service: ServiceConfig, taken: ReadonlyMap<string, string>, cwd: string): ServiceConfig => {
   const { name, server, database, valkey, address, moreAddresses } = service;
   if (server?.compose === undefined) return service;
   const { compose: wishes, place, expect, ports } = server;
   const stack = makeStack(
     {
       ...{ name, wishes, place, shown: path.relative(cwd, wishes.file), page: expect?.url, opened: ports },
-      ...{ database: database?.engine, hasValkey: valkey !== undefined },
+      ...{ database: database?.engine, hasValkey: valkey !== undefined, taken },
       addresses: [address, ...moreAddresses].map(({ ip }) => ip),
     },
     disk,

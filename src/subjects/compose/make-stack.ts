@@ -32,6 +32,8 @@ export interface StackWishes extends Offered {
   readonly page: string | undefined;
   /** `ports:` of the service. They are opened for visitors, also where compose.yaml has them for 127.0.0.1. */
   readonly opened: readonly string[];
+  /** The ports of the web servers in relais.yaml, which listen on every node, each with the server's name. */
+  readonly taken: ReadonlyMap<string, string>;
   readonly place: Place | undefined;
 }
 
@@ -66,7 +68,7 @@ export const makeStack = (asked: StackWishes, disk: Disk): Stack => {
     kind === 'valkey' ? [] : within(reading, each.name, () => accountOf(each, kind, reading)),
   );
   const ports = containers.flatMap((each) => each.ports);
-  if (diagnostics.length === 0) checkWhole(containers, ports, reading);
+  if (diagnostics.length === 0) checkWhole(containers, ports, asked, reading);
   const page = asked.page ?? pageOf(ports);
   const definition: StackDefinition = {
     ...{ format: 1, addresses, owner, page, account, containers, files: Object.fromEntries(texts) },
@@ -254,7 +256,14 @@ const containerOf = (
   };
 };
 
-const checkWhole = (containers: readonly Container[], ports: readonly Port[], { refuse }: Reading): void => {
+const checkWhole = (containers: readonly Container[], ports: readonly Port[], { taken }: StackWishes, { refuse }: Reading): void => {
+  for (const { name, ports: own } of containers)
+    for (const port of own.filter((each) => taken.has(portText(each))))
+      refuse(
+        'port-taken',
+        `${name} publishes port ${portText(port)}, on which ${taken.get(portText(port))} listens on every node.`,
+        `Publish another one in compose.yaml: ports: ["${8000 + (port.published % 1000)}:${port.target}"]`,
+      );
   if (!ports.some(({ ip }) => ip === ''))
     refuse(
       'no-port',
