@@ -61,8 +61,22 @@ def restic(repository, *words, reads=False, stdin=subprocess.DEVNULL, limit=8640
     if process.returncode == 3 and forgives and errors and all(re.search(forgives, line) for line in errors):
         return printed
     if process.returncode != 0:
-        raise Refused(explain(said))
+        raise Refused(explain(said + ask_ssh_why(said)))
     return printed
+
+
+def ask_ssh_why(said: list[str]) -> list[str]:
+    """If ssh gets no login, restic may end before it has passed on the reason. Returns the lines that it lacks."""
+    text = "\n".join(said)
+    has_no_login = re.search(r"unable to start the sftp session|error talking HTTP to rclone", text)
+    if not has_no_login or re.search(r"^(subprocess ssh|rclone): ", text, re.MULTILINE):
+        return []
+    with suppress(subprocess.TimeoutExpired):
+        ended = subprocess.run([*ssh(), "-s", "sftp"], input="", capture_output=True, errors="replace", timeout=20)
+        # ssh(1) has this code for its own errors.
+        if ended.returncode == 255:
+            return ended.stderr.splitlines()
+    return []
 
 
 def repair_cache() -> None:
