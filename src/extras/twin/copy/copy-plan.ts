@@ -45,7 +45,7 @@ export const copyPlan = (running: RunningServer, second: RunningServer, service:
     packages: server.packages.installed.filter((name) => !there.has(name) && !ofHardware.test(name)),
     paths: [...new Set(paths.filter((path) => isPlain(path) && !isSeparate(path)))].toSorted(),
     odd: paths.filter((path) => !isPlain(path)),
-    without: [...folders.synced.map(({ path }) => path).filter(isPlain), ...ofRelais],
+    without: [...folders.synced.map(({ path }) => path), ...server.folders.ofDatabases, ...ofRelais].filter(isPlain),
     units: server.units.added.flatMap(({ name, isEnabled }) => (isEnabled ? [name] : [])),
     jobFiles,
     timedServices: timedServices(server),

@@ -43,6 +43,8 @@ export interface DataFolder {
 interface Folders {
   readonly folders: readonly DataFolder[];
   readonly sqlite: readonly { readonly file: string; readonly owner: string; readonly bytes: number }[];
+  /** Data folders of MariaDB and PostgreSQL outside of /var/lib. They are not among the folders. */
+  readonly ofDatabases: readonly string[];
   /** File systems of other machines. */
   readonly mounts: readonly { readonly folder: string; readonly type: string; readonly source: string }[];
   /** `false`: there were more files than could be looked at in 20 seconds. */
@@ -58,6 +60,7 @@ export const folders = lookBy('folders', programText(import.meta.url, './folders
       }))
       .toSorted((a, b) => (a.path < b.path ? -1 : 1)),
     sqlite: rows('sqlite', 3).map(([file = '', owner = '', bytes = '']) => ({ file, owner, bytes: numberOf(bytes) })),
+    ofDatabases: rows('of-database', 1).map(([path = '']) => path),
     mounts: rows('mount', 3).map(([folder = '', type = '', source = '']) => ({ folder, type, source })),
     isComplete: rows('incomplete', 0).length === 0,
   };

@@ -34,8 +34,7 @@ for my $root (qw(/var/www /srv /opt), glob('/home/*'), qw(/root /usr/local /var/
     for my $name (@names) {
         my $path = "$root/$name";
         next if $left_out{$path} || ($root =~ m{^/(root|home/)} && $name =~ /^\./);
-        # The data of MariaDB or PostgreSQL, moved to a larger disk: the database replicates them.
-        next if -e "$path/ibdata1" && -d "$path/mysql" || -e "$path/PG_VERSION";
+        next if is_of_database($path);
         my @stat = lstat $path or next;
         if (-d _) { walk($path, part($path, @stat)) }
         else { count($path, $about, @stat) }
@@ -43,6 +42,14 @@ for my $root (qw(/var/www /srv /opt), glob('/home/*'), qw(/root /usr/local /var/
 }
 for (@folders) { row('folder', @$_{qw(path user group mode files bytes newest running)}) if $$_{files} || $$_{running} }
 row('incomplete') if time > $end;
+
+# The data of MariaDB or PostgreSQL, moved to a larger disk: the database replicates them.
+sub is_of_database {
+    my ($path) = @_;
+    return 0 unless -e "$path/ibdata1" && -d "$path/mysql" || -e "$path/PG_VERSION";
+    row('of-database', $path);
+    return 1;
+}
 
 sub part {
     my ($path, @stat) = @_;
@@ -87,7 +94,7 @@ sub walk {
             next if $name eq '.' || $name eq '..';
             my @stat = lstat "$path/$name" or next;
             if (!-d _) { count("$path/$name", $part, @stat); next }
-            next if $file_system{"$path/$name"};
+            next if $file_system{"$path/$name"} || is_of_database("$path/$name");
             push @left, ["$path/$name", $stat[4] == $$part{id} ? $part : part("$path/$name", @stat)];
         }
     }
