@@ -11,6 +11,7 @@ import { parseArgs } from 'node:util';
 import { compare } from '../bench/failover/compare.ts';
 import { faults as benchFaults } from '../bench/failover/faults.ts';
 import { setups } from '../bench/failover/setups.ts';
+import { entriesPerSecond } from '../src/extras/drills/entries.ts';
 import { downLab } from '../src/extras/lab/down-lab.ts';
 import { LabError } from '../src/extras/lab/lab.ts';
 import { readLab } from '../src/extras/lab/lab-folder.ts';
@@ -21,7 +22,7 @@ import { createHosts, type DemoHosts, example, findOtherLab } from './demo/hosts
 import { both, DemoFailure, type Log, openLog, phase, root, say, seconds } from './demo/narrate.ts';
 import { printTable, type Round, type Row, rowsOf } from './demo/table.ts';
 import { awaitOneHolder, readDatabase, setUpTutorial, type TutorialCluster, tutorialHosts } from './demo/tutorial.ts';
-import { ordersPerSecond, readOrders, shopName, startVisitors, type Visitors } from './demo/visitors.ts';
+import { readOrders, shopName, startVisitors, type Visitors } from './demo/visitors.ts';
 
 const usage = `npm run demo [-- --name NAME] [-- --compare]
 
@@ -56,7 +57,7 @@ const demo = async (log: Log): Promise<void> => {
   const [relais, tutorial] = await orderDuringFaults(hosts, cluster, log);
   const url = await startPage(file);
   say(
-    `\nVisitors sent ${ordersPerSecond} orders a second. An order is lost if the shop confirmed it, and does not have it at the end.\n`,
+    `\nVisitors sent ${entriesPerSecond} orders a second. An order is lost if the shop confirmed it, and does not have it at the end.\n`,
   );
   say(printTable(relais, tutorial));
   say(`
@@ -127,7 +128,7 @@ const countOrders = async (ip: string, visitors: Visitors, rounds: readonly Roun
   await visitors.stop();
   const shown = await readOrders(ip);
   if (shown === undefined) throw new DemoFailure(`the shop at ${ip} does not show its orders`);
-  return rowsOf(rounds, visitors.orders, shown, endMs);
+  return rowsOf(rounds, visitors.acknowledged, shown, endMs);
 };
 
 /** Looks for the lost orders in the database that visitors do not reach. @returns a sentence, if there are any */

@@ -1,5 +1,5 @@
 /** The demo's result: for each fault and each cluster, how long no order was confirmed, and how many orders were lost. */
-import type { Order } from './visitors.ts';
+import type { Entry } from '../../src/extras/drills/entries.ts';
 
 /** One fault on one cluster. It lasts from its beginning to the beginning of the next one. */
 export interface Round {
@@ -16,15 +16,15 @@ export interface Row {
   /** The longest time between two confirmations. */
   readonly gapMs: number;
   readonly confirmed: number;
-  /** Names in the confirmed orders that the shop does not show at the end. */
-  readonly lost: readonly string[];
+  /** Numbers of the confirmed orders that the shop does not show at the end. */
+  readonly lost: readonly number[];
 }
 
-/** Each order counts in exactly one row: those before the first fault in the first. @param shown names in the shop's list */
+/** Each order counts in exactly one row: those before the first fault in the first. @param shown numbers in the shop's list */
 export const rowsOf = (
   rounds: readonly Round[],
-  orders: readonly Order[],
-  shown: ReadonlySet<string>,
+  orders: readonly Entry[],
+  shown: ReadonlySet<number>,
   endMs: number,
 ): readonly Row[] =>
   rounds.map(({ title, beganMs, recovery }, at) => {
@@ -37,7 +37,7 @@ export const rowsOf = (
       recovery,
       gapMs: Math.max(...limits.map((ms, index) => ms - (limits[index - 1] ?? ms))),
       confirmed: own.length,
-      lost: own.map(({ name }) => name).filter((name) => !shown.has(name)),
+      lost: own.map(({ number }) => number).filter((number) => !shown.has(number)),
     };
   });
 

@@ -10,7 +10,7 @@ import { onHost, siteRoot, tutorial } from '../../bench/failover/setups.ts';
 import type { Lab } from '../../src/extras/lab/lab.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { DemoFailure } from './narrate.ts';
-import { namesIn, shopName } from './visitors.ts';
+import { visitorsIn, shopName } from './visitors.ts';
 
 export const tutorialHosts = ['tutorial1', 'tutorial2'] as const;
 const [primary, replica] = tutorialHosts;
@@ -86,9 +86,9 @@ export const awaitOneHolder = async (cluster: TutorialCluster): Promise<string> 
   throw new DemoFailure("the tutorials' cluster did not agree on one host for its address");
 };
 
-/** Reads the orders in the database of a host, whether or not it serves. @returns the visitors' names */
-export const readDatabase = async ({ lab }: TutorialCluster, host: string): Promise<ReadonlySet<string>> => {
+/** Reads the orders in the database of a host, whether or not it serves. @returns the visitors' numbers */
+export const readDatabase = async ({ lab }: TutorialCluster, host: string): Promise<ReadonlySet<number>> => {
   const { exitCode, stdout, stderr } = await runOn(lab, host, ['mariadb', 'shop', '-Ne', 'SELECT name FROM orders']);
   if (exitCode !== 0) throw new DemoFailure(`the database of ${host} can't be read: ${stderr.trim()}`);
-  return namesIn(stdout);
+  return visitorsIn(stdout);
 };

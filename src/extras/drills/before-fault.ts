@@ -43,9 +43,9 @@ export const judgeEntries = async (
   signal: AbortSignal,
 ): Promise<Unfit | undefined> => {
   const missing = await entries.findMissing(shownWithinMs, signal);
-  if (missing.length === 0 && entries.countAcknowledged() > 0) return undefined;
+  if (missing.length === 0 && entries.acknowledged.length > 0) return undefined;
   const { page, drill } = entryPageOf(service) ?? {};
-  const what = entries.countAcknowledged() === 0 ? 'accepts no entry' : 'does not show new entries';
+  const what = entries.acknowledged.length === 0 ? 'accepts no entry' : 'does not show new entries';
   const remedy = `relais sends a form with ${drill?.form}TEXT to this page, and then expects TEXT on it. Correct drill: of ${page?.site}.`;
   return { code: 'drill/entries-not-shown', message: `${page?.site}${page?.path} ${what}.`, remedy };
 };

@@ -32,7 +32,7 @@ test('finds every entry that a sound site acknowledged', async () => {
     3,
     guestbook(() => true),
   );
-  expect(entries.countAcknowledged()).toBeGreaterThanOrEqual(3);
+  expect(entries.acknowledged.length).toBeGreaterThanOrEqual(3);
   expect(await entries.findMissing(0)).toEqual([]);
 });
 
@@ -49,7 +49,7 @@ test('takes no redirection to another address for an acknowledgement', async () 
     2,
     guestbook(() => true, 301),
   );
-  expect(entries.countAcknowledged()).toBe(0);
+  expect(entries.acknowledged.length).toBe(0);
 });
 
 test.each([

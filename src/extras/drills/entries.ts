@@ -1,4 +1,4 @@
-/** Counts entries that a site loses in a drill: sends numbered entries all the time, and searches for them afterwards. */
+/** The probe for a site's own form: sends numbered entries all the time, and searches for them afterwards. Drills and the demo count what is lost with it. */
 import { setTimeout as pass } from 'node:timers/promises';
 import type { DrillPage, ServiceConfig } from '../../config/cluster-config.ts';
 import { type PageQuery, pagesOf } from '../../subjects/websites/pages.ts';
@@ -6,10 +6,18 @@ import { type PageQuery, pagesOf } from '../../subjects/websites/pages.ts';
 /** Sends a form to the page, or reads the page. Returns undefined without a complete answer. */
 export type AskEntryPage = (form?: string) => Promise<{ readonly status: number; readonly text: string } | undefined>;
 
+/** An entry that the site has acknowledged. The times are those of performance.now(). */
+export interface Entry {
+  readonly number: number;
+  readonly sentMs: number;
+  readonly confirmedMs: number;
+}
+
 export interface EntryWriter {
   /** Waits until the page shows all entries that it has acknowledged. @returns numbers of the entries that are still missing after the limit */
   readonly findMissing: (limitMs: number, signal?: AbortSignal) => Promise<readonly number[]>;
-  readonly countAcknowledged: () => number;
+  /** In the order of their acknowledgement. */
+  readonly acknowledged: readonly Entry[];
   /** Resolves after the last answer. */
   readonly stop: () => Promise<void>;
 }
@@ -25,31 +33,50 @@ export const entryPageOf = (
     : { page: { ...page, path: site.drill.path }, drill: site.drill };
 };
 
-/** Interval between entries, as on a busy guestbook. Each waits for the answer to the one before. */
-const everyMs = 200;
+/** As on a busy guestbook. */
+export const entriesPerSecond = 5;
 const lookEveryMs = 500;
 
-/** @param mark text before the number of each entry: only letters, digits and hyphens, which no page escapes */
-export const writeEntries = (ask: AskEntryPage, form: string, mark: string): EntryWriter => {
-  const acknowledged: number[] = [];
+/** @returns the numbers that follow the mark in a page */
+export const numbersIn = (text: string, mark: string): ReadonlySet<number> =>
+  new Set([...text.matchAll(new RegExp(`${mark}(\\d+)`, 'g'))].map(([, number]) => Number(number)));
+
+/**
+ * @param mark text before the number of each entry: only letters, digits and hyphens, which no page escapes
+ * @param pace `steady` sends the next entry without waiting for an answer
+ */
+export const writeEntries = (
+  ask: AskEntryPage,
+  form: string,
+  mark: string,
+  pace: 'one at a time' | 'steady' = 'one at a time',
+): EntryWriter => {
+  const acknowledged: Entry[] = [];
   const stopping = new AbortController();
+  const send = async (number: number): Promise<void> => {
+    const sentMs = performance.now();
+    const answer = await ask(`${form}${mark}${number}`);
+    if (answer !== undefined && isStored(answer.status))
+      acknowledged.push({ number, sentMs, confirmedMs: performance.now() });
+  };
   const write = async (): Promise<void> => {
+    const sent: Promise<void>[] = [];
     for (let number = 1; !stopping.signal.aborted; number += 1) {
-      const answer = await ask(`${form}${mark}${number}`);
-      if (answer !== undefined && isStored(answer.status)) acknowledged.push(number);
-      await pass(everyMs, undefined, { signal: stopping.signal }).catch(() => {});
+      if (pace === 'steady') sent.push(send(number));
+      else await send(number);
+      await pass(1000 / entriesPerSecond, undefined, { signal: stopping.signal }).catch(() => {});
     }
+    await Promise.all(sent);
   };
   const writing = write();
-  const entry = new RegExp(`${mark}(\\d+)`, 'g');
   return {
-    countAcknowledged: () => acknowledged.length,
+    acknowledged,
     findMissing: async (limitMs, signal) => {
-      const wanted = [...acknowledged];
+      const wanted = acknowledged.map(({ number }) => number);
       const endMs = performance.now() + limitMs;
       for (;;) {
         const page = await ask();
-        const shown = new Set([...(page?.text.matchAll(entry) ?? [])].map(([, number]) => Number(number)));
+        const shown = numbersIn(page?.text ?? '', mark);
         const missing = wanted.filter((number) => !shown.has(number));
         if (missing.length === 0 || performance.now() > endMs || signal?.aborted === true) return missing;
         await pass(lookEveryMs);

@@ -267,7 +267,7 @@ const countEntries = async (
   const lost = await step(report, 'entries', 'search for all entries', () =>
     entries.findMissing(entriesWithinMs, signal),
   );
-  return { acknowledged: entries.countAcknowledged(), missingMeanwhile, lost };
+  return { acknowledged: entries.acknowledged.length, missingMeanwhile, lost };
 };
 
 /** Reports the start and end of one step. @throws what the work throws */
