@@ -67,7 +67,7 @@ if (engine !== undefined && !isDatabaseName(engine))
 const database = engine === undefined ? undefined : databases[engine];
 const { fencing } = options;
 if (fencing !== 'bmc' && fencing !== 'none') endWith(invalid(usage, `--fencing ${fencing}: choose bmc or none.`));
-const stored = { database, fencing, probes: options.files ? [uploads, sqlite] : [] } as const;
+const stored = { database, fencing, fileProbes: options.files ? [uploads, sqlite] : [] } as const;
 const possible = faultsFor(stored);
 const unknown = options.only.find((name) => !possible.some((fault) => fault.name === name));
 if (unknown !== undefined)

@@ -11,6 +11,7 @@ import { raiseLab } from '../../src/extras/lab/raise-lab.ts';
 import type { Host } from '../../src/hosts/host.ts';
 import { openSshHost } from '../../src/hosts/ssh.ts';
 import { type Probe, syncedFolder } from '../../test/support/probes/probe.ts';
+import { databaseName } from '../../test/support/probes/tables.ts';
 import type { SoakDatabase } from './databases.ts';
 
 export const nodes = ['na', 'nb'] as const;
@@ -19,8 +20,6 @@ export const arbiter = 'arbiter';
 
 export const siteName = 'inform.test';
 export const programName = 'app.test';
-/** Its program writes numbered rows into the database that its service has. */
-export const rowsName = 'rows.test';
 /** It has the pages of the probes. */
 export const probesName = 'probes.test';
 
@@ -32,7 +31,7 @@ export interface Place {
   readonly database?: SoakDatabase | undefined;
   readonly fencing: 'bmc' | 'none';
   /** For data in the copied folder. Empty where the site has none. */
-  readonly probes: readonly Probe[];
+  readonly fileProbes: readonly Probe[];
   readonly config: ClusterConfig;
   /** The service's address. */
   readonly ip: string;
@@ -49,7 +48,12 @@ export interface Ended {
   readonly elapsedMs: number;
 }
 
-type Stored = Pick<Place, 'database' | 'probes' | 'fencing'>;
+type Stored = Pick<Place, 'database' | 'fileProbes' | 'fencing'>;
+
+export const probesOf = ({ database, fileProbes }: Stored): readonly Probe[] => [
+  ...(database === undefined ? [] : [database.rows]),
+  ...fileProbes,
+];
 
 /** What stands already is left standing. @param say hears what is under way */
 export const setUpPlace = async (
@@ -82,7 +86,9 @@ export const setUpPlace = async (
   return place;
 };
 
-const writeProject = (folder: string, lab: Lab, { database, probes, fencing }: Stored): void => {
+const writeProject = (folder: string, lab: Lab, stored: Stored): void => {
+  const { database, fileProbes, fencing } = stored;
+  const probes = probesOf(stored);
   const put = (file: string, text: string): void => {
     mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
     writeFileSync(path.join(folder, file), text);
@@ -93,20 +99,12 @@ const writeProject = (folder: string, lab: Lab, { database, probes, fencing }: S
     put(`${name}-password`, `${bmc?.password}\n`);
     return `{ ipmi: ${bmc?.ip}, ipport: ${bmc?.port ?? 623}, username: ${bmc?.username}, password: { file: ./${name}-password }, cipher: 3 }`;
   };
-  const packages = [...(database ? [database.phpPackage] : []), ...probes.flatMap((probe) => probe.packages)];
-  const pages = Object.fromEntries([
-    ['index.html', 'probes\n'],
-    ...probes.flatMap((probe) => Object.entries(probe.pages)),
-  ]) as Record<string, string>;
-  const written = [
-    ...(database ? [{ name: 'rows', site: rowsName, pages: database.pages }] : []),
-    ...(probes.length > 0 ? [{ name: 'probes', site: probesName, pages }] : []),
-  ];
+  const packages = probes.flatMap((probe) => probe.packages);
   const lines = {
-    database: database ? `    database: ${database.field}\n` : '',
-    sync: probes.length > 0 ? `    sync: [${syncedFolder}]\n` : '',
+    database: database ? `    database: { engine: ${database.engine}, names: [${databaseName}] }\n` : '',
+    sync: fileProbes.length > 0 ? `    sync: [${syncedFolder}]\n` : '',
     packages: packages.length > 0 ? `      packages: [${packages.join(', ')}]\n` : '',
-    sites: written.map(({ name, site }) => `        ${site}: { root: ./${name}, php: yes }\n`).join(''),
+    sites: probes.length > 0 ? `        ${probesName}: { root: ./probes, php: yes }\n` : '',
   };
   put(
     'relais.yaml',
@@ -131,7 +129,8 @@ ${lines.sites}  app:
   );
   put('site/index.html', '<!doctype html><title>soak</title><p>It is here.</p>\n');
   put('site/version.txt', 'v1\n');
-  for (const { name, pages } of written) for (const [file, text] of Object.entries(pages)) put(`${name}/${file}`, text);
+  put('probes/index.html', 'probes\n');
+  for (const [file, text] of probes.flatMap(({ pages }) => Object.entries(pages))) put(`probes/${file}`, text);
   put('app.service', service);
   put('app/server.py', program);
 };

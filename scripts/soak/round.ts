@@ -140,7 +140,7 @@ export const playRound = async (
     looks: status.between(fromMs, untilMs),
     told: await newestMove(place),
     slowness: slowness(),
-    handOverS: place.probes.length > 0 ? 3.3 : 0,
+    handOverS: place.fileProbes.length > 0 ? 3.3 : 0,
   };
   const isBudgeted = plan.hits.length === 1 && plan.verb === undefined;
   const found = await Promise.all(
