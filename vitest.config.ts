@@ -34,7 +34,7 @@ export default defineConfig({
       { test: { ...pure, name: 'quick', exclude: [...pure.exclude, '**/*.long.test.ts'] } },
       { test: { ...pure, name: 'exhaustive', include: exhaustive, exclude: [], env: { RELAIS_FUZZ: '4' } } },
       { test: { ...hosts, ...ofNpmTest, name: 'journey', include: [journey] } },
-      { test: { ...hosts, name: 'stories', include: ['test/stories/*.story.test.ts'] } },
+      { test: { ...hosts, name: 'stories', maxWorkers: 1, include: ['test/stories/*.story.test.ts'] } },
       {
         test: {
           ...hosts,

@@ -10,7 +10,7 @@ import { onHost, siteRoot, tutorial } from '../../bench/failover/setups.ts';
 import type { Lab } from '../../src/extras/lab/lab.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { DemoFailure } from './narrate.ts';
-import { visitorsIn, shopName } from './visitors.ts';
+import { shopName, visitorsIn } from './visitors.ts';
 
 export const tutorialHosts = ['tutorial1', 'tutorial2'] as const;
 const [primary, replica] = tutorialHosts;

@@ -73,7 +73,8 @@ const probeWriters: StartWriter = async (place) => {
     return {
       name: probe.name,
       writesBetween,
-      isAcknowledged: (number) => probe === sqlite && visitors.writes(probe).some((one) => one.key === String(number) && one.acknowledged),
+      isAcknowledged: (number) =>
+        probe === sqlite && visitors.writes(probe).some((one) => one.key === String(number) && one.acknowledged),
       check: async (fromMs, untilMs, mostGapS) => {
         const { problems, lost } = await visitors.check(probe, 60_000);
         lostCount = problems.length === 0 ? lost.length : lostCount;

@@ -1,6 +1,7 @@
 /**
  * All subjects. A new one is a folder with a `Subject` (subject.ts) and a line here. Its rules, packages, files, units, firewall openings, checks and steps
- * are parts of that. `vitest run test/machines -u` records what it adds to the machines.
+ * are parts of that. `vitest run test/machines -u` records what it adds to the machines. The compiler then asks for its probes:
+ * test/support/probes/of-subjects.ts.
  */
 import { address } from './address/address.ts';
 import { arbiter } from './arbiter/arbiter.ts';
@@ -26,7 +27,7 @@ import { valkey } from './valkey/valkey.ts';
 import { websites } from './websites/websites.ts';
 import { workers } from './workers/workers.ts';
 
-export const subjects: readonly Subject[] = [
+const byName = {
   address,
   arbiter,
   fencing,
@@ -51,4 +52,8 @@ export const subjects: readonly Subject[] = [
   stacks,
   // Last, because its servers read the files of the others.
   websites,
-];
+} satisfies Record<string, Subject>;
+
+export type SubjectName = keyof typeof byName;
+
+export const subjects: readonly Subject[] = Object.values(byName);

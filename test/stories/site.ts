@@ -26,6 +26,7 @@ export const networkOf = (first: string) => ({
   web1: `${first}.11`,
   web2: `${first}.12`,
   arbiter: `${first}.13`,
+  bmcs: [`${first}.21`, `${first}.22`] as const,
   /** For visitors. */
   addresses: [`${first}.100`, `${first}.101`] as const,
   /** The lab's host outside of the cluster. */

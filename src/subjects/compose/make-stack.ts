@@ -256,7 +256,12 @@ const containerOf = (
   };
 };
 
-const checkWhole = (containers: readonly Container[], ports: readonly Port[], { taken }: StackWishes, { refuse }: Reading): void => {
+const checkWhole = (
+  containers: readonly Container[],
+  ports: readonly Port[],
+  { taken }: StackWishes,
+  { refuse }: Reading,
+): void => {
   for (const { name, ports: own } of containers)
     for (const port of own.filter((each) => taken.has(portText(each))))
       refuse(

@@ -9,9 +9,11 @@ export const untilTakenOver = async (scene: Scene, lost: string): Promise<void> 
   await scene.untilStored(3);
   await vi.waitFor(async () => {
     const { verdict, headline, nodes, services } = await scene.admin.status();
-    expect(verdict, headline).toBe('yellow');
-    expect(nodes.filter(({ state }) => state !== 'online').map(({ name }) => name)).toEqual([lost]);
     for (const { holders } of services) expect(holders).toEqual(scene.nodes.filter((node) => node !== lost));
+    const missing = nodes.filter(({ state }) => state !== 'online').map(({ name }) => name);
+    // The cluster switches a node on again after it has fenced it, and it may be back by now.
+    if (scene.lab.bmcs?.length && missing.length === 0) return;
+    expect([verdict, missing], headline).toEqual(['yellow', [lost]]);
   }, patiently(limitMs));
 };
 

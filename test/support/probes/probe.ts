@@ -1,6 +1,6 @@
 /**
  * A probe stands for one kind of data. Its page stores, replaces and deletes values by key, and it lists what a node has of them. visitors.ts writes with it, and
- * judge.ts compares. A new kind of data needs a file here, and a place in a story's site.
+ * judge.ts compares. A new kind of data needs a file here, a line in of-subjects.ts, and a place in a story's site.
  */
 import { randomBytes } from 'node:crypto';
 import type { Lab } from '../../../src/extras/lab/lab.ts';
@@ -10,6 +10,8 @@ import type { Item, Promised, Value } from './judge.ts';
 export interface Probe extends Promised {
   /** Its page is NAME.php. */
   readonly name: string;
+  /** Of its page. Default: 80. */
+  readonly port?: number;
   /** Files of the site, by name. */
   readonly pages: Readonly<Record<string, string>>;
   /** Debian packages that the page needs. */
@@ -46,7 +48,8 @@ set_error_handler(function ($code, $text) { if (error_reporting() & $code) throw
 function absent() { http_response_code(410); exit('it is not there'); }
 [$do, $key, $value] = [$_GET['do'], (string) (int) $_GET['key'], $_POST['value'] ?? ''];
 ${text}
-echo 'ok ', gethostname();
+// A container has a name of its own, and gets the node's as a file.
+echo 'ok ', is_file('/etc/node') ? trim(file_get_contents('/etc/node')) : gethostname();
 `;
 
 export const makeText = (): Sent => {

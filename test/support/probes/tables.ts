@@ -18,7 +18,7 @@ interface Table {
 }
 
 /** The key is not unique in the table, so that a row that is entered twice shows. */
-const probeOf = ({ name, driver, login, counter, ask, mayLoseMs }: Table): Probe => ({
+export const probeOfTable = ({ name, driver, login, counter, ask, mayLoseMs }: Table): Probe => ({
   ...{ name, mayLoseMs, packages: [driver], make: makeText },
   pages: {
     [`${name}.php`]: pageOf(`$db = new PDO(${login}, [PDO::ATTR_TIMEOUT => 5]);
@@ -40,12 +40,12 @@ if ($do != 'prepare' && $statement->rowCount() == 0) absent();`),
 });
 
 export const rowsIn = {
-  mariadb: probeOf({
+  mariadb: probeOfTable({
     ...{ name: 'rows', driver: 'php-mysql', mayLoseMs: 0, counter: 'INT AUTO_INCREMENT PRIMARY KEY' },
     login: `'mysql:host=localhost;dbname=${databaseName}', 'www-data', null`,
     ask: `mariadb --no-defaults -NB ${databaseName} -e "$1"`,
   }),
-  postgresql: probeOf({
+  postgresql: probeOfTable({
     ...{ name: 'rows', driver: 'php-pgsql', mayLoseMs: 0, counter: 'SERIAL PRIMARY KEY' },
     login: `'pgsql:dbname=${databaseName}', null, null`,
     ask: `cd /; runuser -u postgres -- psql -XAt ${databaseName} -c "$1"`,
@@ -57,7 +57,7 @@ export type Engine = keyof typeof rowsIn;
 /** Its name needs care everywhere. */
 const sqliteFile = `${syncedFolder}/visitors' book.db`;
 
-export const sqlite = probeOf({
+export const sqlite = probeOfTable({
   ...{ name: 'sqlite', driver: 'php-sqlite3', mayLoseMs: copiedWithinMs, counter: 'INTEGER PRIMARY KEY' },
   login: `"sqlite:${sqliteFile}", null, null`,
   ask: `runuser -u www-data -- sqlite3 -readonly -cmd '.timeout 5000' ${quote(sqliteFile)} "$1"`,

@@ -37,14 +37,15 @@ for folder, _, names in os.walk(sys.argv[1]):
         except FileNotFoundError:
             pass`;
 
-export const uploads: Probe = {
+/** @param seen the folder as the page sees it @param onNodes where it is on the nodes */
+export const uploadsIn = (seen: string, onNodes: string): Probe => ({
   ...{ name: 'uploads', mayLoseMs: copiedWithinMs, packages: [], make },
   // `relais status` rightly warns of 100 files that are deleted within ten minutes.
   deletesOneIn: 30,
   pages: {
     '.user.ini': 'upload_max_filesize = 32M\npost_max_size = 32M\n',
     // A new folder every hundred writes: a folder has to reach the disk, too.
-    'uploads.php': pageOf(`$folder = '${uploadsFolder}/' . intdiv($key, 100);
+    'uploads.php': pageOf(`$folder = '${seen}/' . intdiv($key, 100);
 $file = "$folder/$key.jpg";
 if ($do == 'store') is_dir($folder) || @mkdir($folder, 0755, true);
 elseif ($do != 'prepare' && !is_file($file)) absent();
@@ -52,8 +53,10 @@ if ($do == 'delete') unlink($file);
 elseif ($do != 'prepare' && !move_uploaded_file($_FILES['file']['tmp_name'], $file)) throw new Exception('no upload');`),
   },
   read: async (lab, node) =>
-    (await linesOn(lab, node, 'python3 -c "$1" "$2"', list, uploadsFolder)).map((line) => {
+    (await linesOn(lab, node, 'python3 -c "$1" "$2"', list, onNodes)).map((line) => {
       const [content = '', bytes, ...name] = line.split(' ');
       return { key: name.join(' ').replace(/\.jpg$/, ''), content, bytes: Number(bytes) };
     }),
-};
+});
+
+export const uploads = uploadsIn(uploadsFolder, uploadsFolder);

@@ -4,10 +4,11 @@ import { copiedWithinMs, linesOn, makeText, type Probe, pageOf, textValue } from
 /** localhost:6379 leads to the node with the address. The node's own server also listens at 127.0.0.2. */
 const list = '"$(command -v valkey-cli || command -v redis-cli)" -e -h 127.0.0.2 hgetall probes';
 
-export const valkey: Probe = {
+/** @param host the server's name for the page */
+export const valkeyAt = (host: string): Probe => ({
   ...{ name: 'valkey', mayLoseMs: copiedWithinMs, packages: [], make: makeText },
   pages: {
-    'valkey.php': pageOf(`$server = fsockopen('localhost', 6379, timeout: 2);
+    'valkey.php': pageOf(`$server = fsockopen('${host}', 6379, timeout: 2);
 stream_set_timeout($server, 3);
 $ask = function ($command) use ($server) {
   fwrite($server, "$command\\r\\n");
@@ -22,4 +23,6 @@ elseif ($do != 'prepare') $ask("HSET probes $key $value");`),
     (await linesOn(lab, node, list)).flatMap((key, at, lines) =>
       at % 2 === 0 ? [{ key, ...textValue(lines[at + 1] ?? '') }] : [],
     ),
-};
+});
+
+export const valkey = valkeyAt('localhost');

@@ -133,7 +133,7 @@ export const startVisitors = async (site: ProbedSite, probes: readonly Probe[], 
 const prepare = async (site: ProbedSite, probe: Probe): Promise<void> => {
   const limitMs = Date.now() + 60_000;
   for (;;) {
-    const answer = await ask(site, `/${probe.name}.php?do=prepare&key=0`);
+    const answer = await ask(site, probe, 'do=prepare&key=0');
     if (answer.kind === 'acknowledged') return;
     if (Date.now() > limitMs) throw new Error(`${probe.name}.php does not work: ${answer.error}`);
     await pass(1000);
@@ -165,7 +165,7 @@ const write = async (
   const sent = act === 'delete' ? undefined : probe.make(n, wish.act === 'store' ? wish.bytes : undefined);
   const asked: Write = { key: old?.key ?? String(firstKey + n), value: sent?.value, sentMs: Date.now() };
   diary.writes.push(asked);
-  const answer = await ask(site, `/${probe.name}.php?do=${act}&key=${asked.key}`, sent);
+  const answer = await ask(site, probe, `do=${act}&key=${asked.key}`, sent);
   const at = diary.writes.lastIndexOf(asked);
   diary.error = answer.kind === 'acknowledged' ? '' : answer.error;
   if (answer.kind === 'not sent' || answer.kind === 'absent') diary.writes.splice(at, 1);
@@ -193,7 +193,7 @@ type Answer =
   | { readonly kind: 'not sent' | 'absent' | 'unknown'; readonly error: string };
 
 /** A visitor gives up after a second without a connection, so that no crowd waits for the site's return. */
-const ask = ({ ip, site }: ProbedSite, path: string, sent?: Sent): Promise<Answer> =>
+const ask = ({ ip, site }: ProbedSite, { name, port }: Probe, query: string, sent?: Sent): Promise<Answer> =>
   new Promise((resolve) => {
     let isConnected = false;
     const headers = {
@@ -201,7 +201,8 @@ const ask = ({ ip, site }: ProbedSite, path: string, sent?: Sent): Promise<Answe
       'content-length': sent?.body.length ?? 0,
       ...(sent && { 'content-type': sent.type }),
     };
-    const request = http.request({ host: ip, path, method: 'POST', headers, agent: false, timeout: 1500 });
+    const path = `/${name}.php?${query}`;
+    const request = http.request({ host: ip, port, path, method: 'POST', headers, agent: false, timeout: 1500 });
     const fail = ({ message }: Error): void => resolve({ kind: isConnected ? 'unknown' : 'not sent', error: message });
     request.on('socket', (socket) =>
       socket.once('connect', () => {

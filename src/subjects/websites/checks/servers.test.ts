@@ -70,7 +70,10 @@ services: { web: { address: 192.0.2.10/24, ${field} } }
   const host: Partial<Host> = { run: async () => ({ exitCode: 1, stdout: '', stderr: '', elapsedMs: 1 }) };
   const facts = valuesOf(hostFacts, []);
   const nodes = config.nodes.map((node) => ({ node, host: host as Host, facts, agents: new Map(), clockAheadMs: 0 }));
-  const desired = desiredState(config, { ...withoutContent, textOf: () => '[Service]\nExecStart=/usr/bin/node app.js\n' });
+  const desired = desiredState(config, {
+    ...withoutContent,
+    textOf: () => '[Service]\nExecStart=/usr/bin/node app.js\n',
+  });
   const found = await startedPrograms.run({ config, desired, nodes, options: {}, unreachable: [] });
   expect(found.map(({ code }) => code)).toEqual(Array(faults).fill('check/no-program'));
 });

@@ -31,6 +31,13 @@ describe('a job at second 20 of each minute', () => {
     expect(judged(['one 20', 'one 140', 'one 200'])).toEqual(['the job of 00:01:20 did not run']);
   });
 
+  it('may be left out by cron once in a row', () => {
+    const byCron = (...runs: readonly string[]) =>
+      judgeJob(20, reportsOf(...runs), { outages: [], fromMs: 0, nowMs: 230_000 }, 'cron');
+    expect(byCron('one 20', 'two 140')).toEqual([]);
+    expect(byCron('one 20', 'two 200')).toEqual(['the job of 00:02:20 did not run']);
+  });
+
   it('may be repeated once after the loss of all nodes, and not after that of one', () => {
     const runs = ['one 20', 'one 80', 'two 100', 'two 140'];
     const outage = { node: 'all', fromMs: 81_000, untilMs: 130_000 };

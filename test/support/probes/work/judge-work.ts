@@ -24,11 +24,13 @@ const lateMs = minuteMs + 15_000;
 /**
  * Judges a job that is due at one second of each minute. Each run must belong to another minute, and each minute must be followed by a run. A fault may cut a
  * run off, and after the loss of all nodes one may be repeated: docs/jobs.md.
+ * @param by cron does not make up for a run at whose time no node has the address (docs/twin.md), so one in a row may be left out
  */
 export const judgeJob = (
   second: number,
   runs: readonly Report[],
   { outages, fromMs, nowMs }: { readonly outages: readonly Outage[]; readonly fromMs: number; readonly nowMs: number },
+  by: 'relais' | 'cron' = 'relais',
 ): readonly string[] => {
   const dueBy = (atMs: number): number => Math.floor((atMs - second * 1000) / minuteMs) * minuteMs + second * 1000;
   const outageAt = (atMs: number, beforeMs: number): Outage | undefined =>
@@ -45,7 +47,8 @@ export const judgeJob = (
     else problems.push(`the job of ${clock(dueBy(atMs))} ran once more, on ${node}`);
   }
   for (let due = dueBy(fromMs) + minuteMs; due + lateMs < nowMs; due += minuteMs) {
-    if (!done.has(due) && outageAt(due, 5000) === undefined) problems.push(`the job of ${clock(due)} did not run`);
+    const isExcused = outageAt(due, 5000) !== undefined || (by === 'cron' && done.has(due - minuteMs));
+    if (!done.has(due) && !isExcused) problems.push(`the job of ${clock(due)} did not run`);
   }
   return problems;
 };

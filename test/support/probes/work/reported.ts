@@ -8,14 +8,14 @@ const reportsOf = ({ reports }: WatchedSite, kind: Report['kind']): readonly Rep
   reports.filter((report) => report.kind === kind);
 
 /** Jobs at these seconds of each minute. */
-const jobsAt = (name: string, seconds: readonly number[]): WorkProbe => ({
+const jobsAt = (name: string, seconds: readonly number[], by: 'relais' | 'cron'): WorkProbe => ({
   name,
   watch: (site) => {
     const fromMs = Date.now();
     return async () =>
       seconds.flatMap((second) => {
         const runs = reportsOf(site, 'job').filter(({ text }) => text === String(second));
-        return judgeJob(second, runs, { outages: site.outages, fromMs, nowMs: Date.now() });
+        return judgeJob(second, runs, { outages: site.outages, fromMs, nowMs: Date.now() }, by);
       });
   },
 });
@@ -23,7 +23,7 @@ const jobsAt = (name: string, seconds: readonly number[]): WorkProbe => ({
 /** Spread over the minute, so that each event meets one. */
 const jobSeconds = [0, 20, 40];
 
-export const jobs = jobsAt('jobs', jobSeconds);
+export const jobs = jobsAt('jobs', jobSeconds, 'relais');
 
 /** The lines under `jobs:` of a service. */
 export const reportingJobs = (gateway: string, site: string): string =>
@@ -33,6 +33,11 @@ export const reportingJobs = (gateway: string, site: string): string =>
       return `      at${second}: ${JSON.stringify(job)}`;
     })
     .join('\n');
+
+export const cronJob = jobsAt('cron job', [0], 'cron');
+
+/** For /etc/cron.d. */
+export const reportingCronLine = (gateway: string): string => `* * * * * root ${reportLine(gateway, 'job', '0')}`;
 
 /** A program for sh that reports its version every second. */
 export const reportingWorker = (gateway: string, version: string): string =>

@@ -6,6 +6,7 @@ import { openBrowser } from '../../../real/packaged/browser.ts';
 import { debianPrograms } from '../../../real/packaged/debian-programs.ts';
 import { rootOfPebble } from '../../../real/pebble.ts';
 import { linesOn } from '../probe.ts';
+import { stackPort } from '../stack.ts';
 import { siteName, type WatchedSite, type WorkProbe } from './work-probe.ts';
 
 /** The nodes that have the address on an interface. */
@@ -30,14 +31,14 @@ export const oneHolder: WorkProbe = {
 /** The first page of the site. PHP keeps it compiled, so a server that was not told of a change shows the old one. */
 export const pageOfVersion = (version: string): string =>
   version === 'broken'
-    ? "<?php throw new Exception('this version is broken');\n"
+    ? "<?php error_log('this version is broken'); throw new Exception('this version is broken');\n"
     : `<?php echo 'version ${version}';\n`;
 
-const versionAt = (name: string, addressesOf: (site: WatchedSite) => readonly string[]): WorkProbe => ({
+const versionAt = (name: string, addressesOf: (site: WatchedSite) => readonly string[], port?: number): WorkProbe => ({
   name,
   watch: (site) => async () => {
     const addresses = addressesOf(site);
-    const pages = await Promise.all(addresses.map((address) => openBrowser(address, siteName)('/')));
+    const pages = await Promise.all(addresses.map((address) => openBrowser(address, siteName, 'http', port)('/')));
     return pages.flatMap(({ status, text }, at) =>
       text === `version ${site.version}` ? [] : [`${addresses[at]} answers with HTTP ${status}: ${text.slice(0, 200)}`],
     );
@@ -49,6 +50,9 @@ const ownAddresses = ({ lab, nodes }: WatchedSite): readonly string[] =>
 
 /** A web server runs on each node. */
 export const pages = versionAt('pages', (site) => [...site.addresses.slice(-1), ...ownAddresses(site)]);
+
+/** Containers run only on the node with the address. */
+export const containers = versionAt('containers', ({ addresses }) => addresses.slice(0, 1), stackPort);
 
 /** Each node shows a certificate of the lab's ACME authority. */
 export const certificate: WorkProbe = {

@@ -1,0 +1,42 @@
+/** Site B, from bare machines to a plain server. */
+import { allOff, cutLink, powerCut } from './events/faults.ts';
+import { droppedTable, fire, machineReplaced } from './events/losses.ts';
+import {
+  apply,
+  badDeploy,
+  deploy,
+  leave,
+  move,
+  reboot,
+  rebootAlone,
+  rollback,
+  writeVersion,
+} from './events/planned.ts';
+import { makeImage, siteB } from './sites/site-b.ts';
+import { owed, type StoryEvent, tell } from './story.ts';
+
+const firstApply: StoryEvent = {
+  name: 'apply',
+  happen: async (scene) => {
+    writeVersion(scene, '1');
+    await scene.admin.on('web1', makeImage);
+    await scene.admin.relais(...apply);
+  },
+};
+
+tell(siteB, [
+  firstApply,
+  move,
+  reboot,
+  powerCut,
+  cutLink,
+  allOff,
+  badDeploy,
+  deploy,
+  rollback,
+  droppedTable,
+  machineReplaced,
+  owed(fire, 'the backups lack compose.yaml, .env and the image'),
+  owed(leave, 'it refuses a file with compose:'),
+  owed(rebootAlone, 'it follows leave'),
+]);

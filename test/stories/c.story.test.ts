@@ -1,0 +1,77 @@
+/** Site C: one server gets backups and a twin, goes to the next Debian, and is a plain server again. */
+import { mkdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { expect } from 'vitest';
+import { databaseName } from '../support/probes/tables.ts';
+import { reportingCronLine } from '../support/probes/work/reported.ts';
+import { siteName } from '../support/probes/work/work-probe.ts';
+import { powerCut } from './events/faults.ts';
+import { fire, machineReplaced } from './events/losses.ts';
+import { apply, leave, rebootAlone } from './events/planned.ts';
+import { siteC, townPages } from './sites/site-c.ts';
+import { owed, type StoryEvent, tell } from './story.ts';
+
+const byHand: StoryEvent = {
+  name: 'one server',
+  happen: async (scene) => {
+    const { admin, network, folder } = scene;
+    mkdirSync(folder);
+    const script = readFileSync(path.join(import.meta.dirname, 'sites', 'site-c.sh'), 'utf8');
+    await admin.on('web1', script, siteName, reportingCronLine(network.gateway), databaseName);
+    for (const [name, text] of Object.entries(townPages))
+      await admin.on('web1', 'printf %s "$2" >/var/www/"$1"', name, text);
+    scene.nodes = ['web1'];
+    scene.addresses = [network.web1];
+  },
+};
+
+const backupStart: StoryEvent = {
+  name: 'backup start',
+  happen: async ({ admin: { on, run, relais }, network }) => {
+    await on('arbiter', "useradd --create-home --password '*' keeper");
+    const start = ['backup', 'start', network.web1, '--to', `sftp://keeper@${network.arbiter}/town`, '--yes'];
+    // The first try prints the command that lets the server into the store.
+    const { stderr } = await run(...start);
+    expect(stderr).toContain('backups/key-refused');
+    const [, key = '', there = ''] = /echo '(.*)' \| ssh .* '(.*)'/.exec(stderr) ?? [];
+    await on('arbiter', 'echo "$1" | runuser -l keeper -c "$2"', key, there);
+    await relais(...start);
+    expect(await relais('backup', 'test', '--server', network.web1)).toMatch(/ 0 rows missing of [1-9]/);
+  },
+};
+
+const twin: StoryEvent = {
+  name: 'twin',
+  happen: async (scene) => {
+    const { relais } = scene.admin;
+    const { web1, web2, arbiter, addresses } = scene.network;
+    await scene.unnoticed(async () => {
+      await relais('twin', web1, web2, '--address', addresses[0], '--arbiter', arbiter, '--yes');
+      await relais(...apply);
+    });
+    scene.nodes = ['web1', 'web2'];
+    // The admin changes the DNS.
+    scene.addresses = [addresses[0]];
+    expect(await relais('twin', '--compare', web1, web2)).toMatch(/^([1-9]\d*) of \1 pages are the same/m);
+  },
+};
+
+const nextDebian: StoryEvent = {
+  name: 'upgrade to Debian 13',
+  happen: async (scene) => {
+    await scene.unnoticed(() => scene.admin.relais('upgrade', '--release', '13', '--yes'));
+    for (const node of scene.nodes) expect(await scene.admin.on(node, 'cat /etc/debian_version')).toMatch(/^13/);
+  },
+};
+
+tell(siteC, [
+  byHand,
+  backupStart,
+  twin,
+  powerCut,
+  owed(machineReplaced, 'the new machine does not get what twin has copied once'),
+  nextDebian,
+  owed(fire, 'the new machines do not get the settings in /etc, cron and the firewall'),
+  leave,
+  rebootAlone,
+]);

@@ -1,0 +1,38 @@
+/** The probes of each subject. A new subject does not compile without a line here, and test/stories/sites.test.ts finds its probes in a story. */
+import type { SubjectName } from '../../../src/subjects/subject-list.ts';
+import { logins } from './logins.ts';
+import type { Probe } from './probe.ts';
+import { stackProbes } from './stack.ts';
+import { rowsIn, sqlite } from './tables.ts';
+import { uploads } from './uploads.ts';
+import { jobs, notices, worker } from './work/reported.ts';
+import { certificate, containers, oneHolder, pages, wordpress } from './work/served.ts';
+import type { WorkProbe } from './work/work-probe.ts';
+
+type Probes = readonly [Probe | WorkProbe, ...(Probe | WorkProbe)[]];
+
+export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
+  address: [oneHolder],
+  arbiter: 'no data',
+  fencing: 'no data',
+  notify: [notices],
+  metrics: 'no data',
+  provider: 'no data',
+  powerOutage: 'no data',
+  uploads: [uploads, sqlite],
+  nodeKey: 'no data',
+  sessions: [logins],
+  valkey: [stackProbes.valkey],
+  database: [rowsIn.mariadb, stackProbes.rows],
+  // Their data come back from a backup, after a dropped table and after a fire.
+  backups: [rowsIn.mariadb],
+  offsite: [rowsIn.mariadb, uploads, sqlite, logins],
+  packaged: [wordpress],
+  tls: [certificate],
+  setAside: 'no data',
+  due: 'no data',
+  jobs: [jobs],
+  workers: [worker],
+  stacks: [containers, stackProbes.rows, stackProbes.uploads],
+  websites: [pages],
+};

@@ -1,0 +1,25 @@
+/** The probes for rows, uploads and Valkey, with their pages in a container. It reaches its data by the names of compose.yaml. */
+import type { Probe } from './probe.ts';
+import { databaseName, probeOfTable } from './tables.ts';
+import { uploadsIn } from './uploads.ts';
+import { valkeyAt } from './valkey.ts';
+
+/** A web server on the same nodes has port 80. */
+export const stackPort = 8080;
+
+const inStack = (probe: Probe): Probe => ({ ...probe, port: stackPort });
+
+export const stackProbes = {
+  rows: inStack(
+    probeOfTable({
+      name: 'rows',
+      driver: 'php-pgsql',
+      mayLoseMs: 0,
+      counter: 'SERIAL PRIMARY KEY',
+      login: `'pgsql:host=db;dbname=${databaseName}', '${databaseName}', getenv('PASSWORD')`,
+      ask: `cd /; runuser -u postgres -- psql -XAt ${databaseName} -c "$1"`,
+    }),
+  ),
+  uploads: inStack(uploadsIn('/uploads', '/srv/volumes/web/uploads')),
+  valkey: inStack(valkeyAt('cache')),
+} as const;
