@@ -9,11 +9,11 @@ import http from 'node:http';
 import { loadavg, tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { databases } from '../scripts/soak/databases.ts';
 import { realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
 import { downLab } from '../src/extras/lab/down-lab.ts';
 import { runOn } from '../src/extras/lab/log-in.ts';
 import { raiseLab } from '../src/extras/lab/raise-lab.ts';
+import { databases } from '../test/support/numbered-databases.ts';
 import { applyFile } from './failover/setups.ts';
 
 const minutes = Number(process.argv[2] ?? 10);

@@ -2,12 +2,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type DatabaseName, databases } from '../../scripts/soak/databases.ts';
 import type { Lab } from '../../src/extras/lab/lab.ts';
 import { hostOfLab, runOn } from '../../src/extras/lab/log-in.ts';
 import { runTool } from '../../src/extras/lab/tool.ts';
 import { offsiteState } from '../../src/subjects/offsite/node-files.ts';
 import type { OffsiteSeen } from '../../src/subjects/offsite/offsite-fact.ts';
+import { type DatabaseName, databases } from '../../test/support/numbered-databases.ts';
 import type { RowsSite } from '../../test/support/numbered-rows.ts';
 import { relais } from '../beside/timed.ts';
 

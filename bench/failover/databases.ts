@@ -1,12 +1,12 @@
 /** The ways to keep a site's database on two hosts that `bench/failover.ts` sets side by side. A third host is the arbiter, or has Patroni's etcd. */
 
-import { databases, type SoakDatabase } from '../../scripts/soak/databases.ts';
 import type { Lab, LabHost } from '../../src/extras/lab/lab.ts';
 import { hostOfLab } from '../../src/extras/lab/log-in.ts';
+import { databases, type NumberedDatabase } from '../../test/support/numbered-databases.ts';
 import { relais as program, timed } from '../beside/timed.ts';
 import { applyFile, areJoined, giveBmcs, keepalivedOn, nodesOf, onAll, onHost, type Site, siteRoot } from './setups.ts';
 
-export interface DatabaseSetup extends Pick<SoakDatabase, 'findLost' | 'processes' | 'packages'> {
+export interface DatabaseSetup extends Pick<NumberedDatabase, 'findLost' | 'processes' | 'packages'> {
   readonly name: string;
   /** What was configured, for the reader of the table. */
   readonly configured: string;
