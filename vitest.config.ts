@@ -1,5 +1,5 @@
 import { defineConfig } from 'vitest/config';
-import { LongestFirst } from './test/longest-first.ts';
+import { LongestFirst, slowFiles } from './test/longest-first.ts';
 
 const pure = {
   include: ['src/**/*.test.ts', 'test/**/*.test.ts'],
@@ -17,23 +17,26 @@ const hosts = {
   testTimeout: 900_000,
   hookTimeout: 900_000,
 };
-// Most long tests wait for programs more than they compute, and the journey for its hosts. Projects with the same number run side by side.
-const ofNpmTest = { maxWorkers: 5 };
+// The long ones wait for programs more than they compute.
+const withLong = { ...pure, maxWorkers: 4 };
 const journey = 'test/real/journey.real.test.ts';
 const install = 'test/install.real.test.ts';
 const exhaustive = ['src/config/injection.test.ts', 'test/killed/unanswered.long.test.ts', install];
 
 // pure: no root, no network, within minutes. quick: those of them that npm run check has.
+// usual: those that npm test has. slow: the others, which CI adds.
 // exhaustive: all cases of the files of which npm test tries a share, and the installation by npm.
 // journey: one lab, what every change has to leave well. hosts: all else that wants real hosts.
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
     projects: [
-      { test: { ...pure, ...ofNpmTest, name: 'pure' } },
+      { test: { ...withLong, name: 'pure' } },
+      { test: { ...withLong, name: 'usual', exclude: [...pure.exclude, ...slowFiles] } },
+      { test: { ...withLong, name: 'slow', include: [...slowFiles] } },
       { test: { ...pure, name: 'quick', exclude: [...pure.exclude, '**/*.long.test.ts'] } },
       { test: { ...pure, name: 'exhaustive', include: exhaustive, exclude: [], env: { RELAIS_FUZZ: '4' } } },
-      { test: { ...hosts, ...ofNpmTest, name: 'journey', include: [journey] } },
+      { test: { ...hosts, name: 'journey', include: [journey] } },
       { test: { ...hosts, name: 'stories', maxWorkers: 1, include: ['test/stories/*.story.test.ts'] } },
       {
         test: {

@@ -56,7 +56,7 @@ done
 if [ -e "$out/tests.text" ]; then
   # The tests' own closing lines say how many there were.
   grep -E '^ *(Test Files|Tests) ' "$out/tests.text"
-  echo 'Left to npm test, which has all random cases and the journey on real hosts, too:'
+  echo 'Left to npm run test:pure, which has all random cases, too:'
   find src test -name '*.long.test.ts' | sort | sed 's/^/  /'
 fi
 echo "$(($(date +%s) - began)) s"

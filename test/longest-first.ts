@@ -2,26 +2,31 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { mainFiles } from './real/main-files.ts';
 
-/** Ends of paths, without `.test.ts`. */
+/** The pure tests that take longest. `npm test` has seven minutes, so it leaves them to CI. */
+export const slowFiles: readonly string[] = [
+  'src/subjects/database/mariadb/node/program.long.test.ts',
+  'src/subjects/sqlite/databases.long.test.ts',
+  'test/killed/killed-apply.long.test.ts',
+  'src/subjects/sqlite/going-back.long.test.ts',
+  'src/subjects/provider/hetzner.long.test.ts',
+  'src/subjects/tls/certificates.long.test.ts',
+  'test/python-lint.long.test.ts',
+  'src/subjects/uploads/after-boot.long.test.ts',
+  'src/subjects/sessions/copy-sessions.long.test.ts',
+  'src/subjects/program-data/site-content-killed.long.test.ts',
+];
+
+/** Ends of paths. */
 const longest: readonly string[] = [
-  ...['jobs-and-moves', 'provider', 'packaged', 'leave/leave', 'twin/twin', ...mainFiles].map((end) => `${end}.real`),
-  'journey.real',
-  'agent/health.long',
-  'node/program.long',
-  'killed-apply.long',
-  'going-back.long',
-  'python-lint.long',
-  'copy-sessions.long',
-  'after-boot.long',
-  'hetzner.long',
-  'sqlite/databases.long',
-  'site-content-killed.long',
-  'enter-rows.long',
-  'certificates.long',
+  ...['jobs-and-moves', 'provider', 'packaged', 'leave/leave', 'twin/twin', ...mainFiles].map(
+    (end) => `${end}.real.test.ts`,
+  ),
+  ...slowFiles,
+  ...['agent/health.long.test.ts', 'jobs-program.long.test.ts'],
 ];
 
 const rankOf = ({ moduleId }: TestSpecification): number => {
-  const rank = longest.findIndex((end) => moduleId.endsWith(`/${end}.test.ts`));
+  const rank = longest.findIndex((end) => moduleId.endsWith(`/${end}`));
   return rank === -1 ? longest.length : rank;
 };
 
