@@ -1,5 +1,5 @@
 import { defineConfig } from 'vitest/config';
-import { LongestFirst, slowFiles } from './test/longest-first.ts';
+import { LongestFirst } from './test/longest-first.ts';
 
 const pure = {
   include: ['src/**/*.test.ts', 'test/**/*.test.ts'],
@@ -23,17 +23,16 @@ const journey = 'test/real/journey.real.test.ts';
 const install = 'test/install.real.test.ts';
 const exhaustive = ['src/config/injection.test.ts', 'test/killed/unanswered.long.test.ts', install];
 
-// pure: no root, no network, within minutes. quick: those of them that npm run check has.
-// usual: those that npm test has. slow: the others, which CI adds.
-// exhaustive: all cases of the files of which npm test tries a share, and the installation by npm.
+// pure: no root, no network, within minutes. quick: those of them that npm run check and npm test have.
+// long: the others, which CI adds to npm test.
+// exhaustive: all cases of the files of which the others try a share, and the installation by npm.
 // journey: one lab, what every change has to leave well. hosts: all else that wants real hosts.
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
     projects: [
       { test: { ...withLong, name: 'pure' } },
-      { test: { ...withLong, name: 'usual', exclude: [...pure.exclude, ...slowFiles] } },
-      { test: { ...withLong, name: 'slow', include: [...slowFiles] } },
+      { test: { ...withLong, name: 'long', include: ['{src,test}/**/*.long.test.ts'] } },
       { test: { ...pure, name: 'quick', exclude: [...pure.exclude, '**/*.long.test.ts'] } },
       { test: { ...pure, name: 'exhaustive', include: exhaustive, exclude: [], env: { RELAIS_FUZZ: '4' } } },
       { test: { ...hosts, name: 'journey', include: [journey] } },

@@ -1,5 +1,5 @@
 /**
- * `npm test`: all but the slowest pure tests, and the journey on real hosts, always the same ones. `npm run test:hosts [NAME…]`: the files on real hosts
+ * `npm test`: all but the long pure tests, and the journey on real hosts, always the same ones. `npm run test:hosts [NAME…]`: the files on real hosts
  * whose path has one of these words, or the main ones. `ci`: what .ci/run has after the linter. Closes with one line that counts, and says what could not
  * run here, and why.
  */
@@ -11,8 +11,8 @@ const [which = 'all', ...names] = process.argv.slice(2);
 const hostFiles = names.length > 0 || isAll ? names : mainFiles.map((end) => `${end}.real.test.ts`);
 const isReady = (await prepareHosts()) === 'ready';
 
-const npmTest = (): readonly Counts[] => [runProject('usual'), ...(isReady ? [runProject('journey')] : [])];
+const npmTest = (): readonly Counts[] => [runProject('quick'), ...(isReady ? [runProject('journey')] : [])];
 
 if (which === 'hosts') endWithCounts(isReady ? [runProject('hosts', hostFiles)] : []);
-else if (which === 'ci') endWithCounts([...npmTest(), runProject('slow'), runProject('exhaustive')]);
+else if (which === 'ci') endWithCounts([...npmTest(), runProject('long'), runProject('exhaustive')]);
 else endWithCounts(npmTest());

@@ -2,31 +2,25 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { mainFiles } from './real/main-files.ts';
 
-/** The pure tests that take longest. `npm test` has seven minutes, so it leaves them to CI. */
-export const slowFiles: readonly string[] = [
-  'src/subjects/database/mariadb/node/program.long.test.ts',
-  'src/subjects/sqlite/databases.long.test.ts',
-  'test/killed/killed-apply.long.test.ts',
-  'src/subjects/sqlite/going-back.long.test.ts',
-  'src/subjects/provider/hetzner.long.test.ts',
-  'src/subjects/tls/certificates.long.test.ts',
-  'test/python-lint.long.test.ts',
-  'src/subjects/uploads/after-boot.long.test.ts',
-  'src/subjects/sessions/copy-sessions.long.test.ts',
-  'src/subjects/program-data/site-content-killed.long.test.ts',
-];
-
-/** Ends of paths. */
+/** Ends of paths, without `.test.ts`. */
 const longest: readonly string[] = [
-  ...['jobs-and-moves', 'provider', 'packaged', 'leave/leave', 'twin/twin', ...mainFiles].map(
-    (end) => `${end}.real.test.ts`,
-  ),
-  ...slowFiles,
-  ...['agent/health.long.test.ts', 'jobs-program.long.test.ts'],
+  ...['jobs-and-moves', 'provider', 'packaged', 'leave/leave', 'twin/twin', ...mainFiles].map((end) => `${end}.real`),
+  ...[
+    'node/program',
+    'sqlite/databases',
+    'killed-apply',
+    'going-back',
+    'hetzner',
+    'certificates',
+    'python-lint',
+    'after-boot',
+    'copy-sessions',
+    'agent/health',
+  ].map((end) => `${end}.long`),
 ];
 
 const rankOf = ({ moduleId }: TestSpecification): number => {
-  const rank = longest.findIndex((end) => moduleId.endsWith(`/${end}`));
+  const rank = longest.findIndex((end) => moduleId.endsWith(`/${end}.test.ts`));
   return rank === -1 ? longest.length : rank;
 };
 
