@@ -43,7 +43,7 @@ export interface DataFolder {
 interface Folders {
   readonly folders: readonly DataFolder[];
   readonly sqlite: readonly { readonly file: string; readonly owner: string; readonly bytes: number }[];
-  /** Data folders of MariaDB and PostgreSQL outside of /var/lib. They are not among the folders. */
+  /** Data folders of a MariaDB or PostgreSQL that runs, if they are not in their usual place. They are not among the folders. */
   readonly ofDatabases: readonly string[];
   /** File systems of other machines. */
   readonly mounts: readonly { readonly folder: string; readonly type: string; readonly source: string }[];

@@ -5,6 +5,8 @@ my (%user, %group, %running, %file_system);
 while (my ($name, undef, $id) = getpwent) { $user{$id} //= $name }
 while (my ($name, undef, $id) = getgrent) { $group{$id} //= $name }
 for (glob '/proc/[0-9]*') { my $id = (stat)[4]; $running{$id} = 1 if defined $id }
+my %working_in = map { ((readlink "$_/cwd") // '', 1) }
+    grep { text_of("$_/comm") =~ /^(?:mariadbd|mysqld|postgres)$/ } glob '/proc/[0-9]*';
 # Files on other machines are not looked at.
 for (split /\n/, text_of('/proc/mounts')) {
     my ($source, $folder, $type) = split / /;
@@ -34,7 +36,7 @@ for my $root (qw(/var/www /srv /opt), glob('/home/*'), qw(/root /usr/local /var/
     for my $name (@names) {
         my $path = "$root/$name";
         next if $left_out{$path} || ($root =~ m{^/(root|home/)} && $name =~ /^\./);
-        next if is_of_database($path);
+        next if is_running_database($path) || is_database($path);
         my @stat = lstat $path or next;
         if (-d _) { walk($path, part($path, @stat)) }
         else { count($path, $about, @stat) }
@@ -44,9 +46,12 @@ for (@folders) { row('folder', @$_{qw(path user group mode files bytes newest ru
 row('incomplete') if time > $end;
 
 # The data of MariaDB or PostgreSQL, moved to a larger disk: the database replicates them.
-sub is_of_database {
+sub is_database { my ($path) = @_; return -e "$path/ibdata1" && -d "$path/mysql" || -e "$path/PG_VERSION" }
+
+# Both servers work in their data folder. A backup looks the same, and has to be copied.
+sub is_running_database {
     my ($path) = @_;
-    return 0 unless -e "$path/ibdata1" && -d "$path/mysql" || -e "$path/PG_VERSION";
+    return 0 unless $working_in{$path} && is_database($path);
     row('of-database', $path);
     return 1;
 }
@@ -94,7 +99,7 @@ sub walk {
             next if $name eq '.' || $name eq '..';
             my @stat = lstat "$path/$name" or next;
             if (!-d _) { count("$path/$name", $part, @stat); next }
-            next if $file_system{"$path/$name"} || is_of_database("$path/$name");
+            next if $file_system{"$path/$name"} || is_running_database("$path/$name");
             push @left, ["$path/$name", $stat[4] == $$part{id} ? $part : part("$path/$name", @stat)];
         }
     }
