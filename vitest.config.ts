@@ -21,11 +21,11 @@ const hosts = {
 const withLong = { ...pure, maxWorkers: 4 };
 const journey = 'test/real/journey.real.test.ts';
 const install = 'test/install.real.test.ts';
-const exhaustive = ['src/config/injection.test.ts', 'test/killed/unanswered.long.test.ts', install];
+const exhaustive = ['src/config/injection.test.ts', install];
 
 // pure: no root, no network, within minutes. quick: those of them that npm run check and npm test have.
 // long: the others, which CI adds to npm test.
-// exhaustive: all cases of the files of which the others try a share, and the installation by npm.
+// exhaustive: every hostile text in every field, and the installation by npm.
 // journey: one lab, what every change has to leave well. hosts: all else that wants real hosts.
 export default defineConfig({
   test: {

@@ -9,6 +9,7 @@ const longest: readonly string[] = [
     'node/program',
     'sqlite/databases',
     'killed-apply',
+    'unanswered',
     'going-back',
     'hetzner',
     'certificates',

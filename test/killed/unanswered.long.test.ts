@@ -18,7 +18,6 @@ import type { State } from '../../src/plan/state.ts';
 import { arbiterHost } from '../../src/subjects/arbiter/arbiter-names.ts';
 import { withoutContent } from '../../src/subjects/websites/service-kind.ts';
 import { observe } from '../../src/work/observe.ts';
-import { oneIn } from '../fuzz/runs.ts';
 import { textOf } from './command-words.ts';
 import { bareCluster } from './model-cluster.ts';
 import { answerOf } from './model-questions.ts';
@@ -92,9 +91,6 @@ const ways: ReadonlyMap<string, Failure['fail']> = new Map([
   ['cut output', (answer) => ({ ...answer, stdout: answer.stdout.slice(0, answer.stdout.length >> 1) })],
 ]);
 
-/** `npm test` tries a third of the ways with each question, and CI all. */
-const share = oneIn(3);
-
 /** Machines that are new but for their data. */
 const hostsOf = (data: Data, desired: State, asked: Map<string, Set<string>>, failure?: Failure) => {
   const model = bareCluster(['one', 'two', arbiterHost]);
@@ -161,8 +157,8 @@ describe('a question that fails', () => {
       const wrong: string[] = [];
       let stopped = 0;
       for (const [machine, programs] of whole.asked) {
-        for (const [at, program] of [...programs].entries()) {
-          for (const [way, fail] of [...ways].filter((_, turn) => (turn + at) % share === 0)) {
+        for (const program of programs) {
+          for (const [way, fail] of ways) {
             const { plan } = await planned(config, desired, data, { machine, program, fail });
             if (plan === 'none') stopped += 1;
             else if (plan !== whole.plan) wrong.push(`${machine}, ${way}: ${program.slice(0, 80)}`);
@@ -170,7 +166,7 @@ describe('a question that fails', () => {
         }
       }
       expect(wrong).toEqual([]);
-      expect(stopped).toBeGreaterThan(100 / share);
+      expect(stopped).toBeGreaterThan(100);
     },
     120_000,
   );
