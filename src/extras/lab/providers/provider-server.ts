@@ -1,8 +1,11 @@
 /** Serves the APIs of providers by HTTP: each below its kind, such as /hetzner/v1/servers. */
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { setTimeout as pass } from 'node:timers/promises';
 import { type AnswerRequest, slowAnswerMs } from './answer-request.ts';
 import type { ProviderApi, ProviderMode } from './provider-api.ts';
+
+// Each command loads this file. Importing node:http as a module would also load undici.
+const { createServer } = process.getBuiltinModule('node:http');
 
 export interface ServedProvider {
   readonly api: ProviderApi;
