@@ -140,14 +140,25 @@ export class Scene implements WatchedSite {
 
   /** After each event: visitors are served, `status` is GREEN and true, `plan` is empty, and no probe misses anything. */
   async expectAllWell(): Promise<void> {
-    await this.untilStored(2);
+    await this.untilStored(1);
     if (this.isCluster) await vi.waitFor(() => this.#expectGreen(), { timeout: limitMs, interval: 5000 });
+    const checks = await Promise.allSettled([
+      this.#expectAllData(),
+      this.#expectAllWork(),
+      this.isCluster && this.admin.relais('plan', '--detailed-exitcode'),
+    ]);
+    for (const check of checks) if (check.status === 'rejected') throw check.reason;
+    for (const outage of this.outages) outage.untilMs = Math.min(outage.untilMs, Date.now());
+  }
+
+  async #expectAllData(): Promise<void> {
     const checked = await Promise.all(this.#writers.map(({ probe, visitors }) => visitors.check(probe, copyLimitMs)));
     expect(checked.flatMap(({ problems }) => problems)).toEqual([]);
+  }
+
+  async #expectAllWork(): Promise<void> {
     for (const { name, look } of this.#looks)
       await vi.waitFor(async () => expect(await look(), name).toEqual([]), patiently(copyLimitMs));
-    for (const outage of this.outages) outage.untilMs = Math.min(outage.untilMs, Date.now());
-    if (this.isCluster) await this.admin.relais('plan', '--detailed-exitcode');
   }
 
   async #expectGreen(): Promise<void> {

@@ -70,8 +70,12 @@ export const tell = (site: Site, all: readonly (StoryEvent | Owed)[]): void => {
       failed = event.name;
       try {
         await event.happen(scene);
+        const happened = secondsSince(fromMs);
         await scene.welcomeVisitors();
         await scene.expectAllWell();
+        say(
+          `${event.name}: ${happened} s, all is well after ${secondsSince(fromMs)} s, load ${loadavg()[0]?.toFixed(0)}`,
+        );
       } catch (error) {
         const status = await runRelais(folderOf(site), ['status', path.join(scene.folder, 'relais.yaml')]);
         const logs = await keepLogs(scene.lab, fromMs - 30_000, {
@@ -82,12 +86,11 @@ export const tell = (site: Site, all: readonly (StoryEvent | Owed)[]): void => {
         throw error;
       }
       failed = undefined;
-      say(
-        `${event.name}: all is well after ${Math.round((Date.now() - fromMs) / 1000)} s, load ${loadavg()[0]?.toFixed(0)}`,
-      );
     });
   });
 };
+
+const secondsSince = (ms: number): number => Math.round((Date.now() - ms) / 1000);
 
 const raiseScene = async (site: Site): Promise<Scene> => {
   const [first = ''] = await networksForTests(1);
