@@ -11,8 +11,8 @@ const pure = {
   hookTimeout: 30_000,
 };
 const hosts = {
-  // A lab needs about half of a processor. With more labs, their health checks take the time from the tests.
-  maxWorkers: 4,
+  // A lab needs half of a processor or more. With more labs, their health checks take the time from the tests.
+  maxWorkers: 3,
   // Minutes where the machine is quiet; several times that where others have its processors.
   testTimeout: 900_000,
   hookTimeout: 900_000,

@@ -1,18 +1,16 @@
 /**
- * `npm test`: all but the long pure tests, and the journey on real hosts, always the same ones. `npm run test:hosts [NAME…]`: the files on real hosts
- * whose path has one of these words, or the main ones. `ci`: what .ci/run has after the linter. Closes with one line that counts, and says what could not
- * run here, and why.
+ * `npm test`: all but the long pure tests, and the journey on real hosts. `npm run test:hosts [WORD…]`: the other files on real hosts, or those whose path
+ * has one of these words. `ci`: what .ci/run has after the linter. Closes with one line that counts, and says what could not run here, and why.
  */
-import { isAll } from '../test/real/extent.ts';
-import { mainFiles } from '../test/real/main-files.ts';
 import { type Counts, endWithCounts, prepareHosts, runProject } from './run-tests.ts';
 
-const [which = 'all', ...names] = process.argv.slice(2);
-const hostFiles = names.length > 0 || isAll ? names : mainFiles.map((end) => `${end}.real.test.ts`);
+const [which = 'all', ...words] = process.argv.slice(2);
 const isReady = (await prepareHosts()) === 'ready';
 
-const npmTest = (): readonly Counts[] => [runProject('quick'), ...(isReady ? [runProject('journey')] : [])];
+const onHosts = (project: string): readonly Counts[] => (isReady ? [runProject(project, words)] : []);
+const npmTest = (): readonly Counts[] => [runProject('quick'), ...onHosts('journey')];
 
-if (which === 'hosts') endWithCounts(isReady ? [runProject('hosts', hostFiles)] : []);
-else if (which === 'ci') endWithCounts([...npmTest(), runProject('long'), runProject('exhaustive')]);
+if (which === 'hosts') endWithCounts(onHosts('hosts'));
+else if (which === 'ci')
+  endWithCounts([...npmTest(), runProject('long'), runProject('exhaustive'), ...onHosts('stories')]);
 else endWithCounts(npmTest());

@@ -1,10 +1,21 @@
 /** The order of test files: the longest begin first, or one of them would run alone at the end. `npm run test:hosts` prints the seconds of each. */
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { mainFiles } from './real/main-files.ts';
 
 /** Ends of paths, without `.test.ts`. */
 const longest: readonly string[] = [
-  ...['jobs-and-moves', 'provider', 'packaged', 'leave/leave', 'twin/twin', ...mainFiles].map((end) => `${end}.real`),
+  ...[
+    ...['cut-during-work', 'release-faults', 'next-debian', 'way-back', 'released-with-data', 'power-cuts'],
+    ...[
+      'jobs-and-moves',
+      'provider',
+      'packaged',
+      'leave/leave',
+      'twin/twin',
+      'running-cluster',
+      'postgresql',
+      'fencing',
+    ],
+  ].map((end) => `${end}.real`),
   ...[
     'node/program',
     'sqlite/databases',

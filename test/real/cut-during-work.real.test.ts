@@ -1,6 +1,6 @@
 /**
  * The power fails while relais works. The work must continue or be repeated, no row may be lost, and each backup that counts must be whole.
- * Each moment is tried once with each engine, so once with each kind of cut. RELAIS_RUNS=5 does that five times.
+ * Each moment is tried with one engine. RELAIS_RUNS=5 tries it five times with each, and with both kinds of cut.
  * To choose some: npm run test:hosts -- cut-during-work -t 'mariadb.*send'
  */
 import { rmSync } from 'node:fs';
@@ -22,7 +22,7 @@ import {
   senderDuringSend,
   storeDuringSend,
 } from './cut-during-work/sends.ts';
-import { runNumbers } from './extent.ts';
+import { hasEveryCase, runNumbers } from './extent.ts';
 import { keepLogs } from './keep-logs.ts';
 import { arbiter, nodes, siteWithData } from './site-with-data.ts';
 
@@ -44,12 +44,14 @@ const moments: Readonly<Record<string, Moment>> = {
 const kinds = ['data', 'unsynced'] as const;
 const casesWith = (engine: Engine) =>
   runNumbers.flatMap((run) =>
-    Object.entries(moments).map(([name, moment], at) => ({
-      name,
-      moment,
-      run,
-      kind: kinds[(run + at + Number(engine === 'mariadb')) % 2] ?? 'data',
-    })),
+    Object.entries(moments)
+      .filter((_, at) => hasEveryCase || at % 2 === Number(engine === 'postgresql'))
+      .map(([name, moment], at) => ({
+        name,
+        moment,
+        run,
+        kind: kinds[(run + at + Number(engine === 'mariadb')) % 2] ?? 'data',
+      })),
   );
 
 /** About 20 MB, so that a copy of the database lasts long enough to be caught. */

@@ -206,13 +206,10 @@ export const databaseFaults: Readonly<Record<string, Fault>> = {
   'the node that serves is rebooted': ({ relais }, serving) => relais('reboot', serving, '--yes'),
 };
 
-/** One of each kind: a server fails, a node fails, a node with old data is left alone, all fail, and planned work. */
+/** A server fails, and a node with old data is left alone. The stories have power cuts and planned work. */
 const alwaysTried: readonly string[] = [
   'the server is killed',
-  'the node that serves loses its power',
   'the other node is cut off from all, and the one that went on dies',
-  'both nodes lose their power',
-  'the service is moved',
 ];
 
 /** Returns the faults of this run, with their names: all of them with RELAIS_TESTS=all. */

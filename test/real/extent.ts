@@ -7,5 +7,8 @@ export const isAll = process.env.RELAIS_TESTS === 'all';
 const runs = Number(process.env.RELAIS_RUNS ?? 1);
 if (!Number.isInteger(runs) || runs < 1) throw new Error('RELAIS_RUNS is not a number above 0.');
 
+/** Repeated runs measure, so they have every case with every engine, too. */
+export const hasEveryCase = isAll || runs > 1;
+
 /** 1, or 1 to 5 with RELAIS_RUNS=5. */
 export const runNumbers: readonly number[] = Array.from({ length: runs }, (_, at) => at + 1);

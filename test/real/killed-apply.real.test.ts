@@ -1,6 +1,6 @@
 /**
  * An apply is cut off at each of its steps, by a kill, a broken connection or a loss of power, and run again: it has to end as
- * one that never was. For hours, so with RELAIS_TESTS=all alone; RELAIS_CUTS=20 takes twenty places of each kind.
+ * one that never was. All places take hours, so only RELAIS_TESTS=all has them. RELAIS_CUTS=20 takes twenty, and the default is three.
  */
 
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -30,7 +30,7 @@ interface PlannedStep {
   readonly node: string;
 }
 
-const most = Number(process.env.RELAIS_CUTS ?? Number.POSITIVE_INFINITY);
+const most = Number(process.env.RELAIS_CUTS ?? (isAll ? Number.POSITIVE_INFINITY : 3));
 
 /** The service moves, a site and a resource come, content and token change. */
 const otherWay = (yaml: string): string =>
@@ -48,7 +48,7 @@ const willing = ['--yes', '--allow', 'stop:other.test', '--allow', 'stop:dummy']
 const started = (title: string) => (stdout: string) =>
   stdout.split('\n').some((line) => line.includes('"kind":"started"') && line.includes(title));
 
-describe.skipIf(impossible !== undefined || !isAll).each(releases)('an apply cut off on Debian %s', (debian) => {
+describe.skipIf(impossible !== undefined).each(releases)('an apply cut off on Debian %s', (debian) => {
   const { lab } = labForTests({ name: `killed-${debian}`, debian, nodes: ['one', 'two'] });
   let project: Project;
   const { relais } = adminOf(lab, () => project.folder);

@@ -1,6 +1,6 @@
 /**
  * A site with every kind of data loses its power while visitors write. After each event the cluster must become GREEN without help, and each node must have
- * what was acknowledged. RELAIS_RUNS=5 repeats the events, and RELAIS_SNAPSHOT_MINUTES=60 waits until the snapshots are that old.
+ * what was acknowledged. RELAIS_RUNS=5 has all events five times, and RELAIS_SNAPSHOT_MINUTES=60 waits until the snapshots are that old.
  * To choose some: npm run test:hosts -- power-cuts -t 'mariadb.*snapshot'
  */
 import { randomInt, randomUUID } from 'node:crypto';
@@ -16,12 +16,12 @@ import { labForTests } from '../support/lab-for-tests.ts';
 import type { Cut, Write } from '../support/probes/judge.ts';
 import { logins } from '../support/probes/logins.ts';
 import { type Probe, syncedFolder } from '../support/probes/probe.ts';
-import { databaseName, rowsIn, sqlite } from '../support/probes/tables.ts';
+import { databaseName, type Engine, rowsIn, sqlite } from '../support/probes/tables.ts';
 import { largestUploadBytes, uploads } from '../support/probes/uploads.ts';
 import { valkey } from '../support/probes/valkey.ts';
 import { startVisitors, type Visitors } from '../support/probes/visitors.ts';
 import { adminOf, patiently } from './admin.ts';
-import { runNumbers } from './extent.ts';
+import { hasEveryCase, runNumbers } from './extent.ts';
 import { keepLogs } from './keep-logs.ts';
 import { arbiter, nodes, siteWithData } from './site-with-data.ts';
 
@@ -32,10 +32,17 @@ const kinds = ['unsynced', 'data'] as const;
 const casesOf = <Event>(some: readonly Event[]) =>
   runNumbers.flatMap((run) => kinds.flatMap((kind) => some.map((event) => ({ run, kind, event }))));
 /** The snapshots are taken first and used last. */
-const cases = [...casesOf(events), ...casesOf(['a snapshot'] as const)];
+const allCases = [...casesOf(events), ...casesOf(['a snapshot'] as const)];
+/** The stories cut the serving node and all machines. Each other event comes with one kind of cut for each engine. */
+const casesWith = (engine: Engine) =>
+  allCases.filter(
+    ({ event, kind }) =>
+      hasEveryCase ||
+      (event !== 'the serving node' && event !== 'all machines' && (kind === 'data') === (engine === 'mariadb')),
+  );
 const snapshotAgeMs = 60_000 * Number(process.env.RELAIS_SNAPSHOT_MINUTES ?? 0);
 if (!(snapshotAgeMs >= 0)) throw new Error('RELAIS_SNAPSHOT_MINUTES is not a number.');
-type Case = (typeof cases)[number];
+type Case = (typeof allCases)[number];
 
 interface Span {
   readonly beforeMs: number;
@@ -273,7 +280,7 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
     return [...unhealthy, ...problems, ...disturbed];
   };
 
-  it.for(cases)(
+  it.for(casesWith(engine))(
     'run $run: $event, cut of kind $kind',
     { timeout: 1_800_000 + snapshotAgeMs },
     async (one, { skip }) => {

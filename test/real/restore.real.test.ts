@@ -72,11 +72,13 @@ echo "ok $n ", gethostname();`,
 
 const host = (name: string, last: number) => ({ name, addresses: [`${network}.${last}`] });
 const oldNodes = [host('one', 11), host('two', 12)];
-const [same, renamed, others] = [oldNodes, [host('new1', 11), host('new2', 12)], [host('new1', 21), host('new2', 22)]];
+const [renamed, others] = [
+  [host('new1', 11), host('new2', 12)],
+  [host('new1', 21), host('new2', 22)],
+];
 
-/** With `a new arbiter`, the old one is lost, too, and the store is on a fourth machine. */
+/** Story A has MariaDB on machines with the same names and addresses. With `a new arbiter`, the old one is lost, too, and the store is on a fourth machine. */
 const cases = [
-  { engine: 'mariadb', debian: '13', nodes: same, has: 'the same names and addresses' },
   {
     engine: 'postgresql',
     debian: '13',
@@ -87,7 +89,7 @@ const cases = [
   { engine: 'postgresql', debian: '12', nodes: renamed, has: 'a new arbiter and another address for visitors' },
 ] as const;
 
-describe.skipIf(impossible !== undefined).each(cases.slice(0, isAll ? 4 : 1))(
+describe.skipIf(impossible !== undefined).each(isAll ? cases : cases.slice(0, 1))(
   '$engine on Debian $debian, with $has',
   ({ engine, debian, nodes, has }) => {
     const [hasNewArbiter, hasWordPress] = [has.includes('new arbiter'), has.includes('WordPress')];

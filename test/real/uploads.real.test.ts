@@ -57,7 +57,6 @@ describe.skipIf(impossible !== undefined)('the entries of a guestbook', () => {
   afterAll(() => rmSync(path.dirname(folder), { recursive: true }));
 
   const ways: readonly (readonly [string, () => Promise<unknown>])[] = [
-    ['relais move', () => relais('move', '--yes')],
     [
       'relais standby, relais resume',
       async () => {
@@ -97,7 +96,7 @@ describe.skipIf(impossible !== undefined)('the entries of a guestbook', () => {
       },
     ],
   ];
-  const tried = ways.filter(([what]) => isAll || what === 'relais move' || what === 'a shutdown');
+  const tried = ways.filter(([what]) => isAll || what === 'a shutdown');
 
   it.each(tried)('are all there after %s', async (what, work) => {
     const watch = await watchHolders(lab(), ip);

@@ -38,72 +38,72 @@ printf '<VirtualHost *:80>\\nDocumentRoot /srv/shop\\n<Directory /srv/shop>\\nRe
 a2dissite -q 000-default; a2ensite -q shop; systemctl restart apache2
 useradd --create-home anna; echo '0 7 * * * true' | crontab -u anna -`;
 
-describe.skipIf(impossible !== undefined || !isAll).each(servers)(
-  'one server with $packages on Debian $debian',
-  (server) => {
-    const folder = mkdtempSync(path.join(tmpdir(), 'relais-single-'));
-    const { lab } = labForTests({ name: 'single', debian: server.debian, nodes: ['shop', 'store', 'new'] });
-    const { run, relais, readAll, on } = adminOf(lab, () => folder);
-    const addressOf = (name: string): string => lab().hosts.find((host) => host.name === name)?.address ?? '';
-    const store = (): string => `sftp://keeper@${addressOf('store')}/shop`;
-    const write = (host: string, work: () => Promise<unknown>) =>
-      writeRowsWhile({ ip: addressOf(host), site: 'shop' }, work);
+/** Story C has MariaDB on Debian 12. */
+const tried = servers.filter(({ debian, packages }) => isAll || (debian === '13' && packages.includes('postgresql')));
 
-    beforeAll(async () => {
-      await on('store', "useradd --create-home --password '*' keeper");
-      await on('shop', setUp, server.packages);
-      await on('shop', server.make);
-      for (const [name, text] of Object.entries(server.pages))
-        await on('shop', 'printf %s "$2" >/srv/shop/"$1"', name, text);
-    });
-    afterAll(() => rmSync(folder, { recursive: true }));
+describe.skipIf(impossible !== undefined).each(tried)('one server with $packages on Debian $debian', (server) => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'relais-single-'));
+  const { lab } = labForTests({ name: 'single', debian: server.debian, nodes: ['shop', 'store', 'new'] });
+  const { run, relais, readAll, on } = adminOf(lab, () => folder);
+  const addressOf = (name: string): string => lab().hosts.find((host) => host.name === name)?.address ?? '';
+  const store = (): string => `sftp://keeper@${addressOf('store')}/shop`;
+  const write = (host: string, work: () => Promise<unknown>) =>
+    writeRowsWhile({ ip: addressOf(host), site: 'shop' }, work);
 
-    it('begins with backups once the store has the key that relais names', async () => {
-      const start = ['backup', 'start', addressOf('shop'), '--to', store(), '--yes'];
-      const { exitCode, stderr } = await run(...start);
-      expect([exitCode, stderr]).toEqual([1, expect.stringContaining('backups/key-refused')]);
-      const [, key = '', there = ''] = /echo '(.*)' \| ssh .* '(.*)'/.exec(stderr) ?? [];
-      await on('store', 'echo "$1" | runuser -l keeper -c "$2"', key, there);
-      process.stdout.write(await readAll(...start));
-    });
+  beforeAll(async () => {
+    await on('store', "useradd --create-home --password '*' keeper");
+    await on('shop', setUp, server.packages);
+    await on('shop', server.make);
+    for (const [name, text] of Object.entries(server.pages))
+      await on('shop', 'printf %s "$2" >/srv/shop/"$1"', name, text);
+  });
+  afterAll(() => rmSync(folder, { recursive: true }));
 
-    it('keeps the database in the backups if it does not answer at a second start', async () => {
-      const unit = server.packages.startsWith('mariadb') ? 'mariadb' : 'postgresql@*';
-      const [stopped = ''] = (await on('shop', 'systemctl show --property=Id --value "$1"', unit)).split('\n');
-      await on('shop', 'systemctl stop "$1"', stopped);
-      const { exitCode, stderr } = await run('backup', 'start', addressOf('shop'), '--to', store(), '--yes');
-      await on('shop', 'systemctl start "$1"', stopped);
-      expect([exitCode, stderr]).toEqual([1, expect.stringContaining('backup/database-gone')]);
-    });
+  it('begins with backups once the store has the key that relais names', async () => {
+    const start = ['backup', 'start', addressOf('shop'), '--to', store(), '--yes'];
+    const { exitCode, stderr } = await run(...start);
+    expect([exitCode, stderr]).toEqual([1, expect.stringContaining('backups/key-refused')]);
+    const [, key = '', there = ''] = /echo '(.*)' \| ssh .* '(.*)'/.exec(stderr) ?? [];
+    await on('store', 'echo "$1" | runuser -l keeper -c "$2"', key, there);
+    process.stdout.write(await readAll(...start));
+  });
 
-    it('has every row of a deleted table back, and passes its test', async () => {
-      const at = ['--server', addressOf('shop')];
-      const { acknowledged } = await write('shop', async () =>
-        expect(await relais('backup', 'test', ...at)).toMatch(/ 0 rows missing/),
-      );
-      await on('shop', server.ask, 'DROP TABLE numbered');
-      await relais('backup', 'restore', 'relais_rows.numbered', '--before-drop', '--yes', ...at);
-      expect(acknowledged.length).toBeGreaterThan(5);
-      expect(missingIn(await on('shop', server.ask, 'SELECT n FROM numbered'), acknowledged)).toEqual([]);
-      expect(await relais('backup', 'list', ...at)).toContain('every moment from');
-    });
+  it('keeps the database in the backups if it does not answer at a second start', async () => {
+    const unit = server.packages.startsWith('mariadb') ? 'mariadb' : 'postgresql@*';
+    const [stopped = ''] = (await on('shop', 'systemctl show --property=Id --value "$1"', unit)).split('\n');
+    await on('shop', 'systemctl stop "$1"', stopped);
+    const { exitCode, stderr } = await run('backup', 'start', addressOf('shop'), '--to', store(), '--yes');
+    await on('shop', 'systemctl start "$1"', stopped);
+    expect([exitCode, stderr]).toEqual([1, expect.stringContaining('backup/database-gone')]);
+  });
 
-    it('returns on a new machine by one command, which is refused while it runs', async () => {
-      const restore = ['restore', '--from', store(), addressOf('new'), '--yes'];
-      const { acknowledged } = await write('shop', async () => {
-        await on('shop', 'runuser -u www-data -- sh -c "echo picture >/srv/shop/uploads/a.jpg"');
-        expect((await run(...restore)).stderr).toContain('restore/old-machine-answers');
-        const dump = '/usr/local/lib/relais/offsite restic all dump latest /srv/shop/uploads/a.jpg --tag kind=files';
-        await vi.waitFor(() => on('shop', dump), patiently(120_000));
-        await powerOff(lab(), 'shop');
-      });
-      process.stdout.write(await readAll(...restore));
-      const lostS = missingIn(await on('new', server.ask, 'SELECT n FROM numbered'), acknowledged).length / 5;
-      process.stdout.write(`${lostS} s of entries are missing.\n`);
-      expect(lostS).toBeLessThan(Math.min(60, acknowledged.length / 5));
-      expect(await on('new', 'cat /srv/shop/uploads/a.jpg; crontab -u anna -l')).toBe('picture\n0 7 * * * true');
-      const after = await write('new', () => relais('backup', 'test', '--server', addressOf('new')));
-      expect([...after.errors]).toEqual([]);
+  it('has every row of a deleted table back, and passes its test', async () => {
+    const at = ['--server', addressOf('shop')];
+    const { acknowledged } = await write('shop', async () =>
+      expect(await relais('backup', 'test', ...at)).toMatch(/ 0 rows missing/),
+    );
+    await on('shop', server.ask, 'DROP TABLE numbered');
+    await relais('backup', 'restore', 'relais_rows.numbered', '--before-drop', '--yes', ...at);
+    expect(acknowledged.length).toBeGreaterThan(5);
+    expect(missingIn(await on('shop', server.ask, 'SELECT n FROM numbered'), acknowledged)).toEqual([]);
+    expect(await relais('backup', 'list', ...at)).toContain('every moment from');
+  });
+
+  it('returns on a new machine by one command, which is refused while it runs', async () => {
+    const restore = ['restore', '--from', store(), addressOf('new'), '--yes'];
+    const { acknowledged } = await write('shop', async () => {
+      await on('shop', 'runuser -u www-data -- sh -c "echo picture >/srv/shop/uploads/a.jpg"');
+      expect((await run(...restore)).stderr).toContain('restore/old-machine-answers');
+      const dump = '/usr/local/lib/relais/offsite restic all dump latest /srv/shop/uploads/a.jpg --tag kind=files';
+      await vi.waitFor(() => on('shop', dump), patiently(120_000));
+      await powerOff(lab(), 'shop');
     });
-  },
-);
+    process.stdout.write(await readAll(...restore));
+    const lostS = missingIn(await on('new', server.ask, 'SELECT n FROM numbered'), acknowledged).length / 5;
+    process.stdout.write(`${lostS} s of entries are missing.\n`);
+    expect(lostS).toBeLessThan(Math.min(60, acknowledged.length / 5));
+    expect(await on('new', 'cat /srv/shop/uploads/a.jpg; crontab -u anna -l')).toBe('picture\n0 7 * * * true');
+    const after = await write('new', () => relais('backup', 'test', '--server', addressOf('new')));
+    expect([...after.errors]).toEqual([]);
+  });
+});

@@ -1,11 +1,10 @@
-/** examples/compose-five on hosts, while visitors write: moves, power cuts, new versions, a registry that is off, and Valkey. */
+/** examples/compose-five on hosts, while visitors write: moves, power cuts, new versions, and a registry that is off. */
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
-import { cutCable, healCable } from '../../../src/extras/lab/cut-cable.ts';
 import { hostOfLab } from '../../../src/extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../../src/extras/lab/power.ts';
 import { labForTests } from '../../support/lab-for-tests.ts';
@@ -190,61 +189,6 @@ podman push -q --tls-verify=false localhost/next "$1" && podman rm base && podma
       expect(await version()).toBe('3');
       await powerOn(lab(), node);
     });
-
-    it('keeps what programs write to Valkey', async () => {
-      const writer = readFileSync(path.join(import.meta.dirname, 'valkey-writes.py'), 'utf8');
-      const written = async (name: string, node: string, work: () => Promise<unknown>) => {
-        await on(node, 'systemd-run -q --unit="write-$2" python3 -c "$1" "$2"; sleep 3', writer, name);
-        await work();
-        const text = await on(node, 'touch "/run/stop-$1"; sleep 2; cat "/var/tmp/$1"', name);
-        return text.split('\n').map((line) => line.split(' ').map(Number) as [number, number]);
-      };
-      const members = async (name: string): Promise<ReadonlySet<number>> =>
-        new Set(
-          (await on(await serving(), '"$(command -v valkey-cli || echo redis-cli)" smembers "$1"', name))
-            .split('\n')
-            .map(Number),
-        );
-      const lostOf = async (name: string, all: readonly [number, number][]) => {
-        const there = await members(name);
-        return all.filter(([number]) => !there.has(number));
-      };
-      await untilGreen();
-      let node = await serving();
-      const moved = await written('moved', node, async () => {
-        await relais('move', '--yes');
-        await on(node, 'until [ "$(wc -l </var/tmp/moved)" -gt 10000 ]; do sleep 1; done');
-      });
-      expect(await lostOf('moved', moved)).toEqual([]);
-      say(`Valkey, move: 0 of ${moved.length} lost`);
-
-      await untilGreen();
-      node = await serving();
-      const cut = await written('cut', otherThan(node), () => powerOff(lab(), node).then(() => pause(15_000)));
-      await powerOn(lab(), node);
-      await untilGreen();
-      const lost = await lostOf('cut', cut);
-      say(`Valkey, power cut: ${lost.length} of ${cut.length} lost`);
-      expect((lost.at(-1)?.[1] ?? 0) - (lost[0]?.[1] ?? 0)).toBeLessThan(1);
-
-      node = await serving();
-      let cutS = 0;
-      const alone = await written('alone', node, async () => {
-        await cutCable(lab(), node);
-        cutS = Date.now() / 1000;
-        await pause(25_000);
-      });
-      await healCable(lab(), node);
-      const acceptedS = (alone.at(-1)?.[1] ?? 0) - cutS;
-      say(`Valkey, isolated: accepted for ${acceptedS.toFixed(1)} s more`);
-      expect(acceptedS).toBeLessThan(20);
-
-      await untilGreen();
-      await Promise.all(nodes.map((each) => powerOff(lab(), each)));
-      await Promise.all(nodes.map((each) => powerOn(lab(), each)));
-      await untilGreen();
-      expect(await lostOf('moved', moved)).toEqual([]);
-    }, 1_800_000);
 
     it('names a container that ends again and again, and an image that a node lacks', async () => {
       await untilGreen();

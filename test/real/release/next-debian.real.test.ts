@@ -9,6 +9,7 @@ import { labForTests } from '../../support/lab-for-tests.ts';
 import { databases } from '../../support/numbered-databases.ts';
 import { adminOf } from '../admin.ts';
 import { examplesWithData } from '../examples-with-data.ts';
+import { isAll } from '../extent.ts';
 import type { Entry } from '../wordpress-author.ts';
 import {
   addressIn,
@@ -73,7 +74,10 @@ ${sites}        entries.test: { proxy: "http://127.0.0.1:3000" }
   },
 ] as const;
 
-describe.skipIf(impossible !== undefined).each(cases)(
+/** Story C upgrades a site with MariaDB. */
+const tried = cases.filter(({ engine }) => isAll || engine === 'postgresql');
+
+describe.skipIf(impossible !== undefined).each(tried)(
   'from Debian 12 to 13 with $engine',
   ({ engine, sites, services, example: name }) => {
     const { lab } = labForTests({ name: `next-${engine}`, debian: '12', nodes: machines, hosts: engine });

@@ -10,10 +10,11 @@ import { raiseLab } from '../../../src/extras/lab/raise-lab.ts';
 import { labForTests } from '../../support/lab-for-tests.ts';
 import { adminOf } from '../admin.ts';
 import { runAtTerminal } from '../at-a-terminal.ts';
+import { isAll } from '../extent.ts';
 import { applyFragileSite, isSettled, losesNothing, machines, nodes, rowsIn } from './old-cluster.ts';
 
 const impossible = await realHostsImpossible();
-const engines = ['mariadb', 'postgresql'] as const;
+const engines = isAll ? (['mariadb', 'postgresql'] as const) : (['mariadb'] as const);
 const words = ['upgrade', '--release', '13'];
 
 describe.skipIf(impossible !== undefined).each(engines)('back to Debian 12, with %s', (engine) => {

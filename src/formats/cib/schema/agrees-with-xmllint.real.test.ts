@@ -1,14 +1,10 @@
-/**
- * Our verdict on a CIB beside that of xmllint (package libxml2-utils): Pacemaker's scheduler CIBs, and five mutations of each. Two minutes, so
- * only with RELAIS_TESTS=all.
- */
+/** Our verdict on a CIB beside that of xmllint (package libxml2-utils): Pacemaker's scheduler CIBs, and five mutations of each. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { isAll } from '../../../../test/real/extent.ts';
 import { parseCib } from '../cib-xml.ts';
 import { CibSchema } from './cib-schema.ts';
 
@@ -45,7 +41,7 @@ const xmllint = (schema: string, files: readonly string[]): ReadonlySet<string> 
   return new Set([...stderr.matchAll(/^(\S+) validates$/gm)].map(([, file = '']) => file));
 };
 
-describe.skipIf(!isAll || !hasXmllint)('a schema of Pacemaker', () => {
+describe.skipIf(!hasXmllint)('a schema of Pacemaker', () => {
   test.each(['bookworm', 'trixie'])('says of each CIB of %s what xmllint says', async (suite) => {
     const root = execFileSync(script, [suite], { encoding: 'utf8' }).trim();
     const rng = readdirSync(`${root}/schemas`).filter((name) => name.endsWith('.rng'));

@@ -68,7 +68,8 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
   const server = servers[engine];
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-everything-'));
   const { lab } = labForTests({ name: `all-${engine}`, nodes: ['one', 'two', 'arbiter'], hosts: engine });
-  const { relais, readAll } = adminOf(lab, () => folder);
+  const admin = adminOf(lab, () => folder);
+  const { relais, readAll, on } = admin;
 
   const run = async (argv: readonly string[], stdin = ''): Promise<string> => {
     const input = stdin === '' ? {} : { stdin };
@@ -116,5 +117,37 @@ services:
       await relais('backup', 'restore', engine === 'mariadb' ? 'shop.trail' : 'shop.orders', '--yes');
       expect(Number(await run(server.client, server.enter))).toBeGreaterThan(lost);
     }
+  });
+
+  describe.runIf(engine === 'mariadb')('the backups of each night', () => {
+    const nodes = ['one', 'two'];
+    const sql = (node: string, text: string): Promise<string> => on(node, `${mariadb} -e "$1"`, text);
+    const countBackups = async (): Promise<number> =>
+      (JSON.parse(await relais('backup', 'list', '--output', 'json')) as { backups: readonly unknown[] }).backups
+        .length;
+
+    it('are made on every node', async () => {
+      await sql('one', 'CREATE TABLE empty_one.numbers (id INT PRIMARY KEY) SELECT seq AS id FROM shop.seq_1_to_5000');
+      const before = await countBackups();
+      await Promise.all(nodes.map((node) => on(node, 'systemctl start relais-backup')));
+      expect(await countBackups()).toBe(before + nodes.length);
+    });
+
+    it('keep the table that they replace', async () => {
+      await sql('one', 'UPDATE empty_one.numbers SET id = -id WHERE id > 4000');
+      await relais('backup', 'restore', 'empty_one.numbers', '--yes');
+      expect(await sql('two', 'SELECT COUNT(*) FROM empty_one.numbers WHERE id > 0')).toBe('5000');
+      const kept = await sql('two', "SHOW DATABASES LIKE 'empty\\_one\\_before%'");
+      expect(await sql('two', `SELECT COUNT(*) FROM ${kept}.numbers WHERE id < 0`)).toBe('1000');
+    });
+
+    it('are refused where one is damaged', async () => {
+      const before = await countBackups();
+      for (const node of nodes) await on(node, 'truncate -s -1 /var/backups/relais/*/data.xb.zst');
+      const { exitCode, stderr } = await admin.run('backup', 'restore', 'empty_one.numbers', '--yes');
+      expect([exitCode, stderr]).toEqual([1, expect.stringContaining('backup/none')]);
+      expect(await countBackups()).toBe(before);
+      expect(await sql('one', 'SELECT COUNT(*) FROM empty_one.numbers WHERE id > 0')).toBe('5000');
+    });
   });
 });
