@@ -9,6 +9,7 @@ import {
   readFileSync,
   rmSync,
   statSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
@@ -158,4 +159,33 @@ it('notes a failure also where the folder of the backups is gone, and forgets it
   expect(state().failure).toBeNull();
   expect(existsSync(at('failure'))).toBe(false);
   expect(noted()[1]).toMatch(/^relais-backup.timer 97\d{3} /);
+});
+
+it('deletes nothing that others keep in its folder, however old it is and however full the disk', () => {
+  const files = ['2020-11-30-shop.sql.gz', '2020-10-01-before-migration/dump.sql', '2020-09-01-0430/dump.sql'];
+  const longAgo = new Date('2020-12-01');
+  for (const file of files.map((each) => path.join(folder, each))) {
+    mkdirSync(path.dirname(file), { recursive: true });
+    writeFileSync(file, 'x'.repeat(1e5));
+    for (const each of [file, path.dirname(file)]) utimesSync(each, longAgo, longAgo);
+  }
+  const [oldest] = [9, 3, 2, 1].map(backUpOf);
+  write('size', `${2 ** 30 + 3.9e6}`);
+  expect(run('now')).toMatchObject({ status: 0, stderr: expect.stringContaining('is deleted') });
+  expect(names()).not.toContain(oldest);
+  expect(files.filter((file) => !existsSync(path.join(folder, file)))).toEqual([]);
+  // With such a name, it may be a backup that has lost its about.json.
+  expect(state().backups.flatMap(({ name, isGood }) => (isGood ? [] : [name]))).toEqual(['2020-09-01-0430']);
+});
+
+it('closes a folder that is its own, and shuts nobody out of one that it shares', () => {
+  const modeOf = (name: string): number => statSync(path.join(folder, name)).mode & 0o777;
+  chmodSync(folder, 0o755);
+  expect([run('now').status, modeOf('.')]).toEqual([0, 0o700]);
+  writeFileSync(path.join(folder, 'shop.sql'), '');
+  chmodSync(folder, 0o755);
+  expect([run('now', { aheadS: 60 }).status, modeOf('.'), ...names().map(modeOf)]).toEqual([0, 0o755, 0o700, 0o700]);
+  chmodSync(folder, 0o775);
+  expect(run('now')).toMatchObject({ status: 1, stderr: expect.stringContaining(`folder: ${folder}/relais`) });
+  expect(modeOf('.')).toBe(0o775);
 });

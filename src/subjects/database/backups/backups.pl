@@ -9,6 +9,7 @@
 #
 # A backup is a folder with the data and about.json.
 # It gets its name only after everything was written, read again and is on the disk.
+# Others may keep their files in the same folder: only one whose about.json has its name is ever deleted.
 # The clock may be wrong after a boot, by years: it never decides alone what is deleted,
 # and a backup with a date in the future counts as an old one.
 # /etc/relais/backups has the settings. The program "backup-database" beside this one knows the database server.
@@ -45,6 +46,7 @@ my $timer_stamp = '/var/lib/systemd/timers/stamp-relais-backup.timer';
 my $spare = 1 << 30;
 # A clock is set back by less than that in daily use.
 my $clock_slack_s = 3600;
+my $backup_name = qr/^\d{4}-\d\d-\d\d-\d{4}(?:-\d\d)?\z/;
 # Where a failure is noted; the second place is for a disk that is full or gone.
 my @failure_files = ("$folder/.failure", '/run/relais-backup-failure');
 
@@ -213,8 +215,18 @@ sub make_folder {
     File::Path::make_path($folder, { mode => 0700 });
     my ($mode, $owner) = (lstat $folder)[2, 4];
     die "$folder is not a folder of root.\n" if !-d _ || -l $folder || $owner != 0;
-    chmod 0700, $folder if $mode & 077;
+    return if !($mode & 077);
+    # Each backup is closed to others by itself, so they may read the folder.
+    if (!is_shared()) { chmod 0700, $folder }
+    elsif ($mode & 022) {
+        die "Others may write to $folder, and so replace backups. Write in relais.yaml: folder: $folder/relais\n";
+    }
     return;
+}
+
+sub is_shared {
+    opendir my $entries, $folder or die "$folder: $!\n";
+    return scalar grep { !/$backup_name|^\.\.?\z|^\.(?:lock|log|failure|making-)|^lost\+found\z/ } readdir $entries;
 }
 
 sub make {
@@ -277,7 +289,7 @@ sub make_room {
     my $free = free_bytes();
     my @all = backups();
     my ($last) = grep { $_->{isGood} } @all;
-    my @old = grep { !$last || $_->{name} ne $last->{name} } reverse @all;
+    my @old = grep { !$last || $_->{name} ne $last->{name} } reverse grep { is_own($_->{name}) } @all;
     my @deleted;
     my $freed = 0;
     while ($free + $freed < $needed && @old) {
@@ -344,8 +356,8 @@ sub read_lines { my ($file) = @_; open my $in, '<', $file or return; my @lines =
 sub backups {
     my @found;
     opendir my $entries, $folder or return;
-    for my $name (grep { /^\d{4}-\d\d-\d\d-/ } readdir $entries) {
-        my $about = eval { JSON::PP::decode_json(join '', read_lines("$folder/$name/about.json")) } // {};
+    for my $name (grep { /$backup_name/ && !-l "$folder/$_" && -d _ } readdir $entries) {
+        my $about = about($name);
         my $bytes = length_of("$folder/$name");
         my $at = $about->{at} // (stat "$folder/$name")[9];
         push @found,
@@ -360,6 +372,14 @@ sub backups {
     return sort { $a->{isInFuture} <=> $b->{isInFuture} || $b->{at} <=> $a->{at} || $b->{name} cmp $a->{name} } @found;
 }
 
+sub about {
+    my ($name) = @_;
+    my $about = eval { JSON::PP::decode_json(join '', read_lines("$folder/$name/about.json")) };
+    return ref $about eq 'HASH' ? $about : {};
+}
+
+sub is_own { my ($name) = @_; return (about($name)->{name} // '') eq $name }
+
 sub is_in_future { my ($at) = @_; return $at > time + $clock_slack_s }
 
 sub truth { my ($is_so) = @_; return $is_so ? JSON::PP::true : JSON::PP::false }
@@ -371,7 +391,7 @@ sub remove_old {
     my @good = grep { $_->{isGood} } @all or return;
     my %stays = map { $_->{name} => 1 } splice @good, 0, $settings{keep};
     for my $old (grep { !$stays{ $_->{name} } && $_->{at} < time - $settings{keep} * 86400 } @all) {
-        File::Path::remove_tree("$folder/$old->{name}");
+        File::Path::remove_tree("$folder/$old->{name}") if is_own($old->{name});
     }
     return;
 }
