@@ -112,6 +112,80 @@ print(json.dumps([read_text(each) for each in (f"{top}/disk/a", *sorted(glob.glo
   });
 });
 
+describe.skipIf(!hasPython)('the folders of a backup', () => {
+  /** The store is the folder `store`, which `old` fills with the files of a machine. `fetch` runs the commands files and inspect. */
+  const withStore = `top = f"{ROOT}/{given['name']}"
+os.makedirs(f"{ROOT}/var/lib", exist_ok=True)
+write_json(STATE, {"done": [], "files": {"id": "one"}})
+folders = [{"path": f"{top}/{name}", "kind": "also"} for name in given["folders"]]
+databases, said = {}, []
+def old(name, text):
+    os.makedirs(os.path.dirname(f"{ROOT}/store{top}/{name}"), exist_ok=True)
+    write_text(f"{ROOT}/store{top}/{name}", text)
+def old_database(name):
+    copy = f"{ROOT}/{given['name']}-{len(databases)}.db"
+    with closing(sqlite3.connect(copy)) as database:
+        database.executescript("CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT); INSERT INTO t VALUES (5)")
+    databases[f"{top}/{name}"] = {"copy": copy, "uid": os.getuid(), "gid": os.getgid(), "mode": 0o640}
+    return copy
+def from_store(*words, reads):
+    path = words[-1].removeprefix("--include=")
+    succeeds("sh", "-c", 'cd "$1" && cp -a --parents ".$2" "$3"', "sh", f"{ROOT}/store", path, words[-2])
+restore.restic, restore.say, restore.save_to_disk = from_store, said.append, lambda *_: None
+restore.about = lambda: {"settings": {"folders": folders}, "sqlite": databases}
+offsite.restic_words = lambda *words, reads: ["cat", words[-1]]
+def fetch():
+    files({"isFirst": True})
+    return inspect({"folders": folders, "old": [], "places": []})["filled"]
+def last_number(name):
+    with closing(sqlite3.connect(f"{top}/{name}")) as database:
+        return database.execute("SELECT seq FROM sqlite_sequence").fetchone()[0]
+`;
+
+  it('are not in the way of a second run, also where one is inside of another', async () => {
+    const found = await python(
+      `${withStore}old("site/uploads/a", "picture")
+print(json.dumps([fetch(), read_text(f"{top}/site/uploads/a")]))`,
+      { name: 'nested', folders: ['site/uploads', 'site'] },
+    );
+    expect(found).toEqual([[], 'picture']);
+  });
+
+  it('may be single files, also where a run is cut off before their last step', async () => {
+    const found = await python(
+      `${withStore}old("key", "secret")
+old_database("members.db")
+note = note_done
+def cut_off(part, *more):
+    note(part, *more)
+    restore.note_done = note
+    raise Refused("cut off")
+restore.note_done = cut_off
+with suppress(Refused):
+    fetch()
+print(json.dumps([fetch(), sorted(os.listdir(top)), read_text(f"{top}/key"), last_number("members.db")]))`,
+      { name: 'single', folders: ['key', 'members.db'] },
+    );
+    expect(found).toEqual([[], ['key', 'members.db'], 'secret', 10_005]);
+  });
+
+  it('come back with a damaged SQLite file as it is, which is named', async () => {
+    const found = await python(
+      `${withStore}old("data/a", "picture")
+damaged = old_database("data/old.db")
+old_database("data/good.db")
+with open(damaged, "r+b") as file:
+    file.seek(-4096, os.SEEK_END)
+    file.write(bytes(4096))
+fetch()
+is_same = filecmp.cmp(damaged, f"{top}/data/old.db", shallow=False)
+print(json.dumps([is_same, read_text(f"{top}/data/a"), last_number("data/good.db"), said[1:]]))`,
+      { name: 'damaged', folders: ['data'] },
+    );
+    expect(found).toEqual([true, 'picture', 10_005, [expect.stringMatching(/damaged\/data\/old.db .*malformed/)]]);
+  });
+});
+
 describe.skipIf(!hasPython)('settings of the database server', () => {
   it('get the new addresses, also where two nodes exchange theirs', async () => {
     const change = 'print(json.dumps(with_addresses(given[0])(given[1])))';

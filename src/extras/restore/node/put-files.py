@@ -113,13 +113,14 @@ def files(order):
             continue
         if is_valkey:
             succeeds("systemctl", "stop", VALKEY[path])
-        put_folder(folder, real[path], [] if order["isFirst"] else copied)
+        inner = [each for each in real if is_inside(each, path)]
+        put_folder(folder, real[path], inner, [] if order["isFirst"] else copied)
 
 
 VALKEY = {"/var/lib/valkey": "valkey-server.service", "/var/lib/redis": "redis-server.service"}
 
 
-def put_folder(folder, real, without_databases):
+def put_folder(folder, real, inner, without_databases):
     """It is fetched into its place, which may be a disk of its own, under a hidden name."""
     path = folder["path"]
     stage = f"{path}/.relais-restore"
@@ -131,6 +132,15 @@ def put_folder(folder, real, without_databases):
         os.mkdir(stage, 0o700)
         wanted = f"--include={offsite.escape(real)}"
         restic("all", "restore", state()["files"]["id"], "--target", stage, wanted, reads=True)
+        if real in about()["sqlite"]:
+            put_sqlite(about()["sqlite"][real], stage + real, path)
+        if os.path.isfile(stage + real):
+            give_to_owners(stage + real, new_numbers())
+            run("mv", "-T", "--", stage + real, waiting_file(path))
+            shutil.rmtree(stage)
+            os.rmdir(path)
+            note_done(f"room {path}", os.path.dirname(path))
+            return put_file(path)
         if not os.path.isdir(stage + real):
             shutil.rmtree(stage)
             if not was_there:
@@ -139,10 +149,13 @@ def put_folder(folder, real, without_databases):
         for place, entry in about()["sqlite"].items():
             is_left_out = any(f"{path}{place[len(real):]}".startswith(f"{each}/") for each in without_databases)
             if place.startswith(f"{real}/") and not is_left_out:
-                put_sqlite(entry, stage + place)
+                put_sqlite(entry, stage + place, place)
         give_to_owners(stage + real, new_numbers())
         make_room(path)
-        note_done(f"room {path}", path)
+        for each in (*inner, path):
+            note_done(f"room {each}", path)
+    if os.path.isfile(waiting_file(path)) or os.path.isfile(path):
+        return put_file(path)
     move_into(stage + real, path)
     # The marks of a site's versions have to be younger than their files, or these count as changed by hand.
     marks = glob.glob("/srv/relais/*/versions/*.complete") if path == "/srv/relais" else []
@@ -153,17 +166,40 @@ def put_folder(folder, real, without_databases):
     shutil.rmtree(stage)
 
 
-def put_sqlite(entry, path):
+def waiting_file(path: str) -> str:
+    """`also:` may name a single file. It waits next to its place, because it was fetched into a folder there."""
+    return f"{os.path.dirname(path)}/.relais-restore-{os.path.basename(path)}"
+
+
+def put_file(path: str) -> None:
+    if os.path.isfile(waiting_file(path)):
+        if os.path.lexists(path):
+            set_aside(path)
+        os.rename(waiting_file(path), path)
+    note_done(f"files {path}", path)
+
+
+def put_sqlite(entry, path, place):
     os.makedirs(os.path.dirname(path), exist_ok=True)
     words = offsite.restic_words("all", "dump", state()["files"]["id"], entry["copy"], reads=True)
     offsite.pipe(words, ["dd", f"of={path}", "bs=1M", "conv=excl"])
-    # Only tables with AUTOINCREMENT promise that no number is given twice.
-    with suppress(sqlite3.OperationalError), closing(sqlite3.connect(path)) as database, database:
-        for name, last in database.execute("SELECT name, seq FROM sqlite_sequence").fetchall():
-            skipped = last + numbers_to_skip(last, 1 << 62)
-            database.execute("UPDATE sqlite_sequence SET seq = ? WHERE name = ?", (skipped, name))
+    try:
+        skip_numbers(path)
+    except sqlite3.Error as why:
+        say(f"{place} is back as it was, but SQLite can't use it: {why}")
     os.chown(path, entry["uid"], entry["gid"])
     os.chmod(path, entry["mode"])
+
+
+def skip_numbers(path: str) -> None:
+    """Only tables with AUTOINCREMENT promise that no number is given twice."""
+    with closing(sqlite3.connect(path)) as database, database:
+        if not database.execute("SELECT 1 FROM sqlite_master WHERE name = 'sqlite_sequence'").fetchall():
+            return
+        counters = database.execute("SELECT rowid, seq FROM sqlite_sequence WHERE typeof(seq) = 'integer'").fetchall()
+        for row, last in counters:
+            skipped = last + numbers_to_skip(last, 1 << 62)
+            database.execute("UPDATE sqlite_sequence SET seq = ? WHERE rowid = ?", (skipped, row))
 
 
 # ---- The command pack ----
