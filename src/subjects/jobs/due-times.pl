@@ -8,8 +8,15 @@ sub next_times {
     open my $answer, '-|', @command or return;
     local $ENV{TZ} = 'UTC0';
     POSIX::tzset();
-    my $time = qr/(\d{4})-(\d\d)-(\d\d) (\d\d):(\d\d):(\d\d) UTC$/;
-    return map { /$time/ ? POSIX::mktime($6, $5, $4, $3, $2 - 1, $1 - 1900) : () } <$answer>;
+    my @times;
+    while (my $line = <$answer>) {
+        my ($label, $year, $month, $day, $hour, $minute, $second) =
+            $line =~ /^ *(Next elapse|Iter.*?|\(in UTC\)): \S+ (\d{4})-(\d\d)-(\d\d) (\d\d):(\d\d):(\d\d) / or next;
+        # This line follows each local time, unless the zone is the same as UTC all year, as in Dakar.
+        pop @times if $label eq '(in UTC)';
+        push @times, POSIX::mktime($second, $minute, $hour, $day, $month - 1, $year - 1900);
+    }
+    return @times;
 }
 
 # $run is from the record, and undef if the job has not run yet.
@@ -25,7 +32,7 @@ sub due_time {
     }
     my $known = "$state/$service:$job.due";
     my ($of, $due) = split ' ', text_of($known);
-    return $due if ($of // '') eq "$base/$written";
+    return $due if $due && ($of // '') eq "$base/$written";
     ($due) = next_times($calendar, $base, 1);
     $due //= 0;
     write_text($known, "$base/$written $due") if -d $state && $> == 0;

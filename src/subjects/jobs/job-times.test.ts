@@ -1,5 +1,7 @@
 /** Each way to write a time is what systemd understands, and nothing else is accepted. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import { expect, it } from 'vitest';
 import { calendarOfAt, calendarOfEvery } from './job-times.ts';
 
@@ -17,6 +19,13 @@ it.each([
   ['07:00 Europe/Berlin', ['Wed 2026-12-23 06:00:00', 'Thu 2026-12-24 06:00:00']],
   ['hourly', ['Tue 2026-12-22 13:00:00', 'Tue 2026-12-22 14:00:00']],
   ['@daily', ['Wed 2026-12-23 00:00:00', 'Thu 2026-12-24 00:00:00']],
+  ['weekly', ['Mon 2026-12-28 00:00:00', 'Mon 2027-01-04 00:00:00']],
+  ['@weekly', ['Sun 2026-12-27 00:00:00', 'Sun 2027-01-03 00:00:00']],
+  ['Sat..Mon 07:00', ['Sat 2026-12-26 07:00:00', 'Sun 2026-12-27 07:00:00']],
+  ['Sun..Tue 07:00', ['Sun 2026-12-27 07:00:00', 'Mon 2026-12-28 07:00:00']],
+  ['*/60 * * * *', ['Tue 2026-12-22 13:00:00', 'Tue 2026-12-22 14:00:00']],
+  ['0 */24 * * *', ['Wed 2026-12-23 00:00:00', 'Thu 2026-12-24 00:00:00']],
+  ['0 0 1 */12 *', ['Fri 2027-01-01 00:00:00', 'Sat 2028-01-01 00:00:00']],
   ['*/10 8-18 * * 1-5', ['Tue 2026-12-22 12:10:00', 'Tue 2026-12-22 12:20:00']],
   ['0 7 * * 7', ['Sun 2026-12-27 07:00:00', 'Sun 2027-01-03 07:00:00']],
   ['15 3 1 jan,jul *', ['Fri 2027-01-01 03:15:00', 'Thu 2027-07-01 03:15:00']],
@@ -31,6 +40,35 @@ it.each([
   ['12 hours', ['Wed 2026-12-23 00:00:00', 'Wed 2026-12-23 12:00:00']],
 ])('reads every: %s', (text, times) => {
   expect(nextOf(calendarOfEvery(text))).toEqual(times);
+});
+
+it('accepts no range or step that systemd refuses', () => {
+  const numbers = [0, 1, 7, 12, 23, 24, 31, 59, 60];
+  const parts = numbers.flatMap((first) =>
+    numbers.flatMap((second) => [`${first}/${second}`, `${first}..${second}`, `1..${first}/${second}`]),
+  );
+  const days = ['Mon', 'Wed', 'Sat', 'Sun'];
+  const texts = [
+    ...parts.flatMap((part) => [`${part}:00`, `*:${part}`, `*:*:${part}`, `*-${part} 7:00`, `*-${part}-1 7:00`]),
+    ...numbers.flatMap((step) => [`*/${step} */${step} * * *`, `0 0 */${step} */${step} *`]),
+    ...days.flatMap((first) => days.map((last) => `${first}..${last} 7:00`)),
+  ];
+  const calendars = texts.flatMap((text) => calendarOfAt(text) ?? []);
+  expect(calendars.length).toBeGreaterThan(300);
+  const { status, stderr } = spawnSync('systemd-analyze', ['calendar', ...calendars], { encoding: 'utf8' });
+  expect([status, stderr]).toEqual([0, '']);
+});
+
+it.each([
+  ['Africa/Abidjan', 7],
+  ['Europe/London', 7],
+  ['Europe/Berlin', 6],
+  ['UTC', 7],
+])('is due on a node in the time zone %s', (zone, hourInUtc) => {
+  const program = `use POSIX; ${readFileSync(path.join(import.meta.dirname, 'due-times.pl'), 'utf8')}
+print join ' ', next_times('07:00', ${Date.UTC(2026, 11, 22, 12) / 1000}, 2)`;
+  const printed = execFileSync('perl', ['-e', program], { encoding: 'utf8', env: { ...process.env, TZ: zone } });
+  expect(printed).toBe([23, 24].map((day) => Date.UTC(2026, 11, day, hourInUtc) / 1000).join(' '));
 });
 
 it('runs in each hour, also in the one that is repeated when summer time ends', () => {
@@ -63,6 +101,7 @@ it.each([
   '07:00:00:00',
   'Mon-Fri 07:00',
   '07:00 local time',
+  '07:00 Europe/Berlim',
   '*/0 * * * *',
   '18..8:00',
 ])('refuses at: %j', (text) => {

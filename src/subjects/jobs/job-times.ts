@@ -4,9 +4,11 @@
 export const calendarOfAt = (text: string): string | undefined => {
   const words = text.trim().split(/\s+/);
   if (shorthands.includes(text)) return text;
+  // systemd's week begins on Monday, and cron's on Sunday.
+  if (text === '@weekly') return 'Sun 00:00';
   if (text.startsWith('@')) return shorthands.find((word) => `@${word}` === text);
   if (words.length === 5) return calendarOfCron(words);
-  return isCalendarEvent(words) ? words.join(' ') : undefined;
+  return calendarOfEvent(words);
 };
 
 /**
@@ -34,39 +36,51 @@ const dayNames = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
 
 const monthNames = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 
-const isCalendarEvent = (words: readonly string[]): boolean => {
+const calendarOfEvent = (words: readonly string[]): string | undefined => {
   const rest = [...words];
   const day = '(Mon|Tue|Wed|Thu|Fri|Sat|Sun)';
   const hasDays = new RegExp(`^${day}(\\.\\.${day})?(,${day}(\\.\\.${day})?)*$`).test(rest[0] ?? '');
-  if (hasDays) rest.shift();
-  const date = /^(?:\*-)?([^-]+)-([^-]+)$/.exec(rest[0] ?? '');
-  if (date !== null) {
-    rest.shift();
-    if (!isPart(date[1], 1, 12) || !isPart(date[2], 1, 31)) return false;
-  }
-  const [time = '', zone, ...others] = rest;
-  const [hour, minute, second = '0', ...more] = time.split(':');
-  return (
-    more.length + others.length === 0 &&
-    isPart(hour, 0, 23) &&
-    isPart(minute, 0, 59) &&
-    isPart(second, 0, 59) &&
-    (zone === undefined || /^(UTC|[A-Z][A-Za-z_]+(\/[A-Z][A-Za-z_-]+){1,2})$/.test(zone))
+  const days = hasDays ? [withinWeek(rest.shift() ?? '')] : [];
+  const [, year, month, date] = /^(\*-|)([^-]+)-([^-]+)$/.exec(rest[0] ?? '') ?? [];
+  const dateParts = year === undefined ? [] : [readPart(month, 1, 12), readPart(date, 1, 31)];
+  const [time = '', ...zones] = rest.slice(year === undefined ? 0 : 1);
+  const timeParts = time.split(':').map((part, at) => readPart(part, 0, at === 0 ? 23 : 59));
+  if (![2, 3].includes(timeParts.length) || [...dateParts, ...timeParts].includes(undefined)) return undefined;
+  if (zones.length > 1 || !zones.every(isZone)) return undefined;
+  const dates = year === undefined ? [] : [`${year}${dateParts.join('-')}`];
+  return [...days, ...dates, timeParts.join(':'), ...zones].join(' ');
+};
+
+/** systemd refuses a range that goes past Sunday, so Sat..Tue becomes Sat..Sun,Mon..Tue. */
+const withinWeek = (days: string): string => {
+  const placeOf = (name: string): number => (dayNames.indexOf(name) + 6) % 7;
+  return days.replaceAll(/(\w+)\.\.(\w+)/g, (range, first: string, last: string) =>
+    placeOf(first) > placeOf(last) ? `${first}..Sun,Mon..${last}` : range,
   );
 };
 
-/** One component of a date or time: `*`, `7`, `1..5`, `0/15`, and lists of these. */
-const isPart = (text: string | undefined, least: number, most: number): boolean =>
-  (text ?? '').split(',').every((one) => {
-    const [, first, last, step] = /^(\*|\d{1,2})(?:\.\.(\d{1,2}))?(?:\/(\d{1,2}))?$/.exec(one) ?? [];
-    if (first === undefined || (first === '*' && (last ?? step) !== undefined)) return false;
-    const numbers = [first, last ?? first].filter((each) => each !== '*').map(Number);
-    return (
-      numbers.every((each) => each >= least && each <= most) &&
-      (numbers[0] ?? 0) <= (numbers[1] ?? most) &&
-      step !== '0'
-    );
+const isZone = (timeZone: string): boolean => {
+  if (!/^[A-Z][A-Za-z_]+(\/[A-Z][A-Za-z_-]+){1,2}$/.test(timeZone)) return timeZone === 'UTC';
+  try {
+    new Date(0).toLocaleTimeString('en', { timeZone });
+    return true;
+  } catch {
+    return false;
+  }
+};
+
+/** One component of a date or time: `*`, `7`, `1..5`, `0/15`, and lists of these. systemd refuses a step that is too long to come again, so that is left out. */
+const readPart = (text: string | undefined, least: number, most: number): string | undefined => {
+  const items = (text ?? '').split(',').map((one) => {
+    const [, first, last, step] = /^(\d{1,2})(?:\.\.(\d{1,2}))?(?:\/(\d{1,2}))?$/.exec(one) ?? [];
+    if (first === undefined) return one === '*' ? one : undefined;
+    const [from, to] = [Number(first), Number(last ?? most)];
+    if (from < least || from > to || to > most || Number(step) === 0) return undefined;
+    return from + Number(step ?? 0) > to || from === Number(last) ? first : one;
   });
+  if (items.includes(undefined)) return undefined;
+  return items.includes('*') ? '*' : items.join(',');
+};
 
 /**
  * cron runs a job on each day that fits the day of the month or the weekday if both are given. No single calendar event can say this, so the answer is
@@ -91,7 +105,7 @@ const calendarOfCron = ([minute = '', hour = '', day = '', month = '', weekday =
 const cronPart = (text: string, least: number, most: number, names: readonly string[] = []): string | undefined => {
   const numbers = names.reduce((sum, name, at) => sum.replaceAll(new RegExp(`\\b${name}\\b`, 'gi'), `${at + 1}`), text);
   const part = numbers.replaceAll(/(\d)-(\d)/g, '$1..$2').replaceAll('*/', `${least}/`);
-  return isPart(part, least, most) ? part : undefined;
+  return readPart(part, least, most);
 };
 
 const weekdaysOf = (text: string): string | undefined => {
