@@ -31,7 +31,7 @@ beforeEach(() => {
 case $* in *ActiveState* | is-active*) cat "$NODE/active" ;; *MainPID*) echo 1 ;; *NRestarts*) cat "$NODE/restarts" 2>/dev/null || echo 0 ;; "start --no-block"*) rm -f "$NODE/stopped" ;; esac`,
     attrd_updater: `case $* in
   *--query*) for each in "$NODE"/../*/$2; do [ ! -e "$each" ] || echo "name=\\"$2\\" host=\\"$(basename "$(dirname "$each")")\\" value=\\"$(cat "$each")\\""; done ;;
-  *--update*) echo "$4" >"$NODE/$2"; echo "$2 $4" >>"$NODE/attributes" ;;
+  *--update*) echo "$4" >"$NODE/new.$$"; mv "$NODE/new.$$" "$NODE/$2"; echo "$2 $4" >>"$NODE/attributes" ;;
 esac`,
     setpriv: 'while case $1 in --*) ;; *) false ;; esac; do shift; done; exec "$@"',
     my_print_defaults: 'echo "--datadir=$NODE/data"',
