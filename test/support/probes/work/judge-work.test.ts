@@ -16,6 +16,11 @@ describe('a job at second 20 of each minute', () => {
     expect(judged(['one 20', 'two 141', 'two 142', 'two 200'])).toEqual([]);
   });
 
+  it('may begin with a late run that is reported when the next one is due', () => {
+    expect(judged(['one 20', 'one 27', 'one 80', 'one 140'])).toEqual([]);
+    expect(judged(['one 20', 'one 27', 'one 28', 'one 80', 'one 140'])).toHaveLength(1);
+  });
+
   it('must not run on both nodes', () => {
     expect(judged(['one 20', 'one 80', 'two 81', 'one 140'])).toEqual(['the job of 00:01:20 ran once more, on two']);
     expect(judged(['one 20', 'two 20', 'one 80', 'one 140'])).toEqual(['the job of 00:00:20 ran once more, on two']);

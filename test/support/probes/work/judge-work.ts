@@ -38,8 +38,9 @@ export const judgeJob = (
   const [done, repeated] = [new Set<number>(), new Set<Outage>()];
   const problems: string[] = [];
   for (const { node, atMs } of runs) {
-    // Of two runs close to each other, one may be the late one of the minute before.
-    const isLate = (one: number): boolean => atMs - one < lateMs && one > (runs[0]?.atMs ?? 0);
+    // Of two runs close to each other, one may be the late one of the minute before. The very first run may be that, too.
+    const isLate = (one: number): boolean =>
+      atMs - one < lateMs && (one > (runs[0]?.atMs ?? 0) || (node === runs[0]?.node && by === 'relais'));
     const due = [dueBy(atMs), ...[dueBy(atMs) - minuteMs].filter(isLate)].find((one) => !done.has(one));
     const outage = outageAt(atMs, 0);
     if (due !== undefined) done.add(due);
