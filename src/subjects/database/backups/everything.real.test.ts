@@ -122,15 +122,20 @@ services:
   describe.runIf(engine === 'mariadb')('the backups of each night', () => {
     const nodes = ['one', 'two'];
     const sql = (node: string, text: string): Promise<string> => on(node, `${mariadb} -e "$1"`, text);
-    const countBackups = async (): Promise<number> =>
-      (JSON.parse(await relais('backup', 'list', '--output', 'json')) as { backups: readonly unknown[] }).backups
-        .length;
+    /** The node of each backup. */
+    const listBackups = async (): Promise<readonly string[]> => {
+      const { backups } = JSON.parse(await relais('backup', 'list', '--output', 'json')) as {
+        backups: { node: string }[];
+      };
+      return backups.map(({ node }) => node);
+    };
 
     it('are made on every node', async () => {
       await sql('one', 'CREATE TABLE empty_one.numbers (id INT PRIMARY KEY) SELECT seq AS id FROM shop.seq_1_to_5000');
-      const before = await countBackups();
+      // A node that has a backup of today makes no other one.
+      for (const node of nodes) await on(node, 'rm -rf /var/backups/relais/[0-9]*');
       await Promise.all(nodes.map((node) => on(node, 'systemctl start relais-backup')));
-      expect(await countBackups()).toBe(before + nodes.length);
+      expect((await listBackups()).toSorted()).toEqual(nodes);
     });
 
     it('keep the table that they replace', async () => {
@@ -142,11 +147,11 @@ services:
     });
 
     it('are refused where one is damaged', async () => {
-      const before = await countBackups();
+      const before = await listBackups();
       for (const node of nodes) await on(node, 'truncate -s -1 /var/backups/relais/*/data.xb.zst');
       const { exitCode, stderr } = await admin.run('backup', 'restore', 'empty_one.numbers', '--yes');
       expect([exitCode, stderr]).toEqual([1, expect.stringContaining('backup/none')]);
-      expect(await countBackups()).toBe(before);
+      expect(await listBackups()).toEqual(before);
       expect(await sql('one', 'SELECT COUNT(*) FROM empty_one.numbers WHERE id > 0')).toBe('5000');
     });
   });
