@@ -4,17 +4,20 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** Ends of paths, without `.test.ts`. */
 const longest: readonly string[] = [
   ...[
-    ...['cut-during-work', 'release-faults', 'next-debian', 'way-back', 'released-with-data', 'power-cuts'],
-    ...[
-      'jobs-and-moves',
-      'provider',
-      'packaged',
-      'leave/leave',
-      'twin/twin',
-      'running-cluster',
-      'postgresql',
-      'fencing',
-    ],
+    'cut-during-work',
+    'release-faults',
+    'next-debian',
+    'way-back',
+    'released-with-data',
+    'power-cuts',
+    'jobs-and-moves',
+    'provider',
+    'packaged',
+    'leave/leave',
+    'twin/twin',
+    'running-cluster',
+    'postgresql',
+    'fencing',
   ].map((end) => `${end}.real`),
   ...[
     'node/program',
