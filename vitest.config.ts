@@ -21,12 +21,17 @@ const hosts = {
 const withLong = { ...pure, maxWorkers: 4 };
 const journey = 'test/real/journey.real.test.ts';
 const install = 'test/install.real.test.ts';
+// Each keeps most of two processors busy, and fails for lack of time next to other labs.
+const heavy = [
+  'test/real/{cut-during-work,power-cuts,released-with-data}.real.test.ts',
+  'test/real/release/*.real.test.ts',
+];
 const exhaustive = ['src/config/injection.test.ts', install];
 
 // pure: no root, no network, within minutes. quick: those of them that npm run check and npm test have.
 // long: the others, which CI adds to npm test.
 // exhaustive: every hostile text in every field, and the installation by npm.
-// journey: one lab, what every change has to leave well. hosts: all else that wants real hosts.
+// journey: one lab, what every change has to leave well. hosts and heavy: all else that wants real hosts.
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
@@ -36,13 +41,14 @@ export default defineConfig({
       { test: { ...pure, name: 'quick', exclude: [...pure.exclude, '**/*.long.test.ts'] } },
       { test: { ...pure, name: 'exhaustive', include: exhaustive, exclude: [], env: { RELAIS_FUZZ: '4' } } },
       { test: { ...hosts, name: 'journey', include: [journey] } },
+      { test: { ...hosts, name: 'heavy', maxWorkers: 1, include: heavy } },
       { test: { ...hosts, name: 'stories', maxWorkers: 1, include: ['test/stories/*.story.test.ts'] } },
       {
         test: {
           ...hosts,
           name: 'hosts',
           include: ['src/**/*.real.test.ts', 'test/**/*.real.test.ts'],
-          exclude: [journey, install, '**/node_modules/**'],
+          exclude: [journey, install, ...heavy, '**/node_modules/**'],
         },
       },
     ],

@@ -10,7 +10,7 @@ const isReady = (await prepareHosts()) === 'ready';
 const onHosts = (project: string): readonly Counts[] => (isReady ? [runProject(project, words)] : []);
 const npmTest = (): readonly Counts[] => [runProject('quick'), ...onHosts('journey')];
 
-if (which === 'hosts') endWithCounts(onHosts('hosts'));
+if (which === 'hosts') endWithCounts([...onHosts('hosts'), ...onHosts('heavy')]);
 else if (which === 'ci')
   endWithCounts([...npmTest(), runProject('long'), runProject('exhaustive'), ...onHosts('stories')]);
 else endWithCounts(npmTest());
