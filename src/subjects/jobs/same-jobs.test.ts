@@ -1,6 +1,12 @@
-import { expect, it } from 'vitest';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { writeFiles } from '../../../test/content-here.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { type Diagnostic, isFault } from '../../diagnostic/diagnostic.ts';
+import { guardJobs, guardProgram } from '../../extras/twin/copy/cron-guard.ts';
 import { valuesOf } from '../../facts/fact.ts';
 import { hostFacts } from '../../facts/fact-list.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -86,4 +92,54 @@ it('warns where the job works with the data of a site', async () => {
 it('finds nothing where the nodes have different jobs, or no data in common', async () => {
   expect(await check('php: yes', job, '')).toEqual([]);
   expect(await check('php: no', job, job)).toEqual([]);
+});
+
+describe('a crontab', () => {
+  /** @returns the rows of cron-jobs.pl on a machine with this file in /etc/cron.d */
+  const rowsOf = (crontab: string, guard = guardProgram): string => {
+    const root = mkdtempSync(path.join(tmpdir(), 'relais-cron-'));
+    onTestFinished(() => rmSync(root, { recursive: true }));
+    writeFiles(root, { 'etc/cron.d/town': crontab, 'only-beside': guard });
+    const program = readFileSync(path.join(import.meta.dirname, 'cron-jobs.pl'), 'utf8')
+      .replaceAll(/(?<=['"])\/(?=etc|var)/g, `${root}/`)
+      .replace('/usr/local/bin/only-beside', `${root}/only-beside`);
+    return execFileSync('perl', ['-e', program], { encoding: 'utf8' }).replaceAll(root, '');
+  };
+  const jobOf = async (crontab: string) => {
+    const rows = rowsOf(crontab);
+    const [found] = await check('php: yes', rows, rows);
+    return readConfig(fileWith('php: yes', `jobs:${proposedBy(found)}`), 'relais.yaml').config?.services[0]?.jobs?.[0];
+  };
+
+  it('gives its job the variables, the shell, the folder and the whole command', async () => {
+    const long = 'x'.repeat(900);
+    const made = await jobOf(`SHELL=/bin/bash
+MAILTO=anna
+TASKS = "/srv/it's here"
+0 3 * * * root echo "$TASKS  $LATER" {1..2} ${long}
+LATER=yes
+`);
+    expect(made?.folder).toBe('/root');
+    expect(execFileSync('sh', ['-c', made?.run ?? ''], { encoding: 'utf8' })).toBe(`/srv/it's here   1 2 ${long}\n`);
+  });
+
+  const guarded = (user: string): string =>
+    guardJobs('/etc/cron.d/town', `0 3 * * * ${user} php remind.php\n`, '192.0.2.20');
+
+  it('is named where the condition of an earlier twin lets a user pass on both nodes', async () => {
+    const earlier = '[ ! -e /var/lib/pacemaker/cib/cib.xml ] && [ ! -e /var/lib/relais/second-machine ]';
+    const findings = (rows: string) => check('php: yes', rows, rows);
+    expect(await findings(rowsOf(guarded('www-data')))).toEqual([]);
+    expect(await findings(rowsOf(guarded('root'), earlier))).toEqual([]);
+    const [found] = await findings(rowsOf(guarded('www-data'), earlier));
+    expect([found?.severity, proposedBy(found)]).toEqual(['warning', expect.stringContaining('run: "php remind.php"')]);
+  });
+
+  it('is named where a line with a condition has become a job, and is still there', async () => {
+    const rows = rowsOf(guarded('root'));
+    const text = fileWith('php: yes', 'jobs: { remind: { at: "0 3 * * *", run: php remind.php } }');
+    expect(await checkFile(text, [rows, rows])).toMatchObject([
+      { severity: 'warning', remedy: expect.stringContaining('delete the line from /etc/cron.d/town') },
+    ]);
+  });
 });

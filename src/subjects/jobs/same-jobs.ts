@@ -3,9 +3,11 @@ import { posix } from 'node:path';
 import type { Check } from '../../checks/check.ts';
 import { command } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
+import { quote } from '../../command/quote.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, note, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
+import { runAsShape } from './command-line.ts';
 import type { JobConfig } from './job-config.ts';
 import { calendarOfAt } from './job-times.ts';
 
@@ -31,7 +33,7 @@ export const sameJobs: Check = {
     const taken = new Set(config.services.flatMap((service) => service.jobs ?? []).map(({ name }) => name));
     return [...Map.groupBy(jobs.flat(), ({ line }) => line)].flatMap(([line, on]) => {
       const names = on.map(({ node }) => node);
-      return names.length < 2 ? [] : [sameJob(line, names, config, taken)];
+      return names.length < 2 ? [] : (sameJob(readJob(line), names, config, taken) ?? []);
     });
   },
 };
@@ -42,32 +44,41 @@ const hasSharedData = ({ services }: ClusterConfig): boolean =>
       sync !== undefined || database !== undefined || server?.sites.some(({ php }) => php === true) === true,
   );
 
+/** A row of cron-jobs.pl. */
+const readJob = (line: string): CronJob => {
+  const [file = '', when = '', user = '', text = '', home = '', guarded = '', ...variables] = line.split('\t');
+  return { file, when, user, text, home, isGuarded: guarded !== '', variables };
+};
+
 /** @param taken names of jobs. It adds the one that it proposes. */
 const sameJob = (
-  line: string,
+  job: CronJob,
   nodes: readonly string[],
   { services }: ClusterConfig,
   taken: Set<string>,
-): Diagnostic => {
-  const [file = '', when = '', user = '', text = ''] = line.split('\t');
+): Diagnostic | undefined => {
+  const { file, when, text, isGuarded } = job;
+  const known = services.flatMap(({ jobs = [] }) => jobs).find((each) => isMadeOf(each, job));
+  if (isGuarded && known === undefined) return undefined;
   const folders = ['/srv/relais', ...services.flatMap(({ sync = [] }) => sync)];
   const service = services.find(({ sync = [] }) => sync.some((folder) => text.includes(folder))) ?? services[0];
   const isTimer = file.endsWith('.timer');
   // Some jobs have to run on every node, such as backups.
-  const say = folders.some((folder) => text.includes(folder)) ? warning : note;
+  const isForOne = known !== undefined || guard.test(text) || folders.some((folder) => text.includes(folder));
+  const say = isForOne ? warning : note;
   const end = endOf(visible(file), nodes.join(' and '));
-  const job = { file, when, user, text };
-  const known = services.flatMap(({ jobs = [] }) => jobs).find((each) => isMadeOf(each, job));
-  const name = known?.name ?? freeName(nameOf(file, text), taken);
+  const name = known?.name ?? freeName(nameOf(file, text.replace(guard, '')), taken);
   taken.add(name);
   const toWrite =
     known === undefined
-      ? `To run it only on the node with the address, write it in relais.yaml, under jobs: of ${service?.name ?? 'the service'}:\njobs:\n  ${name}: ${jobFields(service, job)}`
+      ? `To run it only on the node with the address, write it in relais.yaml, under jobs: of ${service?.name ?? 'the service'}:\njobs:\n  ${name}: ${jobFields(service, job)}${differences(job)}`
       : `relais.yaml already has it as the job ${name}.`;
   return say('check/same-job', {
     host: nodes[0],
     place: service?.place,
-    message: `The same ${isTimer ? 'timer' : 'cron job'} runs on ${nodes.join(' and ')}: “${visible(`${when} ${text}`)}”. If it works with data that both have, it does everything twice.`,
+    message: isGuarded
+      ? `“${visible(`${when} ${text}`)}” runs twice: from ${visible(file)}, and as the job ${name}.`
+      : `The same ${isTimer ? 'timer' : 'cron job'} runs on ${nodes.join(' and ')}: “${visible(`${when} ${text}`)}”. If it works with data that both have, it does everything twice.`,
     remedy: `${toWrite}\nAfter the apply, ${end}`,
   });
 };
@@ -94,27 +105,55 @@ interface CronJob {
   readonly when: string;
   readonly user: string;
   readonly text: string;
+  /** cron runs it there. '' if that folder does not exist. */
+  readonly home: string;
+  /** It runs only on the node with an address. */
+  readonly isGuarded: boolean;
+  /** `NAME=VALUE` */
+  readonly variables: readonly string[];
 }
 
+/** The condition that `relais twin` puts before a command. */
+const guard = /^\/usr\/local\/bin\/only-beside \S+ \|\| exit 0; /;
+
 /** Its command as a job. cron(8) reads `\%` as a percent sign. */
-const runOf = ({ file, text }: CronJob): string => {
+const commandOf = ({ file, text }: CronJob): string => {
   if (isScript(file)) return `${scripts}/${posix.basename(file)}`;
-  return file.endsWith('.timer') ? text : text.replaceAll(String.raw`\%`, '%');
+  return file.endsWith('.timer') ? text : text.replace(guard, '').replaceAll(String.raw`\%`, '%');
+};
+
+/** The same with the variables and the shell of its crontab. Those about mail are only for cron itself. */
+const runOf = (job: CronJob): string => {
+  const pairs = job.variables
+    .filter((each) => !/^(MAIL(TO|FROM)=|CONTENT_|SHELL=\/bin\/sh$)/.test(each))
+    .map((each) => [each.slice(0, each.indexOf('=')), each.slice(each.indexOf('=') + 1)] as const);
+  const shell = pairs.find(([name]) => name === 'SHELL')?.[1];
+  const run = shell === undefined ? commandOf(job) : `${quote(shell)} -c ${quote(commandOf(job))}`;
+  return pairs.length === 0
+    ? run
+    : `export ${pairs.map(([name, value]) => `${name}=${quote(value)}`).join(' ')}; ${run}`;
+};
+
+const differences = ({ file, text }: CronJob): string => {
+  if (file.endsWith('.timer')) return '';
+  const percent = /(?<!\\)%/.test(text) ? ' cron ends this command at its first %, and a job does not.' : '';
+  return `\nA job fails if its command ends with an exit code other than 0. If that is usual for this one, add “|| true”.${percent}`;
 };
 
 /** The same command at another time is another job. A time that relais can't read was written by the admin. */
 const isMadeOf = ({ run, calendar }: JobConfig, job: CronJob): boolean =>
-  run === runOf(job) && calendar === (calendarOfAt(job.when) ?? calendar);
+  [runOf(job), commandOf(job)].includes(run) && calendar === (calendarOfAt(job.when) ?? calendar);
 
 /** Its fields in relais.yaml. */
 const jobFields = (service: ServiceConfig | undefined, job: CronJob): string => {
-  const { when, user } = job;
+  const { when, user, home } = job;
+  const folder = runAsShape.folder.safeParse(home).data ?? '/tmp';
   const sites = (service?.server?.sites ?? []).filter(({ roots }) => roots.size > 0);
   const fields = [
     `at: ${JSON.stringify(calendarOfAt(when) === undefined ? '07:00' : when)}`,
     `run: ${JSON.stringify(runOf(job))}`,
     ...(user === 'www-data' && sites.length > 0 ? [] : [`user: ${user}`]),
-    ...(sites.length > 1 ? ['folder: /'] : []),
+    `folder: ${folder}`,
   ];
   const hint = calendarOfAt(when) === undefined ? '   # write its time here' : '';
   return `{ ${fields.join(', ')} }${hint}`;

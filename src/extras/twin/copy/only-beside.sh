@@ -2,8 +2,9 @@
 # Made by relais twin.
 # `only-beside ADDRESS` succeeds on the machine that has this address, so that a cron job runs once:
 #   */5 * * * * root only-beside 192.0.2.10 || exit 0; /usr/local/bin/report
-# Without a cluster it succeeds, too, unless this machine is still waiting to become one's second machine.
 # During a planned move both machines have the address for a moment. The one that it leaves waits until that is over.
 while [ -n "$(find /run -maxdepth 1 -name 'relais-sends-*' -mmin -1)" ]; do sleep 1; done
 [ -z "$(ip -oneline address show to "$1")" ] || exit 0
-[ ! -e /var/lib/pacemaker/cib/cib.xml ] && [ ! -e /var/lib/relais/second-machine ]
+# Without a cluster, the jobs run on the machine that was copied, and not on its copy or on a node that was removed.
+# Every user can see whether these exist.
+[ ! -e /etc/corosync/authkey ] && [ ! -e /etc/corosync/corosync.conf.left ] && [ ! -e /var/lib/before-copy ]
