@@ -1,3 +1,5 @@
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
 import { judgeReleases } from '../../subjects/updates/findings.ts';
@@ -34,11 +36,13 @@ it('asks apt for the successors of PHP, of PostgreSQL and of the one package wit
     'postgresql-15-cron',
     'postgresql-common',
     'fence-agents',
+    'tzdata',
   ];
   expect(
     packageChanges(linesOf(`${names.map((name) => `installed ${name}`).join('\n')}\nencrypted`), config, step).words,
   ).toEqual([
     ...['php8.4-gd+', 'libapache2-mod-php8.4+', 'postgresql-17-cron+', 'fence-agents-redfish+', 'systemd-cryptsetup+'],
+    'tzdata-legacy+',
     ...['php8.2-gd-', 'libapache2-mod-php8.2-', 'fence-agents-'],
   ]);
 });
@@ -150,4 +154,17 @@ describe('between two releases', () => {
       judgeReleases(states({ ...next, postgresql: '15' }, { ...next, postgresql: '17' }), statusWith('two')),
     ).toMatchObject([{ code: 'status/database-version', host: 'one' }]);
   });
+});
+
+it('stops at a plain encrypted disk whose line leaves something to the defaults', () => {
+  const crypttab = `# old /dev/sdf /etc/key plain
+data /dev/sdb /etc/key plain,cipher=aes-cbc-essiv:sha256
+named /dev/sdc /etc/key plain,cipher=aes-cbc-essiv:sha256,size=256,hash=ripemd160
+swap /dev/sdd /dev/urandom plain,swap
+home /dev/sde none luks,cipher=aes-xts-plain64
+`;
+  const program = /awk '([^']*plain-disk[^']*)'/.exec(readFileSync(new URL('look.sh', import.meta.url), 'utf8'))?.[1];
+  const printed = execFileSync('awk', [program ?? ''], { input: crypttab, encoding: 'utf8' });
+  expect(printed).toBe('plain-disk data\n');
+  expect(JSON.stringify(judge([printed]))).toContain('one could no longer read data');
 });

@@ -142,6 +142,14 @@ const ofBoot: Find = (seen, { debian }) => {
       ],
     ),
     ...ifAny(
+      lines('plain-disk'),
+      (names): Obstacle => [
+        'plain-encryption',
+        `Debian ${debian[1]} has other defaults for plain dm-crypt, so ${name} could no longer read ${names}.`,
+        'Add those of these options that its line in /etc/crypttab lacks: cipher=aes-cbc-essiv:sha256,size=256,hash=ripemd160',
+      ],
+    ),
+    ...ifAny(
       lines('dsa'),
       (names): Obstacle => [
         'dsa-keys',

@@ -84,6 +84,8 @@ export const packageChanges = (lines: Lines, config: ClusterConfig | undefined, 
   const words = [
     ...[...successors.values(), ...(hasAll ? agents : [])].map((name) => `${name}+`),
     ...(lines('encrypted').length > 0 ? ['systemd-cryptsetup+'] : []),
+    // Names such as US/Eastern, without which PostgreSQL or a job may not start: release notes of Debian 13, 5.1.29.
+    ...(installed.includes('tzdata') ? ['tzdata-legacy+'] : []),
     ...[...php, ...(hasAll ? ['fence-agents'] : [])].map((name) => `${name}-`),
   ];
   return { successors, kept, words };

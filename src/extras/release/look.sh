@@ -31,6 +31,9 @@ if command -v debconf-show >/dev/null && [ ! -d /sys/firmware/efi ]; then
     while read -r disk; do [ -z "$disk" ] || [ -e "$disk" ] || echo "lost-boot-disk $disk"; done
 fi
 ! grep -qsE '^[[:space:]]*[^#[:space:]]' /etc/crypttab || echo encrypted
+# Debian 13 has other defaults for plain dm-crypt: release notes, 5.1.11. A random key belongs to swap or /tmp.
+[ ! -f /etc/crypttab ] || awk '$1 !~ /^#/ && $3 !~ /^\/dev\/u?random$/ && ("," $4 ",") ~ /,plain,/ &&
+  ($4 !~ /(^|,)cipher=/ || $4 !~ /(^|,)hash=/ || $4 !~ /(^|,)size=/) { print "plain-disk", $1 }' /etc/crypttab
 ! grep -qsE '^[[:space:]]*[^#;[:space:]]' /etc/sysctl.conf || echo sysctl
 for keys in /root/.ssh/authorized_keys /home/*/.ssh/authorized_keys; do
   ! grep -qs 'ssh-dss ' "$keys" || grep -qE 'ssh-(rsa|ed25519)|ecdsa-' "$keys" || echo "dsa $keys"
