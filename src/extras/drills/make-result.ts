@@ -193,7 +193,10 @@ const judgePassage = ({ passage, budget: { gapMs, failedRequests }, where }: Jud
   // A pause of the client is not a fault of the cluster.
   if (longestGapMs - gapStallMs > gapMs) {
     const ending = gapEnded === 'never' ? ', and it did not come back' : '';
-    reasons.push(`No page for ${printMs(longestGapMs)}${where}${ending}; at most ${printMs(gapMs)} is allowed.`);
+    // Rounded, both may look the same.
+    const gap =
+      printMs(longestGapMs) === printMs(gapMs) ? `${Math.ceil(longestGapMs) / 1000} s` : printMs(longestGapMs);
+    reasons.push(`No page for ${gap}${where}${ending}; at most ${printMs(gapMs)} is allowed.`);
   }
   const wrong = requests.failedBy['wrong-body'] ?? 0;
   if (wrong > 0) reasons.push(`${wrong} answers had another page than the one in the site's folder${where}.`);

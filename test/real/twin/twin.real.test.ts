@@ -9,6 +9,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../../src/extras/lab/log-in.ts';
+import type { DrillResult } from '../../../src/work/drill-result.ts';
 import { labForTests, networksForTests } from '../../support/lab-for-tests.ts';
 import { runAtTerminal } from '../at-a-terminal.ts';
 import { isAll } from '../extent.ts';
@@ -142,15 +143,24 @@ describe.skipIf(impossible !== undefined).each(tried)('a running server: $name',
     expect(await relais('twin', '--compare', ...servers)).toMatch(/^([1-9]\d*) of \1 pages are the same/m);
   });
 
+  /** The page has to come back, with all entries and on one node. The seconds depend on the other labs, and belong to `npm run bench:failover`. */
+  const faultsOfDrill = async (fault: string): Promise<readonly string[]> => {
+    const { stdout, stderr } = await runRelais(folder, ['drill', fault, '--yes', '--output', 'json']);
+    expect(stdout, stderr).toContain('"reasons"');
+    const { verdict, reasons } = JSON.parse(stdout) as DrillResult;
+    expect(verdict).not.toBe('interrupted');
+    return reasons.filter((reason) => !/^No page for [\d.]+ s( during the return)?; at most/.test(reason));
+  };
+
   it('goes on with all entries when its power fails', async () => {
     await vi.waitFor(async () => expect((await runRelais(folder, ['status'])).stdout).toMatch(/^\S+ +GREEN/), {
       timeout: 180_000,
       interval: 5000,
     });
-    expect(await relais('drill', 'power-off')).toContain('PASSED');
+    expect(await faultsOfDrill('power-off')).toEqual([]);
     const minutes = ((performance.now() - beganAt) / 60_000).toFixed(1);
-    say(`from relais twin to a passed drill: ${minutes} minutes, ${numberOf(questions, 'question')}`);
-    if (isAll) expect(await relais('drill', 'stop-cluster')).toContain('PASSED');
+    say(`from relais twin to the end of a drill: ${minutes} minutes, ${numberOf(questions, 'question')}`);
+    if (isAll) expect(await faultsOfDrill('stop-cluster')).toEqual([]);
     expect(entries.length).toBeGreaterThan(10);
     expect(await server.findMissing(floating, entries)).toEqual([]);
   });
