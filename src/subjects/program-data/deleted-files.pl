@@ -18,7 +18,9 @@ my ($what, $folder, $versions, $since) = @ARGV;
 my ($uid, $gid) = (lstat $folder)[4, 5];
 defined $uid && -d _ or die "relais: $folder is not there\n";
 $uid or die "relais: $folder belongs to root, and is not copied\n";
-my $user = getpwuid $uid;
+# The user of containers may have the number of another account.
+my $of_stack = $folder =~ m{/srv/volumes/([^/]{1,24})} ? 'compose-' . lc $1 : '';
+my $user = (getpwnam($of_stack) // -1) == $uid ? $of_stack : getpwuid $uid;
 $versions =~ s{/USER/}{/$user/};
 $( = $gid;
 $) = "$gid $gid";

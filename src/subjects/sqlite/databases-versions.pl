@@ -82,7 +82,7 @@ sub boot { return (slurp('/proc/sys/kernel/random/boot_id') // '') =~ s/\n//r }
 
 # Whether Syncthing has compared the snapshots with another node's since the boot, as in `files caught-up`.
 sub has_learned { return -e syncthing_socket() && !-e "$state/behind" }
-sub syncthing_socket { return '/run/relais-files/' . getpwuid($>) . '/api.sock' }
+sub syncthing_socket { return "/run/relais-files/$user/api.sock" }
 
 # ---- Snapshots ----
 my (%abouts, %digests);

@@ -268,7 +268,7 @@ sub watch {
         # A database that fails has a finding of its own.
         if (now() >= $note_at) {
             run(
-                10, 'due', 'relais-files@' . getpwuid($>) . '.service:databases',
+                10, 'due', "relais-files\@$user.service:databases",
                 900,
                 'The copying of SQLite databases',
                 'See why: journalctl -u relais-hand-over -n 20'

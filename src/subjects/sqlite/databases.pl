@@ -39,6 +39,8 @@ use Sys::Hostname ();
 use Time::HiRes qw(sleep time stat clock_gettime CLOCK_MONOTONIC);
 
 my $state = $ENV{STATE_DIRECTORY} || '/var/lib/relais-files/' . getpwuid($>);
+# The user of containers may have the number of another account.
+my $user = $state =~ s{.*/}{}r;
 my $snapshots = "$state/databases";
 my $kept = "$state/kept";
 my $node = Sys::Hostname::hostname();
