@@ -46,7 +46,7 @@ const namesIn = (list: string): readonly string[] => list.split('\n').filter((li
 
 const isTest = (file: string): boolean => /^test\/|(?:^|\/)test_[^/]*$|[._]test\.py$/.test(file);
 
-/** A name must have been in every committed version of the list. A name without a file would exempt a later one. */
+/** A file must have been in every committed version of the list, perhaps in another folder. A name without a file would exempt a later one. */
 const checkExemptList = (exempt: readonly string[], files: readonly string[]): readonly string[] => {
   const versions = git('log', '--format=%H', '--diff-filter=AM', '--', exemptList)
     .split('\n')
@@ -54,7 +54,9 @@ const checkExemptList = (exempt: readonly string[], files: readonly string[]): r
     .map((commit) => namesIn(git('show', `${commit}:${exemptList}`)));
   return exempt.flatMap((name) => {
     if (!files.includes(name)) return [`${exemptList}: ${name} does not exist. Remove its line.`];
-    if (versions.every((version) => version.includes(name))) return [];
+    const countIn = (names: readonly string[]): number =>
+      names.filter((each) => path.basename(each) === path.basename(name)).length;
+    if (versions.every((version) => version.includes(name) || countIn(version) >= countIn(exempt))) return [];
     return [`${exemptList}: ${name} was added, but this list only shrinks. Remove its line.`];
   });
 };

@@ -8,8 +8,8 @@ const src = path.join(import.meta.dirname, '../src');
 
 const mostLines = 30;
 
-/** Settings are not programs. A systemd unit begins with a section, a ruleset of nftables with a table. */
-const isSettings = (text: string): boolean => /^\s*(?:#.*\n)*(?:\[\w+\]\n|table \w+ )/.test(text);
+/** Settings are not programs. A systemd unit begins with a section, a ruleset of nftables with a table, and those of stunnel with a semicolon. */
+const isSettings = (text: string): boolean => /^\s*(?:#.*\n)*(?:\[\w+\]\n|table \w+ |; )/.test(text);
 
 /**
  * To parse every file takes seconds. A template string of several lines begins and ends on a line with an odd number of backticks. One within another,

@@ -60,6 +60,13 @@ describe('the list of exempt files', () => {
     expect(lint({})).toEqual(failsWith('src/new.py was added'));
   });
 
+  it('follows a file into another folder, but not its copy', () => {
+    write({ [list]: 'src/old.py\nsrc/moved/old.py\n', 'src/moved/old.py': unusedImport });
+    expect(lint({})).toEqual(failsWith('src/moved/old.py was added'));
+    rmSync(path.join(checkout, 'src/old.py'));
+    expect(lint({ [list]: 'src/moved/old.py\n' }).status).toBe(0);
+  });
+
   it('keeps no name of a deleted file', () => {
     rmSync(path.join(checkout, 'src/old.py'));
     expect(lint({})).toEqual(failsWith('src/old.py does not exist'));

@@ -18,6 +18,12 @@ const without: Readonly<Record<string, readonly string[]>> = {
 /** Each subject has its parts for several rooms, from config to checks. */
 const subjects = 'subjects';
 
+/** An import of more than types from a file in a subject's folder. */
+const intoSubject = /^import (?!type )[^;]* from '[./]+\/subjects\/[\w-]+\/[^']+';/gm;
+
+/** It only falls. */
+const mostImportsIntoSubjects = 272;
+
 const src = path.join(import.meta.dirname, '../src');
 
 const mayImport = (from: string, to: string): boolean => {
@@ -43,10 +49,18 @@ describe('the rooms', () => {
     expect(named.filter((name) => name !== subjects)).toEqual(rooms);
   });
 
+  const files = readdirSync(src, { recursive: true, encoding: 'utf8' }).filter(
+    (file) => file.includes('/') && /\.tsx?$/.test(file) && !file.endsWith('.test.ts'),
+  );
+
+  it('reach into the folder of a subject less and less: a command loops over subject-list.ts instead', () => {
+    const imports = files
+      .filter((file) => !file.startsWith(`${subjects}/`))
+      .flatMap((file) => readFileSync(path.join(src, file), 'utf8').match(intoSubject) ?? []);
+    expect(imports.length, 'if there are fewer, lower the ceiling').toBe(mostImportsIntoSubjects);
+  });
+
   it('import only from rooms before them', () => {
-    const files = readdirSync(src, { recursive: true, encoding: 'utf8' }).filter(
-      (file) => file.includes('/') && /\.tsx?$/.test(file) && !file.endsWith('.test.ts'),
-    );
     const found = files.flatMap((file) =>
       forbiddenIn(file, readFileSync(path.join(src, file), 'utf8')).map((to) => `src/${file} imports src/${to}`),
     );

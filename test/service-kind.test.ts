@@ -59,7 +59,7 @@ const load = async () => {
       import('../src/config/read-config.ts'),
       import('../src/plan/desired.ts'),
       import('../src/plan/make-plan.ts'),
-      import('../src/work/status/findings/services.ts'),
+      import('../src/subjects/websites/service-findings.ts'),
       import('../src/extras/drills/server-processes.ts'),
       import('./plans/read-case.ts'),
     ]);

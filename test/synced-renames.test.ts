@@ -25,7 +25,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'actions/known-agents.ts': 'a cache: a file that can’t be read is ignored',
   'checks/cluster.ts': 'a remedy for the admin',
   'extras/leave/remove.sh': onlyMoves,
-  'extras/leave/single-mariadb.sh': onlyMoves,
+  'subjects/database/mariadb/single-mariadb.sh': onlyMoves,
   'extras/release/judge-machine.ts': 'a remedy for the admin',
   'extras/restore/node/put-database.py': 'note_done syncs each part before it counts',
   'extras/restore/node/put-files.py': 'note_done syncs each part before it counts',

@@ -2,7 +2,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { findingMeanings } from '../src/work/status/findings/finding-meanings.ts';
+import { headings } from '../src/subjects/status-part.ts';
+import { statusParts } from '../src/subjects/subject-list.ts';
+import { clusterMeanings } from '../src/work/status/findings/finding-meanings.ts';
 
 const root = path.join(import.meta.dirname, '..');
 const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
@@ -10,16 +12,23 @@ const read = (file: string): string => readFileSync(path.join(root, file), 'utf8
 /** Codes that the product can report. Those of an apply are in a status as well, as long as it is the last one. */
 const reported = new Set(
   readdirSync(path.join(root, 'src'), { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.ts') && !/\.test\.ts$|finding-meanings\.ts$/.test(file))
+    .filter(
+      (file) => file.endsWith('.ts') && !/\.test\.ts$|finding-meanings\.ts$|^subjects\/.*\/status\.ts$/.test(file),
+    )
     .flatMap((file) => {
       const codes = file.endsWith('last-apply-notices.ts') ? /'((?:status|apply)\/[a-z-]+)'/g : /'(status\/[a-z-]+)'/g;
       return [...read(`src/${file}`).matchAll(codes)].map(([, code = '']) => code);
     }),
 );
 
+const tables = [clusterMeanings, ...statusParts.map(({ meanings }) => meanings)];
+const findingMeanings = Object.fromEntries(
+  headings.map((heading) => [heading, tables.flatMap((table) => table[heading] ?? [])]),
+);
+
 const explained = Object.values(findingMeanings).flatMap((rows) => rows.flatMap(([codes]) => codes.split(' ')));
 
-it('every finding of relais status is explained once, in finding-meanings.ts', () => {
+it('every finding of relais status is explained once, in its subject or in finding-meanings.ts', () => {
   expect(reported.size).toBeGreaterThan(90);
   expect(explained.toSorted()).toEqual([...reported].toSorted());
 });

@@ -1,5 +1,6 @@
 /** Executes a plan on the nodes: locks them, checks that the plan is still current, and records what a rollback needs. */
 import type { ClusterConfig, SshConfig } from '../config/cluster-config.ts';
+import { arbiterHost } from '../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { rememberedSource } from '../diagnostic/source-texts.ts';
 import { archiveFolder, type ControllerFolder } from '../hosts/folder-content.ts';
@@ -10,7 +11,6 @@ import type { Plan } from '../plan/plan.ts';
 import { settleStep } from '../plan/settle-step.ts';
 import type { State } from '../plan/state.ts';
 import { waves } from '../plan/step.ts';
-import { arbiterHost } from '../subjects/arbiter/arbiter-names.ts';
 import type { ApplyResult } from '../work/apply.ts';
 import { observe } from '../work/observe.ts';
 import { unconfirmed } from '../work/rollback-timer/timer-commands.ts';

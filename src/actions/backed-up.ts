@@ -1,7 +1,7 @@
 /** The machines that `relais backup` works on: the nodes of a relais.yaml, or a single server. */
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { Diagnostic, Place } from '../diagnostic/diagnostic.ts';
-import { backupsOf } from '../subjects/database/backups/backups.ts';
+import { backupsOf } from '../subjects/database/backups/wanted-backups.ts';
 import type { Engine } from '../subjects/database/engine.ts';
 import { engineOf } from '../subjects/database/engines.ts';
 import { listLeftOut } from './backup-gaps.ts';

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { ClusterConfig } from '../config/cluster-config.ts';
-import { addressesOf } from '../subjects/websites/served.ts';
+import { addressesOf } from '../config/cluster-config.ts';
 import type { DrillResult } from '../work/drill-result.ts';
 import type { ActionEnvironment } from './action-context.ts';
 

@@ -1,10 +1,10 @@
 /** Opens and reads the arbiter. An arbiter that can't be reached causes only a warning. */
 import type { ClusterConfig, NodeConfig } from '../config/cluster-config.ts';
+import { arbiterHost } from '../config/cluster-config.ts';
 import type { Diagnostic } from '../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../hosts/host.ts';
 import { openHosts } from '../hosts/open-hosts.ts';
 import { arbiterState } from '../plan/arbiter-state.ts';
-import { arbiterHost } from '../subjects/arbiter/arbiter-names.ts';
 import type { ArbiterSeen } from '../subjects/arbiter/quorum-device.ts';
 import { observe } from '../work/observe.ts';
 import type { ActionEnvironment } from './action-context.ts';

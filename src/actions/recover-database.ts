@@ -2,9 +2,9 @@
 import * as z from 'zod';
 import { command, withTimeout } from '../command/command.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
+import { arbiterHost } from '../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../hosts/host.ts';
-import { arbiterHost } from '../subjects/arbiter/arbiter-names.ts';
 import { databaseProgram } from '../subjects/database/database-fact.ts';
 import { engineOf } from '../subjects/database/engines.ts';
 import type { ClusterStatus } from '../work/status/cluster-status.ts';

@@ -12,6 +12,7 @@ import { packTar, type SmallFile } from '../hosts/tar.ts';
 import { hideSecrets, redact } from '../plan/record/redact.ts';
 import { notifyKinds } from '../subjects/notify/notify-schema.ts';
 import { providerKinds } from '../subjects/provider/provider-kinds.ts';
+import { unitsOf } from '../subjects/subject-list.ts';
 import { serviceKinds } from '../subjects/websites/service-kinds.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { withPasswords } from './fencing-passwords.ts';
@@ -47,6 +48,21 @@ const questions: Readonly<Record<string, readonly [string, ...string[]]>> = {
     '--unit=pacemaker',
     '--unit=corosync-qdevice',
   ],
+};
+
+/** The programs of the admin are left out, because nobody knows what they print. */
+const journalsOf = (config: ClusterConfig): typeof questions => {
+  const journal = (role: 'stores' | 'assists') => {
+    const units = unitsOf(config, role).map((unit) => `--unit=${unit}`);
+    return units.length === 0
+      ? undefined
+      : (['journalctl', '--no-pager', '--quiet', '--lines=5000', ...units] as const);
+  };
+  const [ofDatabases, ofRelais] = [journal('stores'), journal('assists')];
+  return {
+    ...(ofDatabases && { 'journal-databases.txt': ofDatabases }),
+    ...(ofRelais && { 'journal-relais.txt': ofRelais }),
+  };
 };
 
 /** @returns a tar archive */
@@ -149,7 +165,7 @@ const askNodes = async (
   const cibs = new Map<string, Cib>();
   await Promise.all(
     [...open.hosts].flatMap(([node, host]) => [
-      ...Object.entries(questions).map(async ([name, argv]) => {
+      ...Object.entries({ ...questions, ...journalsOf(config) }).map(async ([name, argv]) => {
         const { stdout, stderr } = await host.run(withTimeout(command(...argv), 30_000), { signal: context.signal });
         texts.set(`${node}/${name}`, `${stdout}${stderr}`);
       }),

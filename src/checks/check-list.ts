@@ -1,21 +1,8 @@
-/** All checks, in the order of their reports. A new one is a `Check` in its subject or here, and a line here, tested in checks.test.ts. */
+/** All checks, in the order of their reports. A new one is a `Check` in its subject's `checks`, or in this folder with a line here, tested in checks.test.ts. */
 
 import { hostDiagnostic } from '../hosts/host-diagnostic.ts';
 import { nodeAddresses, nodeNames } from '../subjects/address/checks.ts';
-import { sameJobs } from '../subjects/jobs/same-jobs.ts';
 import { subjects } from '../subjects/subject-list.ts';
-import { noReleaseUnderWay } from '../subjects/updates/findings.ts';
-import { unitAccounts } from '../subjects/websites/checks/accounts.ts';
-import { apacheAgent } from '../subjects/websites/checks/apache-agent.ts';
-import { siteFolders } from '../subjects/websites/checks/folders.ts';
-import { requiredUnits } from '../subjects/websites/checks/required-units.ts';
-import {
-  plannedConfigurations,
-  serverConfigurations,
-  serverPorts,
-  serverUnits,
-  startedPrograms,
-} from '../subjects/websites/checks/servers.ts';
 import { clonedMachines, largePackets } from './between-machines.ts';
 import type { Check } from './check.ts';
 import { agents, alertScripts, markedLines, otherCluster } from './cluster.ts';
@@ -36,7 +23,6 @@ export const logins: Check = {
 export const checks: readonly Check[] = [
   logins,
   release,
-  noReleaseUnderWay,
   nodeNames,
   nodeAddresses,
   clonedMachines,
@@ -48,16 +34,6 @@ export const checks: readonly Check[] = [
   markedLines,
   otherCluster,
   clusterPorts,
-  serverUnits,
-  startedPrograms,
-  requiredUnits,
-  unitAccounts,
-  serverPorts,
-  serverConfigurations,
-  plannedConfigurations,
-  siteFolders,
-  sameJobs,
-  apacheAgent,
   agents,
   alertScripts,
   ...subjects.flatMap((subject) => subject.checks ?? []),

@@ -2,13 +2,13 @@
 import { endMark } from '../command/marked-lines.ts';
 import { quote } from '../command/quote.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
+import { addressesOf } from '../config/cluster-config.ts';
 import { type Diagnostic, fault, warning } from '../diagnostic/diagnostic.ts';
 import { type Script, scriptsFact } from '../facts/files.ts';
 import { isRunning } from '../facts/units.ts';
 import type { Alert } from '../formats/cib/model/cib.ts';
 import { printableLine } from '../hosts/printable.ts';
 import { desiredState } from '../plan/desired.ts';
-import { addressesOf } from '../subjects/websites/served.ts';
 import type { Check, CheckedNode, CheckInput } from './check.ts';
 
 /** No other software on the nodes moves addresses or forms a cluster. */

@@ -5,12 +5,9 @@ import { nameFile } from '../command/name-file.ts';
 import type { Diagnostic, Severity } from '../diagnostic/diagnostic.ts';
 import { remedyLines } from '../diagnostic/render.ts';
 import { textWidth, visible } from '../diagnostic/text-width.ts';
-import { backupsRows } from '../subjects/database/backups/backups-status.ts';
-import { databaseRows } from '../subjects/database/database-status.ts';
 import { gradeText } from '../subjects/fencing/fencing-grade.ts';
-import { jobRows } from '../subjects/jobs/job-status.ts';
-import { offsiteRows } from '../subjects/offsite/offsite-status.ts';
 import { providerKind } from '../subjects/provider/provider-kinds.ts';
+import { statusParts } from '../subjects/subject-list.ts';
 import { sinceText } from '../work/lock/lock-holder.ts';
 import type { ClusterStatus, NodeStatus, PageAnswer, ServiceStatus, Verdict } from '../work/status/cluster-status.ts';
 import type { CliContext } from './cli-context.ts';
@@ -108,18 +105,23 @@ export const statusText = (status: ClusterStatus, mode: 'colour' | 'plain'): str
       status.services.flatMap((service) => serviceRows(service, status.nodes)),
       paint,
     ),
-    ...section('database', status.database === undefined ? [] : databaseRows(status.database), paint),
-    ...section(
-      'backups',
-      [...(status.backups ? backupsRows(status.backups) : []), ...(status.offsite ? offsiteRows(status.offsite) : [])],
-      paint,
-    ),
-    ...section('jobs', jobRows(status.jobs ?? []), paint),
+    ...subjectSections(status, paint),
     ...section('resources', resourceRows(status, paint), paint),
     ...section('fencing', fencingRows(status, paint), paint),
     ...findingLines(status.findings, paint),
     '',
   ].join('\n');
+};
+
+const subjectSections = (status: ClusterStatus, paint: Paint): string[] => {
+  const parts = statusParts.flatMap(({ rows }) => rows ?? []);
+  return [...Map.groupBy(parts, ({ label }) => label)].flatMap(([label, same]) =>
+    section(
+      label,
+      same.flatMap(({ of }) => of(status)),
+      paint,
+    ),
+  );
 };
 
 const labelWidth = 'resources'.length + 2;

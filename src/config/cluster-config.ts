@@ -53,6 +53,9 @@ export interface NodeConfig {
   readonly place: Place;
 }
 
+/** The arbiter's name in plans, progress and records. */
+export const arbiterHost = 'arbiter';
+
 export interface ArbiterConfig {
   /** The address at which the nodes reach its corosync-qnetd, on TCP 5403. */
   readonly address: string;
@@ -192,6 +195,13 @@ export interface ServiceAddress {
   readonly provider?: ProviderName;
   readonly place: Place;
 }
+
+/** Returns all addresses that visitors use. A program without an address has none. */
+export const addressesOf = ({
+  address,
+  moreAddresses = [],
+}: Partial<Pick<ServiceConfig, 'address' | 'moreAddresses'>>): readonly ServiceAddress[] =>
+  address === undefined ? [] : [address, ...moreAddresses];
 
 export interface TlsConfig {
   /** auto: an ACME authority; own: one of the cluster; files: the admin's own certificate. */

@@ -1,6 +1,6 @@
 /** The desired state of the arbiter, if relais logs in there. It combines the parts of all subjects. */
 import type { ClusterConfig } from '../config/cluster-config.ts';
-import { arbiterHost } from '../subjects/arbiter/arbiter-names.ts';
+import { arbiterHost } from '../config/cluster-config.ts';
 import { subjects } from '../subjects/subject-list.ts';
 import type { Element } from './element.ts';
 import type { Change } from './element-kind.ts';

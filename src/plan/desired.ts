@@ -15,7 +15,6 @@ import {
 import { expand } from '../subjects/expand.ts';
 import { watchdogTimings } from '../subjects/fencing/watchdog.ts';
 import { subjects } from '../subjects/subject-list.ts';
-import { updatesElements } from '../subjects/updates/updates.ts';
 import type { ControllerContent } from '../subjects/websites/service-kind.ts';
 import { desiredCorosync } from './desired-corosync.ts';
 import type { Element, Expansion } from './element.ts';
@@ -66,8 +65,6 @@ const nodeElements = (config: ClusterConfig, node: NodeConfig, expansion: Expans
     { ...about, kind: 'unit', unit: 'corosync.service', enabled: true, active: true },
     ...subjects.flatMap(({ unitsBeforePacemaker }) => unitsBeforePacemaker?.(config, node) ?? []),
     { ...about, kind: 'unit', unit: 'pacemaker.service', enabled: true, active: true, start: 'with quorum' },
-    // Last, so that they also come last in the plan.
-    ...updatesElements(config, node),
   ];
 };
 

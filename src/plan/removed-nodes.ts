@@ -10,8 +10,7 @@ import { parseXml } from '../formats/xml/parse-xml.ts';
 import { qdeviceUnit } from '../subjects/arbiter/arbiter-names.ts';
 import { engineOf } from '../subjects/database/engines.ts';
 import { sbdUnit } from '../subjects/fencing/watchdog.ts';
-import { acmeFolder, authorityFolder } from '../subjects/tls/program.ts';
-import { configuredKinds } from '../subjects/websites/service-kinds.ts';
+import { inventoryOf } from '../subjects/subject-list.ts';
 import type { Comparison, FoundCluster } from './compare.ts';
 import { corosyncMembers, type Member, ownership } from './corosync-members.ts';
 import type { Change } from './element-kind.ts';
@@ -249,19 +248,9 @@ const endDatabase = (config: ClusterConfig, name: string): Change => ({
 });
 
 /**
- * The cluster's authority, its ACME account, and certificates with their keys. They have no backup for a rollback, because that would be a working key.
- * A node that joins again gets them from the others.
+ * Removes the record of relais on a node that leaves the cluster. Its keys have no backup for a rollback, because that would be a working key. A node that
+ * joins again gets them from the others.
  */
-const keyFolders = ({ cluster }: ClusterConfig): readonly string[] => [
-  // With it a machine can join the database, or read it.
-  `/etc/relais/database/${cluster}`,
-  '/etc/relais/database/patroni.env',
-  authorityFolder,
-  acmeFolder,
-  ...configuredKinds.map(({ configuration }) => `${configuration.folder}/relais`),
-];
-
-/** Removes the record of relais on a node that leaves the cluster. */
 const forgetRecord = (config: ClusterConfig, name: string): Step => ({
   id: `${name}/forget`,
   node: name,
@@ -270,7 +259,7 @@ const forgetRecord = (config: ClusterConfig, name: string): Step => ({
   action: {
     kind: 'run',
     commands: [
-      ...keyFolders(config).map((folder) => script('rm -rf -- "$1"', folder)),
+      ...inventoryOf(config).secrets.map((each) => script('rm -rf -- "$1"', each.path)),
       script('rm -f -- "$1"', appliedFile),
     ],
   },

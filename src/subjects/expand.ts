@@ -2,12 +2,8 @@
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { Expansion } from '../plan/element.ts';
 import { agentFiles } from './agent-files.ts';
-import { subjects } from './subject-list.ts';
+import { inventoryOf, serversFirst, subjects } from './subject-list.ts';
 import { type ControllerContent, withoutContent } from './websites/service-kind.ts';
-import { websites } from './websites/websites.ts';
-
-/** The cluster places resources in this order: a server first, then the address that needs it. */
-const serversFirst = [websites, ...subjects.filter((subject) => subject !== websites)];
 
 /** @param content not needed for IDs, packages and constraints. */
 export const expand = (config: ClusterConfig, content: ControllerContent = withoutContent): Expansion => ({
@@ -15,8 +11,13 @@ export const expand = (config: ClusterConfig, content: ControllerContent = witho
   resources: serversFirst.flatMap(({ resources }) => resources?.(config) ?? []),
   constraints: subjects.flatMap(({ constraints }) => constraints?.(config) ?? []),
   alerts: subjects.flatMap(({ alerts }) => alerts?.(config) ?? []),
-  elements: config.nodes.flatMap((node) => [
-    ...agentFiles(config, node),
-    ...subjects.flatMap(({ elements }) => elements?.(config, node, content) ?? []),
-  ]),
+  elements: elementsOf(config, content),
 });
+
+const elementsOf = (config: ClusterConfig, content: ControllerContent): Expansion['elements'] => {
+  const inventory = inventoryOf(config);
+  return config.nodes.flatMap((node) => [
+    ...agentFiles(config, node),
+    ...subjects.flatMap(({ elements }) => elements?.(config, node, content, inventory) ?? []),
+  ]);
+};

@@ -1,8 +1,9 @@
 /**
- * All subjects. A new one is a folder with a `Subject` (subject.ts) and a line here. Its rules, packages, files, units, firewall openings, checks and steps
- * are parts of that. `vitest run test/machines -u` records what it adds to the machines. The compiler then asks for its probes:
- * test/support/probes/of-subjects.ts.
+ * All subjects. A new one is a folder with a `Subject` (subject.ts) and a line here. The compiler then asks for its whole life (lifecycle.ts), and for its
+ * probes (test/support/probes/of-subjects.ts). `vitest run test/machines test/lifecycle -u` records what it adds to the machines and to the manual.
  */
+
+import type { ClusterConfig } from '../config/cluster-config.ts';
 import { address } from './address/address.ts';
 import { arbiter } from './arbiter/arbiter.ts';
 import { stacks } from './compose/stacks.ts';
@@ -10,18 +11,24 @@ import { backups } from './database/backups/backups.ts';
 import { database } from './database/database.ts';
 import { due } from './due/due.ts';
 import { fencing } from './fencing/fencing.ts';
+import { firewall } from './firewall/firewall.ts';
 import { jobs } from './jobs/jobs.ts';
+import type { Inventory, Standalone, Unit } from './lifecycle.ts';
 import { metrics } from './metrics/metrics.ts';
 import { nodeKey } from './node-key/node-key.ts';
 import { notify } from './notify/notify.ts';
 import { offsite } from './offsite/offsite.ts';
 import { packaged } from './packaged/packaged.ts';
 import { powerOutage } from './power-outage/power-outage.ts';
+import { programData } from './program-data/program-data.ts';
 import { provider } from './provider/provider.ts';
 import { sessions } from './sessions/sessions.ts';
 import { setAside } from './set-aside/set-aside.ts';
+import { sqlite } from './sqlite/sqlite.ts';
+import type { StatusPart } from './status-part.ts';
 import type { Subject } from './subject.ts';
 import { tls } from './tls/tls.ts';
+import { updates } from './updates/updates.ts';
 import { uploads } from './uploads/uploads.ts';
 import { valkey } from './valkey/valkey.ts';
 import { websites } from './websites/websites.ts';
@@ -35,7 +42,10 @@ const byName = {
   metrics,
   provider,
   powerOutage,
+  firewall,
+  programData,
   uploads,
+  sqlite,
   nodeKey,
   sessions,
   valkey,
@@ -50,10 +60,37 @@ const byName = {
   jobs,
   workers,
   stacks,
-  // Last, because its servers read the files of the others.
+  // After the others, whose files its servers read.
   websites,
+  updates,
 } satisfies Record<string, Subject>;
 
 export type SubjectName = keyof typeof byName;
 
 export const subjects: readonly Subject[] = Object.values(byName);
+
+export const statusParts: readonly StatusPart[] = subjects.flatMap(({ status }) =>
+  status === 'nothing' ? [] : status,
+);
+
+/** The cluster places resources in this order: a server first, then the address that needs it. */
+export const serversFirst: readonly Subject[] = [websites, ...subjects.filter((subject) => subject !== websites)];
+
+export const standaloneParts: readonly Standalone[] = serversFirst.flatMap(({ standalone }) =>
+  standalone === 'ends' ? [] : standalone,
+);
+
+/** Everything that the subjects of a file have on the nodes. */
+export const inventoryOf = (config: ClusterConfig): Inventory => {
+  const all = serversFirst.flatMap(({ inventory }) => (inventory === 'nothing' ? [] : inventory(config)));
+  return {
+    data: all.flatMap(({ data }) => data),
+    units: all.flatMap(({ units }) => units),
+    secrets: all.flatMap(({ secrets }) => secrets),
+    inputs: all.flatMap(({ inputs }) => inputs),
+    logs: all.flatMap(({ logs }) => logs),
+  };
+};
+
+export const unitsOf = (config: ClusterConfig, ...roles: readonly Unit['role'][]): readonly string[] =>
+  inventoryOf(config).units.flatMap(({ name, role }) => (roles.includes(role) ? [name] : []));

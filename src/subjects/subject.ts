@@ -1,7 +1,4 @@
-/**
- * Everything that one subject of relais.yaml needs on the nodes, the arbiter and in the cluster. A subject is a folder here and a line in subject-list.ts.
- * Its findings are a line each in src/work/status/findings/finding-list.ts, which ranks them.
- */
+/** A subject of relais.yaml: what it needs on the nodes, the arbiter and in the cluster, and its part in each command. It is a folder here and a line in subject-list.ts. */
 import type { Check } from '../checks/check.ts';
 import type { ClusterConfig, NodeConfig } from '../config/cluster-config.ts';
 import type { ConfigurationRule } from '../config/configuration-rules/configuration-rule.ts';
@@ -14,19 +11,30 @@ import type { Element, Opening, UnitElement } from '../plan/element.ts';
 import type { Change } from '../plan/element-kind.ts';
 import type { Step } from '../plan/step.ts';
 import type { Compared, Planned } from './compared.ts';
+import type { Inventory, Lifecycle } from './lifecycle.ts';
 import type { ControllerContent } from './websites/service-kind.ts';
 
-/** Each part returns nothing if the file does not use the subject. */
-export interface Subject {
+export interface Subject extends Installation, Lifecycle {
   readonly name: string;
+  /** For the manual, in Markdown. Links start in docs/. */
+  readonly title: string;
+}
+
+/** Its part in `check`, `plan` and `apply`. Each function returns nothing if the file does not use the subject. */
+export interface Installation {
   /** Finds mistakes in its part of the file that single fields do not show. */
   readonly rules?: readonly Rule[];
   /** The same for Pacemaker objects in the file. */
   readonly configurationRules?: readonly ConfigurationRule[];
   /** Debian packages, on every node. */
   readonly packages?: (config: ClusterConfig) => readonly string[];
-  /** Everything that one node must have, except packages. */
-  readonly elements?: (config: ClusterConfig, node: NodeConfig, content: ControllerContent) => readonly Element[];
+  /** Everything that one node must have, except packages. @param inventory of all subjects */
+  readonly elements?: (
+    config: ClusterConfig,
+    node: NodeConfig,
+    content: ControllerContent,
+    inventory: Inventory,
+  ) => readonly Element[];
   /** Units of one node that need Corosync, and that Pacemaker needs. */
   readonly unitsBeforePacemaker?: (config: ClusterConfig, node: NodeConfig) => readonly UnitElement[];
   /** Ports that must be open on one node. */

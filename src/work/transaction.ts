@@ -1,10 +1,10 @@
 /** Connects an apply with its lock, its record on the nodes, and the rollback timers. */
 import { saveToDisk } from '../command/save-to-disk.ts';
+import { arbiterHost } from '../config/cluster-config.ts';
 import { type Diagnostic, fault, note } from '../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../hosts/host.ts';
 import { type Step, type Wave, waves } from '../plan/step.ts';
 import type { Report } from '../progress/progress.ts';
-import { arbiterHost } from '../subjects/arbiter/arbiter-names.ts';
 import { restoreVersion } from '../subjects/websites/restart/restart-servers.ts';
 import type { StepRecord, Watch } from './apply.ts';
 import { compareAfterUndo, confirmOrRollBack, filesBack } from './confirm-or-undo.ts';

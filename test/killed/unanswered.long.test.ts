@@ -5,6 +5,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Command, CommandResult } from '../../src/command/command.ts';
 import type { ClusterConfig } from '../../src/config/cluster-config.ts';
+import { arbiterHost } from '../../src/config/cluster-config.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import { renderDiagnostics } from '../../src/diagnostic/render.ts';
 import { signedAnswer } from '../../src/facts/answer.ts';
@@ -15,7 +16,6 @@ import type { Element } from '../../src/plan/element.ts';
 import { makePlan } from '../../src/plan/make-plan.ts';
 import type { Observed } from '../../src/plan/observed.ts';
 import type { State } from '../../src/plan/state.ts';
-import { arbiterHost } from '../../src/subjects/arbiter/arbiter-names.ts';
 import { withoutContent } from '../../src/subjects/websites/service-kind.ts';
 import { observe } from '../../src/work/observe.ts';
 import { textOf } from './command-words.ts';

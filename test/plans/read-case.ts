@@ -6,6 +6,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { ClusterConfig } from '../../src/config/cluster-config.ts';
+import { arbiterHost } from '../../src/config/cluster-config.ts';
 import type { Answer } from '../../src/facts/answer.ts';
 import { parseCib } from '../../src/formats/cib/cib-xml.ts';
 import { parsePacemakerVersion } from '../../src/formats/cib/version/pacemaker-version.ts';
@@ -18,7 +19,6 @@ import { type Applied, parseApplied, type UnreadCorosync } from '../../src/plan/
 import { recordSteps } from '../../src/plan/record/record-steps.ts';
 import { seedCib } from '../../src/plan/seed-cib.ts';
 import type { State } from '../../src/plan/state.ts';
-import { arbiterHost } from '../../src/subjects/arbiter/arbiter-names.ts';
 import type { ArbiterSeen } from '../../src/subjects/arbiter/quorum-device.ts';
 import { firewallKind } from '../../src/subjects/firewall/firewall-kind.ts';
 import { withoutContent } from '../../src/subjects/websites/service-kind.ts';

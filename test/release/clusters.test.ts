@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { arbiterHost } from '../../src/config/cluster-config.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import { isFault } from '../../src/diagnostic/diagnostic.ts';
 import { arbiterState } from '../../src/plan/arbiter-state.ts';
@@ -10,7 +11,6 @@ import { makePlan } from '../../src/plan/make-plan.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planSummary } from '../../src/plan/plan-summary.ts';
 import { type Paint, planText } from '../../src/plan/plan-text.ts';
-import { arbiterHost } from '../../src/subjects/arbiter/arbiter-names.ts';
 import { withoutContent } from '../../src/subjects/websites/service-kind.ts';
 import { caseDigest } from '../plans/read-case.ts';
 import { lookAt, observedIn, readRecorded } from './read-cluster.ts';

@@ -13,7 +13,7 @@ import {
   writeVersion,
 } from './events/planned.ts';
 import { makeImage, siteB } from './sites/site-b.ts';
-import { owed, type StoryEvent, tell } from './story.ts';
+import { type StoryEvent, tell } from './story.ts';
 
 const firstApply: StoryEvent = {
   name: 'apply',
@@ -36,7 +36,7 @@ tell(siteB, [
   rollback,
   droppedTable,
   machineReplaced,
-  owed(fire, 'the backups lack compose.yaml, .env and the image'),
-  owed(leave, 'it refuses a file with compose:'),
-  owed(rebootAlone, 'it follows leave'),
+  fire,
+  leave,
+  rebootAlone,
 ]);

@@ -17,7 +17,7 @@ export interface Logs {
 }
 
 export interface LogWishes extends LogLimits {
-  /** A service, or `SERVICE:NAME` for one of its jobs or workers. All when absent. */
+  /** A service, or `SERVICE:NAME` for one of its parts. All when absent. */
   readonly named?: string | undefined;
   readonly follow?: true | undefined;
 }
@@ -32,7 +32,8 @@ export const readLogs = async (
   show: (logs: Logs) => void,
 ): Promise<void> => {
   const all = logSourcesOf(config);
-  const sources = wishes.named === undefined ? joinSources([...all.values()]) : all.get(wishes.named);
+  const ofServices = [...all].flatMap(([name, each]) => (name.includes(':') ? [] : [each]));
+  const sources = wishes.named === undefined ? joinSources(ofServices) : all.get(wishes.named);
   if (sources === undefined || all.size === 0)
     return show({ entries: [], diagnostics: [unknownName(wishes.named, [...all.keys()], config)] });
   await using open = hostsOnDemand(config, context);

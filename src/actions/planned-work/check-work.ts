@@ -5,6 +5,7 @@ import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts'
 import { nearest } from '../../diagnostic/nearest.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
 import type { PlannedWork } from '../../plan/impact/planned-work.ts';
+import { statusParts } from '../../subjects/subject-list.ts';
 import { releasesDiffer } from '../../subjects/updates/findings.ts';
 import type { ClusterStatus, NodeStatus } from '../../work/status/cluster-status.ts';
 
@@ -135,10 +136,7 @@ interface Unfit {
 
 const silent = 'status/instance-silent';
 
-const cold = new Set([
-  ...['status/instance-missing', silent],
-  ...['status/database-disk-full', 'status/database-silent', 'status/database-stopped'],
-]);
+const cold = new Set(statusParts.flatMap(({ preventsTakeover = [] }) => preventsTakeover));
 
 /** Why this node could not serve visitors now. */
 const unfitFor = (

@@ -3,13 +3,7 @@ import { type Command, command, script, withTimeout } from '../../command/comman
 import { type Diagnostic, isFault } from '../../diagnostic/diagnostic.ts';
 import type { ActionContext } from '../action-context.ts';
 import { awaitWell } from '../await-well.ts';
-import {
-  servicesOn,
-  untilDatabaseFollows,
-  untilFilesArrived,
-  untilProviderMoves,
-  untilValkeyFollows,
-} from './ready-to-leave.ts';
+import { servicesOn, untilReadyToLeave } from './ready-to-leave.ts';
 import { hostOf, lookAgain, mustRun, step, type WorkContext, WorkFault } from './work-step.ts';
 
 /**
@@ -23,11 +17,8 @@ export const leaveNode = async (
   context: ActionContext,
 ): Promise<void> => {
   const asked = hostOf(on, on.before.viewOf ?? '');
-  const services = servicesOn(node, on);
-  await untilProviderMoves(node, services, on);
-  await untilValkeyFollows({ node, services }, on, context);
-  await untilDatabaseFollows(node, undefined, on, context);
-  await untilFilesArrived(node, services, on, context);
+  const leaving = { from: node, services: servicesOn(node, on) };
+  await untilReadyToLeave(leaving, on, context);
   context.leaves?.(`${node} may be in standby. Let it serve again: relais resume ${node}`);
   try {
     await step(on.report, 'standby', `move all services away from ${node}`, async () => {
@@ -36,7 +27,7 @@ export const leaveNode = async (
     });
     await untilWell(on, context);
     // Requests that were still running may have written more files.
-    await untilFilesArrived(node, services, on, context);
+    await untilReadyToLeave(leaving, on, context, ['last']);
   } catch (error) {
     if (context.signal.aborted || !(error instanceof WorkFault)) {
       if (lifetime === 'reboot') await resumeNode(node, on);

@@ -8,7 +8,7 @@ import type { ClusterStatus, Verdict } from '../../work/status/cluster-status.ts
 import type { ActionContext } from '../action-context.ts';
 import { inDowntime } from './downtime.ts';
 import { leaveNode, resumeNode, untilWell } from './leave-node.ts';
-import { untilDatabaseFollows, untilFilesArrived, untilProviderMoves, untilValkeyFollows } from './ready-to-leave.ts';
+import { untilReadyToLeave } from './ready-to-leave.ts';
 import { rebootNode } from './reboot-node.ts';
 import { type VisitorsSaw, watchVisitors } from './watch-visitors.ts';
 import { hostOf, lookAgain, mustRun, outcomeOf, step, type WorkContext, type WorkOutcome } from './work-step.ts';
@@ -66,11 +66,7 @@ const carryOut = async (work: PlannedWork, on: WorkContext, context: ActionConte
   switch (work.kind) {
     case 'move': {
       const [from = ''] = before.services.find(({ name }) => name === work.service)?.carriers ?? [];
-      await untilProviderMoves(from, [work.service], on);
-      await untilValkeyFollows({ node: from, to: work.node, services: [work.service] }, on, context);
-      if (on.config.services.some(({ name, database }) => name === work.service && database !== undefined))
-        await untilDatabaseFollows(from, work.node, on, context);
-      await untilFilesArrived(from, [work.service], on, context);
+      await untilReadyToLeave({ from, to: work.node, services: [work.service] }, on, context);
       await step(on.report, 'move', `move ${work.service} to ${work.node}`, () =>
         mustRun(asked, move(addressId({ name: work.service }), work.node)),
       );

@@ -1,9 +1,9 @@
 /** Finds labs by name, file, host or address. */
 
 import type { NodeConfig } from '../../config/cluster-config.ts';
+import { arbiterHost } from '../../config/cluster-config.ts';
 import type { GivenAddresses } from '../../config/read-outline.ts';
 import { holds, parseSubnet, type Subnet } from '../../net/ip.ts';
-import { arbiterHost } from '../../subjects/arbiter/arbiter-names.ts';
 import { type Lab, LabError, type LabHost } from './lab.ts';
 import { listLabs, readLab } from './lab-folder.ts';
 

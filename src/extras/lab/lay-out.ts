@@ -1,8 +1,8 @@
 /** Assigns networks, addresses and cables to every host of a plan. */
 
+import { arbiterHost } from '../../config/cluster-config.ts';
 import type { Outline } from '../../config/read-outline.ts';
 import { holds, parseSubnet, printSubnet, type Subnet } from '../../net/ip.ts';
-import { arbiterHost } from '../../subjects/arbiter/arbiter-names.ts';
 import { chooseSubnets, freeAddresses, type TakenSubnet } from './choose-subnets.ts';
 import {
   clientName,

@@ -4,10 +4,7 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
-import { backupsOf } from '../../subjects/database/backups/backups.ts';
-import { engineOf } from '../../subjects/database/engines.ts';
-import { addressesOf } from '../../subjects/websites/served.ts';
-import { serversOf } from '../../subjects/websites/servers.ts';
+import { standaloneParts } from '../../subjects/subject-list.ts';
 
 /** @param applied the text of the file that the kept node got last; '' if unknown */
 export const checkApplied = (config: ClusterConfig, applied = ''): readonly Diagnostic[] => {
@@ -33,22 +30,8 @@ export const checkApplied = (config: ClusterConfig, applied = ''): readonly Diag
 };
 
 /** Names everything that the steps and the text of a leave depend on. Other changes, such as a new login, do no harm. */
-const partsOf = (config: ClusterConfig): readonly string[] => {
-  const [engine, backups] = [engineOf(config), backupsOf(config)];
-  return [
-    `the cluster name ${config.cluster}`,
-    ...config.nodes.map(({ name }) => `the node ${name}`),
-    ...(config.arbiter === undefined ? [] : ['the arbiter']),
-    ...serversOf(config).map(({ unit }) => unit),
-    ...(engine === undefined ? [] : [engine.title]),
-    ...(backups === undefined ? [] : [`backups in ${backups.settings.folder}`]),
-    ...config.services.flatMap((service) => [
-      ...addressesOf(service).map(({ ip, prefix }) => `the address ${ip}/${prefix}`),
-      ...(service.server?.sites ?? []).map(({ serverName }) => `the site ${serverName}`),
-      ...(service.tls === undefined ? [] : [`the certificate of ${service.name}`]),
-      ...(service.sync ?? []).map((folder) => `the copies of ${folder}`),
-      ...(service.jobs ?? []).map(({ name }) => `the job ${service.name}:${name}`),
-      ...(service.workers ?? []).map(({ name }) => `the worker ${service.name}:${name}`),
-    ]),
-  ];
-};
+const partsOf = (config: ClusterConfig): readonly string[] => [
+  `the cluster name ${config.cluster}`,
+  ...config.nodes.map(({ name }) => `the node ${name}`),
+  ...standaloneParts.flatMap(({ parts }) => parts(config)),
+];

@@ -162,11 +162,11 @@ it('says what stays, what ends, and what visitors notice', () => {
     Stays on one:
       192.0.2.20/24 on eth0, set at boot by ifupdown (/etc/network/interfaces)
       Apache, started by systemd at boot, with shop.example.org
-      the worker queue, started by systemd at boot as worker-web:queue.service
-      the certificate of web, renewed by site-certificates.timer
+      /var/www/uploads, as plain folders
       MariaDB with all its data, as a single server
       nightly backups in /var/backups/relais, as plain SQL
-      /var/www/uploads, as plain folders
+      the certificate of web, renewed by site-certificates.timer
+      the worker queue, started by systemd at boot as worker-web:queue.service
 
     Ends:
       the services on two. Copies of the data stay there
@@ -175,7 +175,6 @@ it('says what stays, what ends, and what visitors notice', () => {
 
     Visitors notice:
       nothing, or some hundredths of a second if the address has to move first
-      MariaDB restarts once: new visitors wait for some seconds, and get no error
 
     Packages stay. To remove those that only a cluster needs, add --packages."
   `);

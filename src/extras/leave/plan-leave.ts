@@ -6,6 +6,7 @@ import { hostFault, openHosts } from '../../actions/open-hosts.ts';
 import { readStatus } from '../../actions/status.ts';
 import type { Command } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { addressesOf, arbiterHost } from '../../config/cluster-config.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { answerIn } from '../../facts/answer.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -13,23 +14,12 @@ import { arbiterState } from '../../plan/arbiter-state.ts';
 import { desiredState } from '../../plan/desired.ts';
 import type { FirewallElement, Opening } from '../../plan/element.ts';
 import type { State } from '../../plan/state.ts';
-import { arbiterHost } from '../../subjects/arbiter/arbiter-names.ts';
 import { firewallKind } from '../../subjects/firewall/firewall-kind.ts';
-import { addressesOf } from '../../subjects/websites/served.ts';
 import { observe } from '../../work/observe.ts';
 import { checkApplied } from './applied-file.ts';
 import { type LeaveStage, type LeaveStep, leaveSteps, packageSteps } from './leave-steps.ts';
 import { type AddressAtBoot, addressAtBoot, lookAt, type MachineSeen, readAddressAtBoot } from './look.ts';
-import {
-  checkAbsent,
-  checkAddresses,
-  checkName,
-  checkNote,
-  checkStacks,
-  checkStatus,
-  notThere,
-  stillBusy,
-} from './refusals.ts';
+import { checkAbsent, checkAddresses, checkName, checkNote, checkStatus, notThere, stillBusy } from './refusals.ts';
 
 export interface LeaveWishes {
   /** Default: the node that serves now. */
@@ -69,7 +59,7 @@ export const planLeave = async (
   wishes: LeaveWishes,
   context: ActionContext,
 ): Promise<PlannedLeave> => {
-  const misnamed = [...checkName(config, wishes.keep), ...checkStacks(config)];
+  const misnamed = checkName(config, wishes.keep);
   if (misnamed.length > 0) return { kind: 'invalid', diagnostics: misnamed };
   await using open = await openHosts(config, context);
   const arbiter = await openArbiter(config, context);

@@ -1,9 +1,9 @@
 /** The reasons for which `relais leave` changes nothing. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { addressesOf } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
 import { nearest } from '../../diagnostic/nearest.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
-import { addressesOf } from '../../subjects/websites/served.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 import type { MachineSeen } from './look.ts';
 
@@ -18,18 +18,6 @@ export const checkName = ({ nodes, file }: ClusterConfig, name: string | undefin
     }),
   ];
 };
-
-/** relais's own program runs them, and it would be gone. */
-export const checkStacks = ({ services }: ClusterConfig): readonly Diagnostic[] =>
-  services.flatMap(({ name, server }) =>
-    server?.compose === undefined
-      ? []
-      : fault('leave/containers', {
-          place: server.place,
-          message: `Nothing would run the containers of ${name} afterwards.`,
-          remedy: 'Follow docs/containers.md, “Back to one machine”.',
-        }),
-  );
 
 export type Absent = Diagnostic & { readonly isOff: boolean };
 

@@ -48,8 +48,11 @@ done
 rmdir --ignore-fail-on-non-empty /var/lib/relais-files 2>/dev/null
 
 rm -rf /etc/relais /usr/local/lib/relais /var/lib/relais-due /usr/lib/ocf/resource.d/relais \
-  /var/lib/systemd/timers/stamp-relais-* /run/relais-* /run/systemd/network/*.d/relais-*
-rm -rf /var/lib/relais-offsite /var/lib/relais-offsite-sqlite /var/lib/relais-wal /var/cache/relais-offsite
+  /var/lib/systemd/timers/stamp-relais-* /run/systemd/network/*.d/relais-*
+# Containers that run have their settings from this folder.
+for path in /run/relais-*; do [ "$role:$path" = kept:/run/relais-stacks ] || rm -rf "$path"; done
+rm -rf /var/lib/relais-offsite /var/lib/relais-offsite-sqlite /var/lib/relais-wal /var/cache/relais-offsite \
+  /var/lib/relais-images /var/lib/relais-images.new
 nft list tables 2>/dev/null | awk '$3 ~ /^relais_/ { print "delete", $0 }' | nft -f - 2>/dev/null
 rmdir /srv/relais 2>/dev/null
 # Without it, `relais twin --undo` would take this machine for a copy that nobody needs.

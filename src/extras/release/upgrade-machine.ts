@@ -7,13 +7,13 @@ import { hostOf, lookAgain, step, WorkFault } from '../../actions/planned-work/w
 import { type Command, script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { quote } from '../../command/quote.ts';
+import { arbiterHost } from '../../config/cluster-config.ts';
 import { fault, note } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
-import { arbiterHost } from '../../subjects/arbiter/arbiter-names.ts';
 import { databaseState } from '../../subjects/database/database-fact.ts';
 import { engineOf } from '../../subjects/database/engines.ts';
-import { serversOf } from '../../subjects/websites/servers.ts';
+import { unitsOf } from '../../subjects/subject-list.ts';
 import { ownSettings } from './look-at-machine.ts';
 import { notSound, runStep, type Stage, stateOf, untilSound } from './release-work.ts';
 import { notePages, tryPages } from './try-servers.ts';
@@ -32,7 +32,7 @@ const onMachine = ({ config, release }: Stage, { name }: Host, verb: 'begin' | '
     role === 'arbiter'
       ? (engine?.units.slice(1) ?? [])
       : [
-          ...serversOf(config).map(({ unit }) => unit),
+          ...unitsOf(config, 'serves'),
           ...(engine === undefined ? [] : ['relais-database.service', ...engine.units.slice(0, 1)]),
         ];
   const values = [

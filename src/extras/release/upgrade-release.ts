@@ -15,9 +15,9 @@ import {
   type WorkOutcome,
 } from '../../actions/planned-work/work-step.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { arbiterHost } from '../../config/cluster-config.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
-import { arbiterHost } from '../../subjects/arbiter/arbiter-names.ts';
 import type { Verdict } from '../../work/status/cluster-status.ts';
 import { download } from './look-at-machine.ts';
 import { differencesOf, type ReleasePlan, type ReleaseWishes } from './predict-release.ts';

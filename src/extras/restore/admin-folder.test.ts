@@ -1,8 +1,20 @@
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
-import { beginFolder, endFolder, stateOfFolder, writeContent } from './admin-folder.ts';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { writeFiles } from '../../../test/content-here.ts';
+import { withStacks } from '../../actions/read-stacks.ts';
+import { readConfig } from '../../config/read-config.ts';
+import {
+  beginFolder,
+  endFolder,
+  findMissingFiles,
+  stateOfFolder,
+  writeContent,
+  writeOwnFiles,
+} from './admin-folder.ts';
+import type { Access } from './restore-program.ts';
 
 let top = '';
 beforeEach(() => {
@@ -66,4 +78,66 @@ it('continues only in the folder of an unfinished restore of the same site', asy
   expect([stateOfFolder(folder, 'a1'), stateOfFolder(folder, 'b2')]).toEqual(['begun', 'taken']);
   await endFolder(folder);
   expect(stateOfFolder(folder, 'a1')).toBe('taken');
+});
+
+describe('the files of a stack', () => {
+  const yaml = (file: string): string => `cluster: shop
+nodes: { one: 192.0.2.11, two: 192.0.2.12 }
+fencing: none
+services: { web: { address: 192.0.2.20/24, compose: { file: ${file}, volumes: { ./pages: copy } } } }
+`;
+  const stackIn = (folder: string) => {
+    const { config } = readConfig(yaml('./app/compose.yaml'), path.join(folder, 'relais.yaml'));
+    return { config: config!, stack: withStacks(config!, folder).services[0]?.server?.compose?.stack };
+  };
+  /** @returns what the backup has of a stack that reads this file */
+  const burnt = (envFile: string) => {
+    const old = path.join(top, 'old/shop');
+    writeFiles(path.join(old, 'app'), {
+      'compose.yaml': `services:
+  app: { image: "localhost/shop:\${TAG}", ports: ["80:80"], env_file: ${envFile}, volumes: [./pages:/pages], secrets: [key] }
+secrets: { key: { file: ./keys/api } }
+`,
+      '.env': 'TAG=7\n',
+      [envFile]: 'PASSWORD=s3cret\n',
+      'keys/api': 'key',
+      'pages/a/index.html': 'shop',
+    });
+    const { stack } = stackIn(old);
+    expect(stack?.diagnostics).toEqual([]);
+    rmSync(path.join(top, 'old'), { recursive: true });
+    return { definition: stack?.definition.reveal(), texts: JSON.parse(stack?.sources.reveal() ?? '') };
+  };
+  const access = {} as Access;
+
+  it('give the same containers in a new folder, and only the admin can read them', async () => {
+    const [{ definition, texts }, folder] = [burnt('../shared.env'), path.join(top, 'shop')];
+    const { config } = stackIn(folder);
+    expect(await findMissingFiles(folder, config, texts)).toEqual([]);
+    await writeOwnFiles(folder, config, texts, access);
+    expect(stackIn(folder).stack?.definition.reveal()).toBe(definition);
+    expect(statSync(path.join(folder, 'app/.env')).mode).toBe(0o100600);
+  });
+
+  it('are not written outside of the folder, and the remedy for that works', async () => {
+    const [{ definition, texts }, folder] = [burnt('../../shared.env'), path.join(top, 'shop')];
+    const { config } = stackIn(folder);
+    const [missing, ...more] = await findMissingFiles(folder, config, texts);
+    expect([missing?.code, more, existsSync(path.join(top, 'shared.env'))]).toEqual([
+      'restore/file-outside',
+      [],
+      false,
+    ]);
+    execFileSync('sh', ['-c', /^Type: (.*)/.exec(missing?.remedy ?? '')?.[1] ?? 'false']);
+    expect(await findMissingFiles(folder, config, texts)).toEqual([]);
+    await writeOwnFiles(folder, config, texts, access);
+    expect(stackIn(folder).stack?.definition.reveal()).toBe(definition);
+  });
+
+  it('are asked for before anything is restored, if an earlier version has not sent them', async () => {
+    const { config } = stackIn(top);
+    expect(await findMissingFiles(top, config, {})).toMatchObject([{ code: 'restore/file-missing' }]);
+    writeFiles(top, { 'app/compose.yaml': 'services:' });
+    expect(await findMissingFiles(top, config, {})).toEqual([]);
+  });
 });

@@ -3,9 +3,12 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { mkdir, open, rename, rm, utimes } from 'node:fs/promises';
 import path from 'node:path';
 import * as z from 'zod';
+import { quote } from '../../command/quote.ts';
 import type { Secret } from '../../command/secret.ts';
 import type { ClusterConfig, OffsiteConfig, PasswordConfig } from '../../config/cluster-config.ts';
-import { ownFilePaths } from '../../subjects/offsite/own-files.ts';
+import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
+import { visible } from '../../diagnostic/text-width.ts';
+import { inventoryOf } from '../../subjects/subject-list.ts';
 import type { Access } from './restore-program.ts';
 
 /** There while a restore is under way. It has the name by which the store knows the site. */
@@ -37,13 +40,52 @@ export const writeOwnFiles = async (
   texts: Readonly<Record<string, string>>,
   access: Access,
 ): Promise<void> => {
-  for (const [position, file] of ownFilePaths(config)) {
-    const text = texts[position];
-    const mode = /\/(environment|key|eab)$/.test(position) ? 0o600 : 0o644;
-    if (text !== undefined) await writeNew(folder, file, [text], mode);
-  }
+  for (const { file, text, mode } of ownFilesOf(config, texts)) await writeNew(folder, file, [text], mode);
   for (const [source, value] of secretsOf(config.backups, access))
     if (source.kind === 'file') await writeNew(folder, source.path, [`${value.reveal().trim()}\n`], 0o600);
+};
+
+const ownFilesOf = (config: ClusterConfig, texts: Readonly<Record<string, string>>) =>
+  inventoryOf(config).inputs.flatMap(({ position, path: file, namesOthers }) =>
+    Object.entries(texts).flatMap(([each, text]) => {
+      // Any file that another one names may have passwords.
+      const mode = namesOthers || /\/(environment|key|eab)$/.test(position) ? 0o600 : 0o644;
+      if (each === position) return { file, text, mode };
+      if (!namesOthers || !each.startsWith(`${position}/`)) return [];
+      return { file: path.resolve(path.dirname(file), each.slice(position.length + 1)), text, mode };
+    }),
+  );
+
+/**
+ * Finds files that the apply will need, and that a restore can't write: earlier versions did not send a stack's files, and nothing is written outside of the
+ * folder. It writes the texts of the latter below `restored/`.
+ */
+export const findMissingFiles = async (
+  folder: string,
+  config: ClusterConfig,
+  texts: Readonly<Record<string, string>>,
+): Promise<readonly Diagnostic[]> => {
+  const again = 'Then run the same command again.';
+  const lost = inventoryOf(config)
+    .inputs.filter(({ position, path: file }) => texts[position] === undefined && !existsSync(file))
+    .map(({ path: file, namesOthers }) =>
+      fault('restore/file-missing', {
+        message: `The backup does not have ${visible(file)}.`,
+        remedy: `Put your copy there${namesOthers ? ', with the files that it reads, such as .env' : ''}. ${again}`,
+      }),
+    );
+  const outside = ownFilesOf(config, texts).filter(({ file }) => !isInside(folder, file) && !existsSync(file));
+  const copyOf = (file: string): string => path.join(folder, 'restored', file);
+  for (const { file, text, mode } of outside) await writeNew(folder, copyOf(file), [text], mode);
+  return [
+    ...lost,
+    ...outside.map(({ file }) =>
+      fault('restore/file-outside', {
+        message: `The site needs ${visible(file)}, and relais writes nothing outside of ${folder}.`,
+        remedy: `Type: install -D -m 600 ${quote(copyOf(file))} ${quote(file)}\n${again}`,
+      }),
+    ),
+  ];
 };
 
 /** The secrets of the store that relais.yaml takes from the environment. */

@@ -8,9 +8,8 @@ import { readOutput } from '../../hosts/read-output.ts';
 import { arbiterState } from '../../plan/arbiter-state.ts';
 import { desiredState } from '../../plan/desired.ts';
 import { type Element, sha256Of } from '../../plan/element.ts';
-import { unitsStartedBy } from '../../subjects/jobs/job-units.ts';
 import { offsiteFolder } from '../../subjects/offsite/node-files.ts';
-import { ownFilePaths } from '../../subjects/offsite/own-files.ts';
+import { inventoryOf } from '../../subjects/subject-list.ts';
 import { StepFailed, stepsOn } from '../twin/steps.ts';
 import { beginFolder, endFolder, isInside, writeContent, writeOwnFiles } from './admin-folder.ts';
 import { refuseNewSnapshots } from './find-backup.ts';
@@ -69,6 +68,8 @@ const fill = async ({ host, name, begun }: NewMachine, prepared: Prepared, watch
     step('restore the files', order('files', { isFirst })),
     ...(isFirst && found.database !== null ? [step('restore the database', order('database'))] : []),
   ]);
+  for (const each of inventoryOf(config).data)
+    if (each.kind !== 'rows' && each.afterRestore) await step(each.afterRestore.title, each.afterRestore.command);
 };
 
 /** It gets the database, and the address follows that. */
@@ -101,20 +102,18 @@ const keptPaths = (config: ClusterConfig, elements: readonly Element[]): readonl
 ];
 
 /** Those that relais.yaml names, and does not copy. */
-const ownUnits = ({ services, backends }: ClusterConfig): readonly string[] => [
-  ...[...services, ...backends].flatMap(({ server }) => (server?.files?.unit ? [] : (server?.unit ?? []))),
-  ...services.flatMap(({ workers = [] }) => workers.flatMap(({ unit, command }) => (command ? [] : unit))),
-  ...services.flatMap(({ jobs = [] }) => jobs.flatMap(({ run }) => unitsStartedBy(run))),
-];
+const ownUnits = (config: ClusterConfig): readonly string[] =>
+  inventoryOf(config).units.flatMap(({ name, isOfAdmin }) => (isOfAdmin ? [name] : []));
 
-const usersOf = ({ config, found }: Prepared): readonly string[] => [
-  ...config.services.flatMap(({ jobs = [], workers = [] }) =>
-    [...jobs, ...workers.flatMap(({ command }) => command ?? [])].map(({ user }) => user),
-  ),
-  ...[...ownFilePaths(config).keys()]
-    .filter((position) => position.endsWith('/unit'))
-    .flatMap((position) => found.ownFiles[position]?.match(/(?<=^User=)\S+/gm) ?? []),
-];
+const usersOf = ({ config, found }: Prepared): readonly string[] => {
+  const { units, inputs } = inventoryOf(config);
+  return [
+    ...units.flatMap(({ user }) => user ?? []),
+    ...inputs
+      .filter(({ position }) => position.endsWith('/unit'))
+      .flatMap(({ position }) => found.ownFiles[position]?.match(/(?<=^User=)\S+/gm) ?? []),
+  ];
+};
 
 /** A new one installs while the data come back, and not after that. */
 const prepareArbiter = async ({ arbiter, config, machines }: Prepared, watched: Watched): Promise<void> => {

@@ -1,4 +1,5 @@
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
+import { inputsFolder } from '../../subjects/inputs.ts';
 import { offsitePackages } from '../../subjects/offsite/node-files.ts';
 import { ownFilesOnNode } from '../../subjects/offsite/own-files.ts';
 import { StepFailed } from '../twin/steps.ts';
@@ -30,11 +31,16 @@ export const findBackup = async (
   const hasDatabase = machines.some(({ begun }) => begun?.done.includes('database'));
   const { store } = access;
   const isOpenHere = answersHere([store.host, store.port]);
-  const answer = runStep(host, `read ${store.name}`, [order('find', { to, hasDatabase, ownFiles: ownFilesOnNode })], {
-    ...watched,
-    lines: 'hidden',
-    explain: (said) => unreadable(host.name, access, said),
-  });
+  const answer = runStep(
+    host,
+    `read ${store.name}`,
+    [order('find', { to, hasDatabase, ownFiles: [ownFilesOnNode, `${inputsFolder}/*.json`] })],
+    {
+      ...watched,
+      lines: 'hidden',
+      explain: (said) => unreadable(host.name, access, said),
+    },
+  );
   try {
     return foundSchema.parse(lastLineOf(await answer));
   } catch (error) {

@@ -273,6 +273,7 @@ const pathPatterns: readonly Path[] = [
   ...serviceKinds.flatMap(({ name }) =>
     ['conf', 'file', 'environment', 'folder'].map((field) => ['services', '*', name, field]),
   ),
+  ['services', '*', 'compose'],
   ...[['cert'], ['key'], ['ca'], ['eab', 'key']].map((field) => ['services', '*', 'tls', ...field]),
   ...[['backups'], ['notify', '*'], ['providers', '*']].map((above) => [...above, '*', 'file']),
 ];
@@ -285,7 +286,8 @@ const keepPathsInside = (file: Document): void => {
   for (const at of places) {
     const text = path.posix.normalize(textAt(file, at) ?? '.').replace(/(?<=.)\/$/, '');
     if (!isOutside(text)) continue;
-    const plain = `./restored/${path.posix.basename(text).replace(/^\.*$/, 'folder')}`;
+    // Each stack has its own .env next to its file.
+    const plain = `./restored/${at[2] === 'compose' ? `${at[1]}/` : ''}${path.posix.basename(text).replace(/^\.*$/, 'folder')}`;
     const isTaken = [...names.values()].includes(plain);
     const name = names.get(text) ?? (isTaken ? plain.replace('restored', `restored-${names.size + 1}`) : plain);
     names.set(text, name);

@@ -4,6 +4,7 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import type { ActionEnvironment } from '../../actions/action-context.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { arbiterHost, addressesOf as servedAt } from '../../config/cluster-config.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
 import { rememberSource } from '../../diagnostic/source-texts.ts';
@@ -12,11 +13,9 @@ import type { Host } from '../../hosts/host.ts';
 import { hostDiagnostic } from '../../hosts/host-diagnostic.ts';
 import { openHosts } from '../../hosts/open-hosts.ts';
 import { sameIp, sameNetwork } from '../../net/ip.ts';
-import { arbiterHost } from '../../subjects/arbiter/arbiter-names.ts';
-import { addressesOf as servedAt } from '../../subjects/websites/served.ts';
 import { sizeText } from '../twin/describe-server.ts';
 import { StepFailed } from '../twin/steps.ts';
-import { beginFolder, fileIn, stateOfFolder } from './admin-folder.ts';
+import { beginFolder, fileIn, findMissingFiles, stateOfFolder } from './admin-folder.ts';
 import { findBackup, giveTools, refuseNewSnapshots } from './find-backup.ts';
 import { type NewFile, newFile } from './new-file.ts';
 import { addressesOf, lookAtMachines, type NewMachine, type Opened, whyNotNew } from './new-machines.ts';
@@ -200,7 +199,7 @@ type Filed = Pick<Prepared, 'folder' | 'file' | 'rewritten' | 'config'>;
 
 const makeFile = async (
   machines: readonly NewMachine[],
-  { file: oldText, about: { settings }, files: { site } }: Found,
+  { file: oldText, about: { settings }, files: { site }, ownFiles }: Found,
   wishes: Wishes,
   context: Context,
 ): Promise<Filed | readonly Diagnostic[]> => {
@@ -249,6 +248,11 @@ const makeFile = async (
       `${file} is from an earlier run, and does not have ${differs}.`,
       'Write that into the file, or delete the file. Then run the same command again.',
     );
+  const missing = await findMissingFiles(folder, config, ownFiles);
+  if (missing.length > 0) {
+    await beginFolder(folder, site, text);
+    return missing;
+  }
   return { folder, file, rewritten, config: (await context.labs?.addLogins(config)) ?? config };
 };
 

@@ -1,4 +1,6 @@
 /** `address:` of a service moves between the nodes, to one where the server answers. */
+
+import { addressesOf } from '../../config/cluster-config.ts';
 import type { Subject } from '../subject.ts';
 import { addressConstraints, addressResource } from './address-resource.ts';
 import { bootAddressChanges } from './boot-address.ts';
@@ -10,12 +12,21 @@ import {
   addressTwice,
   serverWithoutAddress,
 } from './configuration-rules.ts';
+import { status } from './status.ts';
 
 export const address: Subject = {
   name: 'address',
+  title: 'the address',
   configurationRules: [addressNobodyHolds, addressTwice, addressEverywhere, addressApart, serverWithoutAddress],
   resources: ({ services }) => services.map(addressResource),
   constraints: ({ services, backends }) => services.flatMap((service) => addressConstraints(service, backends)),
   checks: [serviceNetwork, serviceAddress],
   changes: bootAddressChanges,
+  inventory: 'nothing',
+  beforeMove: 'nothing',
+  standalone: {
+    summary: 'the kept node sets it at every boot',
+    parts: ({ services }) => services.flatMap(addressesOf).map(({ ip, prefix }) => `the address ${ip}/${prefix}`),
+  },
+  status,
 };

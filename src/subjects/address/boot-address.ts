@@ -1,10 +1,10 @@
 /** A service address that one node sets itself at boot, since relais left it or made a twin of it. The cluster takes it over while visitors use it. */
 import { script } from '../../command/command.ts';
+import { addressesOf } from '../../config/cluster-config.ts';
 import { forgetAtBoot } from '../../facts/boot-addresses.ts';
 import { sameIp } from '../../net/ip.ts';
 import type { Change } from '../../plan/element-kind.ts';
 import type { Compared } from '../compared.ts';
-import { addressesOf } from '../websites/served.ts';
 
 /** `ADDRESS/PREFIX INTERFACE`: if a rollback ends the cluster, restore.sh sets these again. */
 const ownBeforeApply = '/var/lib/relais/own-addresses';

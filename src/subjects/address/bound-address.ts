@@ -1,8 +1,8 @@
 /** Finds servers that listen on an address that only one node has. They could not start on the other nodes. */
 import type { ClusterConfig, ServerConfig } from '../../config/cluster-config.ts';
+import { addressesOf } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { sameIp } from '../../net/ip.ts';
-import { addressesOf } from '../websites/served.ts';
 import { configuredKinds } from '../websites/service-kinds.ts';
 
 /** @param textOf reads the admin's own file */

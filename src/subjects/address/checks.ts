@@ -2,12 +2,12 @@
 import { type Check, type CheckedNode, type CheckInput, linkOfNetwork, linkWith } from '../../checks/check.ts';
 import { addressProbe, readHolders } from '../../command/address-probe.ts';
 import type { ClusterConfig, ServiceAddress } from '../../config/cluster-config.ts';
+import { addressesOf } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, note, warning } from '../../diagnostic/diagnostic.ts';
 import type { Link } from '../../facts/network.ts';
 import { isRunning } from '../../facts/units.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { familyOf, hostPart, parseIp, sameIp, sameNetwork } from '../../net/ip.ts';
-import { addressesOf } from '../websites/served.ts';
 
 /** The host name of every node is its name in the file. */
 export const nodeNames: Check = {

@@ -1,7 +1,4 @@
-/** Names of the arbiter's host, port, units, packages and files: corosync-qnetd(8) there, corosync-qdevice(8) on the nodes. */
-
-/** The machine's name in plans, progress and records. */
-export const arbiterHost = 'arbiter';
+/** Names of the arbiter's port, units, packages and files: corosync-qnetd(8) there, corosync-qdevice(8) on the nodes. */
 
 /** The certificate of the arbiter's own authority: public. */
 export const authorityFile = '/etc/corosync/qnetd/nssdb/qnetd-cacert.crt';

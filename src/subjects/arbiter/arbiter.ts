@@ -1,10 +1,14 @@
 /** `arbiter:` gives the third vote. corosync-qnetd runs on a machine that is not a node, and corosync-qdevice on each node asks it. */
+
+import { arbiterHost } from '../../config/cluster-config.ts';
 import { desiredCorosync } from '../../plan/desired-corosync.ts';
+import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
-import { arbiterHost, arbiterPort, qdevicePackage, qdeviceUnit, qnetdPackage, qnetdUnit } from './arbiter-names.ts';
+import { arbiterPort, qdevicePackage, qdeviceUnit, qnetdPackage, qnetdUnit } from './arbiter-names.ts';
 import { arbiterReached, quorumDevice } from './checks.ts';
 import { deviceRemoval, reachSteps, usesTls } from './quorum-device.ts';
 import { arbiterForHalves, arbiterName, oneQuorumDevice } from './rules.ts';
+import { status } from './status.ts';
 
 /** Corosync gives itself a high priority, but corosync-qdevice does not. `Nice=` would keep it from starting where that is not allowed. */
 const priorityText = `# Made by relais: a node that is alone stops its services if this program is late.
@@ -15,6 +19,7 @@ ExecStartPost=-/usr/bin/renice --priority -20 --pid $MAINPID
 
 export const arbiter: Subject = {
   name: 'arbiter',
+  title: '[`arbiter:`](safety.md#arbiter)',
   rules: [arbiterForHalves, arbiterName, oneQuorumDevice],
   packages: (config) => (config.arbiter === undefined ? [] : [qdevicePackage]),
   elements: (config, { name: node }) =>
@@ -64,4 +69,16 @@ export const arbiter: Subject = {
   checks: [quorumDevice, arbiterReached],
   changes: deviceRemoval,
   proofs: reachSteps,
+  inventory: ({ arbiter: machine }) => ({
+    ...emptyInventory,
+    units: machine === undefined ? [] : assistants(qdeviceUnit),
+  }),
+  beforeMove: 'nothing',
+  standalone: {
+    summary: 'its vote ends',
+    parts: ({ arbiter: machine }) => (machine === undefined ? [] : ['the arbiter']),
+    ends: ({ arbiter: machine }) =>
+      machine !== undefined && machine.ssh === undefined ? ['nothing on the arbiter: somebody else manages it'] : [],
+  },
+  status,
 };

@@ -1,7 +1,9 @@
 /** Findings about the arbiter. Without them, nobody would notice that its vote is missing until the next node fails and the services stop. */
+
+import { arbiterHost } from '../../config/cluster-config.ts';
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
 import type { Find } from '../../work/status/judged.ts';
-import { arbiterHost, arbiterPort, qdeviceUnit, qnetdUnit } from './arbiter-names.ts';
+import { arbiterPort, qdeviceUnit, qnetdUnit } from './arbiter-names.ts';
 
 /** The file has an arbiter that the cluster does not use yet. */
 export const arbiterNotSetUp: Find = ({ config }, { arbiter, viewOf }) =>

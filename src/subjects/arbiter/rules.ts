@@ -1,8 +1,9 @@
 /** Rules about the arbiter: it needs an even number of nodes, and there can be only one. */
+
+import { arbiterHost } from '../../config/cluster-config.ts';
 import type { Rule } from '../../config/draft.ts';
 import { valueAt } from '../../config/yaml-path.ts';
 import { fault, warning } from '../../diagnostic/diagnostic.ts';
-import { arbiterHost } from './arbiter-names.ts';
 
 /** corosync-qdevice(8): ffsplit is useful only for an even number of nodes. A cluster of one node would stop with its arbiter. */
 export const arbiterForHalves: Rule = ({ nodes, arbiter }, yaml) => {

@@ -1,4 +1,6 @@
 /** Gives all nodes the same images, before a container needs them. One node asks the registry, and the others get what it has. */
+
+import { posix } from 'node:path';
 import { command, script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
@@ -6,7 +8,7 @@ import type { Host } from '../../hosts/host.ts';
 import { readOutput } from '../../hosts/read-output.ts';
 import type { ImagesAction, Step } from '../../plan/step.ts';
 import type { StepContext } from '../../work/steps/step-context.ts';
-import { definitionFile } from './compose.ts';
+import { definitionFile, imagesFolder } from './compose.ts';
 import { pinsOf } from './images.ts';
 import type { PinnedImage } from './stack.ts';
 import { listPins, readPins } from './stack-kind.ts';
@@ -37,6 +39,9 @@ export const bringImages = async (
   for (const image of images) {
     const { pin, reference } = image;
     const ids = await Promise.all(hosts.map((host) => idOn(host, pin)));
+    // The pin may get another image now.
+    if (ids.some((each) => each === undefined || each !== ids[0]))
+      for (const host of hosts) await host.run(command('rm', '-f', `${imagesFolder}/${posix.basename(pin)}.tar`));
     let [source, complaint] = [hosts[ids.findIndex(Boolean)], ''];
     // The registry comes first, because a tag that a node has may be old.
     for (const [verb, host] of ['pull', 'find'].flatMap((each) => hosts.map((one) => [each, one] as const))) {

@@ -2,15 +2,21 @@
 import { command, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
+import { inputsFolder } from '../inputs.ts';
 import type { ElementContext, ServiceKind } from '../websites/service-kind.ts';
 import { composeSchema, stackProgram, stackUnit } from './compose-schema.ts';
+
+export const saveImagesProgram = '/usr/local/lib/relais/save-images';
+
+/** See save-images.sh. */
+export const imagesFolder = '/var/lib/relais-images';
 
 export const definitionFile = (service: string): string => `/etc/relais/stacks/${service}.json`;
 
 /** The same text, but written before the containers are restarted, so that it can be tried. */
 const nextFile = (service: string): string => `/etc/relais/stacks/${service}.next.json`;
 
-const programOfNodes = [
+export const programOfNodes = [
   programText(import.meta.url, './node/stack.py'),
   programText(import.meta.url, './node/container.py'),
   programText(import.meta.url, './node/trial.py'),
@@ -63,12 +69,14 @@ const elements = ({ service: { name: service }, server, node: { name: node } }: 
   };
   return [
     file(stackProgram, programOfNodes, 0o755),
+    file(saveImagesProgram, programText(import.meta.url, './save-images.sh'), 0o755),
     { ...file(`/etc/systemd/system/${restarts}`, unitText(service), 0o644), restarts },
     file(`/etc/systemd/system/${gate}`, gateText(service), 0o644),
     { kind: 'unit', node, unit: gate, enabled: true, active: true, origin },
     ...(stack === undefined
       ? []
       : [
+          file(`${inputsFolder}/${service}.json`, stack.sources, 0o400),
           file(nextFile(service), stack.definition, 0o400),
           { ...file(definitionFile(service), stack.definition, 0o400), restarts },
           { kind: 'stack', node, origin, service, images: stack.images, owner: stack.owner } as const,

@@ -20,6 +20,7 @@ import {
   titles,
   within,
 } from './sort-services.ts';
+import { notingSources } from './sources.ts';
 import type { Container, Mount, Port, Stack, StackDefinition } from './stack.ts';
 
 export interface StackWishes extends Offered {
@@ -39,10 +40,12 @@ export interface StackWishes extends Offered {
 
 const serverPorts = { postgresql: 5432, mariadb: 3306, valkey: 6379 } as const;
 
-export const makeStack = (asked: StackWishes, disk: Disk): Stack => {
+export const makeStack = (asked: StackWishes, given: Disk): Stack => {
   const { name, wishes, shown, addresses, place } = asked;
+  const { disk, sources } = notingSources(given, name, wishes.file);
   const compose = readCompose(wishes.file, shown, place, disk);
-  if ('code' in compose) return { definition: secret(''), images: [], ports: [], lines: [], diagnostics: [compose] };
+  if ('code' in compose)
+    return { definition: secret(''), sources: sources(), images: [], ports: [], lines: [], diagnostics: [compose] };
   const diagnostics: Diagnostic[] = [];
   const refuse: Reading['refuse'] = (code, message, remedy, at = place) =>
     diagnostics.push(fault(`compose/${code}`, { place: at, message: visible(message), remedy }));
@@ -76,6 +79,7 @@ export const makeStack = (asked: StackWishes, disk: Disk): Stack => {
   };
   return {
     ...{ definition: secret(`${JSON.stringify(definition, undefined, 1)}\n`), owner, page },
+    sources: sources(),
     images: [...new Map(containers.map(({ pin, reference }) => [pin, { pin, reference }])).values()],
     ports: ports.filter(({ ip }) => ip === '').map(portText),
     lines: [

@@ -5,6 +5,8 @@ import type { Diagnostic, Place } from '../../diagnostic/diagnostic.ts';
 export interface Stack {
   /** The text of a StackDefinition. It has the passwords. */
   readonly definition: Secret;
+  /** compose.yaml and all files that it names, as JSON for `inputsFolder`. */
+  readonly sources: Secret;
   readonly images: readonly PinnedImage[];
   /** The number of the user who owns the copied volumes; absent without any. */
   readonly owner?: number | undefined;

@@ -1,10 +1,17 @@
 /** The parts of `compose:` that concern all nodes together: the images, and the trial of a new version. */
+
+import { script, withTimeout } from '../../command/command.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Planned } from '../compared.ts';
+import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
-import { definitionFile, tryStack } from './compose.ts';
+import { definitionFile, imagesFolder, saveImagesProgram, tryStack } from './compose.ts';
 import { stackUnit } from './compose-schema.ts';
+import { positionOf } from './sources.ts';
 import { stackChanges } from './stack-kind.ts';
+import { standalone } from './standalone.ts';
+import { status } from './status.ts';
 
 /** The new version starts on the node that runs the old one, since the database accepts writes there. */
 const trials = ({ config, steps, actual }: Planned): readonly Step[] =>
@@ -23,4 +30,33 @@ const trials = ({ config, steps, actual }: Planned): readonly Step[] =>
     }));
   });
 
-export const stacks: Subject = { name: 'stacks', changes: stackChanges, proofs: trials };
+const inventory = ({ services }: ClusterConfig): Inventory => {
+  const all = services.flatMap(({ name, server }) => (server?.compose ? [{ name, file: server.compose.file }] : []));
+  if (all.length === 0) return emptyInventory;
+  const afterRestore = { title: 'load the images', command: withTimeout(script(loadImages, imagesFolder), 3_600_000) };
+  return {
+    ...emptyInventory,
+    data: [{ what: 'the images', path: imagesFolder, kind: 'if there', filledBy: saveImagesProgram, afterRestore }],
+    units: assistants(...all.map(({ name }) => `relais-gate-${name}.service`)),
+    inputs: all.map(({ name, file }) => ({
+      what: 'compose.yaml and the files that it reads',
+      position: positionOf(name),
+      path: file,
+      namesOthers: true,
+    })),
+  };
+};
+
+/** Each file has the name of its pin in it. The apply then finds nothing to pull. */
+const loadImages = 'for file in "$1"/*.tar; do [ ! -e "$file" ] || podman load --quiet <"$file" || exit; done';
+
+export const stacks: Subject = {
+  name: 'stacks',
+  title: '[`compose:`](containers.md)',
+  changes: stackChanges,
+  proofs: trials,
+  inventory,
+  beforeMove: 'nothing',
+  standalone,
+  status,
+};

@@ -1,10 +1,10 @@
 /** Steps that set a database up: compared over all machines at once, since one of them has the data and the others get a copy. */
 
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { arbiterHost } from '../../config/cluster-config.ts';
 import type { Element } from '../../plan/element.ts';
 import type { Change } from '../../plan/element-kind.ts';
 import type { ObservedNode } from '../../plan/observed.ts';
-import { arbiterHost } from '../arbiter/arbiter-names.ts';
 import { machineSeenIn } from './database-kind.ts';
 import { engineOf } from './engines.ts';
 

@@ -1,14 +1,20 @@
 /** The database of a service, the same on every node: `database:`. */
+
+import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { location, xmlId } from '../../formats/cib/build.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import { addressId } from '../address/address-resource.ts';
+import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
+import { beforeMove } from './before-move.ts';
 import { databaseChanges } from './database-changes.ts';
 import { engineOf } from './engines.ts';
 import { keptDatabases } from './kept-data.ts';
 import { existingDataChecks } from './mariadb/checks/checks.ts';
 import { postgresqlCheck } from './postgresql/checks.ts';
 import { databaseRules } from './rules.ts';
+import { standalone } from './standalone.ts';
+import { status } from './status.ts';
 
 /** The node attribute that is 1 where the database accepts writes. */
 const readyAttribute = 'database-ready';
@@ -19,14 +25,34 @@ const readyAttribute = 'database-ready';
  */
 const readyScore = '2000';
 
+const inventory = (config: ClusterConfig): Inventory => {
+  const [server] = engineOf(config)?.units ?? [];
+  const secrets = [config.cluster, 'patroni.env'].map((name) => ({
+    what: 'the keys with which a machine can join it',
+    path: `/etc/relais/database/${name}`,
+  }));
+  if (server === undefined) return { ...emptyInventory, secrets };
+  const units = [{ name: server, role: 'stores' } as const, ...assistants('relais-database.service')];
+  const log = { units: units.map(({ name }) => name), identifiers: [], files: [], isVerbose: true };
+  const users = config.services.filter((service) => service.database !== undefined);
+  return {
+    ...emptyInventory,
+    data: [{ what: 'all rows and accounts, up to any second', kind: 'rows' }],
+    units,
+    secrets,
+    logs: users.map(({ name }) => ({ ...log, of: `${name}:database` })),
+  };
+};
+
 export const database: Subject = {
   name: 'database',
+  title: '[`database:`](databases.md)',
   rules: databaseRules,
   kept: keptDatabases,
   checks: [...existingDataChecks, postgresqlCheck],
   changes: databaseChanges,
   packages: (config) => engineOf(config)?.packages?.(config) ?? [],
-  elements: (config, node, content) => engineOf(config)?.elements?.(config, node, content) ?? [],
+  elements: (config, ...more) => engineOf(config)?.elements?.(config, ...more) ?? [],
   openings: (config, node) => engineOf(config)?.openings?.(config, node) ?? [],
   constraints: ({ services }) =>
     services.filter((service) => service.database !== undefined).map((service) => besideWrites(addressId(service))),
@@ -35,6 +61,10 @@ export const database: Subject = {
     openings: (config) => engineOf(config)?.arbiter?.openings(config) ?? [],
     elements: (config) => engineOf(config)?.arbiter?.elements(config) ?? [],
   },
+  inventory,
+  beforeMove,
+  standalone,
+  status,
 };
 
 const besideWrites = (address: string): Constraint => {

@@ -2,10 +2,10 @@
 import type { Command, CommandResult } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Change } from '../../plan/element-kind.ts';
-import type { Subject } from '../subject.ts';
+import type { Installation } from '../subject.ts';
 import type { DatabaseElement } from './database-element.ts';
 
-export interface Engine extends Omit<Subject, 'name' | 'constraints' | 'resources' | 'changes' | 'alerts'> {
+export interface Engine extends Omit<Installation, 'constraints' | 'resources' | 'changes' | 'alerts'> {
   /** As the field `database:` has it. */
   readonly name: string;
   /** For people: `PostgreSQL`. */
@@ -34,6 +34,8 @@ export interface Engine extends Omit<Subject, 'name' | 'constraints' | 'resource
   readonly forgetGroup?: (config: ClusterConfig) => Command;
   readonly lostVote?: LostVote;
   readonly backups: EngineBackups;
+  /** The program that makes it a single server, with the verbs `prepare`, `restart` and `tidy`. `stop` ends it on another node. */
+  readonly single: { readonly program: readonly string[]; readonly hasStop: boolean };
 }
 
 /**

@@ -16,9 +16,10 @@ import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { askHere } from '../../../test/ask-here.ts';
 import { codes, recordedConfig, recordingOf, statusOf } from '../../../test/status-of-recording.ts';
 import type { CommandResult } from '../../command/command.ts';
+import { emptyInventory } from '../lifecycle.ts';
 import { withoutContent } from '../websites/service-kind.ts';
-import { due, noteFolders } from './due.ts';
-import { lateWork } from './late-fact.ts';
+import { due } from './due.ts';
+import { lateWork, noteFolders } from './late-fact.ts';
 
 let folder: string;
 const at = (name: string): string => path.join(folder, name);
@@ -54,7 +55,9 @@ beforeEach(() => {
   boot('a', 10 * hour);
   const [node] = recordedConfig().nodes;
   if (node === undefined) throw new Error('The recording has no node.');
-  const file = due.elements?.(recordedConfig(), node, withoutContent).find((one) => one.kind === 'file');
+  const file = due
+    .elements?.(recordedConfig(), node, withoutContent, emptyInventory)
+    .find((one) => one.kind === 'file');
   const text = file?.kind === 'file' && typeof file.content === 'string' ? file.content : '';
   writeFileSync(at('due'), here(text).replace(noteFolders.join(' '), `${own()} ${others()}`), { mode: 0o755 });
   tool('systemctl', `echo "LoadState=loaded\nActiveState=active\nUnitFileState=$(cat ${at('enabled')} 2>/dev/null)"`);

@@ -5,14 +5,12 @@
 import { programText } from '../../command/program-text.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { diskRoomsProgram } from '../../work/status/queries/disk.ts';
+import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
+import { lateJobs, noteFolders } from './late-fact.ts';
+import { status } from './status.ts';
 
 const dueProgram = '/usr/local/lib/relais/due';
-
-/** Notes of root, and those of other users. */
-export const noteFolders = ['/var/lib/relais/due', '/var/lib/relais-due'] as const;
-
-export const lateJobs = programText(import.meta.url, './late-jobs.pl');
 
 const troubles = programText(import.meta.url, './troubles.pl');
 
@@ -49,6 +47,7 @@ WantedBy=timers.target
 
 export const due: Subject = {
   name: 'due',
+  title: 'late work',
   elements: ({ place: origin }, { name: node }): readonly Element[] => {
     const file = (path: string, content: string, mode = 0o644): FileElement => {
       return { kind: 'file', node, path, content, mode, owner: 'root:root', of: 'systemd', origin };
@@ -60,4 +59,8 @@ export const due: Subject = {
       { kind: 'unit', node, unit: 'relais-due.timer', enabled: true, active: true, origin },
     ];
   },
+  inventory: () => ({ ...emptyInventory, units: assistants('relais-due.*') }),
+  beforeMove: 'nothing',
+  standalone: 'ends',
+  status,
 };

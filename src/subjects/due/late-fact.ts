@@ -1,7 +1,12 @@
 /** Asks a node for work that is late. */
 import { look, withTimeout } from '../../command/command.ts';
+import { programText } from '../../command/program-text.ts';
 import { defineFact } from '../../facts/fact.ts';
-import { lateJobs, noteFolders } from './due.ts';
+
+/** Notes of root, and those of other users. */
+export const noteFolders = ['/var/lib/relais/due', '/var/lib/relais-due'] as const;
+
+export const lateJobs = programText(import.meta.url, './late-jobs.pl');
 
 export interface LateJob {
   /** The unit that does it, with a word behind it if that does several things. */

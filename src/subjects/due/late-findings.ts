@@ -2,8 +2,8 @@
 import { warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
-import { backupsOf } from '../database/backups/backups.ts';
 import { ageText } from '../database/backups/backups-status.ts';
+import { backupsOf } from '../database/backups/wanted-backups.ts';
 import { offsiteUnit } from '../offsite/node-files.ts';
 
 export const late: Find = ({ config, answers }) =>

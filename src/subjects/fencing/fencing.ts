@@ -1,4 +1,6 @@
 /** `fencing:` switches off a node that no longer answers before another one takes over: with a device, or with the node's own watchdog. */
+
+import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { fencedNodes, fencingOff, fencingWithoutDevice, needsFencing, quorumIgnored } from './configuration-rules.ts';
 import { fenceDevicesAnswer } from './device-checks.ts';
@@ -11,12 +13,15 @@ import {
   watchdogElements,
 } from './fencing-elements.ts';
 import { fenceDevices, fencingSaid, watchdogHasArbiter, withoutFencing } from './rules.ts';
+import { status } from './status.ts';
 import { fencedByItself, fenceRace, fencesAnother, oneBoardForTwo, pretendedFencing } from './useless-devices.ts';
+import { sbdUnit } from './watchdog.ts';
 import { watchdogs } from './watchdog-checks.ts';
 import { watchdogProofs } from './watchdog-steps.ts';
 
 export const fencing: Subject = {
   name: 'fencing',
+  title: '[`fencing:`](safety.md)',
   rules: [fencingSaid, withoutFencing, watchdogHasArbiter, fenceDevices],
   configurationRules: [
     ...[fencingOff, fencingWithoutDevice, fencedNodes, needsFencing, quorumIgnored],
@@ -31,4 +36,8 @@ export const fencing: Subject = {
   alerts: powerOnAlerts,
   checks: [fenceDevicesAnswer, watchdogs],
   proofs: (planned) => [...watchdogProofs(planned), ...deviceProofs(planned)],
+  inventory: ({ fencing: { kind } }) => ({ ...emptyInventory, units: kind === 'watchdog' ? assistants(sbdUnit) : [] }),
+  beforeMove: 'nothing',
+  standalone: 'ends',
+  status,
 };

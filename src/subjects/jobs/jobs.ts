@@ -8,12 +8,15 @@ import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Resource } from '../../formats/cib/model/resources.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { addressId } from '../address/address-resource.ts';
+import { assistants, emptyInventory, type Inventory, type Standalone, type Unit } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { readyAttribute, serverOf } from '../websites/servers.ts';
 import { commandUsers } from './check-users.ts';
-import { followerText, followerUnit, jobUnit, serviceText, timerText } from './job-units.ts';
+import { followerText, followerUnit, jobUnit, serviceText, timerText, unitsStartedBy } from './job-units.ts';
 import { jobsList } from './jobs-agent.ts';
 import { commandRules } from './rules.ts';
+import { sameJobs } from './same-jobs.ts';
+import { status } from './status.ts';
 
 const servicesWithJobs = ({ services }: Pick<ClusterConfig, 'services'>): readonly ServiceConfig[] =>
   services.filter(({ jobs = [] }) => jobs.length > 0);
@@ -78,12 +81,44 @@ const constraintsOf = (service: ServiceConfig): readonly Constraint[] => {
   ];
 };
 
+const allJobs = ({ services }: ClusterConfig) =>
+  services.flatMap(({ name: service, jobs: all = [] }) => all.map((job) => ({ ...job, service })));
+
+const inventory = (config: ClusterConfig): Inventory => ({
+  ...emptyInventory,
+  units: [
+    ...(servicesWithJobs(config).length === 0 ? [] : assistants(followerUnit)),
+    ...allJobs(config).flatMap(({ service, name, user, run }): readonly Unit[] => [
+      { name: `${jobUnit(service, name)}.*`, role: 'works', user },
+      ...unitsStartedBy(run).map((unit): Unit => ({ name: unit, role: 'works', isOfAdmin: true })),
+    ]),
+  ],
+  logs: allJobs(config).map(({ service, name, run }) => ({
+    of: `${service}:${name}`,
+    units: [`${jobUnit(service, name)}.service`, ...unitsStartedBy(run)],
+    identifiers: [`${service}:${name}`],
+    files: [],
+  })),
+});
+
+const standalone: Standalone = {
+  summary: 'timers of systemd start them',
+  parts: (config) => allJobs(config).map(({ service, name }) => `the job ${service}:${name}`),
+  stays: (config) =>
+    allJobs(config).map(({ service, name }) => `the job ${name}, started by site-job-${service}:${name}.timer`),
+};
+
 export const jobs: Subject = {
   name: 'jobs',
+  title: '[jobs](jobs.md)',
   rules: [commandRules('jobs')],
-  checks: [commandUsers],
+  checks: [commandUsers, sameJobs],
   packages: (config) => (servicesWithJobs(config).length === 0 ? [] : ['perl']),
   elements,
   resources: (config) => servicesWithJobs(config).map(resourceOf),
   constraints: (config) => servicesWithJobs(config).flatMap(constraintsOf),
+  inventory,
+  beforeMove: 'nothing',
+  standalone,
+  status,
 };

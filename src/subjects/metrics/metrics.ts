@@ -4,6 +4,7 @@ import { command } from '../../command/command.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { warning } from '../../diagnostic/diagnostic.ts';
 import type { Element } from '../../plan/element.ts';
+import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { pagesOf } from '../websites/pages.ts';
 import { metricsProgram } from './program.ts';
@@ -106,4 +107,20 @@ export const metricsReader: Check = {
   },
 };
 
-export const metrics: Subject = { name: 'metrics', elements: metricsElements, checks: [metricsReader] };
+export const metrics: Subject = {
+  name: 'metrics',
+  title: '[metrics](monitoring.md)',
+  elements: metricsElements,
+  checks: [metricsReader],
+  inventory: (config) => ({
+    ...emptyInventory,
+    units: config.metrics === undefined ? [] : assistants('relais-metrics*'),
+  }),
+  beforeMove: 'nothing',
+  standalone: {
+    summary: 'they end',
+    parts: () => [],
+    ends: (config) => (config.metrics === undefined ? [] : ['metrics (metrics:)']),
+  },
+  status: 'nothing',
+};

@@ -4,6 +4,7 @@ import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { Element } from '../../plan/element.ts';
+import { emptyInventory } from '../lifecycle.ts';
 import { phpPlace } from '../sessions/php-place.ts';
 import type { Subject } from '../subject.ts';
 
@@ -16,6 +17,7 @@ const placeOf = (config: ClusterConfig): Place | undefined =>
 
 export const nodeKey: Subject = {
   name: 'node-key',
+  title: 'the links of sessions and Valkey',
   packages: (config) => (placeOf(config) === undefined ? [] : ['openssl']),
   elements: (config, { name: node }): readonly Element[] => {
     const origin = placeOf(config);
@@ -30,4 +32,8 @@ export const nodeKey: Subject = {
       },
     ];
   },
+  inventory: () => ({ ...emptyInventory, secrets: [{ what: 'the key between the nodes', path: folder }] }),
+  beforeMove: 'nothing',
+  standalone: 'ends',
+  status: 'nothing',
 };

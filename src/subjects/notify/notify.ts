@@ -2,6 +2,7 @@
 import type { Check } from '../../checks/check.ts';
 import { warning } from '../../diagnostic/diagnostic.ts';
 import { scriptsFact } from '../../facts/files.ts';
+import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { notifyAlerts, notifyElements, notifyPackages } from './notify-elements.ts';
 
@@ -43,8 +44,20 @@ const notifyPrograms: Check = {
 
 export const notify: Subject = {
   name: 'notify',
+  title: '[notices](monitoring.md)',
   packages: notifyPackages,
   elements: notifyElements,
   alerts: notifyAlerts,
   checks: [notifyPrograms],
+  inventory: (config) => ({
+    ...emptyInventory,
+    units: config.notify.length === 0 ? [] : assistants('relais-notify-*'),
+  }),
+  beforeMove: 'nothing',
+  standalone: {
+    summary: 'they end',
+    parts: () => [],
+    ends: (config) => (config.notify.length === 0 ? [] : ['notices (notify:)']),
+  },
+  status: 'nothing',
 };

@@ -2,8 +2,8 @@
 import { script } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, OffsiteConfig } from '../../config/cluster-config.ts';
+import { arbiterHost } from '../../config/cluster-config.ts';
 import { type Element, sha256Of } from '../../plan/element.ts';
-import { arbiterHost } from '../arbiter/arbiter-names.ts';
 import type { ArbiterPart } from '../subject.ts';
 import { storeUser } from './store-address.ts';
 import { storeKey } from './store-key.ts';

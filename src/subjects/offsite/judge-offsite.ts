@@ -118,6 +118,7 @@ const troubleKinds: Readonly<Record<string, readonly [seconds: number, remedy: s
   room: [0, 'Give the store more room, or keep fewer days: backups: { to: …, keep: 7 }'],
   clock: [0, 'See which clock is wrong, on the node and on the arbiter: timedatectl'],
   sqlite: [600, 'Correct that. Until then the store has an older copy of that database.'],
+  fill: [600, 'Correct that. Until then a restore needs the registry of the images.'],
   clean: [86_400, 'Correct that. It is tried again every hour.'],
   behind: [900, 'Correct that. Until then this node can’t send in the place of the other one.'],
   base: [3600, 'Correct that. Until then this node can’t send in the place of the other one.'],

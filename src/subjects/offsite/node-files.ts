@@ -49,7 +49,9 @@ export interface SentFolder {
   readonly path: string;
   /** `copied`: Syncthing's marker has to be in it. `also`: it has to be there. `if there`: it may be missing. */
   readonly kind: 'copied' | 'also' | 'if there';
-  readonly except?: readonly string[];
+  readonly except?: readonly string[] | undefined;
+  /** A program that runs before each look at the files. */
+  readonly filledBy?: string | undefined;
 }
 
 /** settings.json on a machine. Each snapshot of the files has it, so it is a stored format. */

@@ -1,15 +1,14 @@
 /** `backups:` at the top of the file: everything that can't be made again goes to a store off the site, by restic. */
 import { command, script, withTimeout } from '../../command/command.ts';
 import type { ClusterConfig, NodeConfig, OffsiteConfig } from '../../config/cluster-config.ts';
+import { arbiterHost } from '../../config/cluster-config.ts';
 import type { Element } from '../../plan/element.ts';
 import type { Step } from '../../plan/step.ts';
-import { arbiterHost } from '../arbiter/arbiter-names.ts';
 import type { Planned } from '../compared.ts';
-import { backupsOf } from '../database/backups/backups.ts';
+import { backupsOf } from '../database/backups/wanted-backups.ts';
 import { engineOf } from '../database/engines.ts';
-import { phpPlace } from '../sessions/php-place.ts';
+import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
-import { copiedFolders } from '../uploads/copied-folder.ts';
 import type { ControllerContent } from '../websites/service-kind.ts';
 import { arbiterPart, makeStoreAccount, storeHome } from './arbiter-store.ts';
 import { storeFarEnough } from './checks.ts';
@@ -20,23 +19,42 @@ import {
   offsitePackages,
   offsiteProgram,
   offsiteUnit,
-  type SentFolder,
   senderFiles,
   siteFolder,
   walUnit,
 } from './node-files.ts';
 import { ownFiles } from './own-files.ts';
 import { offsiteRules } from './rules.ts';
+import { status } from './status.ts';
+
+const inventory = ({ backups }: ClusterConfig): Inventory =>
+  backups === undefined
+    ? emptyInventory
+    : {
+        ...emptyInventory,
+        data: backups.also.map((path) => ({ what: 'the paths under `also:`', path, kind: 'also' })),
+        units: assistants('relais-offsite*'),
+      };
 
 export const offsite: Subject = {
   name: 'offsite',
+  title: '[backups off the site](backups.md#off-the-site)',
   rules: offsiteRules,
   packages: ({ backups }) => (backups === undefined ? [] : offsitePackages(backups)),
-  elements: (config, node, content) =>
-    config.backups === undefined ? [] : nodeElements(config, config.backups, node, content),
+  elements: (config, node, content, site) =>
+    config.backups === undefined ? [] : nodeElements(config, config.backups, node, content, site),
   arbiter: arbiterPart,
   checks: [storeFarEnough],
   proofs: (planned) => (planned.config.backups === undefined ? [] : connectSteps(planned, planned.config.backups)),
+  inventory,
+  beforeMove: 'nothing',
+  standalone: {
+    summary: 'they end. `relais backup start` begins new ones',
+    parts: () => [],
+    ends: ({ backups }) =>
+      backups === undefined ? [] : ['backups off the site (backups:). For new ones: relais backup start'],
+  },
+  status,
 };
 
 export const makeSiteId = script(
@@ -52,40 +70,41 @@ const nodeElements = (
   backups: OffsiteConfig,
   { name: node }: NodeConfig,
   content: ControllerContent,
+  { data, inputs }: Inventory,
 ): Element[] => {
   const about = { node, origin: backups.place };
-  const settings = settingsOf(config, backups, node);
+  const settings = settingsOf(config, backups, node, data);
   const units = [offsiteUnit, ...(settings.engine === 'postgresql' ? [walUnit] : [])];
   return [
     {
       ...{ kind: 'shared', ...about, folder: siteFolder, sha256: '', make: makeSiteId },
       ...{ title: 'the name by which the store knows these nodes', files: ['id', 'purpose'], purpose: 'backups' },
     },
-    ...[...offsiteModules, ...accessFiles(backups), ...senderFiles(settings), ...ownFiles(config, content)].map(
+    ...[...offsiteModules, ...accessFiles(backups), ...senderFiles(settings), ...ownFiles(inputs, content)].map(
       (file): Element => ({ kind: 'file', ...about, ...file, owner: 'root:root', of: 'systemd' }),
     ),
     ...units.map((unit): Element => ({ kind: 'unit', ...about, unit, enabled: true, active: true })),
   ];
 };
 
-const settingsOf = (config: ClusterConfig, { keepDays, also }: OffsiteConfig, node: string): OffsiteSettings => {
+const kinds = ['copied', 'also', 'if there'] as const;
+
+const settingsOf = (
+  config: ClusterConfig,
+  { keepDays }: OffsiteConfig,
+  node: string,
+  data: Inventory['data'],
+): OffsiteSettings => {
   const { cluster, nodes, services } = config;
-  const others = [
-    '/srv/relais',
-    ...(phpPlace(config) === undefined ? [] : ['/var/lib/php/sessions']),
-    ...(services.some(({ valkey }) => valkey !== undefined) ? ['/var/lib/valkey', '/var/lib/redis'] : []),
-  ];
   return {
     ...{ cluster, node, nodes: nodes.map(({ name }) => name), keepDays },
     addresses: services.map(({ address }) => address.ip),
     servicesWithFiles: services.flatMap(({ name, sync = [] }) => (sync.length === 0 ? [] : [name])),
-    folders: [
-      ...copiedFolders(config).map(
-        ({ path, except }): SentFolder => ({ path, kind: 'copied', ...(except && { except }) }),
+    folders: kinds.flatMap((wanted) =>
+      data.flatMap((each) =>
+        each.kind === wanted ? [{ path: each.path, kind: wanted, except: each.except, filledBy: each.filledBy }] : [],
       ),
-      ...also.map((path): SentFolder => ({ path, kind: 'also' })),
-      ...others.map((path): SentFolder => ({ path, kind: 'if there' })),
-    ],
+    ),
     engine: engineOf(config)?.name,
     backupsFolder: backupsOf(config)?.settings.folder,
   };

@@ -2,6 +2,7 @@
 import { script } from '../../command/command.ts';
 import type { ServiceConfig } from '../../config/cluster-config.ts';
 import type { Element } from '../../plan/element.ts';
+import { emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { schemeOf } from '../websites/servers.ts';
 import { programsNotInUse } from './checks.ts';
@@ -12,6 +13,7 @@ import { programRules } from './rules.ts';
 
 export const packaged: Subject = {
   name: 'packaged',
+  title: '`program:`',
   rules: programRules,
   checks: [programsNotInUse],
   packages: ({ services }) =>
@@ -19,6 +21,10 @@ export const packaged: Subject = {
   elements: ({ services }, { name }) =>
     services.flatMap((service) => programSitesOf(service.server).flatMap((site) => elementsOf(service, site, name))),
   changes: programChanges,
+  inventory: () => ({ ...emptyInventory, secrets: [{ what: 'the first passwords', path: '/etc/relais/programs' }] }),
+  beforeMove: 'nothing',
+  standalone: { summary: 'it stays, as any other site', parts: () => [] },
+  status: 'nothing',
 };
 
 /** Without the package php, apt would choose Apache's module for WordPress, and with it a slower way of Apache to work. */

@@ -2,6 +2,7 @@
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { FileElement } from '../../plan/element.ts';
+import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 
 const program = '/usr/local/lib/relais/await-nodes';
@@ -63,5 +64,10 @@ const rejoinElements = ({ place }: ClusterConfig, node: NodeConfig): readonly Fi
 
 export const powerOutage: Subject = {
   name: 'power-outage',
+  title: 'the start after a power outage',
   elements: (config, node) => [...outageElements(config, node), ...rejoinElements(config, node)],
+  inventory: () => ({ ...emptyInventory, units: assistants('relais-rejoin.service') }),
+  beforeMove: 'nothing',
+  standalone: 'ends',
+  status: 'nothing',
 };

@@ -1,7 +1,7 @@
 /** Checks that addresses can move where the nodes are rented servers, and explains the rights of the login for a provider. */
 import type { Check } from '../../checks/check.ts';
+import { addressesOf } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, note, warning } from '../../diagnostic/diagnostic.ts';
-import { addressesOf } from '../websites/served.ts';
 import { usesProvider } from './provider-elements.ts';
 import { hardwareVendor } from './provider-fact.ts';
 import { providerKind, providerNames } from './provider-kinds.ts';

@@ -1,11 +1,11 @@
 /** Findings about addresses that a provider moves: its interface does not answer, or it sends visitors to another server than the cluster expects. */
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { addressesOf } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { RoutedAddress, ServiceStatus } from '../../work/status/cluster-status.ts';
 import type { Find } from '../../work/status/judged.ts';
 import type { NodeAnswers } from '../../work/status/observed.ts';
-import { addressesOf } from '../websites/served.ts';
 import { providerProgram } from './provider-elements.ts';
 import { providerKind } from './provider-kinds.ts';
 

@@ -1,7 +1,7 @@
 /** How long visitors wait for a provider to move addresses, for the budget of `relais check`. */
 import type { ServiceAddress, ServiceConfig } from '../../config/cluster-config.ts';
+import { addressesOf } from '../../config/cluster-config.ts';
 import { parseIp } from '../../net/ip.ts';
-import { addressesOf } from '../websites/served.ts';
 import { providerKind } from './provider-kinds.ts';
 
 /** Returns the time until the slowest address of these services has moved, in ms. The addresses of a service move one after the other. */

@@ -2,8 +2,8 @@
 import { programText } from '../../command/program-text.ts';
 import { secret } from '../../command/secret.ts';
 import type { ClusterConfig, NodeConfig, ProviderConfig, ServiceAddress } from '../../config/cluster-config.ts';
+import { addressesOf } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
-import { addressesOf } from '../websites/served.ts';
 import { providerKind } from './provider-kinds.ts';
 
 const folder = '/usr/local/lib/relais';

@@ -3,7 +3,7 @@ import { warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
 import { phpPlace } from './php-place.ts';
-import { sessionsPort, sessionsUnit } from './sessions.ts';
+import { sessionsPort, sessionsUnit } from './session-names.ts';
 
 /** Seconds. A node that has just started needs some to connect. */
 const patienceS = 30;

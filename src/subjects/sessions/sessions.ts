@@ -6,14 +6,16 @@
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
+import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
+import { beforeMove } from './before-move.ts';
 import { phpPlace } from './php-place.ts';
+import { sessionsPort, sessionsUnit } from './session-names.ts';
+import { status } from './status.ts';
 
-export const sessionsUnit = 'relais-sessions.service';
 const program = '/usr/local/lib/relais/sessions';
 /** The folder of Debian's PHP. */
 const folder = '/var/lib/php/sessions';
-export const sessionsPort = 21_990;
 
 /** The files of the program, by their paths below /usr/local/lib/relais. */
 export const sessionsProgram: Readonly<Record<string, string>> = {
@@ -76,6 +78,7 @@ WantedBy=multi-user.target
 
 export const sessions: Subject = {
   name: 'sessions',
+  title: '[PHP’s sessions](sessions.md)',
   packages: (config) => (phpPlace(config) === undefined ? [] : ['python3']),
   elements: (config, node): readonly Element[] => {
     const origin = phpPlace(config);
@@ -96,4 +99,15 @@ export const sessions: Subject = {
     phpPlace(config) === undefined
       ? []
       : [{ protocol: 'tcp', ports: String(sessionsPort), from: othersOf(config, node).flatMap(addressesOf) }],
+  inventory: (config) =>
+    phpPlace(config) === undefined
+      ? emptyInventory
+      : {
+          ...emptyInventory,
+          data: [{ what: 'the sessions', path: folder, kind: 'if there' }],
+          units: assistants(sessionsUnit),
+        },
+  beforeMove,
+  standalone: { summary: 'visitors stay logged in', parts: () => [] },
+  status,
 };

@@ -7,8 +7,8 @@ import { promisify } from 'node:util';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { askHere } from '../../../test/ask-here.ts';
 import { codes, recordingOf, statusOf } from '../../../test/status-of-recording.ts';
-import { keptPlaces, keptThings } from './kept-fact.ts';
-import { judgeKept } from './kept-findings.ts';
+import { judgeKept } from '../../work/status/findings/kept.ts';
+import { keptPlaces, keptThings } from '../../work/status/queries/kept.ts';
 
 const program = path.join(import.meta.dirname, 'set-aside.pl');
 let folder: string;

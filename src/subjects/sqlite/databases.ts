@@ -1,9 +1,7 @@
-/** SQLite databases in folders that programs write: copied as snapshots, since a live file that is copied as it is arrives corrupt. */
+/** The programs that take snapshots of SQLite databases, and put them in place on the other nodes. */
 import { programText } from '../../command/program-text.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { FileElement } from '../../plan/element.ts';
-
-export const databasesPackages = ['python3', 'sqlite3'];
 
 export const copyDatabaseText = programText(import.meta.url, './copy-database.py');
 

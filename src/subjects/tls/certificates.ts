@@ -9,9 +9,9 @@ import type {
   ServiceConfig,
   TlsConfig,
 } from '../../config/cluster-config.ts';
+import { addressesOf } from '../../config/cluster-config.ts';
 import { maskOf, parseSubnet, printIp } from '../../net/ip.ts';
 import type { Element, FileElement, ServerCertificateElement, SharedElement } from '../../plan/element.ts';
-import { addressesOf } from '../websites/served.ts';
 import type { ConfiguredKind, ControllerContent } from '../websites/service-kind.ts';
 import { pemFile } from '../websites/sites.ts';
 import {

@@ -6,7 +6,11 @@ import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { Element } from '../../plan/element.ts';
 import { engineOf } from '../database/engines.ts';
+import { assistants, emptyInventory } from '../lifecycle.ts';
+import type { Subject } from '../subject.ts';
 import { serversOf } from '../websites/servers.ts';
+import { noReleaseUnderWay } from './findings.ts';
+import { status } from './status.ts';
 
 /** Patterns for the start of a name (Python's re.match). The libraries come from the sources corosync, kronosnet, libqb and pacemaker. */
 const heldPackages = [
@@ -85,4 +89,18 @@ export const updatesElements = (config: ClusterConfig, { name: node }: NodeConfi
       content: needrestartText([...unitsInCluster(config), ...(engineOf(config)?.units ?? [])]),
     },
   ];
+};
+
+export const updates: Subject = {
+  name: 'updates',
+  title: 'updates of Debian',
+  elements: updatesElements,
+  checks: [noReleaseUnderWay],
+  inventory: (config) => ({
+    ...emptyInventory,
+    units: config.updates === 'unattended' ? [] : assistants('relais-updates.*'),
+  }),
+  beforeMove: 'nothing',
+  standalone: 'ends',
+  status,
 };

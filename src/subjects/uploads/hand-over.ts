@@ -6,7 +6,6 @@ import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { holdVisitors } from '../address/hold-visitors.ts';
-import { databasesElements, databasesPackages } from '../sqlite/databases.ts';
 
 export const handOverProgram = '/usr/local/lib/relais/hand-over';
 const listFile = '/etc/relais/hand-over';
@@ -29,7 +28,7 @@ WantedBy=multi-user.target
 `;
 
 export const handOverPackages = ({ services }: Pick<ClusterConfig, 'services'>): readonly string[] =>
-  services.some(({ sync = [] }) => sync.length > 0) ? ['perl', ...databasesPackages] : [];
+  services.some(({ sync = [] }) => sync.length > 0) ? ['perl'] : [];
 
 export const handOverElements = ({ services }: ClusterConfig, { name: node }: NodeConfig): readonly Element[] => {
   const synced = services.filter(({ sync = [] }) => sync.length > 0);
@@ -43,7 +42,6 @@ export const handOverElements = ({ services }: ClusterConfig, { name: node }: No
   );
   const program = `${programText(import.meta.url, './hand-over.pl')}\n${holdVisitors}\n${programText(import.meta.url, './hand-over-ready.pl')}`;
   return [
-    ...databasesElements(node, origin),
     file(handOverProgram, program, 0o755),
     file(listFile, lines.join(''), 0o644),
     file(`/etc/systemd/system/${unit}`, unitText, 0o644),

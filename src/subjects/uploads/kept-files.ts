@@ -9,11 +9,3 @@ export const doubtfulFiles: Kept = {
   remedy: (path) => `find ${path} ! -type d -ls`,
   isNote: true,
 };
-
-/** See `keep` in ../sqlite/databases-kept.pl. Where entries are missing, watch-copies.py counts them. */
-export const replacedDatabases: Kept = {
-  patterns: ['/var/lib/relais-files/*/kept/replaced.*', '/var/lib/relais-files/*/kept/*.kept-*'],
-  code: 'status/entries-kept',
-  what: 'an SQLite database that was replaced by a snapshot',
-  remedy: (path) => `sqlite3 -readonly ${path} .dump`,
-};

@@ -1,16 +1,22 @@
 /** The subject `sync:`: folders that programs write into, with the same content on every node. */
+
+import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Rule } from '../../config/draft.ts';
 import { valueAt } from '../../config/yaml-path.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { Change } from '../../plan/element-kind.ts';
+import { joinNames } from '../../plan/impact/impact.ts';
 import type { Compared } from '../compared.ts';
-import { databasesOnSeveralNodes } from '../sqlite/first-databases.ts';
+import { assistants, emptyInventory, type Inventory, type Standalone } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
+import { beforeMove } from './before-move.ts';
 import { databasesNotCopied, foldersToCopy } from './checks.ts';
+import { copiedFolders } from './copied-folder.ts';
 import { copyChanges } from './copy-changes.ts';
 import { copyElements, copyOpenings, copyPackages } from './copy-unit.ts';
 import { handOverElements, handOverPackages } from './hand-over.ts';
-import { doubtfulFiles, replacedDatabases } from './kept-files.ts';
+import { doubtfulFiles } from './kept-files.ts';
+import { status } from './status.ts';
 
 /** A folder belongs to one service, because with two addresses it would have two writers. No folder may be inside another one. */
 const syncedOnce: Rule = ({ services, isSound }, yaml) => {
@@ -37,15 +43,42 @@ const syncedOnce: Rule = ({ services, isSound }, yaml) => {
   });
 };
 
+const inventory = (config: ClusterConfig): Inventory => {
+  const folders = copiedFolders(config);
+  return {
+    ...emptyInventory,
+    data: folders.map(({ path, except }) => ({
+      what: 'the folders, with SQLite databases as snapshots',
+      path,
+      kind: 'copied',
+      except,
+    })),
+    units: folders.length === 0 ? [] : assistants('relais-files*', 'relais-hand-over.service'),
+  };
+};
+
+const pathsOf = (config: ClusterConfig): readonly string[] => copiedFolders(config).map(({ path }) => path);
+
+const standalone: Standalone = {
+  summary: 'plain folders at the same place',
+  parts: (config) => pathsOf(config).map((folder) => `the copies of ${folder}`),
+  stays: (config) => (pathsOf(config).length === 0 ? [] : [`${joinNames(pathsOf(config))}, as plain folders`]),
+};
+
 export const uploads: Subject = {
   name: 'uploads',
+  title: '[`sync:`](uploads.md)',
   rules: [syncedOnce],
-  kept: [doubtfulFiles, replacedDatabases],
+  kept: [doubtfulFiles],
   packages: (config) => [...copyPackages(config), ...handOverPackages(config)],
   elements: (config, node, content) => [...copyElements(config, node, content), ...handOverElements(config, node)],
   openings: copyOpenings,
-  checks: [foldersToCopy, databasesOnSeveralNodes, databasesNotCopied],
+  checks: [foldersToCopy, databasesNotCopied],
   changes: (compared) => copyChanges(compared.desired, compared.actual).map((change) => withCause(change, compared)),
+  inventory,
+  beforeMove,
+  standalone,
+  status,
 };
 
 /** Later differences come from the nodes: a new disk, a new key, a stopped process. */

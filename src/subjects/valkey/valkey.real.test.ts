@@ -148,4 +148,19 @@ services:
     for (const each of nodes) await waitForLogin(lab(), each, 120_000);
     await expectAllOnEachNode();
   });
+
+  it('is a single server after relais leave, and keeps its data through a power cut', async () => {
+    const node = await serving();
+    expect(await relais('leave', '--dry-run')).toContain('Valkey with all its data');
+    await relais('leave', '--yes');
+    await write(node, 'alone');
+    await powerOffAll(lab(), nodes, 'data');
+    for (const each of nodes) await powerOn(lab(), each);
+    for (const each of nodes) await waitForLogin(lab(), each, 120_000);
+    const members = await on(node, `${own}systemctl start valkey-server; valkey-cli smembers written`);
+    expect(members.split('\n').toSorted()).toEqual(written.toSorted());
+    await write(node, 'after a boot');
+    const isEnabled = (host: string) => on(host, 'systemctl is-enabled valkey-server || :');
+    expect([await isEnabled(node), await isEnabled(otherThan(node))]).toEqual(['enabled', 'disabled']);
+  });
 });

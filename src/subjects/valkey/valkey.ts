@@ -2,6 +2,7 @@
  * `valkey: yes`: programs find Valkey, or Redis on Debian 12, at localhost:6379 of every node. The server of the node with the address accepts writes, and the
  * others copy it. The address agent has them change places: see node/relais_valkey/. Sentinel would be a second vote, which may choose another node than the cluster.
  */
+
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import type { Rule } from '../../config/draft.ts';
@@ -13,14 +14,14 @@ import type { Element, FileElement } from '../../plan/element.ts';
 import { addressId, ruledLocation } from '../address/address-resource.ts';
 import { visitorsWaitProgram } from '../address/hold-visitors.ts';
 import { waitProgram } from '../database/postgresql/configuration.ts';
+import { assistants, emptyInventory, type Inventory, type Standalone, type Unit } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
+import { beforeMove } from './before-move.ts';
 import { valkeyCommands, valkeyInUse } from './checks.ts';
+import { addressesOf, linkFile, linkText, linkUnit, portOf, valkeyPort } from './link.ts';
+import { status } from './status.ts';
 
 const valkeyProgram = '/usr/local/lib/relais/valkey';
-const linkFile = '/etc/relais/valkey-link.conf';
-
-/** The port at which a node lets the others in. The next ones, on each node, are those of the first, second, … node. */
-const valkeyPort = 21_991;
 
 /** They differ between releases of Debian. Only one of them is installed. */
 const servers = [
@@ -30,13 +31,6 @@ const servers = [
 
 const valkeyService = ({ services }: Pick<ClusterConfig, 'services'>): ServiceConfig | undefined =>
   services.find((service) => service.valkey !== undefined);
-
-const addressesOf = ({ address, links }: Pick<NodeConfig, 'address' | 'links'>): readonly string[] => [
-  ...new Set([address, ...links]),
-];
-
-const portOf = ({ nodes }: Pick<ClusterConfig, 'nodes'>, node: NodeConfig): number =>
-  valkeyPort + 1 + nodes.findIndex(({ name }) => name === node.name);
 
 /** Programs of all services use the same server, so two of them can't follow two addresses. */
 const onlyOne: Rule = ({ services }, yaml) => {
@@ -73,66 +67,6 @@ ExecStart=${program} ${file} --supervised systemd --daemonize no --bind 127.0.0.
   ${copyOptions}
 Restart=always
 RestartSec=1
-`;
-
-/** stunnel(8): encrypted, and only for who has the key of the nodes. */
-const linkText = (config: ClusterConfig, node: NodeConfig): string => {
-  const others = config.nodes.filter(({ name }) => name !== node.name);
-  return `; Made by relais: connects to Valkey on the other nodes.
-foreground = yes
-pid =
-syslog = no
-debug = 4
-setuid = stunnel4
-setgid = stunnel4
-cert = /etc/relais/node-key/node.pem
-key = /etc/relais/node-key/node.key
-CAfile = /etc/relais/node-key/node.pem
-requireCert = yes
-verifyPeer = yes
-TIMEOUTconnect = 2
-TIMEOUTclose = 0
-socket = l:TCP_NODELAY=1
-socket = r:TCP_NODELAY=1
-
-[in]
-accept = ${node.address.includes(':') ? '::' : '0.0.0.0'}:${valkeyPort}
-connect = 127.0.0.2:6379
-${others
-  .map(
-    (other) => `
-[${other.name}]
-client = yes
-accept = 127.0.0.1:${portOf(config, other)}
-failover = prio
-${addressesOf(other)
-  .map((address) => `connect = ${address}:${valkeyPort}\n`)
-  .join('')}`,
-  )
-  .join('')}`;
-};
-
-const linkUnit = (config: ClusterConfig): string => `# Made by relais: see docs/sessions.md
-[Unit]
-Description=Connects to Valkey on the other nodes
-After=network-online.target
-Wants=network-online.target
-Before=pacemaker.service
-StartLimitIntervalSec=0
-
-[Service]
-ExecStart=/usr/bin/stunnel4 ${linkFile}
-Restart=always
-RestartSec=1
-NoNewPrivileges=yes
-ProtectSystem=strict
-ProtectHome=yes
-PrivateTmp=yes
-IPAddressDeny=any
-IPAddressAllow=localhost ${[...new Set(config.nodes.flatMap(addressesOf))].join(' ')}
-
-[Install]
-WantedBy=multi-user.target
 `;
 
 const watchUnit = `# Made by relais: see docs/sessions.md
@@ -216,8 +150,44 @@ const constraints = (config: ClusterConfig): readonly Constraint[] => {
 const keptIn = (name: string): readonly string[] => [`/var/lib/valkey/${name}`, `/var/lib/redis/${name}`];
 const openKept = (path: string): string => `${valkeyProgram} kept ${path} keys "*"`;
 
+/** relais.conf comes later in the alphabet, so it counts until it is deleted. Debian's own settings would save the data only once an hour. */
+const plainDropIn = ({ program, file }: (typeof servers)[number]): string =>
+  `# Set up by relais, which has left. Change it as you like.
+[Service]
+ExecStart=
+ExecStart=${program} ${file} --supervised systemd --daemonize no --bind 127.0.0.1 -::1 --port 6379 --appendonly yes
+`;
+
+const standalone: Standalone = {
+  summary: 'a single server with all its data',
+  parts: (config) => (valkeyService(config) === undefined ? [] : ['Valkey']),
+  stays: (config) => (valkeyService(config) === undefined ? [] : ['Valkey with all its data, as a single server']),
+  files: (config) =>
+    (valkeyService(config) === undefined ? [] : servers).map((server) => ({
+      path: `/etc/systemd/system/${server.unit}.d/append-only.conf`,
+      content: plainDropIn(server),
+      mode: 0o644,
+    })),
+};
+
+const inventory = (config: ClusterConfig): Inventory => {
+  const service = valkeyService(config);
+  if (service === undefined) return emptyInventory;
+  const units = [
+    ...servers.map(({ unit }): Unit => ({ name: unit, role: 'stores' })),
+    ...assistants('relais-valkey.service', 'relais-valkey-link.service'),
+  ];
+  return {
+    ...emptyInventory,
+    data: ['/var/lib/valkey', '/var/lib/redis'].map((path) => ({ what: 'its data', path, kind: 'if there' })),
+    units,
+    logs: [{ of: `${service.name}:valkey`, units: units.map(({ name }) => name), identifiers: [], files: [] }],
+  };
+};
+
 export const valkey: Subject = {
   name: 'valkey',
+  title: '[`valkey:`](sessions.md)',
   rules: [onlyOne],
   packages: (config) =>
     valkeyService(config) === undefined ? [] : ['valkey-server|redis-server', 'stunnel4', 'python3'],
@@ -256,4 +226,8 @@ export const valkey: Subject = {
       remedy: openKept,
     },
   ],
+  inventory,
+  beforeMove,
+  standalone,
+  status,
 };

@@ -82,7 +82,7 @@ export const siteElements = (
 };
 
 /** The units in Debian 12 and 13, the oldest first. */
-const phpUnits = ['php8.2-fpm.service', 'php8.4-fpm.service'];
+export const phpUnits = ['php8.2-fpm.service', 'php8.4-fpm.service'];
 
 /** systemd.unit(5): what is ordered before Pacemaker is stopped after it. */
 const phpUnitOrder = `# Made by relais: the web server and its address leave first at a shutdown, or visitors would get errors.

@@ -1,12 +1,53 @@
 /** Web sites and other programs behind an address: their servers, in the cluster and on every node. */
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { Element } from '../../plan/element.ts';
+import { joinNames } from '../../plan/impact/impact.ts';
+import type { Standalone } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
+import { unitAccounts } from './checks/accounts.ts';
+import { apacheAgent } from './checks/apache-agent.ts';
+import { siteFolders } from './checks/folders.ts';
+import { requiredUnits } from './checks/required-units.ts';
+import {
+  plannedConfigurations,
+  serverConfigurations,
+  serverPorts,
+  serverUnits,
+  startedPrograms,
+} from './checks/servers.ts';
+import { inventory } from './inventory.ts';
 import { portsOf, type Server, serverResource, serversOf } from './servers.ts';
 import type { ControllerContent } from './service-kind.ts';
+import { status } from './status.ts';
+
+const standalone: Standalone = {
+  summary: 'systemd starts them at boot',
+  parts: (config) =>
+    serversOf(config).flatMap((server) => [server.unit, ...sitesOf(server).map((name) => `the site ${name}`)]),
+  stays: (config) =>
+    serversOf(config).map((server) => {
+      const [title, sites] = [server.kind.unit === '' ? server.unit : server.kind.title, sitesOf(server)];
+      return `${title}, started by systemd at boot${sites.length === 0 ? '' : `, with ${joinNames(sites)}`}`;
+    }),
+};
+
+const sitesOf = ({ services }: Server): readonly string[] =>
+  services.flatMap(({ server }) => (server?.sites ?? []).map(({ serverName }) => serverName));
 
 export const websites: Subject = {
   name: 'websites',
+  title: 'web servers and `unit:`',
+  checks: [
+    serverUnits,
+    startedPrograms,
+    requiredUnits,
+    unitAccounts,
+    serverPorts,
+    serverConfigurations,
+    plannedConfigurations,
+    siteFolders,
+    apacheAgent,
+  ],
   packages: (config) => serversOf(config).flatMap(packagesOf),
   resources: (config) => serversOf(config).map((server) => serverResource(server, config.failover)),
   elements: (config, node, content) =>
@@ -16,6 +57,10 @@ export const websites: Subject = {
       const [ports = '', protocol] = port.split('/');
       return { protocol: protocol === 'udp' ? 'udp' : 'tcp', ports, from: [] };
     }),
+  inventory,
+  beforeMove: 'nothing',
+  standalone,
+  status,
 };
 
 const packagesOf = ({ kind, services }: Server): readonly string[] => [

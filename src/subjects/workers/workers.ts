@@ -9,9 +9,11 @@ import type { Resource } from '../../formats/cib/model/resources.ts';
 import type { Element } from '../../plan/element.ts';
 import { addressId } from '../address/address-resource.ts';
 import { commandRules } from '../jobs/rules.ts';
+import { emptyInventory, type Inventory, type Standalone } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { newVersions } from './new-versions.ts';
 import { unitsExist, unitsOnce } from './own-units.ts';
+import { status } from './status.ts';
 import { workerId, workerParameters } from './worker-agent.ts';
 import type { WorkerConfig } from './worker-config.ts';
 import { workerFiles } from './worker-units.ts';
@@ -58,12 +60,34 @@ const constraintsOf = (service: ServiceConfig, worker: WorkerConfig): readonly C
   ];
 };
 
+const inventory = (config: ClusterConfig): Inventory => ({
+  ...emptyInventory,
+  units: ofEach(config, (_, { unit, command }) => [
+    { name: unit, role: 'works', isOfAdmin: command === undefined, user: command?.user },
+  ]),
+  logs: ofEach(config, (service, { name, unit }) => [
+    { of: `${service.name}:${name}`, units: [unit], identifiers: [`${service.name}:${name}`], files: [] },
+  ]),
+});
+
+const standalone: Standalone = {
+  summary: 'systemd starts them at boot',
+  parts: (config) => ofEach(config, (service, { name }) => [`the worker ${service.name}:${name}`]),
+  stays: (config) =>
+    ofEach(config, (_, { name, unit }) => [`the worker ${name}, started by systemd at boot as ${unit}`]),
+};
+
 export const workers: Subject = {
   name: 'workers',
+  title: '[workers](programs.md#workers)',
   rules: [commandRules('workers'), unitsOnce],
   elements: (config, node) => ofEach(config, (service, worker) => elementsOf(service, worker, node)),
   resources: (config) => ofEach(config, (service, worker) => [resourceOf(service, worker)]),
   constraints: (config) => ofEach(config, constraintsOf),
   checks: [unitsExist],
   changes: (compared) => ofEach(compared.config, (service, worker) => newVersions(service, worker, compared)),
+  inventory,
+  beforeMove: 'nothing',
+  standalone,
+  status,
 };

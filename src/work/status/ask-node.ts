@@ -4,26 +4,35 @@ import type { CommandResult } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
+import type { Fact } from '../../facts/fact.ts';
 import { queriesOf, valuesOf } from '../../facts/fact.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { corosyncMembers } from '../../plan/corosync-members.ts';
 import { withoutMaintenanceMode } from '../../plan/maintenance-mode.ts';
 import { parseApplied } from '../../plan/record/applied.ts';
 import { deviceHostIn } from '../../subjects/arbiter/quorum-device.ts';
+import { statusParts } from '../../subjects/subject-list.ts';
 import { type Query, runQuery } from '../observe.ts';
 import type { NodeAnswers } from './observed.ts';
+import { keptThings } from './queries/kept.ts';
 import { neededLater } from './queries/needed-later.ts';
-import { slowFacts, statusFacts, textFacts } from './queries/query-list.ts';
+import { clusterFacts, textFacts } from './queries/query-list.ts';
 
 type Reached = Extract<NodeAnswers, { readonly kind: 'reached' }>;
 
-const facts = { ...statusFacts, ...textFacts };
+const ofSubjects = (kind: 'facts' | 'slowFacts'): Readonly<Record<string, Fact<unknown>>> =>
+  Object.fromEntries(statusParts.flatMap((part) => Object.entries(part[kind] ?? {})));
 
-const readFacts = (answers: readonly CommandResult[]): Omit<Reached, keyof typeof slowFacts> => {
+const facts = { ...clusterFacts, ...ofSubjects('facts'), ...textFacts };
+
+const slowFacts = { ...ofSubjects('slowFacts'), kept: keptThings };
+
+/** The type of `facts` lacks the names of the subjects' facts, which each subject has added to `Reached`. */
+const readFacts = (answers: readonly CommandResult[]): Reached => {
   const { corosyncConf, appliedRecord, cibInForce, ...seen } = valuesOf(facts, answers);
   return {
+    ...(seen as Reached),
     kind: 'reached',
-    ...seen,
     deviceHost: deviceHostIn(corosyncConf),
     members: corosyncMembers(corosyncConf),
     applied: parseApplied(appliedRecord),
@@ -36,10 +45,8 @@ const readFacts = (answers: readonly CommandResult[]): Omit<Reached, keyof typeo
 const alwaysAnswered: Readonly<Record<string, string>> = {
   diskRooms: 'whether its disks are full',
   changedOnDisk: 'whether files were changed',
-  copies: 'whether files are copied',
-  valkey: 'whether Valkey runs',
-  late: 'whether work is late',
   kept: 'whether data were set aside',
+  ...Object.fromEntries(statusParts.flatMap(({ required = {} }) => Object.entries(required))),
 };
 
 /** 127: the recording of a node, or a model of one, is older than the query. */
@@ -80,10 +87,10 @@ const queryWith = (config: ClusterConfig, node: string): Query<Reached> => {
 };
 
 /** The same without the slow queries, for a node that has answered them recently. */
-const queryAfter = ({ configurationFaults, certificates, kept, byHand }: Reached): Query<Reached> => ({
-  queries: queriesOf(facts),
-  read: (answers) => ({ ...readFacts(answers), configurationFaults, certificates, kept, ...(byHand && { byHand }) }),
-});
+const queryAfter = (lately: Reached): Query<Reached> => {
+  const kept = Object.entries(lately).filter(([name]) => name in slowFacts || name === 'byHand');
+  return { queries: queriesOf(facts), read: (answers) => ({ ...readFacts(answers), ...Object.fromEntries(kept) }) };
+};
 
 interface AskOptions {
   readonly config: ClusterConfig;

@@ -2,19 +2,16 @@
 
 import { nameFile } from '../../command/name-file.ts';
 import type { ServiceAddress } from '../../config/cluster-config.ts';
+import { addressesOf } from '../../config/cluster-config.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { parseCib } from '../../formats/cib/cib-xml.ts';
 import type { Member } from '../../plan/corosync-members.ts';
 import { addressId } from '../../subjects/address/address-resource.ts';
-import { backupsStatusOf } from '../../subjects/database/backups/judge-backups.ts';
-import { databaseStatusOf } from '../../subjects/database/judge-database.ts';
 import { fencingOf } from '../../subjects/fencing/findings.ts';
-import { jobStatusOf } from '../../subjects/jobs/judge-jobs.ts';
-import { offsiteStatusOf } from '../../subjects/offsite/judge-offsite.ts';
 import { routedOf } from '../../subjects/provider/findings.ts';
+import { statusParts } from '../../subjects/subject-list.ts';
 import { daysLeft } from '../../subjects/tls/findings.ts';
 import { isExplainedByRelease } from '../../subjects/updates/findings.ts';
-import { addressesOf } from '../../subjects/websites/served.ts';
 import type { WorkUnderWay } from '../lock/lock-holder.ts';
 import type {
   ArbiterStatus,
@@ -27,9 +24,10 @@ import type {
   Verdict,
 } from './cluster-status.ts';
 import { findingList } from './findings/finding-list.ts';
-import { othersFirst } from './findings/services.ts';
 import type { Judged, Shown } from './judged.ts';
-import { type Observed, primitiveIds } from './observed.ts';
+import { othersFirst } from './judged.ts';
+import type { Observed } from './observed.ts';
+import { primitiveIds } from './primitive-ids.ts';
 import type { ClusterView, NodeView } from './queries/cluster-view.ts';
 import type { QuorumView } from './queries/quorum.ts';
 import { unapplied } from './unapplied.ts';
@@ -73,10 +71,7 @@ export const judgeStatus = (observed: Observed): ClusterStatus => {
     nodes,
     resources,
     services,
-    database: databaseStatusOf(observed),
-    backups: backupsStatusOf(observed),
-    offsite: offsiteStatusOf(observed),
-    jobs: jobStatusOf(observed),
+    ...Object.assign({}, ...statusParts.map(({ summary }) => summary?.(observed))),
   };
   const judged: Judged = { ...shown, unapplied: unapplied(observed, known), view: chosen?.view, live };
   const found = findingList.flatMap((find) => find(observed, judged));

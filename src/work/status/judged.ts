@@ -31,5 +31,8 @@ export interface Judged extends Shown {
   readonly live?: Configuration;
 }
 
-/** Finds one kind of problem. Each has a line in finding-list.ts. */
+/** Finds one kind of problem. Each is in its subject's status.ts, or in finding-list.ts. */
 export type Find = (observed: Observed, judged: Judged) => readonly Diagnostic[];
+
+/** Begins the remedy of a problem that usually follows from another one. Without another one it is left out: see judge-status.ts. */
+export const othersFirst = 'Solve the other reported problems first. ';

@@ -4,14 +4,10 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import type { FactValues } from '../../facts/fact.ts';
 import type { Member } from '../../plan/corosync-members.ts';
-import { wantedConfiguration } from '../../plan/desired.ts';
-import { primitivesOf } from '../../plan/impact/parts.ts';
 import type { Applied } from '../../plan/record/applied.ts';
-import { expand } from '../../subjects/expand.ts';
 import type { PageStatus } from './cluster-status.ts';
 import type { ClusterView } from './queries/cluster-view.ts';
-import type { ByHand } from './queries/needed-later.ts';
-import type { slowFacts, statusFacts } from './queries/query-list.ts';
+import type { clusterFacts } from './queries/query-list.ts';
 
 export interface Observed {
   readonly config: ClusterConfig;
@@ -23,7 +19,14 @@ export interface Observed {
   readonly resting?: ReadonlySet<string>;
 }
 
-type Values = FactValues<typeof statusFacts & typeof slowFacts>;
+/** Describes what was changed by hand, for people. The record comes with the same answers. */
+export type ByHand = (applied: Applied | undefined) => readonly string[];
+
+/** Each subject adds the answers to its queries here, in its status.ts. */
+// biome-ignore lint/suspicious/noEmptyInterface: other modules add to it
+export interface SubjectAnswers {}
+
+type Values = FactValues<typeof clusterFacts> & SubjectAnswers;
 
 /** Answers that may be undefined may also be missing. */
 type Answers = Partial<Values> &
@@ -57,9 +60,3 @@ export type NodeAnswers =
 /** One node's view of the cluster, if it has one. */
 export const viewOf = (answer: NodeAnswers | undefined): ClusterView | undefined =>
   answer?.kind === 'reached' ? answer.view : undefined;
-
-/** Ids of the primitives in the file, including those in groups and clones. */
-export const primitiveIds = (config: ClusterConfig): ReadonlySet<string> => {
-  const expansion = expand(config);
-  return new Set(primitivesOf(wantedConfiguration(config, expansion).resources).keys());
-};

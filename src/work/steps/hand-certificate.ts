@@ -10,10 +10,11 @@ import {
   withStdin,
   withTimeout,
 } from '../../command/command.ts';
+import { arbiterHost } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { CertificateAction, Step } from '../../plan/step.ts';
-import { arbiterHost, authorityFile, nodeCertificates } from '../../subjects/arbiter/arbiter-names.ts';
+import { authorityFile, nodeCertificates } from '../../subjects/arbiter/arbiter-names.ts';
 import { hostOf, type StepContext, stepFailed } from './step-context.ts';
 
 /** @throws HostError if a connection is lost. The next apply starts again. */

@@ -1,18 +1,18 @@
 /** Waits until `relais status` finds nothing wrong with the cluster and its pages, or reports what prevents this. */
 import { command, script, withTimeout } from '../../command/command.ts';
+import { arbiterHost } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import { parseTransition } from '../../formats/transition/parse-transition.ts';
 import type { TransitionOperation } from '../../formats/transition/transition.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import type { SettleAction, Step } from '../../plan/step.ts';
-import { arbiterHost } from '../../subjects/arbiter/arbiter-names.ts';
 import { lastWords } from '../../subjects/websites/agent/unit-agent.ts';
 import { serverId, serversOf } from '../../subjects/websites/servers.ts';
 import { failuresToForget, forgetFailures } from '../forget-failures.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isFailedAction } from '../status/findings/resources.ts';
 import { observeStatus } from '../status/observe-status.ts';
-import { primitiveIds } from '../status/observed.ts';
+import { primitiveIds } from '../status/primitive-ids.ts';
 import { type ClusterView, clusterView } from '../status/queries/cluster-view.ts';
 import { silentAddresses } from './answering-addresses.ts';
 import { errorLines, phpErrorIn } from './error-lines.ts';

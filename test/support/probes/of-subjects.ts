@@ -19,7 +19,10 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   metrics: 'no data',
   provider: 'no data',
   powerOutage: 'no data',
-  uploads: [uploads, sqlite],
+  firewall: 'no data',
+  programData: [pages],
+  uploads: [uploads],
+  sqlite: [sqlite],
   nodeKey: 'no data',
   sessions: [logins],
   valkey: [stackProbes.valkey],
@@ -35,4 +38,5 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   workers: [worker],
   stacks: [containers, stackProbes.rows, stackProbes.uploads],
   websites: [pages],
+  updates: 'no data',
 };

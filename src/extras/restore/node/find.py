@@ -26,9 +26,15 @@ def find(order):
     database = begun["database"] if is_back else find_database(logs, at, everything, passed)
     return {
         **{"files": {**chosen, "time": time_text(chosen["at"])}, "database": database, "passed": passed},
-        **{"about": about(), "file": file_in_force(), "ownFiles": read_json(OLD + order["ownFiles"], {})},
+        **{"about": about(), "file": file_in_force(), "ownFiles": own_files(order["ownFiles"])},
         **{"zone": {"old": zone_of(OLD), "new": zone_of("")}, "newest": last_of([everything, log])},
     }
+
+
+def own_files(patterns: list[str]) -> dict[str, str]:
+    """Returns the texts of the admin's files by their positions."""
+    found = (path for pattern in patterns for path in sorted(glob.glob(glob.escape(OLD) + pattern)))
+    return {position: text for path in found for position, text in read_json(path, {}).items()}
 
 
 def newest_first(snapshots):

@@ -48,7 +48,7 @@ restore.all_snapshots, restore.state = lambda: given["snapshots"], lambda: given
 restore.fetch_old, restore.opened_log = fetch, lambda snapshot: fetch(snapshot["id"])
 restore.about = lambda: {"format": 1, "settings": {"engine": "mariadb"}}
 try:
-    found = find({"ownFiles": "/none", "hasDatabase": False, **given["order"]})
+    found = find({"ownFiles": [], "hasDatabase": False, **given["order"]})
     print(json.dumps([found["files"]["id"], found["database"]["id"], *(each["why"] for each in found["passed"])]))
 except Refused as why:
     print(json.dumps(str(why)))`,
@@ -167,6 +167,21 @@ print(json.dumps([fetch(), sorted(os.listdir(top)), read_text(f"{top}/key"), las
       { name: 'single', folders: ['key', 'members.db'] },
     );
     expect(found).toEqual([[], ['key', 'members.db'], 'secret', 10_005]);
+  });
+
+  it.skipIf(process.getuid?.() !== 0)('get their owners by name, except for the volumes of containers', async () => {
+    const found = await python(
+      `${withStore}os.makedirs(f"{OLD}/etc", exist_ok=True)
+write_text(f"{OLD}/etc/passwd", "nobody:x:4711:0:::\\ncompose-web:x:4711:0:::\\ncompose-blog:x:4712:0:::\\n")
+for name, uid in (("site/a", 4711), ("volumes/web/a", 4711), ("volumes/blog/a", 4712)):
+    old(name, "text")
+    os.chown(f"{ROOT}/store{top}/{name}", uid, 0)
+fetch()
+owners = [os.stat(f"{top}/{name}/a").st_uid for name in ("site", "volumes/web", "volumes/blog")]
+print(json.dumps([owners, [each[0] for each in old_entries("passwd").values()]]))`,
+      { name: 'srv', folders: ['site', 'volumes/web', 'volumes'] },
+    );
+    expect(found).toEqual([[65_534, 4711, 4712], ['nobody']]);
   });
 
   it('come back with a damaged SQLite file as it is, which is named', async () => {

@@ -1,8 +1,13 @@
 # ---- Accounts: their numbers differ between machines, so names count ----
 def old_entries(name):
-    """Lines of passwd(5) or group(5) by their numbers."""
-    lines = (line.split(":") for line in old_text(f"/etc/{name}").splitlines())
-    return {int(fields[2]): fields for fields in lines if len(fields) > 3}
+    """Lines of passwd(5) or group(5) by their numbers. The first name of a number counts, as for ls(1)."""
+    lines = [line.split(":") for line in old_text(f"/etc/{name}").splitlines()]
+    return {int(fields[2]): fields for fields in reversed(lines) if len(fields) > 3 and not is_of_stack(fields)}
+
+
+def is_of_stack(fields: list[str]) -> bool:
+    """The apply makes these again, with the number that their containers have."""
+    return fields[0].startswith("compose-")
 
 
 def is_known(look_up, key):
@@ -38,9 +43,14 @@ def new_numbers():
     ]
 
 
-def give_to_owners(top, numbers):
+def is_volume(path: str) -> bool:
+    """Containers know their files by number."""
+    return path.startswith(f"{ROOT}/srv/volumes/")
+
+
+def give_to_owners(top, numbers, is_wanted=None):
     uids, gids = numbers
-    for path in paths_in(top):
+    for path in filter(is_wanted, paths_in(top)):
         found = os.lstat(path)
         owner = (uids.get(found.st_uid, found.st_uid), gids.get(found.st_gid, found.st_gid))
         if owner != (found.st_uid, found.st_gid):
@@ -150,7 +160,7 @@ def put_folder(folder, real, inner, without_databases):
             is_left_out = any(f"{path}{place[len(real):]}".startswith(f"{each}/") for each in without_databases)
             if place.startswith(f"{real}/") and not is_left_out:
                 put_sqlite(entry, stage + place, place)
-        give_to_owners(stage + real, new_numbers())
+        give_to_owners(stage + real, new_numbers(), lambda each: not is_volume(path + each[len(stage + real) :]))
         make_room(path)
         for each in (*inner, path):
             note_done(f"room {each}", path)

@@ -11,7 +11,8 @@
 import ctypes, glob, http.client, ipaddress, json, os, select, shutil, signal, socket, ssl, subprocess, sys
 import resource, threading, time, urllib.parse
 
-DEFINITIONS = "/etc/relais/stacks"
+# A server that relais has left has them elsewhere.
+DEFINITIONS = os.environ.get("STACKS", "/etc/relais/stacks")
 RUN = "/run/relais-stacks"
 PROGRAMS = "/usr/local/lib/relais"
 

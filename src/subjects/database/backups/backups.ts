@@ -2,14 +2,33 @@
 import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { FileElement } from '../../../plan/element.ts';
+import { assistants, emptyInventory, type Standalone } from '../../lifecycle.ts';
 import type { Subject } from '../../subject.ts';
 import type { Engine } from '../engine.ts';
 import { engineOf } from '../engines.ts';
 import { backupsProgram } from './backups-fact.ts';
-import { type BackupSettings, isUsual } from './backups-schema.ts';
+import type { BackupSettings } from './backups-schema.ts';
+import { status } from './status.ts';
+import { backupsOf } from './wanted-backups.ts';
+
+const folderOf = (config: ClusterConfig): readonly string[] => [backupsOf(config)?.settings.folder ?? []].flat();
+
+const standalone: Standalone = {
+  summary: 'they continue, as plain SQL',
+  parts: (config) => folderOf(config).map((folder) => `backups in ${folder}`),
+  stays: (config) => folderOf(config).map((folder) => `nightly backups in ${folder}, as plain SQL`),
+  // The service calls it by this name.
+  files: (config) =>
+    folderOf(config).map(() => ({
+      path: '/usr/local/lib/site/backups',
+      content: programText(import.meta.url, './dump-databases.sh'),
+      mode: 0o755,
+    })),
+};
 
 export const backups: Subject = {
   name: 'backups',
+  title: '[nightly backups](backups.md)',
   packages: (config) => (backupsOf(config) === undefined ? [] : (engineOf(config)?.backups.packages ?? [])),
   elements: (config, { name: node }) => {
     const wanted = backupsOf(config);
@@ -23,6 +42,13 @@ export const backups: Subject = {
       { kind: 'unit', node, unit: 'relais-backup.timer', enabled: true, active: true, origin },
     ];
   },
+  inventory: (config) => ({
+    ...emptyInventory,
+    units: backupsOf(config) === undefined ? [] : assistants('relais-backup.*'),
+  }),
+  beforeMove: 'nothing',
+  standalone,
+  status,
 };
 
 export const backupFiles = (
@@ -40,18 +66,6 @@ export const backupFiles = (
   { path: '/etc/systemd/system/relais-backup.service', content: service, mode: 0o644 },
   { path: '/etc/systemd/system/relais-backup.timer', content: timerAt(at), mode: 0o644 },
 ];
-
-/** Undefined where the file has no database, or says that none are to be made. */
-export const backupsOf = ({
-  services,
-}: Pick<ClusterConfig, 'services'>):
-  | { readonly settings: BackupSettings; readonly origin: FileElement['origin'] }
-  | undefined => {
-  const databases = services.flatMap(({ database }) => database ?? []);
-  // All services share one server; one of them at most has settings for its backups.
-  const database = databases.find((each) => !isUsual(each.backups)) ?? databases[0];
-  return database?.backups === undefined ? undefined : { settings: database.backups, origin: database.place };
-};
 
 /** One that failed is tried again: the disk may have room by then, or the database be ready. */
 const service = `[Unit]

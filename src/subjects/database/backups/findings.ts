@@ -2,9 +2,9 @@
 import { type Diagnostic, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Find } from '../../../work/status/judged.ts';
-import { backupsOf } from './backups.ts';
 import { ageText } from './backups-status.ts';
 import { backupsOn, type OnNode } from './judge-backups.ts';
+import { backupsOf } from './wanted-backups.ts';
 
 const hourS = 3600;
 

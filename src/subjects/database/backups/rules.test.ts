@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../../config/read-config.ts';
-import { backupsOf } from './backups.ts';
+import { backupsOf } from './wanted-backups.ts';
 
 const read = (...databases: readonly string[]) =>
   readConfig(

@@ -1,10 +1,10 @@
 /** The steps that make MariaDB one group over all nodes, whatever is there already: each apply goes on from where the last one ended. */
 import { type Command, command, script, withTimeout } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
+import { arbiterHost } from '../../../config/cluster-config.ts';
 import type { Change } from '../../../plan/element-kind.ts';
 import type { ServiceImpact, Step } from '../../../plan/step.ts';
 import { whileVisitorsWait } from '../../address/hold-visitors.ts';
-import { arbiterHost } from '../../arbiter/arbiter-names.ts';
 import type { DatabaseElement } from '../database-element.ts';
 import { chooseFirst, type GroupState, isMember, ownersOf, writtenApart } from './choose-first.ts';
 import { databaseProgram, keysFolder, voteUnit } from './configuration.ts';

@@ -1,5 +1,6 @@
 /** `database: mariadb`: Galera on every node, and garbd on the arbiter. */
 import { script } from '../../../command/command.ts';
+import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { Place } from '../../../diagnostic/diagnostic.ts';
 import type { DatabaseElement } from '../database-element.ts';
@@ -40,6 +41,7 @@ export const mariadb: Engine = {
       config.cluster,
     ),
   backups,
+  single: { program: ['sh', '-c', programText(import.meta.url, './single-mariadb.sh'), 'relais'], hasStop: false },
   uses,
   ask: askMachine,
   read: readMachine,

@@ -2,10 +2,10 @@
 import { createHash } from 'node:crypto';
 import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../../../config/cluster-config.ts';
+import { arbiterHost } from '../../../config/cluster-config.ts';
 import type { Place } from '../../../diagnostic/diagnostic.ts';
 import type { Element, FileElement, Opening } from '../../../plan/element.ts';
 import { visitorsWaitProgram } from '../../address/hold-visitors.ts';
-import { arbiterHost } from '../../arbiter/arbiter-names.ts';
 import type { DatabaseElement } from '../database-element.ts';
 import {
   copyProgram,

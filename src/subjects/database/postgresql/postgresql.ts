@@ -1,4 +1,6 @@
 /** `database: postgresql`: Patroni on every node, and one etcd on the arbiter. */
+
+import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { DatabaseElement } from '../database-element.ts';
 import type { Engine } from '../engine.ts';
@@ -33,6 +35,7 @@ export const postgresql: Engine = {
   arbiter: { packages: () => storePackages, openings: storeOpenings, elements: storeElements },
   lostVote: lostStore,
   backups,
+  single: { program: ['python3', '-c', programText(import.meta.url, './single-postgresql.py')], hasStop: true },
   uses,
   ask: (element) => askMachine(element.part, keysFolder(element), element.address, storeUnit(element)),
   read: readMachine,

@@ -15,6 +15,7 @@ was_read = {}
 
 def look_at_files():
     """Returns a digest that changes with any file, the databases of SQLite, and the owners."""
+    fill_folders()
     digest, databases, owners = hashlib.sha256(), {}, set()
     count = size = 0
     for folder in present_folders():
@@ -33,6 +34,18 @@ def look_at_files():
         with suppress(FileNotFoundError):
             digest.update(repr(os.stat(path).st_mtime_ns).encode())
     return {"digest": digest.hexdigest(), "databases": databases, "owners": owners, "count": count, "bytes": size}
+
+
+def fill_folders() -> None:
+    """A program that fails does not keep the other files from being sent."""
+    failures = []
+    for program in (each["filledBy"] for each in SETTINGS["folders"] if "filledBy" in each):
+        try:
+            with alone("fill"):
+                run(program, limit=3600)
+        except FAILURES as why:
+            failures.append(str(why))
+    note_trouble("fill", failures[0] if failures else None)
 
 
 def present_folders():

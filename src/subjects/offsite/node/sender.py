@@ -266,6 +266,7 @@ def look_after_store(memory):
         # The node that sends reports these.
         note_trouble("clean", None)
         note_trouble("sqlite", None)
+        note_trouble("fill", None)
     # A machine that lost its power while it cleaned up has left its lock.
     is_locked = any(each["why"] == LOCKED for each in state().get("troubles", {}).values())
     if turn["is_own"] and memory.get("gone") != turn["gone"] or is_locked and is_due(memory, "unlocked", 60):
@@ -302,7 +303,7 @@ def has_failed(test):
 
 # ---- Messages ----
 # For how many seconds a trouble may last that does not stop the sending.
-PATIENCE_S = {"room": 0, "clock": 0, "sqlite": 600, "base": 3600, "clean": 86400}
+PATIENCE_S = {"room": 0, "clock": 0, "sqlite": 600, "fill": 600, "base": 3600, "clean": 86400}
 
 
 def tell_people():
@@ -317,7 +318,7 @@ def tell_people():
         "test": (not has_failed(now.get("test", {})), "A successful test of the backup off the site"),
         "room": (not lasts("room", "clean"), "Making room in the store of the backups"),
         "clock": (not lasts("clock"), "Setting the clock, which dates the backups,"),
-        "whole": (not lasts("sqlite", "base"), "The backup of a database off the site"),
+        "whole": (not lasts("sqlite", "base", "fill"), "A part of the backup off the site"),
     }
     for name, (is_good, what) in notes.items():
         # The first backup may take hours.

@@ -2,6 +2,7 @@
 
 import type { Check, CheckedNode, CheckInput } from '../../../checks/check.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
+import { addressesOf } from '../../../config/cluster-config.ts';
 import { type Diagnostic, fault, note } from '../../../diagnostic/diagnostic.ts';
 import { packageStates } from '../../../facts/packages.ts';
 import { missingUnits } from '../../../facts/units.ts';
@@ -13,7 +14,6 @@ import { sourcesOf, testAsPlanned } from '../../../plan/staged-steps.ts';
 import type { State } from '../../../plan/state.ts';
 import { remedyForRefusal } from '../refused-configuration.ts';
 import { readerOf } from '../restart/server-reload.ts';
-import { addressesOf } from '../served.ts';
 import { portsOf, type Server, serverId, serversOf } from '../servers.ts';
 import { type ConfigurationFault, type ConfiguredKind, describeConfigurationFault } from '../service-kind.ts';
 import { configuredKinds, serviceKinds } from '../service-kinds.ts';

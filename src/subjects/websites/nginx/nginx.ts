@@ -1,12 +1,13 @@
 /** nginx with web sites: a server block for each. */
 import * as z from 'zod';
 import type { SiteConfig } from '../../../config/cluster-config.ts';
+import { addressesOf } from '../../../config/cluster-config.ts';
 import { described } from '../../../config/schema/fields.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Element } from '../../../plan/element.ts';
 import { programNamed } from '../../packaged/program-list.ts';
 import { toBinding } from '../binding.ts';
-import { addressesOf, type Served } from '../served.ts';
+import type { Served } from '../served.ts';
 import type { ConfigurationFault, ConfiguredKind, ElementContext } from '../service-kind.ts';
 import {
   configurationOn,

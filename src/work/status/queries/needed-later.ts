@@ -13,9 +13,7 @@ import type { Applied } from '../../../plan/record/applied.ts';
 import { causeOf } from '../../../plan/record/cause.ts';
 import type { State } from '../../../plan/state.ts';
 import type { Query } from '../../observe.ts';
-
-/** Describes what was changed by hand, for people. The record comes with the same answers. */
-export type ByHand = (applied: Applied | undefined) => readonly string[];
+import type { ByHand } from '../observed.ts';
 
 export const neededLater = (config: ClusterConfig, node: string): Query<ByHand> => {
   const elements = [...(stateOf(config).nodes.get(node) ?? [])].filter(([, element]) => isNeeded(element));

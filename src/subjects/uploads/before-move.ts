@@ -1,9 +1,46 @@
 /** Asks a node that is to be left whether the others have all that its programs wrote, and waits for it while visitors are served. */
 import { script, withTimeout } from '../../command/command.ts';
+import { fault } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
+import type { BeforeMove } from '../lifecycle.ts';
 import { handOverProgram } from './hand-over.ts';
 
-export interface FilesMissing {
+export const beforeMove: BeforeMove = {
+  until: 'all nodes have all files and SQLite databases',
+  stage: 'last',
+  waitOf: ({ config, from, services, members, hostOf, signal }) => {
+    const synced = config.services.filter(({ name, sync = [] }) => sync.length > 0 && services.includes(name));
+    const names = synced.map(({ name }) => name);
+    // Without another node, nothing moves.
+    if (names.length === 0 || members.length === 0) return undefined;
+    return {
+      id: 'files',
+      title: `wait until the other nodes have all files of ${names.join(', ')}`,
+      run: async (onLine) => {
+        const onMissing = (missing: FilesMissing): void => onLine(missingText(missing));
+        for (const node of [from, ...members]) {
+          const why = await awaitFiles(hostOf(node), names, { onMissing, signal });
+          signal.throwIfAborted();
+          if (why === undefined) continue;
+          return fault('work/files-missing', {
+            host: node,
+            place: synced[0]?.place,
+            message: `Some files of ${names.join(', ')} can't be copied from ${node}: ${why}.`,
+            remedy: 'The service stays where it is, so that no file is lost. To see the reason: relais status',
+          });
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+const missingText = ({ files, bytes, node }: FilesMissing): string => {
+  const size = bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
+  return `${node} lacks ${files} ${files === 1 ? 'file' : 'files'}, ${size}`;
+};
+
+interface FilesMissing {
   readonly files: number;
   readonly bytes: number;
   /** The one that lacks them. */
@@ -26,7 +63,7 @@ const ask = 'program=$1; shift; [ ! -x "$program" ] || exec "$program" prepare "
  * @returns why not all nodes can have all files; undefined where they have
  * @throws HostError where the host is lost
  */
-export const awaitFiles = async (
+const awaitFiles = async (
   host: Host,
   services: readonly string[],
   { onMissing, signal }: WaitWishes,

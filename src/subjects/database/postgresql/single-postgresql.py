@@ -48,7 +48,7 @@ def configuration():
 
 
 def changed_settings():
-    """By name, what the admin had set, without what relais asked for."""
+    """Returns the admin's settings by name, without those of relais."""
     shared = shared_settings()
     with open("/etc/relais/database/postgresql.json") as file:
         ours = json.load(file)["shared"]["postgresql"]["parameters"]

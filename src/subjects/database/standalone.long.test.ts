@@ -48,7 +48,7 @@ esac`,
     ...Object.fromEntries(['rm', 'mkdir', 'mv'].map((name) => [name, `exec /bin/${name} "$@"`])),
   },
   words: (folder) => [
-    ...['sh', '-c', textOf('./single-mariadb.sh').replaceAll(/(?<==)\/(?=var|etc)/g, `${folder}/`), 'relais'],
+    ...['sh', '-c', textOf('./mariadb/single-mariadb.sh').replaceAll(/(?<==)\/(?=var|etc)/g, `${folder}/`), 'relais'],
   ],
 };
 
@@ -90,7 +90,7 @@ def before(act):
         return act(*words)
     return acted
 os.replace, os.remove = before(os.replace), before(os.remove)
-${textOf('./single-postgresql.py').replaceAll(/"\/(?=etc|var)/g, `"${folder}/`)}`,
+${textOf('./postgresql/single-postgresql.py').replaceAll(/"\/(?=etc|var)/g, `"${folder}/`)}`,
   ],
 };
 

@@ -1,11 +1,12 @@
 /** Services as their visitors find them: who answers, and with what. */
-import { type Diagnostic, fault, warning } from '../../../diagnostic/diagnostic.ts';
-import { errorLogOf, errorLogsOf } from '../../../subjects/websites/error-log.ts';
-import { readyAttribute, serverClone, serverId, serverOf, serversOf } from '../../../subjects/websites/servers.ts';
-import { describeConfigurationFault } from '../../../subjects/websites/service-kind.ts';
-import type { Find } from '../judged.ts';
-import { viewOf as viewIn } from '../observed.ts';
-import { awaitedToStart } from './membership.ts';
+import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
+import { awaitedToStart } from '../../work/status/findings/membership.ts';
+import type { Find } from '../../work/status/judged.ts';
+import { othersFirst } from '../../work/status/judged.ts';
+import { viewOf as viewIn } from '../../work/status/observed.ts';
+import { errorLogOf, errorLogsOf } from './error-log.ts';
+import { readyAttribute, serverClone, serverId, serverOf, serversOf } from './servers.ts';
+import { describeConfigurationFault } from './service-kind.ts';
 
 /** Nodes that are online and could not take the visitors: their part of the clone does not run, or its sites do not answer there. */
 export const missingInstances: Find = (observed, judged) => {
@@ -108,9 +109,6 @@ export const pages: Find = ({ config }, { services, nodes, viewOf, unapplied }) 
       return [fault('status/served-elsewhere', { place, message, remedy })];
     }),
   );
-
-/** Begins the remedy of a problem that usually follows from another one. Without another one it is left out: see judge-status.ts. */
-export const othersFirst = 'Solve the other reported problems first. ';
 
 /** @param node who answered, as far as anybody knows. */
 const whereToLook = (log: string, node: string | undefined): string =>

@@ -1,10 +1,10 @@
 /** Names everything that was set aside on the nodes, with its date, its size and the way to it: nobody finds what is mentioned nowhere. */
-import { quote } from '../../command/quote.ts';
-import { type Diagnostic, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
-import { visible } from '../../diagnostic/text-width.ts';
-import type { Find } from '../../work/status/judged.ts';
-import type { Kept } from '../subject.ts';
-import { type KeptThing, keptPlaces } from './kept-fact.ts';
+import { quote } from '../../../command/quote.ts';
+import { type Diagnostic, note, type Place, warning } from '../../../diagnostic/diagnostic.ts';
+import { visible } from '../../../diagnostic/text-width.ts';
+import type { Kept } from '../../../subjects/subject.ts';
+import type { Find } from '../judged.ts';
+import { type KeptThing, keptPlaces } from '../queries/kept.ts';
 
 export const keptData: Find = ({ config, answers }) =>
   config.nodes.flatMap(({ name, place }) => {

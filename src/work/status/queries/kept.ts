@@ -1,7 +1,7 @@
 /** Finds what was set aside on a node: at the places that subjects list as `kept`, and wherever root has set something aside. */
-import { look, withTimeout } from '../../command/command.ts';
-import { defineFact } from '../../facts/fact.ts';
-import { subjects } from '../subject-list.ts';
+import { look, withTimeout } from '../../../command/command.ts';
+import { defineFact } from '../../../facts/fact.ts';
+import { subjects } from '../../../subjects/subject-list.ts';
 
 /** All places, with what lies there. */
 export const keptPlaces = subjects.flatMap(({ kept = [] }) =>
@@ -40,6 +40,12 @@ export const keptThings = defineFact<readonly KeptThing[] | undefined>({
   ask: withTimeout(look(body, '/var/lib/relais/set-aside', ...keptPlaces.map(({ pattern }) => pattern)), 5000),
   read: ({ exitCode, stdout }) => (exitCode === 0 ? readKept(stdout) : undefined),
 });
+
+declare module '../observed.ts' {
+  interface SubjectAnswers {
+    readonly kept: readonly KeptThing[] | undefined;
+  }
+}
 
 const readKept = (stdout: string): readonly KeptThing[] =>
   [...stdout.matchAll(/^(\d+|-) (\d{1,12}) (\d{1,15}|-) (\/.*)$/gm)].map(

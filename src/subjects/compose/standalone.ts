@@ -1,0 +1,63 @@
+/** After `relais leave`, systemd starts the containers at boot, with the same program and the definition that ran last. They do not restart for that. */
+import { script } from '../../command/command.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { leaveCommand, type Standalone } from '../lifecycle.ts';
+import { definitionFile, programOfNodes } from './compose.ts';
+import { stackUnit } from './compose-schema.ts';
+
+const program = '/usr/local/lib/site/stack';
+const folder = '/etc/site/stacks';
+
+const stacksOf = ({ services }: ClusterConfig): readonly string[] =>
+  services.flatMap(({ name, server }) => (server?.compose === undefined ? [] : [name]));
+
+/** The rule that lets visitors wait goes with the containers, or it would block whatever gets their port next. */
+const unitText = (service: string): string => `# Set up by relais, which has left. Change it as you like.
+[Unit]
+Description=Containers of ${service}
+After=network-online.target mariadb.service postgresql.service valkey-server.service redis-server.service
+Wants=network-online.target
+
+[Service]
+Environment=STACKS=${folder}
+ExecStart=${program} run ${service}
+ExecStopPost=${program} down ${service}
+ExecStopPost=-/usr/sbin/nft delete table ip relais_stack_${service}
+Restart=on-failure
+RestartSec=2
+KillMode=mixed
+TimeoutStopSec=35
+TasksMax=infinity
+LimitNOFILE=65536
+SyslogIdentifier=${service}
+
+[Install]
+WantedBy=multi-user.target
+`;
+
+export const standalone: Standalone = {
+  summary: 'systemd starts them at boot, [as they ran last](containers.md#back-to-one-machine)',
+  parts: (config) => stacksOf(config).map((name) => `the containers of ${name}`),
+  stays: (config) => stacksOf(config).map((name) => `the images and settings of ${name}, in ${folder}/${name}.json`),
+  step: (config) =>
+    stacksOf(config).length === 0
+      ? undefined
+      : {
+          id: 'stacks',
+          title: 'keep the definitions of the containers',
+          commands: stacksOf(config).map((name) =>
+            leaveCommand(
+              `stack ${name}`,
+              script('mkdir -p "$2" && install -m 600 "$1" "$2"', definitionFile(name), folder),
+            ),
+          ),
+        },
+  files: (config) => [
+    ...(stacksOf(config).length === 0 ? [] : [{ path: program, content: programOfNodes, mode: 0o755 }]),
+    ...stacksOf(config).map((name) => ({
+      path: `/etc/systemd/system/${stackUnit(name)}`,
+      content: unitText(name),
+      mode: 0o644,
+    })),
+  ],
+};

@@ -1,0 +1,22 @@
+/** The part of `relais status` about containers and their images. */
+import type { FactValues } from '../../facts/fact.ts';
+import { inMessage, type StatusPart } from '../status-part.ts';
+import { stackFindings } from './findings.ts';
+import { stackStates } from './stacks-fact.ts';
+
+const facts = { stacks: stackStates };
+
+declare module '../../work/status/observed.ts' {
+  interface SubjectAnswers extends FactValues<typeof facts> {}
+}
+
+export const status: StatusPart = {
+  facts,
+  findings: { work: [stackFindings] },
+  meanings: {
+    'Jobs and programs': [
+      ['status/container-fails', 'a [container](containers.md) ends again and again', inMessage],
+      ['status/image-missing', 'a node lacks the image of a [container](containers.md)', '`relais apply`'],
+    ],
+  },
+};

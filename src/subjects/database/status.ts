@@ -1,0 +1,51 @@
+/** The part of `relais status` about MariaDB and PostgreSQL. */
+import type { FactValues } from '../../facts/fact.ts';
+import { inMessage, type StatusPart } from '../status-part.ts';
+import { databaseState } from './database-fact.ts';
+import { databaseRows } from './database-status.ts';
+import { databaseStatusOf } from './judge-database.ts';
+import { mariadbFindings } from './mariadb/findings.ts';
+import { postgresqlFindings } from './postgresql/findings.ts';
+
+const facts = { database: databaseState };
+
+declare module '../../work/status/observed.ts' {
+  interface SubjectAnswers extends FactValues<typeof facts> {}
+}
+
+export const status: StatusPart = {
+  facts,
+  summary: (observed) => ({ database: databaseStatusOf(observed) }),
+  rows: { label: 'database', of: ({ database }) => (database === undefined ? [] : databaseRows(database)) },
+  preventsTakeover: ['status/database-disk-full', 'status/database-silent', 'status/database-stopped'],
+  findings: { database: [mariadbFindings, postgresqlFindings] },
+  meanings: {
+    Database: [
+      [
+        'status/database-no-writes',
+        'no node accepts entries',
+        'see [databases](databases.md#when-no-node-accepts-writes)',
+      ],
+      ['status/database-refuses', 'the database runs, but refuses entries', inMessage],
+      ['status/database-copying', 'a node is catching up, and can’t take over yet', 'wait; leave the other node on'],
+      [
+        'status/database-stopped status/database-silent',
+        'the database is down on one node',
+        'read the log in the message',
+      ],
+      ['status/database-closed', 'MariaDB does not let relais log in', 'run the statement in the message'],
+      ['status/database-damaged', 'MariaDB can’t start with its data', 'wait: it gets a copy from the other node'],
+      [
+        'status/database-apart',
+        'new entries do not reach the other node',
+        '`journalctl -u mariadb -n 30` on that node',
+      ],
+      ['status/database-needs', 'a node lacks a locale, an extension or a setting of PostgreSQL', inMessage],
+      ['status/database-archive', 'PostgreSQL’s log can’t be archived', 'read the log in the message'],
+      ['status/database-disk-full', 'the disk of the database is full', 'free some space there'],
+      ['status/database-paused', 'no node would take over PostgreSQL', '`relais maintenance off`'],
+      ['status/database-vote-missing', 'the arbiter does not vote on the database', 'start it, then `relais apply`'],
+      ['status/database-kept', 'a node had entries that no other node has; they are set aside', inMessage],
+    ],
+  },
+};

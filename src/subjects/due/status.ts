@@ -1,0 +1,20 @@
+/** The part of `relais status` about work that is late. */
+import type { FactValues } from '../../facts/fact.ts';
+import { inMessage, type StatusPart } from '../status-part.ts';
+import { lateWork } from './late-fact.ts';
+import { late } from './late-findings.ts';
+
+const facts = { late: lateWork };
+
+declare module '../../work/status/observed.ts' {
+  interface SubjectAnswers extends FactValues<typeof facts> {}
+}
+
+export const status: StatusPart = {
+  facts,
+  required: { late: 'whether work is late' },
+  findings: { work: [late] },
+  meanings: {
+    Nodes: [['status/late', 'a backup, a copy, a renewal or an update is overdue', inMessage]],
+  },
+};

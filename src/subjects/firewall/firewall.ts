@@ -1,0 +1,11 @@
+/** The admin's own firewall, which has to let in what the `openings` of all subjects name. src/plan/desired.ts collects these. */
+import type { Subject } from '../subject.ts';
+
+export const firewall: Subject = {
+  name: 'firewall',
+  title: 'the firewall',
+  inventory: 'nothing',
+  beforeMove: 'nothing',
+  standalone: { summary: 'the ports for visitors stay open, and those of the cluster are closed', parts: () => [] },
+  status: 'nothing',
+};

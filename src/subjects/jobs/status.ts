@@ -1,0 +1,27 @@
+/** The part of `relais status` about jobs. */
+import type { FactValues } from '../../facts/fact.ts';
+import { inMessage, type StatusPart } from '../status-part.ts';
+import { jobRows } from './job-status.ts';
+import { jobsSeen } from './jobs-fact.ts';
+import { jobFindings, jobStatusOf } from './judge-jobs.ts';
+
+const facts = { jobs: jobsSeen };
+
+declare module '../../work/status/observed.ts' {
+  interface SubjectAnswers extends FactValues<typeof facts> {}
+}
+
+export const status: StatusPart = {
+  facts,
+  summary: (observed) => ({ jobs: jobStatusOf(observed) }),
+  rows: { label: 'jobs', of: ({ jobs = [] }) => jobRows(jobs) },
+  findings: { work: [jobFindings] },
+  meanings: {
+    'Jobs and programs': [
+      ['status/job-failed', 'a [job](jobs.md) failed', inMessage],
+      ['status/job-cut-off', 'a failure or a move ended a [job](jobs.md), and its result is unknown', inMessage],
+      ['status/job-late', 'a [job](jobs.md) has not run at its time', inMessage],
+      ['status/jobs-unknown', 'no node reports whether the [jobs](jobs.md) have run', inMessage],
+    ],
+  },
+};

@@ -1,0 +1,3 @@
+export const sessionsUnit = 'relais-sessions.service';
+
+export const sessionsPort = 21_990;

@@ -1,0 +1,16 @@
+import { inMessage, type StatusPart } from '../status-part.ts';
+
+export const status: StatusPart = {
+  findings: {},
+  meanings: {
+    'Files that programs write': [
+      ['status/entries-kept', 'an SQLite database lacks entries that only one node had', inMessage],
+      ['status/database-not-copied', 'an SQLite database is no longer copied', inMessage],
+      [
+        'status/database-in-files',
+        'a copied folder has a database that copies may damage',
+        'leave it out with `except:`',
+      ],
+    ],
+  },
+};

@@ -1,0 +1,58 @@
+/** A subject's part of `relais status`. It is the file status.ts in the subject's folder. */
+import type { Fact } from '../facts/fact.ts';
+import type { ClusterStatus } from '../work/status/cluster-status.ts';
+import type { Find, Shown } from '../work/status/judged.ts';
+import type { Observed } from '../work/status/observed.ts';
+
+export interface StatusPart {
+  /** Queries to every node. Findings get each answer under its name here: add the names to `SubjectAnswers`, as valkey/status.ts does. */
+  readonly facts?: Facts;
+  /** Queries that start many processes, and whose answers change only with files. `status --watch` does not repeat them. */
+  readonly slowFacts?: Facts;
+  /** Facts that every node has to answer, by their names. The text completes "web1 did not say …". */
+  readonly required?: Readonly<Record<string, string>>;
+  readonly findings: Readonly<Partial<Record<Rank, readonly Find[]>>>;
+  /** Every code of its findings, for docs/trouble.md: `vitest run test/trouble.test.ts -u`. */
+  readonly meanings: Meanings;
+  /** A node with a finding of one of these codes can't take over. */
+  readonly preventsTakeover?: readonly string[];
+  /** Its keys of `status --output json`. */
+  readonly summary?: (observed: Observed) => Partial<Shown>;
+  /** Its lines in the text, as cells. Subjects may share a label. */
+  readonly rows?: { readonly label: string; readonly of: (status: ClusterStatus) => readonly (readonly string[])[] };
+}
+
+type Facts = Readonly<Record<string, Fact<unknown>>>;
+
+/** Findings of one severity are shown in this order, and the first one makes the headline: see finding-list.ts. */
+export type Rank =
+  | 'two holders'
+  | 'membership'
+  | 'address'
+  | 'database'
+  | 'writes'
+  | 'pages'
+  | 'takeover'
+  | 'copies'
+  | 'work';
+
+export const headings = [
+  'Nodes',
+  'Cluster',
+  'Services',
+  'Jobs and programs',
+  'Database',
+  'Resources',
+  'Fencing',
+  'Files that programs write',
+  'Backups',
+  'Certificates',
+  'Differences from the file',
+] as const;
+
+/** Codes with the same meaning are separated by a space. Texts are Markdown; links start in docs/. A code keeps its meaning in later releases. */
+type Row = readonly [codes: string, meaning: string, remedy: string];
+
+export type Meanings = Readonly<Partial<Record<(typeof headings)[number], readonly Row[]>>>;
+
+export const inMessage = 'run the command in the message';

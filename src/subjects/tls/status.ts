@@ -1,0 +1,27 @@
+/** The part of `relais status` about certificates. */
+import type { FactValues } from '../../facts/fact.ts';
+import type { StatusPart } from '../status-part.ts';
+import { servedCertificates } from './certificates-fact.ts';
+import { certificates } from './findings.ts';
+
+const slowFacts = { certificates: servedCertificates };
+
+declare module '../../work/status/observed.ts' {
+  interface SubjectAnswers extends FactValues<typeof slowFacts> {}
+}
+
+export const status: StatusPart = {
+  slowFacts,
+  findings: { takeover: [certificates] },
+  meanings: {
+    Certificates: [
+      ['status/certificate-own', 'the authority has not signed a certificate yet', 'check DNS and TCP port 80'],
+      ['status/certificate-lacks-name', 'a name is missing in the certificate', 'point it to the service address'],
+      [
+        'status/certificate-ends status/certificate-ended',
+        'a certificate expires soon, or has expired',
+        '`journalctl -u relais-certificates` on that node',
+      ],
+    ],
+  },
+};

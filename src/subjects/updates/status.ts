@@ -1,0 +1,26 @@
+/** The part of `relais status` about upgrades to the next Debian. */
+import type { FactValues } from '../../facts/fact.ts';
+import { inMessage, type StatusPart } from '../status-part.ts';
+import { betweenReleases } from './findings.ts';
+import { releaseState } from './releases.ts';
+
+const facts = { release: releaseState };
+
+declare module '../../work/status/observed.ts' {
+  interface SubjectAnswers extends FactValues<typeof facts> {}
+}
+
+export const status: StatusPart = {
+  facts,
+  findings: { address: [betweenReleases] },
+  meanings: {
+    Nodes: [
+      [
+        'status/release-unfinished status/releases-differ',
+        'the cluster is between two [releases of Debian](next-debian.md)',
+        inMessage,
+      ],
+      ['status/database-version', 'PostgreSQL is still that of the former release', '`relais upgrade --database`'],
+    ],
+  },
+};

@@ -1,0 +1,74 @@
+/** The encrypted connections over which the nodes copy Valkey's data. */
+import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
+
+export const linkFile = '/etc/relais/valkey-link.conf';
+
+/** The port at which a node lets the others in. The next ones, on each node, are those of the first, second, … node. */
+export const valkeyPort = 21_991;
+
+export const addressesOf = ({ address, links }: Pick<NodeConfig, 'address' | 'links'>): readonly string[] => [
+  ...new Set([address, ...links]),
+];
+
+export const portOf = ({ nodes }: Pick<ClusterConfig, 'nodes'>, node: NodeConfig): number =>
+  valkeyPort + 1 + nodes.findIndex(({ name }) => name === node.name);
+
+/** stunnel(8): encrypted, and only for who has the key of the nodes. */
+export const linkText = (config: ClusterConfig, node: NodeConfig): string => {
+  const others = config.nodes.filter(({ name }) => name !== node.name);
+  return `; Made by relais: connects to Valkey on the other nodes.
+foreground = yes
+pid =
+syslog = no
+debug = 4
+setuid = stunnel4
+setgid = stunnel4
+cert = /etc/relais/node-key/node.pem
+key = /etc/relais/node-key/node.key
+CAfile = /etc/relais/node-key/node.pem
+requireCert = yes
+verifyPeer = yes
+TIMEOUTconnect = 2
+TIMEOUTclose = 0
+socket = l:TCP_NODELAY=1
+socket = r:TCP_NODELAY=1
+
+[in]
+accept = ${node.address.includes(':') ? '::' : '0.0.0.0'}:${valkeyPort}
+connect = 127.0.0.2:6379
+${others
+  .map(
+    (other) => `
+[${other.name}]
+client = yes
+accept = 127.0.0.1:${portOf(config, other)}
+failover = prio
+${addressesOf(other)
+  .map((address) => `connect = ${address}:${valkeyPort}\n`)
+  .join('')}`,
+  )
+  .join('')}`;
+};
+
+export const linkUnit = (config: ClusterConfig): string => `# Made by relais: see docs/sessions.md
+[Unit]
+Description=Connects to Valkey on the other nodes
+After=network-online.target
+Wants=network-online.target
+Before=pacemaker.service
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=/usr/bin/stunnel4 ${linkFile}
+Restart=always
+RestartSec=1
+NoNewPrivileges=yes
+ProtectSystem=strict
+ProtectHome=yes
+PrivateTmp=yes
+IPAddressDeny=any
+IPAddressAllow=localhost ${[...new Set(config.nodes.flatMap(addressesOf))].join(' ')}
+
+[Install]
+WantedBy=multi-user.target
+`;

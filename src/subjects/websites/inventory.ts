@@ -1,0 +1,60 @@
+/** The servers of a file: their units, the admin's files for them, and their logs. */
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { inputsOf } from '../inputs.ts';
+import { assistants, emptyInventory, type Inventory, type Log, type Unit } from '../lifecycle.ts';
+import { usedBackends } from './backends.ts';
+import { errorLogOf } from './error-log.ts';
+import type { Served } from './served.ts';
+import { serverOf, serversOf } from './servers.ts';
+import { phpUnits } from './sites.ts';
+
+export const inventory = (config: ClusterConfig): Inventory => {
+  const { services, backends } = config;
+  const all = [...services, ...backends];
+  return {
+    ...emptyInventory,
+    units: [
+      ...serversOf(config).map(
+        ({ unit, services: served }): Unit => ({
+          name: unit,
+          role: 'serves',
+          isOfAdmin: served.some(({ server }) => server?.unit !== undefined && !server.files?.unit && !server.compose),
+        }),
+      ),
+      ...(all.some(({ server }) => server?.sites.length) ? assistants(...phpUnits) : []),
+    ],
+    inputs: all.flatMap(({ name, server }) =>
+      inputsOf('your own configurations and units', name, {
+        conf: server?.conf,
+        unit: server?.files?.unit,
+        environment: server?.files?.environment,
+        ...Object.fromEntries((server?.sites ?? []).map(({ serverName, conf }) => [`sites/${serverName}`, conf])),
+      }),
+    ),
+    logs: [
+      ...services.flatMap((service) => {
+        // The admin's own configuration of a site may point to any program.
+        const hasOwnSite = service.server?.sites.some(({ conf }) => conf !== undefined) === true;
+        const programs = hasOwnSite ? backends : usedBackends(service, backends).flatMap((each) => each.services);
+        return [service, ...programs].flatMap((each) => logOf(service.name, each));
+      }),
+      ...backends.flatMap((backend) => logOf(backend.name, backend)),
+    ],
+  };
+};
+
+const logOf = (name: string, service: Served): readonly Log[] => {
+  const server = serverOf(service);
+  if (server === undefined) return [];
+  const sites = service.server?.sites ?? [];
+  const logs = [undefined, ...sites].map((site) => errorLogOf(server.kind, site));
+  const files = [
+    ...logs.filter((log) => log.startsWith('/')),
+    ...(sites.some(({ php }) => php === true) ? phpLogs : []),
+  ];
+  // The health check says under the name relais why visitors leave a node.
+  return [{ of: name, units: [server.unit], identifiers: ['relais'], files }];
+};
+
+/** Those of Debian 12 and 13. PHP-FPM says there when it has too few processes. */
+const phpLogs = ['/var/log/php8.2-fpm.log', '/var/log/php8.4-fpm.log'];

@@ -1,0 +1,53 @@
+/** The part of `relais status` about servers and their pages. */
+import type { FactValues } from '../../facts/fact.ts';
+import type { StatusPart } from '../status-part.ts';
+import { pageAnswers } from './answers-fact.ts';
+import { backendsWithoutServer } from './backend-findings.ts';
+import { haproxyBackends } from './backends-fact.ts';
+import { configurationFaults } from './configurations-fact.ts';
+import { missingElsewhere } from './findings.ts';
+import { missingInstances, pages, poorPages, serverConfigurations, silentInstances } from './service-findings.ts';
+
+const facts = { pageAnswers, haproxyBackends };
+
+const slowFacts = { configurationFaults };
+
+declare module '../../work/status/observed.ts' {
+  interface SubjectAnswers extends FactValues<typeof facts & typeof slowFacts> {}
+}
+
+export const status: StatusPart = {
+  facts,
+  slowFacts,
+  preventsTakeover: ['status/instance-missing', 'status/instance-silent'],
+  findings: {
+    pages: [pages, poorPages, backendsWithoutServer],
+    takeover: [missingInstances, silentInstances, missingElsewhere, serverConfigurations],
+  },
+  meanings: {
+    Services: [
+      ['status/no-page status/error-page', 'a site does not answer, or with an error', 'read the log in the message'],
+      ['status/empty-page', 'a site shows an empty page', 'read the log in the message'],
+      ['status/late-page', 'visitors wait more than 2 seconds for a page', '`uptime` on the node that serves'],
+      ['status/unknown-server status/other-site', 'another server or another site answers', '`relais apply`'],
+      ['status/served-elsewhere', 'a node without the address answers for it', 'check again: it may have just moved'],
+      ['status/instance-missing', 'a server does not run on a node, which could not take over', '`relais apply`'],
+      [
+        'status/instance-silent',
+        'a server runs on a node, but its page has errors there',
+        'read the log in the message',
+      ],
+      [
+        'status/page-missing-elsewhere',
+        'a page would have errors after a move',
+        'compare the files of the site on both nodes',
+      ],
+      ['status/server-configuration', 'a server could not restart: its configuration has an error', 'correct the line'],
+      [
+        'status/backend-down',
+        'HAProxy finds no working server for a backend',
+        'start these servers, or correct their check',
+      ],
+    ],
+  },
+};
