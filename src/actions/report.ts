@@ -10,10 +10,10 @@ import type { Cib } from '../formats/cib/model/cib.ts';
 import { hideInSource } from '../formats/hide-in-source.ts';
 import { packTar, type SmallFile } from '../hosts/tar.ts';
 import { hideSecrets, redact } from '../plan/record/redact.ts';
+import { expand } from '../subjects/expand.ts';
 import { notifyKinds } from '../subjects/notify/notify-schema.ts';
 import { providerKinds } from '../subjects/provider/provider-kinds.ts';
 import { unitsOf } from '../subjects/subject-list.ts';
-import { serviceKinds } from '../subjects/websites/service-kinds.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { withPasswords } from './fencing-passwords.ts';
 import { openHosts } from './open-hosts.ts';
@@ -29,16 +29,6 @@ const questions: Readonly<Record<string, readonly [string, ...string[]]>> = {
   'corosync.conf': ['cat', '/etc/corosync/corosync.conf'],
   'addresses.txt': ['ip', 'address', 'show'],
   'units.txt': ['systemctl', '--no-pager', 'status', 'corosync', 'pacemaker', 'corosync-qdevice', 'sbd'],
-  'packages.txt': [
-    'dpkg-query',
-    '-W',
-    'corosync*',
-    'pacemaker*',
-    'resource-agents*',
-    'fence-agents*',
-    ...serviceKinds.flatMap(({ packages }) => packages),
-    'sbd',
-  ],
   'journal.txt': [
     'journalctl',
     '--no-pager',
@@ -49,6 +39,11 @@ const questions: Readonly<Record<string, readonly [string, ...string[]]>> = {
     '--unit=corosync-qdevice',
   ],
 };
+
+const versionsOf = (config: ClusterConfig): readonly [string, ...string[]] => [
+  ...(['dpkg-query', '-W', 'corosync*', 'pacemaker*', 'resource-agents*', 'fence-agents*', 'sbd'] as const),
+  ...expand(config).packages.flatMap((names) => names.split('|')),
+];
 
 /** The programs of the admin are left out, because nobody knows what they print. */
 const journalsOf = (config: ClusterConfig): typeof questions => {
@@ -165,10 +160,12 @@ const askNodes = async (
   const cibs = new Map<string, Cib>();
   await Promise.all(
     [...open.hosts].flatMap(([node, host]) => [
-      ...Object.entries({ ...questions, ...journalsOf(config) }).map(async ([name, argv]) => {
-        const { stdout, stderr } = await host.run(withTimeout(command(...argv), 30_000), { signal: context.signal });
-        texts.set(`${node}/${name}`, `${stdout}${stderr}`);
-      }),
+      ...Object.entries({ ...questions, 'packages.txt': versionsOf(config), ...journalsOf(config) }).map(
+        async ([name, argv]) => {
+          const { stdout, stderr } = await host.run(withTimeout(command(...argv), 30_000), { signal: context.signal });
+          texts.set(`${node}/${name}`, `${stdout}${stderr}`);
+        },
+      ),
       (async () => {
         const { cib } = parseCib(cibInForce.read(await host.run(cibInForce.ask, { signal: context.signal })));
         // Secrets can't be removed from an unreadable CIB, so it is omitted.

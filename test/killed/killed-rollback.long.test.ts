@@ -83,7 +83,7 @@ const cutOffApply = (root: string): void => {
       .replace(/^PATH=.*$/m, `PATH=${root}/bin:/usr/sbin:/usr/bin:/sbin:/bin ROOT=${root} LC_ALL=C.UTF-8`)
       .replace('export PATH', 'export ROOT PATH');
   const history = `history/${id}`;
-  write(root, `${history}/rollback`, own(rollbackProgram(id)));
+  write(root, `${history}/rollback`, own(rollbackProgram(id, [])));
   write(root, `${history}/put-back`, own(restoreProgram));
   write(root, `${history}/armed`, '90\n');
   write(root, `${history}/about.json`, '{"missing":[]}\n');

@@ -9,7 +9,7 @@ import { installScript } from '../../src/plan/elements/packages.ts';
 import { letGo, withoutMaintenanceMode } from '../../src/plan/maintenance-mode.ts';
 import { siteContentProgram } from '../../src/subjects/program-data/site-content.ts';
 import { apache } from '../../src/subjects/websites/apache/apache.ts';
-import { restartProgram } from '../../src/subjects/websites/restart/restart-servers.ts';
+import { restartProgram } from '../../src/subjects/websites/restart/restart-program.ts';
 import { comparePages } from '../../src/subjects/websites/restart/server-pages.ts';
 import { reloadCommand, testCommand } from '../../src/subjects/websites/restart/server-reload.ts';
 import { parametersOf, textOf } from './command-words.ts';

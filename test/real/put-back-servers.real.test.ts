@@ -17,9 +17,13 @@ const nodes = ['one', 'two'] as const;
 const look = `find /etc/nginx /etc/corosync /etc/hosts /etc/systemd/system /srv/relais -type f -exec md5sum {} + | grep -v apache2 | sort -k 2
 find /etc/nginx -type l -printf '%p %l\\n' | sort
 for unit in nginx apache2 queue; do systemctl is-active $unit; done
+ps -o args= -C sleep | grep '^/bin/sleep 10000'
 cibadmin --query --scope configuration`;
 
 const program = `printf '[Service]\\nExecStart=/bin/sleep infinity\\n' >/etc/systemd/system/queue.service; systemctl daemon-reload`;
+
+/** Its process shows which version runs. */
+const shopUnit = (version: number): string => `[Service]\nExecStart=/bin/sleep 10000${version}\n`;
 
 const badSite = '<VirtualHost *:80>\n  ServerName bad.test\n  Redirect 503 /\n</VirtualHost>\n';
 
@@ -45,12 +49,14 @@ services:
   web:
     address: ${project.ip}/24
     ${server}: { sites: { ${serverName}: { root: ./site }${more} } }
+  shop: { unit: { name: shop, file: ./shop.service } }
 ${server === 'nginx' ? '  queue: { unit: queue }\n' : ''}`,
     );
 
   beforeAll(async () => {
     project = twoNodes(lab());
     writeFileSync(path.join(project.folder, 'bad.conf'), badSite);
+    writeFileSync(path.join(project.folder, 'shop.service'), shopUnit(1));
     await onNodes(program);
     write('nginx', '');
     const { exitCode, stderr } = await runRelais(project.folder, ['apply', '--yes']);
@@ -58,13 +64,17 @@ ${server === 'nginx' ? '  queue: { unit: queue }\n' : ''}`,
   }, 900_000);
   afterAll(() => rmSync(project.folder, { recursive: true }));
 
-  it('leaves the nodes, the CIB and the page as they were', async () => {
+  it('leaves the nodes, the CIB, the programs and the page as they were', async () => {
     const before = await onNodes(look);
+    for (const each of before) expect(each).toContain('sleep 100001');
+    writeFileSync(path.join(project.folder, 'shop.service'), shopUnit(2));
     write('apache', ', bad.test: { conf: ./bad.conf }');
     const words = ['apply', '--yes', '--allow', 'stop:nginx', '--allow', 'stop:queue'];
     const { exitCode, stderr } = await runRelais(project.folder, words);
+    writeFileSync(path.join(project.folder, 'shop.service'), shopUnit(1));
     expect(exitCode).toBe(1);
     expect(stderr).toContain('apply/rolled-back');
+    for (const log of await onNodes('journalctl -u shop')) expect(log.match(/Started shop/g)).toHaveLength(3);
     expect(stderr).not.toContain('apply/not-as-before');
     expect(await onNodes(look)).toEqual(before);
     expect(await visit(project.ip)).toMatchObject({ kind: 'answered', status: 200, bytes: project.page.length });

@@ -101,7 +101,15 @@ export const openRollbackTimer = ({
     const seconds = Math.round(confirmTimeoutMs / 1000);
     isTimerSet = true;
     const answers = await everywhere((host) =>
-      host.run(setRollbackTimer({ id, seconds, carried: carried.map((old) => old.id), health: printHealth(health) })),
+      host.run(
+        setRollbackTimer({
+          id,
+          seconds,
+          carried: carried.map((old) => old.id),
+          health: printHealth(health),
+          steps: all,
+        }),
+      ),
     );
     for (const answer of answers) if (answer instanceof HostError) throw answer;
     const failed = [...hosts.keys()].filter((_, at) => (answers[at] as CommandResult).exitCode !== 0);

@@ -7,7 +7,8 @@
 # The same folder has `put-back` (restore.sh) and `carried`: the ids of earlier applies that were not confirmed
 # either, oldest first.
 # Above this text stand $id, $timer, $lock, $history, $cib, $sbd_unit, $sbd_settings, $maintenance_id,
-# $without_status and the functions forget_keys and save_to_disk.
+# $without_status, the functions forget_keys, restart_servers and save_to_disk, and a comment for each program that the
+# apply restarts.
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8
 export PATH LC_ALL
 umask 022
@@ -117,8 +118,21 @@ fi
 [ -z "$restart" ] || timeout 60 systemctl stop corosync.service
 
 # ---- 4. Files, firewall and units ----
+# Prints what shows whether the files were replaced that programs read only at their start.
+read_at_start() {
+  awk -F "$tab" '$3 == "restart" { print $5; print $5 "/current" }' "$work/entries" |
+    xargs -d '\n' -r stat -c '%i %z %n' -- 2>/dev/null
+}
+# Changes with each start of a unit.
+run_of() { ! is_active "$1" || systemctl show --property=InvocationID --value "$1"; }
+for each in $chain; do sed -n 's/^# restarts: //p' "$each/rollback"; done 2>/dev/null | sort -u -k 1,1 >"$work/programs"
+if [ -s "$work/programs" ] && [ ! -e "$id/read-at-start" ]; then
+  read_at_start >"$id/read-at-start"
+  sync "$id/read-at-start"
+fi
 put_back stop
 put_back files
+while read -r unit _; do echo "$unit $(run_of "$unit")"; done <"$work/programs" >"$work/runs"
 put_back firewall
 put_back enable
 # The daemon of a quorum device only starts after Corosync has read its configuration.
@@ -217,7 +231,33 @@ for each in $reversed; do
   : >"$each/cib-undone"
 done
 
-# ---- 7. The outcome ----
+# ---- 7. Programs that still run the version of the apply ----
+# All nodes do this at the same time, so each waits until the program answers on another one.
+restart_back() {
+  turn=0
+  while :; do
+    restart_servers "$meanwhile" back restart "$unit" "$ready" "$resource" '' >/dev/null 2>"$work/said"
+    case $? in
+      0) return ;;
+      3) turn=$((turn + 1)) ;;
+      *) fail "$(tail -n 1 "$work/said")"; return ;;
+    esac
+    [ $turn -lt 90 ] && [ "$(attrd_updater --name "$ready" --query --all | grep -c host=)" -gt 1 ] ||
+      meanwhile=interrupted
+    sleep 2
+  done
+}
+if [ -s "$work/programs" ] && ! read_at_start | cmp -s - "$id/read-at-start" && is_active pacemaker.service; then
+  # Two nodes that ask in the same moment would both begin.
+  sleep $((2 * ($(crm_node --cluster-id) % 4)))
+  timeout 70 crm_resource --wait --timeout 60 2>/dev/null
+  while read -r unit ready resource meanwhile <&7; do
+    run=$(run_of "$unit")
+    [ -z "$run" ] || ! grep -qxF -- "$unit $run" "$work/runs" || restart_back
+  done 7<"$work/programs"
+fi
+
+# ---- 8. The outcome ----
 save_to_disk || fail "the restored files could not be written to the disk"
 umask 077
 failed=$(printf '%s' "$failed" | tr -d '"\\' | tr -c '[:print:]' ' ' | cut -c 1-800)

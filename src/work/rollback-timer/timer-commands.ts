@@ -3,6 +3,7 @@ import { type Command, script, withStdin, withTimeout } from '../../command/comm
 import { programText } from '../../command/program-text.ts';
 import { historyFolder } from '../../facts/last-apply.ts';
 import type { Observed } from '../../plan/observed.ts';
+import type { Step } from '../../plan/step.ts';
 import { restoreProgram } from '../rollback/restore-program.ts';
 import { rollbackProgram, timerOf } from './rollback-program.ts';
 
@@ -16,10 +17,12 @@ interface Arming {
   readonly carried: readonly string[];
   /** The cluster's health before the apply, as JSON, for another apply that takes over. */
   readonly health: string;
+  /** Those of all nodes. */
+  readonly steps: readonly Step[];
 }
 
-export const setRollbackTimer = ({ id, seconds, carried, health }: Arming): Command => {
-  const program = new TextEncoder().encode(rollbackProgram(id));
+export const setRollbackTimer = ({ id, seconds, carried, health, steps }: Arming): Command => {
+  const program = new TextEncoder().encode(rollbackProgram(id, steps));
   const restore = new TextEncoder().encode(restoreProgram);
   return withStdin(
     script(setTimer, historyFolder, id, timerOf(id), String(seconds), String(program.length), health, ...carried),

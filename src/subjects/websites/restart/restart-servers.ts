@@ -3,7 +3,6 @@
  * the node gets the old version back.
  */
 import { type Command, type CommandResult, script, withTimeout } from '../../../command/command.ts';
-import { programText } from '../../../command/program-text.ts';
 import { type Diagnostic, fault } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Host } from '../../../hosts/host.ts';
@@ -11,17 +10,10 @@ import type { RestartAction, Step } from '../../../plan/step.ts';
 import type { Report } from '../../../progress/progress.ts';
 import { restoreUnread } from '../../../work/rollback-timer/timer-commands.ts';
 import { hostOf, type StepContext } from '../../../work/steps/step-context.ts';
-import { agentsFolder } from '../../agent-files.ts';
-import { expectationFile, lastWords } from '../agent/unit-agent.ts';
+import { restartProgram } from './restart-program.ts';
 
 /** Exit code of restart-servers.sh if it changed nothing. */
 const leftAsItIs = 3;
-
-export const restartProgram = `agent=${agentsFolder}/unit expectations=${expectationFile('')}
-last_words() {
-${lastWords}
-}
-${programText(import.meta.url, './restart-servers.sh')}`;
 
 const restart = ({ servers, meanwhile }: RestartAction, way: 'forth' | 'back'): Command =>
   withTimeout(
