@@ -33,7 +33,7 @@ echo "$written $held $(own set isolated 1)" >/run/watched`;
 describe.skipIf(impossible !== undefined)('Valkey on two nodes', () => {
   const { lab } = labForTests({ name: 'valkey', nodes: [...nodes, 'arbiter'], hosts: 'mariadb-and-all' });
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-valkey-'));
-  const { on, relais, run, serving, status, remedyFor } = adminOf(lab, () => folder);
+  const { on, relais, readAll, run, serving, status, remedyFor } = adminOf(lab, () => folder);
   const addressOf = (host: string): string => hostOfLab(lab(), host).address;
   const ip = (): string => addressOf('arbiter').replace(/\d+$/, '100');
   const untilGreen = (): Promise<void> =>
@@ -151,7 +151,7 @@ services:
 
   it('is a single server after relais leave, and keeps its data through a power cut', async () => {
     const node = await serving();
-    expect(await relais('leave', '--dry-run')).toContain('Valkey with all its data');
+    expect(await readAll('leave', '--dry-run')).toContain('Valkey with all its data');
     await relais('leave', '--yes');
     await write(node, 'alone');
     await powerOffAll(lab(), nodes, 'data');
