@@ -96,7 +96,7 @@ describe.skipIf(impossible !== undefined).each(releases)('an apply cut off on De
   });
 
   it('can be cut off when its packages are installed', async () => {
-    const when = started('disable apache2');
+    const when = started('let Pacemaker check the CIB');
     const ended = await runRelais(project.folder, ['apply', '--output', 'ndjson'], { when, signal: 'SIGKILL' });
     expect(ended.exitCode, `${ended.stdout}\n${ended.stderr}`).toBe(137);
   });
