@@ -24,6 +24,7 @@ const install = 'test/install.real.test.ts';
 // Each keeps most of two processors busy, and fails for lack of time next to other labs.
 const heavy = [
   'test/real/{cut-during-work,power-cuts,released-with-data}.real.test.ts',
+  'test/real/compose/compose.real.test.ts',
   'test/real/release/*.real.test.ts',
 ];
 const exhaustive = ['src/config/injection.test.ts', install];

@@ -149,7 +149,8 @@ podman push -q --tls-verify=false localhost/next "$1" && podman rm base && podma
       expect(stored.filter((text) => !files.includes(`${text}.txt`))).toEqual([]);
     });
 
-    it('gives no visitor a broken version', async () => {
+    // Story B has it, too.
+    it.runIf(isAll)('gives no visitor a broken version', async () => {
       await publish('broken', 'ENTRYPOINT ["/usr/bin/python3", "-c", "import missing"]');
       choose('broken');
       const { failed } = await losesNothing('broken version', async () => {

@@ -7,6 +7,9 @@ interface Answer {
   readonly page: string;
 }
 
+/** A note arrives as slowly as over a poor line, so that one is under way whenever the containers stop. */
+const noteMs = 1500;
+
 export const askNotes = (ip: string, path: string, text?: string): Promise<Answer> =>
   new Promise((resolve) => {
     const body = text === undefined ? '' : `text=${text}`;
@@ -20,14 +23,18 @@ export const askNotes = (ip: string, path: string, text?: string): Promise<Answe
       signal: AbortSignal.timeout(70_000),
     };
     const none = (error: Error): void => resolve({ status: 0, page: error.message });
-    http
+    const request = http
       .request(wishes, (answer) => {
         let page = '';
         answer.on('data', (part) => (page += part)).on('error', none);
         answer.on('end', () => resolve({ status: answer.statusCode ?? 0, page }));
       })
-      .on('error', none)
-      .end(body);
+      .on('error', none);
+    if (body === '') return void request.end();
+    request.write(body.slice(0, 1));
+    request.on('socket', (socket) =>
+      socket.once('connect', () => setTimeout(() => request.end(body.slice(1)), noteMs)),
+    );
   });
 
 export interface NotesWritten {
@@ -38,7 +45,7 @@ export interface NotesWritten {
   readonly gapMs: number;
 }
 
-/** Three notes a second, from before the work until one is stored after it. */
+/** A note each second, from before the work until one is stored after it. */
 export const writeNotesWhile = async (ip: string, work: () => Promise<unknown>): Promise<NotesWritten> => {
   const [stored, failed, open]: [string[], string[], Promise<unknown>[]] = [[], [], []];
   let [lastMs, gapMs] = [performance.now(), 0];
@@ -49,7 +56,7 @@ export const writeNotesWhile = async (ip: string, work: () => Promise<unknown>):
     [gapMs, lastMs] = [Math.max(gapMs, performance.now() - lastMs), performance.now()];
     return stored.push(text) > 0;
   };
-  const timer = setInterval(() => open.push(write()), 333);
+  const timer = setInterval(() => open.push(write()), 1000);
   try {
     await work();
     for (const untilMs = Date.now() + 180_000; !(await write()); await new Promise((done) => setTimeout(done, 500)))

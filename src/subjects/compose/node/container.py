@@ -94,6 +94,17 @@ class Container:
         except Failed as why:
             return "no defined healthcheck" in str(why)
 
+    def has_requests(self) -> bool:
+        """Whether a visitor waits for an answer at a published port."""
+        ports = " or ".join(f"sport = :{each['target']}" for each in self.facts["ports"])
+        if not ports or not self.pid:
+            return False
+        try:
+            found = run("nsenter", f"--target={self.pid}", "--net", "ss", "-HtnOi", "state", "established", f"( {ports} )")
+        except Failed:
+            return False
+        return any(map(is_at_work, found.splitlines()))
+
     def file(self, kind):
         return f"{self.stack.folder}/{self.name}.{kind}"
 
@@ -175,6 +186,15 @@ class Container:
             return True
         finally:
             succeeds("podman", "image", "unmount", self.facts["pin"])
+
+
+def is_at_work(connection: str) -> bool:
+    """Reads a line of ss(8), which leaves out zeros. An open connection is at rest once the server has spoken last."""
+    unread, unsent = map(int, connection.split()[:2])
+    figures = {name: int(value) for name, value in re.findall(r"\b(\w+):(\d+)\b", connection)}
+    if "bytes_sent" not in figures:
+        return "bytes_received" in figures
+    return unread + unsent > 0 or figures.get("lastrcv", 0) + 20 + 2 * figures.get("rtt", 0) < figures.get("lastsnd", 0)
 
 
 def limits():

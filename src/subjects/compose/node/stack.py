@@ -8,13 +8,15 @@
 #   stack state           for relais status, as JSON
 #
 # /etc/relais/stacks/SERVICE.json describes them. A container is called SERVICE-NAME: podman exec -it web-app sh
-import ctypes, glob, http.client, ipaddress, json, os, select, shutil, signal, socket, ssl, subprocess, sys
+import ctypes, glob, http.client, ipaddress, json, os, re, select, shutil, signal, socket, ssl, subprocess, sys
 import resource, threading, time, urllib.parse
 
 # A server that relais has left has them elsewhere.
 DEFINITIONS = os.environ.get("STACKS", "/etc/relais/stacks")
 RUN = "/run/relais-stacks"
 PROGRAMS = "/usr/local/lib/relais"
+# Requests under way get so long before the containers stop, as with Apache and nginx.
+REQUESTS_S = 5
 
 
 class Failed(Exception):
@@ -219,8 +221,11 @@ def keep_running(service):
     stack.hold(stack.ending.is_set())
     stack.ending.wait()
     stack.hold(True)
-    # Requests that are under way.
+    # A connection that has just been accepted has no request yet.
     time.sleep(0.5)
+    until = time.monotonic() + REQUESTS_S
+    while time.monotonic() < until and any(each.has_requests() for each in stack.containers.values()):
+        time.sleep(0.1)
     stack.stop()
 
 
