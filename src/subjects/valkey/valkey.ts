@@ -155,7 +155,7 @@ const plainDropIn = ({ program, file }: (typeof servers)[number]): string =>
   `# Set up by relais, which has left. Change it as you like.
 [Service]
 ExecStart=
-ExecStart=${program} ${file} --supervised systemd --daemonize no --bind 127.0.0.1 -::1 --port 6379 --appendonly yes
+ExecStart=${program} ${file} --supervised systemd --daemonize no --bind 127.0.0.1 127.0.0.2 -::1 --port 6379 --appendonly yes
 `;
 
 const standalone: Standalone = {
