@@ -55,9 +55,9 @@ export interface CommandResult {
 
 /**
  * Shell code that creates a temporary folder, stores its name in the variable, and deletes it when the script ends, also after a
- * signal. The traps come first, because a signal can arrive right after the folder was created.
+ * signal. The traps come first, because a signal can arrive right after the folder was created. It goes to the whole group, so mktemp and rm ignore it.
  */
 export const scratchFolder = (variable: string, exitCode = 1): string => `${variable}=
-trap '[ -z "$${variable}" ] || rm -rf "$${variable}"' EXIT
+trap 'trap "" HUP INT TERM; [ -z "$${variable}" ] || rm -rf "$${variable}"' EXIT
 trap 'exit 143' HUP INT TERM
-${variable}=$(mktemp -d /run/relais.XXXXXX) || exit ${exitCode}`;
+${variable}=$(trap '' HUP INT TERM; mktemp -d /run/relais.XXXXXX) || exit ${exitCode}`;
