@@ -6,6 +6,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { handOverUs } from '../../src/extras/drills/make-result.ts';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
@@ -81,7 +82,9 @@ describe.skipIf(impossible !== undefined).each(releases)('an apply cut off on De
       `Debian ${debian}, ${what}: ${step} | ${cut} | ${wrong.length === 0 ? 'the same end' : 'ANOTHER END'} | ${seconds(cutMs)}, again ${seconds(againMs)}\n`,
     );
     expect.soft(wrong, `${what}: ${step}, ${cut}`).toEqual([]);
-    expect.soft(twoHoldersMs, `${what}: ${step}, ${cut}: two hosts had the address`).toBe(0);
+    // In a planned move, the new node gets the address before the old one releases it.
+    const allowedMs = what === 'first' ? 0 : handOverUs / 1000;
+    expect.soft(twoHoldersMs, `${what}: ${step}, ${cut}: two hosts had the address`).toBeLessThanOrEqual(allowedMs);
   };
 
   beforeAll(() => {

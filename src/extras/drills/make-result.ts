@@ -213,7 +213,7 @@ const judgePassage = ({ passage, budget: { gapMs, failedRequests }, where }: Jud
  * During a live move, both nodes have the address until the old one releases it: for about 50 ms, or 1.2 s on an overloaded machine. Two
  * nodes that hold it longer, or still at the repair, have lost contact.
  */
-const handOverUs = 2_000_000;
+export const handOverUs = 2_000_000;
 
 const judgeHolders = (
   records: readonly ProbeRecord[],

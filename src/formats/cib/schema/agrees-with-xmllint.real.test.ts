@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseCib } from '../cib-xml.ts';
 import { CibSchema } from './cib-schema.ts';
 
@@ -41,7 +41,11 @@ const xmllint = (schema: string, files: readonly string[]): ReadonlySet<string> 
   return new Set([...stderr.matchAll(/^(\S+) validates$/gm)].map(([, file = '']) => file));
 };
 
-describe.skipIf(!hasXmllint)('a schema of Pacemaker', () => {
+describe.skipIf(!hasXmllint && process.getuid?.() !== 0)('a schema of Pacemaker', () => {
+  beforeAll(() => {
+    if (!hasXmllint) execFileSync('apt-get', ['-qq', 'install', 'libxml2-utils']);
+  });
+
   test.each(['bookworm', 'trixie'])('says of each CIB of %s what xmllint says', async (suite) => {
     const root = execFileSync(script, [suite], { encoding: 'utf8' }).trim();
     const rng = readdirSync(`${root}/schemas`).filter((name) => name.endsWith('.rng'));
