@@ -1,41 +1,26 @@
-/** The order of test files: the longest begin first, or one of them would run alone at the end. `npm run test:hosts` prints the seconds of each. */
+/** The order of test files: the longest begin first, or one of them would run alone at the end. */
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { hostSeconds } from './host-seconds.ts';
 
-/** Ends of paths, without `.test.ts`. */
+/** Ends of the paths of `*.long.test.ts`. */
 const longest: readonly string[] = [
-  ...[
-    'cut-during-work',
-    'release-faults',
-    'next-debian',
-    'way-back',
-    'released-with-data',
-    'power-cuts',
-    'jobs-and-moves',
-    'provider',
-    'packaged',
-    'leave/leave',
-    'twin/twin',
-    'running-cluster',
-    'postgresql',
-    'fencing',
-  ].map((end) => `${end}.real`),
-  ...[
-    'node/program',
-    'sqlite/databases',
-    'killed-apply',
-    'unanswered',
-    'going-back',
-    'hetzner',
-    'certificates',
-    'python-lint',
-    'after-boot',
-    'copy-sessions',
-    'agent/health',
-  ].map((end) => `${end}.long`),
+  'node/program',
+  'sqlite/databases',
+  'killed-apply',
+  'unanswered',
+  'going-back',
+  'hetzner',
+  'certificates',
+  'python-lint',
+  'after-boot',
+  'copy-sessions',
+  'agent/health',
 ];
 
 const rankOf = ({ moduleId }: TestSpecification): number => {
-  const rank = longest.findIndex((end) => moduleId.endsWith(`/${end}.test.ts`));
+  const seconds = Object.entries(hostSeconds).find(([file]) => moduleId.endsWith(`/${file}`))?.[1];
+  if (seconds !== undefined) return -seconds;
+  const rank = longest.findIndex((end) => moduleId.endsWith(`/${end}.long.test.ts`));
   return rank === -1 ? longest.length : rank;
 };
 

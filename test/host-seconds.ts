@@ -1,0 +1,38 @@
+/**
+ * How long the files on real hosts take on two processors, three at a time: `npm run test:hosts` prints these figures at its end. They decide which file
+ * begins first, and which ones fit into CI.
+ */
+export const hostSeconds: Readonly<Record<string, number>> = {
+  'test/real/killed-apply.real.test.ts': 1458,
+  'test/real/jobs-and-moves/jobs-and-moves.real.test.ts': 1090,
+  'test/real/packaged.real.test.ts': 964,
+  'src/subjects/database/postgresql/postgresql.real.test.ts': 957,
+  'test/real/restore.real.test.ts': 890,
+  'test/real/running-cluster.real.test.ts': 757,
+  'test/real/leave/leave.real.test.ts': 637,
+  'test/real/fencing.real.test.ts': 596,
+  'test/real/twin/twin.real.test.ts': 585,
+  'src/subjects/offsite/offsite.real.test.ts': 553,
+  'src/extras/single-server/single-server.real.test.ts': 500,
+  'test/real/provider.real.test.ts': 481,
+  'src/subjects/database/mariadb/mariadb.real.test.ts': 479,
+  'test/real/membership.real.test.ts': 410,
+  'test/real/apply.real.test.ts': 387,
+  'test/real/put-back-servers.real.test.ts': 378,
+  'test/real/upgrade-relais.real.test.ts': 320,
+  'test/real/wordpress-taken-over.real.test.ts': 312,
+  'src/subjects/valkey/valkey.real.test.ts': 283,
+  'test/real/uploads.real.test.ts': 214,
+  'test/real/secrets.real.test.ts': 151,
+  'src/subjects/address/hold-visitors.real.test.ts': 65,
+  'src/formats/cib/scheduler-cibs.real.test.ts': 49,
+  'src/hosts/local.real.test.ts': 29,
+  'src/extras/lab/engines/engines.real.test.ts': 28,
+  'src/subjects/address/moving-address.real.test.ts': 27,
+  'test/real/killed-scripts.real.test.ts': 21,
+  'src/extras/drills/probe/prober.real.test.ts': 15,
+  'src/extras/lab/pass-firewall.real.test.ts': 4,
+  'src/extras/lab/disks/stop-disk.real.test.ts': 3,
+  'src/actions/page-asker.real.test.ts': 1,
+  'src/hosts/ask-page.real.test.ts': 1,
+};
