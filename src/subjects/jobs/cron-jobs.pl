@@ -12,7 +12,7 @@ for my $list (glob '/var/lib/dpkg/info/*.list') {
 sub text_of { open my $file, '<', $_[0] or return ''; local $/; return scalar(<$file>) // '' }
 my $asks_first = qr/address show to|only-beside/;
 # The condition of an earlier relais twin looked into folders that only root can read, and let other users pass.
-my $guards_only_root = text_of('/usr/local/bin/only-beside') =~ m{/var/lib/pacemaker/};
+my $guards_only_root = text_of('/usr/local/bin/only-beside') =~ m{/var/lib/relais/second-machine};
 
 sub row {
     my ($file, $when, $user, $command, $is_guarded, @variables) = @_;

@@ -6,5 +6,8 @@
 while [ -n "$(find /run -maxdepth 1 -name 'relais-sends-*' -mmin -1)" ]; do sleep 1; done
 [ -z "$(ip -oneline address show to "$1")" ] || exit 0
 # Without a cluster, the jobs run on the machine that was copied, and not on its copy or on a node that was removed.
-# Every user can see whether these exist.
-[ ! -e /etc/corosync/authkey ] && [ ! -e /etc/corosync/corosync.conf.left ] && [ ! -e /var/lib/before-copy ]
+# Only root can see the CIB. The link is there from the first start of the cluster, until somebody disables it.
+for sign in /var/lib/pacemaker/cib/cib.xml /etc/systemd/system/multi-user.target.wants/pacemaker.service \
+  /etc/corosync/corosync.conf.left /var/lib/before-copy; do
+  [ ! -e "$sign" ] || exit 1
+done

@@ -6,4 +6,4 @@ folder=/var/lib/before-copy
 umask 077
 mkdir -p "$folder" /var/lib/relais && tar --create --gzip --directory=/ --file="$folder/etc.tar.gz" etc &&
   dpkg-query -W -f '${Package} ${db:Status-Status}\n' | sed -n 's/ installed$//p' >"$folder/packages" &&
-  : >/var/lib/relais/second-machine && sync -f "$folder" && : >"$folder/complete" && sync "$folder"
+  sync -f "$folder" && : >"$folder/complete" && sync "$folder"
