@@ -2,7 +2,8 @@
 import { readFile, realpath } from 'node:fs/promises';
 import path from 'node:path';
 import { secret } from '../command/secret.ts';
-import type { ClusterConfig, ServerConfig, SiteConfig } from '../config/cluster-config.ts';
+import type { ClusterConfig, ServerConfig } from '../config/cluster-config.ts';
+import type { SiteConfig } from '../config/site-config.ts';
 import { type Diagnostic, fault, isFault, note, type Place } from '../diagnostic/diagnostic.ts';
 import { rememberSource } from '../diagnostic/source-texts.ts';
 import { type ControllerFile, type ListedFolder, listFolder, type NamedBy } from '../hosts/controller-files.ts';

@@ -15,16 +15,15 @@ import type { SitesContent } from '../subjects/websites/sites-schema.ts';
 import { workerConfigsOf } from '../subjects/workers/workers-schema.ts';
 import type {
   ClusterConfig,
-  DrillPage,
   NodeConfig,
   ServerConfig,
   ServiceAddress,
   ServiceConfig,
-  SiteConfig,
   TlsConfig,
 } from './cluster-config.ts';
 import { isYes } from './schema/fields.ts';
 import type { FileContent } from './schema/file-schema.ts';
+import type { DrillPage, SiteConfig } from './site-config.ts';
 import type { YamlText } from './yaml-text.ts';
 
 type ServiceContent = NonNullable<FileContent['services']>[string];

@@ -1,6 +1,7 @@
 /** The probe for a site's own form: sends numbered entries all the time, and searches for them afterwards. Drills and the demo count what is lost with it. */
 import { setTimeout as pass } from 'node:timers/promises';
-import type { DrillPage, ServiceConfig } from '../../config/cluster-config.ts';
+import type { ServiceConfig } from '../../config/cluster-config.ts';
+import type { DrillPage } from '../../config/site-config.ts';
 import { type PageQuery, pagesOf } from '../../subjects/websites/pages.ts';
 
 /** Sends a form to the page, or reads the page. Returns undefined without a complete answer. */

@@ -1,3 +1,4 @@
+/** The part of `relais status` about who has each address. */
 import type { StatusPart } from '../status-part.ts';
 import { doubleAddress, misplacedAddress, missingAddress } from './findings.ts';
 

@@ -1,3 +1,4 @@
+/** The part of `relais status` about the third vote. */
 import type { StatusPart } from '../status-part.ts';
 import { arbiterNotSetUp, arbiterSilent } from './findings.ts';
 

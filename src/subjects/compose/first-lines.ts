@@ -3,10 +3,10 @@ import path from 'node:path';
 import { stringify } from 'yaml';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import type { ComposeConfig } from './compose-schema.ts';
-import { writerOf, writes } from './make-stack.ts';
 import { isEngineSocket, needsAnswer } from './mounts.ts';
 import { type Disk, readCompose } from './read-compose.ts';
 import { type Reading, readServices, within } from './sort-services.ts';
+import { writerOf, writes } from './volume-owner.ts';
 
 const meanings = {
   sync: 'copied to the other node; no: it may be lost',

@@ -1,3 +1,4 @@
+/** The part of `relais status` about fence devices and lost nodes. */
 import type { StatusPart } from '../status-part.ts';
 import { failedTrials, fenceDevicesFailing, uncleanNodes } from './findings.ts';
 

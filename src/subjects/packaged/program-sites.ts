@@ -1,5 +1,6 @@
 /** Adds the copied folders, the jobs and the workers of sites with `program:` to their service. */
-import type { ServerConfig, ServiceConfig, SiteConfig } from '../../config/cluster-config.ts';
+import type { ServerConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import type { SiteConfig } from '../../config/site-config.ts';
 import type { JobConfig } from '../jobs/job-config.ts';
 import { calendarOfEvery } from '../jobs/job-times.ts';
 import type { SyncOptions } from '../uploads/synced-folder-schema.ts';

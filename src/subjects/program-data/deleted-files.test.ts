@@ -85,3 +85,23 @@ it('writes nowhere else, whatever it is asked for', () => {
   expect(run(restoreDeleted(folder, [file])).stdout).toBe('back 0\n');
   expect(existsSync(path.join(root, 'x.txt'))).toBe(false);
 });
+
+it.skipIf(spawnSync('unshare', ['--mount', 'true']).status !== 0)(
+  'finds the files of a stack whose user has the number of another account',
+  () => {
+    const volumes = path.join(root, 'srv/volumes/Blog');
+    writeFiles(root, {
+      passwd: 'www-data:x:33:33:::\ncompose-blog:x:33:33:::\n',
+      'srv/volumes/Blog/there.txt': '',
+      'state/compose-blog/versions/gone~20261222-110900.txt': 'text',
+    });
+    spawnSync('chown', ['33:33', volumes]);
+    spawnSync('chmod', ['755', root]);
+    const words = listDeleted(volumes, 0).argv.map((word) =>
+      word.startsWith('/var/lib/relais-files/USER/') ? path.join(root, 'state/USER/versions') : word,
+    );
+    const withAccounts = ['sh', '-c', 'mount --bind "$0" /etc/passwd && exec "$@"', path.join(root, 'passwd')];
+    const { stdout } = spawnSync('unshare', ['--mount', ...withAccounts, ...words], { encoding: 'utf8' });
+    expect(readDeleted(stdout).map((each) => each.path)).toEqual(['gone.txt']);
+  },
+);

@@ -1,3 +1,4 @@
+/** The part of `relais status` about SQLite. ../uploads/findings.ts reports these codes, since one program watches files and databases. */
 import { inMessage, type StatusPart } from '../status-part.ts';
 
 export const status: StatusPart = {

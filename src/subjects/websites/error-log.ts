@@ -1,5 +1,6 @@
 /** Finds the log in which a web server reports the errors of a site. */
-import type { ClusterConfig, SiteConfig } from '../../config/cluster-config.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import type { SiteConfig } from '../../config/site-config.ts';
 import type { ServiceKind } from './service-kind.ts';
 
 /** Without a site, and for the admin's own configuration that names no log: the server's own log. */

@@ -1,5 +1,6 @@
 /** Finds mistakes in the admin's own server configurations and unit files, on this machine alone. */
-import type { ClusterConfig, ServerConfig, ServiceConfig, SiteConfig } from '../../config/cluster-config.ts';
+import type { ClusterConfig, ServerConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import type { SiteConfig } from '../../config/site-config.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import type { ConfiguredKind } from './service-kind.ts';
 import { configuredKinds } from './service-kinds.ts';

@@ -2,7 +2,8 @@
  * Server programs as clones. They run on every node, so that only the address moves. One program serves all services of its kind, so there is one
  * clone for all of them. It runs in its normal systemd unit, so that logrotate, certificate hooks and `systemctl reload` work.
  */
-import type { ClusterConfig, ExpectedUrl, FailoverConfig, SiteConfig } from '../../config/cluster-config.ts';
+import type { ClusterConfig, FailoverConfig } from '../../config/cluster-config.ts';
+import type { ExpectedUrl, SiteConfig } from '../../config/site-config.ts';
 import { clone, primitive } from '../../formats/cib/build.ts';
 import type { Resource } from '../../formats/cib/model/resources.ts';
 import type { UnitExpectation } from './agent/unit-agent.ts';

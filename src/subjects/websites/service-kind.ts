@@ -4,8 +4,9 @@
  */
 import type * as z from 'zod';
 import { type Secret, secret } from '../../command/secret.ts';
-import type { NodeConfig, ServerConfig, SiteConfig } from '../../config/cluster-config.ts';
+import type { NodeConfig, ServerConfig } from '../../config/cluster-config.ts';
 import type { Rule } from '../../config/draft.ts';
+import type { SiteConfig } from '../../config/site-config.ts';
 import type { Element } from '../../plan/element.ts';
 import type { Binding } from './binding.ts';
 import type { Served } from './served.ts';

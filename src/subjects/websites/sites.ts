@@ -1,5 +1,6 @@
 /** Web sites of any server: the paths of their content and certificates, and the headers with the name of the node. */
-import type { ServiceConfig, SiteConfig } from '../../config/cluster-config.ts';
+import type { ServiceConfig } from '../../config/cluster-config.ts';
+import type { SiteConfig } from '../../config/site-config.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { Element, FileElement, LinkElement, TreeElement } from '../../plan/element.ts';
 import type { ConfiguredKind, ControllerContent, ElementContext } from './service-kind.ts';

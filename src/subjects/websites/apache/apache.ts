@@ -1,8 +1,9 @@
 /** Apache with web sites: a virtual host for each, read from a folder that relais owns. */
 import * as z from 'zod';
-import type { NodeConfig, ServerConfig, SiteConfig } from '../../../config/cluster-config.ts';
+import type { NodeConfig, ServerConfig } from '../../../config/cluster-config.ts';
 import { textOf } from '../../../config/grammar/grammar.ts';
 import { described } from '../../../config/schema/fields.ts';
+import type { SiteConfig } from '../../../config/site-config.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Element, LinkElement } from '../../../plan/element.ts';
 import { programNamed } from '../../packaged/program-list.ts';

@@ -3,7 +3,8 @@
 import type { Check, CheckedNode, CheckInput } from '../../../checks/check.ts';
 import { type Command, command } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
-import type { ClusterConfig, SiteConfig } from '../../../config/cluster-config.ts';
+import type { ClusterConfig } from '../../../config/cluster-config.ts';
+import type { SiteConfig } from '../../../config/site-config.ts';
 import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import { textOf } from '../../../plan/element.ts';

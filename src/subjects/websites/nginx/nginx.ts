@@ -1,8 +1,8 @@
 /** nginx with web sites: a server block for each. */
 import * as z from 'zod';
-import type { SiteConfig } from '../../../config/cluster-config.ts';
 import { addressesOf } from '../../../config/cluster-config.ts';
 import { described } from '../../../config/schema/fields.ts';
+import type { SiteConfig } from '../../../config/site-config.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Element } from '../../../plan/element.ts';
 import { programNamed } from '../../packaged/program-list.ts';

@@ -1,5 +1,6 @@
 /** Findings about the last apply: whether it finished, and what is not applied yet. */
-import type { ClusterConfig, SiteConfig } from '../../../config/cluster-config.ts';
+import type { ClusterConfig } from '../../../config/cluster-config.ts';
+import type { SiteConfig } from '../../../config/site-config.ts';
 import { type Diagnostic, warning } from '../../../diagnostic/diagnostic.ts';
 import type { LastApply } from '../../../facts/last-apply.ts';
 import { elementDigest } from '../../../plan/record/made.ts';

@@ -1,0 +1,55 @@
+/** A site of a web server, as `ClusterConfig` has it. */
+import type { Place } from '../diagnostic/diagnostic.ts';
+
+export interface SiteConfig {
+  /** The name that visitors type. */
+  readonly serverName: string;
+  /** Other names of the same site. */
+  readonly aliases: readonly string[];
+  /** Node name → the absolute path on the controller of the folder that is served. Empty for sites without a folder. */
+  readonly roots: ReadonlyMap<string, string>;
+  /** The folder below `roots` that visitors see. The rest is for the program alone. Default: all of it. */
+  readonly public?: string;
+  /** The program of Debian that answers instead: see src/subjects/packaged/. */
+  readonly program?: string;
+  /** php-fpm runs the .php files of that folder. */
+  readonly php?: true;
+  /** Its program writes into that folder, and these files are copied to the other nodes. */
+  readonly writable?: true;
+  /** The page that a drill writes entries to. */
+  readonly drill?: DrillPage;
+  /** The URL of a program on the node that answers instead. */
+  readonly proxy?: string;
+  /** The URL to which visitors are redirected instead. */
+  readonly redirect?: string;
+  /** The absolute path on the controller of the admin's own virtual host. */
+  readonly conf?: string;
+  /** The log on the nodes that this virtual host names. Known only if the file was read from a disk. */
+  readonly errorLog?: string;
+  /** Files on the nodes that are disabled when the site begins. */
+  readonly replaces?: readonly string[];
+  readonly expect?: ExpectedPage;
+  readonly place: Place;
+}
+
+/** A page that accepts a form, and shows all entries. */
+export interface DrillPage {
+  readonly path: string;
+  /** As a browser sends it. The entry is added at the end. */
+  readonly form: string;
+}
+
+/** The URL that a healthy program answers on its node. */
+export interface ExpectedUrl extends Pick<ExpectedPage, 'status' | 'text'> {
+  readonly url: string;
+}
+
+/** How to recognise a healthy page. */
+export interface ExpectedPage {
+  /** Such as /health. */
+  readonly path: string;
+  /** Default: any status except a server error. */
+  readonly status?: number;
+  /** Words that the page must contain. */
+  readonly text?: string;
+}
