@@ -25,7 +25,9 @@ export const runProject = (project: string, words: readonly string[] = []): Coun
   const file = path.join(folder, 'report.json');
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${file}`];
   if (['hosts', 'heavy', 'stories'].includes(project)) reporters.push('--reporter=./scripts/file-seconds.ts');
-  const { status } = spawnSync('vitest', ['run', '--project', project, '--passWithNoTests', ...reporters, ...words], { stdio: 'inherit' });
+  const { status } = spawnSync('vitest', ['run', '--project', project, '--passWithNoTests', ...reporters, ...words], {
+    stdio: 'inherit',
+  });
   try {
     const report = JSON.parse(readFileSync(file, 'utf8')) as Report;
     const broken = report.testResults.filter((one) => one.status === 'failed' && one.assertionResults.length === 0);

@@ -19,7 +19,7 @@ export const installDatabases = (root: string, node: string): void => {
       .replace('Sys::Hostname::hostname()', `'${node}'`)
       .replace("'/etc/relais'", `'${root}/etc'`)
       .replace('/proc/sys/kernel/random/boot_id', path.join(root, node, 'boot'))
-      .replace("'/run/relais-files/' . getpwuid($>) . '/api.sock'", () => `'${path.join(root, node, 'api.sock')}'`)
+      .replace('"/run/relais-files/$user/api.sock"', () => `'${path.join(root, node, 'api.sock')}'`)
       .replace(/\nelse \{(?=\n {4}# Visitors wait)/, () => `\n${oneLook}`);
     writeFileSync(path.join(root, node, name), own, { mode: 0o755 });
   }

@@ -99,8 +99,9 @@ class Container:
         ports = " or ".join(f"sport = :{each['target']}" for each in self.facts["ports"])
         if not ports or not self.pid:
             return False
+        inside = ("nsenter", f"--target={self.pid}", "--net")
         try:
-            found = run("nsenter", f"--target={self.pid}", "--net", "ss", "-HtnOi", "state", "established", f"( {ports} )")
+            found = run(*inside, "ss", "-HtnOi", "state", "established", f"( {ports} )")
         except Failed:
             return False
         return any(map(is_at_work, found.splitlines()))
