@@ -31,8 +31,11 @@ export const machineReplaced: StoryEvent = {
   happen: async (scene) => {
     const { active } = await scene.roles();
     await scene.fail([active], () => scene.inLab('power', 'off', active));
+    // A BMC switches the machine on again, so its disk has to be gone before it rejoins.
+    const hasBmc = Boolean(scene.lab.bmcs?.length);
+    if (hasBmc) await scene.inLab('reinstall', active);
     await untilTakenOver(scene, active);
-    await scene.inLab('reinstall', active);
+    await (hasBmc ? scene.powerOn(active) : scene.inLab('reinstall', active));
     await scene.unnoticed(() => scene.admin.relais(...apply));
     await scene.expectAllWell();
     await scene.unnoticed(() => scene.admin.relais('move', 'web', active, '--yes'));
