@@ -1,7 +1,10 @@
 /** Prepares the plan for `apply`, from a relais.yaml or from a saved plan. A saved plan is executed unchanged or not at all. */
 import path from 'node:path';
+import type { ActionContext } from '../actions/action-context.ts';
+import { type Planned, planChanges } from '../actions/plan.ts';
 import { readSource } from '../actions/read-source.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
+import { newNodes } from '../plan/new-nodes.ts';
 import { parseSavedPlan } from '../plan/saved-plan.ts';
 import { adoptionOf } from '../plan/unmanaged-objects.ts';
 import type { CliContext } from './cli-context.ts';
@@ -23,13 +26,17 @@ export const prepareAsked = async (
 ): Promise<Prepared> => {
   const text = file === '-' ? '' : await readSource(file, cliContext);
   const saved = typeof text === 'string' ? parseSavedPlan(text) : undefined;
-  if (saved === undefined)
-    return await preparePlan(file, mode, cliContext, {
+  if (saved === undefined) {
+    // An apply with nothing to change reports the state of the services.
+    const wishes = {
       adoption: adoptionOf(adopt),
       missing: missingOf({ allowMissing }),
-      // An apply with nothing to change reports the state of the services.
       look: 'plan and status',
+    } as const;
+    return await preparePlan(file, mode, cliContext, {
+      action: (config, context) => withNewNodesLevelled(() => planChanges(config, wishes, context), context),
     });
+  }
   if (saved === 'unusable') return refuse(unusable(file), cliContext);
   if (adopt !== undefined) return refuse(alreadySaid(file, 'which objects to adopt', '--adopt'), cliContext);
   if (allowMissing) return refuse(alreadySaid(file, 'whether nodes may be missing', '--allow-missing'), cliContext);
@@ -38,6 +45,14 @@ export const prepareAsked = async (
   return await preparePlan(from.startsWith('..') ? saved.basis.file : from, mode, cliContext, {
     action: (config, context) => planAsSaved({ file, saved }, config, context),
   });
+};
+
+const withNewNodesLevelled = async (plan: () => Promise<Planned>, context: ActionContext): Promise<Planned> => {
+  const planned = await plan();
+  const { snapshot } = planned;
+  if (snapshot === undefined || newNodes(snapshot.config, snapshot.observed).added.length === 0) return planned;
+  const { withNewNodes } = await import('../extras/level/new-nodes.ts');
+  return await withNewNodes(planned, plan, context);
 };
 
 const refuse = (diagnostic: Diagnostic, cliContext: CliContext): Prepared => {

@@ -16,6 +16,7 @@ import { importVerb } from './verbs/import.ts';
 import { init } from './verbs/init.ts';
 import { lab } from './verbs/lab.ts';
 import { leave } from './verbs/leave.ts';
+import { level } from './verbs/level.ts';
 import { logs } from './verbs/logs.ts';
 import { notify } from './verbs/notify.ts';
 import { plan } from './verbs/plan.ts';
@@ -51,6 +52,7 @@ export const verbs: readonly Verb[] = [
   reboot,
   maintenance,
   upgrade,
+  level,
   web,
   recover,
   drill,

@@ -3,7 +3,7 @@ import { fileWord } from './quote.ts';
 
 /** The arguments of each verb before the file. Verbs without a file are missing. */
 const wordsBeforeFile = {
-  'apply|ca|check|leave|notify|plan|recover|render|report|rotate-key|status|upgrade|web|why': '',
+  'apply|ca|check|leave|level|notify|plan|recover|render|report|rotate-key|status|upgrade|web|why': '',
   'reboot|resume|standby': ' [\\w.-]+',
   'drill fence': ' [\\w.-]+',
   maintenance: ' (?:on|off)',

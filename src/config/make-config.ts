@@ -78,6 +78,7 @@ export const makeConfig = (
     ...(providers.length > 0 && { providers }),
     metrics: content.metrics,
     updates: content.updates,
+    mayDiffer: content.mayDiffer,
     adopt: content.adopt,
     pacemaker,
     place: yaml.keyPlace(['cluster']),

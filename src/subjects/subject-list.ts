@@ -24,6 +24,7 @@ import { programData } from './program-data/program-data.ts';
 import { provider } from './provider/provider.ts';
 import { sessions } from './sessions/sessions.ts';
 import { setAside } from './set-aside/set-aside.ts';
+import { setup } from './setup/setup.ts';
 import { sqlite } from './sqlite/sqlite.ts';
 import type { StatusPart } from './status-part.ts';
 import type { Subject } from './subject.ts';
@@ -63,6 +64,7 @@ const byName = {
   // After the others, whose files its servers read.
   websites,
   updates,
+  setup,
 } satisfies Record<string, Subject>;
 
 export type SubjectName = keyof typeof byName;

@@ -1,15 +1,16 @@
-/** Site C: one server gets backups and a twin, goes to the next Debian, and is a plain server again. */
+/** Site C: one server gets backups and a twin, loses a machine, goes to the next Debian, burns, and is a plain server again. */
 import { mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect } from 'vitest';
 import { databaseName } from '../support/probes/tables.ts';
 import { reportingCronLine } from '../support/probes/work/reported.ts';
 import { siteName } from '../support/probes/work/work-probe.ts';
+import { changedByHand, withSameSetup } from './events/by-hand.ts';
 import { powerCut } from './events/faults.ts';
 import { fire, machineReplaced } from './events/losses.ts';
 import { apply, leave, rebootAlone } from './events/planned.ts';
 import { siteC, townPages } from './sites/site-c.ts';
-import { owed, type StoryEvent, tell } from './story.ts';
+import { type StoryEvent, tell } from './story.ts';
 
 const byHand: StoryEvent = {
   name: 'one server',
@@ -69,9 +70,10 @@ tell(siteC, [
   backupStart,
   twin,
   powerCut,
-  owed(machineReplaced, 'the new machine does not get what twin has copied once'),
+  changedByHand,
+  withSameSetup(machineReplaced),
   nextDebian,
-  owed(fire, 'the new machines do not get the settings in /etc, cron and the firewall'),
+  withSameSetup(fire),
   leave,
   rebootAlone,
 ]);

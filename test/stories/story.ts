@@ -19,19 +19,11 @@ export interface StoryEvent {
   readonly happen: (scene: Scene) => Promise<void>;
 }
 
-/** An event that relais does not get through yet. It is listed, and never counts as passed. */
-interface Owed {
-  readonly name: string;
-  readonly why: string;
-}
-
-export const owed = ({ name }: Pick<StoryEvent, 'name'>, why: string): Owed => ({ name, why });
-
 const { RELAIS_STORY_FROM: from, RELAIS_STORY_UNTIL: until, RELAIS_STORY_KEEP: keep } = process.env;
 
 const impossible = await realHostsImpossible();
 
-export const tell = (site: Site, all: readonly (StoryEvent | Owed)[]): void => {
+export const tell = (site: Site, all: readonly StoryEvent[]): void => {
   const placeOf = (name: string): number => {
     const at = all.findIndex((event) => event.name === name);
     if (at < 0) throw new Error(`${site.name} has no event "${name}", but: ${all.map((one) => one.name).join(', ')}.`);
@@ -61,10 +53,6 @@ export const tell = (site: Site, all: readonly (StoryEvent | Owed)[]): void => {
     });
 
     it.for(events)('$name', { timeout: 3_000_000 }, async (event, { skip }) => {
-      if ('why' in event) {
-        say(`${event.name}: OWED: ${event.why}`);
-        return skip(`owed: ${event.why}`);
-      }
       if (scene === undefined || failed !== undefined) return skip(`the story has stopped at "${failed}"`);
       const fromMs = Date.now();
       failed = event.name;

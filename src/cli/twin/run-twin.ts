@@ -1,6 +1,7 @@
 /** Runs `relais twin SERVER SECOND`: writes a relais.yaml for both, and copies the server to the second machine. */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { openHost } from '../../actions/open-hosts.ts';
 import { writeFirstFile } from '../../actions/write-first-file.ts';
 import type { ClusterConfig, SshConfig } from '../../config/cluster-config.ts';
 import { readConfig } from '../../config/read-config.ts';
@@ -57,9 +58,10 @@ export const runTwin = async (
     return cliContext.exit(cliContext.signal.aborted ? 130 : 1);
   }
   const context = actionContext(cliContext, 'auto');
+  const logInAgain = () => openHost(second.host.name, second.ssh, cliContext, { connectTimeoutMs: 15_000 });
   const parts = [
     ...(exchange === undefined ? [] : [() => tryOwnAddress(exchange)]),
-    () => copyServer({ first, second, address, signal: cliContext.signal }),
+    () => copyServer({ first, second, address, logInAgain, signal: cliContext.signal }),
     ...(exchange === undefined ? [] : [() => exchangeAddress(exchange)]),
   ];
   for (const part of parts) {

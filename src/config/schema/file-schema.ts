@@ -31,6 +31,7 @@ import {
   portsSchema,
   yesOrNo,
 } from './fields.ts';
+import { mayDifferSchema } from './may-differ-schema.ts';
 import { sshSchema } from './ssh.ts';
 
 const objectId = textOf({
@@ -205,6 +206,7 @@ export const fileSchema = z
       'Lets unattended-upgrades and needrestart update and restart Corosync and Pacemaker, on all nodes and at any time. Default: updates wait for relais upgrade, which updates one node after the other.',
       'unattended',
     ).optional(),
+    mayDiffer: mayDifferSchema.optional(),
     ...sectionShape,
   })
   .meta({

@@ -2,13 +2,12 @@
 import * as z from 'zod';
 import { script, withTimeout } from '../../command/command.ts';
 import { type Diagnostic, fault, isFault, warning } from '../../diagnostic/diagnostic.ts';
+import { ofHardware, ofMachine } from '../../facts/setup/of-machine.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { siteFolder } from '../../subjects/offsite/node-files.ts';
 import { planBackups } from '../single-server/plan-backups.ts';
 import { runStart } from '../single-server/start-backups.ts';
-import { ofHardware } from '../twin/copy/copy-plan.ts';
 import { askServer } from '../twin/look-at-server.ts';
-import { ofMachine } from '../twin/own-files.ts';
 import { StepFailed } from '../twin/steps.ts';
 import { addressesOf, type NewMachine } from './new-machines.ts';
 import {

@@ -3,11 +3,13 @@ import { command } from '../../command/command.ts';
 import { quote } from '../../command/quote.ts';
 import { saveToDisk } from '../../command/save-to-disk.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
+import type { Host } from '../../hosts/host.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { readOutput } from '../../hosts/read-output.ts';
 import { type Progress, type Report, stream } from '../../progress/progress.ts';
 import {
   continueCertificate,
+  disableOthers,
   findPackages,
   installPackages,
   makeAccounts,
@@ -19,6 +21,7 @@ import {
 } from './copy/copy-commands.ts';
 import { type CopyPlan, copyPlan } from './copy/copy-plan.ts';
 import { guardedService, guardFile, guardJobs, guardProgram } from './copy/cron-guard.ts';
+import { copyFirewall, exchanged } from './copy/firewall.ts';
 import { sizeText } from './describe-server.ts';
 import { guardOf } from './only-once.ts';
 import type { Machine } from './open-machines.ts';
@@ -33,11 +36,19 @@ interface Copy {
   readonly signal: AbortSignal;
 }
 
+interface WholeCopy extends Copy {
+  /** Opens a new connection to the second machine. @throws HostError */
+  readonly logInAgain: () => Promise<Host>;
+}
+
 /** @returns what could not be copied; a fault ended the copy */
-export const copyServer = (copy: Copy): AsyncGenerator<Progress, readonly Diagnostic[], void> =>
+export const copyServer = (copy: WholeCopy): AsyncGenerator<Progress, readonly Diagnostic[], void> =>
   stream(async (report) => await untilFailure(() => runCopy(copy, report)));
 
-const runCopy = async ({ first, second, address, signal }: Copy, report: Report): Promise<readonly Diagnostic[]> => {
+const runCopy = async (
+  { first, second, address, logInAgain, signal }: WholeCopy,
+  report: Report,
+): Promise<readonly Diagnostic[]> => {
   const plan = copyPlan(first.server, second.server, webService);
   const notes: Diagnostic[] = plan.odd.length === 0 ? [] : [oddPaths(first, plan.odd)];
   const on = (machine: Machine) => stepsOn(machine.host, report, signal);
@@ -68,6 +79,7 @@ const runCopy = async ({ first, second, address, signal }: Copy, report: Report)
     if (replaced.length > 0) notes.push(hadBefore(second, replaced));
     if (stayed.length > 0) notes.push(writtenThere(second, stayed));
   });
+  await run(`disable sites and modules as on ${first.host.name}`, disableOthers(plan.switches));
   notes.push(...(await copyJobs({ first, second, address, plan }, on)));
   const certificate = plan.sites && continueCertificate(plan.sites, webService, certbotAfter(first));
   if (certificate !== undefined) {
@@ -75,6 +87,13 @@ const runCopy = async ({ first, second, address, signal }: Copy, report: Report)
     await on(first).run('let relais continue with the certificate', certificate);
   }
   await run('prepare the start of programs', settleSecond(second.server.machine.name, plan.units));
+  const { kind } = first.server.firewall;
+  // Rules of the other kinds may come from any file or unit: relais status compares those.
+  if ((kind === 'ufw' || kind === 'firewalld') && second.server.firewall.kind === 'none') {
+    const addresses = exchanged(first.address === address ? [] : [first.address], [second.address]);
+    const from = { host: first.host, root: '' };
+    notes.push(...(await copyFirewall({ kind, from, to: second.host, addresses, logInAgain }, on(second))));
+  }
   for (const machine of [first, second]) await on(machine).run('wait for the disk', saveToDisk);
   return notes;
 };
@@ -84,7 +103,7 @@ const certbotAfter = ({ server: { certificates } }: Machine): 'rests' | 'goes on
   certificates.filter(({ renewal }) => renewal?.tool === 'certbot').length === 1 ? 'rests' : 'goes on';
 
 /** Keys that packages of other sources are signed with. */
-const keyFolders = ['/etc/apt/keyrings', '/etc/apt/trusted.gpg.d', '/usr/share/keyrings'];
+export const keyFolders = ['/etc/apt/keyrings', '/etc/apt/trusted.gpg.d', '/usr/share/keyrings'];
 
 interface Copied {
   readonly bytes: number;

@@ -1,6 +1,7 @@
 /** Writes a relais.yaml for a running server and its second machine. Each line has a comment that names what was found. */
 import { stringify } from 'yaml';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
+import { ofSites } from '../../facts/setup/of-machine.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { whyNotBackedUp } from '../../subjects/offsite/offsite-schema.ts';
 import { sizeText, titles } from './describe-server.ts';
@@ -211,10 +212,6 @@ const replacesLines = ({ files }: MovedSite): readonly string[] => {
     ? []
     : [line(10, `replaces: [${replaced.map(plain).join(', ')}]`, 'so that nothing answers twice')];
 };
-
-/** Packages without which sites do not run, so a new machine gets them, too. */
-const ofSites =
-  /^(php\d*(\.\d+)?(-.+)?|libapache2-mod-.+|libnginx-mod-.+|nodejs|npm|python3(-(?!certbot).+)?|gunicorn|uwsgi.*|ruby.*|imagemagick|ffmpeg|wordpress.*|nextcloud.*|drupal.*|mediawiki|phpmyadmin|dokuwiki|roundcube.*)$/;
 
 /** A copy gives these jobs a condition: see copy/cron-guard.ts. */
 export const isSettled = (code: string): boolean => code === 'twin/cron-job' || code === 'twin/timer';

@@ -15,6 +15,7 @@ const works = [
   'reboot',
   'maintenance',
   'leave',
+  'level',
 ] as const;
 
 /** The holder of the lock on a cluster's nodes. */

@@ -7,6 +7,7 @@ import { rowsIn, sqlite } from './tables.ts';
 import { uploads } from './uploads.ts';
 import { jobs, notices, worker } from './work/reported.ts';
 import { certificate, containers, oneHolder, pages, wordpress } from './work/served.ts';
+import { settings } from './work/settings.ts';
 import type { WorkProbe } from './work/work-probe.ts';
 
 type Probes = readonly [Probe | WorkProbe, ...(Probe | WorkProbe)[]];
@@ -39,4 +40,5 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   stacks: [containers, stackProbes.rows, stackProbes.uploads],
   websites: [pages],
   updates: 'no data',
+  setup: [settings],
 };

@@ -29,6 +29,18 @@ const unpackProgram = `${programText(import.meta.url, './replaced.sh')}\n${progr
 export const unpack = (address: string, folders: readonly string[]): Command =>
   withTimeout(script(unpackProgram, address, ...folders), 24 * 60 * minutesMs);
 
+/** Packages enable their default site and modules. This removes the other links in the folders of these. */
+export const disableOthers = (enabled: readonly string[]): Command =>
+  script(
+    `for folder in $(printf '%s\\n' "$@" | sed 's,/[^/]*$,,' | sort -u); do
+  for link in "$folder"/*; do
+    case $link in *relais*) continue ;; esac
+    [ ! -L "$link" ] || printf '%s\\n' "$@" | grep -qxF -- "$link" || rm -- "$link" || exit
+  done
+done`,
+    ...enabled,
+  );
+
 const asLines = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('');
 
 /** Prints those of the packages that this machine's sources have. */

@@ -1,4 +1,5 @@
 /** Decides what the second machine gets from a running server: accounts, packages, configuration, programs and pages. */
+import { isSwitch, ofHardware } from '../../../facts/setup/of-machine.ts';
 import { movedFolders } from '../moved-folders.ts';
 import { type MovedSites, movedSites } from '../moved-sites.ts';
 import { ownFiles } from '../own-files.ts';
@@ -15,6 +16,8 @@ export interface CopyPlan {
   readonly without: readonly string[];
   /** Paths that can't be copied, because of the characters in them. */
   readonly odd: readonly string[];
+  /** Links that enable sites and modules. */
+  readonly switches: readonly string[];
   /** Units that start at boot. */
   readonly units: readonly string[];
   /** Files with cron jobs of people. */
@@ -46,6 +49,7 @@ export const copyPlan = (running: RunningServer, second: RunningServer, service:
     paths: [...new Set(paths.filter((path) => isPlain(path) && !isSeparate(path)))].toSorted(),
     odd: paths.filter((path) => !isPlain(path)),
     without: [...folders.synced.map(({ path }) => path), ...server.folders.ofDatabases, ...ofRelais].filter(isPlain),
+    switches: server.configuration.links.map(({ file }) => file).filter(isSwitch),
     units: server.units.added.flatMap(({ name, isEnabled }) => (isEnabled ? [name] : [])),
     jobFiles,
     timedServices: timedServices(server),
@@ -54,7 +58,7 @@ export const copyPlan = (running: RunningServer, second: RunningServer, service:
 };
 
 /** A unit that sets addresses would take the second machine off the network. */
-const withoutNetwork = (server: RunningServer): RunningServer => {
+export const withoutNetwork = (server: RunningServer): RunningServer => {
   const { added } = server.units;
   const names = new Set(added.flatMap(({ name, configuresNetwork }) => (configuresNetwork ? [name] : [])));
   const stays = ({ name, starts = '' }: (typeof added)[number]): boolean => names.has(name) || names.has(starts);
@@ -73,7 +77,7 @@ const placeAndTime = ['/etc/locale.gen', '/etc/localtime', '/etc/timezone'];
 const ofRelais = ['/srv/relais', '/usr/local/lib/relais', guardFile];
 
 /** Without those that also run all the time. */
-const timedServices = ({ units: { added } }: RunningServer): readonly string[] => {
+export const timedServices = ({ units: { added } }: RunningServer): readonly string[] => {
   const lasting = new Set(added.flatMap(({ name, isEnabled }) => (isEnabled ? [name] : [])));
   const started = added.flatMap(({ starts, isRunning, isEnabled }) => (isRunning || isEnabled ? (starts ?? []) : []));
   return [...new Set(started)].filter((name) => !lasting.has(name) && /^[\w:.@-]+\.service$/.test(name));
@@ -88,10 +92,6 @@ const certificateFiles = (conf: string): readonly string[] =>
   ]
     .map(([, file = '']) => file)
     .filter((file) => !file.startsWith('/etc/letsencrypt/') && !file.includes('/relais/'));
-
-/** Each machine has its own kernel, firmware and agents of its provider. */
-export const ofHardware =
-  /^(linux-(image|headers|modules|kbuild|compiler|base).*|grub.*|shim.*|efibootmgr|firmware-.*|.*-microcode|initramfs-tools.*|dracut.*|cloud-.*|qemu-guest-agent|open-vm-tools|corosync.*|pacemaker.*)$/;
 
 /** Paths travel as lines. */
 const isPlain = (path: string): boolean => /^\/[^\p{Cc}\uFFFD]+$/u.test(path) && !path.includes('/../');
@@ -109,7 +109,7 @@ const links = ({ configuration }: RunningServer): readonly string[] =>
 const isName = (name: string): boolean => /^[A-Za-z_][\w.-]*\$?$/.test(name);
 
 /** People, and programs that own something here. Debian has the same numbers below 100 everywhere. */
-const accountLines = (server: RunningServer): readonly string[] => {
+export const accountLines = (server: RunningServer): readonly string[] => {
   const { users, groups } = server.accounts;
   const { copied, synced } = movedFolders(server);
   const owners = new Set([

@@ -1,5 +1,6 @@
 /** Packages that somebody chose, the sources of packages, and configuration that differs from what packages brought. */
 import { programText } from '../../../command/program-text.ts';
+import { usualPackages } from '../../../facts/setup/of-machine.ts';
 import { lookBy, numberOf } from './rows.ts';
 
 interface Packages {
@@ -11,23 +12,15 @@ interface Packages {
   readonly foreignSources: readonly { readonly file: string; readonly uri: string }[];
 }
 
-/** Debian's installer and images of providers bring these, too. */
-const usual = new RegExp(
-  `^(${[
-    'linux-(image|headers|base).*|grub.*|shim.*|efibootmgr|os-prober|firmware-.*|(intel|amd64)-microcode|initramfs-tools|zstd',
-    'task-.*|tasksel.*|installation-report|discover|laptop-detect|popularity-contest|apt-listchanges|debian-faq|doc-debian',
-    'console-setup|keyboard-configuration|locales|openssh-server|ssh|sudo|cloud-.*|qemu-guest-agent|open-vm-tools|systemd-.*',
-    'lib(?!apache2-mod|nginx-mod|reoffice).*|gcc-.*-base|openssl-provider.*',
-    'usrmerge|perl-modules-.*|dbus|ifupdown|isc-dhcp-client|dhcpcd.*|netplan.io|resolvconf|lvm2|cryptsetup.*|mdadm|util-linux-extra|ca-certificates|perl',
-  ].join('|')})$`,
-);
-
 export const packages = lookBy('packages', programText(import.meta.url, './packages.pl'), (rows): Packages => {
   const all = rows('package', 5);
   return {
     installed: rows('installed', 1).map(([name = '']) => name),
     chosen: all
-      .filter(([name = '', , priority = '']) => !/^(required|important|standard)$/.test(priority) && !usual.test(name))
+      .filter(
+        ([name = '', , priority = '']) =>
+          !/^(required|important|standard)$/.test(priority) && !usualPackages.test(name),
+      )
       .map(([name = '']) => name)
       .toSorted(),
     held: all.filter(([, , , , state]) => state === 'hold').map(([name = '']) => name),

@@ -1,0 +1,97 @@
+/** Runs `relais level`: shows what the other nodes lack, asks, and copies it. */
+import { lockReached } from '../actions/lock-nodes.ts';
+import { hostFault, openHosts } from '../actions/open-hosts.ts';
+import { nameFile } from '../command/name-file.ts';
+import { type Diagnostic, isFault } from '../diagnostic/diagnostic.ts';
+import { emptiedOnSource } from '../extras/level/left-out.ts';
+import { levelMember } from '../extras/level/level-node.ts';
+import { compareMembers, type Difference, type LevelWishes } from '../extras/level/members.ts';
+import { untilFailure } from '../extras/twin/steps.ts';
+import { firstOf, lacksText } from '../facts/setup/setup.ts';
+import { HostError } from '../hosts/host.ts';
+import { type Report, stream } from '../progress/progress.ts';
+import { askYes } from './ask-yes.ts';
+import type { CliContext } from './cli-context.ts';
+import { loadConfig } from './load-config.ts';
+import { actionContext } from './prepare-plan.ts';
+import { printDiagnostics } from './print-diagnostics.ts';
+import { sayLocked } from './say-locked.ts';
+
+export interface LevelFlags extends LevelWishes {
+  readonly yes?: true;
+}
+
+export const runLevel = async (file: string, flags: LevelFlags, cliContext: CliContext): Promise<void> => {
+  const config = await loadConfig(file, cliContext);
+  if (config === undefined) return;
+  const context = actionContext(cliContext, 'auto');
+  const stop = (diagnostics: readonly Diagnostic[]): void => {
+    if (cliContext.signal.aborted) cliContext.err('Interrupted. The same command continues.\n');
+    else printDiagnostics(diagnostics, cliContext);
+    cliContext.exit(cliContext.signal.aborted ? 130 : 1);
+  };
+  const follow = (work: (report: Report) => Promise<readonly Diagnostic[]>): Promise<readonly Diagnostic[]> =>
+    context.follow(stream((report) => untilFailure(() => work(report))));
+  await using open = await openHosts(config, context);
+  if (open.failures.length > 0) return stop(open.failures.map((error) => hostFault(error, config.nodes)));
+  try {
+    let all: readonly Difference[] = [];
+    const failed = await follow(async (report) => {
+      all = await compareMembers(config, open.hosts, flags, context, report);
+      return [];
+    });
+    if (failed.length > 0) return stop(failed);
+    const differences = all.filter(({ compared: { lacks, removed } }) => lacks.length + removed.length > 0);
+    const source = all[0]?.work.source.name ?? 'this node';
+    if (differences.length === 0) {
+      printDiagnostics(
+        all.flatMap(({ work, compared }) => emptiedOnSource(work, compared)),
+        cliContext,
+      );
+      return cliContext.err(
+        `${config.cluster}: the other nodes lack nothing ${flags.only ? 'of this ' : ''}that ${source} has.\n`,
+      );
+    }
+    cliContext.err(differences.map(differenceText).join(''));
+    if (flags.yes !== true && !(cliContext.interactive && (await askYes('Continue?', cliContext)))) {
+      cliContext.err(
+        `Nothing was changed.${cliContext.interactive ? '' : ' To copy without a question, add --yes.'}\n`,
+      );
+      return cliContext.exit(cliContext.signal.aborted ? 130 : 1);
+    }
+    const lock = await lockReached(open.hosts, config, { doing: 'level', waitMs: 0 }, context);
+    if (!('release' in lock)) return sayLocked(lock, cliContext);
+    const found = await follow(async (report) => {
+      const notes: Diagnostic[] = [];
+      for (const { work, server, compared } of differences)
+        notes.push(...(await levelMember({ ...work, report }, server, compared)));
+      return notes;
+    }).finally(() => lock.release());
+    if (found.some(isFault)) return stop(found);
+    printDiagnostics(found, cliContext);
+    const after = 'PHP and the web server use the new settings. Restart other programs that read the copied files.';
+    cliContext.err(
+      nameFile(`${config.cluster}: copied from ${source}. ${after} To compare again: relais status\n`, file),
+    );
+  } catch (error) {
+    if (!(error instanceof HostError)) throw error;
+    stop([hostFault(error, config.nodes)]);
+  }
+};
+
+const differenceText = ({ work: { source, target }, compared: { lacks, removed, jobs } }: Difference): string => {
+  const guarded = jobs.flatMap(({ path, text }) => (text === undefined ? [] : [path]));
+  const lines: readonly (readonly [string, readonly string[]])[] = [
+    ['gets', lacks.filter(({ differs }) => !differs).map((lack) => lacksText([lack], 1))],
+    ['replaces', lacks.filter(({ differs }) => differs).map(({ name }) => name)],
+    ['sets aside', removed],
+  ];
+  return [
+    `${target.name}, from ${source.name}`,
+    ...lines.flatMap(([label, names]) => (names.length === 0 ? [] : `  ${label.padEnd(11)} ${firstOf(names, 30)}`)),
+    ...(guarded.length === 0
+      ? []
+      : [`These jobs get a condition on both nodes, and run only next to the address: ${firstOf(guarded, 30)}`]),
+    '',
+  ].join('\n');
+};

@@ -1,0 +1,17 @@
+/** What the nodes of a file are not compared by. */
+import type { ClusterConfig } from './cluster-config.ts';
+
+export interface Exempt {
+  /** As in relais.yaml: paths and names of packages, both with `*`, and the word `firewall`. */
+  readonly mayDiffer: readonly string[];
+  /** Paths that relais copies or fills in another way. */
+  readonly skipped: readonly string[];
+}
+
+export const exemptOf = ({ mayDiffer = [], services }: ClusterConfig): Exempt => ({
+  mayDiffer,
+  skipped: [
+    ...['/srv/programs', '/srv/volumes'],
+    ...services.flatMap(({ sync = [], database }) => [...sync, ...[database?.backups?.folder ?? []].flat()]),
+  ],
+});

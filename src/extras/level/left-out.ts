@@ -1,0 +1,48 @@
+/** Warnings about what a node did not get from another one. */
+import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
+import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
+import { firstOf } from '../../facts/setup/setup.ts';
+import type { RunningServer } from '../twin/server.ts';
+import type { Job } from './jobs.ts';
+import type { LevelPlan } from './level-plan.ts';
+
+interface Pair {
+  readonly config: ClusterConfig;
+  readonly source: NodeConfig;
+  readonly target: NodeConfig;
+}
+
+export const otherRelease = ({ source, target }: Pair, { machine }: RunningServer): Diagnostic =>
+  warning('level/other-release', {
+    host: target.name,
+    message: `${target.name} has another release of Debian than ${source.name}, so it gets only what relais.yaml describes.`,
+    remedy: `If the sites need more, install ${target.name} again, with Debian ${machine.versionId}.`,
+  });
+
+export const noSuchPackages = ({ source, target: { name } }: Pair, names: readonly string[]): Diagnostic =>
+  warning('level/no-such-package', {
+    host: name,
+    message: `${name} finds no package ${firstOf(names, 10)}.`,
+    remedy: `If the sites need it, install it there in the way in which you did on ${source.name}.`,
+  });
+
+export const jobsLeft = ({ source, target, config }: Pair, jobs: readonly Job[]): Diagnostic =>
+  warning('level/runs-twice', {
+    host: target.name,
+    message: `These jobs of ${source.name} would run on both nodes, so ${target.name} did not get them: ${firstOf(
+      jobs.map(({ path }) => path.replace(/\.d\/relais-beside\.conf$/, '')),
+      10,
+    )}.`,
+    remedy: `To run one only next to the address, write it under jobs: in ${config.file}${jobs.some(({ text }) => text !== undefined) ? ', or type: relais level' : '.'}\nIf each machine should run it, copy it yourself.`,
+  });
+
+export const emptiedOnSource = ({ source, target }: Pair, { emptied: folders }: LevelPlan): readonly Diagnostic[] =>
+  folders.length === 0
+    ? []
+    : [
+        warning('level/emptied', {
+          host: target.name,
+          message: `${target.name} keeps its files in these folders, which are empty on ${source.name}: ${firstOf(folders, 10)}.`,
+          remedy: `Check whether a disk is not mounted on ${source.name}. If the files are not needed, delete them on ${target.name}.`,
+        }),
+      ];

@@ -1,0 +1,71 @@
+/** Decides which files a node gets from another one, and which of its own are set aside. */
+import { posix } from 'node:path';
+import { isSwitch } from '../../facts/setup/of-machine.ts';
+import { isNamedIn, type Lack, lackedBy, type SetupDetails } from '../../facts/setup/setup.ts';
+
+export interface LevelWish {
+  readonly mayDiffer: readonly string[];
+  /** Paths, packages and the word `firewall`. Empty: everything. */
+  readonly only: readonly string[];
+}
+
+export interface LevelPlan {
+  /** For people. */
+  readonly lacks: readonly Lack[];
+  /** Files, links, and folders without their content. */
+  readonly copied: readonly string[];
+  /** Files and links that the source does not have. */
+  readonly removed: readonly string[];
+  /** Folders that are empty on the source, and not on the target. Their disk may not be mounted, so the target keeps its files. */
+  readonly emptied: readonly string[];
+}
+
+const foldersAbove = (path: string): readonly string[] =>
+  path === '/' ? [] : [posix.dirname(path), ...foldersAbove(posix.dirname(path))];
+
+export const levelPlan = (source: SetupDetails, target: SetupDetails, { mayDiffer, only }: LevelWish): LevelPlan => {
+  const skipped = new Set([...source.skipped, ...target.skipped]);
+  const isAsked = (lack: Pick<Lack, 'kind' | 'name'>): boolean => only.length === 0 || isNamedIn(only, lack);
+  const isWanted = (name: string): boolean =>
+    isAsked({ kind: 'setting', name }) && ![name, ...foldersAbove(name)].some((each) => skipped.has(each));
+  const lacks = lackedBy(target, source, mayDiffer).filter((lack) =>
+    lack.kind === 'setting' ? isWanted(lack.name) : isAsked(lack),
+  );
+  const folders = Object.entries(source.files).map(([name, marks]) => ({
+    lack: { kind: 'folder' as const, name, differs: name in target.files },
+    ...inFolder(marks, target.files[name] ?? {}, isWanted),
+  }));
+  const changed = folders.filter(({ isChanged }) => isChanged);
+  return {
+    lacks: [...changed.map(({ lack }) => lack), ...lacks],
+    copied: [
+      ...lacks.flatMap(({ kind, name }) => (kind === 'setting' ? [name] : [])),
+      ...changed.flatMap(({ copied }) => copied),
+    ],
+    removed: [
+      ...Object.keys(target.own).filter((path) => isSwitch(path) && !(path in source.own) && isWanted(path)),
+      ...changed.flatMap(({ removed }) => removed),
+    ],
+    emptied: folders.flatMap(({ emptied }) => emptied),
+  };
+};
+
+type Marks = SetupDetails['files'][string];
+
+const inFolder = (source: Marks, target: Marks, isWanted: (path: string) => boolean) => {
+  const filesOf = (marks: Marks): readonly string[] => Object.keys(marks).filter((path) => marks[path] !== 'folder');
+  const filled = new Set(filesOf(source).flatMap(foldersAbove));
+  const emptyAbove = (path: string): string | undefined => {
+    const nearest = foldersAbove(path).find((each) => each in source);
+    return nearest === undefined || filled.has(nearest) ? undefined : nearest;
+  };
+  const copied = Object.keys(source).filter((path) => source[path] !== target[path] && isWanted(path));
+  // tar would write through a link that is in the place of a folder.
+  const surplus = filesOf(target).filter((path) => (source[path] ?? 'folder') === 'folder' && isWanted(path));
+  const removed = surplus.filter((path) => emptyAbove(path) === undefined);
+  return {
+    ...{ copied, removed },
+    emptied: [...new Set(surplus.flatMap((path) => emptyAbove(path) ?? []))],
+    isChanged: removed.length > 0 || copied.some((path) => source[path] !== 'folder'),
+  };
+};

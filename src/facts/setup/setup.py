@@ -1,0 +1,239 @@
+#!/usr/bin/python3 -BI
+"""Made by relais: prints as JSON what people have set up on this machine, to compare it with another one.
+
+setup summary   for relais status: one mark for each folder. That of a large one is from the last refresh
+setup refresh   for relais-setup.timer: the same, and it reads large folders again
+setup details   a mark for each file. The settings come on standard input
+"""
+
+import fnmatch
+import functools
+import glob
+import grp
+import hashlib
+import itertools
+import json
+import os
+import pwd
+import re
+import stat
+import sys
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from typing import Any
+
+ROOT = os.environ.get("RELAIS_ROOT", "")
+CACHE = "/run/relais-setup.json"
+CRONTABS = "/var/spool/cron/crontabs"
+PROGRAMS_AND_PAGES = ("/var/www", "/srv", "/opt", "/usr/local", "/data", "/app", "/apps")
+PACKAGE_LISTS = ("/var/lib/dpkg/status", "/var/lib/apt/extended_states", "/var/lib/ucf/hashfile")
+# A summary looks at this many names in folders itself. Each takes some microseconds.
+QUICK_NAMES = 3000
+# Of a larger file, only its size and both ends are compared.
+WHOLE_BYTES = 1 << 20
+# Programs write these wherever they run.
+OF_PROGRAMS = re.compile(
+    r"relais([.-].*)?|\.relais-.*|.*\.kept-\d{4}-.*|lost\+found|__pycache__|\.git|.*\.(pid|log([.-]\d.*)?)"
+)
+SETS_UP_NETWORK = re.compile(rb"^Exec\w+=(.*[\s/])?(ip|ifconfig|ifup|nft|ip6?tables(-restore)?|wg|wg-quick)\s", re.M)
+
+Entries = Iterable[tuple[str, os.stat_result]]
+
+
+def read(path: str) -> bytes:
+    with suppress(FileNotFoundError, IsADirectoryError), open(ROOT + path, "rb") as file:
+        return file.read()
+    return b""
+
+
+def text_of(path: str) -> str:
+    return os.fsdecode(read(path))
+
+
+def matching(*patterns: str) -> list[str]:
+    return sorted(path[len(ROOT) :] for pattern in patterns for path in glob.glob(glob.escape(ROOT) + pattern))
+
+
+def digest(parts: Iterable[object]) -> str:
+    return hashlib.sha256(ascii(list(parts)).encode()).hexdigest()[:12]
+
+
+# ---- Which files count ----
+class Walk:
+    """Finds files, without those that are different on each machine, or that something else copies."""
+
+    def __init__(self, settings: dict[str, Any]) -> None:
+        applied = json.loads(read("/var/lib/relais/applied.json") or "{}")
+        mounts = re.findall(r"^\S+ (\S+) (?:nfs|cifs|smb|ceph|gluster|fuse\.)", text_of("/proc/mounts"), re.M)
+        self.skipped: set[str] = {
+            *settings["skipped"],
+            *(made["path"] for made in applied.get("made", {}).values() if "path" in made),
+            *(path.replace(r"\040", " ") for path in mounts),
+        }
+        patterns = [settings["ofMachine"], *map(fnmatch.translate, settings["mayDiffer"])]
+        self.is_exempt = re.compile("|".join(f"(?:{each})" for each in patterns)).fullmatch
+
+    def entries(self, top: str) -> Iterator[tuple[str, os.stat_result]]:
+        waiting = [top]
+        while waiting:
+            path = waiting.pop()
+            if path in self.skipped or self.is_exempt(path) or OF_PROGRAMS.fullmatch(os.path.basename(path)):
+                continue
+            with suppress(FileNotFoundError, NotADirectoryError):
+                found = os.lstat(ROOT + path)
+                names = os.listdir(ROOT + path) if stat.S_ISDIR(found.st_mode) else []
+                if {".stfolder", "ibdata1", "PG_VERSION"}.intersection(names):
+                    self.skipped.add(path)
+                elif stat.S_IFMT(found.st_mode) in (stat.S_IFDIR, stat.S_IFREG, stat.S_IFLNK):
+                    yield path, found
+                    waiting.extend(f"{path}/{name}" for name in sorted(names))
+
+    def folders(self) -> list[str]:
+        """Of a home, only the parts that a site or a unit names."""
+        users = matching("/etc/systemd/system/*.service", "/etc/apache2/sites-enabled/*", "/etc/nginx/sites-enabled/*")
+        in_home = r"^[^#\n]*?[\s=\"](/(?:home/[\w.-]+|root)/\w[\w.-]*)"
+        in_homes = {path for user in users for path in re.findall(in_home, text_of(user), re.M)}
+        tops = [top for top in PROGRAMS_AND_PAGES if top not in self.skipped and not self.is_exempt(top)]
+        return [*matching(*(f"{top}/*" for top in tops)), *sorted(in_homes)]
+
+
+# ---- Marks: two machines have the same mark for the same file ----
+@functools.cache
+def owner_of(user: int, group: int) -> str:
+    with suppress(KeyError):
+        return f"{pwd.getpwuid(user).pw_name}:{grp.getgrgid(group).gr_name}"
+    return f"{user}:{group}"
+
+
+def content_of(path: str, found: os.stat_result) -> bytes:
+    if stat.S_ISLNK(found.st_mode):
+        # Debian has two names for UTC, and for the folder of the zones.
+        return re.sub(rb"^.*/zoneinfo/(Etc/)?", b"", os.fsencode(os.readlink(ROOT + path)))
+    with open(os.open(ROOT + path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK), "rb") as file:
+        if found.st_size <= WHOLE_BYTES:
+            return file.read(WHOLE_BYTES)
+        start = file.read(WHOLE_BYTES // 2)
+        file.seek(found.st_size - WHOLE_BYTES // 2)
+        return b"%d %b%b" % (found.st_size, start, file.read(WHOLE_BYTES // 2))
+
+
+def files_in(entries: Entries) -> Iterator[tuple[str, str, bytes]]:
+    """Path, mark and content of each."""
+    for path, found in entries:
+        with suppress(FileNotFoundError):
+            if not stat.S_ISDIR(found.st_mode):
+                content = content_of(path, found)
+                # crontab(1) writes the time into a comment.
+                compared = re.sub(rb"(?m)^#.*\n", b"", content) if path.startswith(CRONTABS) else content
+                owner = "" if stat.S_ISLNK(found.st_mode) else owner_of(found.st_uid, found.st_gid)
+                yield path, digest([path, found.st_mode, owner, hashlib.sha256(compared).digest()]), content
+
+
+def version_of(entries: Entries) -> str:
+    """Changes with any of these files, and needs none of them to be read."""
+    return digest((path, found.st_ino, found.st_ctime_ns) for path, found in entries)
+
+
+# ---- Packages and settings ----
+def packaged_files() -> set[str]:
+    lists = matching("/var/lib/dpkg/info/*.list")
+    return {os.fsdecode(path) for each in lists for path in re.findall(rb"(?m)^/(?:etc|opt|srv|var/www)/.*", read(each))}
+
+
+def packages_and_settings(entries: Entries) -> dict[str, Any]:
+    """`own`: files that people have changed or added. `packaged`: the marks of the others."""
+    status = [each for each in text_of("/var/lib/dpkg/status").split("\n\n") if " ok installed\n" in each]
+    installed = {name for each in status for name in re.findall(r"^Package: (\S+)", each, re.M)}
+    states = text_of("/var/lib/apt/extended_states")
+    automatic = set(re.findall(r"^Package: (\S+)\n(?:.+\n)*?Auto-Installed: 1", states, re.M))
+    sums = dict(re.findall(r"^ (/etc/.+?) ([0-9a-f]{32})\b", "\n".join(status), re.M))
+    sums.update((path, md5) for md5, path in re.findall(r"^(\w{32})  (.+)", text_of("/var/lib/ucf/hashfile"), re.M))
+    of_packages, own, packaged = packaged_files(), {}, []
+    for path, mark, content in files_in(entries):
+        if path.startswith("/etc/systemd/") and SETS_UP_NETWORK.search(content):
+            continue
+        if hashlib.md5(content).hexdigest() == sums[path] if path in sums else path in of_packages:
+            packaged.append(mark)
+        else:
+            own[path] = mark
+    return {"installed": sorted(installed), "chosen": sorted(installed - automatic), "own": own, "packaged": packaged}
+
+
+def settings_entries(walk: Walk) -> list[tuple[str, os.stat_result]]:
+    entries = [*walk.entries("/etc"), *walk.entries(CRONTABS)]
+    # update-ca-certificates(8) makes these.
+    return [each for each in entries if not (each[0].startswith("/etc/ssl/certs/") and stat.S_ISLNK(each[1].st_mode))]
+
+
+def about_machine() -> dict[str, str]:
+    is_enabled = {os.path.basename(each) for each in matching("/etc/systemd/system/*.wants/*.service")}
+    firewalls = [each for each in ("firewalld", "nftables", "netfilter-persistent") if f"{each}.service" in is_enabled]
+    if re.search(r"^\s*ENABLED=[\"']?yes", text_of("/etc/ufw/ufw.conf"), re.M | re.I):
+        firewalls.insert(0, "ufw")
+    release = re.findall(r'^VERSION_ID="?(\w+)', text_of("/etc/os-release"), re.M)
+    return {"debian": "".join(release), "firewall": firewalls[0] if firewalls else ""}
+
+
+# ---- The commands ----
+def summary(walk: Walk, most_names: int) -> dict[str, Any]:
+    """Leaves out folders without files. The mark of a folder is None if it is not known yet."""
+    before: dict[str, Any] = json.loads(read(CACHE) or '{"folders": {}}')
+    entries = settings_entries(walk)
+    version = version_of([*entries, *((path, os.stat(ROOT + path)) for path in matching(*PACKAGE_LISTS))])
+    etc = before["etc"] if before.get("version") == version else packages_and_settings(entries)
+    of_packages, folders = functools.cache(packaged_files), {}
+    for folder in walk.folders():
+        known = folders[folder] = before["folders"].get(folder, {"names": 0, "mark": None})
+        if known["names"] > most_names:
+            continue
+        entries = list(itertools.islice(walk.entries(folder), most_names + 1))
+        if len(entries) > most_names:
+            folders[folder] = {"names": len(entries), "mark": None}
+            continue
+        most_names -= len(entries)
+        if known.get("version") != version_of(entries):
+            marks = [mark for _, mark, _ in files_in(each for each in entries if each[0] not in of_packages())]
+            mark = digest(marks) if marks else ""
+            folders[folder] = {"names": len(entries), "version": version_of(entries), "mark": mark}
+    remember(before, {"version": version, "etc": etc, "folders": folders})
+    marks_by_folder = {path: known["mark"] for path, known in folders.items() if known["mark"] != ""}
+    return {**about_machine(), **etc, "folders": marks_by_folder}
+
+
+def remember(before: dict[str, Any], now: dict[str, Any]) -> None:
+    """Without room in /run, the next summary only takes longer."""
+    if now == before:
+        return
+    new = f"{ROOT}{CACHE}.{os.getpid()}"
+    try:
+        with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w") as file:
+            json.dump(now, file)
+        os.replace(new, ROOT + CACHE)
+    except OSError:
+        with suppress(OSError):
+            os.remove(new)
+
+
+def details(walk: Walk) -> dict[str, Any]:
+    """`files` has the marks in each folder by their paths. That of a folder is `folder`."""
+    etc, of_packages, files = packages_and_settings(settings_entries(walk)), packaged_files(), {}
+    for folder in walk.folders():
+        entries = [each for each in walk.entries(folder) if each[0] not in of_packages]
+        marks = {path: "folder" for path, found in entries if stat.S_ISDIR(found.st_mode)}
+        files[folder] = {**marks, **{path: mark for path, mark, _ in files_in(entries)}}
+    return {**about_machine(), **etc, "folders": {}, "files": files, "skipped": sorted(walk.skipped)}
+
+
+def main(command: str = "") -> None:
+    if command == "details":
+        json.dump(details(Walk(json.load(sys.stdin))), sys.stdout)
+    elif command == "summary":
+        json.dump(summary(Walk(json.loads(read("/etc/relais/setup.json"))), QUICK_NAMES), sys.stdout)
+    elif command == "refresh":
+        summary(Walk(json.loads(read("/etc/relais/setup.json"))), sys.maxsize - 1)
+    else:
+        sys.exit(__doc__)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

@@ -1,0 +1,121 @@
+/** What people have set up on a node beyond relais.yaml, and what another node lacks of it. setup.py finds it. */
+import { type Command, command, script, withStdin, withTimeout } from '../../command/command.ts';
+import { programText } from '../../command/program-text.ts';
+import { visible } from '../../diagnostic/text-width.ts';
+import { defineFact } from '../fact.ts';
+import { ofHardware, ofNetwork, ofNode, usualPackages } from './of-machine.ts';
+
+export const setupProgram = '/usr/local/lib/relais/setup';
+
+export const setupText = programText(import.meta.url, './setup.py');
+
+/** By paths. Two machines have the same mark for the same path, content, mode and owner. */
+type Marks = Readonly<Record<string, string>>;
+
+export interface Setup {
+  readonly debian: string;
+  /** The one that starts at boot, by the name of its unit; '' if none does. */
+  readonly firewall: string;
+  readonly installed: readonly string[];
+  /** Packages that were not installed only for another one. */
+  readonly chosen: readonly string[];
+  /** Crontabs, and the files and links in /etc that are not as a package has brought them. */
+  readonly own: Marks;
+  /** The marks of the other files in /etc. */
+  readonly packaged: readonly string[];
+  /** Folders with programs and pages. null: a large one has not been read yet. */
+  readonly folders: Readonly<Record<string, string | null>>;
+}
+
+export interface SetupDetails extends Setup {
+  /** What is in each folder, instead of `folders`. A folder in it has the mark `folder`. */
+  readonly files: Readonly<Record<string, Marks>>;
+  /** Paths that something else looks after. */
+  readonly skipped: readonly string[];
+}
+
+/** See src/config/exempt.ts. */
+type Exempt = Readonly<Record<'mayDiffer' | 'skipped', readonly string[]>>;
+
+/** The settings of setup.py. */
+export const setupSettings = ({ mayDiffer, skipped }: Exempt): string =>
+  `${JSON.stringify({ ofMachine: ofNode.source, mayDiffer: mayDiffer.filter((each) => each.startsWith('/')), skipped })}\n`;
+
+const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
+
+/** @returns undefined for a text that setup.py has not printed */
+export const readSetup = <T extends Setup>(text: string): T | undefined => {
+  try {
+    const { installed, chosen, packaged, own, folders, debian, firewall, ...rest } = JSON.parse(text) as T;
+    const isWhole =
+      [installed, chosen, packaged].every(
+        (list) => Array.isArray(list) && list.every((each) => typeof each === 'string'),
+      ) &&
+      [own, folders].every(isObject) &&
+      [debian, firewall].every((each) => typeof each === 'string');
+    return isWhole ? ({ installed, chosen, packaged, own, folders, debian, firewall, ...rest } as T) : undefined;
+  } catch {
+    return undefined;
+  }
+};
+
+/** Undefined on a node whose last apply was that of an earlier version. */
+export const setupSummary = defineFact<Setup | undefined>({
+  name: 'setup',
+  ask: script('[ ! -x "$1" ] || [ ! -e /etc/relais/setup.json ] || exec "$1" summary', setupProgram),
+  read: ({ stdout }) => readSetup(stdout),
+});
+
+/** Prints `SetupDetails`. It reads every file, and needs nothing of relais on the machine. */
+export const setupDetails = (exempt: Exempt): Command =>
+  withTimeout(withStdin(command('nice', 'python3', '-BIc', setupText, 'details'), setupSettings(exempt)), 3_600_000);
+
+export interface Lack {
+  readonly kind: 'package' | 'setting' | 'folder' | 'firewall';
+  /** A path, or the name of the package or of the firewall. */
+  readonly name: string;
+  /** Both machines have their own version of it. */
+  readonly differs: boolean;
+}
+
+export const isNamedIn = (patterns: readonly string[], { kind, name }: Pick<Lack, 'kind' | 'name'>): boolean =>
+  patterns.some((pattern) => {
+    const expression = pattern.replaceAll(/[^\w*/]/g, '\\$&').replaceAll('*', '.*');
+    return new RegExp(`^${expression}(/|$)`, 's').test(kind === 'firewall' ? kind : name);
+  });
+
+/** Modules also count when they have come with another package. */
+const isModule = (name: string): boolean => /^(php[\d.]*-|libapache2-mod-|libnginx-mod-)/.test(name);
+
+export const isForEachMachine = (name: string): boolean => ofHardware.test(name) || ofNetwork.test(name);
+
+/** What `source` has, and `target` does not have in the same way. */
+export const lackedBy = (target: Setup, source: Setup, mayDiffer: readonly string[]): readonly Lack[] => {
+  const [installed, chosen] = [new Set(target.installed), new Set(source.chosen)];
+  const marks = new Set([...target.packaged, ...Object.values(target.own)]);
+  const lacks: readonly Lack[] = [
+    ...Object.entries(source.folders)
+      .filter(([name, mark]) => mark !== null && target.folders[name] !== null && target.folders[name] !== mark)
+      .map(([name]) => ({ kind: 'folder' as const, name, differs: name in target.folders })),
+    ...source.installed
+      .filter((name) => !installed.has(name) && !isForEachMachine(name))
+      .filter((name) => isModule(name) || (chosen.has(name) && !usualPackages.test(name)))
+      .map((name) => ({ kind: 'package' as const, name, differs: false })),
+    ...Object.entries(source.own)
+      .filter(([, mark]) => !marks.has(mark))
+      .map(([name]) => ({ kind: 'setting' as const, name, differs: name in target.own }))
+      .toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+    ...(source.firewall !== '' && target.firewall === ''
+      ? [{ kind: 'firewall' as const, name: source.firewall, differs: false }]
+      : []),
+  ];
+  return lacks.filter((lack) => !isNamedIn(mayDiffer, lack));
+};
+
+const lackText = ({ kind, name }: Lack): string =>
+  kind === 'package' ? `the package ${name}` : kind === 'firewall' ? `a firewall (${name})` : name;
+
+export const firstOf = (names: readonly string[], most: number): string =>
+  `${visible(names.slice(0, most).join(', '))}${names.length > most ? ` and ${names.length - most} more` : ''}`;
+
+export const lacksText = (lacks: readonly Lack[], most: number): string => firstOf(lacks.map(lackText), most);

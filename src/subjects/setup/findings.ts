@@ -1,0 +1,108 @@
+/** Names what a takeover or a fire would lose, because only the node that serves has it. */
+import { fileWord, quote } from '../../command/quote.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { type Diagnostic, note, warning } from '../../diagnostic/diagnostic.ts';
+import { visible } from '../../diagnostic/text-width.ts';
+import { isSwitch, ofSites } from '../../facts/setup/of-machine.ts';
+import { type Lack, lackedBy, lacksText, type Setup } from '../../facts/setup/setup.ts';
+import type { Find } from '../../work/status/judged.ts';
+import type { Observed } from '../../work/status/observed.ts';
+import { whyNotBackedUp } from '../offsite/offsite-schema.ts';
+
+interface Seen {
+  readonly node: string;
+  readonly setup: Setup;
+}
+
+/** The first one serves the first service, if any does. */
+const nodesSeen = ({ answers }: Observed, { services }: Parameters<Find>[1]): readonly Seen[] => {
+  const serves = ({ node }: Seen): number => Number(services[0]?.carriers.includes(node) ?? false);
+  return [...answers]
+    .flatMap(([node, answer]) => (answer.kind === 'reached' && answer.setup ? [{ node, setup: answer.setup }] : []))
+    .toSorted((a, b) => serves(b) - serves(a));
+};
+
+export const differentNodes: Find = (observed, judged) => {
+  const [serving, ...others] = nodesSeen(observed, judged);
+  // These change one node after the other.
+  if (serving === undefined || /^(apply|rollback|upgrade|level)$/.test(judged.workUnderWay?.doing ?? '')) return [];
+  return others
+    .filter(({ setup }) => setup.debian === serving.setup.debian)
+    .flatMap((spare) => compareNodes(observed.config, serving, spare));
+};
+
+export const compareNodes = (config: ClusterConfig, serving: Seen, spare: Seen): readonly Diagnostic[] => {
+  const { mayDiffer = [], nodes, file } = config;
+  const lacking = lackedBy(spare.setup, serving.setup, mayDiffer);
+  const surplus = lackedBy(serving.setup, spare.setup, mayDiffer).filter(({ differs }) => !differs);
+  const about = { host: spare.node, place: nodes.find(({ name }) => name === spare.node)?.place };
+  const level = (from: Seen, lacks: readonly Lack[]): string =>
+    [`relais level${fileWord(file)} --from ${from.node}`, ...lacks.map((lack) => `--only ${wordOf(lack)}`)].join(' ');
+  const onPurpose = (lacks: readonly Lack[]): string =>
+    `If the nodes should differ in this, add to ${file}, and apply: mayDiffer: [${lacks.slice(0, 3).map(patternOf).join(', ')}]`;
+  const report = (code: string, lacks: readonly Lack[], message: string, remedies: readonly string[]) =>
+    lacks.length === 0
+      ? []
+      : (lacks.some((lack) => isUsedBySites(lack, config)) ? warning : note)(code, {
+          ...about,
+          message: `${message} ${lacksText(lacks, 6)}.`,
+          remedy: [...remedies, onPurpose(lacks)].join('\n'),
+        });
+  const changed = lacking.filter(({ differs }) => differs).slice(0, 3);
+  return [
+    report('status/spare-differs', lacking, `${spare.node} lacks what ${serving.node} has, or has another version:`, [
+      `To copy it from ${serving.node}: ${level(serving, [])}`,
+      ...(changed.length === 0 ? [] : [`If ${spare.node} has the right version: ${level(spare, changed)}`]),
+    ]),
+    report('status/only-on-spare', surplus, `${serving.node} lacks what was added or changed on ${spare.node}:`, [
+      surplus.every(({ name }) => isSwitch(name))
+        ? `To disable it on ${spare.node}, too: ${level(serving, [])}`
+        : `If it is not needed, undo it on ${spare.node}.`,
+      `To copy it from ${spare.node}: ${level(spare, surplus.length > 6 ? [] : surplus)}`,
+    ]),
+  ].flat();
+};
+
+const nameOf = ({ kind, name }: Lack): string => (kind === 'firewall' ? kind : name);
+
+const wordOf = (lack: Lack): string => quote(visible(nameOf(lack)));
+
+/** `mayDiffer:` accepts only simple characters. */
+const patternOf = (lack: Lack): string => nameOf(lack).replace(/[^\w./@+-].*$/s, '*');
+
+/** A site with its own configuration, or a unit of the admin, may need any file on the node. */
+const isSetUpByHand = ({ services, backends }: ClusterConfig): boolean =>
+  [...services, ...backends].some(
+    ({ server }) =>
+      server !== undefined &&
+      (server.sites.some(({ conf }) => conf !== undefined) ||
+        (server.unit !== undefined && !server.files?.unit && !server.compose)),
+  );
+
+const isUsedBySites = ({ kind, name }: Lack, config: ClusterConfig): boolean => {
+  if (kind === 'firewall') return true;
+  if (kind === 'package')
+    return /^(php|libapache2-mod-|libnginx-mod-)/.test(name) || (isSetUpByHand(config) && ofSites.test(name));
+  return /^\/etc\/(php\/|localtime$)/.test(name) || isSetUpByHand(config);
+};
+
+export const foldersInNoBackup: Find = (observed, judged) => {
+  const { config } = observed;
+  const [serving] = nodesSeen(observed, judged);
+  if (config.backups === undefined || serving === undefined || !isSetUpByHand(config)) return [];
+  const { also, place } = config.backups;
+  const missing = Object.keys(serving.setup.folders).filter(
+    (path) =>
+      !path.startsWith('/usr/local/') &&
+      whyNotBackedUp(path) === undefined &&
+      !also.some((each) => `${path}/`.startsWith(`${each}/`)),
+  );
+  if (missing.length === 0) return [];
+  return [
+    note('status/in-no-backup', {
+      ...{ host: serving.node, place },
+      message: `The backups do not have these programs and pages: ${missing.join(', ')}.`,
+      remedy: `Write under backups: in ${config.file}, and apply: also: [${[...also, ...missing].join(', ')}]`,
+    }),
+  ];
+};

@@ -1,0 +1,65 @@
+/**
+ * What people have set up on the nodes beyond relais.yaml: packages, settings, cron jobs, programs and pages. `relais status` compares it, and
+ * src/extras/level/ copies it.
+ */
+import { exemptOf } from '../../config/exempt.ts';
+import { setupProgram, setupSettings, setupText } from '../../facts/setup/setup.ts';
+import type { Element, FileElement } from '../../plan/element.ts';
+import { assistants, emptyInventory } from '../lifecycle.ts';
+import type { Subject } from '../subject.ts';
+import { status } from './status.ts';
+
+const service = `[Unit]
+Description=Reads large folders with programs and pages, so that relais status can compare the nodes
+
+[Service]
+Type=oneshot
+ExecStart=${setupProgram} refresh
+TimeoutStartSec=3600
+Nice=19
+CPUWeight=1
+IOSchedulingClass=idle
+LogLevelMax=notice
+`;
+
+const timer = `[Unit]
+Description=Reads large folders with programs and pages every few minutes
+
+[Timer]
+OnActiveSec=30
+OnUnitInactiveSec=180
+
+[Install]
+WantedBy=timers.target
+`;
+
+export const setup: Subject = {
+  name: 'setup',
+  title: '[packages, settings and pages from outside relais.yaml](spare.md)',
+  elements: (config, { name: node }): readonly Element[] => {
+    const origin = config.place;
+    const file = (path: string, content: string, mode = 0o644): FileElement => {
+      return { kind: 'file', node, path, content, mode, owner: 'root:root', of: 'systemd', origin };
+    };
+    return [
+      file(setupProgram, setupText, 0o755),
+      file('/etc/relais/setup.json', setupSettings(exemptOf(config))),
+      file('/etc/systemd/system/relais-setup.service', service),
+      file('/etc/systemd/system/relais-setup.timer', timer),
+      { kind: 'unit', node, unit: 'relais-setup.timer', enabled: true, active: true, origin },
+    ];
+  },
+  inventory: () => ({ ...emptyInventory, units: assistants('relais-setup.*') }),
+  beforeMove: 'nothing',
+  standalone: { summary: 'they stay', parts: () => [] },
+  kept: [
+    {
+      patterns: ['/var/lib/relais-level.kept-*'],
+      code: 'status/replaced-by-level',
+      what: 'files that were replaced by those of another node',
+      remedy: (path) => `find ${path} ! -type d`,
+      isNote: true,
+    },
+  ],
+  status,
+};

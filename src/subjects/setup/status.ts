@@ -1,0 +1,28 @@
+/** The part of `relais status` that compares the nodes. */
+import type { FactValues } from '../../facts/fact.ts';
+import { setupSummary } from '../../facts/setup/setup.ts';
+import { inMessage, type StatusPart } from '../status-part.ts';
+import { differentNodes, foldersInNoBackup } from './findings.ts';
+
+const slowFacts = { setup: setupSummary };
+
+declare module '../../work/status/observed.ts' {
+  interface SubjectAnswers extends FactValues<typeof slowFacts> {}
+}
+
+export const status: StatusPart = {
+  slowFacts,
+  required: { setup: 'which packages and settings it has' },
+  findings: { work: [differentNodes, foldersInNoBackup] },
+  meanings: {
+    Nodes: [
+      [
+        'status/spare-differs status/only-on-spare',
+        'the nodes have [different packages, settings or pages](spare.md)',
+        '`relais level`, as in the message',
+      ],
+      ['status/replaced-by-level', '`relais level` has kept the files that it replaced', inMessage],
+    ],
+    Backups: [['status/in-no-backup', 'a folder with programs or pages is not under `also:`', 'add it, and apply']],
+  },
+};

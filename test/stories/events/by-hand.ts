@@ -1,0 +1,53 @@
+/** What an admin sets up on a node beyond relais.yaml, and its comparison, which does not use that of relais. */
+import { expect } from 'vitest';
+import type { StoryEvent } from '../story.ts';
+
+const change = `set -e
+export DEBIAN_FRONTEND=noninteractive
+apt-get -qq install --no-install-recommends php-bcmath bc >/dev/null
+sed -i 's/^memory_limit.*/memory_limit = 256M/' /etc/php/*/apache2/php.ini
+echo 'Monday to Friday' >/var/www/town/hours.txt
+rm /var/www/town/old-news.txt
+echo '7 4 * * * /usr/bin/true' | crontab -
+ln -sf /usr/share/zoneinfo/Europe/Paris /etc/localtime`;
+
+/** Only the node that serves is changed. */
+export const changedByHand: StoryEvent = {
+  name: 'change by hand',
+  happen: async (scene) => {
+    const { on, relais, status } = scene.admin;
+    const { active, spare } = await scene.roles();
+    await on(active, change);
+    const { verdict, findings } = await status();
+    const { message = '', remedy = '' } = findings.find(({ code }) => code === 'status/spare-differs') ?? {};
+    expect(verdict).toBe('yellow');
+    expect(message).toMatch(new RegExp(`^${spare} lacks .* /var/www/town, the package bc, the package php-bcmath`));
+    const [, typed = ''] = /: relais (level .*)/.exec(remedy) ?? [];
+    await scene.unnoticed(() => relais(...typed.split(' '), '--yes'));
+    expect(await on(spare, describe)).toBe(await on(active, describe));
+    expect(await on(spare, 'crontab -l')).toContain('only-beside');
+    expect(await on(spare, 'cat /var/lib/relais-level.kept-*/var/www/town/old-news.txt')).toContain('last year');
+  },
+};
+
+const describe = `set -e
+dpkg-query -W -f '\${Package} \${db:Status-Status}\\n' bc cron libapache2-mod-php php-bcmath php-mysql ufw
+version=$(php -r 'echo PHP_MAJOR_VERSION, ".", PHP_MINOR_VERSION;')
+php -m
+grep -E '^(memory_limit|upload_max_filesize)' /etc/php/$version/apache2/php.ini
+ls /etc/apache2/mods-enabled /etc/apache2/sites-enabled
+find /etc/town /var/www/town /etc/cron.d/town -type f | sort | xargs -I{} sh -c 'stat -c "%n %U %a" {}; sha256sum {}'
+crontab -l
+date +%Z
+ufw status | grep -v '# relais'`;
+
+/** After the event, each node has the pages, packages, settings, jobs and firewall that the site had before it. */
+export const withSameSetup = ({ name, happen }: StoryEvent): StoryEvent => ({
+  name,
+  happen: async (scene) => {
+    const before = await scene.admin.on((await scene.roles()).active, describe);
+    expect(before).toContain('Status: active');
+    await happen(scene);
+    for (const node of scene.nodes) expect(await scene.admin.on(node, describe), node).toBe(before);
+  },
+});
