@@ -4,7 +4,7 @@ import type { StoryEvent } from '../story.ts';
 
 const change = `set -e
 export DEBIAN_FRONTEND=noninteractive
-apt-get -qq install --no-install-recommends php-bcmath bc >/dev/null
+apt-get -qq install --no-install-recommends php-bcmath pwgen >/dev/null
 sed -i 's/^memory_limit.*/memory_limit = 256M/' /etc/php/*/apache2/php.ini
 echo 'Monday to Friday' >/var/www/town/hours.txt
 rm /var/www/town/old-news.txt
@@ -21,7 +21,7 @@ export const changedByHand: StoryEvent = {
     const { verdict, findings } = await status();
     const { message = '', remedy = '' } = findings.find(({ code }) => code === 'status/spare-differs') ?? {};
     expect(verdict).toBe('yellow');
-    expect(message).toMatch(new RegExp(`^${spare} lacks .* /var/www/town, the package bc, the package php-bcmath`));
+    expect(message).toMatch(new RegExp(`^${spare} lacks .* /var/www/town, the package php-bcmath, .* the package pwgen, /etc/localtime`));
     const [, typed = ''] = /: relais (level .*)/.exec(remedy) ?? [];
     await scene.unnoticed(() => relais(...typed.split(' '), '--yes'));
     expect(await on(spare, describe)).toBe(await on(active, describe));
@@ -31,7 +31,7 @@ export const changedByHand: StoryEvent = {
 };
 
 const describe = `set -e
-dpkg-query -W -f '\${Package} \${db:Status-Status}\\n' bc cron libapache2-mod-php php-bcmath php-mysql ufw
+dpkg-query -W -f '\${Package} \${db:Status-Status}\\n' cron libapache2-mod-php php-bcmath php-mysql pwgen ufw
 version=$(php -r 'echo PHP_MAJOR_VERSION, ".", PHP_MINOR_VERSION;')
 php -m
 grep -E '^(memory_limit|upload_max_filesize)' /etc/php/$version/apache2/php.ini
