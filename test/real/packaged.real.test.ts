@@ -163,6 +163,8 @@ describe.skipIf(impossible !== undefined).each(cases)('programs on Debian $debia
   it('keeps them logged in at a power cut, with all that they entered', async () => {
     await awaitHealth();
     const lost = await serving();
+    // As the cut does with those that DokuWiki has just written.
+    await on(lost, 'sh', '-c', 'find /srv/programs -path "*/data/cache/*.xhtml" -exec truncate -s 0 {} + && sync');
     await powerOff(lab(), lost);
     await vi.waitFor(
       async () => expect((await openBrowser(ip, visitors[0]?.site ?? '', scheme)('/')).status).toBe(200),

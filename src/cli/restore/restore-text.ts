@@ -22,6 +22,7 @@ export const whatComesBack = (prepared: Prepared): string => {
     row('nodes', config.nodes.map(({ name, address }) => `${name} ${address}`).join(', ')),
     ...(config.arbiter === undefined ? [] : [row('arbiter', config.arbiter.address)]),
     ...config.services.map(({ name, address }) => row('address', `${address.ip} for ${name}`)),
+    row('settings', `those of ${about.settings.node}: packages, accounts, /etc, cron jobs and the firewall`),
     row('writes', `${file}, with the sites next to it`),
     ...lastRows(found),
     ...rewritten.notes,
@@ -65,6 +66,7 @@ const momentRows = (
     `${about.settings.cluster}, from ${store.name}${begun === undefined ? '' : ' (continues an earlier run)'}`,
     ...(database === null ? [] : [row('database', `as of ${database.time}: ${engine}, ${sizeText(database.bytes)}`)]),
     row('files', `as of ${files.time}: ${about.count.toLocaleString('en')} files, ${sizeText(about.bytes)}`),
+    ...Object.keys(about.emptied).map((folder) => row('', `${folder} was empty then: its last files come back`)),
     row('missing', whatIsMissing(found)),
   ];
 };
@@ -92,7 +94,7 @@ const minutesFor = ({ database, about }: Found): number =>
 
 export const whatIsLeft = (prepared: Prepared, elapsedMs: number): string => {
   const { config, found, file, access } = prepared;
-  const { zone, about } = found;
+  const { about } = found;
   const moved = config.services.filter(({ address }) => !about.settings.addresses.some((ip) => sameIp(ip, address.ip)));
   const variables = Object.keys(variablesFor(config, access));
   return lines([
@@ -103,11 +105,7 @@ export const whatIsLeft = (prepared: Prepared, elapsedMs: number): string => {
       : ['New entries get numbers after a gap, so that none gets the number of a lost one.']),
     ...moved.map(({ name, address }) => `${name} has another address. Point its names in the DNS to ${address.ip}.`),
     ...(variables.length === 0 ? [] : [`${file} takes secrets from the environment: ${variables.join(', ')}.`]),
-    ...(zone.old === zone.new || zone.old === ''
-      ? []
-      : [`The old nodes had another time zone. Type on each node: timedatectl set-timezone ${quote(zone.old)}`]),
-    'Settings that were made by hand, such as cron jobs, are not restored. Each node has the old ones:',
-    `  ${restoreHome}/old/etc, and the list of packages in ${restoreHome}/old/var/lib/relais-offsite/about`,
+    `The old settings of network and ssh are on each node in ${restoreHome}/old/etc. Accounts have no passwords and no ssh keys yet.`,
     `Next: cd ${quote(path.dirname(file))} && relais status`,
   ]);
 };

@@ -1,11 +1,13 @@
 /** Runs `relais restore --from STORE MACHINE MACHINE`: one question, then the data, then the ordinary apply. */
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { openHost } from '../../actions/open-hosts.ts';
 import { secret } from '../../command/secret.ts';
 import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
 import { variablesFor } from '../../extras/restore/admin-folder.ts';
 import { bringBack, finishRestore } from '../../extras/restore/bring-back.ts';
 import { logIn } from '../../extras/restore/new-machines.ts';
+import type { LogIn } from '../../extras/restore/old-setup.ts';
 import { type Prepared, prepareRestore, type Wishes } from '../../extras/restore/prepare-restore.ts';
 import { type Access, removeProgram } from '../../extras/restore/restore-program.ts';
 import { bringServerBack, type PreparedServer } from '../../extras/restore/single-server.ts';
@@ -52,8 +54,10 @@ export const runRestore = async (
   cliContext.err(whatComesBack(prepared));
   if (!(await mayRestore(prepared.machines, flags, cliContext))) return;
   const began = performance.now();
-  const failed = await follow((watched) => bringBack(prepared, watched), cliContext);
-  if (failed !== undefined) return stop(failed, cliContext);
+  const logInAgain: LogIn = ({ host, ssh }) => openHost(host.name, ssh, cliContext, { connectTimeoutMs: 15_000 });
+  const left = await follow((watched) => bringBack(prepared, watched, logInAgain), cliContext);
+  if (left.some(isFault)) return stop(left, cliContext);
+  printDiagnostics(left, cliContext);
   if (!(await apply(prepared, cliContext))) return;
   const unfinished = await follow((watched) => finishRestore(prepared, watched), cliContext);
   if (unfinished !== undefined) return stop(unfinished, cliContext);

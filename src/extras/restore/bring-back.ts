@@ -2,7 +2,7 @@
 import { writeSchemaBeside } from '../../actions/write-first-file.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { printJsonSchema } from '../../config/schema-at.ts';
-import { fault } from '../../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { HostError } from '../../hosts/host.ts';
 import { readOutput } from '../../hosts/read-output.ts';
 import { arbiterState } from '../../plan/arbiter-state.ts';
@@ -10,27 +10,30 @@ import { desiredState } from '../../plan/desired.ts';
 import { type Element, sha256Of } from '../../plan/element.ts';
 import { offsiteFolder } from '../../subjects/offsite/node-files.ts';
 import { inventoryOf } from '../../subjects/subject-list.ts';
+import { rememberSecond } from '../twin/copy/copy-commands.ts';
 import { StepFailed, stepsOn } from '../twin/steps.ts';
 import { beginFolder, endFolder, isInside, writeContent, writeOwnFiles } from './admin-folder.ts';
 import { refuseNewSnapshots } from './find-backup.ts';
 import type { NewMachine } from './new-machines.ts';
 import { setGroupAside } from './old-machines.ts';
+import { bringFurtherPackages, bringJobsAndFirewall, type LogIn, settingsOrder } from './old-setup.ts';
 import type { Prepared } from './prepare-restore.ts';
-import { endRestore, installPackages, knownPackages, order, packContent } from './restore-program.ts';
+import { endRestore, installPackages, order, packContent } from './restore-program.ts';
 import { runStep, together, type Watched } from './steps.ts';
 
-/** Each machine notes what it has done, so another run continues from there. @throws StepFailed */
-export const bringBack = async (prepared: Prepared, watched: Watched): Promise<void> => {
+/** Each machine notes what it has done, so another run continues from there. @returns what did not come back. @throws StepFailed */
+export const bringBack = async (prepared: Prepared, watched: Watched, logIn: LogIn): Promise<readonly Diagnostic[]> => {
   const { machines, found, config, folder, arbiter } = prepared;
   const [first] = machines;
   await inFolder(folder, () => beginFolder(folder, found.files.site, prepared.rewritten.text));
   if (prepared.rewritten.text.includes('$schema=./relais.schema.json'))
     await inFolder(folder, async () => void (await writeSchemaBeside(prepared.file, printJsonSchema())));
   await inFolder(folder, () => writeOwnFiles(folder, config, found.ownFiles, prepared.access));
-  await together([...machines.map((machine) => fill(machine, prepared, watched)), prepareArbiter(prepared, watched)]);
+  const filled = machines.map((machine) => fill(machine, prepared, watched, logIn));
+  const notes = (await together([...filled, prepareArbiter(prepared, watched).then(() => [])])).flat();
   await fetchSites(prepared, watched);
   await refuseNewSnapshots(first, found, watched);
-  if (first.isNode) return;
+  if (first.isNode) return notes;
   await runStep(first.host, 'remove the locks of the old nodes from the store', [order('unlock')], watched);
   if (arbiter !== undefined)
     await runStep(
@@ -39,6 +42,7 @@ export const bringBack = async (prepared: Prepared, watched: Watched): Promise<v
       [setGroupAside(config.cluster, prepared.run)],
       watched,
     );
+  return notes;
 };
 
 /** After the apply. @throws StepFailed */
@@ -48,28 +52,42 @@ export const finishRestore = async ({ machines, folder }: Prepared, watched: Wat
 };
 
 // ---- A machine ----
-const fill = async ({ host, name, begun }: NewMachine, prepared: Prepared, watched: Watched): Promise<void> => {
+const fill = async (
+  machine: NewMachine,
+  prepared: Prepared,
+  watched: Watched,
+  logIn: LogIn,
+): Promise<readonly Diagnostic[]> => {
+  const { host, name, begun } = machine;
   const { machines, found, config, rewritten } = prepared;
   const isFirst = name === servingFirst(prepared);
   const elements = [...(desiredState(config).nodes.get(name)?.values() ?? [])];
-  const { files, database } = found;
-  const chosen = { files, database, run: prepared.run, machines: machines.map((each) => each.name) };
+  const chosen = {
+    files: found.files,
+    database: found.database,
+    run: prepared.run,
+    machines: machines.map((each) => each.name),
+  };
   const step = (title: string, ...commands: Parameters<typeof runStep>[2]) => runStep(host, title, commands, watched);
   await step('fetch the settings of the old machine', order('begin', chosen));
+  const notes: Diagnostic[] = [];
   if (begun === undefined) {
+    // The condition of cron jobs knows by its folder that they must not run here yet.
+    await host.run(rememberSecond, watched);
     await step('install packages', installPackages(packagesIn(elements)));
-    const further = furtherPackages(prepared);
-    const known = further.length === 0 ? '' : await step('look for further packages', knownPackages(further));
-    if (known.trim() !== '') await step('install further packages', installPackages(known.trim().split('\n')));
+    notes.push(...(await bringFurtherPackages(machine, prepared, watched)));
   }
   const settings = { keep: keptPaths(config, elements), users: usersOf(prepared), addresses: rewritten.moved };
-  await step('restore accounts, keys and settings', order('settings', settings));
-  await together([
-    step('restore the files', order('files', { isFirst })),
-    ...(isFirst && found.database !== null ? [step('restore the database', order('database'))] : []),
-  ]);
+  await step('restore accounts, keys and settings', settingsOrder(prepared), order('settings', settings));
+  const database = isFirst && found.database !== null ? step('restore the database', order('database')) : undefined;
+  // The database may be in such a folder, which then leaves it out.
+  if (found.about.settings.folders.some(({ kind }) => kind === 'also')) await database;
+  await together([step('restore the files', order('files', { isFirst })), Promise.resolve(database)]);
   for (const each of inventoryOf(config).data)
     if (each.kind !== 'rows' && each.afterRestore) await step(each.afterRestore.title, each.afterRestore.command);
+  // After that, the apply has begun.
+  if (!machine.isNode) notes.push(...(await bringJobsAndFirewall({ machine, isFirst, logIn }, prepared, watched)));
+  return notes;
 };
 
 /** It gets the database, and the address follows that. */
@@ -80,12 +98,6 @@ const servingFirst = ({ machines, config }: Prepared): string =>
 
 const packagesIn = (elements: readonly Element[]): readonly string[] =>
   elements.flatMap((element) => (element.kind === 'packages' ? element.names : []));
-
-/** Extensions of the database server and of PHP, which the admin has installed by hand. */
-const furtherPackages = ({ found }: Pick<Prepared, 'found'>): readonly string[] =>
-  found.about.packages.filter((name) =>
-    /^(postgresql-\d+(-[a-z\d.+-]+)?|mariadb-plugin-[a-z\d.+-]+|php[\d.]*-[a-z\d.+-]+|locales(-all)?)$/.test(name),
-  );
 
 /** Paths in /etc and /var/lib/relais that an apply can't make again. Keys between the nodes are made again, which locks the old nodes out. */
 const keptPaths = (config: ClusterConfig, elements: readonly Element[]): readonly string[] => [

@@ -56,6 +56,7 @@ export const knownPackages = (names: readonly string[]) =>
 type Verb =
   | 'sources'
   | 'server'
+  | 'jobs'
   | 'start'
   | 'find'
   | 'inspect'
@@ -101,6 +102,8 @@ export const foundSchema = z.object({
     architecture: z.string(),
     /** Those that somebody had asked for. */
     packages: z.array(z.string()),
+    /** Folders that had lost their files, with the last snapshot that has them. */
+    emptied: z.record(z.string(), z.string()).default({}),
     count: z.number(),
     bytes: z.number(),
   }),
@@ -108,7 +111,6 @@ export const foundSchema = z.object({
   file: z.string().nullable(),
   /** See src/subjects/offsite/own-files.ts. */
   ownFiles: z.record(z.string(), z.string()),
-  zone: z.object({ old: z.string(), new: z.string() }),
   newest: z.array(z.string()),
 });
 

@@ -1,8 +1,7 @@
 /** `relais restore` for the backups of a single server: the new machine becomes a plain server again, and continues them. */
 import * as z from 'zod';
-import { script, withTimeout } from '../../command/command.ts';
 import { type Diagnostic, fault, isFault, warning } from '../../diagnostic/diagnostic.ts';
-import { ofHardware, ofMachine } from '../../facts/setup/of-machine.ts';
+import { ofMachine } from '../../facts/setup/of-machine.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { siteFolder } from '../../subjects/offsite/node-files.ts';
 import { planBackups } from '../single-server/plan-backups.ts';
@@ -10,16 +9,9 @@ import { runStart } from '../single-server/start-backups.ts';
 import { askServer } from '../twin/look-at-server.ts';
 import { StepFailed } from '../twin/steps.ts';
 import { addressesOf, type NewMachine } from './new-machines.ts';
-import {
-  type Access,
-  endRestore,
-  type Found,
-  installPackages,
-  knownPackages,
-  lastLineOf,
-  order,
-} from './restore-program.ts';
-import { runStep, together, type Watched } from './steps.ts';
+import { bringPackages } from './old-packages.ts';
+import { type Access, endRestore, type Found, lastLineOf, order } from './restore-program.ts';
+import { runStep, type Watched } from './steps.ts';
 
 export interface PreparedServer {
   readonly access: Access;
@@ -32,9 +24,8 @@ export interface PreparedServer {
 export const isSingleServer = ({ file, about }: Found): boolean =>
   file === null && about.settings.addresses.length === 0;
 
-/** The new machine keeps its own network and firewall. */
-const ofNetwork =
-  /^(network-manager|netplan\.io|ifupdown.*|systemd-resolved|resolvconf|openresolv|ufw|firewalld|.*-persistent)$/;
+/** The new machine keeps its own firewall. */
+const ofFirewall = /^(ufw|firewalld|.*-persistent)$/;
 
 const startedSchema = z.object({ failed: z.array(z.string()), leftOut: z.array(z.string()) });
 
@@ -47,10 +38,11 @@ export const bringServerBack = async (
   const { files, database, about } = found;
   const step = (title: string, ...commands: Parameters<typeof runStep>[2]) => runStep(host, title, commands, watched);
   await step('fetch the settings of the old machine', order('begin', { files, database, run, machines: [name] }));
-  await step('add its sources of packages', order('sources'));
-  const wanted = about.packages.filter((each) => !ofHardware.test(each) && !ofNetwork.test(each));
-  const known = (await step('look for its packages', updateLists, knownPackages(wanted))).split('\n').filter(Boolean);
-  if (known.length > 0) await step(`install ${known.length} packages`, installPackages(known));
+  const wanted = await bringPackages(
+    host,
+    about.packages.filter((each) => !ofFirewall.test(each)),
+    watched,
+  );
   const [[old], [own]] = [about.ownAddresses, addressesOf(machine)];
   const addresses = old === undefined || own === undefined ? {} : { [old]: own.ip };
   await step(
@@ -58,10 +50,10 @@ export const bringServerBack = async (
     order('server', { ofMachine: ofMachine.source, addresses }),
     order('settings', { keep: [siteFolder], users: [], addresses }),
   );
-  await together([
-    step('restore the files', order('files', { isFirst: true })),
-    ...(database === null ? [] : [step('restore the database', order('database'))]),
-  ]);
+  // The database may be in a folder of the files, which then leave it out.
+  if (database !== null) await step('restore the database', order('database'));
+  await step('restore the files', order('files', { isFirst: true }));
+  await step('restore cron jobs', order('jobs', { ofMachine: ofMachine.source, addresses, isFirst: true }));
   const { failed, leftOut } = startedSchema.parse(lastLineOf(await step('start the programs', order('start'))));
   await step('remove the locks of the old server from the store', order('unlock'));
   const server = await askServer(host, watched.signal);
@@ -77,8 +69,6 @@ export const bringServerBack = async (
     ...named(missing, warning, 'These packages were not found', 'Install them as on the old server.'),
   ];
 };
-
-const updateLists = withTimeout(script('apt-get -qq update >&2 || :'), 600_000);
 
 const named = (names: readonly string[], make: typeof fault, what: string, remedy: string): readonly Diagnostic[] =>
   names.length === 0 ? [] : [make('restore/left', { message: `${what}: ${printableLine(names.join(', '))}.`, remedy })];

@@ -137,7 +137,8 @@ def version_of(entries: Entries) -> str:
 # ---- Packages and settings ----
 def packaged_files() -> set[str]:
     lists = matching("/var/lib/dpkg/info/*.list")
-    return {os.fsdecode(path) for each in lists for path in re.findall(rb"(?m)^/(?:etc|opt|srv|var/www)/.*", read(each))}
+    in_compared = re.compile(rb"^/(?:etc|opt|srv|var/www)/.*", re.M)
+    return {os.fsdecode(path) for each in lists for path in in_compared.findall(read(each))}
 
 
 def packages_and_settings(entries: Entries) -> dict[str, Any]:

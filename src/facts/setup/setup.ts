@@ -78,11 +78,11 @@ export interface Lack {
   readonly differs: boolean;
 }
 
+/** The regular expression for an entry of `mayDiffer:`. */
+export const expressionOf = (pattern: string): string => pattern.replaceAll(/[^\w*/]/g, '\\$&').replaceAll('*', '.*');
+
 export const isNamedIn = (patterns: readonly string[], { kind, name }: Pick<Lack, 'kind' | 'name'>): boolean =>
-  patterns.some((pattern) => {
-    const expression = pattern.replaceAll(/[^\w*/]/g, '\\$&').replaceAll('*', '.*');
-    return new RegExp(`^${expression}(/|$)`, 's').test(kind === 'firewall' ? kind : name);
-  });
+  patterns.some((each) => new RegExp(`^${expressionOf(each)}(/|$)`, 's').test(kind === 'firewall' ? kind : name));
 
 /** Modules also count when they have come with another package. */
 const isModule = (name: string): boolean => /^(php[\d.]*-|libapache2-mod-|libnginx-mod-)/.test(name);

@@ -119,6 +119,10 @@ const troubleKinds: Readonly<Record<string, readonly [seconds: number, remedy: s
   clock: [0, 'See which clock is wrong, on the node and on the arbiter: timedatectl'],
   sqlite: [600, 'Correct that. Until then the store has an older copy of that database.'],
   fill: [600, 'Correct that. Until then a restore needs the registry of the images.'],
+  emptied: [
+    0,
+    'Mount its disk, or bring its files from the other node. The store keeps its last files, and a restore brings them back. If it should be empty, make a file in it: touch FOLDER/.keep',
+  ],
   clean: [86_400, 'Correct that. It is tried again every hour.'],
   behind: [900, 'Correct that. Until then this node can’t send in the place of the other one.'],
   base: [3600, 'Correct that. Until then this node can’t send in the place of the other one.'],

@@ -66,7 +66,7 @@ export const offsiteSchema = described(
       ).optional(),
       also: described(
         z.array(folder).min(1).max(50),
-        'Further folders that all nodes have. They are taken from the node that sends.',
+        'Further folders that all nodes have. They are taken from the node that serves.',
         ['/srv/invoices'],
       ).optional(),
       'access-key': described(

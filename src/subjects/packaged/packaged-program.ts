@@ -23,6 +23,8 @@ export interface PackagedProgram {
   readonly healthPath: string;
   /** Names in `programFolder` that each node has for itself. */
   readonly notCopied?: readonly string[];
+  /** A folder in `programFolder` whose files it makes again, but trusts even if a power cut has emptied them. */
+  readonly cache?: string;
   /** Folders of the package into which it writes, and that cannot be moved. They must be empty in the package. */
   readonly copied?: readonly string[];
   /**

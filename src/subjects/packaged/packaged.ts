@@ -2,9 +2,10 @@
 import { script } from '../../command/command.ts';
 import type { ServiceConfig } from '../../config/cluster-config.ts';
 import type { Element } from '../../plan/element.ts';
-import { emptyInventory } from '../lifecycle.ts';
+import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { schemeOf } from '../websites/servers.ts';
+import { cacheElements, cacheUnits } from './cache-at-boot.ts';
 import { programsNotInUse } from './checks.ts';
 import { passwordFile } from './packaged-program.ts';
 import { programChanges } from './program-kind.ts';
@@ -21,7 +22,13 @@ export const packaged: Subject = {
   elements: ({ services }, { name }) =>
     services.flatMap((service) => programSitesOf(service.server).flatMap((site) => elementsOf(service, site, name))),
   changes: programChanges,
-  inventory: () => ({ ...emptyInventory, secrets: [{ what: 'the first passwords', path: '/etc/relais/programs' }] }),
+  inventory: ({ services }) => ({
+    ...emptyInventory,
+    units: assistants(
+      ...services.flatMap(({ server }) => programSitesOf(server)).flatMap(({ program }) => cacheUnits(program)),
+    ),
+    secrets: [{ what: 'the first passwords', path: '/etc/relais/programs' }],
+  }),
   beforeMove: 'nothing',
   standalone: { summary: 'it stays, as any other site', parts: () => [] },
   status: 'nothing',
@@ -55,6 +62,7 @@ const elementsOf = (service: ServiceConfig, { site, program }: ProgramSite, node
         ...{ mode: 0o644, owner: 'root:root', of: 'systemd' },
       }),
     ),
+    ...cacheElements(program, about),
     { kind: 'program', ...about, program: name, site: site.serverName },
   ];
 };

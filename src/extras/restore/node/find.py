@@ -27,7 +27,7 @@ def find(order):
     return {
         **{"files": {**chosen, "time": time_text(chosen["at"])}, "database": database, "passed": passed},
         **{"about": about(), "file": file_in_force(), "ownFiles": own_files(order["ownFiles"])},
-        **{"zone": {"old": zone_of(OLD), "new": zone_of("")}, "newest": last_of([everything, log])},
+        "newest": last_of([everything, log]),
     }
 
 
@@ -118,11 +118,6 @@ def file_in_force():
     return read_text(applies[0]) if applies else None
 
 
-def zone_of(root):
-    path = f"{root}/etc/localtime"
-    return os.readlink(path).split("zoneinfo/")[-1].removeprefix("Etc/") if os.path.islink(path) else ""
-
-
 def newest(_):
     return last_of(all_snapshots())
 
@@ -149,7 +144,7 @@ def inspect(order):
     with ThreadPoolExecutor(32) as pool:
         answering = [each[0] for each, does in zip(order["old"], pool.map(answers, order["old"])) if does]
     return {
-        "filled": [path for path in folders if has_files(path)],
+        "filled": [path for path in folders if has_files(path, live_folders())],
         # Later they are those of the backup, or a copy of them.
         "databases": engine().places_with_data() if engine and not is_done("settings") else [],
         "answering": sorted(set(answering)),
@@ -163,10 +158,11 @@ def is_own(folder):
     return folder["kind"] != "if there" or folder["path"] == "/srv/relais"
 
 
-def has_files(path):
+def has_files(path, spared):
     """Except for the pages that Debian's web servers come with."""
     if is_folder(path):
-        return any(has_files(f"{path}/{name}") for name in names_in(path))
+        names = [] if os.path.realpath(path) in spared else names_in(path)
+        return any(has_files(f"{path}/{name}", spared) for name in names)
     if re.fullmatch(r"/var/www/html/index(\.nginx-debian)?\.html", path):
         return not re.search("Debian Default Page|Welcome to nginx", read_text(path))
     return bool(names_in(path)) if os.path.isdir(path) else os.path.lexists(path)

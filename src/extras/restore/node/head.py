@@ -12,9 +12,10 @@
 #   restore database   the database, in a plain server of Debian
 #   restore unlock     removes the locks of the old machines from the store
 #   restore pack       prints the files that relais had copied to a site, for the admin's folder
-#   restore sources    for a single server: its sources of packages
-#   restore server     its accounts, and its files in /etc
-#   restore start      its units
+#   restore sources    the sources of packages
+#   restore server     the accounts of people, and the files in /etc
+#   restore jobs       cron jobs, when their data are back
+#   restore start      for a single server: its units
 #
 # It only reads the store. offsite.py next to it is the program that has sent the backups.
 import fcntl, filecmp, glob, grp, json, os, pwd, re, shutil, signal, socket, sqlite3, stat, subprocess, sys, time
@@ -100,10 +101,13 @@ def is_folder(path):
     return os.path.isdir(path) and not os.path.islink(path)
 
 
-def make_room(folder):
+def make_room(folder, spared=()):
     """Folders stay: one of them may be a disk."""
     for path in (f"{folder}/{name}" for name in names_in(folder)):
-        (make_room if is_folder(path) else set_aside)(path)
+        if not is_folder(path):
+            set_aside(path)
+        elif os.path.realpath(path) not in spared:
+            make_room(path, spared)
 
 
 def move_into(source, folder):

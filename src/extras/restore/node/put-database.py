@@ -256,7 +256,7 @@ ENGINES = {"mariadb": MariaDB, "postgresql": PostgreSQL}
 
 
 # ---- The commands. The head of this program describes them. ----
-WORK = (find, inspect, newest, begin, settings, files, database, unlock, pack, sources, server, start)
+WORK = (find, inspect, newest, begin, settings, files, database, unlock, pack, sources, server, jobs, start)
 COMMANDS = {each.__name__: each for each in WORK}
 
 

@@ -140,8 +140,14 @@ def put_folder(folder, real, inner, without_databases):
         make_folder(path)
         shutil.rmtree(stage, ignore_errors=True)
         os.mkdir(stage, 0o700)
-        wanted = f"--include={offsite.escape(real)}"
-        restic("all", "restore", state()["files"]["id"], "--target", stage, wanted, reads=True)
+        fetch_folder(state()["files"]["id"], real, stage)
+        for place, snapshot in about().get("emptied", {}).items():
+            if f"{place}/".startswith(f"{real}/"):
+                fetch_last_full(place, snapshot, stage)
+        # Snapshots of earlier versions have the live files of the database.
+        live = live_folders()
+        for place in live:
+            shutil.rmtree(stage + place, ignore_errors=True)
         if real in about()["sqlite"]:
             put_sqlite(about()["sqlite"][real], stage + real, path)
         if os.path.isfile(stage + real):
@@ -161,7 +167,7 @@ def put_folder(folder, real, inner, without_databases):
             if place.startswith(f"{real}/") and not is_left_out:
                 put_sqlite(entry, stage + place, place)
         give_to_owners(stage + real, new_numbers(), lambda each: not is_volume(path + each[len(stage + real) :]))
-        make_room(path)
+        make_room(path, live)
         for each in (*inner, path):
             note_done(f"room {each}", path)
     if os.path.isfile(waiting_file(path)) or os.path.isfile(path):
@@ -174,6 +180,27 @@ def put_folder(folder, real, inner, without_databases):
         os.utime(mark)
     note_done(f"files {path}", path)
     shutil.rmtree(stage)
+
+
+def fetch_folder(snapshot: str, real: str, stage: str) -> None:
+    restic("all", "restore", snapshot, "--target", stage, f"--include={offsite.escape(real)}", reads=True)
+
+
+def fetch_last_full(place: str, snapshot: str, stage: str) -> None:
+    say(f"fetches {place} from the last backup in which it had files")
+    fetch_folder(snapshot, place, stage)
+    for path, entry in json.loads(restic("all", "dump", snapshot, offsite.ABOUT, reads=True))["sqlite"].items():
+        if path.startswith(f"{place}/") and not os.path.exists(stage + path):
+            put_sqlite({**entry, "snapshot": snapshot}, stage + path, path)
+
+
+def live_folders() -> list[str]:
+    """Where the database server has its data here, once it has its settings."""
+    if not is_done("settings") or choose_engine().name is None:
+        return []
+    place = offsite.ENGINE.place()
+    spaces = glob.glob(f"{glob.escape(place)}/pg_tblspc/*/PG_*")
+    return [place, f"{place}.relais-restore", *map(os.path.realpath, spaces)]
 
 
 def waiting_file(path: str) -> str:
@@ -191,7 +218,8 @@ def put_file(path: str) -> None:
 
 def put_sqlite(entry, path, place):
     os.makedirs(os.path.dirname(path), exist_ok=True)
-    words = offsite.restic_words("all", "dump", state()["files"]["id"], entry["copy"], reads=True)
+    snapshot = entry.get("snapshot", state()["files"]["id"])
+    words = offsite.restic_words("all", "dump", snapshot, entry["copy"], reads=True)
     offsite.pipe(words, ["dd", f"of={path}", "bs=1M", "conv=excl"])
     try:
         skip_numbers(path)

@@ -1,8 +1,12 @@
-# ---- A single server: it has no relais.yaml from which an apply could make its settings ----
+# ---- What people had set up on the old machine, and no apply makes ----
 SOURCES = ("/etc/apt/keyrings", "/etc/apt/trusted.gpg.d", "/etc/apt/sources.list.d")
 # These are copied as a whole, and the next although they are settings of the machine.
-WHOLE = ("/etc/letsencrypt", "/etc/ssl/private", "/var/spool/cron/crontabs")
-NEEDED = ("/etc/localtime", "/etc/timezone", "/etc/locale.gen", "/etc/mailname")
+WHOLE = ("/etc/letsencrypt", "/etc/ssl/private")
+NEEDED = ("/etc/localtime", "/etc/timezone", "/etc/locale.gen", "/etc/mailname", "/etc/postfix/main.cf")
+# Its key is in /etc/ssl/private.
+NEEDED += ("/etc/ssl/certs/ssl-cert-snakeoil.pem",)
+CRONTABS = "/var/spool/cron/crontabs"
+OF_CRON = re.compile(rf"/etc/crontab|/etc/cron\.\w+/[\w-]+|{CRONTABS}/[^/]+")
 # Packages make these, and the database server has its own step.
 MADE_HERE = re.compile(r"/etc/(alternatives|rc\w\.d|mysql|apt|systemd/system/[^/]+\.(wants|requires))(/|$)")
 # A wrong address or firewall would lock the admin out.
@@ -23,11 +27,14 @@ def server(order):
     if is_done("server"):
         return
     people = [each[0] for uid, each in old_entries("passwd").items() if 1000 <= uid < 60000]
-    make_accounts([*people, *users_of_units(["/etc/systemd/system"]), *names_in(f"{OLD}/var/spool/cron/crontabs")])
+    make_accounts([*people, *users_of_units(["/etc/systemd/system"]), *names_in(OLD + CRONTABS)])
     of_machine, change = re.compile(order["ofMachine"]), with_addresses(order["addresses"])
+    made = read_json(f"{OLD}/var/lib/relais/applied.json", {}).get("made", {})
+    of_apply = {each.get("path") for each in made.values()}
     for path in (each[len(OLD) :] for each in paths_in(f"{OLD}/etc")):
         is_wanted = path in NEEDED or not of_machine.fullmatch(path) and not MADE_HERE.match(path)
-        if is_wanted and not path.startswith(WHOLE) and differs(path):
+        is_later = path.startswith(WHOLE) or OF_CRON.fullmatch(path) or path in of_apply
+        if is_wanted and not is_later and differs(path):
             is_text = path.startswith(("/etc/apache2/", "/etc/nginx/", "/etc/haproxy/"))
             copy_old(path, change if is_text else None)
     for path in WHOLE:
@@ -53,14 +60,47 @@ def differs(path):
     return os.path.isfile(old) and not (os.path.isfile(path) and filecmp.cmp(old, path, shallow=False))
 
 
+def jobs(order: dict) -> dict:
+    """A job without the condition of relais twin comes back on the first machine only. Returns the admin's units."""
+    of_machine, change = re.compile(order["ofMachine"]), with_addresses(order["addresses"])
+    files = [each[len(OLD) :] for top in ("/etc", CRONTABS) for each in paths_in(OLD + top)]
+    is_condition = re.compile(r"/etc/systemd/system/[^/]+\.d/relais-beside\.conf").fullmatch
+    is_job = lambda path: OF_CRON.fullmatch(path) and not of_machine.fullmatch(path)
+    guarded = [path for path in files if (is_job(path) or is_condition(path)) and "only-beside" in old_text(path)]
+    if not is_done("jobs"):
+        for path in filter(is_job, files) if order["isFirst"] else []:
+            if path not in guarded and differs(path):
+                copy_old(path)
+        for path in guarded:
+            copy_old(path, change)
+        note_done("jobs")
+    is_own = lambda path: os.path.isfile(path) and not os.path.islink(path)
+    own = [unit for unit in units_at_boot() if is_own(f"/etc/systemd/system/{unit}") and not sets_addresses(unit)]
+    is_guarded = lambda timer: f"/etc/systemd/system/{started_by(timer)}.d/relais-beside.conf" in guarded
+    units = [unit for unit in own if order["isFirst"] or not unit.endswith(".timer") or is_guarded(unit)]
+    return {"hasConditions": bool(guarded), "units": units}
+
+
+def started_by(timer: str) -> str:
+    named = re.findall(r"^Unit=(\S+)", old_text(f"/etc/systemd/system/{timer}"), re.M)
+    return [f"{timer.removesuffix('.timer')}.service", *named][-1]
+
+
+def units_at_boot() -> list[str]:
+    targets = ("multi-user", "sockets", "timers", "paths")
+    wanted = [path for each in targets for path in glob.glob(f"{OLD}/etc/systemd/system/{each}.target.wants/*")]
+    return sorted({os.path.basename(each) for each in wanted if not OF_NETWORK.search(os.path.basename(each))})
+
+
+def sets_addresses(unit: str) -> bool:
+    return bool(SETS_ADDRESSES.search(old_text(f"/etc/systemd/system/{unit}")))
+
+
 def start(_):
     """Enables the units that started at the old machine's boot. Returns those that fail, or were left out."""
     run("systemctl", "daemon-reload")
-    targets = ("multi-user", "sockets", "timers", "paths")
-    wanted = [path for each in targets for path in glob.glob(f"{OLD}/etc/systemd/system/{each}.target.wants/*")]
-    units = sorted({os.path.basename(each) for each in wanted if not OF_NETWORK.search(os.path.basename(each))})
-    left_out = [unit for unit in units if SETS_ADDRESSES.search(old_text(f"/etc/systemd/system/{unit}"))]
-    units = [unit for unit in units if unit not in left_out and succeeds("systemctl", "cat", "--", unit)]
+    left_out = list(filter(sets_addresses, units_at_boot()))
+    units = [unit for unit in units_at_boot() if unit not in left_out and succeeds("systemctl", "cat", "--", unit)]
     failed = []
     for unit in units:
         # The database runs with its data already. Others have started with the settings of their package.

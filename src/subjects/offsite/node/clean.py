@@ -8,6 +8,8 @@ def needless(log, everything, keep_days):
         newest.setdefault(each["node"], {})[each["base"]] = True
     needed = {each["base"] for each in stays} | {name for names in newest.values() for name in list(names)[-2:]}
     stays += staying(of_kind("files", everything), keep_days)
+    last_full = {name for each in stays for name in each.get("keeps", "").split("+")}
+    stays += [each for each in everything if each["id"][:8] in last_full]
     stays += [each for each in of_kind("base", everything) if each["base"] in needed]
     ids = {each["id"] for each in stays}
     return [[each["id"] for each in found if each["id"] not in ids] for found in (log, everything)]

@@ -18,8 +18,9 @@ def look_at_files():
     fill_folders()
     digest, databases, owners = hashlib.sha256(), {}, set()
     count = size = 0
+    live, with_files = live_folders(), set()
     for folder in present_folders():
-        for path, found in walk(folder["path"], excepted(folder)):
+        for path, found in walk(folder["path"], [*excepted(folder), *map(escape, live)]):
             mark = (found.st_size, found.st_mtime_ns, found.st_mode, found.st_uid)
             owners.add((found.st_uid, found.st_gid))
             # A reader of a database makes and deletes these, and so changes the time of their folder.
@@ -28,12 +29,30 @@ def look_at_files():
             digest.update(os.fsencode(path) + repr(mark[2:] if stat.S_ISDIR(found.st_mode) else mark).encode())
             if stat.S_ISREG(found.st_mode):
                 count, size = count + 1, size + found.st_size
+                with_files.add(os.path.dirname(path))
                 if is_database(path, found):
                     databases[path] = found
     for path in (f"{ROOT}/var/lib/relais/applied.json", *glob.glob(f"{ETC}/*")):
         with suppress(FileNotFoundError):
             digest.update(repr(os.stat(path).st_mtime_ns).encode())
-    return {"digest": digest.hexdigest(), "databases": databases, "owners": owners, "count": count, "bytes": size}
+    found = {"databases": databases, "owners": owners, "live": live, "withFiles": with_files}
+    return {"digest": digest.hexdigest(), "count": count, "bytes": size, **found}
+
+
+def live_folders() -> list[str]:
+    """The data of the database server, wherever they are. Those of a server that has stopped are known from before."""
+    program = {"mariadb": "mariadbd\n", "postgresql": "postgres\n"}.get(SETTINGS.get("engine"))
+    folders = set(state().get("live", []))
+    for process in glob.glob("/proc/[0-9]*") if program else []:
+        with suppress(OSError):
+            # Both work in their data folder. That of a container is another one than its name says.
+            if read_text(f"{process}/comm") == program:
+                folder = os.readlink(f"{process}/cwd")
+                folders.update([folder] if os.path.samefile(f"{process}/cwd", folder) else [])
+    folders = sorted(each for each in folders if stats(f"{each}/ibdata1") or stats(f"{each}/PG_VERSION"))
+    note(live=folders)
+    spaces = (link for each in folders for link in glob.glob(f"{glob.escape(each)}/pg_tblspc/*/PG_*"))
+    return [*folders, *map(os.path.realpath, spaces)]
 
 
 def fill_folders() -> None:
@@ -152,18 +171,50 @@ def send_files(era, seen=None):
         at = int(time.time())
         seen = seen or look_at_files()
         copies, failures = copy_databases(seen["databases"])
-        write_json(ABOUT, describe_machine(seen, copies))
+        places = filled_and_emptied(seen["withFiles"], *last_sent(era))
+        write_json(ABOUT, {**describe_machine(seen, copies), **places})
         folders = present_folders()
         # Where there is no copy, the file itself is better than nothing.
         live = [escape(path) + ending for path in copies for ending in ("", "-wal", "-shm", "-journal")]
+        live += map(escape, seen["live"])
         left_out = [*NEVER, *live, *(pattern for folder in folders for pattern in excepted(folder))]
         paths = [*(each["path"] for each in folders), *(ROOT + each for each in QUIET), SQLITE, os.path.dirname(ABOUT)]
         # With the numbers of inodes, a node would read every file again that another node has sent.
         words = ["--ignore-inode", *(f"--exclude={each}" for each in left_out), "--", *filter(os.path.exists, paths)]
-        made = back_up_changes("all", {"kind": "files", "at": at, "era": era}, *words, forgives=DELETED_MEANWHILE)
+        keeps = "+".join(sorted(set(places["emptied"].values())))
+        tags = {"kind": "files", "at": at, "era": era, **({"keeps": keeps} if keeps else {})}
+        made = back_up_changes("all", tags, *words, forgives=DELETED_MEANWHILE)
         note(files={"at": at, "digest": seen["digest"], "count": seen["count"], "bytes": seen["bytes"]})
+        note(places={"era": era, "id": made, **places})
+        emptied = f"{', '.join(places['emptied'])} had files, and is empty now."
+        note_trouble("emptied", emptied if keeps else None)
         note_trouble("sqlite", failures[0] if failures else None)
         return made
+
+
+def last_sent(era: int) -> tuple[str, dict]:
+    """The id of the newest snapshot of the files, and what it says of its places. Another node may have sent it."""
+    known = state().get("places", {})
+    if era > 0 and known.get("era") == era:
+        return known["id"], known
+    for last in [each for each in of_kind("files", snapshots("all")) if each["era"] > 0][-1:]:
+        # A damaged snapshot must not prevent the next one.
+        with suppress(Refused, ValueError):
+            return last["id"], json.loads(restic("all", "dump", last["id"], ABOUT, reads=True))
+    return "", {}
+
+
+def filled_and_emptied(with_files: set[str], last_id: str, last: dict) -> dict:
+    """The admin's folders and the disks in them. One that has lost its files names the last snapshot that has them."""
+    own = [each["path"] for each in SETTINGS["folders"] if each["kind"] == "also" or not SETTINGS["addresses"]]
+    tops = [os.path.realpath(path) for path in own if path != "/var/lib/php/sessions"]
+    is_in = lambda path, top: f"{path}/".startswith(f"{top}/")
+    before = {**dict.fromkeys(last.get("filled", []), last_id[:8]), **last.get("emptied", {})}
+    disks = re.findall(r"^\S+ (/\S+)", read_text("/proc/mounts"), re.M)
+    places = sorted(place for place in {*tops, *disks, *before} if any(is_in(place, top) for top in tops))
+    filled = [place for place in places if os.path.isfile(place) or any(is_in(each, place) for each in with_files)]
+    emptied = {place: before[place] for place in places if place in before and place not in filled}
+    return {"filled": filled, "emptied": emptied}
 
 
 def own_addresses():

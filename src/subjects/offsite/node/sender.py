@@ -1,6 +1,8 @@
 # ---- The command run ----
 # A node that sends without trouble says so in a node attribute, which ends with the node.
 # A node without visitors goes before one with them, and else the first in relais.yaml. Two at once do no harm.
+# Folders under also: are not copied between the nodes, so with them the node with the visitors goes first.
+SERVING_SENDS = any(each["kind"] == "also" for each in SETTINGS.get("folders", []))
 # A node that has not caught up with the others leaves it to the one with the visitors: see `catch_up`.
 ATTRIBUTE = "relais-offsite"
 APPLIED_ATTRIBUTE = "relais-offsite-applied"
@@ -77,7 +79,7 @@ def take_turns():
     held = [has_address(ip) for ip in SETTINGS["addresses"]] if len(nodes) > 1 else [True]
     is_serving = any(held)
     said = attribute(ATTRIBUTE) if len(nodes) > 1 else {}
-    rank = lambda node, role: (role == "serving", nodes.index(node))
+    rank = lambda node, role: ((role == "serving") != SERVING_SENDS, nodes.index(node))
     role = "serving" if is_serving else "standby"
     others = {node: each for node, each in said.items() if node != own and node in nodes and each != "no"}
     is_first = all(rank(own, role) < rank(node, each) for node, each in others.items())
@@ -87,7 +89,7 @@ def take_turns():
     turn["absences"] += not turn["is_learning"]
     if len(nodes) > 1:
         exchange_applies()
-    is_own = is_first and (turn["caught_up"] == turn["absences"] or is_serving and not others)
+    is_own = is_first and (turn["caught_up"] == turn["absences"] or is_serving and (SERVING_SENDS or not others))
     wanted = role if is_own and is_sending() else "no"
     # Also each minute, because another node may have missed the change: see docs/decisions/address.md.
     if len(nodes) > 1 and (said.get(own) != wanted or is_due(turn, "role_said", 60)):
@@ -264,9 +266,8 @@ def look_after_store(memory):
         memory["looked"] = time.monotonic()
     if not turn["is_own"]:
         # The node that sends reports these.
-        note_trouble("clean", None)
-        note_trouble("sqlite", None)
-        note_trouble("fill", None)
+        for job in ("clean", "sqlite", "fill", "emptied"):
+            note_trouble(job, None)
     # A machine that lost its power while it cleaned up has left its lock.
     is_locked = any(each["why"] == LOCKED for each in state().get("troubles", {}).values())
     if turn["is_own"] and memory.get("gone") != turn["gone"] or is_locked and is_due(memory, "unlocked", 60):
@@ -291,7 +292,7 @@ def test_weekly(memory):
         is_wanted = time.time() - state()["beganAt"] >= IDLE_S
     else:
         is_wanted = not sunday <= last["at"] <= time.time() or has_failed(last) and time.time() - last["at"] > 21600
-    is_free = turn["is_own"] and (not turn["is_serving"] or len(SETTINGS["nodes"]) == 1)
+    is_free = turn["is_own"] and (not turn["is_serving"] or SERVING_SENDS or len(SETTINGS["nodes"]) == 1)
     if is_wanted and is_free and is_sending() and not succeeds("systemctl", "is-active", "--quiet", TRIAL_UNIT):
         succeeds("systemctl", "start", "--no-block", TEST_UNIT)
     return IDLE_S
@@ -303,7 +304,7 @@ def has_failed(test):
 
 # ---- Messages ----
 # For how many seconds a trouble may last that does not stop the sending.
-PATIENCE_S = {"room": 0, "clock": 0, "sqlite": 600, "fill": 600, "base": 3600, "clean": 86400}
+PATIENCE_S = {"room": 0, "clock": 0, "emptied": 0, "sqlite": 600, "fill": 600, "base": 3600, "clean": 86400}
 
 
 def tell_people():
@@ -318,7 +319,7 @@ def tell_people():
         "test": (not has_failed(now.get("test", {})), "A successful test of the backup off the site"),
         "room": (not lasts("room", "clean"), "Making room in the store of the backups"),
         "clock": (not lasts("clock"), "Setting the clock, which dates the backups,"),
-        "whole": (not lasts("sqlite", "base", "fill"), "A part of the backup off the site"),
+        "whole": (not lasts("sqlite", "base", "fill", "emptied"), "A part of the backup off the site"),
     }
     for name, (is_good, what) in notes.items():
         # The first backup may take hours.

@@ -12,6 +12,7 @@ export const dokuwiki: PackagedProgram = {
   closed: ['/(bin|conf|data|inc|vendor)(/|$)'],
   healthPath: '/lib/exe/manifest.php',
   notCopied: ['/data/cache/*', '/data/locks/*', '/data/log/*', '/data/tmp/*'],
+  cache: 'data/cache',
   files: () => ({ '/etc/dokuwiki/preload.php': `${phpHead}define('DOKU_CONF', '${folder}/conf/');\n` }),
   apacheConf: 'dokuwiki.conf',
   signsOfUse: ['/var/lib/dokuwiki/data/attic/*', '/etc/dokuwiki/preload.php'],
