@@ -1,5 +1,5 @@
 /** Faults of a lab's hosts: without power, with an old or a bare disk, with a cable cut, without cluster traffic, frozen, or with a BMC that fails. */
-import { Argument, type Command } from 'commander';
+import { Argument, type Command, Option } from 'commander';
 import { type BmcMode, bmcModes, type Lab } from '../../extras/lab/lab.ts';
 import type { CliContext } from '../cli-context.ts';
 import { meantLab } from '../meant-lab.ts';
@@ -92,7 +92,7 @@ export const labSnapshot: Verb = (group, cliContext) => {
 /** `relais lab revert|reinstall HOST`. */
 export const labReplaceDisk: Verb = (group, cliContext) => {
   for (const what of ['revert', 'reinstall'] as const) {
-    group
+    const verb = group
       .command(what)
       .summary(
         what === 'revert'
@@ -101,13 +101,15 @@ export const labReplaceDisk: Verb = (group, cliContext) => {
       )
       .argument('<host>', "a node's name, or client")
       .option('--name <name>', 'name of the lab, if there are several')
-      .action(async (host: string, { name }: { readonly name?: string }) => {
+      .action(async (host: string, { name, debian }: { readonly name?: string; readonly debian?: '12' | '13' }) => {
         const { reinstallHost, revertHost } = await import('../../extras/lab/snapshot.ts');
         const lab = await meantLab(name, cliContext);
-        await (what === 'revert' ? revertHost : reinstallHost)(lab, host, cliContext.signal);
+        await (what === 'revert' ? revertHost(lab, host, cliContext.signal) : reinstallHost(lab, host, cliContext.signal, debian));
         cliContext.err(what === 'revert' ? `${host} has the disk of its snapshot.\n` : `${host} is a bare machine.\n`);
         await isCutOff(lab, host, cliContext);
       });
+    if (what === 'reinstall')
+      verb.addOption(new Option('--debian <release>', 'its release; default: that of lab up').choices(['12', '13']));
   }
 };
 

@@ -17,12 +17,16 @@ const engines = [
   {
     packages: 'mariadb-server php-mysql',
     pages: pagesForRows,
+    move: `systemctl stop mariadb; mv /var/lib/mysql /srv/database
+printf '[mysqld]\\ndatadir=/srv/database\\n' >/etc/mysql/mariadb.conf.d/90-disk.cnf; systemctl start mariadb`,
     make: `mariadb -e "${makeRowsTable}"`,
     ask: 'mariadb -NB relais_rows -e "$1"',
   },
   {
     packages: 'postgresql php-pgsql',
     pages: pagesForPostgresql,
+    move: `set -- $(ls /etc/postgresql) main; systemctl stop "postgresql@$1-$2"; mv "/var/lib/postgresql/$1/$2" /srv/database
+pg_conftool "$@" set data_directory /srv/database; systemctl start "postgresql@$1-$2"`,
     make: `cd /; runuser -u postgres -- sh -c 'createuser www-data; createdb -O www-data relais_rows'; ${makeRowsInPostgresql}`,
     ask: 'cd /; runuser -u postgres -- psql -XAtq relais_rows -c "$1"',
   },
@@ -36,6 +40,7 @@ install -d -o www-data /srv/shop /srv/shop/uploads
 printf '<VirtualHost *:80>\\nDocumentRoot /srv/shop\\n<Directory /srv/shop>\\nRequire all granted\\n</Directory>\\n</VirtualHost>\\n' \\
   >/etc/apache2/sites-available/shop.conf
 a2dissite -q 000-default; a2ensite -q shop; systemctl restart apache2
+mkdir /opt/tool; echo program >/opt/tool/run
 useradd --create-home anna; echo '0 7 * * * true' | crontab -u anna -`;
 
 /** Story C has MariaDB on Debian 12. */
@@ -53,6 +58,7 @@ describe.skipIf(impossible !== undefined).each(tried)('one server with $packages
   beforeAll(async () => {
     await on('store', "useradd --create-home --password '*' keeper");
     await on('shop', setUp, server.packages);
+    await on('shop', server.move);
     await on('shop', server.make);
     for (const [name, text] of Object.entries(server.pages))
       await on('shop', 'printf %s "$2" >/srv/shop/"$1"', name, text);
@@ -89,6 +95,17 @@ describe.skipIf(impossible !== undefined).each(tried)('one server with $packages
     expect(await relais('backup', 'list', ...at)).toContain('every moment from');
   });
 
+  it('sends none of the live files of the database, and names a folder that has lost its files', async () => {
+    const at = ['--server', addressOf('shop')];
+    const sent = await on('shop', '/usr/local/lib/relais/offsite restic all ls latest --tag kind=files /srv');
+    expect([sent.includes('/srv/shop'), sent.includes('/srv/database')]).toEqual([true, false]);
+    await on('shop', 'rm -r /opt/tool');
+    await vi.waitFor(async () => {
+      const { exitCode, stderr } = await run('backup', 'list', ...at);
+      expect([exitCode, stderr]).toEqual([1, expect.stringContaining('/opt had files, and is empty now')]);
+    }, patiently(120_000));
+  });
+
   it('returns on a new machine by one command, which is refused while it runs', async () => {
     const restore = ['restore', '--from', store(), addressOf('new'), '--yes'];
     const { acknowledged } = await write('shop', async () => {
@@ -102,7 +119,9 @@ describe.skipIf(impossible !== undefined).each(tried)('one server with $packages
     const lostS = missingIn(await on('new', server.ask, 'SELECT n FROM numbered'), acknowledged).length / 5;
     process.stdout.write(`${lostS} s of entries are missing.\n`);
     expect(lostS).toBeLessThan(Math.min(60, acknowledged.length / 5));
-    expect(await on('new', 'cat /srv/shop/uploads/a.jpg; crontab -u anna -l')).toBe('picture\n0 7 * * * true');
+    expect(await on('new', 'cat /srv/shop/uploads/a.jpg /opt/tool/run; crontab -u anna -l')).toBe(
+      'picture\nprogram\n0 7 * * * true',
+    );
     const after = await write('new', () => relais('backup', 'test', '--server', addressOf('new')));
     expect([...after.errors]).toEqual([]);
   });

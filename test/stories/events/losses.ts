@@ -59,10 +59,11 @@ export const fire: StoryEvent = {
   name: 'fire and restore',
   happen: async (scene) => {
     const { site, network, folder, nodes } = scene;
+    const debian = await scene.admin.on(nodes[0] ?? '', 'cut -d . -f 1 /etc/debian_version');
     const { store, savedMs } = await untilSaved(scene);
     await scene.fail(nodes, () => scene.inLab('power', 'off', ...nodes));
     for (const visitors of scene.visitors) visitors.noteLoss(savedMs);
-    await Promise.all(nodes.map((node) => scene.inLab('reinstall', node)));
+    await Promise.all(nodes.map((node) => scene.inLab('reinstall', node, '--debian', debian)));
     copyFileSync(path.join(folder, 'backup-password'), path.join(folderOf(site), 'backup-password'));
     rmSync(folder, { recursive: true });
     const restore = ['restore', '--from', store, network.web1, network.web2, '--folder', folder, '--yes'];

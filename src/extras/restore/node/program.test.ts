@@ -151,6 +151,20 @@ print(json.dumps([fetch(), read_text(f"{top}/site/uploads/a")]))`,
     expect(found).toEqual([[], 'picture']);
   });
 
+  it('leave the database alone, although a snapshot of an earlier version has its live files', async () => {
+    const found = await python(
+      `${withStore}old("srv/site/a", "page")
+old("srv/mysql/ibdata1", "raw copy")
+os.makedirs(f"{top}/srv/mysql")
+write_text(f"{top}/srv/mysql/ibdata1", "restored")
+restore.live_folders = lambda: [f"{top}/srv/mysql"]
+before = inspect({"folders": folders, "old": [], "places": []})["filled"]
+print(json.dumps([before, fetch(), read_text(f"{top}/srv/mysql/ibdata1"), read_text(f"{top}/srv/site/a")]))`,
+      { name: 'live', folders: ['srv'] },
+    );
+    expect(found).toEqual([[], [], 'restored', 'page']);
+  });
+
   it('may be single files, also where a run is cut off before their last step', async () => {
     const found = await python(
       `${withStore}old("key", "secret")

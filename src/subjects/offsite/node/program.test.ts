@@ -175,6 +175,37 @@ print(json.dumps([[day for day in range(20) if is_whole(day)], len(log) + len(ev
   );
 });
 
+describe.skipIf(!hasPython)('a folder that has lost its files', () => {
+  it('names the last snapshot that has them, until it has a file again or is no longer sent', async () => {
+    const emptied = await python(
+      `SETTINGS.update(addresses=["192.0.2.10"], folders=[{"path": f"/srv/{name}", "kind": "also"} for name in "abc"])
+last, found = {}, []
+for at, filled in enumerate(given):
+    SETTINGS["folders"] = SETTINGS["folders"][: 1 if at == 4 else 3]
+    last = filled_and_emptied({f"/srv/{name}/2026" for name in filled}, f"snap-{at - 1}", last)
+    found.append(last["emptied"])
+print(json.dumps(found))`,
+      ['ab', 'b', '', 'a', 'a'],
+    );
+    expect(emptied).toEqual([
+      {},
+      { '/srv/a': 'snap-0' },
+      { '/srv/a': 'snap-0', '/srv/b': 'snap-1' },
+      { '/srv/b': 'snap-1' },
+      {},
+    ]);
+  });
+
+  it('keeps that snapshot past its days', async () => {
+    const files = Array.from({ length: 30 }, (_, day) => ({
+      ...{ kind: 'files', node: 'one', era: 1, at: day * 86_400, id: `snapsh${String(day).padStart(2, '0')}-long` },
+      ...(day > 3 && { keeps: 'snapsh03' }),
+    }));
+    const [, gone] = (await value('needless([], given, 14)', files)) as string[][];
+    expect(gone?.slice(2, 4)).toEqual(['snapsh02-long', 'snapsh04-long']);
+  });
+});
+
 it.skipIf(!hasPython)('leaves out what sync: leaves out, also below a folder with signs of patterns', async () => {
   const paths = [
     '/a[1]/cache',

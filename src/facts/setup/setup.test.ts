@@ -1,0 +1,120 @@
+/** setup.py on two folders that stand for machines, and what one of them lacks. */
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { hasPython } from '../../../test/support/python.ts';
+import { lackedBy, readSetup, type Setup, setupSettings, setupText } from './setup.ts';
+
+const top = mkdtempSync(path.join(tmpdir(), 'relais-setup-'));
+afterAll(() => rmSync(top, { recursive: true }));
+
+const md5 = (text: string): string => createHash('md5').update(text).digest('hex');
+
+const packageOf = (name: string, conffiles = ''): string =>
+  `Package: ${name}\nStatus: install ok installed\n${conffiles}Description: a package\n\n`;
+
+const debian = (more = '', ini = 'of Debian') => ({
+  '/var/lib/dpkg/status': packageOf('php', `Conffiles:\n /etc/php/php.ini ${md5(ini)}\n`) + more,
+  '/etc/php/php.ini': ini,
+});
+
+const machine = (files: Readonly<Record<string, string>>, mayDiffer: readonly string[] = []) => {
+  const root = mkdtempSync(path.join(top, 'machine-'));
+  const write = (more: typeof files): void => {
+    for (const [name, text] of Object.entries(more)) {
+      mkdirSync(path.dirname(root + name), { recursive: true });
+      if (text.startsWith('→ ')) symlinkSync(text.slice(2), root + name);
+      else writeFileSync(root + name, text);
+    }
+  };
+  const settings = setupSettings({ mayDiffer, skipped: ['/srv/uploads'] });
+  write({ ...debian(), '/run/.keep': '', '/etc/relais/setup.json': settings, ...files });
+  const run = (word: string): string => {
+    const env = { ...process.env, RELAIS_ROOT: root };
+    const { stdout, stderr } = spawnSync('python3', ['-BIc', setupText, word], { env, encoding: 'utf8' });
+    expect(stderr).toBe('');
+    return stdout;
+  };
+  return { root, write, run, look: () => readSetup(run('summary')) as Setup };
+};
+
+type Machine = ReturnType<typeof machine>;
+
+const lacks = (target: Machine, source: Machine, mayDiffer: readonly string[] = []): readonly string[] =>
+  lackedBy(target.look(), source.look(), mayDiffer).map(({ name, differs }) => `${name}${differs ? ' differs' : ''}`);
+
+describe.skipIf(!hasPython)('a spare', () => {
+  it('lacks the pages, packages, settings, jobs, time zone and firewall that people gave the other node', () => {
+    const serving = machine({
+      ...debian(
+        ['pwgen', 'php8.4-gd', 'libgd3', 'needed', 'linux-image-amd64'].map((each) => packageOf(each)).join(''),
+      ),
+      '/var/lib/apt/extended_states': ['php8.4-gd', 'needed']
+        .map((name) => `Package: ${name}\nArchitecture: amd64\nAuto-Installed: 1\n\n`)
+        .join(''),
+      '/etc/php/php.ini': 'changed',
+      '/etc/town/db.php': 'new password',
+      '/etc/localtime': '→ /usr/share/zoneinfo/Europe/Paris',
+      '/etc/ufw/ufw.conf': 'ENABLED=yes\n',
+      '/etc/apache2/sites-enabled/shop.conf': 'DocumentRoot /home/anna/shop/public\n',
+      '/var/spool/cron/crontabs/root': '7 4 * * * true\n',
+      '/var/www/town/index.php': 'new',
+      '/home/anna/shop/public/index.php': 'shop',
+      '/home/anna/letters/one': 'private',
+    });
+    const spare = machine({ '/etc/town/db.php': 'old password', '/var/www/town/index.php': 'old' });
+    expect(lacks(spare, serving)).toEqual([
+      ...['/var/www/town differs', '/home/anna/shop', 'php8.4-gd', 'pwgen', '/etc/apache2/sites-enabled/shop.conf'],
+      ...['/etc/localtime', '/etc/php/php.ini', '/etc/town/db.php differs', '/var/spool/cron/crontabs/root', 'ufw'],
+    ]);
+    expect(lacks(spare, serving, ['/var/www', '/home', 'p*', '/etc/*', '/var/spool/cron', 'firewall'])).toEqual([]);
+  });
+
+  it('lacks nothing that each machine has for itself, or that something else copies', () => {
+    const own = (name: string) => ({
+      ...Object.fromEntries(
+        [
+          ...['/etc/hostname', '/etc/ssh/sshd_config', '/etc/wireguard/wg0.conf', '/etc/default/made', '/etc/munin/a'],
+          ...['/srv/uploads/a', '/srv/relais/a', '/srv/disk/mysql/ibdata1', '/var/www/town/data/.stfolder'],
+          ...['/var/www/town/error.log', '/var/www/town/cache/a', '/var/www/town/.git/index', '/opt/packaged/a'],
+        ].map((file) => [file, name]),
+      ),
+      ...debian('', `version ${name}`),
+      '/var/www/town/index.php': 'the same',
+      '/var/lib/dpkg/info/packaged.list': '/opt/packaged/a\n',
+      '/var/lib/relais/applied.json': JSON.stringify({ made: { one: { path: '/etc/default/made' } } }),
+      '/etc/systemd/system/route.service': `[Service]\nExecStart=/sbin/ip route add default via ${name}\n`,
+      '/var/spool/cron/crontabs/root': `# installed on ${name}\n7 4 * * * true\n`,
+      '/etc/localtime': `→ /usr/share/zoneinfo/${name === 'one' ? 'Etc/' : ''}UTC`,
+    });
+    const [one, two] = ['one', 'two'].map((name) => machine(own(name), ['/etc/munin', '/var/www/*/cache'])) as [
+      Machine,
+      Machine,
+    ];
+    utimesSync(`${two.root}/var/www/town/index.php`, 1, 1);
+    expect([lacks(one, two), lacks(two, one)]).toEqual([[], []]);
+    chmodSync(`${two.root}/var/www/town/index.php`, 0o600);
+    expect(lacks(one, two)).toEqual(['/var/www/town differs']);
+  });
+
+  it('has a file that is the package’s on one node and the admin’s on the other', () => {
+    expect(lacks(machine(debian('', 'the same')), machine({ '/etc/php/php.ini': 'the same' }))).toEqual([]);
+  });
+
+  it('lacks a setting at once, and a page of a large folder after the next refresh', () => {
+    const large = Object.fromEntries(Array.from({ length: 3001 }, (_, at) => [`/opt/large/${at}`, '']));
+    const [serving, spare] = [machine(large), machine({ '/opt/large/1': '' })];
+    expect(lacks(spare, serving)).toEqual([]);
+    serving.write({ '/etc/town/name': 'new' });
+    expect(lacks(spare, serving)).toEqual(['/etc/town/name']);
+    serving.run('refresh');
+    expect(lacks(spare, serving)).toEqual(['/opt/large differs', '/etc/town/name']);
+  });
+});
+
+it.each(['', 'null', '[]', '{"installed":[1]}', '{"own":null}'])('reads %j as no answer', (text) => {
+  expect(readSetup(text)).toBeUndefined();
+});

@@ -1,0 +1,53 @@
+/** How `relais status` names what only one node has. */
+import { describe, expect, it } from 'vitest';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { readConfig } from '../../config/read-config.ts';
+import type { Setup } from '../../facts/setup/setup.ts';
+import { compareNodes } from './findings.ts';
+
+const configWith = (site: string, more = ''): ClusterConfig =>
+  readConfig(
+    `cluster: shop\nnodes: { one: 192.0.2.1, two: 192.0.2.2 }\nfencing: none\n${more}
+services: { web: { address: 192.0.2.10/24, apache: { sites: { shop.test: { ${site} } } } } }\n`,
+    'relais.yaml',
+  ).config as ClusterConfig;
+
+const empty: Setup = { debian: '13', firewall: '', installed: [], chosen: [], own: {}, packaged: [], folders: {} };
+
+const found = (config: ClusterConfig, serving: Partial<Setup>, spare: Partial<Setup> = {}) =>
+  compareNodes(
+    config,
+    { node: 'one', setup: { ...empty, ...serving } },
+    { node: 'two', setup: { ...empty, ...spare } },
+  );
+
+describe('a difference', () => {
+  const [inFile, byHand] = [configWith('root: ./site'), configWith('conf: ./shop.conf')];
+
+  it.each([
+    [{ own: { '/etc/php/8.4/fpm/php.ini': '1' } }, 'warning', 'warning'],
+    [{ firewall: 'ufw' }, 'warning', 'warning'],
+    [{ installed: ['php8.4-gd'] }, 'warning', 'warning'],
+    [{ own: { '/etc/town/db.php': '1' } }, 'note', 'warning'],
+    [{ folders: { '/var/www/town': '1' } }, 'note', 'warning'],
+    [{ installed: ['tcpdump'], chosen: ['tcpdump'] }, 'note', 'note'],
+  ])('in %j is a %s, and a %s where a site has its own configuration', (serving, ...severities) => {
+    expect([inFile, byHand].flatMap((config) => found(config, serving).map(({ severity }) => severity))).toEqual(
+      severities,
+    );
+  });
+
+  it('has a command for each direction, and a line for relais.yaml that ends it', () => {
+    const [serving, spare] = [{ own: { '/etc/town/a b': '1' } }, { own: { '/etc/town/a b': '2', '/etc/new': '3' } }];
+    const remedies = found(byHand, serving, spare).flatMap(({ remedy }) => remedy.split('\n'));
+    expect(remedies).toEqual([
+      'To copy it from one: relais level --from one',
+      "If two has the right version: relais level --from two --only '/etc/town/a b'",
+      'If the nodes should differ in this, add to relais.yaml, and apply: mayDiffer: [/etc/town/a*]',
+      'If it is not needed, undo it on two.',
+      'To copy it from two: relais level --from two --only /etc/new',
+      'If the nodes should differ in this, add to relais.yaml, and apply: mayDiffer: [/etc/new]',
+    ]);
+    expect(found(configWith('conf: ./shop.conf', 'mayDiffer: [/etc/town/a*, /etc/new]'), serving, spare)).toEqual([]);
+  });
+});
