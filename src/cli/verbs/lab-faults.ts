@@ -104,7 +104,9 @@ export const labReplaceDisk: Verb = (group, cliContext) => {
       .action(async (host: string, { name, debian }: { readonly name?: string; readonly debian?: '12' | '13' }) => {
         const { reinstallHost, revertHost } = await import('../../extras/lab/snapshot.ts');
         const lab = await meantLab(name, cliContext);
-        await (what === 'revert' ? revertHost(lab, host, cliContext.signal) : reinstallHost(lab, host, cliContext.signal, debian));
+        await (what === 'revert'
+          ? revertHost(lab, host, cliContext.signal)
+          : reinstallHost(lab, host, cliContext.signal, debian));
         cliContext.err(what === 'revert' ? `${host} has the disk of its snapshot.\n` : `${host} is a bare machine.\n`);
         await isCutOff(lab, host, cliContext);
       });

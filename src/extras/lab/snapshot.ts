@@ -106,10 +106,15 @@ export const revertHost = async (lab: Lab, hostName: string, signal?: AbortSigna
  * accepts logins, unless its cable is cut. A snapshot stays.
  * @throws LabError lab/no-such-host
  */
-export const reinstallHost = async (lab: Lab, hostName: string, signal?: AbortSignal, debian = lab.debian): Promise<void> => {
+export const reinstallHost = async (
+  lab: Lab,
+  hostName: string,
+  signal?: AbortSignal,
+  debian = lab.debian,
+): Promise<void> => {
   const host = hostOfLab(lab, hostName);
   const engine = await openEngine(lab.engine);
-  const isKept = debian === lab.debian && await engine.imageExists(lab.image);
+  const isKept = debian === lab.debian && (await engine.imageExists(lab.image));
   const image = isKept ? lab.image : await ensureImage(engine, debian, [], () => {}, signal);
   await replaceDisk(lab, host, signal, async () => {
     await engine.removeHost(host.container);

@@ -154,8 +154,8 @@ def inspect(order):
 
 
 def is_own(folder):
-    """Packages fill the others themselves."""
-    return folder["kind"] != "if there" or folder["path"] == "/srv/relais"
+    """Packages and the images of providers fill the others themselves."""
+    return folder["kind"] != "if there" and folder["path"] != "/usr/local" or folder["path"] == "/srv/relais"
 
 
 def has_files(path, spared):

@@ -110,6 +110,16 @@ def make_room(folder, spared=()):
             make_room(path, spared)
 
 
+def make_room_for(source: str, folder: str) -> None:
+    """Other files stay, such as the agent of the new machine's provider."""
+    for name in names_in(source):
+        one, other = f"{source}/{name}", f"{folder}/{name}"
+        if is_folder(one) and is_folder(other):
+            make_room_for(one, other)
+        elif os.path.lexists(other):
+            set_aside(other)
+
+
 def move_into(source, folder):
     """A run that was cut off continues with the rest."""
     found = os.stat(source)

@@ -167,7 +167,10 @@ def put_folder(folder, real, inner, without_databases):
             if place.startswith(f"{real}/") and not is_left_out:
                 put_sqlite(entry, stage + place, place)
         give_to_owners(stage + real, new_numbers(), lambda each: not is_volume(path + each[len(stage + real) :]))
-        make_room(path, live)
+        if path == "/usr/local":
+            make_room_for(stage + real, path)
+        else:
+            make_room(path, live)
         for each in (*inner, path):
             note_done(f"room {each}", path)
     if os.path.isfile(waiting_file(path)) or os.path.isfile(path):
