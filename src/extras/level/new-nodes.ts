@@ -22,10 +22,18 @@ export const withNewNodes = async (
   const isBlocked = first.diagnostics.some((each) => isFault(each) && !curable.test(each.code));
   if (snapshot === undefined || isBlocked) return first;
   const notes = await fill(snapshot, context).finally(() => first[Symbol.asyncDispose]());
-  if (notes.some(isFault)) return { diagnostics: notes, [Symbol.asyncDispose]: async () => {} };
+  if (notes.some(isFault)) return { diagnostics: notes.map(withWayAround), [Symbol.asyncDispose]: async () => {} };
   const second = await plan();
   return { ...second, diagnostics: [...notes, ...second.diagnostics] };
 };
+
+const withWayAround = (found: Diagnostic): Diagnostic =>
+  found.code === 'twin/step-failed'
+    ? {
+        ...found,
+        remedy: `${found.remedy}\nTo add the machine without a package or a folder, list that under mayDiffer: in relais.yaml.`,
+      }
+    : found;
 
 const fill = (
   { config, observed, hosts, status }: ClusterSnapshot,

@@ -2,6 +2,7 @@
 import { script, withTimeout } from '../../command/command.ts';
 import { isForEachMachine } from '../../facts/setup/setup.ts';
 import type { Host } from '../../hosts/host.ts';
+import { StepFailed } from '../twin/steps.ts';
 import { installPackages, knownPackages, order } from './restore-program.ts';
 import { runStep, type Watched } from './steps.ts';
 
@@ -17,6 +18,16 @@ export const bringPackages = async (
   await runStep(host, 'add the old sources of packages', [order('sources')], watched);
   const printed = await runStep(host, 'look for the old packages', [updateLists, knownPackages(wanted)], watched);
   const known = printed.split('\n').filter(Boolean);
-  if (known.length > 0) await runStep(host, `install ${known.length} packages`, [installPackages(known)], watched);
+  const isInstalled = (title: string, some: readonly string[]): Promise<boolean> =>
+    runStep(host, title, [installPackages(some)], watched).then(
+      () => true,
+      (error: unknown) => {
+        if (error instanceof StepFailed && error.diagnostic.code === 'restore/step-failed') return false;
+        throw error;
+      },
+    );
+  // One package that refuses must not keep the site from coming back. The caller names what is missing.
+  if (known.length > 0 && !(await isInstalled(`install ${known.length} packages`, known)))
+    for (const name of known) await isInstalled(`install ${name}`, [name]);
   return wanted;
 };

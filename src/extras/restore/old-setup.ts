@@ -33,9 +33,13 @@ export const bringFurtherPackages = async (
   const there = new Set((await host.run(installed, watched)).stdout.split('\n'));
   const missing = wanted.filter((each) => !there.has(each) && !usualPackages.test(each));
   if (missing.length === 0) return [];
-  const message = `${name} finds no package ${firstOf(missing, 10)}.`;
+  const message = `These packages could not be installed on ${name}: ${firstOf(missing, 10)}.`;
   return [
-    warning('restore/left', { host: name, message, remedy: 'If the sites need it, install it as on the old nodes.' }),
+    warning('restore/left', {
+      host: name,
+      message,
+      remedy: 'If the sites need them, install them as on the old nodes.',
+    }),
   ];
 };
 

@@ -66,7 +66,7 @@ export const bringServerBack = async (
   return [
     ...named(failed, fault, 'These units do not start', `See why, on ${name}: journalctl -u UNIT -n 20`),
     ...named(leftOut, warning, 'These units set up the network, and were not started', 'Adapt and enable them.'),
-    ...named(missing, warning, 'These packages were not found', 'Install them as on the old server.'),
+    ...named(missing, warning, 'These packages could not be installed', 'Install them as on the old server.'),
   ];
 };
 

@@ -26,9 +26,9 @@ export const ofNode = inEtc([
   'ssl/(certs|private)/ssl-cert-snakeoil.*|ssl/certs/(ca-certificates\\.crt|java)|default/(ufw|sbd|pacemaker|corosync.*)|.*(~|\\.swp|\\.bak|\\.orig)',
 ]);
 
-/** Each machine has its own kernel, firmware and agents of its provider. */
+/** Each machine has its own kernel, firmware and agents of its provider. Only one that began with an old Debian needs usrmerge. */
 export const ofHardware =
-  /^(linux-(image|headers|modules|kbuild|compiler|base).*|grub.*|shim.*|efibootmgr|firmware-.*|.*-microcode|initramfs-tools.*|dracut.*|cloud-.*|qemu-guest-agent|open-vm-tools|corosync.*|pacemaker.*)$/;
+  /^(linux-(image|headers|modules|kbuild|compiler|base).*|grub.*|shim.*|efibootmgr|firmware-.*|.*-microcode|initramfs-tools.*|dracut.*|cloud-.*|qemu-guest-agent|open-vm-tools|usrmerge|corosync.*|pacemaker.*)$/;
 
 /** Packages that would take a running machine off its network. */
 export const ofNetwork =

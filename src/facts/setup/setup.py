@@ -82,7 +82,7 @@ class Walk:
             with suppress(FileNotFoundError, NotADirectoryError):
                 found = os.lstat(ROOT + path)
                 names = os.listdir(ROOT + path) if stat.S_ISDIR(found.st_mode) else []
-                if {".stfolder", "ibdata1", "PG_VERSION"}.intersection(names):
+                if ".stfolder" in names or is_of_database(path, found, names):
                     self.skipped.add(path)
                 elif stat.S_IFMT(found.st_mode) in (stat.S_IFDIR, stat.S_IFREG, stat.S_IFLNK):
                     yield path, found
@@ -95,6 +95,14 @@ class Walk:
         in_homes = {path for user in users for path in re.findall(in_home, text_of(user), re.M)}
         tops = [top for top in PROGRAMS_AND_PAGES if top not in self.skipped and not self.is_exempt(top)]
         return [*matching(*(f"{top}/*" for top in tops)), *sorted(in_homes)]
+
+
+def is_of_database(path: str, found: os.stat_result, names: list[str]) -> bool:
+    """Logs and tablespaces may have folders of their own, which belong to the server."""
+    if not names or path.startswith("/etc/"):
+        return False
+    user = owner_of(found.st_uid, found.st_gid).split(":")[0]
+    return user in ("mysql", "postgres", "redis", "valkey", "mongodb") or "ibdata1" in names or "PG_VERSION" in names
 
 
 # ---- Marks: two machines have the same mark for the same file ----
@@ -127,6 +135,15 @@ def files_in(entries: Entries) -> Iterator[tuple[str, str, bytes]]:
                 compared = re.sub(rb"(?m)^#.*\n", b"", content) if path.startswith(CRONTABS) else content
                 owner = "" if stat.S_ISLNK(found.st_mode) else owner_of(found.st_uid, found.st_gid)
                 yield path, digest([path, found.st_mode, owner, hashlib.sha256(compared).digest()]), content
+
+
+def folder_mark(entries: Entries) -> str:
+    """Empty without files, and `default` if they are only the pages that web servers come with."""
+    marks, is_default = [], True
+    for _, mark, content in files_in(entries):
+        marks.append(mark)
+        is_default = is_default and (b"Debian Default Page" in content or b"Welcome to nginx!" in content)
+    return "" if not marks else "default" if is_default else digest(marks)
 
 
 def version_of(entries: Entries) -> str:
@@ -193,8 +210,7 @@ def summary(walk: Walk, most_names: int) -> dict[str, Any]:
             continue
         most_names -= len(entries)
         if known.get("version") != version_of(entries):
-            marks = [mark for _, mark, _ in files_in(each for each in entries if each[0] not in of_packages())]
-            mark = digest(marks) if marks else ""
+            mark = folder_mark(each for each in entries if each[0] not in of_packages())
             folders[folder] = {"names": len(entries), "version": version_of(entries), "mark": mark}
     remember(before, {"version": version, "etc": etc, "folders": folders})
     marks_by_folder = {path: known["mark"] for path, known in folders.items() if known["mark"] != ""}

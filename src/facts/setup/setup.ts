@@ -23,7 +23,7 @@ export interface Setup {
   readonly own: Marks;
   /** The marks of the other files in /etc. */
   readonly packaged: readonly string[];
-  /** Folders with programs and pages. null: a large one has not been read yet. */
+  /** Folders with programs and pages. null: a large one has not been read yet. `default`: it has only the page of a new web server. */
   readonly folders: Readonly<Record<string, string | null>>;
 }
 
@@ -95,6 +95,7 @@ export const lackedBy = (target: Setup, source: Setup, mayDiffer: readonly strin
   const marks = new Set([...target.packaged, ...Object.values(target.own)]);
   const lacks: readonly Lack[] = [
     ...Object.entries(source.folders)
+      .filter(([name, mark]) => mark !== 'default' || name in target.folders)
       .filter(([name, mark]) => mark !== null && target.folders[name] !== null && target.folders[name] !== mark)
       .map(([name]) => ({ kind: 'folder' as const, name, differs: name in target.folders })),
     ...source.installed

@@ -93,6 +93,7 @@ export const foldersInNoBackup: Find = (observed, judged) => {
   const { also, place } = config.backups;
   const missing = Object.keys(serving.setup.folders).filter(
     (path) =>
+      serving.setup.folders[path] !== 'default' &&
       !path.startsWith('/usr/local/') &&
       whyNotBackedUp(path) === undefined &&
       !also.some((each) => `${path}/`.startsWith(`${each}/`)),
