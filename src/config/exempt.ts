@@ -1,4 +1,4 @@
-/** What the nodes of a file are not compared by. */
+/** The paths and packages by which the nodes are not compared. */
 import type { ClusterConfig } from './cluster-config.ts';
 
 export interface Exempt {

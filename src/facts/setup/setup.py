@@ -29,7 +29,7 @@ PROGRAMS_AND_PAGES = ("/var/www", "/srv", "/opt", "/usr/local", "/data", "/app",
 PACKAGE_LISTS = ("/var/lib/dpkg/status", "/var/lib/apt/extended_states", "/var/lib/ucf/hashfile")
 # A summary looks at this many names in folders itself. Each takes some microseconds.
 QUICK_NAMES = 3000
-# Of a larger file, only its size and both ends are compared.
+# A larger file is compared only by its size and both ends.
 WHOLE_BYTES = 1 << 20
 # Programs write these wherever they run.
 OF_PROGRAMS = re.compile(
@@ -89,7 +89,7 @@ class Walk:
                     waiting.extend(f"{path}/{name}" for name in sorted(names))
 
     def folders(self) -> list[str]:
-        """Of a home, only the parts that a site or a unit names."""
+        """Folders in a home count only if a site or a unit names them."""
         users = matching("/etc/systemd/system/*.service", "/etc/apache2/sites-enabled/*", "/etc/nginx/sites-enabled/*")
         in_home = r"^[^#\n]*?[\s=\"](/(?:home/[\w.-]+|root)/\w[\w.-]*)"
         in_homes = {path for user in users for path in re.findall(in_home, text_of(user), re.M)}
@@ -98,7 +98,7 @@ class Walk:
 
 
 def is_of_database(path: str, found: os.stat_result, names: list[str]) -> bool:
-    """Logs and tablespaces may have folders of their own, which belong to the server."""
+    """Logs and tablespaces may be in separate folders, which belong to the server."""
     if not names or path.startswith("/etc/"):
         return False
     user = owner_of(found.st_uid, found.st_gid).split(":")[0]

@@ -1,4 +1,4 @@
-/** What people have set up on a node beyond relais.yaml, and what another node lacks of it. setup.py finds it. */
+/** The setup of a node beyond relais.yaml, and the parts of it that another node lacks. setup.py finds it. */
 import { type Command, command, script, withStdin, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { visible } from '../../diagnostic/text-width.ts';
@@ -9,7 +9,7 @@ export const setupProgram = '/usr/local/lib/relais/setup';
 
 export const setupText = programText(import.meta.url, './setup.py');
 
-/** By paths. Two machines have the same mark for the same path, content, mode and owner. */
+/** The keys are paths. Two machines have the same mark for the same path, content, mode and owner. */
 type Marks = Readonly<Record<string, string>>;
 
 export interface Setup {
@@ -19,7 +19,7 @@ export interface Setup {
   readonly installed: readonly string[];
   /** Packages that were not installed only for another one. */
   readonly chosen: readonly string[];
-  /** Crontabs, and the files and links in /etc that are not as a package has brought them. */
+  /** Crontabs, and the files and links in /etc that people have changed or added. */
   readonly own: Marks;
   /** The marks of the other files in /etc. */
   readonly packaged: readonly string[];
@@ -28,7 +28,7 @@ export interface Setup {
 }
 
 export interface SetupDetails extends Setup {
-  /** What is in each folder, instead of `folders`. A folder in it has the mark `folder`. */
+  /** The content of each folder, instead of `folders`. A folder in it has the mark `folder`. */
   readonly files: Readonly<Record<string, Marks>>;
   /** Paths that something else looks after. */
   readonly skipped: readonly string[];
@@ -89,7 +89,7 @@ const isModule = (name: string): boolean => /^(php[\d.]*-|libapache2-mod-|libngi
 
 export const isForEachMachine = (name: string): boolean => ofHardware.test(name) || ofNetwork.test(name);
 
-/** What `source` has, and `target` does not have in the same way. */
+/** Returns what `source` has, and `target` does not have in the same way. */
 export const lackedBy = (target: Setup, source: Setup, mayDiffer: readonly string[]): readonly Lack[] => {
   const [installed, chosen] = [new Set(target.installed), new Set(source.chosen)];
   const marks = new Set([...target.packaged, ...Object.values(target.own)]);

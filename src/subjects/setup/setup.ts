@@ -1,5 +1,5 @@
 /**
- * What people have set up on the nodes beyond relais.yaml: packages, settings, cron jobs, programs and pages. `relais status` compares it, and
+ * The setup of the nodes beyond relais.yaml: packages, settings, cron jobs, programs and pages. `relais status` compares it, and
  * src/extras/level/ copies it.
  */
 import { exemptOf } from '../../config/exempt.ts';

@@ -34,7 +34,7 @@ const describe = `set -e
 dpkg-query -W -f '\${Package} \${db:Status-Status}\\n' cron libapache2-mod-php php-bcmath php-mysql pwgen ufw
 version=$(php -r 'echo PHP_MAJOR_VERSION, ".", PHP_MINOR_VERSION;')
 php -m
-grep -E '^(memory_limit|upload_max_filesize)' /etc/php/$version/apache2/php.ini
+grep -RhE '^(memory_limit|upload_max_filesize)' /etc/php/$version/apache2 | sort
 ls /etc/apache2/mods-enabled /etc/apache2/sites-enabled
 find /etc/town /var/www/town /etc/cron.d/town -type f | sort | xargs -I{} sh -c 'stat -c "%n %U %a" {}; sha256sum {}'
 crontab -l
@@ -46,7 +46,7 @@ export const withSameSetup = ({ name, happen }: StoryEvent): StoryEvent => ({
   name,
   happen: async (scene) => {
     const before = await scene.admin.on((await scene.roles()).active, describe);
-    expect(before).toContain('Status: active');
+    expect(before).toMatch(/memory_limit ?= ?256M.*Status: active/s);
     await happen(scene);
     for (const node of scene.nodes) expect(await scene.admin.on(node, describe), node).toBe(before);
   },
