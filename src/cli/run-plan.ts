@@ -2,7 +2,8 @@
 
 import { clusterNow, faultsOf, withNow } from '../actions/cluster-now.ts';
 import { fileWord } from '../command/quote.ts';
-import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault, note } from '../diagnostic/diagnostic.ts';
+import { newNodes } from '../plan/new-nodes.ts';
 import { isEmpty } from '../plan/plan.ts';
 import { plainPlan } from '../plan/saved-plan.ts';
 import { adoptionOf } from '../plan/unmanaged-objects.ts';
@@ -48,9 +49,12 @@ export const runPlan = async (file: string, options: PlanOptions, cliContext: Cl
   const plan = withNow(prepared.plan, now);
   const isUnwell = isEmpty(plan) && plan.now !== undefined;
   if (isUnwell) printDiagnostics(faultsOf(now), hearing);
+  const { added } = newNodes(snapshot.config, snapshot.observed);
+  if (added.length > 0) printDiagnostics([getsMore(added, file)], hearing);
   if (isBlocked) {
     cliContext.out(shownPlan(plan, snapshot.config, options, cliContext));
-    cliContext.err(`Fix the problems above first: until then, relais apply${fileWord(file)} changes nothing.\n`);
+    const which = added.length === 0 ? 'the problems above' : 'the other problems';
+    cliContext.err(`Fix ${which} first: until then, relais apply${fileWord(file)} changes nothing.\n`);
     return;
   }
   cliContext.out(
@@ -75,6 +79,12 @@ const refuse = (diagnostic: Diagnostic, cliContext: CliContext): void => {
   printDiagnostics([diagnostic], cliContext);
   cliContext.exit(2);
 };
+
+const getsMore = (added: readonly string[], file: string): Diagnostic =>
+  note('plan/new-node', {
+    message: `Before these steps, relais apply${fileWord(file)} gives ${added.join(', ')} the packages, accounts, settings and pages that the node that serves has beyond this file.`,
+    remedy: `That also solves problems about missing ones. A saved plan leaves it out: run relais level${fileWord(file)} after it.`,
+  });
 
 const noFile = (): Diagnostic =>
   fault('plan/no-file', {

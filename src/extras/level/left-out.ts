@@ -1,7 +1,7 @@
 /** Warnings about what a node did not get from another one. */
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
-import { firstOf } from '../../facts/setup/setup.ts';
+import { firstOf, type Setup, tooLargeIn } from '../../facts/setup/setup.ts';
 import type { RunningServer } from '../twin/server.ts';
 import type { Job } from './jobs.ts';
 import type { LevelPlan } from './level-plan.ts';
@@ -46,3 +46,15 @@ export const emptiedOnSource = ({ source, target }: Pair, { emptied: folders }: 
           remedy: `Check whether a disk is not mounted on ${source.name}. If the files are not needed, delete them on ${target.name}.`,
         }),
       ];
+
+export const tooLarge = ({ source, target }: Pair, seen: Setup): readonly Diagnostic[] => {
+  const folders = tooLargeIn(seen);
+  if (folders.length === 0) return [];
+  return [
+    warning('level/too-large', {
+      host: target.name,
+      message: `These folders of ${source.name} have too many files, so ${target.name} did not get them: ${firstOf(folders, 10)}.`,
+      remedy: 'If the sites need them, put them under sync:, or copy them with rsync.',
+    }),
+  ];
+};

@@ -24,7 +24,7 @@ import type { RunningServer } from '../twin/server.ts';
 import { StepFailed, type Steps, stepFailed, stepsOn } from '../twin/steps.ts';
 import { carry, makeRoom } from './carry.ts';
 import { addConditions, isJobFile, type Job, jobsWithoutCondition } from './jobs.ts';
-import { emptiedOnSource, jobsLeft, noSuchPackages, otherRelease } from './left-out.ts';
+import { emptiedOnSource, jobsLeft, noSuchPackages, otherRelease, tooLarge } from './left-out.ts';
 import { type LevelPlan, levelPlan } from './level-plan.ts';
 
 export interface OpenNode extends NodeConfig {
@@ -37,6 +37,8 @@ export interface Levelling {
   readonly target: OpenNode;
   /** Paths, packages and the word `firewall`. Empty: everything. */
   readonly only: readonly string[];
+  /** The target is not in the cluster yet. */
+  readonly isNew: boolean;
   /** Opens a new connection to the target. @throws HostError */
   readonly logInAgain: () => Promise<Host>;
   readonly report: Report;
@@ -65,7 +67,10 @@ export const compareSetups = async (work: Levelling, server: RunningServer): Pro
   const [source, target] = await Promise.all([look(work.source), look(work.target)]);
   const plan = levelPlan(source, target, { mayDiffer: exempt.mayDiffer, only });
   const address = config.services[0]?.address.ip;
-  const timed = { files: plan.copied.filter(isJobFile), services: timedServices(withNewUnits(server, plan, target)) };
+  const timed = {
+    files: plan.copied.filter(isJobFile),
+    services: timedServices(withNewUnits(server, work, { ...plan, source, target })),
+  };
   const hosts = [work.source.host, work.target.host] as const;
   return {
     ...plan,
@@ -75,10 +80,16 @@ export const compareSetups = async (work: Levelling, server: RunningServer): Pro
   };
 };
 
-/** The server with only those of its units that the target gets now. */
-const withNewUnits = (server: RunningServer, { copied }: LevelPlan, target: SetupDetails): RunningServer => {
+/** The server with only those of its units that the target has to start. A run that was cut off may have copied them to a new one. */
+const withNewUnits = (
+  server: RunningServer,
+  { isNew }: Levelling,
+  { copied, source, target }: Omit<Compared, 'jobs'>,
+): RunningServer => {
   const { units } = withoutNetwork(server);
-  const added = units.added.filter(({ file }) => copied.includes(file) && !(file in target.own));
+  const added = units.added.filter(({ file }) =>
+    isNew ? file in source.own : copied.includes(file) && !(file in target.own),
+  );
   return { ...server, units: { ...units, added } };
 };
 
@@ -100,7 +111,13 @@ export const levelMember = async (
   }
   // Packages bring files, and the admin may have taken long to answer.
   const now = await compareSetups(work, server);
-  const left = await bringFiles(work, server, now, { whole: jobs.length > 0 ? [guardFile] : [], isNew: false }, steps);
+  const left = await bringFiles(
+    work,
+    server,
+    now,
+    { whole: jobs.length > 0 ? [guardFile] : [], isKept: () => true },
+    steps,
+  );
   const changed = new Set(
     [...now.copied, ...now.removed].flatMap((path) => /^\/etc\/([\w-]+)\//.exec(path)?.[1] ?? []),
   );
@@ -129,8 +146,14 @@ export const levelNewNode = async (work: Levelling): Promise<readonly Diagnostic
   );
   const notes = await bringPackages(work, server, packages, steps);
   const now = await compareSetups(work, server);
-  const whole = forNewNodes.filter((name) => !isNamedIn(config.mayDiffer ?? [], { kind: 'setting', name }));
-  const left = await bringFiles(work, server, now, { whole, isNew: true }, steps);
+  const hasCertificates = bare.certificates.some(({ file }) => file.startsWith('/etc/letsencrypt/'));
+  const whole = forNewNodes
+    .filter((name) => !isNamedIn(config.mayDiffer ?? [], { kind: 'setting', name }))
+    .filter((name) => !(hasCertificates && name === '/etc/letsencrypt'));
+  // The other files in /etc have just come with the packages.
+  const before = new Set([...bare.configuration.changed, ...bare.configuration.added.map(({ file }) => file)]);
+  const isKept = (path: string): boolean => !path.startsWith('/etc/') || before.has(path);
+  const left = await bringFiles(work, server, now, { whole, isKept }, steps);
   await steps.run('reload PHP and the web server', reload(['php']));
   return [...notes, ...left, ...(await bringFirewall(work, now, steps))];
 };
@@ -172,16 +195,14 @@ const bringFiles = async (
   work: Levelling,
   server: RunningServer,
   compared: Compared,
-  { whole, isNew }: { readonly whole: readonly string[]; readonly isNew: boolean },
+  { whole, isKept }: { readonly whole: readonly string[]; readonly isKept: (path: string) => boolean },
   { step, run }: Steps,
 ): Promise<readonly Diagnostic[]> => {
   const { source, target, signal } = work;
   const held = new Set(compared.jobs.map(({ path }) => path));
-  const added = withNewUnits(server, compared, compared.target);
+  const added = withNewUnits(server, work, compared);
   const conditions = timedServices(added).map(guardOf);
   const paths = [...compared.copied, ...conditions].filter((path) => !held.has(path));
-  // A new machine has the files of its packages in /etc. `rememberSecond` has kept what it had before them.
-  const isKept = (path: string): boolean => !(isNew && path.startsWith('/etc/'));
   const removed = compared.removed.filter((path) => !isKept(path));
   const room = { replaced: [...paths, ...whole].filter(isKept), removed: compared.removed.filter(isKept) };
   if (removed.length > 0) await run('disable sites and modules', script('rm -f -- "$@"', ...removed));
@@ -193,7 +214,11 @@ const bringFiles = async (
     isEnabled && !(starts !== undefined && held.has(guardOf(starts))) ? [name] : [],
   );
   await run('prepare the start of programs', settleSecond(target.name, units));
-  return [...(held.size === 0 ? [] : [jobsLeft(work, compared.jobs)]), ...emptiedOnSource(work, compared)];
+  return [
+    ...(held.size === 0 ? [] : [jobsLeft(work, compared.jobs)]),
+    ...emptiedOnSource(work, compared),
+    ...tooLarge(work, compared.source),
+  ];
 };
 
 const bringFirewall = async (work: Levelling, { lacks }: Compared, steps: Steps): Promise<readonly Diagnostic[]> => {

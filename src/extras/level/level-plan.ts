@@ -25,7 +25,8 @@ const foldersAbove = (path: string): readonly string[] =>
 
 export const levelPlan = (source: SetupDetails, target: SetupDetails, { mayDiffer, only }: LevelWish): LevelPlan => {
   const skipped = new Set([...source.skipped, ...target.skipped]);
-  const isAsked = (lack: Pick<Lack, 'kind' | 'name'>): boolean => only.length === 0 || isNamedIn(only, lack);
+  const isAsked = (lack: Pick<Lack, 'kind' | 'name'>): boolean =>
+    (only.length === 0 || isNamedIn(only, lack)) && !isNamedIn(mayDiffer, lack);
   const isWanted = (name: string): boolean =>
     isAsked({ kind: 'setting', name }) && ![name, ...foldersAbove(name)].some((each) => skipped.has(each));
   const lacks = lackedBy(target, source, mayDiffer).filter((lack) =>

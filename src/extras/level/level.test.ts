@@ -58,6 +58,11 @@ describe('the plan', () => {
     expect(levelPlan(setup(site('lib/', 'lib/a=1')), setup(site('lib=link')), all).removed).toEqual(['/srv/site/lib']);
   });
 
+  it('leaves alone what may differ', () => {
+    const plan = levelPlan(setup(site('a=1')), setup(site('b=1')), { mayDiffer: ['/srv/s*'], only: [] });
+    expect(plan).toMatchObject({ copied: [], removed: [] });
+  });
+
   it('has only what was asked for', () => {
     const source = setup({ ...site('a=1'), installed: ['jq', 'pwgen'], chosen: ['jq', 'pwgen'], firewall: 'ufw' });
     const plan = levelPlan(source, setup(site('b=1')), { mayDiffer: [], only: ['jq'] });

@@ -39,7 +39,7 @@ export const compareMembers = async (
   const differences: Difference[] = [];
   for (const target of nodes.filter((node) => node !== source)) {
     const logInAgain = () => openHost(target.name, target.ssh, context, { signal, connectTimeoutMs: 15_000 });
-    const work = { config, source, target, only, logInAgain, report, signal };
+    const work = { config, source, target, only, isNew: false, logInAgain, report, signal };
     const compared = await compareSetups(work, server);
     if (compared.source.debian !== compared.target.debian) throw new StepFailed(otherRelease(work));
     differences.push({ work, server, compared });

@@ -58,7 +58,7 @@ const fill = (
         return untilFailure(async () =>
           source === undefined
             ? []
-            : await levelNewNode({ config, source, target, only: [], logInAgain, report, signal }),
+            : await levelNewNode({ config, source, target, only: [], isNew: true, logInAgain, report, signal }),
         );
       };
       return (await Promise.all(open(added).map(level))).flat();

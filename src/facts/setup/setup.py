@@ -29,6 +29,8 @@ PROGRAMS_AND_PAGES = ("/var/www", "/srv", "/opt", "/usr/local", "/data", "/app",
 PACKAGE_LISTS = ("/var/lib/dpkg/status", "/var/lib/apt/extended_states", "/var/lib/ucf/hashfile")
 # A summary looks at this many names in folders itself. Each takes some microseconds.
 QUICK_NAMES = 3000
+# Folders past this many names in all are not read: each name takes a kilobyte of memory.
+MOST_NAMES = 200_000
 # A larger file is compared only by its size and both ends.
 WHOLE_BYTES = 1 << 20
 # Programs write these wherever they run.
@@ -50,6 +52,12 @@ def text_of(path: str) -> str:
     return os.fsdecode(read(path))
 
 
+def read_json(path: str) -> dict[str, Any]:
+    with suppress(ValueError):
+        return dict(json.loads(read(path)))
+    return {}
+
+
 def matching(*patterns: str) -> list[str]:
     return sorted(path[len(ROOT) :] for pattern in patterns for path in glob.glob(glob.escape(ROOT) + pattern))
 
@@ -63,7 +71,7 @@ class Walk:
     """Finds files, without those that are different on each machine, or that something else copies."""
 
     def __init__(self, settings: dict[str, Any]) -> None:
-        applied = json.loads(read("/var/lib/relais/applied.json") or "{}")
+        applied = read_json("/var/lib/relais/applied.json")
         mounts = re.findall(r"^\S+ (\S+) (?:nfs|cifs|smb|ceph|gluster|fuse\.)", text_of("/proc/mounts"), re.M)
         self.skipped: set[str] = {
             *settings["skipped"],
@@ -93,8 +101,12 @@ class Walk:
         users = matching("/etc/systemd/system/*.service", "/etc/apache2/sites-enabled/*", "/etc/nginx/sites-enabled/*")
         in_home = r"^[^#\n]*?[\s=\"](/(?:home/[\w.-]+|root)/\w[\w.-]*)"
         in_homes = {path for user in users for path in re.findall(in_home, text_of(user), re.M)}
-        tops = [top for top in PROGRAMS_AND_PAGES if top not in self.skipped and not self.is_exempt(top)]
-        return [*matching(*(f"{top}/*" for top in tops)), *sorted(in_homes)]
+        tops = matching(*(f"{top}/*" for top in PROGRAMS_AND_PAGES if self.counts(top)))
+        return [*tops, *sorted(filter(self.counts, in_homes))]
+
+    def counts(self, path: str) -> bool:
+        above = os.path.dirname(path)
+        return path not in self.skipped and not self.is_exempt(path) and (above == "/" or self.counts(above))
 
 
 def is_of_database(path: str, found: os.stat_result, names: list[str]) -> bool:
@@ -195,18 +207,19 @@ def about_machine() -> dict[str, str]:
 # ---- The commands ----
 def summary(walk: Walk, most_names: int) -> dict[str, Any]:
     """Leaves out folders without files. The mark of a folder is None if it is not known yet."""
-    before: dict[str, Any] = json.loads(read(CACHE) or '{"folders": {}}')
+    before: dict[str, Any] = {"folders": {}, **read_json(CACHE)}
+    is_refresh = most_names == MOST_NAMES
     entries = settings_entries(walk)
     version = version_of([*entries, *((path, os.stat(ROOT + path)) for path in matching(*PACKAGE_LISTS))])
     etc = before["etc"] if before.get("version") == version else packages_and_settings(entries)
     of_packages, folders = functools.cache(packaged_files), {}
     for folder in walk.folders():
         known = folders[folder] = before["folders"].get(folder, {"names": 0, "mark": None})
-        if known["names"] > most_names:
+        if known["names"] > most_names and not is_refresh:
             continue
         entries = list(itertools.islice(walk.entries(folder), most_names + 1))
         if len(entries) > most_names:
-            folders[folder] = {"names": len(entries), "mark": None}
+            folders[folder] = {"names": len(entries), "mark": "too large" if is_refresh else None}
             continue
         most_names -= len(entries)
         if known.get("version") != version_of(entries):
@@ -234,11 +247,18 @@ def remember(before: dict[str, Any], now: dict[str, Any]) -> None:
 def details(walk: Walk) -> dict[str, Any]:
     """`files` has the marks in each folder by their paths. That of a folder is `folder`."""
     etc, of_packages, files = packages_and_settings(settings_entries(walk)), packaged_files(), {}
+    most_names, too_large = MOST_NAMES, {}
     for folder in walk.folders():
-        entries = [each for each in walk.entries(folder) if each[0] not in of_packages]
+        entries = list(itertools.islice(walk.entries(folder), most_names + 1))
+        if len(entries) > most_names:
+            too_large[folder] = "too large"
+            walk.skipped.add(folder)
+            continue
+        most_names -= len(entries)
+        entries = [each for each in entries if each[0] not in of_packages]
         marks = {path: "folder" for path, found in entries if stat.S_ISDIR(found.st_mode)}
         files[folder] = {**marks, **{path: mark for path, mark, _ in files_in(entries)}}
-    return {**about_machine(), **etc, "folders": {}, "files": files, "skipped": sorted(walk.skipped)}
+    return {**about_machine(), **etc, "folders": too_large, "files": files, "skipped": sorted(walk.skipped)}
 
 
 def main(command: str = "") -> None:
@@ -247,7 +267,7 @@ def main(command: str = "") -> None:
     elif command == "summary":
         json.dump(summary(Walk(json.loads(read("/etc/relais/setup.json"))), QUICK_NAMES), sys.stdout)
     elif command == "refresh":
-        summary(Walk(json.loads(read("/etc/relais/setup.json"))), sys.maxsize - 1)
+        summary(Walk(json.loads(read("/etc/relais/setup.json"))), MOST_NAMES)
     else:
         sys.exit(__doc__)
 

@@ -23,12 +23,15 @@ export interface Setup {
   readonly own: Marks;
   /** The marks of the other files in /etc. */
   readonly packaged: readonly string[];
-  /** Folders with programs and pages. null: a large one has not been read yet. `default`: it has only the page of a new web server. */
+  /**
+   * Folders with programs and pages. null: a large one has not been read yet. `default`: it has only the page of a new web server.
+   * `too large`: it is not read.
+   */
   readonly folders: Readonly<Record<string, string | null>>;
 }
 
 export interface SetupDetails extends Setup {
-  /** The content of each folder, instead of `folders`. A folder in it has the mark `folder`. */
+  /** The content of each folder; `folders` has only those that are too large. A folder in it has the mark `folder`. */
   readonly files: Readonly<Record<string, Marks>>;
   /** Paths that something else looks after. */
   readonly skipped: readonly string[];
@@ -89,6 +92,11 @@ const isModule = (name: string): boolean => /^(php[\d.]*-|libapache2-mod-|libngi
 
 export const isForEachMachine = (name: string): boolean => ofHardware.test(name) || ofNetwork.test(name);
 
+const isRead = (mark: string | null | undefined): boolean => mark !== null && mark !== 'too large';
+
+export const tooLargeIn = ({ folders }: Setup): readonly string[] =>
+  Object.keys(folders).filter((path) => folders[path] === 'too large');
+
 /** Returns what `source` has, and `target` does not have in the same way. */
 export const lackedBy = (target: Setup, source: Setup, mayDiffer: readonly string[]): readonly Lack[] => {
   const [installed, chosen] = [new Set(target.installed), new Set(source.chosen)];
@@ -96,7 +104,7 @@ export const lackedBy = (target: Setup, source: Setup, mayDiffer: readonly strin
   const lacks: readonly Lack[] = [
     ...Object.entries(source.folders)
       .filter(([name, mark]) => mark !== 'default' || name in target.folders)
-      .filter(([name, mark]) => mark !== null && target.folders[name] !== null && target.folders[name] !== mark)
+      .filter(([name, mark]) => isRead(mark) && isRead(target.folders[name]) && target.folders[name] !== mark)
       .map(([name]) => ({ kind: 'folder' as const, name, differs: name in target.folders })),
     ...source.installed
       .filter((name) => !installed.has(name) && !isForEachMachine(name))

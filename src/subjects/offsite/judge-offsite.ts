@@ -123,6 +123,10 @@ const troubleKinds: Readonly<Record<string, readonly [seconds: number, remedy: s
     0,
     'Mount its disk, or bring its files from the other node. The store keeps its last files, and a restore brings them back. If it should be empty, make a file in it: touch FOLDER/.keep',
   ],
+  filter: [
+    0,
+    'A restore would have these only as of last night. Delete the lines that this prints, and restart MariaDB: grep -rnE "binlog.(do|ignore).db" /etc/mysql',
+  ],
   clean: [86_400, 'Correct that. It is tried again every hour.'],
   behind: [900, 'Correct that. Until then this node can’t send in the place of the other one.'],
   base: [3600, 'Correct that. Until then this node can’t send in the place of the other one.'],

@@ -4,7 +4,7 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, note, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { isSwitch, ofSites } from '../../facts/setup/of-machine.ts';
-import { type Lack, lackedBy, lacksText, type Setup } from '../../facts/setup/setup.ts';
+import { firstOf, type Lack, lackedBy, lacksText, type Setup, tooLargeIn } from '../../facts/setup/setup.ts';
 import type { Find } from '../../work/status/judged.ts';
 import type { Observed } from '../../work/status/observed.ts';
 import { whyNotBackedUp } from '../offsite/offsite-schema.ts';
@@ -84,6 +84,20 @@ const isUsedBySites = ({ kind, name }: Lack, config: ClusterConfig): boolean => 
   if (kind === 'package')
     return /^(php|libapache2-mod-|libnginx-mod-)/.test(name) || (isSetUpByHand(config) && ofSites.test(name));
   return /^\/etc\/(php\/|localtime$)/.test(name) || isSetUpByHand(config);
+};
+
+export const foldersNotCompared: Find = (observed, judged) => {
+  const [serving] = nodesSeen(observed, judged);
+  const folders = serving === undefined ? [] : tooLargeIn(serving.setup);
+  if (folders.length === 0) return [];
+  const { file, place } = observed.config;
+  return [
+    note('status/not-compared', {
+      ...{ host: serving?.node, place },
+      message: `These folders have too many files to be compared between the nodes: ${firstOf(folders, 6)}.`,
+      remedy: `If all nodes need them, put them under sync: in ${file}. If not, list them under mayDiffer:.`,
+    }),
+  ];
 };
 
 export const foldersInNoBackup: Find = (observed, judged) => {

@@ -2,7 +2,7 @@
 import type { FactValues } from '../../facts/fact.ts';
 import { setupSummary } from '../../facts/setup/setup.ts';
 import { inMessage, type StatusPart } from '../status-part.ts';
-import { differentNodes, foldersInNoBackup } from './findings.ts';
+import { differentNodes, foldersInNoBackup, foldersNotCompared } from './findings.ts';
 
 const slowFacts = { setup: setupSummary };
 
@@ -13,7 +13,7 @@ declare module '../../work/status/observed.ts' {
 export const status: StatusPart = {
   slowFacts,
   required: { setup: 'which packages and settings it has' },
-  findings: { work: [differentNodes, foldersInNoBackup] },
+  findings: { work: [differentNodes, foldersNotCompared, foldersInNoBackup] },
   meanings: {
     Nodes: [
       [
@@ -21,6 +21,7 @@ export const status: StatusPart = {
         'the nodes have [different packages, settings or pages](spare.md)',
         '`relais level`, as in the message',
       ],
+      ['status/not-compared', 'a folder has too many files to be compared between the nodes', inMessage],
       ['status/replaced-by-level', '`relais level` has kept the files that it replaced', inMessage],
     ],
     Backups: [['status/in-no-backup', 'a folder with programs or pages is not under `also:`', 'add it, and apply']],

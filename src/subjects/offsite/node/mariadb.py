@@ -18,6 +18,17 @@ class MariaDB:
         if self.rows("SELECT @@log_bin", limit=30) != [["1"]]:
             forget_chains()
             raise Refused("MariaDB runs without its binary log. To switch it on: relais apply")
+        names = ", ".join(self.not_logged())
+        note_trouble("filter", f"MariaDB leaves {names} out of its log." if names else None)
+
+    def not_logged(self) -> list[str]:
+        """Databases that binlog_do_db or binlog_ignore_db keep out of the log."""
+        only, ignored = (each.split(",") for each in self.rows("SHOW MASTER STATUS", limit=30)[0][2:4])
+        if only == ignored == [""]:
+            return []
+        of_server = ("information_schema", "mysql", "performance_schema", "relais", "sys")
+        names = [name for (name,) in self.rows("SHOW DATABASES", limit=30) if name not in of_server]
+        return [name for name in names if (name in ignored if only == [""] else name not in only)]
 
     def await_log(self):
         """The server writes it itself."""

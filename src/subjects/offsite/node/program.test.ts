@@ -54,6 +54,22 @@ describe.skipIf(!hasPython)('MariaDB’s log', () => {
     expect(await value('dropped_by("shop", given)', statement)).toEqual(names);
   });
 
+  it.each([
+    ['', '', []],
+    ['shop', '', ['blog', 'wiki']],
+    ['', 'mysql,wiki', ['wiki']],
+    ['shop,blog', 'blog', ['wiki']],
+  ])('with binlog_do_db=%s and binlog_ignore_db=%s lacks %j', async (only, ignored, names) => {
+    const found = await python(
+      `engine = MariaDB()
+databases = [[name] for name in ("blog", "mysql", "shop", "sys", "wiki")]
+engine.rows = lambda text, limit: databases if "DATABASES" in text else [["relais-log.000001", "4", *given]]
+print(json.dumps(engine.not_logged()))`,
+      [only, ignored],
+    );
+    expect(found).toEqual(names);
+  });
+
   it('ends with a whole transaction wherever a file is cut, and stops before the first one of a second', async () => {
     const wrong = await python(
       `random.seed(37)

@@ -304,7 +304,7 @@ def has_failed(test):
 
 # ---- Messages ----
 # For how many seconds a trouble may last that does not stop the sending.
-PATIENCE_S = {"room": 0, "clock": 0, "emptied": 0, "sqlite": 600, "fill": 600, "base": 3600, "clean": 86400}
+PATIENCE_S = {"room": 0, "clock": 0, "emptied": 0, "filter": 0, "sqlite": 600, "fill": 600, "base": 3600, "clean": 86400}
 
 
 def tell_people():
@@ -319,7 +319,7 @@ def tell_people():
         "test": (not has_failed(now.get("test", {})), "A successful test of the backup off the site"),
         "room": (not lasts("room", "clean"), "Making room in the store of the backups"),
         "clock": (not lasts("clock"), "Setting the clock, which dates the backups,"),
-        "whole": (not lasts("sqlite", "base", "fill", "emptied"), "A part of the backup off the site"),
+        "whole": (not lasts("sqlite", "base", "fill", "emptied", "filter"), "A part of the backup off the site"),
     }
     for name, (is_good, what) in notes.items():
         # The first backup may take hours.
