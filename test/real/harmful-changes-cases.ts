@@ -193,7 +193,10 @@ export const harmfulChangesCases = (lab: () => Lab, [first, second]: readonly [s
       findings: { code: string; host: string }[];
     };
     expect(verdict).toBe('yellow');
-    expect(findings).toMatchObject([{ code: 'status/server-configuration', host: 'two' }]);
+    expect(findings).toMatchObject([
+      { code: 'status/server-configuration', host: 'two' },
+      { code: 'status/only-on-spare', host: 'two' },
+    ]);
     expect(check.exitCode).toBe(1);
     expect(check.stderr).toMatch(
       /line 1 of \S+by-hand\.conf[\s\S]*on two\. To test it, type there: apache2ctl configtest/,
