@@ -63,10 +63,14 @@ export const runLevel = async (file: string, flags: LevelFlags, cliContext: CliC
     if (!('release' in lock)) return sayLocked(lock, cliContext);
     const found = await follow(async (report) => {
       const notes: Diagnostic[] = [];
-      for (const { work, server, compared } of differences)
-        notes.push(...(await levelMember({ ...work, report }, server, compared)));
+      try {
+        for (const { work, server, compared } of differences)
+          notes.push(...(await levelMember({ ...work, report }, server, compared)));
+      } finally {
+        await lock.release();
+      }
       return notes;
-    }).finally(() => lock.release());
+    });
     if (found.some(isFault)) return stop(found);
     printDiagnostics(found, cliContext);
     const after = 'PHP and the web server use the new settings. Restart other programs that read the copied files.';

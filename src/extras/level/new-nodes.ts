@@ -21,7 +21,12 @@ export const withNewNodes = async (
   const { snapshot } = first;
   const isBlocked = first.diagnostics.some((each) => isFault(each) && !curable.test(each.code));
   if (snapshot === undefined || isBlocked) return first;
-  const notes = await fill(snapshot, context).finally(() => first[Symbol.asyncDispose]());
+  let notes: readonly Diagnostic[];
+  try {
+    notes = await fill(snapshot, context);
+  } finally {
+    await first[Symbol.asyncDispose]();
+  }
   if (notes.some(isFault)) return { diagnostics: notes.map(withWayAround), [Symbol.asyncDispose]: async () => {} };
   const second = await plan();
   return { ...second, diagnostics: [...notes, ...second.diagnostics] };

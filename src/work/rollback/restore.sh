@@ -108,6 +108,8 @@ stopping() {
 }
 starting() {
   ! by_itself || return 0
+  # It may have run on after an earlier apply had removed its file. Nothing can start it again.
+  [ "$(systemctl show --property=LoadState --value -- "$name" 2>/dev/null)" != not-found ] || return 0
   case $state in *,active | *,activating | *,reloading) is_active "$name" || units="$units $name" ;; esac
 }
 

@@ -21,7 +21,9 @@ export const changedByHand: StoryEvent = {
     const { verdict, findings } = await status();
     const { message = '', remedy = '' } = findings.find(({ code }) => code === 'status/spare-differs') ?? {};
     expect(verdict).toBe('yellow');
-    expect(message).toMatch(new RegExp(`^${spare} lacks .* /var/www/town, the package php-bcmath, .* the package pwgen, /etc/localtime`));
+    expect(message).toMatch(
+      new RegExp(`^${spare} lacks .* /var/www/town, the package php-bcmath, .* the package pwgen, /etc/localtime`),
+    );
     const [, typed = ''] = /: relais (level .*)/.exec(remedy) ?? [];
     await scene.unnoticed(() => relais(...typed.split(' '), '--yes'));
     expect(await on(spare, describe)).toBe(await on(active, describe));

@@ -97,7 +97,11 @@ export const copyFirewall = async (copy: FirewallCopy, { step }: Steps): Promise
 const isConfirmed = async ({ logInAgain, to }: FirewallCopy): Promise<boolean> => {
   try {
     const again = await logInAgain();
-    return (await again.run(confirm).finally(() => again.close())).exitCode === 0;
+    try {
+      return (await again.run(confirm)).exitCode === 0;
+    } finally {
+      await again.close();
+    }
   } catch (error) {
     if (!(error instanceof HostError) || error.reason === 'cancelled') throw error;
     await to.run(script(`systemctl start ${undoUnit}.service; systemctl stop ${undoUnit}.timer`));
