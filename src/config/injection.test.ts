@@ -209,8 +209,8 @@ const takesWords = /\.(expect\.text|pulled)$/;
 /** It goes into a file and a JSON text: any character of base64 will do there, and any may be the first. */
 const takesBase64 = /\.eab\.id$/;
 
-/** Names of files, with * and ?: Syncthing reads them from a file, a line each. */
-const takesPatterns = /\.except\.\d+$/;
+/** Names of files, with * and ?: Syncthing reads them from a file, a line each. Those of mayDiffer become escaped expressions. */
+const takesPatterns = /(\.except|^mayDiffer)\.\d+$/;
 
 type Path = readonly (string | number)[];
 

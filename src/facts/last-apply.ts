@@ -106,3 +106,6 @@ for my $folder (reverse sort grep { -d } glob "$ARGV[0]/[0-9]*") {
   ),
   read: (answer) => (answer.exitCode === 0 ? answer.stdout : ''),
 });
+
+/** In the history of a node that is being removed. Unless that is undone, the end of the apply deletes the passwords in its backups. */
+export const leftMark = '.left';

@@ -1,10 +1,11 @@
 /** Plans the removal of nodes that are no longer in the file: their cluster stops, the other nodes forget them, and relais's files there are removed. */
+
 import { command, script, withTimeout } from '../command/command.ts';
 import { programText } from '../command/program-text.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { authkeyPath, corosyncConfFile } from '../facts/corosync.ts';
-import { appliedFile } from '../facts/last-apply.ts';
+import { appliedFile, historyFolder, leftMark } from '../facts/last-apply.ts';
 import { attributeOf, elementOf, elementsOf } from '../formats/xml/element.ts';
 import { parseXml } from '../formats/xml/parse-xml.ts';
 import { qdeviceUnit } from '../subjects/arbiter/arbiter-names.ts';
@@ -260,7 +261,7 @@ const forgetRecord = (config: ClusterConfig, name: string): Step => ({
     kind: 'run',
     commands: [
       ...inventoryOf(config).secrets.map((each) => script('rm -rf -- "$1"', each.path)),
-      script('rm -f -- "$1"', appliedFile),
+      script('rm -f -- "$1" && { [ ! -d "$2" ] || : >"$2/$3"; }', appliedFile, historyFolder, leftMark),
     ],
   },
   backupTargets: [path(appliedFile)],

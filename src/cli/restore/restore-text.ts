@@ -4,6 +4,7 @@ import { quote } from '../../command/quote.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { variablesFor } from '../../extras/restore/admin-folder.ts';
 import type { Prepared } from '../../extras/restore/prepare-restore.ts';
+import { isRehearsal } from '../../extras/restore/rehearsal.ts';
 import { type Found, restoreHome } from '../../extras/restore/restore-program.ts';
 import type { PreparedServer } from '../../extras/restore/single-server.ts';
 import { sizeText } from '../../extras/twin/describe-server.ts';
@@ -31,26 +32,44 @@ export const whatComesBack = (prepared: Prepared): string => {
       : [
           `These jobs and workers run again, and may repeat mails or payments from after that moment: ${again.join(', ')}.`,
         ]),
-    `The old nodes (${about.settings.nodes.join(', ')}) do not answer. They must never start again as they are.`,
+    ...(isRehearsal(prepared.run)
+      ? aboutRehearsal
+      : [`The old nodes (${about.settings.nodes.join(', ')}) do not answer. They must never start again as they are.`]),
   ]);
 };
 
-export const whatComesBackOnServer = ({ found, access, machine }: PreparedServer): string =>
+const aboutRehearsal = [
+  'This is a rehearsal: it only reads the store. Cron jobs and timers come back, and do not run.',
+  'The site’s own programs have their real settings, so they can send mail or use other services.',
+];
+
+const rehearsed = (cluster: string, machines: readonly { readonly name: string }[]): readonly string[] => [
+  `The rehearsal of ${cluster} runs on ${machines.map(({ name }) => name).join(' and ')}, and sends no backups.`,
+  'It has the real data and passwords. When you have looked at it, erase these machines.',
+];
+
+export const whatComesBackOnServer = ({ found, access, machine, run }: PreparedServer): string =>
   lines([
     ...momentRows(found, access, machine),
     row('server', `${machine.name} gets packages, accounts and settings. It keeps its network, firewall and ssh`),
     ...lastRows(found),
-    'Cron jobs and timers run again, and may repeat mails or payments from after that moment.',
-    'The old server does not answer. It must never start again as it is.',
+    ...(isRehearsal(run)
+      ? aboutRehearsal
+      : [
+          'Cron jobs and timers run again, and may repeat mails or payments from after that moment.',
+          'The old server does not answer. It must never start again as it is.',
+        ]),
   ]);
 
-export const whatIsLeftOnServer = ({ found, access, machine }: PreparedServer): string =>
-  lines([
-    '',
-    `${found.about.settings.cluster} is back on ${machine.name}. Its backups go to ${access.store.name}.`,
-    'If it has another address, point its names in the DNS there. Accounts have no passwords and no ssh keys yet.',
-    `The old settings, such as those of the firewall, are in ${restoreHome}/old/etc.`,
-  ]);
+export const whatIsLeftOnServer = ({ found, access, machine, run }: PreparedServer): string =>
+  isRehearsal(run)
+    ? lines(['', ...rehearsed(found.about.settings.cluster, [machine])])
+    : lines([
+        '',
+        `${found.about.settings.cluster} is back on ${machine.name}. Its backups go to ${access.store.name}.`,
+        'If it has another address, point its names in the DNS there. Accounts have no passwords and no ssh keys yet.',
+        `The old settings, such as those of the firewall, are in ${restoreHome}/old/etc.`,
+      ]);
 
 const row = (name: string, text: string): string => `  ${name.padEnd(10)}${text}`;
 
@@ -95,6 +114,15 @@ const minutesFor = ({ database, about }: Found): number =>
 export const whatIsLeft = (prepared: Prepared, elapsedMs: number): string => {
   const { config, found, file, access } = prepared;
   const { about } = found;
+  const next = `Next: cd ${quote(path.dirname(file))} && relais status`;
+  if (isRehearsal(prepared.run))
+    return lines([
+      '',
+      ...rehearsed(config.cluster, prepared.machines),
+      `It took ${elapsed(elapsedMs)}. To see a site in a browser, add its name to your /etc/hosts with the address of its service:`,
+      ...config.services.map(({ name, address }) => row(name, address.ip)),
+      next,
+    ]);
   const moved = config.services.filter(({ address }) => !about.settings.addresses.some((ip) => sameIp(ip, address.ip)));
   const variables = Object.keys(variablesFor(config, access));
   return lines([
@@ -106,6 +134,6 @@ export const whatIsLeft = (prepared: Prepared, elapsedMs: number): string => {
     ...moved.map(({ name, address }) => `${name} has another address. Point its names in the DNS to ${address.ip}.`),
     ...(variables.length === 0 ? [] : [`${file} takes secrets from the environment: ${variables.join(', ')}.`]),
     `The old settings of network and ssh are on each node in ${restoreHome}/old/etc. Accounts have no passwords and no ssh keys yet.`,
-    `Next: cd ${quote(path.dirname(file))} && relais status`,
+    next,
   ]);
 };

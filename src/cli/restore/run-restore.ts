@@ -22,7 +22,7 @@ import { printDiagnostics } from '../print-diagnostics.ts';
 import { runApply } from '../run-apply.ts';
 import { whatComesBack, whatComesBackOnServer, whatIsLeft, whatIsLeftOnServer } from './restore-text.ts';
 
-export interface RestoreFlags extends Pick<Wishes, 'to' | 'arbiter' | 'folder'> {
+export interface RestoreFlags extends Pick<Wishes, 'to' | 'arbiter' | 'folder' | 'rehearse'> {
   readonly from: string;
   readonly passwordFile?: string;
   readonly address?: Wishes['addresses'];
@@ -115,10 +115,10 @@ const readAccess = async (
 
 const mayRestore = async (
   machines: Prepared['machines'],
-  { yes }: RestoreFlags,
+  { yes, rehearse }: RestoreFlags,
   cliContext: CliContext,
 ): Promise<boolean> => {
-  const question = `Bring it back on ${machines.map(({ name }) => name).join(' and ')}?`;
+  const question = `${rehearse ? 'Rehearse' : 'Bring it back'} on ${machines.map(({ name }) => name).join(' and ')}?`;
   if (yes === true || (cliContext.interactive && (await askYes(question, cliContext)))) return true;
   cliContext.err(
     `Nothing was restored.${cliContext.interactive ? '' : ' To restore without a question, add --yes.'}\n`,

@@ -20,13 +20,15 @@ export const restore: Verb = (program, cliContext) => {
     .option('--arbiter <address>', 'a new arbiter, if the old one is lost', readIp)
     .option('--gone <address>', 'an old address at which another machine answers now', readIps)
     .option('--folder <folder>', 'the new folder for relais.yaml and the sites; default: the name of the cluster')
+    .option('--rehearse', 'try it on spare machines while the site runs: they send no backups, and run no jobs')
     .option('--yes', 'restore without a question')
     .addHelpText(
       'after',
       `
 Examples:
   relais restore --from arbiter://192.0.2.13/shop root@new1 root@new2
-  relais restore --from sftp://backup@192.0.2.50/shop root@new1 root@new2 --address 198.51.100.20/24 --arbiter 198.51.100.13`,
+  relais restore --from sftp://backup@192.0.2.50/shop root@new1 root@new2 --address 198.51.100.20/24 --arbiter 198.51.100.13
+  relais restore --rehearse --from arbiter://192.0.2.13/shop root@try1 root@try2 --address 192.0.2.30/24 --arbiter 192.0.2.33`,
     )
     .action(async (machines: readonly string[], flags: RestoreFlags) => {
       const { runRestore } = await import('../restore/run-restore.ts');

@@ -18,6 +18,7 @@ import type { NewMachine } from './new-machines.ts';
 import { setGroupAside } from './old-machines.ts';
 import { bringFurtherPackages, bringJobsAndFirewall, type LogIn, settingsOrder } from './old-setup.ts';
 import type { Prepared } from './prepare-restore.ts';
+import { isRehearsal, stopCron } from './rehearsal.ts';
 import { endRestore, installPackages, order, packContent } from './restore-program.ts';
 import { runStep, together, type Watched } from './steps.ts';
 
@@ -25,13 +26,14 @@ import { runStep, together, type Watched } from './steps.ts';
 export const bringBack = async (prepared: Prepared, watched: Watched, logIn: LogIn): Promise<readonly Diagnostic[]> => {
   const { machines, found, config, folder, arbiter } = prepared;
   const [first] = machines;
-  await inFolder(folder, () => beginFolder(folder, found.files.site, prepared.rewritten.text));
+  await inFolder(folder, () => beginFolder(folder, prepared.mark, prepared.rewritten.text));
   if (prepared.rewritten.text.includes('$schema=./relais.schema.json'))
     await inFolder(folder, async () => void (await writeSchemaBeside(prepared.file, printJsonSchema())));
   await inFolder(folder, () => writeOwnFiles(folder, config, found.ownFiles, prepared.access));
   const filled = machines.map((machine) => fill(machine, prepared, watched, logIn));
   const notes = (await together([...filled, prepareArbiter(prepared, watched).then(() => [])])).flat();
   await fetchSites(prepared, watched);
+  if (isRehearsal(prepared.run)) return notes;
   await refuseNewSnapshots(first, found, watched);
   if (first.isNode) return notes;
   await runStep(first.host, 'remove the locks of the old nodes from the store', [order('unlock')], watched);
@@ -71,6 +73,7 @@ const fill = async (
   const step = (title: string, ...commands: Parameters<typeof runStep>[2]) => runStep(host, title, commands, watched);
   await step('fetch the settings of the old machine', order('begin', chosen));
   const notes: Diagnostic[] = [];
+  if (isRehearsal(prepared.run)) await step('switch cron off', stopCron);
   if (begun === undefined) {
     // The condition of cron jobs knows by its folder that they must not run here yet.
     await host.run(rememberSecond, watched);

@@ -4,6 +4,7 @@ import { readConfig } from '../../config/read-config.ts';
 import { isFault } from '../../diagnostic/diagnostic.ts';
 import { arbiterStore, readStore, type Store } from '../../subjects/offsite/store-address.ts';
 import { newFile, type Wishes } from './new-file.ts';
+import { whyNotApart } from './rehearsal.ts';
 
 const machine = (name: string, ips: readonly string[], ssh = {}): Wishes['machines'][number] => ({
   ...{ name, ssh: { host: ips[0] ?? '', ...ssh } },
@@ -139,5 +140,41 @@ properties: { stonith-enabled: true }
       devices: [],
     });
     expect(config?.services.length).toBe(old?.services.length);
+  });
+});
+
+it('names a store on the arbiter that has another name than the cluster', () => {
+  const { text, config } = rewritten(shop, { store: arbiterStore('192.0.2.13', 'shop-2') });
+  expect([text.match(/backups: .*/)?.[0], config?.backups?.store.name]).toEqual([
+    'backups: arbiter/shop-2',
+    'arbiter://192.0.2.13/shop-2',
+  ]);
+});
+
+describe('the file of a rehearsal', () => {
+  const real = `${shop}    tls: { issuer: auto, email: admin@shop.test, redirect: no }
+    jobs: { invoices: { at: "07:00", run: php invoices.php } }
+    workers: { queue: { run: php queue.php } }
+notify: [{ mail: admin@shop.test }]
+resources:
+  other: { agent: ocf:heartbeat:IPaddr2, params: { ip: 192.0.2.25 } }
+`;
+  const wishes = { rehearse: true, machines: others };
+
+  it('has nothing that reaches the real site, its store or its people', () => {
+    const made = rewritten(real, { ...wishes, addresses: new Map([['', ['192.0.2.30/24']]]) });
+    expect(made.text).not.toMatch(/192\.0\.2\.(11|12|13|20|25)|backups|admin@|invoices|queue|auto/);
+    expect(made.text).toContain('tls: { issuer: own, redirect: no }');
+    expect(made.notes[0]).toContain('leaves out: arbiter, backups, notify, resources, jobs, workers.');
+    expect(made.config && whyNotApart(made.config, made)).toEqual([]);
+  });
+
+  it.each([
+    ['192.0.2.20', '192.0.2.33', /--address/],
+    ['192.0.2.11', '192.0.2.33', /--address/],
+    ['192.0.2.30', '192.0.2.13', /--arbiter/],
+  ])('is refused with the address %s and the arbiter %s', (address, arbiter, remedy) => {
+    const made = rewritten(real, { ...wishes, arbiter, addresses: new Map([['', [`${address}/24`]]]) });
+    expect(made.config && whyNotApart(made.config, made)).toMatchObject([{ remedy: expect.stringMatching(remedy) }]);
   });
 });

@@ -1,10 +1,12 @@
 /** Rewrites the relais.yaml of a backup for new machines and a new folder. Comments and all other lines stay. */
 import path from 'node:path';
-import { type Document, isMap, isScalar, isSeq, parseDocument, type Scalar, visit } from 'yaml';
+import { type Document, isMap, isScalar, isSeq, parseDocument, visit } from 'yaml';
 import { parseIp, sameIp, sameNetwork } from '../../net/ip.ts';
 import type { Store } from '../../subjects/offsite/store-address.ts';
 import { serviceKinds } from '../../subjects/websites/service-kinds.ts';
+import { expandAliases, keysAt, type Path, pathsLike, print, remove, set, textAt, textsLike } from './document.ts';
 import { addressesOf, type NewMachine } from './new-machines.ts';
+import { makeRehearsal } from './rehearsal-file.ts';
 
 type Machine = Pick<NewMachine, 'name' | 'ssh' | 'links'>;
 
@@ -16,6 +18,7 @@ export interface Wishes {
   /** New addresses by the name of their service; '' stands for the only one. */
   readonly addresses: ReadonlyMap<string, readonly string[]>;
   readonly arbiter?: string | undefined;
+  readonly rehearse?: boolean | undefined;
   /** Finds a file that ssh needs on this machine. */
   readonly findHere: (file: string) => string | undefined;
 }
@@ -30,6 +33,8 @@ export interface OldNode {
 export interface NewFile {
   readonly text: string;
   readonly oldNodes: readonly OldNode[];
+  /** Those of the old nodes, services and arbiter. */
+  readonly oldAddresses: readonly string[];
   /** Old addresses of the nodes → new ones, where they differ. */
   readonly moved: Readonly<Record<string, string>>;
   /** Sentences about changes that the admin has not asked for. */
@@ -38,21 +43,21 @@ export interface NewFile {
   readonly services: readonly string[];
 }
 
-type Path = readonly (string | number)[];
-
 export const newFile = (oldText: string, wishes: Wishes): NewFile => {
   // With this schema every value is a text, and is printed as it was written.
   const file: Document = parseDocument(oldText, { schema: 'failsafe', logLevel: 'error' });
   expandAliases(file);
   const oldNodes = keysAt(file, ['nodes']).map((name) => oldNode(file, name));
   const services = keysAt(file, ['services']).filter((name) => file.hasIn(['services', name, 'address']));
+  const oldAddresses = [...oldNodes.flatMap(({ addresses }) => addresses), ...servedIn(file), ...arbiterIn(file)];
+  const leftOut = wishes.rehearse ? makeRehearsal(file, wishes.arbiter) : [];
   setServiceAddresses(file, services, wishes);
   const placed = placeNodes(file, oldNodes, wishes.machines);
   const notes = [
     ...setNodes(file, placed),
     ...setRoots(file, wishes.sender),
     ...removeFencing(file),
-    ...setArbiterAndStore(file, wishes),
+    ...(wishes.rehearse ? leftOut : setArbiterAndStore(file, wishes)),
   ];
   renameNodes(file, new Map(placed.map(({ old, machine }) => [old.name, machine.name])));
   keepPathsInside(file);
@@ -64,55 +69,7 @@ export const newFile = (oldText: string, wishes: Wishes): NewFile => {
       address,
     }) => (old && old !== address ? [[old, address]] : []),
   );
-  return { text: print(file, oldText), oldNodes, moved: Object.fromEntries(moved), notes, services };
-};
-
-// ---- The document ----
-/** Lines that have not changed keep their blanks, too. */
-const print = (file: Document, oldText: string): string => {
-  const plain = (line: string): string => line.replaceAll(/(?<=[[{,]) +|(?<=\S) +(?=[\]}#])/g, '');
-  const oldLines = Map.groupBy(oldText.split('\n'), plain);
-  const lines = file.toString({ lineWidth: 0 }).split('\n');
-  return lines.map((line) => oldLines.get(plain(line))?.shift() ?? line).join('\n');
-};
-
-const keysAt = (file: Document, at: Path): readonly string[] => {
-  const found = file.getIn(at, true);
-  return isMap(found) ? found.items.map(({ key }) => String(key)) : [];
-};
-
-const textAt = (file: Document, at: Path): string | undefined => {
-  const found = file.getIn(at, true);
-  return isScalar(found) && found.value ? String(found.value) : undefined;
-};
-
-/** `*` stands for every key or position. */
-const pathsLike = (file: Document, [first, ...rest]: Path, above: Path = []): readonly Path[] => {
-  if (first === undefined) return [above];
-  const found = above.length === 0 ? file.contents : file.getIn(above, true);
-  const keys: Path = isSeq(found) ? found.items.map((_, at) => at) : keysAt(file, above);
-  return keys.filter((key) => first === '*' || key === first).flatMap((key) => pathsLike(file, rest, [...above, key]));
-};
-
-const textsLike = (file: Document, ...patterns: readonly Path[]): readonly string[] =>
-  patterns.flatMap((pattern) => pathsLike(file, pattern)).flatMap((at) => textAt(file, at) ?? []);
-
-const remove = (file: Document, ...patterns: readonly Path[]): void => {
-  for (const at of patterns.flatMap((pattern) => pathsLike(file, pattern))) file.deleteIn(at);
-};
-
-/** The comment behind the old value stays. */
-const set = (file: Document, at: Path, value: string | object): void => {
-  const before = file.getIn(at, true);
-  const node = file.createNode(value, { flow: true });
-  file.setIn(at, node);
-  if (isScalar(before) && before.comment) node.comment = before.comment;
-};
-
-/** A value that changes in one place must not change in another. */
-const expandAliases = (file: Document): void => {
-  visit(file, { Alias: (_, alias) => alias.resolve(file)?.clone() as Scalar | undefined });
-  visit(file, { Value: (_, node) => void delete node.anchor });
+  return { text: print(file, oldText), oldNodes, oldAddresses, moved: Object.fromEntries(moved), notes, services };
 };
 
 // ---- Nodes ----
@@ -141,7 +98,7 @@ const placeNodes = (file: Document, oldNodes: readonly OldNode[], machines: read
       const machine = machines.find((each) => ![...chosen.values()].includes(each) && fits(old, each));
       if (machine !== undefined) chosen.set(old, machine);
     }
-  const served = addressPlaces(file).flatMap((at) => textsLike(file, at, [...at, 'ip']).map(withoutPrefix));
+  const served = servedIn(file);
   return oldNodes.flatMap((old) => {
     const machine = chosen.get(old);
     if (machine === undefined) return [];
@@ -202,12 +159,20 @@ const addressPlaces = (file: Document): readonly Path[] =>
     isSeq(file.getIn(at, true)) ? pathsLike(file, [...at, '*']) : [at],
   );
 
-const setServiceAddresses = (file: Document, services: readonly string[], { addresses, machines }: Wishes): void => {
+const servedIn = (file: Document): readonly string[] =>
+  addressPlaces(file).flatMap((at) => textsLike(file, at, [...at, 'ip']).map(withoutPrefix));
+
+const setServiceAddresses = (
+  file: Document,
+  services: readonly string[],
+  { addresses, machines, rehearse }: Wishes,
+): void => {
   for (const name of services) {
     const [first, ...more] = addresses.get(name) ?? addresses.get('') ?? [];
     const at = ['services', name, 'address'];
     // An address without a prefix is one of the same provider.
-    const isRented = more.length === 0 && !first?.includes('/') && textAt(file, [...at, 'provider']) !== undefined;
+    const isRented =
+      !rehearse && more.length === 0 && !first?.includes('/') && textAt(file, [...at, 'provider']) !== undefined;
     if (first !== undefined) set(file, isRented ? [...at, 'ip'] : at, more.length === 0 ? first : [first, ...more]);
   }
   for (const at of addressPlaces(file).flatMap((each) => pathsLike(file, [...each, 'nic'])))
@@ -249,8 +214,10 @@ const removeFencing = (file: Document): readonly string[] => {
 };
 
 // ---- Arbiter and store ----
+const arbiterIn = (file: Document): readonly string[] => textsLike(file, ['arbiter'], ['arbiter', 'address']);
+
 const setArbiterAndStore = (file: Document, { store, arbiter: wished, findHere }: Wishes): readonly string[] => {
-  const [old] = textsLike(file, ['arbiter'], ['arbiter', 'address']);
+  const [old] = arbiterIn(file);
   const isOnArbiter = store.kind === 'arbiter';
   const arbiter = wished ?? (isOnArbiter && parseIp(store.host) !== undefined ? store.host : old);
   if (arbiter !== undefined && arbiter !== old) set(file, ['arbiter'], arbiter);
@@ -260,7 +227,8 @@ const setArbiterAndStore = (file: Document, { store, arbiter: wished, findHere }
     else set(file, at, found);
   }
   const at = isMap(file.get('backups', true)) ? ['backups', 'to'] : ['backups'];
-  const to = isOnArbiter ? 'arbiter' : store.name;
+  const ownName = isOnArbiter && store.cluster !== textAt(file, ['cluster']) ? `/${store.cluster}` : '';
+  const to = isOnArbiter ? `arbiter${ownName}` : store.name;
   if (textAt(file, at) !== to) set(file, at, to);
   if (store.kind !== 's3') remove(file, ...['access-key', 'secret-key', 'region'].map((name) => ['backups', name]));
   const isElsewhere = isOnArbiter && wished !== undefined && parseIp(store.host) !== undefined && wished !== store.host;

@@ -1,13 +1,7 @@
-/** All that `relais restore` finds out before its question. The new machines only get the programs that read the store. */
-import { existsSync, readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
-import path from 'node:path';
 import type { ActionEnvironment } from '../../actions/action-context.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { arbiterHost, addressesOf as servedAt } from '../../config/cluster-config.ts';
-import { readConfig } from '../../config/read-config.ts';
-import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
-import { rememberSource } from '../../diagnostic/source-texts.ts';
+import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Host } from '../../hosts/host.ts';
 import { hostDiagnostic } from '../../hosts/host-diagnostic.ts';
@@ -15,39 +9,28 @@ import { openHosts } from '../../hosts/open-hosts.ts';
 import { sameIp, sameNetwork } from '../../net/ip.ts';
 import { sizeText } from '../twin/describe-server.ts';
 import { StepFailed } from '../twin/steps.ts';
-import { beginFolder, fileIn, findMissingFiles, stateOfFolder } from './admin-folder.ts';
 import { findBackup, giveTools, refuseNewSnapshots } from './find-backup.ts';
-import { type NewFile, newFile } from './new-file.ts';
+import { type Filed, type FileWishes, makeFile } from './make-file.ts';
+import type { NewFile } from './new-file.ts';
 import { addressesOf, lookAtMachines, type NewMachine, type Opened, whyNotNew } from './new-machines.ts';
 import { answersHere, askArbiter, placesToAsk, stillAnswers, stillWorks } from './old-machines.ts';
+import { rehearsalPrefix, whyOtherRun } from './rehearsal.ts';
 import { type Access, type Found, type Inspected, inspectedSchema, lastLineOf, order } from './restore-program.ts';
 import { isSingleServer, type PreparedServer } from './single-server.ts';
 import { runStep, together, type Watched } from './steps.ts';
 
-export interface Wishes {
-  readonly access: Access;
+export interface Wishes extends FileWishes {
   /** As the admin typed it. */
   readonly to?: string | undefined;
-  /** See new-file.ts. */
-  readonly addresses: ReadonlyMap<string, readonly string[]>;
-  readonly arbiter?: string | undefined;
   /** Old addresses at which other machines answer now. */
   readonly gone: readonly string[];
-  /** Default: the name of the cluster. */
-  readonly folder?: string | undefined;
 }
 
-export interface Prepared {
+export interface Prepared extends Filed {
   readonly access: Access;
   /** The first one chooses the snapshots. */
   readonly machines: readonly [NewMachine, ...NewMachine[]];
   readonly found: Found;
-  /** The admin's folder, absolute, and its relais.yaml as commands name it. */
-  readonly folder: string;
-  readonly file: string;
-  readonly rewritten: NewFile;
-  /** That of an earlier run, if its file is there. */
-  readonly config: ClusterConfig;
   readonly arbiter?: Host | undefined;
   /** Names this restore, also when it is continued: when it began. */
   readonly run: string;
@@ -64,13 +47,14 @@ export const prepareRestore = async (
   const [first, ...others] = await lookAtMachines(opened, context);
   if (first === undefined) throw new Error('A restore needs a machine.');
   const machines = [first, ...others] as const;
-  const notNew = whyNotNew(machines);
+  const notNew = [...whyNotNew(machines), ...whyOtherRun(machines, wishes.rehearse === true)];
   if (notNew.length > 0) return notNew;
   await together(machines.map((machine) => giveTools(machine, wishes.access, context)));
   const found = await findBackup(machines, wishes, context);
   const unfit = whyUnfit(machines, found);
   if (unfit.length > 0) return unfit;
-  const run = first.begun?.run ?? new Date().toISOString().replaceAll(':', '-').slice(0, 19);
+  const now = new Date().toISOString().replaceAll(':', '-').slice(0, 19);
+  const run = first.begun?.run ?? `${wishes.rehearse ? rehearsalPrefix : ''}${now}`;
   if (isSingleServer(found))
     return await prepareServer({ access: wishes.access, machine: first, found, run }, wishes, context);
   const filed = await makeFile(machines, found, wishes, context);
@@ -80,7 +64,7 @@ export const prepareRestore = async (
   const faults = inTheWay.length > 0 || first.begun !== undefined ? inTheWay : whyNotServed(config, machines);
   if (faults.length > 0) return faults;
   const arbiter = await openArbiter(config, machines, context);
-  await refuseNewSnapshots(first, found, context);
+  if (!wishes.rehearse) await refuseNewSnapshots(first, found, context);
   return { ...filed, access: wishes.access, machines, found, arbiter, run };
 };
 
@@ -101,7 +85,7 @@ const prepareServer = async (prepared: PreparedServer, wishes: Wishes, watched: 
   );
   if (faults.length > 0) return faults;
   // A run that was cut off at its end sends backups itself.
-  if (machine.begun === undefined) await refuseNewSnapshots(machine, found, watched);
+  if (machine.begun === undefined && !wishes.rehearse) await refuseNewSnapshots(machine, found, watched);
   return prepared;
 };
 
@@ -110,10 +94,10 @@ const whatIsInTheWay = async (
   machines: readonly NewMachine[],
   found: Found,
   oldNodes: NewFile['oldNodes'],
-  { gone }: Wishes,
+  { gone, rehearse }: Wishes,
   watched: Watched,
 ): Promise<readonly Diagnostic[]> => {
-  const places = placesToAsk(oldNodes, found.about.settings.addresses, machines, gone);
+  const places = rehearse ? [] : placesToAsk(oldNodes, found.about.settings.addresses, machines, gone);
   const [inspected, fromHere] = await Promise.all([
     together(machines.map((machine) => inspect(machine, found, places, watched))),
     Promise.all(places.map(async (place) => ((await answersHere(place)) ? [place[0]] : []))),
@@ -193,86 +177,6 @@ const whyNotServed = ({ services }: ClusterConfig, machines: readonly NewMachine
       });
     }),
   );
-
-// ---- relais.yaml ----
-type Filed = Pick<Prepared, 'folder' | 'file' | 'rewritten' | 'config'>;
-
-const makeFile = async (
-  machines: readonly NewMachine[],
-  { file: oldText, about: { settings }, files: { site }, ownFiles }: Found,
-  wishes: Wishes,
-  context: Context,
-): Promise<Filed | readonly Diagnostic[]> => {
-  const refuse = (code: string, message: string, remedy: string) => [fault(`restore/${code}`, { message, remedy })];
-  const named = wishes.folder ?? settings.cluster;
-  const [folder, file] = [path.resolve(context.cwd, named), fileIn(named)];
-  const state = stateOfFolder(folder, site);
-  if (state === 'taken')
-    return refuse(
-      'folder-taken',
-      `relais restore writes relais.yaml and the sites into a new folder, and ${folder} is there already.`,
-      `Name another one: --folder ${settings.cluster}-restored`,
-    );
-  if (oldText === null) return refuse('no-file', 'The backup has no relais.yaml.', 'Name another moment: --to TIME');
-  const findHere = (name: string): string | undefined => {
-    const whole = name.startsWith('~/') ? name : path.resolve(context.cwd, name);
-    return existsSync(whole.replace(/^~/, homedir())) ? whole : undefined;
-  };
-  const rewritten = newFile(oldText, {
-    ...wishes,
-    machines,
-    sender: settings.node,
-    store: wishes.access.store,
-    findHere,
-  });
-  const { services } = rewritten;
-  if ([...wishes.addresses.keys()].some((name) => (name === '' ? services.length !== 1 : !services.includes(name))))
-    return refuse(
-      'which-service',
-      `--address has to name one of the services: ${visible(services.join(', '))}.`,
-      'Write: --address SERVICE=ADDRESS/PREFIX',
-    );
-  const isKept = state === 'begun' && existsSync(fileIn(folder));
-  const text = isKept ? readFileSync(fileIn(folder), 'utf8') : rewritten.text;
-  rememberSource(file, text);
-  const { config, diagnostics } = readConfig(text, file, undefined, context.cwd);
-  if (config === undefined) {
-    await beginFolder(folder, site, text);
-    const remedy = 'Correct it there, and run the same command again.';
-    return [...diagnostics.filter(isFault), ...refuse('file', `${file} does not fit the new machines yet.`, remedy)];
-  }
-  const differs = whereDiffers(config, machines, wishes);
-  if (differs !== undefined)
-    return refuse(
-      'other-file',
-      `${file} is from an earlier run, and does not have ${differs}.`,
-      'Write that into the file, or delete the file. Then run the same command again.',
-    );
-  const missing = await findMissingFiles(folder, config, ownFiles);
-  if (missing.length > 0) {
-    await beginFolder(folder, site, text);
-    return missing;
-  }
-  return { folder, file, rewritten, config: (await context.labs?.addLogins(config)) ?? config };
-};
-
-const whereDiffers = (config: ClusterConfig, machines: readonly NewMachine[], wishes: Wishes): string | undefined => {
-  const served = config.services.flatMap(servedAt).map(({ ip }) => ip);
-  const isNode = (machine: NewMachine): boolean =>
-    config.nodes.some(
-      ({ name, address }) => name === machine.name && addressesOf(machine).some(({ ip }) => sameIp(ip, address)),
-    );
-  return [
-    ...machines.filter((machine) => !isNode(machine)).map(({ name }) => `the node ${name} with one of its addresses`),
-    ...[...wishes.addresses.values()]
-      .flat()
-      .filter((wished) => !served.some((ip) => sameIp(ip, wished.replace(/\/.*/, ''))))
-      .map((wished) => `the address ${wished}`),
-    ...(wishes.arbiter === undefined || sameIp(wishes.arbiter, config.arbiter?.address ?? '')
-      ? []
-      : [`the arbiter ${wishes.arbiter}`]),
-  ][0];
-};
 
 // ---- The arbiter ----
 const openArbiter = async (

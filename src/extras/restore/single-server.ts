@@ -10,6 +10,7 @@ import { askServer } from '../twin/look-at-server.ts';
 import { StepFailed } from '../twin/steps.ts';
 import { addressesOf, type NewMachine } from './new-machines.ts';
 import { bringPackages } from './old-packages.ts';
+import { isRehearsal, stopCron } from './rehearsal.ts';
 import { type Access, endRestore, type Found, lastLineOf, order } from './restore-program.ts';
 import { runStep, type Watched } from './steps.ts';
 
@@ -38,6 +39,8 @@ export const bringServerBack = async (
   const { files, database, about } = found;
   const step = (title: string, ...commands: Parameters<typeof runStep>[2]) => runStep(host, title, commands, watched);
   await step('fetch the settings of the old machine', order('begin', { files, database, run, machines: [name] }));
+  const rehearses = isRehearsal(run);
+  if (rehearses) await step('switch cron off', stopCron);
   const wanted = await bringPackages(
     host,
     about.packages.filter((each) => !ofFirewall.test(each)),
@@ -48,19 +51,21 @@ export const bringServerBack = async (
   await step(
     'restore accounts and settings',
     order('server', { ofMachine: ofMachine.source, addresses }),
-    order('settings', { keep: [siteFolder], users: [], addresses }),
+    order('settings', { keep: rehearses ? [] : [siteFolder], users: [], addresses }),
   );
   // The database may be in a folder of the files, which then leave it out.
   if (database !== null) await step('restore the database', order('database'));
   await step('restore the files', order('files', { isFirst: true }));
   await step('restore cron jobs', order('jobs', { ofMachine: ofMachine.source, addresses, isFirst: true }));
   const { failed, leftOut } = startedSchema.parse(lastLineOf(await step('start the programs', order('start'))));
-  await step('remove the locks of the old server from the store', order('unlock'));
   const server = await askServer(host, watched.signal);
-  const also = about.settings.folders.flatMap(({ path, kind }) => (kind === 'also' ? [path] : []));
-  const plan = planBackups(server, { ...access, keepDays: about.settings.keepDays, also });
-  const failure = (await runStart(host, plan, watched)).find(isFault);
-  if (failure !== undefined) throw new StepFailed(failure);
+  if (!rehearses) {
+    await step('remove the locks of the old server from the store', order('unlock'));
+    const also = about.settings.folders.flatMap(({ path, kind }) => (kind === 'also' ? [path] : []));
+    const plan = planBackups(server, { ...access, keepDays: about.settings.keepDays, also });
+    const failure = (await runStart(host, plan, watched)).find(isFault);
+    if (failure !== undefined) throw new StepFailed(failure);
+  }
   await step('end the restore', endRestore);
   const missing = wanted.filter((each) => !server.packages.installed.includes(each));
   return [

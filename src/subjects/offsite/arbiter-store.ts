@@ -34,13 +34,14 @@ export const arbiterPart: ArbiterPart = {
       owner: 'root:root',
       of: 'systemd',
     } as const;
-    return [{ ...about, ...program }, ...keyLines(config.cluster, backups).map((each) => ({ ...about, ...each }))];
+    return [{ ...about, ...program }, ...keyLines(backups).map((each) => ({ ...about, ...each }))];
   },
 };
 
 /** A block for each key: a file with a wrong password must not lock the nodes out, since nothing is undone on an arbiter. */
-const keyLines = (cluster: string, { password, store, keepDays }: OffsiteConfig) => {
-  if (password.kind !== 'secret') return [];
+const keyLines = ({ password, store, keepDays }: OffsiteConfig) => {
+  if (password.kind !== 'secret' || store.kind !== 'arbiter') return [];
+  const { cluster } = store;
   const { publicKey } = storeKey(password, store);
   const label = `${cluster}-${sha256Of(publicKey).slice(0, 8)}`;
   const lines = [`restrict,command="${storeProgram} ${cluster} ${keepDays}" ${publicKey}`];

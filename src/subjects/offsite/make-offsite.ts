@@ -3,7 +3,7 @@ import type { ArbiterConfig, OffsiteConfig, PasswordConfig } from '../../config/
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { PasswordSource } from '../fencing/fencing-schema.ts';
 import type { OffsiteContent } from './offsite-schema.ts';
-import { arbiterStore, readStore } from './store-address.ts';
+import { arbiterStore, nameOnArbiter, readStore } from './store-address.ts';
 
 export const passwordName = 'backup-password';
 
@@ -23,8 +23,9 @@ export const makeOffsite = (
 ): OffsiteConfig | undefined => {
   if (content === undefined) return undefined;
   const long = typeof content === 'string' ? { to: content } : content;
+  const name = nameOnArbiter(long.to, cluster);
   const store =
-    long.to === 'arbiter' ? arbiter && arbiterStore(arbiter.address, cluster, arbiter.ssh?.port) : readStore(long.to);
+    name === undefined ? readStore(long.to) : arbiter && arbiterStore(arbiter.address, name, arbiter.ssh?.port);
   if (typeof store !== 'object') return undefined;
   const s3 = {
     id: secretOf(long['access-key'] ?? { env: 'AWS_ACCESS_KEY_ID' }),

@@ -3,18 +3,18 @@ import * as z from 'zod';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described, path } from '../../config/schema/fields.ts';
 import { variable } from '../fencing/fencing-schema.ts';
-import { readStore } from './store-address.ts';
+import { nameOnArbiter, readStore } from './store-address.ts';
 
 const store = () =>
   textOf({
     code: 'config/bad-store',
     why: (text) => {
-      const read = text === 'arbiter' ? undefined : readStore(text);
+      const read = nameOnArbiter(text, '') === undefined ? readStore(text) : undefined;
       if (typeof read === 'string') return read;
       return read?.kind === 'arbiter' ? 'is the name for relais restore' : undefined;
     },
-    pattern: '^(arbiter|(sftp|s3|s3\\+http)://.+)$',
-    remedy: 'Write arbiter, sftp://USER@HOST/FOLDER or s3://HOST/BUCKET/FOLDER.',
+    pattern: '^(arbiter(/.+)?|(sftp|s3|s3\\+http)://.+)$',
+    remedy: 'Write arbiter, arbiter/NAME, sftp://USER@HOST/FOLDER or s3://HOST/BUCKET/FOLDER.',
   });
 
 const source = (what: string, name: string, file: string) =>
@@ -47,7 +47,7 @@ const region = textOf({
   remedy: 'Write it as the provider does: region: eu-central-1.',
 });
 
-const aboutStore = 'The store: arbiter, sftp://USER@HOST/FOLDER or s3://HOST/BUCKET/FOLDER.';
+const aboutStore = 'The store: arbiter, arbiter/NAME, sftp://USER@HOST/FOLDER or s3://HOST/BUCKET/FOLDER.';
 
 export const offsiteSchema = described(
   z.union([

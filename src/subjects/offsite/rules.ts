@@ -3,13 +3,15 @@ import type { Rule } from '../../config/draft.ts';
 import { isNo } from '../../config/schema/fields.ts';
 import { valueAt } from '../../config/yaml-path.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
-import { readStore } from './store-address.ts';
+import { nameOnArbiter, readStore } from './store-address.ts';
 
 const storeIn = (value: unknown): unknown => valueAt(value, ['backups', 'to']) ?? valueAt(value, ['backups']);
 
 const arbiterForStore: Rule = ({ arbiter, isSound }, yaml) => {
   const isOthers = valueAt(yaml.value, ['arbiter', 'ssh']) === 'none';
-  if (storeIn(yaml.value) !== 'arbiter' || !isSound(['arbiter']) || (arbiter !== undefined && !isOthers)) return [];
+  const text = storeIn(yaml.value);
+  const isOnArbiter = typeof text === 'string' && nameOnArbiter(text, '') !== undefined;
+  if (!isOnArbiter || !isSound(['arbiter']) || (arbiter !== undefined && !isOthers)) return [];
   return [
     fault('config/store-without-arbiter', {
       place: yaml.keyPlace(['backups']),

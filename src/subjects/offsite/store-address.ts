@@ -25,6 +25,12 @@ export const arbiterStore = (host: string, cluster: string, port = 22): Store =>
   name: `arbiter://${inUrl(host)}${port === 22 ? '' : `:${port}`}/${cluster}`,
 });
 
+/** @returns the store's name, if `backups:` says `arbiter` or `arbiter/NAME` */
+export const nameOnArbiter = (text: string, cluster: string): string | undefined => {
+  const found = /^arbiter(?:\/([A-Za-z][\w-]{0,63}))?$/.exec(text);
+  return found === null ? undefined : (found[1] ?? cluster);
+};
+
 /** No part may have a blank, a comma or a quote, or begin like an option: restic splits the command for ssh at those. */
 const grammar =
   /^(?<scheme>arbiter|sftp|s3|s3\+http):\/\/(?:(?<user>\w[\w.-]{0,63})@)?(?:\[(?<ipv6>[\da-fA-F:.]{2,45})\]|(?<host>[A-Za-z\d][A-Za-z\d.-]{0,252}))(?::(?<port>\d{1,5}))?\/(?<path>\/?\w[\w.-]*(?:\/\w[\w.-]*)*)\/?$/;

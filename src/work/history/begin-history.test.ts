@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { historyFolder } from '../../facts/last-apply.ts';
+import { historyFolder, leftMark } from '../../facts/last-apply.ts';
 import { endHistory } from './begin-history.ts';
 
 const [old, young] = ['20261121-000000-0000', '20261122-000000-0000'] as const;
@@ -19,7 +19,7 @@ describe('the end of an apply on a node', () => {
   };
 
   beforeEach(() => {
-    folder = mkdtempSync(path.join(tmpdir(), 'relais-history-'));
+    folder = path.join(mkdtempSync(path.join(tmpdir(), 'relais-history-')), 'history');
     for (const id of [old, young]) {
       mkdirSync(path.dirname(keyOf(id)), { recursive: true });
       for (const file of [keyOf(id), `${keyOf(id)}.relais-next`, `${path.dirname(keyOf(id))}/corosync.conf`]) {
@@ -27,7 +27,7 @@ describe('the end of an apply on a node', () => {
       }
     }
   });
-  afterEach(() => rmSync(folder, { recursive: true }));
+  afterEach(() => rmSync(path.dirname(folder), { recursive: true }));
 
   it('leaves no former key behind, of any apply, and all else that was kept', () => {
     end();
@@ -45,6 +45,20 @@ describe('the end of an apply on a node', () => {
     mark(old, name);
     end();
     expect([old, young].map((id) => existsSync(keyOf(id)))).toEqual([true, true]);
+  });
+
+  it.each([
+    [false, 'has been removed', true, false],
+    [true, 'was removed, and is back by an undo', true, true],
+    [true, 'has no record for another reason', false, false],
+  ])('keeps passwords (%s) on a node that %s', (isKept, _, hasLeft, hasRecord) => {
+    const password = path.join(folder, old, 'snapshot/root/etc/relais/offsite/password');
+    mkdirSync(path.dirname(password), { recursive: true });
+    writeFileSync(password, 'x');
+    if (hasLeft) writeFileSync(path.join(folder, leftMark), '');
+    if (hasRecord) writeFileSync(path.join(folder, '../applied.json'), '{}');
+    end();
+    expect([existsSync(password), existsSync(path.join(folder, leftMark))]).toEqual([isKept, false]);
   });
 
   it('leaves none behind once that is done, and lets stand what the node itself wrote of it', () => {

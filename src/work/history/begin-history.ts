@@ -2,7 +2,7 @@
 import { type Command, script, withStdin, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { authkeyPath, nextKeyPath } from '../../facts/corosync.ts';
-import { historyFolder } from '../../facts/last-apply.ts';
+import { historyFolder, leftMark } from '../../facts/last-apply.ts';
 import type { About } from './about.ts';
 
 export interface HistoryTexts {
@@ -46,6 +46,10 @@ cd "$1/$2" && cat >outcome.new || exit
 # After a rollback, the outcome is already there, but perhaps not what the comparison with the state before has found.
 if [ -e fired ] && ! grep -q '"failed"' outcome.new; then rm outcome.new; else sync outcome.new; mv outcome.new outcome.json; sync .; fi
 cd ..
+if [ -e ${leftMark} ]; then
+  [ -e ../applied.json ] || rm -rf -- [0-9]*/snapshot/root/etc/relais
+  rm -f ${leftMark}
+fi
 ${forgetKeys}`;
 
 /** Deletes from the record that the undo of an apply left something: nothing differs from the file any more. */

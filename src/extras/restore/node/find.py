@@ -18,7 +18,10 @@ def find(order):
     oldest = min(each["at"] for each in files)
     if at is not None and oldest > at:
         raise Refused(f"The store has nothing of {time_text(at)}. Its files begin at {time_text(oldest)}.")
-    wanted = [begun["files"]] if begun["done"] else [each for each in files if at is None or each["at"] <= at]
+    wanted = [each for each in files if at is None or each["at"] <= at]
+    # While the real site runs, it deletes snapshots that later ones of the same hour replace.
+    if begun["done"] and (not is_rehearsal() or any(each["id"] == begun["files"]["id"] for each in files)):
+        wanted = [begun["files"]]
     chosen = first_usable(wanted, open_files, passed)
     choose_engine()
     logs = [each for each in newest_first(of_kind("log", log)) if each["site"] == site]

@@ -45,6 +45,11 @@ def is_done(part):
     return part in state()["done"]
 
 
+def is_rehearsal() -> bool:
+    """The real site still runs, and this machine must not act in its name."""
+    return state().get("run", "").startswith("rehearsal-")
+
+
 def note_done(part: str, *folders: str) -> None:
     """A part counts once it is on the disk: in /etc, /var/lib or these folders, which may be disks of their own."""
     save_to_disk(f"{ROOT}/etc", f"{ROOT}/var/lib", *folders)

@@ -88,6 +88,12 @@ except Refused as why:
     expect(await find({ order: { to: '@150' } })).toMatch(/has nothing of/);
   });
 
+  it('takes newer files in a rehearsal whose snapshot the running site has deleted', async () => {
+    const begun = (id: string) => ({ run: 'rehearsal-1', done: ['settings'], files: snapshot('files', id, 2, 200) });
+    expect(await find({ state: begun('f2') })).toEqual(['f2', 'l3']);
+    expect(await find({ state: begun('deleted') })).toEqual(['f3', 'l3']);
+  });
+
   it('continues with those of its first run, although the new nodes have sent newer ones', async () => {
     const state = { done: ['settings'], files: all[2], database: { id: 'l2', to: null } };
     expect(await find({ state, order: { hasDatabase: true } })).toEqual(['f2', 'l2']);

@@ -73,8 +73,10 @@ def settings(order):
         for path in order["keep"]:
             copy_old(path)
         # An old machine that starts again can't send any more, once a new one has.
-        count = 1 + max(each["restores"] for each in offsite.snapshots("all"))
-        write_text(offsite.SITE_FILE, f"{offsite.site()}\n{count}\n")
+        # A rehearsal does not get the name of the site, so the store refuses it even if it is told to send.
+        if not is_rehearsal():
+            count = 1 + max(each["restores"] for each in offsite.snapshots("all"))
+            write_text(offsite.SITE_FILE, f"{offsite.site()}\n{count}\n")
         if choose_engine().name is not None:
             offsite.ENGINE.take_settings(order["addresses"])
         run("systemctl", "daemon-reload")

@@ -89,7 +89,15 @@ def started_by(timer: str) -> str:
 def units_at_boot() -> list[str]:
     targets = ("multi-user", "sockets", "timers", "paths")
     wanted = [path for each in targets for path in glob.glob(f"{OLD}/etc/systemd/system/{each}.target.wants/*")]
-    return sorted({os.path.basename(each) for each in wanted if not OF_NETWORK.search(os.path.basename(each))})
+    names = {os.path.basename(each) for each in wanted}
+    is_left_out = lambda unit: OF_NETWORK.search(unit) or is_rehearsal() and acts_for_site(unit)
+    return sorted(unit for unit in names if not is_left_out(unit))
+
+
+def acts_for_site(unit: str) -> bool:
+    """Jobs, workers that relais twin has given its condition, and tunnels with the keys of the real machine."""
+    has_condition = os.path.exists(f"{OLD}/etc/systemd/system/{unit}.d/relais-beside.conf")
+    return has_condition or bool(re.search(r"\.timer$|^(ana)?cron\.|openvpn|strongswan|tailscale", unit))
 
 
 def sets_addresses(unit: str) -> bool:

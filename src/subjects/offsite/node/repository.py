@@ -113,6 +113,10 @@ def refuse_silent_s3():
 
 
 LOCKED = "The store is locked: it is being cleaned up, or another node uses it."
+OTHER_PASSWORD = (
+    "The store has backups with another password. To bring them back: relais restore. "
+    "A new password needs a new store: another folder, or backups: arbiter/NAME"
+)
 NO_REPOSITORY = "The store has no backups. If it was emptied, begin again: relais backup now"
 
 
@@ -122,7 +126,7 @@ def explain(said):
     known = [
         (r"The store is full[^\n]*", "{}"),
         (r"(?i)no space left|quota|insufficient storage|storagefull", "The store is full ({})."),
-        (r"wrong password", "The store has backups with another password. To bring them back: relais restore"),
+        (r"wrong password", OTHER_PASSWORD),
         (r"Host key verification failed", f"The store has another ssh key. If that is right: rm {KNOWN_HOSTS}"),
         (r"Permission denied \(.*\)", "The store does not accept the key of the nodes. To see it: relais backup key"),
         (r"ssh: [^\n]*", "The store does not answer ({})."),
@@ -219,7 +223,7 @@ def refuse_other_site(found):
         raise Refused(
             f"The store has backups that other machines sent until {time_text(others[-1]['at'])}. "
             f"To bring them back: relais restore --from {STORE['name']} NODE NODE. "
-            "For a new site, take another folder in the store, or on an arbiter another name for the cluster."
+            "For a new site, take another folder in the store, or on an arbiter write backups: arbiter/NAME"
         )
     if any(each["restores"] > restores() for each in found):
         raise Refused("This site was restored on other machines, so the data here are old. Switch this machine off.")

@@ -304,7 +304,8 @@ def has_failed(test):
 
 # ---- Messages ----
 # For how many seconds a trouble may last that does not stop the sending.
-PATIENCE_S = {"room": 0, "clock": 0, "emptied": 0, "filter": 0, "sqlite": 600, "fill": 600, "base": 3600, "clean": 86400}
+PATIENCE_S = {"sqlite": 600, "fill": 600, "base": 3600, "clean": 86400}
+PATIENCE_S.update(room=0, clock=0, emptied=0, filter=0)
 
 
 def tell_people():

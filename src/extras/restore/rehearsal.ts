@@ -1,0 +1,74 @@
+/** `relais restore --rehearse`: a copy of the site on spare machines, while the real one runs. It gets nothing by which it could act in that one's name. */
+import { script } from '../../command/command.ts';
+import { addressesOf, type ClusterConfig } from '../../config/cluster-config.ts';
+import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
+import { visible } from '../../diagnostic/text-width.ts';
+import { sameIp } from '../../net/ip.ts';
+import type { NewFile } from './new-file.ts';
+import type { NewMachine } from './new-machines.ts';
+
+/** Begins the name of a run, which each machine notes: node/head.py reads it, too. */
+export const rehearsalPrefix = 'rehearsal-';
+
+export const isRehearsal = (run: string): boolean => run.startsWith(rehearsalPrefix);
+
+/** The cron jobs come back, so that the admin can look at them. */
+export const stopCron = script(
+  'systemctl --quiet mask cron.service && { systemctl stop cron.service 2>/dev/null; true; }',
+);
+
+/** A rehearsal must not continue as a real restore, nor the other way round. */
+export const whyOtherRun = (machines: readonly NewMachine[], rehearse: boolean): readonly Diagnostic[] =>
+  machines
+    .filter(({ begun }) => begun !== undefined && isRehearsal(begun.run) !== rehearse)
+    .map(({ name }) =>
+      fault('restore/other-run', {
+        host: name,
+        message: `${name} has a part of ${rehearse ? 'a real restore' : 'a rehearsal'}.`,
+        remedy: `To continue it, ${rehearse ? 'leave out' : 'add'} --rehearse. Or install ${name} again.`,
+      }),
+    );
+
+/** @param config may have the admin's edits */
+export const whyNotApart = (
+  { services, arbiter }: Pick<ClusterConfig, 'services' | 'arbiter'>,
+  { oldAddresses }: Pick<NewFile, 'oldAddresses'>,
+): readonly Diagnostic[] => {
+  const isReal = (ip: string): boolean => oldAddresses.some((old) => sameIp(old, ip));
+  const refuse = (what: string, remedy: string): Diagnostic =>
+    fault('restore/real-address', { message: `A rehearsal can’t use ${what}: the real site has it.`, remedy });
+  return [
+    ...services.flatMap((service) =>
+      addressesOf(service)
+        .filter(({ ip }) => isReal(ip))
+        .map(({ ip }) =>
+          refuse(`the address ${ip} for ${service.name}`, freeAddress(services.length > 1 ? `${service.name}=` : '')),
+        ),
+    ),
+    ...(arbiter !== undefined && isReal(arbiter.address)
+      ? [refuse(`${arbiter.address} as its arbiter`, 'Name a third spare machine: --arbiter ADDRESS')]
+      : []),
+  ];
+};
+
+export const needsArbiter = (): Diagnostic =>
+  fault('restore/no-arbiter', {
+    message: 'The database needs an arbiter, and a rehearsal leaves the real one alone.',
+    remedy: 'Name a third spare machine: --arbiter ADDRESS',
+  });
+
+export const needsAddresses = (
+  services: readonly string[],
+  wished: ReadonlyMap<string, unknown>,
+): readonly Diagnostic[] =>
+  services
+    .filter((name) => !wished.has(name) && !wished.has(''))
+    .map((name) =>
+      fault('restore/real-address', {
+        message: `A rehearsal needs another address for ${visible(name)} than the real site has.`,
+        remedy: freeAddress(services.length > 1 ? `${visible(name)}=` : ''),
+      }),
+    );
+
+const freeAddress = (service: string): string =>
+  `Name a free one in the network of the spare machines: --address ${service}ADDRESS/PREFIX`;
