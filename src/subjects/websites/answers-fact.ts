@@ -2,8 +2,15 @@
 import { look } from '../../command/command.ts';
 import { defineFact } from '../../facts/fact.ts';
 
-/** HTTP status by page, as in the parameter `pages` of ocf:relais:unit. 0: no answer. */
-export type PageAnswers = ReadonlyMap<string, number>;
+export interface AnswerOnNode {
+  /** 0: no answer. */
+  readonly status: number;
+  /** Right to a quarter. Unknown with the check of an earlier version. */
+  readonly bytes: number | undefined;
+}
+
+/** The keys are the pages of the parameter `pages` of ocf:relais:unit. */
+export type PageAnswers = ReadonlyMap<string, AnswerOnNode>;
 
 // src/subjects/websites/agent/health.pl writes them, and its last round into the file next to it. Answers of a check that has ended say nothing.
 const body = `open my $uptime, "<", "/proc/uptime" or die "/proc/uptime: $!\\n";
@@ -22,6 +29,12 @@ export const pageAnswers = defineFact<PageAnswers | undefined>({
   ask: look(body),
   read: ({ stdout }) => {
     const found = [...stdout.matchAll(/^(\d{1,3}) (https?:\/\/\S+)$/gm)];
-    return found.length === 0 ? undefined : new Map(found.map(([, status, page = '']) => [page, Number(status)]));
+    const sizes = new Map(
+      [...stdout.matchAll(/^bytes (\d+) (\S+)$/gm)].map(([, bytes, page]) => [page, Number(bytes)]),
+    );
+    const answers = found.map(
+      ([, status, page = '']) => [page, { status: Number(status), bytes: sizes.get(page) }] as const,
+    );
+    return found.length === 0 ? undefined : new Map(answers);
   },
 });

@@ -7,7 +7,11 @@ const statusWith = async (here: string, there: string) => {
   const answering = (status: string) => ({
     asked: 'page-answers',
     exitCode: 0,
-    stdout: status === '' ? '' : `${status} http://inform.test/\n`,
+    stdout: status
+      .split(', ')
+      .filter(Boolean)
+      .map((line) => `${line} http://inform.test/\n`)
+      .join(''),
   });
   return await statusOf(
     { 'lan-master': [...one, answering(here)], 'lan-slave': [...two, answering(there)] },
@@ -29,6 +33,22 @@ it('is yellow where the other node could not show a page that visitors have, and
 });
 
 it.each([
+  ['200, bytes 24000', '200, bytes 740', 'a page of 740 bytes on lan-slave, and with a page of 24,000 bytes on'],
+  ['200, bytes 90', '200, bytes 10703', 'a page of 10,703 bytes on lan-slave'],
+  ['200', '302', 'a redirect on lan-slave, and with a page on lan-master'],
+])('is yellow with %s where visitors are, and %s on the other node', async (here, there, words) => {
+  const { verdict, findings } = await statusWith(here, there);
+  expect([verdict, findings]).toMatchObject([
+    'yellow',
+    [{ code: 'status/page-differs', host: 'lan-slave', message: expect.stringContaining(words) }],
+  ]);
+});
+
+it.each([
+  ['200, bytes 24000', '200, bytes 12000'],
+  ['200, bytes 20', '200, bytes 200'],
+  ['200, bytes 24000', '200'],
+  ['301, bytes 0', '302, bytes 900'],
   ['200', '200'],
   ['200', '401'],
   ['404', '404'],

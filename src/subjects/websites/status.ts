@@ -42,6 +42,11 @@ export const status: StatusPart = {
         'a page would have errors after a move',
         'compare the files of the site on both nodes',
       ],
+      [
+        'status/page-differs',
+        'visitors would get another page after a move: three times as large or small, or a redirect',
+        '`relais level`',
+      ],
       ['status/server-configuration', 'a server could not restart: its configuration has an error', 'correct the line'],
       [
         'status/backend-down',

@@ -314,7 +314,9 @@ it('keeps its visitors while the pages of the other node have the same error, an
   answers = { '/': 500 };
   const seen = path.join(folder, 'relais-apache2-ready.seen');
   await vi.waitFor(() => expect(readFileSync(seen, 'utf8')).toContain(' errors '), within);
-  expect(readFileSync(path.join(folder, 'relais-apache2-ready.answers'), 'utf8')).toBe(`500 ${url('/')}\n`);
+  expect(readFileSync(path.join(folder, 'relais-apache2-ready.answers'), 'utf8').replace(/(?<=bytes )\d+/, 'N')).toBe(
+    `500 ${url('/')}\nbytes N ${url('/')}\n`,
+  );
   await setTimeout(3000);
   expect(ready()).toEqual(['1']);
   elsewhere = 200;

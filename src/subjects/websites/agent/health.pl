@@ -47,6 +47,7 @@ for my $expectation (split /;/, $expected) {
 my %found;         # the result of its last answer
 my %bad;           # its last bad result: [result, when]
 my %answered;      # the HTTP status of its last answer, 0 without one
+my %size;          # the bytes of its last answer, noted again when they have changed by a quarter
 my %took;          # seconds for each of its last three answers
 my %heard_at;      # when it last answered in time
 my %secured;       # the https URL that it leads visitors to
@@ -292,7 +293,7 @@ noproxy = "*"
 connect-to = "::127.0.0.1:"
 user-agent = "relais"
 max-time = $limit
-write-out = "%{stderr}$mark %{http_code} %{time_total} %{exitcode} %{redirect_url}\\n"
+write-out = "%{stderr}$mark %{http_code} %{time_total} %{exitcode} %{size_download} %{redirect_url}\\n"
 END
     $config .= sprintf qq(rate = "%d/h"\n), 3600 * @pages / $seconds if $seconds;
     my $round = '';
@@ -314,8 +315,8 @@ sub stop_asking {
 sub read_answers {
     my ($alive_at) = @_;
     return 0 unless sysread $curl, $unread, 65536, length $unread;
-    while ($unread =~ /\Q$mark\E (\d+) ([\d.]+) (\d+) (.*)\n/) {
-        my ($code, $seconds, $failure, $leads_to) = ($1, $2, $3, $4);
+    while ($unread =~ /\Q$mark\E (\d+) ([\d.]+) (\d+) (\d+) (.*)\n/) {
+        my ($code, $seconds, $failure, $bytes, $leads_to) = ($1, $2, $3, $4, $5);
         # The body stands before the mark, and the next answer after its line.
         my $body = substr $unread, 0, $-[0];
         $unread = substr $unread, $+[0];
@@ -334,6 +335,7 @@ sub read_answers {
         $found{$page} = judge($page, $code, $body);
         $is_worse = 1 if $was eq 'well' && $found{$page} ne 'well';
         $answered{$page} = $code;
+        $size{$page} = $bytes if !$failure && (!$size{$page} || abs($bytes - $size{$page}) > $size{$page} / 4);
         $bad{$page} = [$found{$page}, now()] if $found{$page} ne 'well';
         next if $code == 0;
         $heard_at{$page} = now();
@@ -394,6 +396,7 @@ my $noted_answers = '';
 
 sub note_answers {
     my $text = join '', map { "$answered{$_} $_\n" } sort keys %answered;
+    $text .= "bytes $size{$_} $_\n" for sort keys %size;
     return if $text eq $noted_answers;
     open my $file, '>', "$state.answers" or return;
     print $file $text;
