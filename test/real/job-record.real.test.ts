@@ -31,7 +31,7 @@ fencing: none
 services:
   web:
     address: ${one?.address.replace(/\d+$/, '100')}/24
-    jobs: { mail: { at: "*-01-01 07:00", run: sleep 4 } }
+    jobs: { mail: { at: "*-01-01 07:00", run: "(sleep 4; touch /var/tmp/mailed) &" } }
     apache: { sites: { shop.test: { root: ./site } } }
 `,
     );
@@ -57,6 +57,7 @@ services:
       expect(run).toMatch(new RegExp(`:${first}:ok$`));
       return run;
     }, patiently(120_000));
+    await on(first, 'ls /var/tmp/mailed');
     await pass(2000);
     await powerOffAll(lab(), ['one', 'two', 'three']);
     await start(other, 'three');

@@ -21,6 +21,6 @@ it('gives the shell each command as it is in the file', () => {
     const lines = serviceText(web, job).split('\n');
     const [command = ''] = lines.filter((line) => line.startsWith('ExecStart='));
     expect(argumentsIn(command.replace('ExecStart=', ''))).toEqual(['/bin/sh', '-c', `cd /srv/app || exit; ${run}`]);
-    expect(lines).toHaveLength(21);
+    expect(lines).toHaveLength(23);
   }
 });

@@ -18,6 +18,8 @@ StartLimitIntervalSec=0
 
 [Service]
 Type=exec
+# Background processes belong to the run. systemd would kill them when the command ends.
+ExitType=cgroup
 ExecCondition=+${jobsAgentFile} begin ${service.name} ${name}
 ${execLines(job)}ExecStopPost=+${jobsAgentFile} end ${service.name} ${name}
 ${environmentLine(job.environment)}# An overloaded machine needs long before the command begins. The command itself has no limit.
