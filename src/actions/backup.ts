@@ -1,10 +1,10 @@
 /** Backups of the database: lists them, and makes one. */
-import type { CommandResult } from '../command/command.ts';
+import { type CommandResult, withTimeout } from '../command/command.ts';
 import { type Diagnostic, fault, isFault, warning } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import type { Host } from '../hosts/host.ts';
 import { askRole, makeBackup } from '../subjects/database/backups/backup-commands.ts';
-import { type Backup, backups as backupsFact } from '../subjects/database/backups/backups-fact.ts';
+import { type Backup, backups as backupsFact, backupsProgram } from '../subjects/database/backups/backups-fact.ts';
 import { type Away, newestAway, newestFirst, type OnNode } from '../subjects/database/backups/judge-backups.ts';
 import type { Moments } from '../subjects/offsite/offsite-commands.ts';
 import type { ActionEnvironment } from './action-context.ts';
@@ -28,7 +28,7 @@ interface FoundBackups {
 export const listBackups = async (config: BackedUp, context: ActionEnvironment): Promise<FoundBackups> => {
   if ((config.database ?? config.store) === undefined) return { backups: [], diagnostics: [noDatabase(config)] };
   await using open = await openHosts(config, context);
-  const seen = await askBackups(open.hosts, context);
+  const { seen, unread } = await askBackups(open.hosts, context);
   const away = newestAway(seen);
   const stored = config.store === undefined ? undefined : await askMoments(open.hosts, context);
   return {
@@ -36,6 +36,7 @@ export const listBackups = async (config: BackedUp, context: ActionEnvironment):
     moments: stored?.found,
     diagnostics: [
       ...open.failures.map((error) => hostFault(error, config.nodes)),
+      ...unread,
       ...(away === undefined ? [] : [warning('backup/newest-away', onNodeAway(away))]),
       ...(stored?.diagnostics ?? []),
       ...config.notes,
@@ -46,15 +47,27 @@ export const listBackups = async (config: BackedUp, context: ActionEnvironment):
 export const askBackups = async (
   hosts: ReadonlyMap<string, Host>,
   { signal }: ActionEnvironment,
-): Promise<readonly OnNode[]> => {
+): Promise<{ readonly seen: readonly OnNode[]; readonly unread: readonly Diagnostic[] }> => {
+  const unread: Diagnostic[] = [];
   const answers = await Promise.all(
     [...hosts].map(async ([name, host]) => {
-      const seen = backupsFact.read(await host.run(backupsFact.ask, { signal }));
+      // `status` waits less, and may leave them out.
+      const answer = await host.run(withTimeout(backupsFact.ask, 120_000), { signal });
+      const seen = backupsFact.read(answer);
+      if (seen === undefined && answer.exitCode !== 0) unread.push(notListed(name, answer));
       return seen === undefined ? [] : [{ host: name, ...seen }];
     }),
   );
-  return answers.flat();
+  return { seen: answers.flat(), unread };
 };
+
+const notListed = (host: string, { stderr }: CommandResult): Diagnostic =>
+  fault('backup/not-listed', {
+    host,
+    message: `${host} did not list its backups.`,
+    remedy: `See why on ${host}: ${backupsProgram} state`,
+    detail: stderr.trim().slice(-500),
+  });
 
 export const backupsIn = (seen: readonly OnNode[]): readonly FoundBackup[] =>
   seen

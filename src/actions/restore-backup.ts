@@ -106,13 +106,13 @@ const startNightly = async (
   context: ActionEnvironment,
   begin: Steering['begin'],
 ): Promise<Started> => {
-  const seen = await askBackups(hosts, context);
+  const { seen, unread } = await askBackups(hosts, context);
   // The nodes may have had another database server before.
   const all = backupsIn(seen).filter((each) => (each.engine ?? 'mariadb') === engine.name);
   const away = newestAway(seen);
   const backup = all.find(({ isGood, name }) => isGood && name.startsWith(from ?? ''));
   const host = hosts.get(backup?.node ?? '');
-  if (backup === undefined || host === undefined) return noBackup(all, from, away);
+  if (backup === undefined || host === undefined) return unread[0] ?? noBackup(all, from, away);
   begin(backup.node, backup);
   await host.run(stopTest, { signal: context.signal });
   const { tryBackup } = restoreCommands(engine.backups, backup.folder);

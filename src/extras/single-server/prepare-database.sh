@@ -8,7 +8,11 @@ if [ "$1" = mariadb ]; then
   has_log=$(ask_mariadb "SELECT @@log_bin AND @@binlog_format = 'ROW'")
   [ "$has_log" = 0 ] || exit 0
   file=/etc/mysql/mariadb.conf.d/69-relais-log.cnf
-  (umask 022 && printf '%s' "$2" >"$file" && sync "$file" "${file%/*}")
+  settings=$2
+  # A replica may read the admin's own log by its name.
+  [ "$(ask_mariadb "SELECT @@log_bin AND @@log_bin_basename NOT LIKE '%/relais-log'")" = 0 ] ||
+    settings=$(printf '%s' "$2" | grep -v '^log_bin=')
+  (umask 022 && printf '%s\n' "$settings" >"$file" && sync "$file" "${file%/*}")
   systemctl restart mariadb.service && exit
   rm -f "$file"
   systemctl restart mariadb.service

@@ -18,9 +18,11 @@ const engines = [
     packages: 'mariadb-server php-mysql',
     pages: pagesForRows,
     move: `systemctl stop mariadb; mv /var/lib/mysql /srv/database
-printf '[mysqld]\\ndatadir=/srv/database\\n' >/etc/mysql/mariadb.conf.d/90-disk.cnf; systemctl start mariadb`,
+printf '[mysqld]\\ndatadir=/srv/database\\nlog_bin=own-log\\n' >/etc/mysql/mariadb.conf.d/55-disk.cnf; systemctl start mariadb`,
     make: `mariadb -e "${makeRowsTable}"`,
     ask: 'mariadb -NB relais_rows -e "$1"',
+    loss: 'DROP TABLE numbered',
+    rewrite: 'CREATE TABLE other (n INT)',
   },
   {
     packages: 'postgresql php-pgsql',
@@ -29,6 +31,9 @@ printf '[mysqld]\\ndatadir=/srv/database\\n' >/etc/mysql/mariadb.conf.d/90-disk.
 pg_conftool "$@" set data_directory /srv/database; systemctl start "postgresql@$1-$2"`,
     make: `cd /; runuser -u postgres -- sh -c 'createuser www-data; createdb -O www-data relais_rows'; ${makeRowsInPostgresql}`,
     ask: 'cd /; runuser -u postgres -- psql -XAtq relais_rows -c "$1"',
+    // As an import does.
+    loss: 'BEGIN; CREATE TEMPORARY TABLE loaded (n int) ON COMMIT DROP; TRUNCATE numbered; COMMIT',
+    rewrite: 'VACUUM FULL numbered',
   },
 ] as const;
 
@@ -48,8 +53,8 @@ const tried = servers.filter(({ debian, packages }) => isAll || (debian === '13'
 
 describe.skipIf(impossible !== undefined).each(tried)('one server with $packages on Debian $debian', (server) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-single-'));
-  const { lab } = labForTests({ name: 'single', debian: server.debian, nodes: ['shop', 'store', 'new'] });
-  const { run, relais, readAll, on } = adminOf(lab, () => folder);
+  const { lab } = labForTests({ name: 'single', debian: server.debian, nodes: ['shop', 'store', 'new', 'spare'] });
+  const { run, relais, readAll, on, tryOn } = adminOf(lab, () => folder);
   const addressOf = (name: string): string => lab().hosts.find((host) => host.name === name)?.address ?? '';
   const store = (): string => `sftp://keeper@${addressOf('store')}/shop`;
   const write = (host: string, work: () => Promise<unknown>) =>
@@ -72,6 +77,8 @@ describe.skipIf(impossible !== undefined).each(tried)('one server with $packages
     const [, key = '', there = ''] = /echo '(.*)' \| ssh .* '(.*)'/.exec(stderr) ?? [];
     await on('store', 'echo "$1" | runuser -l keeper -c "$2"', key, there);
     process.stdout.write(await readAll(...start));
+    if (server.packages.startsWith('mariadb'))
+      expect(await on('shop', server.ask, 'SELECT @@log_bin_basename')).toBe('/srv/database/own-log');
   });
 
   it('keeps the database in the backups if it does not answer at a second start', async () => {
@@ -88,8 +95,10 @@ describe.skipIf(impossible !== undefined).each(tried)('one server with $packages
     const { acknowledged } = await write('shop', async () =>
       expect(await relais('backup', 'test', ...at)).toMatch(/ 0 rows missing/),
     );
-    await on('shop', server.ask, 'DROP TABLE numbered');
-    await relais('backup', 'restore', 'relais_rows.numbered', '--before-drop', '--yes', ...at);
+    await on('shop', server.ask, server.loss);
+    await on('shop', server.ask, server.rewrite);
+    const said = await readAll('backup', 'restore', 'relais_rows.numbered', '--before-drop', '--yes', ...at);
+    expect(said).toMatch(/somebody ran (DROP TABLE|TRUNCATE) /);
     expect(acknowledged.length).toBeGreaterThan(5);
     expect(missingIn(await on('shop', server.ask, 'SELECT n FROM numbered'), acknowledged)).toEqual([]);
     expect(await relais('backup', 'list', ...at)).toContain('every moment from');
@@ -104,6 +113,16 @@ describe.skipIf(impossible !== undefined).each(tried)('one server with $packages
       const { exitCode, stderr } = await run('backup', 'list', ...at);
       expect([exitCode, stderr]).toEqual([1, expect.stringContaining('/opt had files, and is empty now')]);
     }, patiently(120_000));
+  });
+
+  it('is rehearsed on a spare machine, which runs no job and sends nothing', async () => {
+    await relais('backup', 'now', '--server', addressOf('shop'));
+    await relais('restore', '--rehearse', '--from', store(), addressOf('spare'), '--yes');
+    const rows = (host: string) => on(host, server.ask, 'SELECT n FROM numbered ORDER BY n');
+    expect(await rows('spare')).toBe(await rows('shop'));
+    const acting = 'crontab -u anna -l; ls -d /etc/relais/offsite*; systemctl is-active cron relais-offsite';
+    expect(await tryOn('spare', acting)).toBe('0 7 * * * true\ninactive\ninactive');
+    await powerOff(lab(), 'spare');
   });
 
   it('returns on a new machine by one command, which is refused while it runs', async () => {

@@ -156,11 +156,11 @@ class PostgreSQL:
             if "database" in each:
                 waiting += [drop(each, "DROP DATABASE", names_of("database", [each["database"]]))]
                 continue
-            # VACUUM FULL replaces the file of a table, too, but deletes another table with it.
-            if each["tables"]:
-                waiting += [drop(each, "DROP TABLE", names_of("table", each["tables"]))]
-            else:
-                waiting += [drop(each, "TRUNCATE", names_of("file", each["files"]))]
+            # VACUUM FULL replaces the file of a table, too. It deletes a helper table, whose number the new file has.
+            dropped = names_of("table", each["tables"])
+            other = {*dropped, *names_of("file", each["tables"])}
+            emptied = [name for name in names_of("file", each["files"]) if name not in other]
+            waiting += [drop(each, "DROP TABLE", dropped), drop(each, "TRUNCATE", emptied)]
             # Only commits have a time.
             for found in (found for found in waiting if found["names"]):
                 yield {**found, "at": int(each["at"]), "statement": f"{found['statement']} {', '.join(found['names'])}"}

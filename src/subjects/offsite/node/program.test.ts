@@ -110,6 +110,24 @@ describe.skipIf(!hasPython)('PostgreSQL’s log', () => {
     expect(await value('read_record(given)', line('ABORT 2026-12-25 21:00:00.5 UTC; rels: base/5/1'))).toBeNull();
   });
 
+  it.each([
+    ['a DROP TABLE', ['5/10'], ['5/10'], ['DROP TABLE shop.orders']],
+    ['a TRUNCATE', ['5/10'], [], ['TRUNCATE shop.orders']],
+    ['a TRUNCATE next to a temporary table', ['5/10', '5/77'], ['5/77'], ['TRUNCATE shop.orders']],
+    ['both', ['5/10', '5/20'], ['5/20'], ['DROP TABLE shop.notes', 'TRUNCATE shop.orders']],
+    ['a VACUUM FULL', ['5/10'], ['5/30'], []],
+  ])('reads %s', async (_, files, tables, statements) => {
+    const found = await python(
+      `names = {"table 5/10": "orders", "file 5/10": "orders", "file 5/30": "orders", "table 5/20": "notes", "file 5/20": "notes"}
+write_json(TABLES, {key: [f"shop.{name}", 0] for key, name in names.items()})
+engine = PostgreSQL()
+engine.records = lambda *_: [{"stop": "0/1", "at": 1, **given}]
+print(json.dumps([each["statement"] for each in engine.drops({}, [f"{WAL}/segment"])]))`,
+      { files, tables },
+    );
+    expect(found).toEqual(statements);
+  });
+
   const continues = (names: readonly string[], end: number) =>
     python(
       `shutil.rmtree(WAL, ignore_errors=True)
