@@ -32,7 +32,7 @@ interface Rule {
 }
 
 const ownCertificate = ({ kind, pem }: About): string =>
-  `Let relais copy the certificate. Add next to address: tls: { cert: ./site.pem, key: ./site.key }. Then write here: ${kind.configuration.certificateLines(pem)}`;
+  `Let relais copy the certificate. Add next to address: tls: { cert: ./site.pem, key: ./site.key }. Then write here, in place of the lines for certificate and key: ${kind.configuration.certificateLines(pem)}`;
 
 /** A path for a log or a cache, whose folder does not exist. */
 const missingFolder =

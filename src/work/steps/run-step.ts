@@ -145,7 +145,7 @@ const runCommands = async (step: Step, action: RunAction, context: StepContext):
   for (const command of action.commands) {
     const answer = await host.run(command, { signal: context.signal, onLine: context.onLine });
     if (answer.exitCode !== 0) {
-      if (step.wave === 'stage') return refusedBeforehand(step, answer);
+      if (step.wave === 'stage') return refusedBeforehand(step, answer, context.config);
       if (step.wave === 'fetch') {
         context.onNotice(notFetched(step, answer));
         return undefined;

@@ -19,19 +19,19 @@ export const stepFailed = (step: Step, answer: CommandResult, remedy: string): D
   });
 
 /** Reports that a server refused its new configuration in a test. */
-export const refusedBeforehand = (step: Step, answer: CommandResult): Diagnostic =>
+export const refusedBeforehand = (step: Step, answer: CommandResult, config: ClusterConfig): Diagnostic =>
   fault('apply/refused-beforehand', {
     message: `${step.node}: could not ${step.title}. Nothing was written there, and everything runs as before.`,
-    remedy: refusedRemedy(step, answer),
+    remedy: refusedRemedy(step, answer, config),
     ...about(step, answer),
   });
 
 /** Recognises the server by the id of its step: see stagedSteps. */
-const refusedRemedy = ({ id }: Step, { stdout, stderr }: CommandResult): string => {
+const refusedRemedy = ({ id }: Step, { stdout, stderr }: CommandResult, config: ClusterConfig): string => {
   const kind = configuredKinds.find(({ title }) => id.endsWith(`/${title}'s configuration staged`));
   return kind === undefined
     ? 'Correct the error above in the file, or in the other configuration on the node. Then run relais apply again.'
-    : remedyForRefusal(kind.configuration.readFault(`${stdout}\n${stderr}`), kind, { services: [] });
+    : remedyForRefusal(kind.configuration.readFault(`${stdout}\n${stderr}`), kind, config);
 };
 
 const about = (step: Step, { stdout, stderr }: CommandResult): Pick<Diagnostic, 'host' | 'place' | 'detail'> => {

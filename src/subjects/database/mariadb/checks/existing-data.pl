@@ -106,17 +106,18 @@ sub rows_of {
 tell_fact('running');
 tell_fact('replica', (split /\t/)[3]) for grep { /\S/ } rows_of('SHOW ALL SLAVES STATUS');
 # A table has one AUTO_INCREMENT column at most: where there is one, it becomes the key.
+# Without a primary key, MariaDB takes a unique one whose columns are NOT NULL, and marks them PRI.
 tell_fact('table', split /\t/) for rows_of(<<'SQL');
 SELECT t.table_schema, t.table_name, t.engine,
-  IF(k.constraint_name IS NULL, 'keyless', 'keyed'), IFNULL(c.column_name, '')
+  IF(k.table_name IS NULL, 'keyless', 'keyed'), IFNULL(c.column_name, '')
 FROM information_schema.tables t
-LEFT JOIN information_schema.table_constraints k
-  ON k.table_schema = t.table_schema AND k.table_name = t.table_name AND k.constraint_type = 'PRIMARY KEY'
+LEFT JOIN (SELECT DISTINCT table_schema, table_name FROM information_schema.columns WHERE column_key = 'PRI') k
+  ON k.table_schema = t.table_schema AND k.table_name = t.table_name
 LEFT JOIN information_schema.columns c
   ON c.table_schema = t.table_schema AND c.table_name = t.table_name AND c.extra LIKE '%auto_increment%'
 WHERE t.table_type = 'BASE TABLE'
   AND t.table_schema NOT IN ('mysql', 'sys', 'performance_schema', 'information_schema', 'relais')
-AND (t.engine <> 'InnoDB' OR k.constraint_name IS NULL) ORDER BY 1, 2
+AND (t.engine <> 'InnoDB' OR k.table_name IS NULL) ORDER BY 1, 2
 SQL
 # Galera refuses one that keeps numbers in reserve, as CREATE SEQUENCE makes it.
 tell_fact('sequence', split /\t/)

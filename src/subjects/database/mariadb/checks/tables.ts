@@ -35,11 +35,7 @@ export const judgeTables = (
           warning('check/database-key', {
             place,
             message: `${count(keyless.length, 'table')} ${keyless.length === 1 ? 'has' : 'have'} no primary key. DELETE is not safe there while the nodes copy: ${list(keyless.map(({ table }) => `${table.database}.${table.table}`))}.`,
-            remedy: statements(keyless, ({ counter }) =>
-              counter === ''
-                ? 'ADD COLUMN row_id BIGINT UNSIGNED NOT NULL AUTO_INCREMENT INVISIBLE PRIMARY KEY'
-                : `ADD PRIMARY KEY (${sqlName(counter)})`,
-            ),
+            remedy: keyRemedy(keyless),
           }),
         ]),
   ];
@@ -51,6 +47,17 @@ interface TableOn {
   readonly host: string;
   readonly table: ExistingTable;
 }
+
+const keyRemedy = (keyless: readonly TableOn[]): string => {
+  const addKey = ({ counter }: ExistingTable): string =>
+    counter === ''
+      ? 'ADD COLUMN row_id BIGINT UNSIGNED NOT NULL AUTO_INCREMENT INVISIBLE PRIMARY KEY'
+      : `ADD PRIMARY KEY (${sqlName(counter)})`;
+  const warned = keyless.some(({ table }) => table.counter === '')
+    ? 'If an update of the program later adds its own key, it fails until you drop the column row_id. '
+    : '';
+  return `${warned}${statements(keyless, addKey)}`;
+};
 
 /** A line for each, to paste into a shell on the node. */
 const statements = (tables: readonly TableOn[], change: (table: ExistingTable) => string): string =>
