@@ -52,7 +52,11 @@ export const completeOffsite = async (
       `"${store.name}"`,
     );
     return held !== undefined && isSameStore && sha256Of(held.content) !== sha256Of(passwordText(password))
-      ? refuse('other-password', `The backups in ${store.name} have another password than the one here.`, fetch)
+      ? refuse(
+          'other-password',
+          `The backups in ${store.name} have another password than the one here.`,
+          `${fetch}\nA new password needs a new store: ${store.kind === 'arbiter' ? 'backups: arbiter/NAME' : 'name another folder'}`,
+        )
       : { backups, diagnostics: [] };
   }
   if (!isLacking(passwordOnNode)) return { backups, diagnostics: [] };

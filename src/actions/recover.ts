@@ -62,9 +62,11 @@ export const lostNodes = (
   });
 };
 
-/** No node accepts writes, and not for want of room. */
+/** No node accepts writes, and not for want of room. The last node may have damaged data, which `alone` tries to repair. */
 export const isWaiting = (database: ClusterStatus['database']): boolean =>
-  database !== undefined && database.writesOn === undefined && database.nodes.some(({ state }) => state === 'waiting');
+  database !== undefined &&
+  database.writesOn === undefined &&
+  database.nodes.some(({ state }) => state === 'waiting' || state === 'damaged');
 
 /**
  * Confirms to the cluster that these nodes are off. Refuses when one still answers a ping: then two nodes would have the address.

@@ -108,7 +108,12 @@ describe.skipIf(impossible !== undefined).each(tried)('one server with $packages
     const at = ['--server', addressOf('shop')];
     const sent = await on('shop', '/usr/local/lib/relais/offsite restic all ls latest --tag kind=files /srv');
     expect([sent.includes('/srv/shop'), sent.includes('/srv/database')]).toEqual([true, false]);
-    await on('shop', 'rm -r /opt/tool');
+    // After the sender has looked at the folder, and before restic reads it.
+    await on(
+      'shop',
+      `printf '#!/bin/sh\\ncase "$*" in *" backup "*kind=files*) rm -rf /opt/tool /usr/local/sbin/restic ;; esac\\nexec /usr/bin/restic "$@"\\n' >/usr/local/sbin/restic
+chmod 755 /usr/local/sbin/restic`,
+    );
     await vi.waitFor(async () => {
       const { exitCode, stderr } = await run('backup', 'list', ...at);
       expect([exitCode, stderr]).toEqual([1, expect.stringContaining('/opt had files, and is empty now')]);

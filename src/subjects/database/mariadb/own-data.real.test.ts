@@ -9,6 +9,7 @@ import { startMariadb } from '../../../../test/support/host-kinds.ts';
 import { labForTests } from '../../../../test/support/lab-for-tests.ts';
 import { realHostsImpossible } from '../../../extras/lab/choose-engine.ts';
 import { hostOfLab } from '../../../extras/lab/log-in.ts';
+import { powerOff } from '../../../extras/lab/power.ts';
 
 const impossible = await realHostsImpossible();
 const patience = patiently(300_000);
@@ -33,7 +34,7 @@ sed -i 's/^uuid:.*/uuid:    11111111-fe9d-11f1-880f-efcdc938a4a2/; s/^seqno:.*/s
 describe.skipIf(impossible !== undefined)('a MariaDB that was there before', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-mariadb-own-'));
   const { lab } = labForTests({ name: 'mariadb-own', nodes: ['one', 'two', 'arbiter'], hosts: 'mariadb' });
-  const { run, status, on } = adminOf(lab, () => folder);
+  const { run, relais, status, remedyFor, on } = adminOf(lab, () => folder);
   const orders = (node: string): Promise<string> =>
     on(node, `${program} sql 'SELECT COUNT(*) FROM \`www.shop.test\`.orders'`);
   const serving = async (): Promise<string> => (await status()).database?.writesOn ?? '';
@@ -111,5 +112,21 @@ services:
       patience,
     );
     await vi.waitFor(async () => expect(await orders(damaged)).toBe('1000'), patience);
+  });
+
+  it('is repaired by recover where the last node has a damaged log of Aria', async () => {
+    await powerOff(lab(), 'two');
+    await vi.waitFor(async () => expect(await serving()).toBe('one'), patience);
+    await on(
+      'one',
+      `${program} sql 'CREATE USER late'; systemctl kill --signal=KILL mariadb
+dd if=/dev/zero of="$(ls /var/lib/mysql/aria_log.0* | tail -n 1)" bs=4096 seek=20 count=200 conv=notrunc`,
+    );
+    await vi.waitFor(async () => expect(await on('one', `${program} state`)).toContain('"state":"damaged"'), patience);
+    expect(await remedyFor('one waits for two')).toContain('relais recover');
+    await relais('recover', '--off', 'two');
+    expect(await orders('one')).toBe('1000');
+    await on('one', 'ls /var/lib/mysql.relais-aria.kept-*/mysql/global_priv.MAD');
+    await vi.waitFor(async () => expect(await serving()).toBe('one'), patience);
   });
 });

@@ -171,7 +171,10 @@ def send_files(era, seen=None):
         at = int(time.time())
         seen = seen or look_at_files()
         copies, failures = copy_databases(seen["databases"])
-        places = filled_and_emptied(seen["withFiles"], *last_sent(era))
+        last_id, last = last_sent(era)
+        places = filled_and_emptied(seen["withFiles"], last_id, last)
+        for place in places["emptied"].keys() - last.get("emptied", {}).keys():
+            places["emptied"][place] = fullest_snapshot(place) or places["emptied"][place]
         write_json(ABOUT, {**describe_machine(seen, copies), **places})
         folders = present_folders()
         # Where there is no copy, the file itself is better than nothing.
@@ -215,6 +218,17 @@ def filled_and_emptied(with_files: set[str], last_id: str, last: dict) -> dict:
     filled = [place for place in places if os.path.isfile(place) or any(is_in(each, place) for each in with_files)]
     emptied = {place: before[place] for place in places if place in before and place not in filled}
     return {"filled": filled, "emptied": emptied}
+
+
+def fullest_snapshot(place: str) -> str:
+    """Among the last ones: the folder may have been emptied while restic read it. Empty if none has a file there."""
+    best, most = "", 0
+    for each in reversed([each for each in of_kind("files", snapshots("all")) if each["era"] > 0][-3:]):
+        # A damaged snapshot must not prevent the next one.
+        with suppress(Refused):
+            count = restic("all", "ls", "--json", "--recursive", each["id"], place, reads=True).count('"type":"file"')
+            best, most = (each["id"][:8], count) if count > most else (best, most)
+    return best
 
 
 def own_addresses():

@@ -230,6 +230,23 @@ print(json.dumps(found))`,
     ]);
   });
 
+  it.each([
+    [[9, 9, 9], 'c'],
+    [[9, 9, 0], 'b'],
+    [[9, 4, 0], 'a'],
+    [[0, 0, 0], ''],
+  ])('with %j files in the last snapshots takes "%s"', async (counts, id) => {
+    const found = await python(
+      `import offsite
+from unittest.mock import patch
+listed = lambda *words, **_: '{"name":"n","type":"file"}\\n' * given["abc".index(words[4])]
+with patch.multiple(offsite, restic=listed, snapshots=lambda _: [{"id": id, "kind": "files", "era": 1} for id in "abc"]):
+    print(json.dumps(fullest_snapshot("/opt")))`,
+      counts,
+    );
+    expect(found).toBe(id);
+  });
+
   it('keeps that snapshot past its days', async () => {
     const files = Array.from({ length: 30 }, (_, day) => ({
       ...{ kind: 'files', node: 'one', era: 1, at: day * 86_400, id: `snapsh${String(day).padStart(2, '0')}-long` },

@@ -113,10 +113,6 @@ def refuse_silent_s3():
 
 
 LOCKED = "The store is locked: it is being cleaned up, or another node uses it."
-OTHER_PASSWORD = (
-    "The store has backups with another password. To bring them back: relais restore. "
-    "A new password needs a new store: another folder, or backups: arbiter/NAME"
-)
 NO_REPOSITORY = "The store has no backups. If it was emptied, begin again: relais backup now"
 
 
@@ -126,7 +122,7 @@ def explain(said):
     known = [
         (r"The store is full[^\n]*", "{}"),
         (r"(?i)no space left|quota|insufficient storage|storagefull", "The store is full ({})."),
-        (r"wrong password", OTHER_PASSWORD),
+        (r"wrong password", "The store has backups with another password. To bring them back: relais restore"),
         (r"Host key verification failed", f"The store has another ssh key. If that is right: rm {KNOWN_HOSTS}"),
         (r"Permission denied \(.*\)", "The store does not accept the key of the nodes. To see it: relais backup key"),
         (r"ssh: [^\n]*", "The store does not answer ({})."),

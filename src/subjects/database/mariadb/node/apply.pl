@@ -27,25 +27,33 @@ sub hand_over {
 sub alone {
     # One that waits for the others ignores a stop.
     system qw(systemctl kill --signal=KILL mariadb.service);
-    begin();
+    # With more than two nodes, another one may have sound data.
+    my @nodes = listed('node');
+    begin(@nodes <= 2 ? 'as the last node' : ());
     return;
 }
 
 # A new history: with the old one a node that had been a member before would be given only what it "missed".
 sub begin {
+    my $is_last = ($_[0] // '') eq 'as the last node';
     return if state()->{state} eq 'ready';
     my $data = folder_of_server();
     refuse_closed();
     system qw(systemctl stop mariadb.service);
     unlink "$data/grastate.dat", "$data/gvwstate.dat";
-    if (system('galera_new_cluster') != 0) {
-        # It would start again and again, and wait for a group that there is not.
-        system qw(systemctl stop mariadb.service);
-        give_up('MariaDB did not start');
-    }
+    my $began = time;
+    start_new_group() || $is_last && has_aria_failed($began) && repair_aria($data) && start_new_group()
+        or give_up('MariaDB did not start');
     await(300);
     prepare_account();
     return;
+}
+
+sub start_new_group {
+    return 1 if system('galera_new_cluster') == 0;
+    # It would start again and again, and wait for a group that there is not.
+    system qw(systemctl stop mariadb.service);
+    return 0;
 }
 
 sub join_group {

@@ -47,6 +47,7 @@
 #   events        events run only on the node with the address
 #   join-group    when, and as who, MariaDB joins the others
 #   own-data      data that only this node may have: keep
+#   aria          repairing the last node after a power cut
 #   resume        starting the group again when no node accepts writes
 #   watch         watch, leave
 #   apply         begin, join, restart, hand-over, alone

@@ -16,6 +16,7 @@ export const nodeProgram = [
   programText(import.meta.url, './events.pl'),
   programText(import.meta.url, './join-group.pl'),
   programText(import.meta.url, './own-data.pl'),
+  programText(import.meta.url, './aria.pl'),
   programText(import.meta.url, './resume.pl'),
   programText(import.meta.url, './watch.pl'),
   programText(import.meta.url, './apply.pl'),
