@@ -261,6 +261,8 @@ it('goes on running the jobs, by systemd alone', () => {
 
     [Service]
     Type=exec
+    # Background processes belong to the run. systemd would kill them when the command ends.
+    ExitType=cgroup
     ExecStart=/bin/sh -c "cd /srv/relais/relais.example.org/current || exit; php mail.php"
     User=www-data
     # An overloaded machine needs long before the command begins. The command itself has no limit.
