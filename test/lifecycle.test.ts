@@ -110,7 +110,7 @@ describe.each(configs)('the inventory of %s', (_, config) => {
   });
 });
 
-const cellsOf = ({ inventory, beforeMove, standalone }: Subject): readonly string[] => {
+const cellsOf = ({ inventory, beforeMove, newKeys, standalone }: Subject): readonly string[] => {
   const all = inventory === 'nothing' ? [] : configs.map(([, config]) => inventory(config));
   const named = (pick: (each: Inventory) => readonly { readonly what: string }[]): string =>
     [...new Set(all.flatMap(pick).map(({ what }) => what))].join('; ');
@@ -118,14 +118,22 @@ const cellsOf = ({ inventory, beforeMove, standalone }: Subject): readonly strin
     beforeMove === 'nothing' ? '' : beforeMove.until,
     named(({ data, inputs }) => [...data, ...inputs]),
     named(({ secrets }) => secrets),
+    newKeys === 'nothing' ? '' : newKeys.what,
     standalone === 'ends' ? '' : standalone.summary,
   ];
 };
 
 it('docs/daily-work.md has the table of features as printed (printed again by: vitest run test/lifecycle -u)', async () => {
   const rows = [
-    ['feature', '`move` waits until', '`restore` gets from the backups', 'a removed node loses', 'after `leave`'],
-    ['---', '---', '---', '---', '---'],
+    [
+      'feature',
+      '`move` waits until',
+      '`restore` gets from the backups',
+      'a removed node loses',
+      '`rotate-key` replaces',
+      'after `leave`',
+    ],
+    ['---', '---', '---', '---', '---', '---'],
     ...subjects.flatMap((subject) => (cellsOf(subject).some(Boolean) ? [[subject.title, ...cellsOf(subject)]] : [])),
   ];
   const table = rows.map((cells) => `| ${cells.join(' | ')} |\n`.replaceAll('  ', ' ')).join('');

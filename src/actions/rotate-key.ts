@@ -1,4 +1,4 @@
-/** Plans a new key for cluster traffic; applyPlan executes the plan. */
+/** Plans new keys for the machines; applyPlan executes the plan. */
 import { fileWord } from '../command/quote.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault, isFault } from '../diagnostic/diagnostic.ts';

@@ -1,4 +1,4 @@
-/** Runs `relais rotate-key`: shows the plan for a new cluster key, and applies it. */
+/** Runs `relais rotate-key`: shows the plan for new keys, and applies it. */
 
 import { alwaysOutdated, applyPlan } from '../actions/apply.ts';
 import { planKeyRotation } from '../actions/rotate-key.ts';
@@ -42,8 +42,8 @@ export const runRotateKey = async (file: string, output: Output, cliContext: Cli
   printDiagnostics(result.diagnostics, cliContext);
   const told =
     result.outcome === 'done'
-      ? `all nodes have the new key, in ${elapsed(result.elapsedMs)}.`
-      : 'not all nodes use the new key yet; relais apply completes the change.';
+      ? `all nodes have the new keys, in ${elapsed(result.elapsedMs)}.`
+      : 'old keys may still be valid. Run relais apply, then relais rotate-key again.';
   cliContext.err(`${plan.cluster}: ${nameFile(told, file)}\n`);
   cliContext.exit(result.outcome === 'interrupted' ? 130 : result.outcome === 'done' ? 0 : 1);
 };

@@ -13,6 +13,9 @@ export const waves = [
   'note',
   'shared',
   'certificates',
+  'trust-keys',
+  'use-keys',
+  'drop-keys',
   'standby-on',
   'stop',
   'prepare',
@@ -38,7 +41,14 @@ export const waves = [
 export type Wave = (typeof waves)[number];
 
 /** Waves in which each node waits for the one before it. The first failed step ends the wave. */
-export const oneByOne: ReadonlySet<Wave> = new Set(['device', 'database', 'restart']);
+export const oneByOne: ReadonlySet<Wave> = new Set([
+  'trust-keys',
+  'use-keys',
+  'drop-keys',
+  'device',
+  'database',
+  'restart',
+]);
 
 /** Runs commands in order. The first one that fails ends the step. */
 export interface RunAction {

@@ -6,6 +6,8 @@ import { type Command, withTimeout } from '../command/command.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { Diagnostic } from '../diagnostic/diagnostic.ts';
 import type { Host } from '../hosts/host.ts';
+import type { Change } from '../plan/element-kind.ts';
+import type { Compared } from './compared.ts';
 import type { Input } from './inputs.ts';
 import type { StatusPart } from './status-part.ts';
 
@@ -14,6 +16,8 @@ export interface Lifecycle {
   readonly inventory: ((config: ClusterConfig) => Inventory) | 'nothing';
   /** For `move`, `standby`, `reboot` and `upgrade`. */
   readonly beforeMove: BeforeMove | 'nothing';
+  /** For `rotate-key`. */
+  readonly newKeys: NewKeys | 'nothing';
   /** For `leave`. `ends`: only a cluster needs it, so nobody has to be told. */
   readonly standalone: Standalone | 'ends';
   readonly status: StatusPart | 'nothing';
@@ -120,6 +124,14 @@ export interface Wait {
   readonly title: string;
   /** @returns why the services have to stay. @throws HostError */
   readonly run: (onLine: (text: string) => void) => Promise<Diagnostic | undefined>;
+}
+
+// ---- When its keys are replaced ----
+export interface NewKeys {
+  /** For the manual: `the key of each node`. */
+  readonly what: string;
+  /** The cluster is healthy, and matches its file. Visitors have to be served all the time: see src/plan/replace-keys.ts. */
+  readonly changes: (cluster: Pick<Compared, 'config' | 'desired' | 'actual'>) => readonly Change[];
 }
 
 // ---- Without a cluster ----

@@ -2,6 +2,7 @@
 import { raisePebble } from '../real/pebble.ts';
 import { allOff, cutLink, powerCut } from './events/faults.ts';
 import { droppedTable, fire, machineReplaced } from './events/losses.ts';
+import { newKeys } from './events/new-keys.ts';
 import {
   apply,
   badDeploy,
@@ -28,6 +29,7 @@ const firstApply: StoryEvent = {
 
 tell(siteA, [
   firstApply,
+  newKeys,
   move,
   reboot,
   powerCut,

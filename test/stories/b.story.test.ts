@@ -1,6 +1,7 @@
 /** Site B, from bare machines to a plain server. */
 import { allOff, cutLink, powerCut } from './events/faults.ts';
 import { droppedTable, fire, machineReplaced } from './events/losses.ts';
+import { newKeys } from './events/new-keys.ts';
 import {
   apply,
   badDeploy,
@@ -26,6 +27,7 @@ const firstApply: StoryEvent = {
 
 tell(siteB, [
   firstApply,
+  newKeys,
   move,
   reboot,
   powerCut,

@@ -1,4 +1,4 @@
-/** `relais rotate-key`: replaces the key that encrypts cluster traffic, on all nodes at once. */
+/** `relais rotate-key`: replaces the keys by which the machines know each other. */
 import { Option } from 'commander';
 import { answerPrograms } from '../answer-programs.ts';
 import type { Verb } from '../verb.ts';
@@ -11,9 +11,9 @@ interface Options {
 export const rotateKey: Verb = (program, cliContext) => {
   program
     .command('rotate-key')
-    .summary("replace the key that encrypts the cluster's traffic")
+    .summary('replace the keys by which the machines know each other')
     .description(
-      'Creates a new /etc/corosync/authkey, copies it to all nodes and activates it in Corosync. No service is interrupted. A host that has only the old key can no longer join.',
+      'Replaces the keys of Corosync, of the database, and of the copies of folders, sessions and Valkey, while visitors are served. A host that has only the old keys can no longer join.',
     )
     .argument('[file]', 'the file; - is standard input', 'relais.yaml')
     .addOption(

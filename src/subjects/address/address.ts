@@ -24,6 +24,7 @@ export const address: Subject = {
   changes: bootAddressChanges,
   inventory: 'nothing',
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone: {
     summary: 'the kept node sets it at every boot',
     parts: ({ services }) => services.flatMap(addressesOf).map(({ ip, prefix }) => `the address ${ip}/${prefix}`),

@@ -74,6 +74,7 @@ export const arbiter: Subject = {
     units: machine === undefined ? [] : assistants(qdeviceUnit),
   }),
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone: {
     summary: 'its vote ends',
     parts: ({ arbiter: machine }) => (machine === undefined ? [] : ['the arbiter']),

@@ -57,6 +57,7 @@ export const stacks: Subject = {
   proofs: trials,
   inventory,
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone,
   status,
 };

@@ -4,7 +4,7 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { location, xmlId } from '../../formats/cib/build.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import { addressId } from '../address/address-resource.ts';
-import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
+import { assistants, emptyInventory, type Inventory, type NewKeys } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { databaseChanges } from './database-changes.ts';
@@ -44,6 +44,14 @@ const inventory = (config: ClusterConfig): Inventory => {
   };
 };
 
+const newKeys: NewKeys = {
+  what: 'the keys of its machines',
+  changes: ({ config }) => {
+    const engine = engineOf(config);
+    return engine === undefined ? [] : [engine.newKeys(config)];
+  },
+};
+
 export const database: Subject = {
   name: 'database',
   title: '[`database:`](databases.md)',
@@ -63,6 +71,7 @@ export const database: Subject = {
   },
   inventory,
   beforeMove,
+  newKeys,
   standalone,
   status,
 };

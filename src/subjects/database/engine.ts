@@ -22,6 +22,8 @@ export interface Engine extends Omit<Installation, 'constraints' | 'resources' |
     seenOn: (machine: string) => unknown,
     arbiter: 'reached' | 'away',
   ) => readonly Change[];
+  /** For `rotate-key`. */
+  readonly newKeys: (config: ClusterConfig) => Change;
   /** Shell command on a node: prints something as long as requests of visitors use it, which a restart would cut off. */
   readonly uses: string;
   /** For how long no node accepts writes while another one begins to; absent where all nodes always do. */

@@ -61,6 +61,7 @@ export const due: Subject = {
   },
   inventory: () => ({ ...emptyInventory, units: assistants('relais-due.*') }),
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone: 'ends',
   status,
 };

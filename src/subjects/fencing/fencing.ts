@@ -38,6 +38,7 @@ export const fencing: Subject = {
   proofs: (planned) => [...watchdogProofs(planned), ...deviceProofs(planned)],
   inventory: ({ fencing: { kind } }) => ({ ...emptyInventory, units: kind === 'watchdog' ? assistants(sbdUnit) : [] }),
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone: 'ends',
   status,
 };

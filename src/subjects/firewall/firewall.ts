@@ -6,6 +6,7 @@ export const firewall: Subject = {
   title: 'the firewall',
   inventory: 'nothing',
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone: { summary: 'the ports for visitors stay open, and those of the cluster are closed', parts: () => [] },
   status: 'nothing',
 };

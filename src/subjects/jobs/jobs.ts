@@ -119,6 +119,7 @@ export const jobs: Subject = {
   constraints: (config) => servicesWithJobs(config).flatMap(constraintsOf),
   inventory,
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone,
   status,
 };

@@ -117,6 +117,7 @@ export const metrics: Subject = {
     units: config.metrics === undefined ? [] : assistants('relais-metrics*'),
   }),
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone: {
     summary: 'they end',
     parts: () => [],

@@ -1,19 +1,9 @@
 /** A key that all nodes have in common: who copies sessions or Valkey's data encrypts with it, and accepts nobody without it. */
-import { script } from '../../command/command.ts';
-import { programText } from '../../command/program-text.ts';
-import type { ClusterConfig } from '../../config/cluster-config.ts';
-import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { Element } from '../../plan/element.ts';
 import { emptyInventory } from '../lifecycle.ts';
-import { phpPlace } from '../sessions/php-place.ts';
 import type { Subject } from '../subject.ts';
-
-const folder = '/etc/relais/node-key';
-
-const makeKey = programText(import.meta.url, './make-key.sh');
-
-const placeOf = (config: ClusterConfig): Place | undefined =>
-  phpPlace(config) ?? config.services.flatMap(({ valkey }) => valkey ?? [])[0];
+import { keyFolder as folder, keyFiles, makeKey, placeOf } from './key-files.ts';
+import { newKeys } from './new-key.ts';
 
 export const nodeKey: Subject = {
   name: 'node-key',
@@ -26,14 +16,15 @@ export const nodeKey: Subject = {
       {
         ...{ kind: 'shared', node, origin, folder, sha256: '' },
         title: 'the key with which the nodes copy sessions and Valkey’s data',
-        files: ['node.key', 'node.pem', 'purpose'],
+        files: keyFiles,
         purpose: 'nodes',
-        make: script(makeKey, folder),
+        make: makeKey(folder),
       },
     ];
   },
   inventory: () => ({ ...emptyInventory, secrets: [{ what: 'the key between the nodes', path: folder }] }),
   beforeMove: 'nothing',
+  newKeys,
   standalone: 'ends',
   status: 'nothing',
 };

@@ -54,6 +54,7 @@ export const notify: Subject = {
     units: config.notify.length === 0 ? [] : assistants('relais-notify-*'),
   }),
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone: {
     summary: 'they end',
     parts: () => [],

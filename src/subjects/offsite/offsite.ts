@@ -48,6 +48,7 @@ export const offsite: Subject = {
   proofs: (planned) => (planned.config.backups === undefined ? [] : connectSteps(planned, planned.config.backups)),
   inventory,
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone: {
     summary: 'they end. `relais backup start` begins new ones',
     parts: () => [],

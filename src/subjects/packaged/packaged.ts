@@ -30,6 +30,7 @@ export const packaged: Subject = {
     secrets: [{ what: 'the first passwords', path: '/etc/relais/programs' }],
   }),
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone: { summary: 'it stays, as any other site', parts: () => [] },
   status: 'nothing',
 };

@@ -68,6 +68,7 @@ export const powerOutage: Subject = {
   elements: (config, node) => [...outageElements(config, node), ...rejoinElements(config, node)],
   inventory: () => ({ ...emptyInventory, units: assistants('relais-rejoin.service') }),
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone: 'ends',
   status: 'nothing',
 };

@@ -11,6 +11,7 @@ export const programData: Subject = {
     data: [{ what: 'the folders of sites and programs', path: '/srv/relais', kind: 'if there' }],
   }),
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone: { summary: 'they stay in `/srv/relais`', parts: () => [] },
   status: 'nothing',
 };

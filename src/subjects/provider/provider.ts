@@ -24,6 +24,7 @@ export const provider: Subject = {
     units: providers === undefined ? [] : assistants('relais-accept-*'),
   }),
   beforeMove,
+  newKeys: 'nothing',
   standalone: 'ends',
   status,
 };

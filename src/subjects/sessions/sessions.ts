@@ -108,6 +108,7 @@ export const sessions: Subject = {
           units: assistants(sessionsUnit),
         },
   beforeMove,
+  newKeys: 'nothing',
   standalone: { summary: 'visitors stay logged in', parts: () => [] },
   status,
 };

@@ -15,6 +15,7 @@ export const setAside: Subject = {
   ],
   inventory: 'nothing',
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone: 'ends',
   status: 'nothing',
 };

@@ -51,6 +51,7 @@ export const setup: Subject = {
   },
   inventory: () => ({ ...emptyInventory, units: assistants('relais-setup.*') }),
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone: { summary: 'they stay', parts: () => [] },
   kept: [
     {

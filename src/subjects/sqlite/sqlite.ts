@@ -31,6 +31,7 @@ export const sqlite: Subject = {
   // The folders are those of the subject uploads, which also waits for the snapshots.
   inventory: 'nothing',
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone: 'ends',
   status,
 };

@@ -57,6 +57,7 @@ export const tls: Subject = {
   elements: (config, node, content) => tlsElements(config, node, configuredKinds, content),
   inventory,
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone,
   status,
 };

@@ -101,6 +101,7 @@ export const updates: Subject = {
     units: config.updates === 'unattended' ? [] : assistants('relais-updates.*'),
   }),
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone: 'ends',
   status,
 };

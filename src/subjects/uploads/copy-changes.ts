@@ -17,7 +17,10 @@ import { rsyncChanges } from './leave-rsync.ts';
 type Nodes = ReadonlyMap<string, ReadonlyMap<string, Element>>;
 
 /** @param desired reachable nodes @param actual their actual elements */
-export const copyChanges = (desired: Nodes, actual: Nodes): readonly Change[] => {
+export const copiesIn = (
+  desired: Nodes,
+  actual: Nodes,
+): { readonly wanted: readonly CopiedFoldersElement[]; readonly seen: SeenByNode } => {
   const id = copiedFoldersKind.id({} as CopiedFoldersElement);
   const wanted = [...desired.values()].flatMap((elements) => {
     const element = elements.get(id);
@@ -26,6 +29,11 @@ export const copyChanges = (desired: Nodes, actual: Nodes): readonly Change[] =>
   const seen = new Map(
     wanted.map(({ node }) => [node, foldersSeenIn(actual.get(node)?.get(id)) ?? nothingSeen] as const),
   );
+  return { wanted, seen };
+};
+
+export const copyChanges = (desired: Nodes, actual: Nodes): readonly Change[] => {
+  const { wanted, seen } = copiesIn(desired, actual);
   return wanted.flatMap((element) =>
     together(element, [...rsyncChanges(element, seen.get(element.node) ?? nothingSeen), ...nodeChanges(element, seen)]),
   );
@@ -97,7 +105,7 @@ const stopChange = ({ node, origin }: CopiedFoldersElement, user: string): Chang
 });
 
 /** Stands for the id of a node that gets its key during this plan. */
-const unknownId = (node: string): string => `@${node}@`;
+export const unknownId = (node: string): string => `@${node}@`;
 
 /** Returns the ids of reachable nodes, and the ids of the others from their configurations. */
 const deviceIdsOf = (user: string, { peers }: CopiedFoldersElement, seen: SeenByNode): ReadonlyMap<string, string> => {
@@ -203,7 +211,7 @@ const prepareStep = (about: About, user: string, tasks: readonly Task[]): Step =
   },
 });
 
-const configureStep = (about: About, user: string, text: string): Step => {
+export const configureStep = (about: About, user: string, text: string): Step => {
   const path = configurationFile(user);
   return {
     ...about,
@@ -217,7 +225,7 @@ const configureStep = (about: About, user: string, text: string): Step => {
 
 const startProgram = programText(import.meta.url, './start-copy.sh');
 
-const startStep = (about: About, user: string, paths: readonly string[]): Step => ({
+export const startStep = (about: About, user: string, paths: readonly string[]): Step => ({
   ...about,
   id: `${about.node}/copy ${user}`,
   // Before Pacemaker starts an address.

@@ -16,6 +16,7 @@ import { copyChanges } from './copy-changes.ts';
 import { copyElements, copyOpenings, copyPackages } from './copy-unit.ts';
 import { handOverElements, handOverPackages } from './hand-over.ts';
 import { doubtfulFiles } from './kept-files.ts';
+import { newKeys } from './new-keys.ts';
 import { status } from './status.ts';
 
 /** A folder belongs to one service, because with two addresses it would have two writers. No folder may be inside another one. */
@@ -77,6 +78,7 @@ export const uploads: Subject = {
   changes: (compared) => copyChanges(compared.desired, compared.actual).map((change) => withCause(change, compared)),
   inventory,
   beforeMove,
+  newKeys,
   standalone,
   status,
 };

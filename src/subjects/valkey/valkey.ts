@@ -228,6 +228,7 @@ export const valkey: Subject = {
   ],
   inventory,
   beforeMove,
+  newKeys: 'nothing',
   standalone,
   status,
 };

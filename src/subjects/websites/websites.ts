@@ -59,6 +59,7 @@ export const websites: Subject = {
     }),
   inventory,
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone,
   status,
 };

@@ -88,6 +88,7 @@ export const workers: Subject = {
   changes: (compared) => ofEach(compared.config, (service, worker) => newVersions(service, worker, compared)),
   inventory,
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone,
   status,
 };

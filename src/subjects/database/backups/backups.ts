@@ -47,6 +47,7 @@ export const backups: Subject = {
     units: backupsOf(config) === undefined ? [] : assistants('relais-backup.*'),
   }),
   beforeMove: 'nothing',
+  newKeys: 'nothing',
   standalone,
   status,
 };

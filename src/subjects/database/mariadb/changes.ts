@@ -1,7 +1,7 @@
 /** The steps that make MariaDB one group over all nodes, whatever is there already: each apply goes on from where the last one ended. */
 import { type Command, command, script, withTimeout } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
-import { arbiterHost } from '../../../config/cluster-config.ts';
+import { arbiterHost, type ClusterConfig } from '../../../config/cluster-config.ts';
 import type { Change } from '../../../plan/element-kind.ts';
 import type { ServiceImpact, Step } from '../../../plan/step.ts';
 import { whileVisitorsWait } from '../../address/hold-visitors.ts';
@@ -45,7 +45,9 @@ export const groupChanges = (machines: readonly Machine[], state: GroupState): r
 const isCurrent = ({ configuration }: DatabaseElement, { started, isEnabled }: MachineSeen): boolean =>
   started.configuration === configuration && isEnabled;
 
-const makeKeys = programText(import.meta.url, './make-keys.sh');
+export const makeKeys = programText(import.meta.url, './make-keys.sh');
+
+export const keyFiles = ['node.key', 'node.pem'] as const;
 
 /** MariaDB runs as its own user, and garbd as one that systemd makes up: the keys are copied for that. */
 const letRead = `chgrp mysql "$1" "$1/node.key" "$1/node.pem" && chmod 640 "$1/node.key" "$1/node.pem" && chmod 750 "$1" && chmod o+x "\${1%/*}" /etc/relais`;
@@ -76,7 +78,7 @@ const keysChange = (machines: readonly Machine[]): Change | undefined => {
           kind: 'share',
           make: holder === undefined ? script(makeKeys, folder) : undefined,
           folder,
-          files: ['node.key', 'node.pem'],
+          files: keyFiles,
           to: lacking.filter((each) => each !== source).map(({ element }) => element.node),
         },
         origin,
@@ -100,6 +102,8 @@ const longestMs = 24 * 3_600_000;
 
 const run = (verb: 'begin' | 'join' | 'restart', ...words: readonly string[]): Command =>
   withTimeout(command(databaseProgram, verb, ...words), longestMs);
+
+export const restartServer = run('restart');
 
 /** Engine.uses. A connection that rests for longer belongs to a program that keeps it. It logs in as node/log-in.pl does. */
 export const uses = `for log_in in 'setpriv --reuid=mysql --regid=mysql --clear-groups mariadb --no-defaults --user=mysql' 'mariadb --no-defaults'; do
@@ -178,7 +182,7 @@ const restartChange = (node: Machine): Change =>
     change: 'change',
     says: 'MariaDB runs with other settings',
     title: 'start MariaDB again, while visitors are on the other node',
-    commands: [enable, run('restart')],
+    commands: [enable, restartServer],
     serviceImpact: { of: { node: node.element.node }, effect: 'unnoticed', says: 'MariaDB starts again' },
   });
 
@@ -187,16 +191,17 @@ const startVote = `systemctl --quiet enable "$1" && systemctl restart "$1" || ex
 turn=0
 until [ -e "$2" ] || [ $turn = "$3" ]; do turn=$((turn + 1)); sleep 0.5; done`;
 
+/** @param turns how many half seconds it waits until the vote counts */
+export const restartVote = (of: Pick<ClusterConfig, 'cluster'>, turns: number): Command =>
+  withTimeout(script(startVote, voteUnit(of), `/run/relais-garbd-${of.cluster}/member`, String(turns)), 60_000);
+
 const voteChange = (arbiter: Machine, nodes: readonly Machine[]): Change => {
-  const unit = voteUnit(arbiter.element);
-  const turns = nodes.some(({ seen }) => seen.state === 'waiting') ? '0' : '60';
+  const turns = nodes.some(({ seen }) => seen.state === 'waiting') ? 0 : 60;
   return changeOf(arbiter, {
     change: arbiter.seen.isRunning ? 'change' : 'add',
     says: 'a vote on the database, without data',
     title: "start the arbiter's vote on the database",
-    commands: [
-      withTimeout(script(startVote, unit, `/run/relais-garbd-${arbiter.element.cluster}/member`, turns), 60_000),
-    ],
+    commands: [restartVote(arbiter.element, turns)],
     ...(arbiter.seen.isRunning
       ? {
           serviceImpact: {

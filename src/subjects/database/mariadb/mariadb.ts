@@ -19,6 +19,7 @@ import {
 } from './elements.ts';
 import { askMachine, type MachineSeen, nothingSeen, readMachine } from './machine-seen.ts';
 import { namedDatabases } from './named-databases.ts';
+import { newKeys } from './new-keys.ts';
 
 const placeOf = ({ services, place }: ClusterConfig): Place =>
   services.flatMap(({ database }) => database ?? [])[0]?.place ?? place;
@@ -33,6 +34,7 @@ export const mariadb: Engine = {
   packages: () => packages,
   elements: (config, node) => nodeElements(config, node, placeOf(config)),
   openings: nodeOpenings,
+  newKeys: (config) => newKeys(config, placeOf(config)),
   arbiter: { packages: () => votePackages, openings: voteOpenings, elements: voteElements },
   forgetGroup: (config) =>
     script(

@@ -49,6 +49,17 @@ const isCurrent = ({ element, seen }: Machine): boolean =>
 const makeKeys = programText(import.meta.url, './make-keys.sh');
 const letRead = programText(import.meta.url, './let-read.sh');
 
+type Members = Pick<ClusterConfig, 'nodes' | 'arbiter'>;
+
+export const makeKeysFor = (config: Members, folder: string): Command =>
+  script(makeKeys, folder, ...machinesOf(config).map(({ name, address }) => `${name}=${address}`));
+
+export const nodeKeyFiles = (config: Members): readonly string[] => [
+  'ca.pem',
+  'ca.key',
+  ...machinesOf(config).map(({ address }) => `${address}.pem`),
+];
+
 /** One authority for all, which signs for a machine that is new. The nodes have all keys, so that each of them can; the arbiter has only its own. */
 const keyChanges = (
   config: Pick<ClusterConfig, 'cluster' | 'nodes' | 'arbiter'>,
@@ -70,8 +81,8 @@ const keyChanges = (
   const { node, origin } = source.element;
   const folder = keysFolder(config);
   const title = 'the keys by which the machines of the database know each other';
-  const make = isNew ? script(makeKeys, folder, ...wanted.map(({ name, address }) => `${name}=${address}`)) : undefined;
-  const nodeFiles = ['ca.pem', 'ca.key', ...wanted.map(({ address }) => `${address}.pem`)];
+  const make = isNew ? makeKeysFor(config, folder) : undefined;
+  const nodeFiles = nodeKeyFiles(config);
   const share = (id: string, files: readonly string[], to: readonly Machine[], first?: Command): Step => ({
     ...{ id, node, wave: 'shared', title: `${first === undefined ? 'hand on' : 'make'} ${title}`, origin },
     action: { kind: 'share', make: first, folder, files, to: to.map(({ element }) => element.node) },
@@ -159,6 +170,9 @@ const longestMs = 24 * 3_600_000;
 const run = (verb: 'begin' | 'begin-restart' | 'join' | 'settle'): Command =>
   withTimeout(command(databaseProgram, verb), longestMs);
 
+/** PostgreSQL keeps running, unless a setting needs its restart. */
+export const restartPatroni = run('settle');
+
 interface Act {
   readonly commands: readonly Command[];
   readonly change: 'add' | 'change';
@@ -237,7 +251,7 @@ const joinChange = (node: Machine, source: string | undefined): Change => {
 
 const settleChange = (node: Machine): Change =>
   changeOf(node, {
-    commands: [run('settle')],
+    commands: [restartPatroni],
     change: 'change',
     says:
       node.seen.lacks.length === 0

@@ -29,7 +29,7 @@ export const startProgram = '/usr/local/lib/relais/run-patroni';
 export const settingsFile = '/etc/relais/database/postgresql.json';
 
 /** Written on the node: where its version of PostgreSQL has its data. */
-const pathsFile = '/etc/relais/database/patroni.env';
+export const pathsFile = '/etc/relais/database/patroni.env';
 
 /** The node that accepts writes, for a backup that comes back: `psql service=relais` with PGSERVICEFILE. */
 export const serviceFile = '/etc/relais/database/pg_service.conf';

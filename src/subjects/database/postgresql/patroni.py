@@ -118,14 +118,17 @@ class Cluster:
     def __init__(self):
         self.settings = settings = read_json(SETTINGS)
         self.name, self.own, self.nodes = settings["cluster"], settings["node"], settings["nodes"]
-        self.context = None
+        self.context = self.keys_changed = None
 
     def request(self, host, port, method, path, body=None, limit=3.0):
         """Returns status and text. Raises OSError where no answer comes in time."""
-        if self.context is None:
-            keys = self.settings["keys"]
-            self.context = ssl.create_default_context(cafile=f"{keys}/ca.pem")
-            self.context.load_cert_chain(f"{keys}/{self.nodes[self.own]}.pem")
+        keys = self.settings["keys"]
+        # `relais rotate-key` replaces this file last.
+        changed = os.stat(f"{keys}/ca.pem").st_mtime_ns
+        if changed != self.keys_changed:
+            context = ssl.create_default_context(cafile=f"{keys}/ca.pem")
+            context.load_cert_chain(f"{keys}/{self.nodes[self.own]}.pem")
+            self.context, self.keys_changed = context, changed
         connection = http.client.HTTPSConnection(host, port, timeout=limit, context=self.context)
         try:
             connection.request(

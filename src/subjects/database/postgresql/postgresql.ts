@@ -18,6 +18,7 @@ import {
 } from './elements.ts';
 import { lostStore } from './lost-store.ts';
 import { askMachine, type MachineSeen, nothingSeen, readMachine } from './machine-seen.ts';
+import { newKeys } from './new-keys.ts';
 
 const placeOf = ({ services, place }: ClusterConfig) =>
   services.find(({ database }) => database !== undefined)?.place ?? place;
@@ -32,6 +33,7 @@ export const postgresql: Engine = {
   packages: () => packages,
   elements: (config, node) => nodeElements(config, node, placeOf(config)),
   openings: nodeOpenings,
+  newKeys: (config) => newKeys(config, placeOf(config)),
   arbiter: { packages: () => storePackages, openings: storeOpenings, elements: storeElements },
   lostVote: lostStore,
   backups,

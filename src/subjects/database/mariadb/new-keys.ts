@@ -1,0 +1,22 @@
+/** The part of MariaDB in `relais rotate-key`. The members are restarted, because a running one never forgets a certificate that it has trusted. */
+import { script } from '../../../command/command.ts';
+import { arbiterHost, type ClusterConfig } from '../../../config/cluster-config.ts';
+import type { Place } from '../../../diagnostic/diagnostic.ts';
+import type { Change } from '../../../plan/element-kind.ts';
+import { replaceKeys } from '../../../plan/replace-keys.ts';
+import { keyFiles, makeKeys, restartServer, restartVote } from './changes.ts';
+import { keysFolder } from './configuration.ts';
+
+export const newKeys = (config: ClusterConfig, origin: Place): Change =>
+  replaceKeys({
+    title: 'the key of the database',
+    origin,
+    folder: keysFolder(config),
+    trusted: 'node.pem',
+    make: (folder) => script(makeKeys, folder),
+    machines: [
+      ...config.nodes.map(({ name }) => ({ node: name, files: keyFiles, reload: [restartServer] })),
+      { node: arbiterHost, files: keyFiles, reload: [restartVote(config, 60)] },
+    ],
+    effect: 'MariaDB restarts three times on each node, while visitors, jobs and workers are on another',
+  });

@@ -1,0 +1,33 @@
+/** The part of the nodes' key in `relais rotate-key`. */
+import { script, withTimeout } from '../../command/command.ts';
+import { programText } from '../../command/program-text.ts';
+import { replaceKeys } from '../../plan/replace-keys.ts';
+import type { NewKeys } from '../lifecycle.ts';
+import { keyFiles, keyFolder, makeKey, placeOf } from './key-files.ts';
+
+/** stunnel can't read the key again after it has given up root. */
+const restartLinks = script(`for unit in relais-sessions.service relais-valkey-link.service; do
+  ! systemctl --quiet is-active "$unit" || systemctl restart "$unit" || exit
+done`);
+
+const awaitLinks = withTimeout(script(programText(import.meta.url, './await-links.sh')), 300_000);
+
+export const newKeys: NewKeys = {
+  what: 'the key between the nodes',
+  changes: ({ config }) => {
+    const origin = placeOf(config);
+    if (origin === undefined) return [];
+    return [
+      replaceKeys({
+        title: 'the key for sessions and Valkey',
+        origin,
+        folder: keyFolder,
+        trusted: 'node.pem',
+        make: makeKey,
+        machines: config.nodes.map(({ name }) => ({ node: name, files: keyFiles, reload: [restartLinks] })),
+        awaitLinks,
+        effect: 'the copies of sessions and Valkey connect again',
+      }),
+    ];
+  },
+};
