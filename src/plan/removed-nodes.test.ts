@@ -93,6 +93,6 @@ services: { web: { address: 192.0.2.10/24, database: mariadb, nginx: { sites: { 
       .join('\n');
   expect(detailOf()).not.toContain('database');
   expect(detailOf(withDatabase)).toMatch(
-    /type there: rm -r \/etc\/relais\/database\n.* relais leave, then relais apply$/,
+    /type there: rm -r \/etc\/relais\/database\n.* after this apply: relais rotate-key$/,
   );
 });

@@ -130,7 +130,7 @@ const keptKeys = (config: ClusterConfig): readonly string[] =>
     ? []
     : [
         `it keeps keys with which a machine can read and change the database. To delete them, type there: rm -r /etc/relais/database`,
-        'if somebody else may get them, make new ones for all machines, when few people use the sites: relais leave, then relais apply',
+        'if somebody else may get them, make new ones for all machines after this apply: relais rotate-key',
       ];
 
 const unsure = 'it cannot be reached. If it is not switched off, it keeps serving at the same time as the others';

@@ -17,7 +17,7 @@ export interface KeysToReplace {
   readonly trusted: string;
   /** Runs on the first machine, and fills the folder that it is given. */
   readonly make: (folder: string) => Command;
-  /** They change one after the other, in this order. */
+  /** They change one after the other. */
   readonly machines: readonly KeyHolder[];
   /** Runs on each machine at the end of each phase, until all are connected again. */
   readonly awaitLinks?: Command;
@@ -54,8 +54,10 @@ export const replaceKeys = (keys: KeysToReplace): Change => {
       origin,
     });
     const change = script(replaceKeysProgram, phase, folder, trusted);
+    // A restart sends the visitors to a node that is done. Going back and forth, that node comes last in the next phase.
+    const inOrder = phase === 'use' ? machines.toReversed() : machines;
     return [
-      ...machines.map(({ node, reload }) => step(node, phase, `${verb} ${title}`, [change, ...reload])),
+      ...inOrder.map(({ node, reload }) => step(node, phase, `${verb} ${title}`, [change, ...reload])),
       ...(awaitLinks === undefined
         ? []
         : machines.map(({ node }) => step(node, `${phase} links`, 'wait until the copies continue', [awaitLinks]))),

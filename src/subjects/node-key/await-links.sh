@@ -1,13 +1,12 @@
-# Waits until this node sends PHP's sessions to all others, and its Valkey either accepts writes or gets all of them.
+# Waits until this node's copier of PHP's sessions has read the key and reaches all others,
+# and its Valkey either accepts writes or gets all of them.
 sessions=/run/relais-sessions/state valkey=/usr/local/lib/relais/valkey
 is_linked() {
   if systemctl --quiet is-active relais-sessions.service; then
-    [ -s $sessions ] && ! grep -q '"why": "[^"]' $sessions || return
+    cmp -s $sessions.pem /etc/relais/node-key/node.pem && ! grep -q '"why": "[^"]' $sessions || return
   fi
   ! systemctl --quiet is-active relais-valkey.service || $valkey state | grep -Eq '"role": "writes"|"copied": true'
 }
-# The state of the sessions may be two seconds old.
-sleep 2.5
 turn=0
 until is_linked; do
   turn=$((turn + 1))

@@ -5,10 +5,8 @@ import { replaceKeys } from '../../plan/replace-keys.ts';
 import type { NewKeys } from '../lifecycle.ts';
 import { keyFiles, keyFolder, makeKey, placeOf } from './key-files.ts';
 
-/** stunnel can't read the key again after it has given up root. */
-const restartLinks = script(`for unit in relais-sessions.service relais-valkey-link.service; do
-  ! systemctl --quiet is-active "$unit" || systemctl restart "$unit" || exit
-done`);
+/** stunnel can't read the key again after it has given up root. The copier of sessions reads it by itself. */
+const restartLink = script('! systemctl --quiet is-active "$1" || systemctl restart "$1"', 'relais-valkey-link.service');
 
 const awaitLinks = withTimeout(script(programText(import.meta.url, './await-links.sh')), 300_000);
 
@@ -24,9 +22,9 @@ export const newKeys: NewKeys = {
         folder: keyFolder,
         trusted: 'node.pem',
         make: makeKey,
-        machines: config.nodes.map(({ name }) => ({ node: name, files: keyFiles, reload: [restartLinks] })),
+        machines: config.nodes.map(({ name }) => ({ node: name, files: keyFiles, reload: [restartLink] })),
         awaitLinks,
-        effect: 'the copies of sessions and Valkey connect again',
+        effect: 'the copies of sessions and Valkey change their key',
       }),
     ];
   },

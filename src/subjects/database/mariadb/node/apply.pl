@@ -92,9 +92,20 @@ sub start_again {
     my %others = attributes('database-ready');
     delete $others{ own_name() };
     hand_over() if %others;
+    send_visitors_away();
     system qw(systemctl restart mariadb.service);
     await(180);
     prepare_account();
+    return;
+}
+
+# The stop of MariaDB waits only 15 s for that. But an address first waits for its jobs, workers and files.
+sub send_visitors_away {
+    my $until = now() + 120;
+    while (serves() && ready_elsewhere() && (now() < $until || is_address_leaving())) {
+        write_file(run_file('.leaving'), '');
+        select undef, undef, undef, 0.5;
+    }
     return;
 }
 

@@ -7,6 +7,7 @@ import os
 import ssl
 import sys
 import time
+from pathlib import Path
 
 from relais_sessions.changes import Changes
 from relais_sessions.folder import Folder
@@ -32,17 +33,29 @@ async def main() -> None:
     node = Node(folder, settings["addresses"], KEY, CERTIFICATE)
     senders = [Sender(node, name, addresses, port) for name, addresses in settings["nodes"].items()]
     asyncio.get_running_loop().add_reader(changes.file, pass_on, changes, folder, senders)
-    server = await asyncio.start_server(node.receive, None, port, ssl=node.tls(ssl.PROTOCOL_TLS_SERVER))
+    server, trusted = await listen(node, port)
     tasks = [asyncio.ensure_future(each) for each in (keep_on_disk(folder), *(sender.run() for sender in senders))]
     while fingerprint(path) == started and not any(task.done() for task in tasks):
         report(senders)
         await asyncio.sleep(2)
+        # A new key needs no restart, which would miss the logouts of that moment. Connections stay open.
+        if Path(CERTIFICATE).read_bytes() != trusted:
+            server.close()
+            server, trusted = await listen(node, port)
     server.close()
+
+
+async def listen(node: Node, port: int) -> tuple[asyncio.Server, bytes]:
+    """Also returns the certificates that it accepts. `relais rotate-key` waits for their copy next to the state."""
+    trusted = Path(CERTIFICATE).read_bytes()
+    server = await asyncio.start_server(node.receive, None, port, ssl=node.tls(ssl.PROTOCOL_TLS_SERVER))
+    Path(f"{STATE}.pem").write_bytes(trusted)
+    return server, trusted
 
 
 def fingerprint(folder: str) -> list[int]:
     """Changes with the program, its settings, and when a disk is mounted on the folder."""
-    files = [sys.argv[0], SETTINGS, CERTIFICATE, *sorted(glob.glob(f"{os.path.dirname(__file__)}/*.py"))]
+    files = [sys.argv[0], SETTINGS, *sorted(glob.glob(f"{os.path.dirname(__file__)}/*.py"))]
     about = os.stat(folder)
     return [about.st_dev, about.st_ino, *(os.stat(file).st_mtime_ns for file in files)]
 
