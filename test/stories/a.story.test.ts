@@ -1,35 +1,14 @@
 /** Site A, from bare machines to a plain server. */
-import { raisePebble } from '../real/pebble.ts';
-import { allOff, cutLink, powerCut } from './events/faults.ts';
-import { droppedTable, fire, machineReplaced } from './events/losses.ts';
-import { newKeys } from './events/new-keys.ts';
-import {
-  apply,
-  badDeploy,
-  deploy,
-  leave,
-  move,
-  reboot,
-  rebootAlone,
-  rollback,
-  writeVersion,
-} from './events/planned.ts';
-import { writeFiles } from './scene.ts';
-import { siteA } from './sites/site-a.ts';
-import { type StoryEvent, tell } from './story.ts';
 
-const firstApply: StoryEvent = {
-  name: 'apply',
-  happen: async (scene) => {
-    writeVersion(scene, '1');
-    writeFiles(scene.folder, { 'ca.pem': (await raisePebble(scene.lab, scene.network.addresses[0])).ca });
-    await scene.admin.relais(...apply);
-  },
-};
+import { allOff, cutLink, powerCut } from './events/faults.ts';
+import { firstApplyOfA } from './events/first-apply.ts';
+import { droppedTable, fire, machineReplaced } from './events/losses.ts';
+import { badDeploy, deploy, leave, move, reboot, rebootAlone, rollback } from './events/planned.ts';
+import { siteA } from './sites/site-a.ts';
+import { tell } from './story.ts';
 
 tell(siteA, [
-  firstApply,
-  newKeys,
+  firstApplyOfA,
   move,
   reboot,
   powerCut,

@@ -1,33 +1,14 @@
 /** Site B, from bare machines to a plain server. */
-import { allOff, cutLink, powerCut } from './events/faults.ts';
-import { droppedTable, fire, machineReplaced } from './events/losses.ts';
-import { newKeys } from './events/new-keys.ts';
-import {
-  apply,
-  badDeploy,
-  deploy,
-  leave,
-  move,
-  reboot,
-  rebootAlone,
-  rollback,
-  writeVersion,
-} from './events/planned.ts';
-import { makeImage, siteB } from './sites/site-b.ts';
-import { type StoryEvent, tell } from './story.ts';
 
-const firstApply: StoryEvent = {
-  name: 'apply',
-  happen: async (scene) => {
-    writeVersion(scene, '1');
-    await scene.admin.on('web1', makeImage);
-    await scene.admin.relais(...apply);
-  },
-};
+import { allOff, cutLink, powerCut } from './events/faults.ts';
+import { firstApplyOfB } from './events/first-apply.ts';
+import { droppedTable, fire, machineReplaced } from './events/losses.ts';
+import { badDeploy, deploy, leave, move, reboot, rebootAlone, rollback } from './events/planned.ts';
+import { siteB } from './sites/site-b.ts';
+import { tell } from './story.ts';
 
 tell(siteB, [
-  firstApply,
-  newKeys,
+  firstApplyOfB,
   move,
   reboot,
   powerCut,

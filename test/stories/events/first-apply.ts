@@ -1,0 +1,24 @@
+/** From bare machines to a site. */
+import { raisePebble } from '../../real/pebble.ts';
+import { writeFiles } from '../scene.ts';
+import { makeImage } from '../sites/site-b.ts';
+import type { StoryEvent } from '../story.ts';
+import { apply, writeVersion } from './planned.ts';
+
+export const firstApplyOfA: StoryEvent = {
+  name: 'apply',
+  happen: async (scene) => {
+    writeVersion(scene, '1');
+    writeFiles(scene.folder, { 'ca.pem': (await raisePebble(scene.lab, scene.network.addresses[0])).ca });
+    await scene.admin.relais(...apply);
+  },
+};
+
+export const firstApplyOfB: StoryEvent = {
+  name: 'apply',
+  happen: async (scene) => {
+    writeVersion(scene, '1');
+    await scene.admin.on('web1', makeImage);
+    await scene.admin.relais(...apply);
+  },
+};
