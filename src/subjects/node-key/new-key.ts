@@ -6,7 +6,10 @@ import type { NewKeys } from '../lifecycle.ts';
 import { keyFiles, keyFolder, makeKey, placeOf } from './key-files.ts';
 
 /** stunnel can't read the key again after it has given up root. The copier of sessions reads it by itself. */
-const restartLink = script('! systemctl --quiet is-active "$1" || systemctl restart "$1"', 'relais-valkey-link.service');
+const restartLink = script(
+  '! systemctl --quiet is-active "$1" || systemctl restart "$1"',
+  'relais-valkey-link.service',
+);
 
 const awaitLinks = withTimeout(script(programText(import.meta.url, './await-links.sh')), 300_000);
 
