@@ -1,4 +1,4 @@
-/** The part of MariaDB in `relais rotate-key`. The members are restarted, because a running one never forgets a certificate that it has trusted. */
+/** The part of MariaDB in `relais rotate-key`. The members are restarted, because MariaDB 11.8 refuses `socket.ssl_reload`. */
 import { script } from '../../../command/command.ts';
 import { arbiterHost, type ClusterConfig } from '../../../config/cluster-config.ts';
 import type { Place } from '../../../diagnostic/diagnostic.ts';
