@@ -121,7 +121,10 @@ services:
     expect(await findLostWhile(site, name, fault)).toEqual([]);
   });
 
-  it('goes on without a node that is lost for good, and keeps what that one had should it come back', async () => {
+  it('goes on with a fresh copy when the other node is lost for good, and keeps what that one had should it come back', async () => {
+    // The power fails before the kernel has written this copy by itself.
+    const [, copied] = await untilWhole();
+    await on(copied, 'systemctl stop mariadb && find /var/lib/mysql -mindepth 1 -delete && systemctl start mariadb');
     let gone = '';
     const lost = await findLostWhile(
       site,

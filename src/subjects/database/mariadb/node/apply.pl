@@ -29,20 +29,22 @@ sub alone {
     system qw(systemctl kill --signal=KILL mariadb.service);
     # With more than two nodes, another one may have sound data.
     my @nodes = listed('node');
-    begin(@nodes <= 2 ? 'as the last node' : ());
+    begin(was_killed => 1, is_last => @nodes <= 2);
     return;
 }
 
 # A new history: with the old one a node that had been a member before would be given only what it "missed".
 sub begin {
-    my $is_last = ($_[0] // '') eq 'as the last node';
+    my %how = @_;
     return if state()->{state} eq 'ready';
     my $data = folder_of_server();
     refuse_closed();
     system qw(systemctl stop mariadb.service);
+    # As in resume(): the arbiter has to notice the end of the old member first.
+    sleep until_noticed() if $how{was_killed};
     unlink "$data/grastate.dat", "$data/gvwstate.dat";
     my $began = time;
-    start_new_group() || $is_last && has_aria_failed($began) && repair_aria($data) && start_new_group()
+    start_new_group() || $how{is_last} && has_aria_failed($began) && repair_aria($data) && start_new_group()
         or give_up('MariaDB did not start');
     await(300);
     prepare_account();
@@ -74,6 +76,7 @@ sub join_group {
         system qw(systemctl --no-block start mariadb.service);
     }
     await(180);
+    write_out_copy() or give_up("The copy in $data can't be written to the disk");
     return;
 }
 

@@ -71,6 +71,17 @@ sub outside_of {
 }
 
 # ---- Once the group is known. ----
+# Galera's script leaves a full copy in memory. After a power cut, the definitions of its tables would be empty files.
+my $written_start = '';
+
+sub write_out_copy {
+    my $start = readlink('/run/systemd/units/invocation:mariadb.service') // 'none';
+    return 1 if $written_start eq $start;
+    return 0 if system('sync', '-f', data_folder() // folder_in_use() // '/') != 0;
+    $written_start = $start;
+    return 1;
+}
+
 # $_[0] the history of the group, $_[1] whether this node has all its data by now.
 sub release {
     my ($history, $is_complete) = @_;
@@ -150,6 +161,7 @@ sub damage {
     return if grep { /Can't lock|Permission denied|No space left|err(?:no|code): (?:13|28)\b/i } @said;
     my ($line) = grep {
         /Aria recovery failed|Aria engine: log initialization failed|Aria engine.*(?:corrupt|damaged)|InnoDB:.*corrupt/i
+            || /Size of control file is smaller than expected/
     } @said;
     return if !defined $line;
     chomp $line;

@@ -42,6 +42,8 @@ while read -r line; do case $line in *Uptime*) [ -e "$NODE/status" ] || exit 1; 
     crm_attribute: 'cat "$NODE/database-ready"',
     'corosync-quorumtool':
       'echo "Nodes:            2"; echo "Quorate:          $(cat "$NODE/quorate" 2>/dev/null || echo Yes)"',
+    sync: 'echo "sync $*" >>"$NODE/log"; [ ! -e "$NODE/disk-fails" ]',
+    ip: '[ ! -e "$NODE/address" ] || echo "2: eth0 inet 192.0.2.99/24"',
     journalctl: 'cat "$NODE/journal" 2>/dev/null',
   };
   mkdirSync(path.join(folder, 'bin'));
@@ -145,6 +147,20 @@ it('leads visitors to a node that accepts writes, and leaves a server alone that
   await soon(() => expect(read(two, 'database-ready')).toBe('0\n'));
   await soon(() => expect(read(two, 'run.json')).toContain('"state":"outside"'));
   expect(read(two, 'log')).not.toContain('kill');
+}, 60_000);
+
+it('calls visitors, and deletes its old data, only when a full copy is on the disk', async () => {
+  const node = makeNode('one', { status: status('ready') });
+  mkdirSync(path.join(node, 'data.relais-before'));
+  writeFileSync(path.join(node, 'data.relais-before', 'relais-history'), `${own}\n`);
+  writeFileSync(path.join(node, 'disk-fails'), '');
+  watch(node);
+  await soon(() => expect(read(node, 'log').split(`sync -f ${node}/data\n`).length).toBeGreaterThan(2));
+  expect(read(node, 'attributes')).not.toContain('database-ready 1');
+  expect(existsSync(path.join(node, 'data.relais-before'))).toBe(true);
+  rmSync(path.join(node, 'disk-fails'));
+  await soon(() => expect(read(node, 'database-ready')).toBe('1\n'));
+  await soon(() => expect(existsSync(path.join(node, 'data.relais-before'))).toBe(false));
 }, 60_000);
 
 it('calls no visitors back while their address is on its way to a node that accepts writes', async () => {
@@ -271,6 +287,19 @@ it('restarts with other settings only after another node that is here has all da
   await new Promise((resolve) => setTimeout(resolve, 1500));
   expect(read(one, 'log')).not.toContain('restart mariadb');
   writeFileSync(path.join(two, 'database-ready'), '1\n');
+  await soon(() => expect(read(one, 'log')).toContain('restart mariadb'));
+}, 60_000);
+
+it('restarts with other settings only after its visitors have left', async () => {
+  const one = makeNode('one', { status: status('ready') });
+  writeFileSync(path.join(makeNode('two', {}), 'database-ready'), '1\n');
+  writeFileSync(path.join(one, 'address'), '');
+  watch(one);
+  await soon(() => expect(read(one, 'database-ready')).toBe('1\n'));
+  running.push(spawn('perl', [path.join(one, 'database'), 'restart'], { ...environment(one), stdio: 'ignore' }));
+  await soon(() => expect(read(one, 'database-ready')).toBe('0\n'));
+  expect(read(one, 'log')).not.toContain('restart mariadb');
+  rmSync(path.join(one, 'address'));
   await soon(() => expect(read(one, 'log')).toContain('restart mariadb'));
 }, 60_000);
 
@@ -519,17 +548,21 @@ it('keeps tables that were made after a copy that never began', () => {
   expect(read(node, 'data.relais-before/forum/posts.ibd')).toBe('new');
 });
 
-it('has a server with damaged data get everything from the other node, and keeps what it had', async () => {
-  const one = makeNode('one', {});
-  const two = makeNode('two', {});
-  writeFileSync(path.join(two, 'database-ready'), '1\n');
-  writeFileSync(path.join(one, 'restarts'), '5\n');
-  writeFileSync(
-    path.join(one, 'journal'),
-    '2026-12-23 10:15:01 0 [ERROR] mariadbd: Aria recovery failed. Please run `aria_chk -r` on all Aria tables\n',
-  );
-  watch(one);
-  await soon(() => expect(read(one, 'log')).toContain('start --no-block mariadb.service'));
-  expect(readdirSync(path.join(one, 'data'))).toEqual([]);
-  expect(read(one, 'data.relais-before/ibdata1')).toBe('rows');
-}, 60_000);
+it.each([
+  'Aria recovery failed. Please run `aria_chk -r` on all Aria tables',
+  "Got error 'Size of control file is smaller than expected' when trying to use aria control file",
+])(
+  'has a server get everything from the other node, and keeps what it had, where it says: %s',
+  async (said) => {
+    const one = makeNode('one', {});
+    const two = makeNode('two', {});
+    writeFileSync(path.join(two, 'database-ready'), '1\n');
+    writeFileSync(path.join(one, 'restarts'), '5\n');
+    writeFileSync(path.join(one, 'journal'), `2026-12-23 10:15:01 0 [ERROR] mariadbd: ${said}\n`);
+    watch(one);
+    await soon(() => expect(read(one, 'log')).toContain('start --no-block mariadb.service'));
+    expect(readdirSync(path.join(one, 'data'))).toEqual([]);
+    expect(read(one, 'data.relais-before/ibdata1')).toBe('rows');
+  },
+  60_000,
+);

@@ -20,6 +20,7 @@ sub watch {
     while (((stat $0)[9] // 0) == $program_at) {
         my $began = now();
         my $seen = look();
+        $seen->{state} = 'joining' if $seen->{state} =~ /^(ready|full|refusing)$/ && !write_out_copy();
         if ($seen->{state} eq 'ready' && defined(my $why = refused_rows())) {
             $seen = { %$seen, state => 'refusing', why => $why };
         }
