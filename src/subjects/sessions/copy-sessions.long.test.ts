@@ -52,17 +52,18 @@ const start = (node: Node, role: keyof typeof addresses = 'waits'): void => {
         .replace('/etc/relais/sessions.json', path.join(own, 'sessions.json'))
         .replaceAll('/etc/relais/node-key/', `${folder}/`)
         .replace('/run/relais-sessions/state', path.join(own, 'state'))
-        .replace('/var/lib/relais/sessions', path.join(own, 'disk'))
+        .replaceAll('/var/lib/relais/sessions', path.join(own, 'disk'))
         .replace(/open_connection\(address, [^,]+/, `open_connection(address, ${ports[other]}`),
     );
   }
   rmSync(path.join(own, 'state'), { force: true });
   running.set(node, spawn('python3', ['-B', path.join(own, 'program.py')], { stdio: 'inherit' }));
 };
-const stop = async (node: Node): Promise<void> => {
+/** By default as a power cut does it. */
+const stop = async (node: Node, signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> => {
   const child = running.get(node);
   const ended = new Promise((resolve) => child?.once('exit', resolve));
-  child?.kill();
+  child?.kill(signal);
   await ended;
 };
 const areConnected = (): Promise<void> =>
@@ -222,6 +223,24 @@ it('a logout while the other node is off stays, also if both start again and it 
     ['user|i:9;', 'user|i:9;'],
     [undefined, undefined],
   ]);
+});
+
+it.each([
+  ['serves', [undefined, '']],
+  ['waits', ['user|i:1;', 'user|i:2;']],
+] as const)('sessions that end during a restart of the program on a node that %s are then %j', async (role, wanted) => {
+  const [ended, emptied, stays] = [`ended-${role}`, `emptied-${role}`, `stays-${role}`];
+  await stop('one');
+  start('one', role);
+  await share({ [ended]: 'user|i:1;', [emptied]: 'user|i:2;', [stays]: 'user|i:3;' });
+  await stop('one', 'SIGTERM');
+  logOut('one', ended);
+  write('one', emptied, '');
+  start('one', role);
+  await areSettled();
+  expect(onBoth(ended)).toEqual([wanted[0], wanted[0]]);
+  expect(onBoth(emptied).map((content) => content ?? '')).toEqual([wanted[1], wanted[1]]);
+  expect(onBoth(stays)).toEqual(['user|i:3;', 'user|i:3;']);
 });
 
 it('a node that goes back to a snapshot brings nothing old, even if it has the visitors at once', async () => {

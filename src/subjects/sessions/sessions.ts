@@ -25,6 +25,7 @@ export const sessionsProgram: Readonly<Record<string, string>> = {
   'relais_sessions/folder.py': programText(import.meta.url, './node/relais_sessions/folder.py'),
   'relais_sessions/link.py': programText(import.meta.url, './node/relais_sessions/link.py'),
   'relais_sessions/removals.py': programText(import.meta.url, './node/relais_sessions/removals.py'),
+  'relais_sessions/restart.py': programText(import.meta.url, './node/relais_sessions/restart.py'),
   'relais_sessions/service.py': programText(import.meta.url, './node/relais_sessions/service.py'),
   sessions: programText(import.meta.url, './node/copy-sessions.py'),
 };

@@ -4,20 +4,24 @@ import asyncio
 import glob
 import json
 import os
+import signal
 import ssl
 import sys
 import time
+from contextlib import suppress
 from pathlib import Path
 
 from relais_sessions.changes import Changes
 from relais_sessions.folder import Folder
 from relais_sessions.link import Node, Sender
 from relais_sessions.removals import Removals
+from relais_sessions.restart import catch_up, write_note
 
 SETTINGS = "/etc/relais/sessions.json"
 KEY, CERTIFICATE = "/etc/relais/node-key/node.key", "/etc/relais/node-key/node.pem"
 STATE = "/run/relais-sessions/state"
 REMOVALS = "/var/lib/relais/sessions/removed"
+LAST_SEEN = "/var/lib/relais/sessions/last-seen"
 SYNC_PAUSE_S = 0.2
 
 
@@ -31,18 +35,29 @@ async def main() -> None:
     started = fingerprint(path)
     folder = Folder(path, Removals(REMOVALS, os.stat(path).st_ino))
     node = Node(folder, settings["addresses"], KEY, CERTIFICATE)
+    catch_up(LAST_SEEN, folder, is_serving=node.is_serving())
     senders = [Sender(node, name, addresses, port) for name, addresses in settings["nodes"].items()]
-    asyncio.get_running_loop().add_reader(changes.file, pass_on, changes, folder, senders)
+    loop, stopping = asyncio.get_running_loop(), asyncio.Event()
+    loop.add_reader(changes.file, pass_on, changes, folder, senders)
+    loop.add_signal_handler(signal.SIGTERM, stopping.set)
     server, trusted = await listen(node, port)
-    tasks = [asyncio.ensure_future(each) for each in (keep_on_disk(folder), *(sender.run() for sender in senders))]
-    while fingerprint(path) == started and not any(task.done() for task in tasks):
+    keeping = asyncio.ensure_future(keep_on_disk(folder, stopping))
+    tasks = [keeping, *(asyncio.ensure_future(sender.run()) for sender in senders)]
+    while not stopping.is_set() and fingerprint(path) == started and not any(task.done() for task in tasks):
         report(senders)
-        await asyncio.sleep(2)
-        # A new key needs no restart, which would miss the logouts of that moment. Connections stay open.
+        with suppress(TimeoutError):
+            await asyncio.wait_for(stopping.wait(), 2)
+        # With a new key, connections stay open.
         if Path(CERTIFICATE).read_bytes() != trusted:
             server.close()
             server, trusted = await listen(node, port)
     server.close()
+    loop.remove_reader(changes.file)
+    stopping.set()
+    await keeping
+    # A disk that was mounted on the folder has other sessions.
+    if fingerprint(path)[:2] == started[:2]:
+        write_note(LAST_SEEN, folder, is_serving=node.is_serving())
 
 
 async def listen(node: Node, port: int) -> tuple[asyncio.Server, bytes]:
@@ -66,10 +81,11 @@ def pass_on(changes: Changes, folder: Folder, senders: list[Sender]) -> None:
             sender.add(name)
 
 
-async def keep_on_disk(folder: Folder) -> None:
+async def keep_on_disk(folder: Folder, stopping: asyncio.Event) -> None:
     """The files first: a node that knows of a logout must not have the session from before it."""
     removals, forget_at = folder.removals, 0.0
     while True:
+        is_last = stopping.is_set()
         if time.monotonic() >= forget_at:
             removals.forget_old()
             forget_at = time.monotonic() + 600
@@ -80,6 +96,8 @@ async def keep_on_disk(folder: Folder) -> None:
         if lines and not await asyncio.to_thread(removals.save, lines, is_whole=is_whole):
             removals.must_rewrite = True
             await asyncio.sleep(1)
+        if is_last:
+            return
         await asyncio.sleep(SYNC_PAUSE_S)
 
 
