@@ -202,12 +202,39 @@ def test():
     """From the store, and not from what this node has. Its result stays in the state until the next one."""
     began = time.monotonic()
     try:
-        result = {**(test_database() if ENGINE.name else {}), **test_files()}
+        result = {**(test_database_between_restarts() if ENGINE.name else {}), **test_files()}
     except FAILURES as why:
         result = {"why": str(why)}
     result = {**result, "at": int(time.time()), "seconds": round(time.monotonic() - began)}
     note(test=result)
     print(json.dumps(result))
+
+
+def test_database_between_restarts() -> dict[str, object]:
+    """A restart of the database says nothing about the backups. New keys need three of them."""
+    for _ in range(3):
+        try:
+            return test_database()
+        except FAILURES:
+            if not await_restart():
+                raise
+    return test_database()
+
+
+def await_restart() -> bool:
+    """Returns whether the database was starting, or an apply was under way, and that is over."""
+
+    def is_restarting() -> bool:
+        return is_being_changed() or run(f"{PROGRAMS}/backups", "role", limit=30).strip() in ("joining", "copying")
+
+    until = time.monotonic() + 900
+    if not is_restarting():
+        return False
+    while time.monotonic() < until:
+        time.sleep(5)
+        if not is_restarting():
+            return True
+    return False
 
 
 def test_database():

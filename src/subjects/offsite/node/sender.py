@@ -292,6 +292,8 @@ def test_weekly(memory):
         is_wanted = time.time() - state()["beganAt"] >= IDLE_S
     else:
         is_wanted = not sunday <= last["at"] <= time.time() or has_failed(last) and time.time() - last["at"] > 21600
+    if is_wanted and is_being_changed():
+        return 60
     is_free = turn["is_own"] and (not turn["is_serving"] or SERVING_SENDS or len(SETTINGS["nodes"]) == 1)
     if is_wanted and is_free and is_sending() and not succeeds("systemctl", "is-active", "--quiet", TRIAL_UNIT):
         succeeds("systemctl", "start", "--no-block", TEST_UNIT)
