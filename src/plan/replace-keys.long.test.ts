@@ -8,7 +8,7 @@ import { connect, createServer } from 'node:tls';
 import { afterAll, expect, it } from 'vitest';
 import { type Command, script } from '../command/command.ts';
 import { makeKeys } from '../subjects/database/mariadb/changes.ts';
-import { makeKeysFor } from '../subjects/database/postgresql/changes.ts';
+import { makeKeysFor } from '../subjects/database/postgresql/keys.ts';
 import { makeKey } from '../subjects/node-key/key-files.ts';
 import { replaceKeysProgram } from './replace-keys.ts';
 

@@ -1,6 +1,12 @@
 /** Reads what a machine reports of its PostgreSQL, for a plan and for checks. */
 import { type Command, type CommandResult, look } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
+import type { DatabaseElement } from '../database-element.ts';
+
+export interface Machine {
+  readonly element: DatabaseElement;
+  readonly seen: MachineSeen;
+}
 
 export interface MachineSeen {
   /** Digest of the authority that signed its certificate; '' where it has none. */

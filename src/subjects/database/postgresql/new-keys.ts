@@ -4,8 +4,9 @@ import { arbiterHost, type ClusterConfig } from '../../../config/cluster-config.
 import type { Place } from '../../../diagnostic/diagnostic.ts';
 import type { Change } from '../../../plan/element-kind.ts';
 import { replaceKeys } from '../../../plan/replace-keys.ts';
-import { makeKeysFor, nodeKeyFiles, restartPatroni, startStore } from './changes.ts';
+import { restartPatroni, startStore } from './changes.ts';
 import { keysFolder, pathsFile } from './configuration.ts';
+import { makeKeysFor, nodeKeyFiles } from './keys.ts';
 
 /** PostgreSQL reads its certificates again at a SIGHUP ("SSL Server File Usage" in its manual). */
 const reloadServer = script(

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../../config/read-config.ts';
-import { type Machine, memberChanges } from './changes.ts';
+import { memberChanges } from './changes.ts';
 import { chooseFirst } from './choose-first.ts';
 import { patroniText, settingsText } from './configuration.ts';
 import { nodeElements, storeElement } from './elements.ts';
-import { type MachineSeen, nothingSeen, readMachine } from './machine-seen.ts';
+import { type Machine, type MachineSeen, nothingSeen, readMachine } from './machine-seen.ts';
 
 const text = `cluster: shop
 nodes: { one: 192.0.2.11, two: 192.0.2.12 }

@@ -5,7 +5,7 @@ import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { DatabaseElement } from '../database-element.ts';
 import type { Engine } from '../engine.ts';
 import { backups } from './backups.ts';
-import { type Machine, memberChanges, uses } from './changes.ts';
+import { memberChanges, uses } from './changes.ts';
 import { keysFolder, storeUnit } from './configuration.ts';
 import {
   nodeElements,
@@ -17,7 +17,7 @@ import {
   storePackages,
 } from './elements.ts';
 import { lostStore } from './lost-store.ts';
-import { askMachine, type MachineSeen, nothingSeen, readMachine } from './machine-seen.ts';
+import { askMachine, type Machine, type MachineSeen, nothingSeen, readMachine } from './machine-seen.ts';
 import { newKeys } from './new-keys.ts';
 
 const placeOf = ({ services, place }: ClusterConfig) =>
