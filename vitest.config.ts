@@ -23,7 +23,7 @@ const journey = 'test/real/journey.real.test.ts';
 const install = 'test/install.real.test.ts';
 // Each keeps most of two processors busy, and fails for lack of time next to other labs.
 const heavy = [
-  'test/real/{cut-during-work,new-keys,power-cuts,released-with-data}.real.test.ts',
+  'test/real/{cut-during-work,power-cuts,released-with-data}.real.test.ts',
   'test/real/compose/compose.real.test.ts',
   'test/real/release/*.real.test.ts',
 ];
