@@ -14,6 +14,8 @@ export interface ElementKind<E extends Element> {
   readonly kind: E['kind'];
   /** Unique among the elements of its node. */
   readonly id: (element: E) => string;
+  /** Completes "one could not tell …": `which packages are installed`. */
+  readonly question: (element: E) => string;
   /** A read-only query for the present element. */
   readonly query: (desired: E) => Command;
   /**
@@ -24,3 +26,6 @@ export interface ElementKind<E extends Element> {
   /** Returns the necessary change, or undefined. */
   readonly change: (desired: E, actual: E | undefined) => Change | undefined;
 }
+
+/** The kind of any one element. */
+export type SomeKind = { readonly [K in Element['kind']]: ElementKind<Extract<Element, { kind: K }>> }[Element['kind']];

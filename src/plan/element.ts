@@ -9,6 +9,7 @@ import type { Constraint } from '../formats/cib/model/constraints.ts';
 import type { Resource } from '../formats/cib/model/resources.ts';
 import type { StackElement } from '../subjects/compose/stack.ts';
 import type { DatabaseElement } from '../subjects/database/database-element.ts';
+import type { CronLinesElement } from '../subjects/jobs/cron-lines-element.ts';
 import type { ProgramElement } from '../subjects/packaged/program-element.ts';
 import type { CopiedFoldersElement } from '../subjects/uploads/copied-folders-element.ts';
 
@@ -220,6 +221,7 @@ export type Element =
   | CopiedFoldersElement
   | DatabaseElement
   | ProgramElement
+  | CronLinesElement
   | StackElement;
 
 /** Everything that a service needs: Pacemaker objects, and packages and other elements on the nodes. */

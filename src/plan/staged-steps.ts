@@ -10,7 +10,6 @@ import type { ConfiguredKind } from '../subjects/websites/service-kind.ts';
 import { findProgram, startedProgram } from '../subjects/websites/unit/started-program.ts';
 import type { Element, FileElement, LinkElement, ServerCertificateElement } from './element.ts';
 import type { Change } from './element-kind.ts';
-import { kindOf } from './elements/element-kind-list.ts';
 import type { State } from './state.ts';
 import type { Step } from './step.ts';
 
@@ -103,7 +102,7 @@ export const stagedSteps = (
   const steps = changes.flatMap((change) => change.steps);
   const changed = new Set(steps.map(({ id }) => id));
   return [...desired.nodes].flatMap(([node, elements]) => {
-    const touched = [...elements.values()].filter((element) => changed.has(`${node}/${kindOf(element).id(element)}`));
+    const touched = [...elements].flatMap(([id, element]) => (changed.has(`${node}/${id}`) ? [element] : []));
     const actions = steps.flatMap((each) => (each.node === node ? [each.action] : []));
     const step = (what: string, origin: Place, ...commands: readonly Command[]): Step => ({
       id: `${node}/${what} staged`,

@@ -8,7 +8,7 @@ import type { Alert } from '../formats/cib/model/cib.ts';
 import type { Constraint } from '../formats/cib/model/constraints.ts';
 import type { Resource } from '../formats/cib/model/resources.ts';
 import type { Element, Opening, UnitElement } from '../plan/element.ts';
-import type { Change } from '../plan/element-kind.ts';
+import type { Change, SomeKind } from '../plan/element-kind.ts';
 import type { Step } from '../plan/step.ts';
 import type { Compared, Planned } from './compared.ts';
 import type { Inventory, Lifecycle } from './lifecycle.ts';
@@ -35,6 +35,8 @@ export interface Installation {
     content: ControllerContent,
     inventory: Inventory,
   ) => readonly Element[];
+  /** Kinds of elements that only this subject has. */
+  readonly kinds?: readonly SomeKind[];
   /** Units of one node that need Corosync, and that Pacemaker needs. */
   readonly unitsBeforePacemaker?: (config: ClusterConfig, node: NodeConfig) => readonly UnitElement[];
   /** Ports that must be open on one node. */

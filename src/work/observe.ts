@@ -14,7 +14,7 @@ import { agentsNamed } from '../formats/agent-metadata/agent-use.ts';
 import { type Host, HostError } from '../hosts/host.ts';
 import { type AgentLibrary, agentQueries, agentReader } from '../plan/agents/agents-seen.ts';
 import type { Element } from '../plan/element.ts';
-import { kindOf, questionAbout } from '../plan/elements/element-kind-list.ts';
+import { kindOf } from '../plan/elements/element-kind-list.ts';
 import { withoutMaintenanceMode } from '../plan/maintenance-mode.ts';
 import type { Observed, ObservedNode } from '../plan/observed.ts';
 import { goneElements, parseApplied } from '../plan/record/applied.ts';
@@ -107,7 +107,7 @@ const elementsQuery = (elements: readonly (readonly [string, Element])[]): Query
   read: (answers) =>
     new Map(
       elements.flatMap(([id, element], at) => {
-        const seen = findOut(questionAbout(element), () =>
+        const seen = findOut(kindOf(element).question(element), () =>
           kindOf(element).read(answerIn(answers[at] ?? silence), element),
         );
         return seen === undefined ? [] : [[id, seen] as const];

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect } from 'vitest';
 import { databaseName } from '../support/probes/tables.ts';
-import { reportingCronLine } from '../support/probes/work/reported.ts';
+import { reportingCrontab } from '../support/probes/work/reported.ts';
 import { siteName } from '../support/probes/work/work-probe.ts';
 import { changedByHand, withSameSetup } from './events/by-hand.ts';
 import { powerCut } from './events/faults.ts';
@@ -18,7 +18,7 @@ const byHand: StoryEvent = {
     const { admin, network, folder } = scene;
     mkdirSync(folder);
     const script = readFileSync(path.join(import.meta.dirname, 'sites', 'site-c.sh'), 'utf8');
-    await admin.on('web1', script, siteName, reportingCronLine(network.gateway), databaseName);
+    await admin.on('web1', script, siteName, reportingCrontab(network.gateway), databaseName);
     for (const [name, text] of Object.entries(townPages))
       await admin.on('web1', 'printf %s "$2" >/var/www/"$1"', name, text);
     scene.nodes = ['web1'];
@@ -44,13 +44,16 @@ const backupStart: StoryEvent = {
 const twin: StoryEvent = {
   name: 'twin',
   happen: async (scene) => {
-    const { relais } = scene.admin;
+    const { on, readAll, relais } = scene.admin;
     const { web1, web2, arbiter, addresses } = scene.network;
     await scene.unnoticed(async () => {
-      await relais('twin', web1, web2, '--address', addresses[0], '--arbiter', arbiter, '--yes');
+      const said = await readAll('twin', web1, web2, '--address', addresses[0], '--arbiter', arbiter, '--yes');
+      expect(said).toContain('archive.visits (no primary key)');
+      await on('web1', 'mariadb -e "ALTER TABLE archive.visits ADD PRIMARY KEY (day)"');
       await relais(...apply);
     });
     scene.nodes = ['web1', 'web2'];
+    expect(await relais('status')).toMatch(/^jobs +town +\* \* \* \* \* /m);
     // The admin changes the DNS.
     scene.addresses = [addresses[0]];
     expect(await relais('twin', '--compare', web1, web2)).toMatch(/^([1-9]\d*) of \1 pages are the same/m);

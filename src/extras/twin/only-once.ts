@@ -2,12 +2,13 @@
 import { type Diagnostic, note, warning } from '../../diagnostic/diagnostic.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { sizeText, titles } from './describe-server.ts';
+import { jobFor, renews } from './moved-jobs.ts';
 import type { RunningServer } from './server.ts';
 
 export const findOnlyOnce = (server: RunningServer): readonly Diagnostic[] =>
   [
-    ...[...cronJobs(server), ...timers(server), ...databases(server), ...containers(server), ...sites(server)],
-    ...[...receivedMail(server), ...sentMail(server), ...wildcards(server), ...mounts(server)],
+    ...[...cronJobs(server), ...timers(server), ...databases(server), ...unsafeTables(server), ...containers(server)],
+    ...[...sites(server), ...receivedMail(server), ...sentMail(server), ...wildcards(server), ...mounts(server)],
   ].map((each) => ({ ...each, host: printableLine(server.machine.name) }));
 
 /** The condition that relais twin gives the service of a timer. */
@@ -16,18 +17,18 @@ export const guardOf = (service: string): string => `/etc/systemd/system/${servi
 const besideAddress =
   'relais twin lets it run only on the machine that has the service address. To have it made up for after a failure, write it under jobs: in relais.yaml (docs/jobs.md).';
 
-const cronJobs = ({ jobs }: RunningServer): readonly Diagnostic[] =>
-  jobs
+export const becomesJob =
+  'relais twin writes it under jobs: in relais.yaml. It then runs only on the machine that has the service address.';
+
+const cronJobs = (server: RunningServer): readonly Diagnostic[] =>
+  server.jobs
     .filter((job) => job.package === undefined && !renews(job.command) && !job.command.includes('only-beside'))
-    .map(({ when, user, command }) =>
+    .map((job) =>
       warning('twin/cron-job', {
-        message: `The cron job of ${printableLine(user)} would run on both machines: ${printableLine(`${when} ${command}`)}`,
-        remedy: `${besideAddress} A job that only looks after its own machine, such as a backup of its disk, may run on both.`,
+        message: `The cron job of ${printableLine(job.user)} would run on both machines: ${printableLine(`${job.when} ${job.command}`)}`,
+        remedy: `${jobFor(server, job) === undefined ? besideAddress : becomesJob} A job that only looks after its own machine, such as a backup of its disk, may run on both.`,
       }),
     );
-
-/** relais renews the certificates itself. */
-const renews = (command: string): boolean => /\b(certbot|acme\.sh|dehydrated|lego)\b/.test(command);
 
 const timers = ({ units: { added, dropIns } }: RunningServer): readonly Diagnostic[] =>
   added
@@ -42,16 +43,34 @@ const timers = ({ units: { added, dropIns } }: RunningServer): readonly Diagnost
 /** relais keeps these the same on both machines. */
 const replicated = new Set(['mariadb', 'postgresql']);
 
+const remedyForEngine = (engine: string): string => {
+  if (engine === 'mysql')
+    return 'relais keeps MariaDB and PostgreSQL the same on both machines. Move the databases to MariaDB first.';
+  const otherwise = /^(redis|valkey)$/.test(engine)
+    ? 'add valkey: yes to the service in relais.yaml (docs/sessions.md)'
+    : 'set up its own replication';
+  return `If it only holds caches, leave it as it is. Otherwise ${otherwise}.`;
+};
+
+/** The first apply refuses some of them, and the admin may need time for a change. */
+const unsafeTables = ({ databases: all }: RunningServer): readonly Diagnostic[] =>
+  all.flatMap(({ engine, unsafeTables: tables = [] }) => {
+    if (engine !== 'mariadb' || tables.length === 0) return [];
+    const named = tables.slice(0, 5).map(({ name, why }) => `${name} (${why})`);
+    const more = tables.length > 5 ? ` and ${tables.length - 5} more` : '';
+    return warning('twin/tables', {
+      message: `These tables are not safe while two machines copy them: ${printableLine(named.join(', '))}${more}.`,
+      remedy: 'Each table needs InnoDB and a primary key. relais plan prints the statement that changes each one.',
+    });
+  });
+
 const databases = ({ databases: all }: RunningServer): readonly Diagnostic[] => [
   ...all
     .filter(({ engine, isRunning }) => isRunning && !replicated.has(engine))
     .map(({ engine }) =>
       warning('twin/database', {
         message: `${titles[engine] ?? engine} stores its data on this machine alone.`,
-        remedy:
-          engine === 'mysql'
-            ? 'relais keeps MariaDB and PostgreSQL the same on both machines. Move the databases to MariaDB first.'
-            : 'If it only holds caches, leave it as it is. Otherwise set up its own replication.',
+        remedy: remedyForEngine(engine),
       }),
     ),
   ...(all.filter(({ engine, isRunning }) => engine === 'postgresql' && isRunning).length > 1

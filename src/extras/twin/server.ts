@@ -6,7 +6,7 @@ import { backups } from './look/backups.ts';
 import { certificates } from './look/certificates.ts';
 import { containers, databases, folders } from './look/data.ts';
 import { firewall } from './look/firewall.ts';
-import { jobs } from './look/jobs.ts';
+import { jobs, possibleJobs } from './look/jobs.ts';
 import { machine } from './look/machine.ts';
 import { configuration, packages } from './look/packages.ts';
 import { units } from './look/units.ts';
@@ -15,7 +15,7 @@ import { php, web } from './look/web.ts';
 /** The slowest first, since they run side by side. */
 export const serverLooks = {
   ...{ folders, databases, firewall, web, certificates, units, packages, configuration },
-  ...{ php, jobs, accounts, mail, containers, sockets, backups, machine },
+  ...{ php, jobs, possibleJobs, accounts, mail, containers, sockets, backups, machine },
 };
 
 export type RunningServer = FactValues<typeof serverLooks>;

@@ -103,7 +103,7 @@ it('writes a sound file with what was found beside each line', () => {
   expect(text).toMatchInlineSnapshot(`
     "# yaml-language-server: $schema=./relais.schema.json
     # Made by relais twin from my-server. The comments say what was found there.
-    cluster: my-server
+    cluster: blog
     nodes:
       my-server: 192.0.2.11 # Debian GNU/Linux 13 (trixie); it keeps this address
       second: 192.0.2.12 # the second machine
@@ -124,7 +124,7 @@ it('writes a sound file with what was found beside each line', () => {
               conf: ./blog.example.org.conf # from /etc/apache2/sites-enabled/blog.conf, /etc/apache2/sites-enabled/blog-le-ssl.conf
               replaces: [/etc/apache2/sites-enabled/blog.conf, /etc/apache2/sites-enabled/blog-le-ssl.conf] # so that nothing answers twice
 
-    # These run only on the machine that has the service address:
+    # These stay as they are, and run only on the machine that has the service address:
     # - The cron job of root: @daily php /srv/report.php # a
     # Under jobs: of the service, relais also makes up for a missed run, and reports a failed one: docs/jobs.md
     "

@@ -6,8 +6,11 @@ import { printableLine } from '../../hosts/printable.ts';
 import { whyNotBackedUp } from '../../subjects/offsite/offsite-schema.ts';
 import { sizeText, titles } from './describe-server.ts';
 import type { DatabaseServer } from './look/data.ts';
+import type { PossibleJob } from './look/jobs.ts';
 import { type MovedFolders, movedFolders } from './moved-folders.ts';
+import { movedJobs } from './moved-jobs.ts';
 import { type MovedSite, type MovedSites, type MovedTls, movedSites } from './moved-sites.ts';
+import { becomesJob } from './only-once.ts';
 import type { RunningServer } from './server.ts';
 
 export interface TwinWishes {
@@ -53,7 +56,7 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
   const text = [
     '# yaml-language-server: $schema=./relais.schema.json',
     `${madeBy(server)} The comments say what was found there.`,
-    `cluster: ${plain(clusterName(server))}`,
+    `cluster: ${plain(clusterName(server, sites))}`,
     'nodes:',
     line(2, nodeText(first), `${server.machine.system}; ${isNew ? 'it keeps this address' : 'its new own address'}`),
     line(2, nodeText(second), 'the second machine'),
@@ -79,8 +82,9 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
     ...tlsLines(sites?.tls ?? { kind: 'none' }),
     ...databaseLines(database, arbiter),
     ...syncLines(movedFolders(server)),
+    ...movedJobLines(movedJobs(server)),
     ...(sites === undefined ? [] : siteLines(sites, server, confs)),
-    ...jobLines(findings.filter(({ code }) => isSettled(code))),
+    ...jobLines(findings.filter(({ code, remedy }) => isSettled(code) && !remedy.startsWith(becomesJob))),
     ...leftLines(findings.filter(({ code }) => !isSettled(code))),
     '',
   ].join('\n');
@@ -134,8 +138,14 @@ const comment = (text: string): string => printableLine(text, 160);
 const line = (indent: number, content: string, found: string): string =>
   `${' '.repeat(indent)}${content} # ${comment(found)}`;
 
-const clusterName = ({ machine }: RunningServer): string =>
-  (machine.name.split('.')[0] ?? '').replaceAll(/[^A-Za-z\d-]/g, '-').replace(/^-+/, '') || 'server';
+/** After the first site: the cluster may outlive the machine, and status would begin with the name of a dead one. */
+const clusterName = ({ machine }: RunningServer, sites: MovedSites | undefined): string =>
+  [
+    ...(sites?.sites ?? []).map(({ name }) => name.replace(/^www\./, '')).filter((name) => name.includes('.')),
+    machine.name,
+  ]
+    .map((name) => (name.split('.')[0] ?? '').replaceAll(/[^A-Za-z\d-]/g, '-').slice(0, 32))
+    .find((name) => /^[A-Za-z]/.test(name)) ?? 'server';
 
 const tlsLines = (tls: MovedTls): readonly string[] => {
   if (tls.kind === 'none') return [];
@@ -216,12 +226,26 @@ const replacesLines = ({ files }: MovedSite): readonly string[] => {
 /** A copy gives these jobs a condition: see copy/cron-guard.ts. */
 export const isSettled = (code: string): boolean => code === 'twin/cron-job' || code === 'twin/timer';
 
+const movedJobLines = (jobs: readonly PossibleJob[]): readonly string[] =>
+  jobs.length === 0
+    ? []
+    : [
+        line(4, 'jobs:', 'the apply turns off the cron line of each job whose at: and run: are unchanged'),
+        ...jobs.flatMap(({ name, file, fields: { at, run, user, folder } }) => [
+          line(6, `${plain(name)}:`, `from ${file}`),
+          `        at: ${JSON.stringify(at)}`,
+          `        run: ${plain(run)}`,
+          `        user: ${plain(user)}`,
+          `        folder: ${folder}`,
+        ]),
+      ];
+
 const jobLines = (jobs: readonly Diagnostic[]): readonly string[] =>
   jobs.length === 0
     ? []
     : [
         '',
-        '# These run only on the machine that has the service address:',
+        '# These stay as they are, and run only on the machine that has the service address:',
         ...jobs.map(
           ({ message }) => `# - ${comment(message.replace(/ would (run|start its job) on both machines/, ''))}`,
         ),

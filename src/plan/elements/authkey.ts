@@ -18,10 +18,11 @@ for my $key (grep { -f } @ARGV) {
   close $sum or die "sha256sum failed\\n";
 }`;
 
-type Read = Pick<ElementKind<AuthkeyElement>, 'kind' | 'id' | 'query' | 'read'>;
+type Read = Pick<ElementKind<AuthkeyElement>, 'kind' | 'id' | 'question' | 'query' | 'read'>;
 
 export const authkeyQuery: Read = {
   kind: 'authkey',
+  question: () => 'which key the cluster has',
   id: () => 'authkey',
   query: () => look(body, authkeyPath, nextKeyPath),
   read: (answer, desired) => {

@@ -59,6 +59,7 @@ export const takeBlockAway = (path: string, label: string): Command =>
 
 export const blockKind: ElementKind<BlockElement> = {
   kind: 'block',
+  question: ({ path }) => `what is in ${path}`,
   id: (element) => `block ${element.path} ${element.label}`,
   query: (desired) => look(body, desired.path, beginMark(desired.label), endMark(desired.label)),
   read: (answer, desired) => {

@@ -20,6 +20,7 @@ if (open my $purpose, "<", "$folder/purpose") { print <$purpose> }`;
 
 export const sharedKind: ElementKind<SharedElement> = {
   kind: 'shared',
+  question: ({ folder }) => `what is in ${folder}`,
   id: ({ folder }) => `shared ${folder}`,
   query: ({ folder, files }) => look(body, folder, ...files),
   read: ({ exitCode, stdout }, desired) => {

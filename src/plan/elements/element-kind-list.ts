@@ -1,17 +1,10 @@
 /**
- * All kinds of elements. The key and the certificate are compared for all nodes together. A new kind is a type in ../element.ts, a file and a line here, and a
- * folder in test/plans/ as its test.
+ * All kinds of elements. A new kind is a type in ../element.ts, a line here or in the `kinds` of its subject, and a folder in test/plans/ as its test.
  */
 
-import { certificateQuery } from '../../subjects/arbiter/certificate-kind.ts';
-import { stackKind } from '../../subjects/compose/stack-kind.ts';
-import { databaseKind } from '../../subjects/database/database-kind.ts';
-import { firewallKind } from '../../subjects/firewall/firewall-kind.ts';
-import { programKind } from '../../subjects/packaged/program-kind.ts';
-import { serverCertificateKind } from '../../subjects/tls/server-certificate-kind.ts';
-import { copiedFoldersKind } from '../../subjects/uploads/copied-folders-kind.ts';
+import { subjects } from '../../subjects/subject-list.ts';
 import type { Element } from '../element.ts';
-import type { ElementKind } from '../element-kind.ts';
+import type { ElementKind, SomeKind } from '../element-kind.ts';
 import { authkeyQuery } from './authkey.ts';
 import { blockKind } from './block.ts';
 import { sharedKind } from './common-secrets.ts';
@@ -20,54 +13,18 @@ import { packagesKind } from './packages.ts';
 import { treeKind } from './tree.ts';
 import { clockKind, unitKind } from './unit.ts';
 
-type Kinds = { readonly [K in Element['kind']]: ElementKind<Extract<Element, { kind: K }>> };
-
-const kinds: Kinds = {
-  packages: packagesKind,
-  clock: clockKind,
-  block: blockKind,
-  firewall: firewallKind,
-  file: fileKind,
-  link: linkKind,
-  tree: treeKind,
+const all: readonly SomeKind[] = [
+  ...[packagesKind, clockKind, blockKind, fileKind, linkKind, treeKind, unitKind, sharedKind],
   // The key is compared for all nodes together: see authkeyChanges.
-  authkey: { ...authkeyQuery, change: () => undefined },
-  // So is the certificate, also with the arbiter: see certificateChanges.
-  certificate: { ...certificateQuery, change: () => undefined },
-  unit: unitKind,
-  shared: sharedKind,
-  'server-certificate': serverCertificateKind,
-  'copied-folders': copiedFoldersKind,
-  database: databaseKind,
-  program: programKind,
-  stack: stackKind,
-};
+  { ...authkeyQuery, change: () => undefined },
+  ...subjects.flatMap(({ kinds = [] }) => kinds),
+];
 
-type Words = { readonly [K in Element['kind']]: (element: Extract<Element, { kind: K }>) => string };
-
-/** The question to a node, as the end of the sentence "one could not tell …". */
-const words: Words = {
-  packages: () => 'which packages are installed',
-  clock: () => 'whether a time service runs',
-  block: ({ path }) => `what is in ${path}`,
-  firewall: () => 'what its firewall allows',
-  file: ({ path }) => `what is in ${path}`,
-  link: ({ path }) => `where ${path} points to`,
-  tree: ({ link }) => `which content is at ${link}`,
-  authkey: () => 'which key the cluster has',
-  certificate: () => 'which certificate it has for the arbiter',
-  unit: ({ unit }) => `whether ${unit} runs`,
-  shared: ({ folder }) => `what is in ${folder}`,
-  'server-certificate': ({ path }) => `which certificate is in ${path}`,
-  'copied-folders': () => 'what is in its copied folders',
-  database: () => 'which databases it has',
-  program: ({ program }) => `whether ${program} is set up`,
-  stack: () => 'which images it has',
-};
-
-export const questionAbout = <E extends Element>(element: E): string =>
-  (words[element.kind] as unknown as (element: E) => string)(element);
+const byName = new Map(all.map((kind) => [kind.kind, kind]));
 
 /** Returns the kind of this element. */
-export const kindOf = <E extends Element>(element: E): ElementKind<E> =>
-  kinds[element.kind] as unknown as ElementKind<E>;
+export const kindOf = <E extends Element>(element: E): ElementKind<E> => {
+  const kind = byName.get(element.kind);
+  if (kind === undefined) throw new Error(`No subject has "${element.kind}" among its kinds.`);
+  return kind as unknown as ElementKind<E>;
+};

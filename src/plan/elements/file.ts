@@ -25,6 +25,7 @@ const saysTheSame = ({ content }: FileElement, desired: FileElement): boolean =>
 
 export const fileKind: ElementKind<FileElement> = {
   kind: 'file',
+  question: ({ path }) => `what is in ${path}`,
   id: (element) => `file ${element.path}`,
   query: (desired) => stateOf(desired).ask,
   read: (answer, desired) => {
@@ -130,6 +131,7 @@ const linkStateOf = ({ path }: LinkElement) => filesFact([{ path, want: 'text' }
 /** Symbolic links, such as those of a2enmod and a2ensite. */
 export const linkKind: ElementKind<LinkElement> = {
   kind: 'link',
+  question: ({ path }) => `where ${path} points to`,
   id: (element) => `link ${element.path}`,
   query: (desired) => linkStateOf(desired).ask,
   read: (answer, desired) => {

@@ -17,6 +17,7 @@ print "unfinished\\n" if -e "${installMarker}";`;
 
 export const packagesKind: ElementKind<PackagesElement> = {
   kind: 'packages',
+  question: () => 'which packages are installed',
   id: () => 'packages',
   query: (desired) => look(body, ...desired.names),
   read: (answer, desired) => {

@@ -10,6 +10,7 @@ const body = programText(import.meta.url, './tree.pl');
 
 export const treeKind: ElementKind<TreeElement> = {
   kind: 'tree',
+  question: ({ link }) => `which content is at ${link}`,
   id: (element) => `tree ${element.link}`,
   // A site with a million files takes long, so its query runs alone, and other queries do not wait for it.
   query: (desired) => withTimeout(look(body, desired.link, ...writersWords(writersOf(desired))), 120_000),

@@ -79,6 +79,7 @@ const startOf = ({ unit, start }: UnitElement): readonly Command[] =>
 
 export const unitKind: ElementKind<UnitElement> = {
   kind: 'unit',
+  question: ({ unit }) => `whether ${unit} runs`,
   id: (element) => `unit ${element.unit}`,
   query: ({ unit, replacedBy = [] }) => unitStates([unit, ...replacedBy]).ask,
   read: (answer, desired) => {
@@ -150,6 +151,7 @@ systemctl unmask --quiet systemd-timesyncd; systemctl enable --now --quiet syste
 /** A time service must run: the one that the admin has chosen, or Debian's default systemd-timesyncd. */
 export const clockKind: ElementKind<ClockElement> = {
   kind: 'clock',
+  question: () => 'whether a time service runs',
   id: () => 'clock',
   query: () => script(look, ...services),
   // systemctl prints one state for each unit.

@@ -110,6 +110,8 @@ const said = (element: Element): readonly unknown[] => {
       return [element.kind, element.engine];
     case 'program':
       return [element.kind, element.program, element.lacks ?? []];
+    case 'cron-lines':
+      return [element.kind, element.lines];
     case 'stack':
       return [element.kind, element.service, element.images, element.owner];
   }

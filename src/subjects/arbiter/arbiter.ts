@@ -5,6 +5,7 @@ import { desiredCorosync } from '../../plan/desired-corosync.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { arbiterPort, qdevicePackage, qdeviceUnit, qnetdPackage, qnetdUnit } from './arbiter-names.ts';
+import { certificateQuery } from './certificate-kind.ts';
 import { arbiterReached, quorumDevice } from './checks.ts';
 import { deviceRemoval, reachSteps, usesTls } from './quorum-device.ts';
 import { arbiterForHalves, arbiterName, oneQuorumDevice } from './rules.ts';
@@ -20,6 +21,8 @@ ExecStartPost=-/usr/bin/renice --priority -20 --pid $MAINPID
 export const arbiter: Subject = {
   name: 'arbiter',
   title: '[`arbiter:`](safety.md#arbiter)',
+  // Certificates are compared for all machines together: see certificateChanges.
+  kinds: [{ ...certificateQuery, change: () => undefined }],
   rules: [arbiterForHalves, arbiterName, oneQuorumDevice],
   packages: (config) => (config.arbiter === undefined ? [] : [qdevicePackage]),
   elements: (config, { name: node }) =>

@@ -15,10 +15,11 @@ for name in "QNet CA" "Cluster Cert"; do certutil -L -d "$1" -n "$name" -a 2>/de
 const ofArbiter = `sed -n '/^-----BEGIN/,/^-----END/p' "$1"
 corosync-qnetd-tool -l -c "$2" 2>/dev/null | sed -n 's/^[[:space:]]*Client address:/client/p'`;
 
-type Read = Pick<ElementKind<CertificateElement>, 'kind' | 'id' | 'query' | 'read'>;
+type Read = Pick<ElementKind<CertificateElement>, 'kind' | 'id' | 'question' | 'query' | 'read'>;
 
 export const certificateQuery: Read = {
   kind: 'certificate',
+  question: () => 'which certificate it has for the arbiter',
   id: () => 'certificate',
   query: ({ of, cluster }) =>
     of === 'arbiter' ? script(ofArbiter, authorityFile, cluster) : script(ofNode, nodeCertificates),

@@ -19,6 +19,7 @@ export const readPins = (text: string, service: string): Readonly<Record<string,
 
 export const stackKind: ElementKind<StackElement> = {
   kind: 'stack',
+  question: () => 'which images it has',
   id: ({ service }) => `stack ${service}`,
   query: ({ service }) =>
     withTimeout(script(`${listPins}\necho "owner $(id -u "$1" 2>/dev/null)"`, stackUser(service)), 60_000),

@@ -9,7 +9,7 @@ import type { Subject } from '../subject.ts';
 import { definitionFile, imagesFolder, saveImagesProgram, tryStack } from './compose.ts';
 import { stackUnit } from './compose-schema.ts';
 import { positionOf } from './sources.ts';
-import { stackChanges } from './stack-kind.ts';
+import { stackChanges, stackKind } from './stack-kind.ts';
 import { standalone } from './standalone.ts';
 import { status } from './status.ts';
 
@@ -53,6 +53,7 @@ const loadImages = 'for file in "$1"/*.tar; do [ ! -e "$file" ] || podman load -
 export const stacks: Subject = {
   name: 'stacks',
   title: '[`compose:`](containers.md)',
+  kinds: [stackKind],
   changes: stackChanges,
   proofs: trials,
   inventory,

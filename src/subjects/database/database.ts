@@ -8,6 +8,7 @@ import { assistants, emptyInventory, type Inventory, type NewKeys } from '../lif
 import type { Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { databaseChanges } from './database-changes.ts';
+import { databaseKind } from './database-kind.ts';
 import { engineOf } from './engines.ts';
 import { keptDatabases } from './kept-data.ts';
 import { existingDataChecks } from './mariadb/checks/checks.ts';
@@ -55,6 +56,7 @@ const newKeys: NewKeys = {
 export const database: Subject = {
   name: 'database',
   title: '[`database:`](databases.md)',
+  kinds: [databaseKind],
   rules: databaseRules,
   kept: keptDatabases,
   checks: [...existingDataChecks, postgresqlCheck],

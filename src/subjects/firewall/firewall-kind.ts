@@ -72,6 +72,7 @@ const wantedIn = (look: Look, { openings, beside }: FirewallElement): readonly O
 
 export const firewallKind: ElementKind<FirewallElement> = {
   kind: 'firewall',
+  question: () => 'what its firewall allows',
   id: () => 'firewall',
   query: () => query,
   /** Returns the openings that every active firewall allows now and after a reboot, and those that are no longer needed. */

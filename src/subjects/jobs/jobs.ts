@@ -12,6 +12,7 @@ import { assistants, emptyInventory, type Inventory, type Standalone, type Unit 
 import type { Subject } from '../subject.ts';
 import { readyAttribute, serverOf } from '../websites/servers.ts';
 import { commandUsers } from './check-users.ts';
+import { cronLinesKind } from './cron-lines-kind.ts';
 import { followerText, followerUnit, jobUnit, serviceText, timerText, unitsStartedBy } from './job-units.ts';
 import { jobsList } from './jobs-agent.ts';
 import { commandRules } from './rules.ts';
@@ -39,6 +40,7 @@ const elements = (config: ClusterConfig, { name: node }: NodeConfig): readonly E
   });
   const rows = [...config.nodes.map(({ name }) => ['node', name]), ...servers];
   return [
+    { kind: 'cron-lines', node, origin, jobs: services.flatMap((service) => service.jobs ?? []), lines: [] },
     file(jobsList, rows.map((row) => `${row.join('\t')}\n`).join('')),
     file(`/etc/systemd/system/${followerUnit}`, followerText),
     { kind: 'unit', node, unit: followerUnit, enabled: true, active: true, origin },
@@ -112,6 +114,7 @@ export const jobs: Subject = {
   name: 'jobs',
   title: '[jobs](jobs.md)',
   rules: [commandRules('jobs')],
+  kinds: [cronLinesKind],
   checks: [commandUsers, sameJobs],
   packages: (config) => (servicesWithJobs(config).length === 0 ? [] : ['perl']),
   elements,

@@ -135,11 +135,15 @@ LATER=yes
     expect([found?.severity, proposedBy(found)]).toEqual(['warning', expect.stringContaining('run: "php remind.php"')]);
   });
 
-  it('is named where a line with a condition has become a job, and is still there', async () => {
-    const rows = rowsOf(guarded('root'));
-    const text = fileWith('php: yes', 'jobs: { remind: { at: "0 3 * * *", run: php remind.php } }');
-    expect(await checkFile(text, [rows, rows])).toMatchObject([
-      { severity: 'warning', remedy: expect.stringContaining('delete the line from /etc/cron.d/town') },
-    ]);
+  it.each([
+    ['', []],
+    [
+      ', user: root',
+      [{ severity: 'warning', remedy: expect.stringContaining('delete the line from /etc/cron.d/town') }],
+    ],
+  ])('is named where a line has become a job, unless the apply turns it off: %j', async (user, found) => {
+    const rows = rowsOf(guarded('www-data'));
+    const text = fileWith('php: yes', `jobs: { remind: { at: "0 3 * * *", run: php remind.php${user} } }`);
+    expect(await checkFile(text, [rows, rows])).toMatchObject(found);
   });
 });

@@ -8,13 +8,14 @@ import { schemeOf } from '../websites/servers.ts';
 import { cacheElements, cacheUnits } from './cache-at-boot.ts';
 import { programsNotInUse } from './checks.ts';
 import { passwordFile } from './packaged-program.ts';
-import { programChanges } from './program-kind.ts';
+import { programChanges, programKind } from './program-kind.ts';
 import { type ProgramSite, programSitesOf } from './program-sites.ts';
 import { programRules } from './rules.ts';
 
 export const packaged: Subject = {
   name: 'packaged',
   title: '`program:`',
+  kinds: [programKind],
   rules: programRules,
   checks: [programsNotInUse],
   packages: ({ services }) =>

@@ -20,6 +20,7 @@ const enabledFiles = ({ apacheConf, units = [] }: Partial<PackagedProgram> = {})
 
 export const programKind: ElementKind<ProgramElement> = {
   kind: 'program',
+  question: ({ program }) => `whether ${program} is set up`,
   id: ({ program }) => `program ${program}`,
   query: ({ program }) => look(body, setUpMark(program), openMark(program), ...enabledFiles(programNamed(program))),
   read: ({ exitCode, stdout }, desired) => {

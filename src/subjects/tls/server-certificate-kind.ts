@@ -21,6 +21,7 @@ exit 1`;
 
 export const serverCertificateKind: ElementKind<ServerCertificateElement> = {
   kind: 'server-certificate',
+  question: ({ path }) => `which certificate is in ${path}`,
   id: ({ path }) => `server-certificate ${path}`,
   query: ({ path, issuer }) => look(body, path, issuer, authorityFolder),
   read: ({ exitCode, stdout }, desired) =>

@@ -8,6 +8,7 @@ import { configuredKinds } from '../websites/service-kinds.ts';
 import { tlsElements } from './certificates.ts';
 import { acmeFolder, authorityFolder } from './program.ts';
 import { tlsRules } from './rules.ts';
+import { serverCertificateKind } from './server-certificate-kind.ts';
 import { status } from './status.ts';
 
 const inventory = ({ services }: ClusterConfig): Inventory => ({
@@ -47,6 +48,7 @@ const standalone: Standalone = {
 export const tls: Subject = {
   name: 'tls',
   title: '[certificates](certificates.md)',
+  kinds: [serverCertificateKind],
   rules: tlsRules,
   packages: ({ services }) =>
     services.flatMap((service) => {

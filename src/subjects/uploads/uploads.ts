@@ -12,6 +12,7 @@ import type { Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { databasesNotCopied, foldersToCopy } from './checks.ts';
 import { copiedFolders } from './copied-folder.ts';
+import { copiedFoldersKind } from './copied-folders-kind.ts';
 import { copyChanges } from './copy-changes.ts';
 import { copyElements, copyOpenings, copyPackages } from './copy-unit.ts';
 import { handOverElements, handOverPackages } from './hand-over.ts';
@@ -69,6 +70,7 @@ const standalone: Standalone = {
 export const uploads: Subject = {
   name: 'uploads',
   title: '[`sync:`](uploads.md)',
+  kinds: [copiedFoldersKind],
   rules: [syncedOnce],
   kept: [doubtfulFiles],
   packages: (config) => [...copyPackages(config), ...handOverPackages(config)],

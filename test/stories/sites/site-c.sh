@@ -1,4 +1,4 @@
-# A server as an admin sets it up by hand. $1 is the site's name, $2 a line for cron, $3 the name of the database.
+# A server as an admin sets it up by hand. $1 is the site's name, $2 a crontab, $3 the name of the database.
 set -e
 export DEBIAN_FRONTEND=noninteractive
 apt-get -qq update
@@ -14,6 +14,7 @@ mv /var/lib/mysql /srv/disk/mysql
 printf '[mysqld]\ndatadir=/srv/disk/mysql\n' >/etc/mysql/mariadb.conf.d/90-disk.cnf
 systemctl start mariadb
 mariadb -e "CREATE DATABASE $3; GRANT ALL ON $3.* TO 'www-data'@localhost IDENTIFIED VIA unix_socket"
+mariadb -e "CREATE DATABASE archive; CREATE TABLE archive.visits (day DATE)"
 
 mkdir /etc/town /var/www/town
 install -d -o www-data -g www-data /var/www/data

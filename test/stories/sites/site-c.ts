@@ -2,7 +2,7 @@
 import { logins } from '../../support/probes/logins.ts';
 import { rowsIn } from '../../support/probes/tables.ts';
 import { uploads } from '../../support/probes/uploads.ts';
-import { cronJob } from '../../support/probes/work/reported.ts';
+import { cronJob, mailingCronJob } from '../../support/probes/work/reported.ts';
 import { oneHolder, pageOfVersion, pages } from '../../support/probes/work/served.ts';
 import { settings } from '../../support/probes/work/settings.ts';
 import { pagesIn, type Site } from '../site.ts';
@@ -22,7 +22,7 @@ export const siteC: Site = {
   debian: '12',
   engine: 'mariadb',
   services: [probes],
-  work: [oneHolder, pages, settings, cronJob],
+  work: [oneHolder, pages, settings, cronJob, mailingCronJob],
   files: ({ web1, web2, arbiter, addresses }) => ({
     'lab.yaml': `cluster: story-c
 nodes: { web1: ${web1}, web2: ${web2} }

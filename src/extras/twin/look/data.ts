@@ -9,6 +9,8 @@ export interface DatabaseServer {
   readonly version: string;
   readonly isRunning: boolean;
   readonly databases: readonly { readonly name: string; readonly bytes: number }[];
+  /** MariaDB's tables that a copy can't be trusted with, as `database.table`. `why` is an engine, or `no primary key`. */
+  readonly unsafeTables?: readonly { readonly name: string; readonly why: string }[];
 }
 
 export const databases = lookBy(
@@ -16,8 +18,10 @@ export const databases = lookBy(
   programText(import.meta.url, './databases.pl'),
   (rows): readonly DatabaseServer[] => {
     const all = rows('database', 3);
+    const unsafeTables = rows('table', 2).map(([name = '', why = '']) => ({ name, why }));
     return rows('server', 3).map(([engine = '', version = '', state]) => ({
       ...{ engine, version, isRunning: state === 'answers' },
+      ...(engine === 'mariadb' && unsafeTables.length > 0 && { unsafeTables }),
       databases: all.flatMap(([of, name = '', bytes = '']) =>
         version !== '' && of === version ? [{ name, bytes: numberOf(bytes) }] : [],
       ),

@@ -2,6 +2,15 @@
 my $size = 'SELECT s.schema_name, COALESCE(SUM(t.data_length + t.index_length), 0) FROM information_schema.schemata s
   LEFT JOIN information_schema.tables t ON t.table_schema = s.schema_name
   WHERE s.schema_name NOT IN ("mysql", "information_schema", "performance_schema", "sys") GROUP BY s.schema_name';
+my $unsafe = <<'SQL';
+SELECT CONCAT(t.table_schema, '.', t.table_name), IF(t.engine = 'InnoDB', 'no primary key', t.engine)
+FROM information_schema.tables t
+LEFT JOIN (SELECT DISTINCT table_schema, table_name FROM information_schema.columns WHERE column_key = 'PRI') k
+  ON k.table_schema = t.table_schema AND k.table_name = t.table_name
+WHERE t.table_type = 'BASE TABLE' AND (t.engine <> 'InnoDB' OR k.table_name IS NULL)
+  AND t.table_schema NOT IN ('mysql', 'sys', 'performance_schema', 'information_schema', 'relais')
+ORDER BY 1
+SQL
 if (-x '/usr/sbin/mariadbd' || -x '/usr/sbin/mysqld') {
     my ($client) = grep { -x "/usr/bin/$_" } qw(mariadb mysql);
     # Debian's own account gets in where somebody gave root a password.
@@ -16,6 +25,7 @@ if (-x '/usr/sbin/mariadbd' || -x '/usr/sbin/mysqld') {
     row('server', -x '/usr/sbin/mariadbd' ? 'mariadb' : 'mysql', $version, defined $version ? 'answers' : 'silent');
     if (defined $version) {
         for (lines_of(@login, '-N', '-B', '-e', $size)) { row('database', $version, split /\t/) }
+        for (lines_of(@login, '-N', '-B', '-e', $unsafe)) { row('table', split /\t/) }
     }
 }
 for (lines_of('pg_lsclusters', '-h')) {

@@ -3,7 +3,6 @@ import { type Command, command, script } from '../../../command/command.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { Element } from '../../../plan/element.ts';
 import type { Change } from '../../../plan/element-kind.ts';
-import { kindOf } from '../../../plan/elements/element-kind-list.ts';
 import type { Observed } from '../../../plan/observed.ts';
 import type { State } from '../../../plan/state.ts';
 import type { ServiceImpact, Step } from '../../../plan/step.ts';
@@ -95,7 +94,7 @@ export const serverSteps = (
 ): readonly Step[] => {
   const changed = new Set(changes.flatMap((change) => change.steps.map((step) => step.id)));
   return [...desired.nodes].flatMap(([node, elements]): readonly Step[] => {
-    const touched = [...elements.values()].filter((element) => changed.has(`${node}/${kindOf(element).id(element)}`));
+    const touched = [...elements].flatMap(([id, element]) => (changed.has(`${node}/${id}`) ? [element] : []));
     const kinds = new Set([
       ...touched.flatMap((element) => readerOf(element) ?? []),
       ...[...(unread.get(node) ?? [])].flatMap((name) => configuredKinds.find((kind) => kind.name === name) ?? []),

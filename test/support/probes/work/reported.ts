@@ -8,13 +8,13 @@ const reportsOf = ({ reports }: WatchedSite, kind: Report['kind']): readonly Rep
   reports.filter((report) => report.kind === kind);
 
 /** Jobs at these seconds of each minute. */
-const jobsAt = (name: string, seconds: readonly number[], by: 'relais' | 'cron'): WorkProbe => ({
+const jobsAt = (name: string, seconds: readonly number[], by: 'relais' | 'cron', label = ''): WorkProbe => ({
   name,
   watch: (site) => {
     const fromMs = Date.now();
     return async () =>
       seconds.flatMap((second) => {
-        const runs = reportsOf(site, 'job').filter(({ text }) => text === String(second));
+        const runs = reportsOf(site, 'job').filter(({ text }) => text === `${label}${second}`);
         return judgeJob(second, runs, { outages: site.outages, fromMs, nowMs: Date.now() }, by);
       });
   },
@@ -36,8 +36,12 @@ export const reportingJobs = (gateway: string, site: string): string =>
 
 export const cronJob = jobsAt('cron job', [0], 'cron');
 
-/** For /etc/cron.d. */
-export const reportingCronLine = (gateway: string): string => `* * * * * root ${reportLine(gateway, 'job', '0')}`;
+export const mailingCronJob = jobsAt('cron job that mails', [0], 'cron', 'mailing');
+
+/** For /etc/cron.d. `relais twin` makes a job of the first line. The second one stays, because it mails its output. */
+export const reportingCrontab = (gateway: string): string => `* * * * * root ${reportLine(gateway, 'job', '0')}
+MAILTO=root
+* * * * * root ${reportLine(gateway, 'job', 'mailing0')}`;
 
 /** A program for sh that reports its version every second. */
 export const reportingWorker = (gateway: string, version: string): string =>
