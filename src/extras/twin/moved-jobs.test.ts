@@ -7,6 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { writeFiles } from '../../../test/content-here.ts';
 import type { Command } from '../../command/command.ts';
 import { readConfig } from '../../config/read-config.ts';
+import { answerIn, signed, unsigned } from '../../facts/answer.ts';
 import { valuesOf } from '../../facts/fact.ts';
 import type { CronLinesElement } from '../../subjects/jobs/cron-lines-element.ts';
 import { cronLinesKind } from '../../subjects/jobs/cron-lines-kind.ts';
@@ -47,7 +48,8 @@ const twin = (crontabs: Readonly<Record<string, string>>) => {
 
   const jobs = config.services[0]?.jobs ?? [];
   const desired: CronLinesElement = { kind: 'cron-lines', node: 'one', origin: config.place, jobs, lines: [] };
-  const plan = () => cronLinesKind.change(desired, cronLinesKind.read(run(cronLinesKind.query(desired)), desired));
+  const ask = (query: Command) => answerIn(unsigned(run(signed(query))));
+  const plan = () => cronLinesKind.change(desired, cronLinesKind.read(ask(cronLinesKind.query(desired)), desired));
   const apply = (): void => {
     for (const { action } of plan()?.steps ?? []) if (action.kind === 'run') action.commands.forEach(run);
   };
@@ -80,6 +82,13 @@ it('makes jobs of cron lines, and the apply turns off these lines and no others'
     `# Now the job tidy in relais.yaml: @daily ${guard} /srv/tidy.sh 100\\%\n0 3 * * * ${guard} date +%F\n`,
   );
   expect(statSync(root + own).mode & 0o777).toBe(0o600);
+});
+
+it('changes nothing on a machine without the condition', () => {
+  const { root, plan } = twin({ [system]: '0 3 * * * root /srv/report.sh\n' });
+  expect(plan()).toBeDefined();
+  rmSync(`${root}/usr/local/bin/only-beside`);
+  expect(plan()).toBeUndefined();
 });
 
 it.each([

@@ -9,7 +9,7 @@ import type { CronLinesElement } from './cron-lines-element.ts';
 const turnOff = programText(import.meta.url, './turn-off-cron.pl');
 
 const query = {
-  ...command('perl', '-e', `exit if !-e '/usr/local/bin/only-beside';\n${cronJobsProgram}`),
+  ...command('perl', '-e', `if (-e '/usr/local/bin/only-beside') {\n${cronJobsProgram}}`),
   name: 'cron-lines',
 };
 
