@@ -95,6 +95,7 @@ it.each([
   ['has a password', '0 3 * * * root mysqldump -psesame shop'],
   ['gets a password from its crontab', 'DB_PASSWORD=sesame\n0 3 * * * root /srv/dump.sh'],
   ['mails its output', 'MAILTO=root\n0 3 * * * root /srv/report.sh'],
+  ['starts a program in the background', '0 3 * * * root pgrep bot || /srv/bot &'],
   ['has a time that a job can’t have', '0 3 1 * 1 root /srv/report.sh'],
   ['has a tab in its command', '0 3 * * * root cut -d"\t" -f1 /srv/list'],
   ['is too long for a job', `0 3 * * * root echo ${'x'.repeat(2000)}`],

@@ -80,11 +80,14 @@ export interface JobFields {
   readonly folder: string;
 }
 
+/** It may keep a program running. As a job, its run would never end. */
+const detaches = ({ text }: CronJob): boolean => /(?<![&>])&(\s|$)|\b(nohup|setsid|screen|tmux)\s/.test(text);
+
 /** Undefined unless it is a line of a crontab, and a job would do all that it does. A job does not mail its output. */
 export const exactJob = (job: CronJob): JobFields | undefined => {
   const { file, when, user, variables } = job;
   const isMailed = variables.some((each) => /^MAILTO=./.test(each));
-  if (file.endsWith('.timer') || isScript(file) || isMailed || hasPercent(job)) return undefined;
+  if (file.endsWith('.timer') || isScript(file) || isMailed || hasPercent(job) || detaches(job)) return undefined;
   const fields = { at: when, run: runOf(job), user, folder: folderOf(job) };
   return jobsSchema.safeParse({ job: fields }).success ? fields : undefined;
 };

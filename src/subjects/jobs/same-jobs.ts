@@ -65,7 +65,7 @@ const sameJob = (
   // Some jobs have to run on every node, such as backups.
   const isForOne = known !== undefined || guard.test(text) || folders.some((folder) => text.includes(folder));
   const say = isForOne ? warning : note;
-  const isTurnedOff = known === undefined && hasCondition(job);
+  const isTurnedOff = known === undefined && hasCondition(job) && calendarOfAt(when) !== undefined;
   const end = isTurnedOff ? 'relais has turned off the old line.' : endOf(visible(file), nodes.join(' and '));
   const name = known?.name ?? jobNameFor(job, taken);
   taken.add(name);
