@@ -1,0 +1,69 @@
+/** Sizes of PHP and the database that fit each other and a machine. docs/databases.md has a table of them. */
+
+export interface Machine {
+  /** MemTotal of /proc/meminfo. */
+  readonly memoryMb: number;
+  readonly processors: number;
+}
+
+export interface Programs {
+  readonly hasPhp: boolean;
+  readonly engine: 'mariadb' | 'postgresql' | undefined;
+}
+
+/** None is below Debian's default. A size is 0 if its program is not used. */
+export interface Sizes {
+  /** pm.max_children */
+  readonly phpWorkers: number;
+  /** innodb_buffer_pool_size or shared_buffers, a multiple of 128. */
+  readonly databaseMb: number;
+  /** max_connections */
+  readonly connections: number;
+}
+
+const debianDefaults = {
+  phpWorkers: 5,
+  databaseMb: 128,
+  connections: { mariadb: 151, postgresql: 100 },
+} as const;
+
+/** Debian, the cluster, the web server and the copies of files. */
+const systemMb = 640;
+/** A worker with WordPress and some plugins, and its connection in the database. */
+const workerMb = 96;
+/** Further workers only wait for a processor, and make each page slower. */
+const workersPerProcessor = 8;
+const maxWorkers = 128;
+/** Jobs, backups, relais and the admin. */
+const spareConnections = 40;
+
+export const fitSizes = (machine: Machine, { hasPhp, engine }: Programs): Sizes => {
+  const freeMb = nominalMemoryMb(machine.memoryMb) - systemMb;
+  // A quarter leaves room for the kernel's cache, and for programs that relais does not know.
+  const shareMb = Math.min(freeMb / 4, machine.processors * 512, 8192);
+  const databaseMb = engine === undefined ? 0 : Math.max(debianDefaults.databaseMb, Math.floor(shareMb / 128) * 128);
+  const fitting = Math.floor(((freeMb - databaseMb) * 0.75) / workerMb);
+  const workers = Math.min(fitting, machine.processors * workersPerProcessor, maxWorkers);
+  const phpWorkers = hasPhp ? Math.max(debianDefaults.phpWorkers, workers) : 0;
+  // During a move, the workers of two nodes are connected.
+  const needed = 2 * phpWorkers + spareConnections;
+  const connections = engine === undefined ? 0 : Math.max(debianDefaults.connections[engine], needed);
+  return { phpWorkers, databaseMb, connections };
+};
+
+const steps = Array.from({ length: 12 }, (_, power) => [512 * 2 ** power, 768 * 2 ** power]).flat();
+
+/**
+ * Returns the size under which such a machine is sold: 1, 1.5, 2, 3, 4, 6, 8 GB and so on. The kernel keeps up to a tenth for itself,
+ * so a step begins at 85 %, far from the MemTotal of any usual machine.
+ */
+const nominalMemoryMb = (memoryMb: number): number => steps.findLast((step) => memoryMb >= step * 0.85) ?? 512;
+
+/** Each node must be able to run the site alone. Returns undefined without machines. */
+export const smallestOf = (machines: readonly Machine[]): Machine | undefined =>
+  machines.length === 0
+    ? undefined
+    : {
+        memoryMb: Math.min(...machines.map(({ memoryMb }) => memoryMb)),
+        processors: Math.min(...machines.map(({ processors }) => processors)),
+      };
