@@ -70,7 +70,9 @@ const namedFor = async (config: ClusterConfig): Promise<readonly [Held, Held]> =
     new Set(await Promise.all([...new Set(files)].map((file) => realpath(file).catch(() => file))));
   const { pacemaker: _, ...named } = config;
   const ofPrograms = new Set(serversIn(config).flatMap(({ files }) => [files?.unit, files?.environment]));
-  const all = absolutePathsIn(named);
+  // Visitors see the page for a rush anyway.
+  const shown = new Set(sitesOf(config).map(({ busyPage }) => busyPage));
+  const all = absolutePathsIn(named).filter((file) => !shown.has(file));
   return [
     { holds: 'site', named: await real(all) },
     { holds: 'program', named: await real(all.filter((file) => !ofPrograms.has(file))) },
@@ -167,7 +169,9 @@ const filesOf = (config: ClusterConfig): ReadonlyMap<string, Place> =>
     ...serversIn(config).flatMap(({ conf, files, place }) =>
       [conf, files?.unit, files?.environment].flatMap((name) => (name === undefined ? [] : [[name, place] as const])),
     ),
-    ...sitesOf(config).flatMap(({ conf, place }) => (conf === undefined ? [] : [[conf, place] as const])),
+    ...sitesOf(config).flatMap(({ conf, busyPage, place }) =>
+      [conf, busyPage].flatMap((name) => (name === undefined ? [] : [[name, place] as const])),
+    ),
   ]);
 
 const firstPlaces = (named: readonly (readonly [string, Place])[]): ReadonlyMap<string, Place> =>

@@ -91,7 +91,7 @@ const escaped = (value: string): string =>
   value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n');
 
 const metricsOf = (status: ClusterStatus): readonly Metric[] => {
-  const { cluster, nodes, quorum, resources, services } = status;
+  const { cluster, nodes, quorum, resources, services, visitors = [] } = status;
   const pages = services.flatMap(({ name, pages: of }) => of.map((page) => ({ service: name, ...page })));
   const inCluster = (value: number): readonly Sample[] => [[{}, value]];
   return [
@@ -150,6 +150,18 @@ const metricsOf = (status: ClusterStatus): readonly Metric[] => {
           ? [[{ service, site, address }, Math.round(answer.elapsedMs * 1000) / 1_000_000]]
           : [],
       ),
+    },
+    {
+      name: 'relais_visitor_requests',
+      samples: visitors.flatMap(({ node, requests, errors: error, refused, abandoned, late }) =>
+        Object.entries({ abandoned, error, late, refused, served: requests - error - refused - abandoned - late }).map(
+          ([outcome, count]): Sample => [{ node, outcome }, count],
+        ),
+      ),
+    },
+    {
+      name: 'relais_visitor_p90_seconds',
+      samples: visitors.flatMap(({ node, p90Ms }): readonly Sample[] => (p90Ms > 0 ? [[{ node }, p90Ms / 1000]] : [])),
     },
     {
       name: 'relais_certificate_not_after_timestamp_seconds',

@@ -192,6 +192,7 @@ const makeSite = (
     expect = programNamed(program)?.healthPath,
     writable,
     drill,
+    busy,
   }: SitesContent[string],
   nodes: readonly NodeConfig[],
   file: string,
@@ -213,6 +214,8 @@ const makeSite = (
   redirect,
   conf: conf === undefined ? undefined : besideFile(file, conf),
   replaces,
+  busyPage: busy === undefined || busy === 'wait' ? undefined : besideFile(file, busy),
+  waitsWhenBusy: busy === 'wait' ? true : undefined,
   expect: typeof expect === 'string' ? { path: expect } : expect && { ...expect, path: expect.path ?? '/' },
   place,
 });

@@ -28,6 +28,10 @@ export interface SiteConfig {
   readonly errorLog?: string;
   /** Files on the nodes that are disabled when the site begins. */
   readonly replaces?: readonly string[];
+  /** The absolute path on the controller of the page for visitors who are refused in a rush. */
+  readonly busyPage?: string;
+  /** Nobody is refused in a rush. */
+  readonly waitsWhenBusy?: true;
   readonly expect?: ExpectedPage;
   readonly place: Place;
 }

@@ -32,6 +32,7 @@ import { tls } from './tls/tls.ts';
 import { updates } from './updates/updates.ts';
 import { uploads } from './uploads/uploads.ts';
 import { valkey } from './valkey/valkey.ts';
+import { visitors } from './visitors/visitors.ts';
 import { websites } from './websites/websites.ts';
 import { workers } from './workers/workers.ts';
 
@@ -61,6 +62,7 @@ const byName = {
   jobs,
   workers,
   stacks,
+  visitors,
   // After the others, whose files its servers read.
   websites,
   updates,

@@ -1,5 +1,6 @@
 /** Site A, from bare machines to a plain server. */
 
+import { blockedQueue, rush } from './events/busy.ts';
 import { allOff, cutLink, powerCut } from './events/faults.ts';
 import { firstApplyOfA } from './events/first-apply.ts';
 import { droppedTable, fire, machineReplaced } from './events/losses.ts';
@@ -10,6 +11,8 @@ import { tell } from './story.ts';
 
 tell(siteA, [
   firstApplyOfA,
+  rush,
+  blockedQueue,
   move,
   reboot,
   powerCut,

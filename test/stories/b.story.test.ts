@@ -1,5 +1,6 @@
 /** Site B, from bare machines to a plain server. */
 
+import { blockedQueue, rush } from './events/busy.ts';
 import { allOff, cutLink, powerCut } from './events/faults.ts';
 import { firstApplyOfB } from './events/first-apply.ts';
 import { droppedTable, fire, machineReplaced } from './events/losses.ts';
@@ -10,6 +11,8 @@ import { tell } from './story.ts';
 
 tell(siteB, [
   firstApplyOfB,
+  rush,
+  blockedQueue,
   move,
   reboot,
   powerCut,

@@ -83,6 +83,24 @@ const handOn = (...tests: readonly string[]) => run(program, ...tests);
 const filesIn = (folder: string): readonly string[] =>
   readdirSync(root + folder, { recursive: true, encoding: 'utf8' }).toSorted();
 
+it.each(['nginx', 'apache'])(
+  'leaves nothing in the configuration of %s that needs the counter of visitors',
+  (server) => {
+    const sites = '{ a.test: { proxy: "http://127.0.0.1:3000" }, b.test: { root: ./b, php: yes, busy: ./busy.html } }';
+    apply(`${head}  web: { address: 192.0.2.21/24, tls: own, ${server}: { sites: ${sites} } }\n`);
+    const folder = `${root}/etc/${server.replace('apache', 'apache2')}`;
+    const needing = (): string =>
+      spawnSync('grep', ['-riE', 'visitors\\.log|busy|_queue|retry-after|-charset', folder], { encoding: 'utf8' })
+        .stdout;
+    expect(needing()).not.toBe('');
+    expect(handOn().status).toBe(0);
+    expect(needing()).toBe('');
+    expect(
+      textOf(`${folder.slice(root.length)}/sites-available/site-a.test.conf`).match(/127.0.0.1:3000/g),
+    ).not.toBeNull();
+  },
+);
+
 it('gives the sites, their certificates and a program’s environment other names, and leaves the names of sites alone', () => {
   apply(withApache);
   const { status, stderr } = handOn('apache2.service', 'true');

@@ -19,12 +19,16 @@ my $folders = qr{(?:$servers|/etc/systemd/system/|/etc/\*/|/etc/|/usr/local/lib/
 sub renamed { my ($text) = @_; $text =~ s{($folders)relais(?=[/.-])(?!-programs/)}{$1site}g; return $text }
 
 # A configuration without what only relais asked for: headers with the names of node and site,
-# health checks that are not logged, drills, connections that end at a move.
+# health checks that are not logged, drills, connections that end at a move, the counter and its limits.
 sub plain {
     my ($text) = @_;
     $text =~ s/^# Made by relais from relais\.yaml: .*/# Set up by relais, which has left. Change it as you like./m;
     $text =~ s/^[ \t]*(?:Header always set|add_header) Relais-(?:Node|Site) .*\n//mg;
     $text =~ s{^include /etc/nginx/relais-drill.*\n}{}m;
+    $text =~ s{^location \^~ /\.relais-busy/ .*\n}{}m;
+    my $for_counter = qr{access_log \S+/relais-visitors\.log [^;]*;|if \(-e \$relais_queue-\w+\) \{[^\}]*\}};
+    $text =~ s/^ *$for_counter\n| $for_counter//mg;
+    $text =~ s{^ *ErrorDocument 503 "%\{file:/usr/local/lib/relais/busy/.*?</If>\n}{}msg;
     $text =~ s{ ?include /etc/nginx/relais/header\.conf;}{}g;
     $text =~ s/ "expr=! \([^"]*HTTP_USER_AGENT\} == 'relais'\)"//g;
     $text =~ s/ if=\$relais_logged;/;/g;
@@ -133,7 +137,7 @@ my @programs = grep { text_of($_) =~ /the cluster starts and stops this unit/ }
 # ---- Writing them under their new names ----
 for my $path (@old) {
     my $new = $root . renamed(substr $path, length $root);
-    next if $path =~ m{/nginx/relais/header\.conf\z};
+    next if $path =~ m{/nginx/relais/header\.conf\z|/relais-visitors\.conf\z};
     my @stat = stat $path;
     note($new);
     # Keys and certificates have no names in them.

@@ -171,6 +171,7 @@ it('says what stays, what ends, and what visitors notice', () => {
     Ends:
       the services on two. Copies of the data stay there
       the vote of the arbiter
+      the quick answer to visitors in a rush (busy:)
       the start of dummy at boot: Pacemaker runs it, and relais did not make it
 
     Visitors notice:

@@ -11,6 +11,7 @@ const subjects: readonly (readonly [path: RegExp, subject: string])[] = [
   [/relais[-/](certificates|acme)/, 'certificates (tls:)'],
   [/relais[-/](sync|files|hand-over|databases)|copied to and from/, 'the copies of folders (sync:)'],
   [/relais[-/](sessions|node-key)/, 'PHP’s sessions, which are on every node'],
+  [/relais[-/_](visitors|busy)/, 'a count of what visitors get, and a quick answer in a rush (busy:)'],
   [/^\/etc\/(apache2|nginx|haproxy)\//, 'the configuration of the web server'],
   [/^\/etc\/corosync\/corosync\.conf/, 'the settings of Corosync'],
   [/^\/etc\/systemd\/system\/.+\.d\//, 'when services start and stop'],

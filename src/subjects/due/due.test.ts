@@ -70,6 +70,7 @@ beforeEach(() => {
 const env = (): NodeJS.ProcessEnv => ({
   PATH: `${folder}:${process.env.PATH}`,
   RELAIS_NOTIFY: at('notify'),
+  RELAIS_TROUBLE: at('trouble'),
 });
 
 const call = (...words: readonly string[]): string => {
@@ -177,6 +178,13 @@ it('sends one message for a disk without inodes, and one when it has some again'
   expect(messages()).toEqual([expect.stringMatching(/full at \/var\/lib\/php\/sessions: it has no inodes left/)]);
   inodes(60);
   expect(messages()).toEqual([expect.stringMatching(/^The disk of one has room again at/)]);
+});
+
+it('sends one message when the visitors of a site are not served, and one when they are again', () => {
+  writeFileSync(at('trouble'), 'shop.test\n');
+  expect(messages()).toEqual(['Visitors of shop.test are not all served on one. For details, run: relais status']);
+  rmSync(at('trouble'));
+  expect(messages()).toEqual(['Visitors of shop.test are served again.']);
 });
 
 it('sends a message when firewall rules of relais are gone, but not for those that an apply took away', () => {

@@ -27,6 +27,13 @@ sub troubles {
         ),
         (
             map { [
+                "visitors $_",
+                "Visitors of $_ are not all served on $host. $more",
+                "Visitors of $_ are served again."
+            ] } split ' ', text_of($ENV{RELAIS_TROUBLE} // '/run/relais-visitors/trouble')
+        ),
+        (
+            map { [
                 'firewall',
                 "Firewall rules of the cluster are gone on $host. To restore them, run: relais apply",
                 "The firewall of $host lets the cluster in again."

@@ -179,6 +179,16 @@ while (my @some = splice @pages, 0, 10) {
 metric('relais_page_up', @up);
 metric('relais_page_duration_seconds', @took);
 
+# ---- What visitors got: see relais-visitors.service ----
+if (open my $figures, '<', $ENV{RELAIS_FIGURES} // '/run/relais-visitors/figures') {
+    my ($all, %count, $p90_ms);
+    ($all, @count{qw(error refused abandoned late)}, $p90_ms) = split ' ', said($figures);
+    $all -= $_ for values %count;
+    $count{served} = $all;
+    metric('relais_visitor_requests', map { [$count{$_}, node => $self, outcome => $_] } sort keys %count);
+    metric('relais_visitor_p90_seconds', [$p90_ms / 1000, node => $self]) if $p90_ms;
+}
+
 # ---- Certificates ----
 my @ends;
 for (split /^== /m, said(begin('sh', '-c', $served))) {

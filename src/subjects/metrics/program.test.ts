@@ -21,7 +21,7 @@ const writtenWhere = (answers: Readonly<Record<string, string>>): readonly strin
   writeFileSync(at('program'), metricsProgram);
   writeFileSync(at('list'), 'service web 10.213.2.100\npage web 10.213.2.100 inform.test 80 http://inform.test/\n');
   execFileSync('perl', [at('program'), at('list'), at('relais.prom')], {
-    env: { PATH: `${folder}:${process.env.PATH}` },
+    env: { PATH: `${folder}:${process.env.PATH}`, RELAIS_FIGURES: at('figures.txt') },
   });
   expect(readdirSync(folder)).not.toContain('relais.prom.new');
   return readFileSync(at('relais.prom'), 'utf8').trimEnd().split('\n');
@@ -47,6 +47,15 @@ test.each(['healthy', 'standby', 'node-off'])('a node alone says what relais sta
   expect(lines).toEqual(expect.arrayContaining(others));
   expect(lines).toContain('relais_service_node{service="web",address="10.213.2.100",node="lan-master"} 1');
   expect(lines.filter((line) => line.startsWith('ha_cluster') && !all.includes(line))).toEqual([]);
+});
+
+test('a node and relais status give the same figures of its visitors', async () => {
+  const visitors = [{ node: 'one', requests: 100, errors: 1, refused: 2, abandoned: 3, late: 4, p90Ms: 250 }];
+  const ofVisitors = (lines: readonly string[]) => lines.filter((line) => line.startsWith('relais_visitor'));
+  const ofNode = ofVisitors(writtenWhere({ uname: 'one\n', figures: '100 1 2 3 4 250\n' }));
+  const status = { ...(await statusOf(recordingOf('healthy'))), visitors };
+  expect(ofNode).toContain('relais_visitor_requests{node="one",outcome="served"} 90');
+  expect(ofNode).toEqual(ofVisitors(prometheusText(status).split('\n')));
 });
 
 test('Prometheus finds nothing wrong in what a node writes', (context) => {

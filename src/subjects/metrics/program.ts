@@ -18,6 +18,8 @@ export const metricHelp = {
   relais_service_node: 'Which node has the address of a service; 1 for exactly one node where all is well',
   relais_page_up: 'Whether a visitor gets the page of a site at the address of its service',
   relais_page_duration_seconds: 'How long the page took',
+  relais_visitor_requests: 'Requests of visitors that a node had in the last minute, by what became of them',
+  relais_visitor_p90_seconds: 'Nine in ten answers of programs in the last minute came within this time',
   relais_certificate_not_after_timestamp_seconds:
     'When the certificate ends that a node shows to visitors of a site; days left: (x - time()) / 86400',
 } as const;

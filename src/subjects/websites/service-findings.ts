@@ -4,6 +4,7 @@ import { awaitedToStart } from '../../work/status/findings/membership.ts';
 import type { Find } from '../../work/status/judged.ts';
 import { othersFirst } from '../../work/status/judged.ts';
 import { viewOf as viewIn } from '../../work/status/observed.ts';
+import { crowdedSites } from '../visitors/findings.ts';
 import { errorLogOf, errorLogsOf } from './error-log.ts';
 import { readyAttribute, serverClone, serverId, serverOf, serversOf } from './servers.ts';
 import { describeConfigurationFault } from './service-kind.ts';
@@ -65,10 +66,10 @@ export const silentInstances: Find = ({ config, answers }, { viewOf: node, resou
 const readLog = (log: string): string => (log.startsWith('/') ? `tail ${log}` : log);
 
 /** Checks the pages that a visitor gets at the address. */
-export const pages: Find = ({ config }, { services, nodes, viewOf, unapplied }) =>
+export const pages: Find = ({ config, answers }, { services, nodes, viewOf, unapplied }) =>
   services.flatMap(({ name, holders, carriers, moreAddresses, pages: asked }) =>
     asked.flatMap(({ address, site, answer }): readonly Diagnostic[] => {
-      if (unapplied.sites.has(site)) return [];
+      if (unapplied.sites.has(site) || crowdedSites({ config, answers }).includes(site)) return [];
       const service = config.services.find((one) => one.name === name);
       const sites = service?.server?.sites ?? [];
       const kind = service && serverOf(service)?.kind;
@@ -117,10 +118,11 @@ const whereToLook = (log: string, node: string | undefined): string =>
     : `To see the reason, check ${log} on ${node}.`;
 
 /** Pages that visitors get, but late, or empty. */
-export const poorPages: Find = ({ config }, { services, unapplied }) =>
+export const poorPages: Find = ({ config, answers }, { services, unapplied }) =>
   services.flatMap(({ name, carriers, pages: asked }) =>
     asked.flatMap(({ address, site, answer }): readonly Diagnostic[] => {
       if (answer.kind === 'failed' || answer.status >= 400 || unapplied.sites.has(site)) return [];
+      if (crowdedSites({ config, answers }).includes(site)) return [];
       const service = config.services.find((one) => one.name === name);
       const ofFile = service?.server?.sites.find(({ serverName }) => serverName === site);
       const place = (ofFile ?? service)?.place;

@@ -169,6 +169,13 @@ const siteFields = {
     'Files of the web server that this site replaces, such as its old configuration in sites-enabled. An apply disables them in the moment in which the site begins.',
     ['/etc/apache2/sites-enabled/blog.conf'],
   ).optional(),
+  busy: described(
+    path('Write the path of an HTML file, relative to relais.yaml: ./busy.html. Or write: wait.'),
+    'In a rush, visitors who would wait more than 3 seconds get HTTP 503 at once. This is the HTML file that they see. With wait, nobody is refused. Default: a short page in English.',
+    './busy.html',
+  )
+    .optional()
+    .register(uselessBeside, { redirect: 'Visitors are redirected to another site' }),
   expect: expectSchema.optional(),
   drill: drillSchema.optional(),
 };

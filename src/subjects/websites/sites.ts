@@ -50,7 +50,7 @@ export const siteElements = (
   { service, server, node, content, first }: ElementContext,
   { name, configuration: { folder } }: ConfiguredKind,
   write: (site: SiteConfig) => string,
-  complete: (text: string) => string = (text) => text,
+  complete: (text: string, site: SiteConfig) => string = (text) => text,
 ): readonly Element[] => {
   const { file, link } = configurationOn(node.name, name);
   const pages = server.sites.flatMap((site) => {
@@ -63,7 +63,7 @@ export const siteElements = (
       ...(root === undefined ? [] : [siteTree(service.name, site, node.name, root, content)]),
       site.conf === undefined
         ? file(available, write(site), site.place)
-        : { ...file(available, complete(content.textOf(site.conf)), site.place), source: site.conf },
+        : { ...file(available, complete(content.textOf(site.conf), site), site.place), source: site.conf },
       link(enabled, `../sites-available/${conf}`, site.place),
       ...(site.replaces ?? []).map((path) => link(path, '', site.place)),
     ];

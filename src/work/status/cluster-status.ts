@@ -6,6 +6,7 @@ import type { FencingGrade } from '../../subjects/fencing/fencing-grade.ts';
 import type { JobStatus } from '../../subjects/jobs/job-status.ts';
 import type { OffsiteStatus } from '../../subjects/offsite/offsite-status.ts';
 import type { ProviderName } from '../../subjects/provider/provider-kinds.ts';
+import type { VisitorsStatus } from '../../subjects/visitors/visitors-status.ts';
 import type { WorkUnderWay } from '../lock/lock-holder.ts';
 
 export interface ClusterStatus {
@@ -34,6 +35,8 @@ export interface ClusterStatus {
   readonly offsite?: OffsiteStatus;
   /** Absent when the file has no jobs. */
   readonly jobs?: readonly JobStatus[];
+  /** The last minute of each node that counts its visitors. */
+  readonly visitors?: readonly VisitorsStatus[];
   /** Problems and risks with their remedies, the worst first. */
   readonly findings: readonly Diagnostic[];
 }

@@ -21,6 +21,7 @@ export type Shown = Pick<
   | 'backups'
   | 'offsite'
   | 'jobs'
+  | 'visitors'
 >;
 
 export interface Judged extends Shown {

@@ -7,6 +7,7 @@ import { noticesUrl } from '../../support/probes/work/listener.ts';
 import { jobs, notices, reportingJobs, reportingWorker, worker } from '../../support/probes/work/reported.ts';
 import { certificate, oneHolder, pageOfVersion, pages, wordpress } from '../../support/probes/work/served.ts';
 import { siteName } from '../../support/probes/work/work-probe.ts';
+import { busyPages } from '../events/busy.ts';
 import { pagesIn, type Site } from '../site.ts';
 
 const probes = [rowsIn.mariadb, uploads, sqlite, logins];
@@ -39,10 +40,11 @@ ${reportingJobs(gateway, siteName)}
     apache:
       packages: [php-mysql, php-sqlite3]
       sites:
-        ${siteName}: { root: ./shop, php: yes }
+        ${siteName}: { root: ./shop, php: yes, busy: ./busy.html }
         blog.test: { program: wordpress }
 `,
     ...pagesIn('shop', probes),
+    ...busyPages('shop'),
     'shop/index.php': pageOfVersion(version),
     'shop/worker.sh': reportingWorker(gateway, version),
   }),

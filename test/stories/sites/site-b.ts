@@ -6,6 +6,7 @@ import { noticesUrl } from '../../support/probes/work/listener.ts';
 import { notices } from '../../support/probes/work/reported.ts';
 import { containers, oneHolder, pageOfVersion, pages } from '../../support/probes/work/served.ts';
 import { siteName } from '../../support/probes/work/work-probe.ts';
+import { busyPages } from '../events/busy.ts';
 import { pagesIn, type Site } from '../site.ts';
 
 const inStack = Object.values(stackProbes);
@@ -71,7 +72,7 @@ services:
       volumes: { uploads: sync, ./pages: copy, /etc/hostname: no }
   members:
     address: ${addresses[1]}/24
-    nginx: { sites: { ${siteName}: { root: ./members, php: yes } } }
+    nginx: { sites: { ${siteName}: { root: ./members, php: yes, busy: ./busy.html } } }
 `,
     'bmc-password': 'of-a-story',
     'compose.yaml': compose,
@@ -79,6 +80,7 @@ services:
     ...pagesIn('pages', inStack),
     'pages/index.php': pageOfVersion(version),
     ...pagesIn('members', [logins]),
+    ...busyPages('members'),
     'members/index.php': pageOfVersion(version),
   }),
 };

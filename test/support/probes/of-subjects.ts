@@ -38,6 +38,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   jobs: [jobs],
   workers: [worker],
   stacks: [containers, stackProbes.rows, stackProbes.uploads],
+  visitors: 'no data',
   websites: [pages],
   updates: 'no data',
   setup: [settings],

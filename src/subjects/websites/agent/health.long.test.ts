@@ -42,6 +42,8 @@ beforeEach(async () => {
   writeFileSync(path.join(folder, 'crm_attribute'), `#!/bin/sh\ntail -n 1 ${folder}/ready\n`, { mode: 0o755 });
   writeFileSync(path.join(folder, 'logger'), '#!/bin/sh\n', { mode: 0o755 });
   writeFileSync(path.join(folder, 'journalctl'), `#!/bin/sh\necho "$*" >${folder}/journal\n`, { mode: 0o755 });
+  const curl = `#!/bin/sh\necho $$ >>${folder}/curls\nPATH=\${PATH#*:} exec curl "$@"\n`;
+  writeFileSync(path.join(folder, 'curl'), curl, { mode: 0o755 });
   answers = {};
   redirects = {};
   server = createServer(({ url: page = '' }, response) => {
@@ -62,6 +64,9 @@ beforeEach(async () => {
 });
 afterEach(() => {
   for (const child of children.splice(0)) child.kill('SIGKILL');
+  // A killed program leaves its curl behind, which would ask for five more minutes.
+  const end = 'for pid in $(cat curls); do ! grep -qs "$PWD" "/proc/$pid/cmdline" || kill "$pid"; done';
+  spawnSync('sh', ['-c', end], { cwd: folder });
   server.closeAllConnections();
   server.close();
   rmSync(folder, { recursive: true });
@@ -73,6 +78,7 @@ const environment = (asks: Readonly<Record<string, string>>): NodeJS.ProcessEnv 
   OCF_RESKEY_unit: 'apache2.service',
   OCF_RESKEY_ready: 'apache2-ready',
   OCF_RESKEY_timeout: '1',
+  RELAIS_CROWDED: path.join(folder, 'crowded'),
   ...asks,
 });
 
@@ -133,6 +139,15 @@ const ready = (): readonly string[] =>
   existsSync(path.join(folder, 'ready')) ? readFileSync(path.join(folder, 'ready'), 'utf8').trim().split('\n') : [];
 const state = (): string => readFileSync(path.join(folder, 'relais-apache2-ready'), 'utf8').trim();
 
+const within = { timeout: 15_000, interval: 50 };
+
+const untilRounds = async (count: number): Promise<void> => {
+  const seen = path.join(folder, 'relais-apache2-ready.seen');
+  const secondOf = (): number => Number(readFileSync(seen, 'utf8').trim().split(/\s+/)[0]);
+  const from = secondOf();
+  await vi.waitFor(() => expect(secondOf()).toBeGreaterThan(from + count), within);
+};
+
 /** A server in a process of its own, which can be stopped: it prints its port. */
 const answering =
   "require('http').createServer((_, r) => r.end()).listen(0, '127.0.0.1', function () { console.log(this.address().port) })";
@@ -145,7 +160,6 @@ it('leads visitors away from a server that hangs, back when it answers again, an
   const watch = spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' });
   children.push(watch);
   const ended = once(watch, 'exit');
-  const within = { timeout: 15_000, interval: 50 };
   await vi.waitFor(() => expect([ready(), state()]).toEqual([['1'], 'well']), within);
   hanging.kill('SIGSTOP');
   await vi.waitFor(() => expect([ready(), state()]).toEqual([['1', '0'], 'away']), within);
@@ -192,13 +206,9 @@ it.each([
   const asks = { OCF_RESKEY_pages: `http://inform.test:${port.toString().trim()}/` };
   const watch = spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' });
   children.push(watch);
-  const within = { timeout: 15_000, interval: 50 };
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
   hanging.kill('SIGSTOP');
-  const seen = path.join(folder, 'relais-apache2-ready.seen');
-  const secondOf = (): number => Number(readFileSync(seen, 'utf8').trim().split(/\s+/)[0]);
-  const stoppedAt = secondOf();
-  await vi.waitFor(() => expect(secondOf()).toBeGreaterThan(stoppedAt + 4), within);
+  await untilRounds(4);
   expect(ready()).toEqual(['1']);
   writeFileSync(path.join(thread, 'stat'), '7 (apache2) T 1 7\n');
   await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
@@ -221,19 +231,15 @@ it('leaves visitors with a server that is overrun, for as long as it accepts som
   const [port] = (await once(slow.stdout, 'data')) as [Buffer];
   const asks = { OCF_RESKEY_pages: `http://inform.test:${port.toString().trim()}/` };
   children.push(spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' }));
-  const within = { timeout: 15_000, interval: 50 };
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
   slow.kill('SIGUSR2');
-  const seen = path.join(folder, 'relais-apache2-ready.seen');
-  const secondOf = (): number => Number(readFileSync(seen, 'utf8').trim().split(/\s+/)[0]);
-  const overrunAt = secondOf();
-  await vi.waitFor(() => expect(secondOf()).toBeGreaterThan(overrunAt + 5), within);
+  await untilRounds(5);
   expect(ready()).toEqual(['1']);
   slow.kill('SIGSTOP');
   await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
 });
 
-/** Gives its fourth page just after a sign that it is alive, and hangs from that moment on: it prints when that was. */
+/** Gives its fourth page just after a sign that it is alive, and hangs from that moment on: it prints a line then. */
 const hangsAfterPage = `
 let [pages, waiting] = [0, undefined];
 require('http').createServer((_, response) => {
@@ -241,53 +247,69 @@ require('http').createServer((_, response) => {
   if (pages === 4) waiting = response;
   else response.end('ok');
 }).on('connection', () => waiting && setTimeout(() => waiting.end('ok', () => setTimeout(() => {
-  console.log(Date.now());
+  console.log('now');
   process.kill(process.pid, 'SIGSTOP');
 }, 20)), 50)).listen(0, '127.0.0.1', function () { console.log(this.address().port) })`;
 
-it('notices within two seconds that a server hangs, though it has just given a page', { retry: 2 }, async () => {
+/** Takes one of the program's ways to notice a fault out of the test's time, so that only another one can. */
+const delay = (was: string, now: string): void => {
+  const before = readFileSync(program, 'utf8');
+  expect(before).toContain(was);
+  writeFileSync(program, before.replace(was, now));
+};
+
+/** Resolves when the server hangs. Its page may take ten minutes. */
+const watchHanging = async (): Promise<void> => {
   const hanging = spawn(process.execPath, ['-e', hangsAfterPage], { stdio: ['ignore', 'pipe', 'inherit'] });
   children.push(hanging);
   const [port] = (await once(hanging.stdout, 'data')) as [Buffer];
-  const hung = once(hanging.stdout, 'data') as Promise<[Buffer]>;
-  rmSync(path.join(folder, 'ready'), { force: true });
-  const asks = { OCF_RESKEY_pages: `http://inform.test:${port.toString().trim()}/`, OCF_RESKEY_timeout: '3' };
+  const hung = once(hanging.stdout, 'data');
+  const asks = { OCF_RESKEY_pages: `http://inform.test:${port.toString().trim()}/`, OCF_RESKEY_timeout: '600' };
   children.push(spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' }));
-  const [hungAt] = await hung;
-  await vi.waitFor(() => expect(ready().at(-1)).toBe('0'), { timeout: 15_000, interval: 20 });
-  expect(Date.now() - Number(hungAt)).toBeLessThan(2400);
+  await hung;
+};
+
+it('notices that a server hangs without waiting for its page, though it has just given one', async () => {
+  await watchHanging();
+  await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
 });
 
-it.each([
-  ['are all stopped', 'T', 0, 1500],
-  ['sleep, as when all workers are in use', 'S', 1500, 2400],
-])('judges a silent server by its threads, which %s', { retry: 2 }, async (_, letter, leastMs, mostMs) => {
-  const hanging = spawn(process.execPath, ['-e', hangsAfterPage], { stdio: ['ignore', 'pipe', 'inherit'] });
-  children.push(hanging);
-  const [port] = (await once(hanging.stdout, 'data')) as [Buffer];
-  const hung = once(hanging.stdout, 'data') as Promise<[Buffer]>;
+it('gives a silent server time while its threads sleep, and none when they are all stopped', async () => {
+  delay('$sign_at + 1.9', '$sign_at + 600');
   mkdirSync(path.join(folder, 'proc/7/task/7'), { recursive: true });
   writeFileSync(path.join(folder, 'proc/7/cgroup'), '0::/system.slice/apache2.service\n');
   writeFileSync(path.join(folder, 'proc/7/task/7/stat'), '7 (apache2) S 1 7\n');
-  rmSync(path.join(folder, 'ready'), { force: true });
-  const asks = { OCF_RESKEY_pages: `http://inform.test:${port.toString().trim()}/`, OCF_RESKEY_timeout: '3' };
-  children.push(spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' }));
-  const [hungAt] = await hung;
-  writeFileSync(path.join(folder, 'proc/7/task/7/stat'), `7 (apache2) ${letter} 1 7\n`);
-  await vi.waitFor(() => expect(ready().at(-1)).toBe('0'), { timeout: 15_000, interval: 20 });
-  expect(Date.now() - Number(hungAt)).toSatisfy((ms: number) => ms > leastMs && ms < mostMs);
+  await watchHanging();
+  await untilRounds(2);
+  expect(ready()).toEqual(['1']);
+  writeFileSync(path.join(folder, 'proc/7/task/7/stat'), '7 (apache2) T 1 7\n');
+  await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
 });
 
-it('acts on the first bad answer, and not at the end of its second', { retry: 2 }, async () => {
+it('acts on the first bad answer, and not at the end of its round', async () => {
+  delay('$began + 1 - now()', '$began + 600 - now()');
   children.push(
     spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
   );
-  await vi.waitFor(() => expect(ready().at(-1)).toBe('1'), { timeout: 15_000, interval: 50 });
-  answers = { '/': 500 };
   await once(server, 'request');
-  const answeredAt = Date.now();
-  await vi.waitFor(() => expect(ready().at(-1)).toBe('0'), { timeout: 15_000, interval: 20 });
-  expect(Date.now() - answeredAt).toBeLessThan(600);
+  answers = { '/': 500 };
+  await vi.waitFor(() => expect(ready()).toEqual(['0']), within);
+});
+
+it('leaves visitors where they are while their own crowd delays the page, but not for the crowd of another site', async () => {
+  const crowd = (sites: string): void => {
+    const later = Math.ceil(Number(readFileSync('/proc/uptime', 'utf8').split(' ')[0])) + 600;
+    writeFileSync(path.join(folder, 'crowded'), `${later} ${sites} :php\n`);
+  };
+  const asks = { OCF_RESKEY_pages: url('/'), OCF_RESKEY_unit: 'nginx.service' };
+  children.push(spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' }));
+  await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
+  crowd('inform.test');
+  answers = { '/': 0 };
+  await untilRounds(3);
+  expect(ready()).toEqual(['1']);
+  crowd('other.test');
+  await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
 });
 
 it('keeps its visitors while the pages of the other node have the same error, and sends them when they are good', async () => {
@@ -309,7 +331,6 @@ it('keeps its visitors while the pages of the other node have the same error, an
   children.push(
     spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
   );
-  const within = { timeout: 15_000, interval: 50 };
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
   answers = { '/': 500 };
   const seen = path.join(folder, 'relais-apache2-ready.seen');
@@ -355,7 +376,6 @@ it('leads visitors away from a server that has ended, on a busy machine, too', a
   const asks = { OCF_RESKEY_pages: `http://inform.test:${port.toString().trim()}/` };
   children.push(spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' }));
   const seen = path.join(folder, 'relais-apache2-ready.seen');
-  const within = { timeout: 15_000, interval: 50 };
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
   const secondOf = (): number => Number(readFileSync(seen, 'utf8').trim().split(/\s+/)[0]);
   const endedAt = secondOf();
@@ -373,7 +393,6 @@ it.each([
   children.push(
     spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
   );
-  const within = { timeout: 15_000, interval: 50 };
   await vi.waitFor(() => expect(ready()).toEqual(['--name 1']), within);
   writeFileSync(path.join(folder, 'ringid_1'), '');
   await vi.waitFor(() => expect(ready()).toEqual(['--name 1', '--name 1', '--refresh']), within);
@@ -383,7 +402,6 @@ it('has the journal written to the disk when nodes have lost each other, before 
   children.push(
     spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
   );
-  const within = { timeout: 15_000, interval: 50 };
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
   expect(existsSync(path.join(folder, 'journal'))).toBe(false);
   writeFileSync(path.join(folder, 'ringid_1'), '');

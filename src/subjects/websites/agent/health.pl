@@ -35,6 +35,7 @@ my $limit    = $ENV{OCF_RESKEY_timeout} || 3;      # seconds that an answer may 
 my $run   = $ENV{HA_RSCTMP} // '/run';
 my $state = "$run/relais-$ready";                  # contains starting, well, away or updating: see the agent
 my $seen  = "$state.seen";                         # contains the last result, for the agent
+my $crowded = $ENV{RELAIS_CROWDED} // '/run/relais-visitors/crowded';
 
 my @pages = split ' ', $pages;
 my %expected;                                      # by page: a list of [status or "any", words]
@@ -180,6 +181,7 @@ sub found_of_page {
     return $last if $last ne 'silent';
     # A page without an answer says something only if the server itself has just given one.
     return 'well' if $closes && %open;
+    return 'well' if is_crowded($page);
     return 'well' if $is_busy && now() - ($heard_at{$page} // 0) < 30;
     return 'unavailable';
 }
@@ -223,7 +225,7 @@ sub accepts_others {
 
 # Whether all workers of Apache may wait for programs that lack a processor. It accepts nothing until one is free.
 sub is_overrun {
-    return $unit =~ /^apache2\b/ && !%refused && is_busy() && !is_stopped();
+    return $unit =~ /^apache2\b/ && !%refused && (is_busy() || crowded()) && !is_stopped();
 }
 
 # Whether one of its threads waits for a processor. Then it is late, and does not hang.
@@ -255,6 +257,19 @@ sub thread_states {
 sub is_busy {
     my $pressure = first_line('/proc/pressure/cpu') // '';
     return $pressure =~ /avg10=([\d.]+)/ && $1 > 60;
+}
+
+# Whether the page waits in a queue behind visitors, who would go with the address. They use up Apache for all sites.
+sub is_crowded {
+    my ($page) = @_;
+    my ($site) = $page =~ m{^https?://([^/:]*)};
+    return !%refused && grep { $unit =~ /^apache2\b/ || $_ eq $site || $_ eq ':' . port_of($page) } crowded();
+}
+
+# Returns the sites and ports with such a queue in the last 10 seconds: relais-visitors.service notes them.
+sub crowded {
+    my ($at, @words) = split ' ', first_line($crowded) // '';
+    return defined $at && now() - $at < 10 ? @words : ();
 }
 
 # The address agent notes the interface that its visitors come by.
@@ -333,6 +348,8 @@ sub read_answers {
         $took{$page} = [$seconds, @{ $took{$page} // [0, 0] }[0, 1]];
         my $was = $found{$page} // '';
         $found{$page} = judge($page, $code, $body);
+        # Apache gives up a request that has waited a second for a program.
+        $found{$page} = 'silent' if $found{$page} eq 'unavailable' && $seconds > 0.9 && is_crowded($page);
         $is_worse = 1 if $was eq 'well' && $found{$page} ne 'well';
         $answered{$page} = $code;
         $size{$page} = $bytes if !$failure && (!$size{$page} || abs($bytes - $size{$page}) > $size{$page} / 4);

@@ -7,6 +7,7 @@ import type { SiteConfig } from '../../../config/site-config.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Element, LinkElement } from '../../../plan/element.ts';
 import { programNamed } from '../../packaged/program-list.ts';
+import { apacheLimit, portOfProxy } from '../../visitors/servers.ts';
 import { linesOf, toBinding } from '../binding.ts';
 import type { Served } from '../served.ts';
 import type { ConfigurationFault, ConfiguredKind, ControllerContent, ElementContext } from '../service-kind.ts';
@@ -148,6 +149,7 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig): readonly strin
       // `max` counts in each process. Without it, a program that hangs could block all 25 threads, and with them the other sites.
       `ProxyPass / ${to} retry=0 max=16 acquire=1000 upgrade=websocket timeout=${slowestAnswerS} responsefieldsize=65536 nocanon`,
       `ProxyPassReverse / ${to}`,
+      ...apacheLimit(site, portOfProxy(proxy)),
     ];
   }
   const program = programNamed(site.program);

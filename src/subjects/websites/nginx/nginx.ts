@@ -6,6 +6,7 @@ import type { SiteConfig } from '../../../config/site-config.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Element } from '../../../plan/element.ts';
 import { programNamed } from '../../packaged/program-list.ts';
+import { nginxBusyLocation, nginxCount, nginxLimit, portOfProxy } from '../../visitors/servers.ts';
 import { toBinding } from '../binding.ts';
 import type { Served } from '../served.ts';
 import type { ConfigurationFault, ConfiguredKind, ElementContext } from '../service-kind.ts';
@@ -93,6 +94,8 @@ if ($uri ~ "/\\.(?!well-known(/|$))") { set ${hiddenPath} $uri; }
 
 # Copies that Syncthing writes when a file was changed on two nodes. They could be run as programs.
 if ($uri ~ "\\.sync-conflict-") { return 404; }
+
+${nginxBusyLocation(headerFile)}
 `;
 
 /** nginx would not start with an IPv6 address if the kernel has no IPv6. */
@@ -122,18 +125,20 @@ const serverBlock = (lines: readonly string[], { serverName, aliases }: SiteConf
     include ${serverFile};
     server_name ${[serverName, ...aliases].join(' ')};
     add_header ${servedSiteHeader} ${serverName} always;
-    access_log /var/log/nginx/${serverName}-access.log combined if=$relais_logged;
+    access_log /var/log/nginx/${serverName}-access.log combined buffer=32k flush=1s if=$relais_logged;
+    ${nginxCount}
     error_log /var/log/nginx/${serverName}-error.log;
     ${largestBody}
     large_client_header_buffers 4 32k;
 ${lines.map((line) => `    ${line}\n`).join('')}}
 `;
 
-const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig): readonly string[] => {
+const answerOf = (site: SiteConfig): readonly string[] => {
+  const { proxy, redirect, php } = site;
   if (redirect !== undefined) return [`location / { return 301 ${redirect.replace(/\/$/, '')}$request_uri; }`];
-  if (proxy !== undefined) return proxyTo(proxy);
+  if (proxy !== undefined) return proxyTo(proxy, nginxLimit(site, portOfProxy(proxy)));
   const program = programNamed(site.program);
-  if (program !== undefined) return programLines(program);
+  if (program !== undefined) return programLines(program, nginxLimit(site, 'php'));
   return [
     `root ${servedFolder(site)};`,
     refuseHidden,
@@ -141,7 +146,7 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig): readonly strin
     php === true
       ? 'location / { try_files $uri $uri/ /index.php?$args; }'
       : 'location / { try_files $uri $uri/ =404; }',
-    ...(php === true ? phpLocation() : []),
+    ...(php === true ? phpLocation(nginxLimit(site, 'php')) : []),
   ];
 };
 
@@ -149,8 +154,9 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig): readonly strin
  * The program gets a path as the visitor sent it. Slow answers, silent WebSockets and long cookies are no errors. If the URL has its own path, nginx
  * can only add the decoded path to it.
  */
-const proxyTo = (url: string): readonly string[] => [
+const proxyTo = (url: string, limit: readonly string[]): readonly string[] => [
   'location / {',
+  ...limit.map((line) => `    ${line}`),
   `    proxy_pass ${isBare(url) ? url.replace(/\/$/, '') : `${url.replace(/\/$/, '')}/`};`,
   '    proxy_http_version 1.1;',
   '    proxy_set_header Host $host;',

@@ -1,7 +1,9 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readBlocks } from './blocks.ts';
-import { asBrought, ownSiteConf } from './own-site.ts';
+import { asBrought, ownSiteConf as ofSite } from './own-site.ts';
+
+const ownSiteConf = (text: string): string => ofSite(text, { serverName: 'a.test' });
 
 const own = `# server { is not one }
 upstream app { server 127.0.0.1:3000; }
@@ -38,6 +40,22 @@ it('shows no PHP source where nothing runs PHP', () => {
   expect(written('location / { try_files $uri =404; }')).toContain(refused);
   expect(written('location ~ \\.php$ { fastcgi_pass unix:/run/php/php-fpm.sock; }')).not.toContain(refused);
   expect(written('include snippets/php.conf;')).not.toContain(refused);
+});
+
+it('counts the requests of blocks with a log of their own, and leaves the others the logs that they inherit', () => {
+  const counted = (text: string): number => ownSiteConf(text).split('relais-visitors.log').length - 1;
+  expect(counted('server { listen 80; location / { } }')).toBe(0);
+  expect(counted('server { access_log /a.log; location /x { access_log /x.log; } }')).toBe(2);
+  expect(counted('server { location = /favicon.ico { access_log off; } }')).toBe(0);
+});
+
+it('refuses requests for PHP while its queue is full, unless the site has another pool or lets visitors wait', () => {
+  const site = (socket: string): string => `server { access_log /a.log; location ~ php$ { fastcgi_pass ${socket}; } }`;
+  const usual = site('unix:/var/run/php/php8.2-fpm.sock');
+  expect(ownSiteConf(usual)).toContain('php$ { if (-e $relais_queue-php) { error_page 503 /.relais-busy/_.html;');
+  expect(asBrought(ownSiteConf(usual))).toBe(usual);
+  expect(ownSiteConf(site('unix:/run/php/shop.sock'))).not.toContain('relais_queue');
+  expect(ofSite(usual, { serverName: 'a.test', waitsWhenBusy: true })).not.toContain('relais_queue');
 });
 
 it('knows on which line a statement begins, and what stands in it', () => {

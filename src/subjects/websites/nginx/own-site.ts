@@ -1,4 +1,6 @@
 /** Adds relais's lines to the admin's own nginx configuration of a site. */
+import type { SiteConfig } from '../../../config/site-config.ts';
+import { nginxCount, nginxLimit } from '../../visitors/servers.ts';
 import { type Block, blocksNamed, isBlock, readBlocks, type Statement } from './blocks.ts';
 
 /** Every server block reads this file first. */
@@ -23,7 +25,10 @@ const phpIsHidden = `if ($uri ~ "\\.ph(p|tml)$") { set ${hiddenPath} $uri; }`;
  * Adds them to the line of the opening brace, so that nginx reports the line numbers of the admin's file. They must come before the admin's lines,
  * because a redirect of the whole server would answer first.
  */
-export const ownSiteConf = (text: string): string => {
+export const ownSiteConf = (
+  text: string,
+  site: Pick<SiteConfig, 'serverName' | 'busyPage' | 'waitsWhenBusy'>,
+): string => {
   const insertions = blocksNamed('server', readBlocks(text)).flatMap((server) => [
     {
       at: server.start,
@@ -44,6 +49,12 @@ export const ownSiteConf = (text: string): string => {
       .map(({ start }) => ({ at: start, text: ` ${refuseHidden}` })),
     ...blocksWith('alias', server).map(({ start }) => ({ at: start, text: ` ${refuseHiddenPath}` })),
     ...blocksWith('add_header', server).map((block) => ({ at: block.start, text: ` include ${headerFile};` })),
+    ...blocksWith('access_log', { ...server, statements: [server] })
+      .filter(logsRequests)
+      .map(({ start }) => ({ at: start, text: ` ${nginxCount}` })),
+    ...blocksWith('fastcgi_pass', server)
+      .filter((block) => isLocation(block) && usesDebiansPool(block))
+      .flatMap(({ start }) => nginxLimit(site, 'php').map((line) => ({ at: start, text: ` ${line}` }))),
   ]);
   return insertions
     .toSorted((one, other) => other.at - one.at)
@@ -52,15 +63,29 @@ export const ownSiteConf = (text: string): string => {
 
 /** Returns the admin's original text. */
 export const asBrought = (text: string): string =>
-  [phpIsHidden, refuseHidden, refuseHiddenPath].reduce(
+  [phpIsHidden, refuseHidden, refuseHiddenPath, nginxCount].reduce(
     (written, added) => written.replaceAll(` ${added}`, ''),
-    text.replaceAll(/ (include \/etc\/nginx\/relais\/(server|header)\.conf|client_max_body_size 1g);/g, ''),
+    text.replaceAll(
+      / (include \/etc\/nginx\/relais\/(server|header)\.conf|client_max_body_size 1g);| if \(-e \$relais_queue-php\) \{[^}]*\}/g,
+      '',
+    ),
   );
 
 /** The header with the name of the node, for locations with their own headers. */
 export const headerFile = '/etc/nginx/relais/header.conf';
 
 const nameOf = ({ words }: Statement): string => words[0] ?? '';
+
+/** `access_log off` ends all logs of its block. */
+const logsRequests = ({ statements }: Block): boolean =>
+  !statements.some(({ words }) => words[0] === 'access_log' && words[1] === 'off');
+
+/** Only the queue of that pool is watched. */
+const usesDebiansPool = ({ statements }: Block): boolean =>
+  statements.some(
+    ({ words: [name, to = ''] }) =>
+      name === 'fastcgi_pass' && /^unix:(\/var)?\/run\/php\/php[\d.]*-fpm\.sock$/.test(to),
+  );
 
 /** nginx rejects it twice in one block. */
 const setsBodySize = ({ statements }: Block): boolean =>

@@ -3,9 +3,14 @@ import { notSetUpText, openMark, type PackagedProgram, programFolder } from '../
 import { slowestAnswerS } from '../sites.ts';
 import { refuseHidden } from './own-site.ts';
 
-export const phpLocation = (environment: Readonly<Record<string, string>> = {}): readonly string[] =>
+/** @param limit refuses requests while PHP's queue is full */
+export const phpLocation = (
+  limit: readonly string[],
+  environment: Readonly<Record<string, string>> = {},
+): readonly string[] =>
   // Moodle, Nextcloud and MediaWiki have paths behind the name of the file: /index.php/Page (RFC 3875, PATH_INFO).
   location(String.raw`~ \.php(/|$)`, [
+    ...limit,
     'include snippets/fastcgi-php.conf;',
     // The real folder, not the link to it: opcache would continue with the previous version.
     'fastcgi_param SCRIPT_FILENAME $realpath_root$fastcgi_script_name;',
@@ -17,7 +22,7 @@ export const phpLocation = (environment: Readonly<Record<string, string>> = {}):
     'fastcgi_pass unix:/run/php/php-fpm.sock;',
   ]);
 
-export const programLines = (program: PackagedProgram): readonly string[] => {
+export const programLines = (program: PackagedProgram, limit: readonly string[]): readonly string[] => {
   const { name, root, written, closed, answersAll, environment } = program;
   const missing = answersAll === true ? '/index.php?$args' : '=404';
   return [
@@ -33,9 +38,9 @@ export const programLines = (program: PackagedProgram): readonly string[] => {
           `root ${programFolder(name)};`,
           'add_header X-Content-Type-Options nosniff;',
           ...location(String.raw`~ /\.(?!well-known/)`, ['return 404;']),
-          ...phpLocation(environment),
+          ...phpLocation(limit, environment),
         ])),
-    ...phpLocation(environment),
+    ...phpLocation(limit, environment),
   ];
 };
 

@@ -1,0 +1,166 @@
+/** The rows of the table. Each measures the pair, and the plain server where that can be compared. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { execa } from 'execa';
+import type { Lab } from '../../src/extras/lab/lab.ts';
+import type { ClusterStatus } from '../../src/work/status/cluster-status.ts';
+import { runRelais } from '../../test/real/run-relais.ts';
+import { startCrowd, visit } from '../../test/support/crowd.ts';
+import { median } from '../beside/median.ts';
+import { onHost, phpSite, proxySite } from './sites.ts';
+
+export interface Bench {
+  readonly lab: Lab;
+  /** Has the pair's relais.yaml. */
+  readonly folder: string;
+  readonly pair: string;
+  readonly plain: string;
+}
+
+export type Row = readonly [what: string, result: string];
+
+const nodes = ['web1', 'web2'];
+
+/** @throws Error if an answer is an error: it would be quick */
+const requestsPerS = async (ip: string, site: string, path: string, clients: number): Promise<number> => {
+  const words = ['-t1', `-c${clients}`, '-d3s', '-H', `Host: ${site}`, `http://${ip}${path}`];
+  const { stdout } = await execa('wrk', words);
+  if (/Non-2xx/.test(stdout)) throw new Error(`${ip}${path}:\n${stdout}`);
+  return Number(/Requests\/sec:\s+([\d.]+)/.exec(stdout)?.[1]);
+};
+
+const pages = [
+  ['a static page, 8 clients', '/index.html', 8],
+  ['a page that reads 10 rows, 4 clients', '/read.php', 4],
+  ['a page that writes a row, 1 client', '/write.php', 1],
+  // The last one, because the pair still copies these sessions when the turn is over.
+  ['a page that begins a session, 4 clients', '/session.php', 4],
+] as const;
+
+const speed = async ({ pair, plain }: Bench): Promise<readonly Row[]> => {
+  const rows: Row[] = [];
+  for (const [what, path, clients] of pages) {
+    const rounds: (readonly [number, number])[] = [];
+    for (let round = 0; round < 3; round++) {
+      const alone = await requestsPerS(plain, phpSite, path, clients);
+      rounds.push([(await requestsPerS(pair, phpSite, path, clients)) / alone, alone]);
+      if (path === '/session.php') await pause(3000);
+    }
+    const [ratio, alone] = [median(rounds.map(([each]) => each)), median(rounds.map(([, each]) => each))];
+    rows.push([`${what}: pair to plain`, `${ratio.toFixed(2)} of ${Math.round(alone)}/s`]);
+  }
+  return rows;
+};
+
+const statusOf = async ({ folder }: Bench): Promise<ClusterStatus> =>
+  JSON.parse((await runRelais(folder, ['status', '--output', 'json'])).stdout) as ClusterStatus;
+
+/** @returns the verdict, and the seconds until `status` had a finding with this code and these words */
+const untilNamed = async (bench: Bench, code: string, words: string, untilMs: number): Promise<string> => {
+  const fromMs = Date.now();
+  while (Date.now() < untilMs) {
+    await pause(2000);
+    const { verdict, findings } = await statusOf(bench);
+    if (findings.some((each) => each.code === code && each.message.includes(words)))
+      return `${verdict.toUpperCase()} after ${Math.round((Date.now() - fromMs) / 1000)} s`;
+  }
+  return 'NOT NAMED';
+};
+
+/** @returns the seconds from now until a page comes within half a second */
+const untilNormal = async (ip: string, site: string, path: string): Promise<number> => {
+  const fromMs = Date.now();
+  const crowd = startCrowd({ ip, site, path, perS: 4 });
+  const first = (): number | undefined =>
+    crowd.visits.find(({ status, tookMs }) => status === 200 && tookMs < 500)?.sentMs;
+  while (first() === undefined && Date.now() - fromMs < 240_000) await pause(250);
+  await crowd.end();
+  return ((first() ?? Number.POSITIVE_INFINITY) - fromMs) / 1000;
+};
+
+const signsOfMoves = 'A processor failed|contact with quorum device|sent to another node|Stopping (apache2|nginx|php)';
+
+const countMoves = async ({ lab }: Bench, sinceMs: number): Promise<number> => {
+  const since = String(Math.floor(sinceMs / 1000));
+  const journals = await Promise.all(nodes.map((node) => onHost(lab, node, 'journalctl -q --since "@$1"', since)));
+  return journals.join('').match(new RegExp(signsOfMoves, 'g'))?.length ?? 0;
+};
+
+const rushMs = Number(process.env.RELAIS_RUSH_SECONDS ?? 60) * 1000;
+
+const rush = (title: string, site: string, path: string) => async (bench: Bench) => {
+  const capacity = await requestsPerS(bench.plain, site, path, 4);
+  const measure = async (ip: string, beside: () => Promise<unknown>) => {
+    const crowd = startCrowd({ ip, site, path, perS: 5 * capacity });
+    const watched = beside();
+    await pause(rushMs);
+    const answered = crowd.visits.filter(({ status }) => status === 200).length;
+    const [visits, normalS] = await Promise.all([crowd.end(), untilNormal(ip, site, path), watched]);
+    const share = answered / ((capacity * rushMs) / 1000);
+    const refusals = visits.filter(({ retryAfter }) => retryAfter !== undefined).map(({ tookMs }) => tookMs);
+    const inVain = visits.filter(({ status, retryAfter }) => status !== 200 && retryAfter === undefined).length;
+    return { share, normalS, refusals, inVain: Math.round((100 * inVain) / visits.length) };
+  };
+  let named = '';
+  const fromMs = Date.now();
+  const pair = await measure(bench.pair, async () => {
+    named = await untilNamed(bench, 'status/rush', site, Date.now() + rushMs);
+  });
+  const moves = await countMoves(bench, fromMs);
+  const plain = await measure(bench.plain, async () => {});
+  const both = (of: (one: typeof pair) => string): string => `${of(pair)} (plain: ${of(plain)})`;
+  return [
+    [`${title}: answered in 10 s, of what it can do`, both(({ share }) => share.toFixed(2))],
+    [`${title}: no answer, or a plain error`, both(({ inVain }) => `${inVain} %`)],
+    [`${title}: median wait for a refusal`, `${median(pair.refusals)} ms`],
+    [`${title}: normal again after`, both(({ normalS }) => `${normalS.toFixed(1)} s`)],
+    [`${title}: status; moves and restarts`, `${named}; ${moves}`],
+  ] as const;
+};
+
+const blocked = async (bench: Bench): Promise<readonly Row[]> => {
+  const fromMs = Date.now();
+  const crowd = startCrowd({ ip: bench.pair, site: phpSite, path: '/stuck.php', perS: 2 });
+  const named = await untilNamed(bench, 'status/queue-blocked', 'stuck.php', fromMs + 60_000);
+  await Promise.all([crowd.end(), untilNormal(bench.pair, phpSite, '/write.php')]);
+  return [["PHP's workers wait: status names the page; moves", `${named}; ${await countMoves(bench, fromMs)}`]];
+};
+
+const move = async (bench: Bench): Promise<readonly Row[]> => {
+  const { folder, pair } = bench;
+  const { carriers = [] } = (await statusOf(bench)).services[0] ?? {};
+  const spare = nodes.find((node) => !carriers.includes(node)) ?? '';
+  const crowd = startCrowd({ ip: pair, site: phpSite, path: '/write.php', perS: 20 });
+  const { exitCode, stderr } = await runRelais(folder, ['move', 'web', spare, '--yes']);
+  await pause(1000);
+  const visits = await crowd.end();
+  if (exitCode !== 0) throw new Error(`relais move failed:\n${stderr}`);
+  const answeredMs = visits.map(({ sentMs, tookMs }) => sentMs + tookMs).toSorted((a, b) => a - b);
+  const gapMs = Math.max(...answeredMs.slice(1).map((at, before) => at - (answeredMs[before] ?? at)));
+  const failed = visits.filter(({ status }) => status !== 200).length;
+  return [['a planned move: no row is written for; failed', `${(gapMs / 1000).toFixed(1)} s; ${failed}`]];
+};
+
+/** proc_pid_stat(5): the ticks of each process, and of its children that have ended. */
+const ticks = `cat /proc/[0-9]*/stat 2>/dev/null | sed 's/.*) //' | awk '{ sum += $12 + $13 + $14 + $15 } END { print sum }'`;
+
+const idle = async ({ lab }: Bench): Promise<readonly Row[]> => {
+  const script = `before=$(${ticks}); sleep 60; echo $(($(${ticks}) - before))`;
+  const used = await Promise.all(nodes.map((node) => onHost(lab, node, script)));
+  return [['an idle node, of one core', `${(Math.max(...used.map(Number)) / 60).toFixed(1)} %`]];
+};
+
+export const trials: Readonly<Record<string, (bench: Bench) => Promise<readonly Row[]>>> = {
+  idle,
+  move,
+  rush: rush('a rush on PHP', phpSite, '/work.php'),
+  proxy: rush('a rush on a program', proxySite, '/'),
+  blocked,
+  speed,
+};
+
+export const prepare = async ({ pair, plain }: Bench): Promise<void> => {
+  for (const ip of [pair, plain]) {
+    const { status, body } = await visit({ ip, site: phpSite, path: '/prepare.php' });
+    if (status !== 200) throw new Error(`The table was not made at ${ip}: HTTP ${status} ${body}`);
+  }
+};

@@ -1,0 +1,102 @@
+/** Finds visitors who are not served, although the page that relais itself asks for may be fine. */
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
+import { visible } from '../../diagnostic/text-width.ts';
+import { joinNames } from '../../plan/impact/impact.ts';
+import { type Find, othersFirst } from '../../work/status/judged.ts';
+import type { Observed } from '../../work/status/observed.ts';
+import { errorLogOf } from '../websites/error-log.ts';
+import type { FullQueue, Trouble, Visited } from './visitors-fact.ts';
+import { countText } from './visitors-status.ts';
+import { queuesOf, visitorsUnit, webServersOf } from './web-servers.ts';
+
+/** Errors on a node that the visitors have left say nothing about what they get now. */
+export const visitorsNotServed: Find = ({ config, answers }, { services }) =>
+  [...answers].flatMap(([host, answer]): readonly Diagnostic[] => {
+    if (answer.kind !== 'reached' || answer.visited === undefined) return [];
+    const { visited } = answer;
+    const hasVisitors = services.some(({ carriers }) => carriers.includes(host));
+    if (visited === 'stopped') return hasVisitors ? [notCounted(host)] : [];
+    const crowded = crowdedSites({ config, answers });
+    return [
+      ...visited.queues.map((queue) => fullQueue(config, host, queue, visited)),
+      ...visited.troubles
+        .filter(({ site }) => hasVisitors && !crowded.includes(site))
+        .map((each) => failing(config, host, each)),
+    ];
+  });
+
+/** Sites with a full queue. Its finding explains why their pages are late or refused. */
+export const crowdedSites = ({ config, answers }: Pick<Observed, 'config' | 'answers'>): readonly string[] => {
+  const full = [...answers.values()].flatMap((answer) =>
+    answer.kind === 'reached' && typeof answer.visited === 'object' ? answer.visited.queues : [],
+  );
+  return queuesOf(webServersOf(config))
+    .filter(({ name }) => full.some((queue) => queue.name === name))
+    .flatMap(({ sites }) => sites.map(({ serverName }) => serverName));
+};
+
+const notCounted = (host: string): Diagnostic =>
+  warning('status/visitors-not-counted', {
+    host,
+    message: `${host} does not count what its visitors get, and would not refuse anybody in a rush.`,
+    remedy: `To start the counter: relais apply. If this does not help, type on ${host}: journalctl -u ${visitorsUnit} -n 20`,
+  });
+
+/** A script that has run for so long waits for something, or is too slow for any number of workers. */
+const blocksAfterS = 5;
+
+const fullQueue = (config: ClusterConfig, host: string, queue: FullQueue, { recent }: Visited): Diagnostic => {
+  const { name, waiting, answersPerS, workers } = queue;
+  const sites = queuesOf(webServersOf(config)).find((each) => each.name === name)?.sites ?? [];
+  const about = { host, place: sites[0]?.place };
+  const names = joinNames(sites.map(({ serverName }) => serverName)) || 'its sites';
+  const program = name === 'php' ? 'PHP' : `the program at port ${visible(name)}`;
+  const refusedPerS = Math.round((recent?.refused ?? 0) / 5);
+  const effect = `${countText(waiting)} ${waiting === 1 ? 'request waits' : 'requests wait'}${(recent?.refused ?? 0) === 0 ? '' : ', and the others are refused'}`;
+  if (workers !== null && workers.longestS >= blocksAfterS)
+    return fault('status/queue-blocked', {
+      ...about,
+      message: `Visitors of ${names} get no pages on ${host}: ${workers.inScript} of PHP's ${workers.all} workers are held by ${visible(workers.script)}, for up to ${workers.longestS} s. ${effect}.`,
+      remedy: `${othersFirst}That script waits for something, such as a lock, a mail server or another site. To see its connections, type on ${host}: ss -tnp | grep php-fpm. To end these requests: systemctl restart 'php*-fpm.service'`,
+    });
+  if (answersPerS === 0)
+    return fault('status/queue-blocked', {
+      ...about,
+      message: `Visitors of ${names} get no pages on ${host}: ${program} has stopped answering. ${effect}.`,
+      remedy: `${othersFirst}It may wait for something, such as a lock or another site. To see its last messages: relais logs`,
+    });
+  const script = workers === null || workers.script === '' ? '' : ` Most of its work is ${visible(workers.script)}.`;
+  const refused = refusedPerS === 0 ? effect : `${countText(refusedPerS)} more are refused`;
+  return (refusedPerS > answersPerS ? fault : warning)('status/rush', {
+    ...about,
+    message: `More visitors come to ${names} than ${host} can serve: ${program} answers ${countText(Math.ceil(answersPerS))} requests a second, and ${refused}.${script}`,
+    remedy: `Do not move the site: the visitors would move with it. To see who sends most, type on ${host}: tail -qn 5000 ${logFolder(config)}/*access.log | cut -d ' ' -f 1 | sort | uniq -c | sort -n | tail`,
+  });
+};
+
+const logFolder = (config: ClusterConfig): string => webServersOf(config)[0]?.log.replace(/\/[^/]+$/, '') ?? '/var/log';
+
+const kinds = { files: 'requests for files', pages: 'requests for pages', forms: 'forms' } as const;
+
+const failing = (config: ClusterConfig, host: string, trouble: Trouble): Diagnostic => {
+  const { site, kind, what, failed, requests, seconds, status, path } = trouble;
+  const server = webServersOf(config).find(({ sites }) => sites.some(({ serverName }) => serverName === site));
+  const ofFile = server?.sites.find(({ serverName }) => serverName === site);
+  const serverKind = (server ?? webServersOf(config)[0])?.kind;
+  const log = serverKind === undefined ? 'the log of the web server' : errorLogOf(serverKind, ofFile);
+  const about = { host, place: ofFile?.place };
+  const share = `${countText(failed)} of ${countText(requests)} ${kinds[kind]} in the last ${seconds} s`;
+  const whose = `Visitors of ${visible(site) || 'a site'}`;
+  if (what === 'waits')
+    return (kind === 'forms' ? fault : warning)('status/visitors-wait', {
+      ...about,
+      message: `${whose} wait in vain on ${host}: ${share} were abandoned, or took more than 10 s${path === '' ? '' : `, most of them for ${visible(path)}`}.`,
+      remedy: `${othersFirst}PHP waits for something, such as a lock or another site. To see its connections, type on ${host}: ss -tnp | grep php-fpm`,
+    });
+  return (2 * failed >= requests ? fault : warning)('status/visitors-get-errors', {
+    ...about,
+    message: `${whose} get errors on ${host}: ${share} failed, most often with HTTP ${status}${path === '' ? '' : ` for ${visible(path)}`}.`,
+    remedy: `${othersFirst}To see the reason, type on ${host}: tail ${log}`,
+  });
+};

@@ -1,0 +1,128 @@
+"""The loop: reads the log, looks at the queues, and writes what the web server and `relais status` read.
+
+In /run/relais-visitors, which systemd removes when this program ends:
+    full-NAME   while it is there, the web server refuses new requests for that program
+    crowded     the sites and ports whose pages are late because of their visitors, for the health check
+    state       JSON, for `relais status`
+    figures     those of the last minute, for the metrics
+    trouble     the sites whose visitors are not served, for the notices
+"""
+
+import contextlib
+import glob
+import json
+import os
+import signal
+import socket
+import sys
+import time
+from typing import Any
+
+from relais_visitors.counts import Counts
+from relais_visitors.history import History
+from relais_visitors.logs import Log
+from relais_visitors.watches import PhpWatch, ProgramWatch, Watch
+
+SETTINGS = "/etc/relais/visitors.json"
+CALM_S, BUSY_S = 0.25, 0.05
+# A queue is reported for so long after it was full: it is full and not full many times in a second.
+REPORTED_S = 3
+
+
+class Service:
+    def __init__(self, settings: dict[str, Any], run: str, state: str) -> None:
+        self.run = run
+        self.logs = [Log(path) for path in settings["logs"]]
+        self.counts = Counts()
+        self.history = History(f"{state}/minutes")
+        front = tuple(settings["frontPorts"])
+        self.watches: list[Watch] = [
+            (ProgramWatch if each["page"] else PhpWatch)(each, front) for each in settings["queues"]
+        ]
+        self.written: dict[str, str | None] = {}
+        self.reported_at = 0
+
+    def turn(self, now: float) -> float:
+        """Returns the seconds until the next one."""
+        requests = [each for log in self.logs for each in log.take()]
+        self.counts.add(int(now), requests)
+        self.history.add(time.time(), requests)
+        answered = [(request, count) for request, count in requests if request.outcome in ("served", "late", "errors")]
+        for watch in self.watches:
+            # A visitor who left got no answer, and neither did one for whom the web server found no program.
+            count = sum(count for request, count in answered if watch.answers(request) and request.status < 499)
+            watch.queue.note_answers(now, count)
+            watch.look(now)
+            self.write(f"full-{watch.settings['name']}", "" if watch.queue.is_full else None)
+        crowded = [watch.settings for watch in self.watches if watch.is_crowded]
+        if crowded:
+            words = [word for each in crowded for word in (*each["sites"], f":{each['name']}")]
+            self.write("crowded", f"{int(now)} {' '.join(words)}\n")
+        if int(now) != self.reported_at:
+            self.reported_at = int(now)
+            self.report(now)
+        return BUSY_S if any(watch.queue.stands_since for watch in self.watches) else CALM_S
+
+    def report(self, now: float) -> None:
+        full = [watch for watch in self.watches if now - watch.queue.full_at < REPORTED_S]
+        minute, troubles = self.counts.figures(), self.counts.troubles(int(now))
+        queues = [
+            {
+                "name": watch.settings["name"],
+                "waiting": watch.queue.waiting,
+                "answersPerS": round(watch.queue.rate(now), 1),
+                "workers": watch.workers(),
+            }
+            for watch in full
+        ]
+        recent = self.counts.figures(int(now) - 5) if full else None
+        self.write("state", json.dumps({"minute": minute, "recent": recent, "troubles": troubles, "queues": queues}))
+        self.write("figures", " ".join(str(figure) for figure in minute.values()) + "\n")
+        sites = {trouble["site"] for trouble in troubles} | {site for each in full for site in each.settings["sites"]}
+        self.write("trouble", " ".join(sorted(sites)) + "\n" if sites else None)
+
+    def write(self, name: str, text: str | None) -> None:
+        """Changes the file in one moment. None removes it."""
+        if self.written.get(name) == text:
+            return
+        path = f"{self.run}/{name}"
+        if text is None:
+            with contextlib.suppress(FileNotFoundError):
+                os.unlink(path)
+        else:
+            with open(f"{self.run}/.new", "w") as file:
+                file.write(text)
+            os.replace(f"{self.run}/.new", path)
+        self.written[name] = text
+
+
+def own_files() -> list[tuple[str, int]]:
+    paths = [SETTINGS, *sorted(glob.glob(f"{os.path.dirname(__file__)}/*.py"))]
+    return [(path, os.stat(path).st_ctime_ns) for path in paths if os.path.exists(path)]
+
+
+def tell_systemd() -> None:
+    """sd_notify(3): systemd ends a program that hangs, so that no queue stays full."""
+    address = os.environ.get("NOTIFY_SOCKET", "").replace("@", "\0", 1)
+    with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
+        systemd.sendto(b"WATCHDOG=1", socket.MSG_DONTWAIT, address)
+
+
+def main() -> None:
+    files = own_files()
+    with open(SETTINGS) as file:
+        service = Service(json.load(file), os.environ["RUNTIME_DIRECTORY"], os.environ["STATE_DIRECTORY"])
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+    checked_at = 0.0
+    try:
+        while True:
+            now = time.clock_gettime(time.CLOCK_BOOTTIME)
+            if now - checked_at > 4:
+                checked_at = now
+                tell_systemd()
+                # After an apply, systemd starts the new program.
+                if own_files() != files:
+                    return
+            time.sleep(service.turn(now))
+    finally:
+        service.history.save()

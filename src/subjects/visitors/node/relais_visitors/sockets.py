@@ -1,0 +1,76 @@
+"""Asks the kernel how many requests wait at a socket, as ss(8) does: sock_diag(7)."""
+
+import socket
+import struct
+from collections import Counter
+from collections.abc import Iterator
+
+NETLINK_SOCK_DIAG, SOCK_DIAG_BY_FAMILY, DUMP_REQUEST, NLMSG_ERROR, NLMSG_DONE = 4, 20, 0x301, 2, 3
+ESTABLISHED, SYN_SENT, LISTEN = 1, 2, 10
+UDIAG_SHOW_NAME, UDIAG_SHOW_RQLEN, UNIX_DIAG_NAME, UNIX_DIAG_RQLEN = 0x1, 0x10, 0, 4
+INET_DIAG_INFO = 2
+# Positions in struct inet_diag_msg, and in struct tcp_info.
+OWN_PORT, READ_QUEUE, INET_HEAD = 4, 56, 72
+LAST_SENT, LAST_RECEIVED, BYTES_RECEIVED = 44, 52, 128
+
+
+def unix_queue(path: str) -> int:
+    """Returns the connections that the listener at this path has not accepted yet."""
+    request = struct.pack("=BBxxIIIII", socket.AF_UNIX, 0, 1 << LISTEN, 0, UDIAG_SHOW_NAME | UDIAG_SHOW_RQLEN, 0, 0)
+    for message in dump(request):
+        found = attributes(message, 16)
+        # The name is the one with which it was made, and /var/run is a link to /run.
+        if found.get(UNIX_DIAG_NAME, b"").rstrip(b"\0").removeprefix(b"/var") == path.encode():
+            return int(struct.unpack_from("=I", found[UNIX_DIAG_RQLEN])[0])
+    return 0
+
+
+def accept_queue(ports: tuple[int, ...]) -> int:
+    """Returns the connections that the listeners at these TCP ports have not accepted yet."""
+    return sum(
+        struct.unpack_from("=I", message, READ_QUEUE)[0]
+        for message in tcp_sockets(1 << LISTEN, 0)
+        if struct.unpack_from("!H", message, OWN_PORT)[0] in ports
+    )
+
+
+def unanswered(port: int) -> int:
+    """Returns the connections to this TCP port on which this machine has spoken last."""
+    states: Counter[bool] = Counter()
+    for message in tcp_sockets(1 << ESTABLISHED | 1 << SYN_SENT, port):
+        info = attributes(message, INET_HEAD).get(INET_DIAG_INFO, b"")
+        if len(info) >= BYTES_RECEIVED + 8:
+            sent_ms, received_ms = (struct.unpack_from("=I", info, at)[0] for at in (LAST_SENT, LAST_RECEIVED))
+            states[struct.unpack_from("=Q", info, BYTES_RECEIVED)[0] == 0 or sent_ms < received_ms] += 1
+    return states[True]
+
+
+def tcp_sockets(states: int, to_port: int) -> Iterator[bytes]:
+    """The kernel leaves out sockets that lead to another port, unless it is 0."""
+    extensions = 1 << (INET_DIAG_INFO - 1) if to_port else 0
+    for family in (socket.AF_INET, socket.AF_INET6):
+        head = struct.pack("=BBBxI", family, socket.IPPROTO_TCP, extensions, states)
+        yield from dump(head + struct.pack("!HH44x", 0, to_port))
+
+
+def dump(request: bytes) -> Iterator[bytes]:
+    """Yields nothing where the kernel lacks the module for this family."""
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_SOCK_DIAG) as kernel:
+        kernel.send(struct.pack("=IHHII", 16 + len(request), SOCK_DIAG_BY_FAMILY, DUMP_REQUEST, 1, 0) + request)
+        while True:
+            answer, at = kernel.recv(1 << 16), 0
+            while at < len(answer):
+                length, kind = struct.unpack_from("=IH", answer, at)
+                if kind in (NLMSG_DONE, NLMSG_ERROR):
+                    return
+                yield answer[at + 16 : at + length]
+                at += (length + 3) & ~3
+
+
+def attributes(message: bytes, at: int) -> dict[int, bytes]:
+    found = {}
+    while at + 4 <= len(message):
+        length, kind = struct.unpack_from("=HH", message, at)
+        found[kind] = message[at + 4 : at + length]
+        at += max(4, (length + 3) & ~3)
+    return found

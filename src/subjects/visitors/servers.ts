@@ -1,0 +1,134 @@
+/** The lines by which nginx and Apache log for the counter, and refuse requests while a queue is full. See docs/decisions/visitors.md. */
+import type { SiteConfig } from '../../config/site-config.ts';
+import { healthUserAgent } from '../websites/sites.ts';
+
+export const runFolder = '/run/relais-visitors';
+export const pagesFolder = '/usr/local/lib/relais/busy';
+
+type Limited = Pick<SiteConfig, 'serverName' | 'busyPage' | 'waitsWhenBusy'>;
+
+/** No site has the name of the usual page. */
+export const pageName = ({ serverName, busyPage }: Limited): string =>
+  `${busyPage === undefined ? '_' : serverName}.html`;
+
+/** The name of the queue in front of the program of a `proxy:`. Undefined for a program on another machine. */
+export const portOfProxy = (url: string): string | undefined => {
+  const { hostname, port, protocol } = new URL(url);
+  if (!/^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname)) return undefined;
+  return port || (protocol === 'https:' ? '443' : '80');
+};
+
+const retryAfterS = 10;
+
+const head = '# Made by relais: logs for relais-visitors.service, without addresses and queries. See docs/rush.md\n';
+
+// ---- nginx ----
+const nginxLog = '/var/log/nginx/relais-visitors.log';
+
+/** A block with its own access_log ignores those above it, so it needs this line, too. */
+export const nginxCount = `access_log ${nginxLog} relais_visitors buffer=32k flush=250ms if=$relais_counted;`;
+
+const nginxConf = String.raw`${head}map $http_user_agent $relais_counted { ${healthUserAgent} 0; default 1; }
+map $request_uri $relais_path { "~^(?<relais_start>/[^?#]{0,100})" $relais_start; }
+map $status $relais_failed { 499 $relais_path; 500 $relais_path; 502 $relais_path; 503 $relais_path; 504 $relais_path; }
+log_format relais_visitors 'n\t$server_name\t$status\t$request_method\t$upstream_addr\t$upstream_header_time\t'
+    '$request_time\t$sent_http_relais_queue\t$relais_failed';
+${nginxCount}
+
+# Health checks are never refused.
+map $relais_logged $relais_queue { 1 ${runFolder}/full; default ${runFolder}/never; }
+`;
+
+/** For a location that sends requests to a program. @param queue `php`, or a port */
+export const nginxLimit = (site: Limited, queue: string | undefined): readonly string[] =>
+  queue === undefined || site.waitsWhenBusy === true
+    ? []
+    : [`if (-e $relais_queue-${queue}) { error_page 503 /.relais-busy/${pageName(site)}; return 503; }`];
+
+/** For every server block. It is one line, so that `relais leave` finds it. */
+export const nginxBusyLocation = (headerFile: string): string =>
+  `location ^~ /.relais-busy/ { internal; alias ${pagesFolder}/; include ${headerFile}; add_header Relais-Queue full always; add_header Retry-After ${retryAfterS} always; add_header Cache-Control no-store always; }`;
+
+// ---- Apache ----
+const isVisitor = `!(%{REMOTE_ADDR} == '127.0.0.1' && %{HTTP_USER_AGENT} == '${healthUserAgent}')`;
+
+const ifFull = (queue: string, more = ''): string => `<If "-f '${runFolder}/full-${queue}' && ${isVisitor}${more}">`;
+
+const errorDocument = (page: string): string => `ErrorDocument 503 "%{file:${pagesFolder}/${page}}"`;
+
+/** Apache would declare every such page as Latin-1. */
+const pageLines = (page: string): readonly string[] => [
+  errorDocument(page),
+  'SetEnvIfExpr true suppress-error-charset',
+];
+
+const headerLines = [
+  'Header always set Relais-Queue full',
+  `Header always set Retry-After ${retryAfterS}`,
+  'Header always set Cache-Control no-store',
+];
+
+const indented = (lines: readonly string[]): readonly string[] => lines.map((line) => `    ${line}`);
+
+const namesOf = (sites: readonly SiteConfig[]): string =>
+  `{ ${sites.flatMap(({ serverName, aliases }) => [serverName, ...aliases].map((name) => `'${name}'`)).join(', ')} }`;
+
+/** It is outside of the virtual hosts, so that it holds for the admin's own, too. */
+const apacheConf = (sites: readonly SiteConfig[]): string => {
+  const waiting = sites.filter(({ waitsWhenBusy }) => waitsWhenBusy === true);
+  const ownPages = sites
+    .filter(({ busyPage }) => busyPage !== undefined)
+    .flatMap((site) => [
+      `<If "%{SERVER_NAME} in ${namesOf([site])}">`,
+      ...indented([errorDocument(pageName(site))]),
+      '</If>',
+    ]);
+  const limit = [
+    ifFull('php', waiting.length === 0 ? '' : ` && !(%{SERVER_NAME} in ${namesOf(waiting)})`),
+    ...indented([
+      '# No program is there, which gives 503. With a Redirect, mod_dir would show index.html instead of index.php.',
+      `SetHandler "proxy:unix:${runFolder}/nobody|fcgi://full"`,
+      'LogLevel proxy:crit proxy_fcgi:crit',
+      ...pageLines('_.html'),
+      ...headerLines,
+      ...ownPages,
+    ]),
+    '</If>',
+  ];
+  const format = String.raw`a\t%v\t%>s\t%<m\t%R\t%{ms}T\t%B %{Content-Length}i\t%503{Relais-Queue}o\t%500,502,503,504U`;
+  return `${head}GlobalLog \${APACHE_LOG_DIR}/relais-visitors.log "${format}" "expr=%{HTTP_USER_AGENT} != '${healthUserAgent}'"
+
+<FilesMatch "\\.ph(?:p|tml)$">
+${indented(limit).join('\n')}
+</FilesMatch>
+`;
+};
+
+/** For the virtual host of a `proxy:`. Apache also gives up a request that finds no free connection to the program. */
+export const apacheLimit = (site: Limited, queue: string | undefined): readonly string[] =>
+  queue === undefined || site.waitsWhenBusy === true
+    ? []
+    : [
+        ...pageLines(pageName(site)),
+        `Header always set Retry-After ${retryAfterS} "expr=%{REQUEST_STATUS} == 503 && -z resp('Retry-After')"`,
+        ...[ifFull(queue), ...indented(['Redirect 503', ...headerLines]), '</If>'],
+      ];
+
+// ---- By the name of the server ----
+interface Counted {
+  readonly log: string;
+  readonly path: string;
+  readonly conf: (sites: readonly SiteConfig[]) => string;
+  /** Each waiting request has a thread, so further ones wait at the server's own ports. */
+  readonly hasThreads: boolean;
+}
+
+export const countedServers: Readonly<Record<string, Counted | undefined>> = {
+  nginx: { log: nginxLog, path: '/etc/nginx/conf.d/relais-visitors.conf', conf: () => nginxConf, hasThreads: false },
+  apache: {
+    log: '/var/log/apache2/relais-visitors.log',
+    path: '/etc/apache2/conf-enabled/relais-visitors.conf',
+    conf: apacheConf,
+    hasThreads: true,
+  },
+};

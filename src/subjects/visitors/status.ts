@@ -1,0 +1,33 @@
+/** The part of `relais status` about what visitors get. */
+import type { FactValues } from '../../facts/fact.ts';
+import { inMessage, type StatusPart } from '../status-part.ts';
+import { visitorsNotServed } from './findings.ts';
+import { visited } from './visitors-fact.ts';
+import { visitorRows } from './visitors-status.ts';
+
+const facts = { visited };
+
+declare module '../../work/status/observed.ts' {
+  interface SubjectAnswers extends FactValues<typeof facts> {}
+}
+
+export const status: StatusPart = {
+  facts,
+  summary: ({ answers }) => {
+    const visitors = [...answers].flatMap(([node, answer]) =>
+      answer.kind === 'reached' && typeof answer.visited === 'object' ? [{ node, ...answer.visited.minute }] : [],
+    );
+    return visitors.length === 0 ? {} : { visitors };
+  },
+  rows: { label: 'visitors', of: ({ visitors = [] }) => visitorRows(visitors) },
+  findings: { writes: [visitorsNotServed] },
+  meanings: {
+    Services: [
+      ['status/rush', 'more visitors come than the node can serve, and some are [refused](rush.md)', inMessage],
+      ['status/queue-blocked', 'all workers of PHP, or a program, wait for something', inMessage],
+      ['status/visitors-get-errors', 'real requests keep [failing](rush.md#what-visitors-get)', inMessage],
+      ['status/visitors-wait', 'nearly all requests of one kind are abandoned or late', inMessage],
+      ['status/visitors-not-counted', 'the node that serves does not count what visitors get', '`relais apply`'],
+    ],
+  },
+};

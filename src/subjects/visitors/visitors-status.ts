@@ -1,0 +1,36 @@
+/** What visitors got in the last minute, in `relais status`. */
+
+export interface VisitorsStatus {
+  readonly node: string;
+  readonly requests: number;
+  /** Answers with HTTP 5xx. This and the next three are parts of `requests`, and do not overlap. */
+  readonly errors: number;
+  /** Answered at once with 503, because a queue was full. */
+  readonly refused: number;
+  /** The visitor left after 3 seconds or more. Apache does not notice that. */
+  readonly abandoned: number;
+  /** Answered after 10 seconds or more. */
+  readonly late: number;
+  /** Nine in ten answers of programs came within this time; 0 if there were none. */
+  readonly p90Ms: number;
+}
+
+export const countText = (count: number): string => count.toLocaleString('en');
+
+/** Nodes without requests get a row only if no node had any. */
+export const visitorRows = (nodes: readonly VisitorsStatus[]): readonly (readonly string[])[] => {
+  const visited = nodes.filter(({ requests }) => requests > 0);
+  if (visited.length === 0) return nodes.length === 0 ? [] : [['none in the last minute']];
+  return visited.map(({ node, requests, errors, refused, abandoned, late, p90Ms }) => {
+    const failed = Object.entries({ 'with an error': errors, refused, abandoned, late }).flatMap(([word, count]) =>
+      count === 0 ? [] : [`${countText(count)} ${word}`],
+    );
+    const time = p90Ms < 1000 ? `${p90Ms} ms` : `${(p90Ms / 1000).toFixed(1)} s`;
+    const parts = [
+      `${countText(requests)} ${requests === 1 ? 'request' : 'requests'} in the last minute`,
+      ...(failed.length === 0 ? ['none failed'] : failed),
+      ...(p90Ms === 0 ? [] : [`9 in 10 pages within ${time}`]),
+    ];
+    return [node, parts.join(', ')];
+  });
+};

@@ -1,0 +1,128 @@
+/** What visitors get: each node counts it from the web server's log, and keeps the queues in front of PHP and other programs short. */
+import { programText } from '../../command/program-text.ts';
+import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
+import type { SiteConfig } from '../../config/site-config.ts';
+import type { Element, FileElement } from '../../plan/element.ts';
+import { inputsOf } from '../inputs.ts';
+import { assistants, emptyInventory } from '../lifecycle.ts';
+import type { Subject } from '../subject.ts';
+import type { ControllerContent } from '../websites/service-kind.ts';
+import { pageName, pagesFolder } from './servers.ts';
+import { status } from './status.ts';
+import { queuesOf, visitorsUnit, type WebServer, webServersOf } from './web-servers.ts';
+
+const program = '/usr/local/lib/relais/visitors';
+
+/** The files of the program, by their paths below /usr/local/lib/relais. */
+const programFiles: Readonly<Record<string, string>> = {
+  'relais_visitors/__init__.py': programText(import.meta.url, './node/relais_visitors/__init__.py'),
+  'relais_visitors/counts.py': programText(import.meta.url, './node/relais_visitors/counts.py'),
+  'relais_visitors/history.py': programText(import.meta.url, './node/relais_visitors/history.py'),
+  'relais_visitors/logs.py': programText(import.meta.url, './node/relais_visitors/logs.py'),
+  'relais_visitors/programs.py': programText(import.meta.url, './node/relais_visitors/programs.py'),
+  'relais_visitors/queues.py': programText(import.meta.url, './node/relais_visitors/queues.py'),
+  'relais_visitors/service.py': programText(import.meta.url, './node/relais_visitors/service.py'),
+  'relais_visitors/sockets.py': programText(import.meta.url, './node/relais_visitors/sockets.py'),
+  'relais_visitors/watches.py': programText(import.meta.url, './node/relais_visitors/watches.py'),
+  visitors: programText(import.meta.url, './node/count-visitors.py'),
+};
+
+const unitText = `# Made by relais: counts what visitors get, and keeps queues short. See docs/rush.md
+[Unit]
+Description=Counts what visitors get, and keeps queues short
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=${program}
+Restart=always
+RestartSec=1
+# It is needed most when the processors are busy.
+Nice=-10
+# Without this folder nobody is refused, so a program that ends or hangs costs no visitor.
+RuntimeDirectory=relais-visitors
+WatchdogSec=30
+WatchdogSignal=SIGKILL
+StateDirectory=relais/visitors
+CapabilityBoundingSet=CAP_DAC_OVERRIDE
+NoNewPrivileges=yes
+ProtectSystem=strict
+ProtectHome=yes
+
+[Install]
+WantedBy=multi-user.target
+`;
+
+const usualPage = `<!DOCTYPE html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width">
+<title>Please try again in a moment</title>
+<h1>Please try again in a moment</h1>
+<p>This site can't answer all its visitors right now. If you sent a form, it was not saved: reload this page to send it again.</p>
+</html>
+`;
+
+const settingsOf = (servers: readonly WebServer[]): string => {
+  const settings = {
+    logs: servers.map(({ log }) => log),
+    frontPorts: servers.some(({ hasThreads }) => hasThreads) ? [80, 443] : [],
+    queues: queuesOf(servers).map(({ name, sites, page }) => {
+      return { name, sites: sites.map(({ serverName }) => serverName), page };
+    }),
+  };
+  return `${JSON.stringify(settings, undefined, 2)}\n`;
+};
+
+const elements = (
+  config: ClusterConfig,
+  { name: node }: NodeConfig,
+  content: ControllerContent,
+): readonly Element[] => {
+  const servers = webServersOf(config);
+  const origin = servers[0]?.place;
+  if (origin === undefined) return [];
+  const file = (path: string, text: string, mode = 0o644): FileElement => {
+    return { kind: 'file', node, path, content: text, mode, owner: 'root:root', of: 'systemd', origin };
+  };
+  const ownPage = (site: SiteConfig): readonly Element[] =>
+    site.busyPage === undefined
+      ? []
+      : [{ ...file(`${pagesFolder}/${pageName(site)}`, content.textOf(site.busyPage)), origin: site.place }];
+  return [
+    ...Object.entries(programFiles).map(([name, text]) =>
+      file(`/usr/local/lib/relais/${name}`, text, name === 'visitors' ? 0o755 : 0o644),
+    ),
+    file('/etc/relais/visitors.json', settingsOf(servers)),
+    file(`${pagesFolder}/${pageName({ serverName: '' })}`, usualPage),
+    ...servers.flatMap(({ sites }) => sites.flatMap(ownPage)),
+    ...servers.map(({ kind, path, conf, sites }) => ({ ...file(path, conf(sites)), of: kind.name })),
+    file(`/etc/systemd/system/${visitorsUnit}`, unitText),
+    { kind: 'unit', node, unit: visitorsUnit, enabled: true, active: true, origin },
+  ];
+};
+
+const isUsed = (config: ClusterConfig): boolean => webServersOf(config).length > 0;
+
+export const visitors: Subject = {
+  name: 'visitors',
+  title: '[what visitors get](rush.md)',
+  packages: (config) => (isUsed(config) ? ['python3'] : []),
+  elements,
+  inventory: (config) => ({
+    ...emptyInventory,
+    units: isUsed(config) ? assistants(visitorsUnit) : [],
+    inputs: config.services.flatMap(({ name, server }) =>
+      (server?.sites ?? []).flatMap(({ serverName, busyPage }) =>
+        inputsOf('your own pages for a rush', name, { [`busy/${serverName}`]: busyPage }),
+      ),
+    ),
+  }),
+  beforeMove: 'nothing',
+  newKeys: 'nothing',
+  standalone: {
+    summary: 'nothing is counted, and queues have no limit',
+    parts: () => [],
+    ends: (config) => (isUsed(config) ? ['the quick answer to visitors in a rush (busy:)'] : []),
+  },
+  status,
+};

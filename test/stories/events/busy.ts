@@ -1,0 +1,73 @@
+/** Ordinary bad days: too many visitors, and a script that blocks. `status` names them, and nothing moves. */
+import { expect, vi } from 'vitest';
+import { patiently } from '../../real/admin.ts';
+import { startCrowd, type Visit } from '../../support/crowd.ts';
+import { siteName } from '../../support/probes/work/work-probe.ts';
+import { limitMs, type Scene } from '../scene.ts';
+import type { StoryEvent } from '../story.ts';
+
+/** For the folder of the PHP site. They sleep, because the lab's hosts share their processors. */
+export const busyPages = (folder: string): Readonly<Record<string, string>> => ({
+  'busy.html': '<meta charset="utf-8"><p>Trop de visiteurs à la fois.</p>\n',
+  [`${folder}/slow.php`]: "<?php usleep(800000); echo 'ok';",
+  [`${folder}/stuck.php`]:
+    "<?php for ($turn = 0; $turn < 100 && file_exists('/run/stuck'); $turn++) { usleep(200000); clearstatcache(); }",
+});
+
+/** The PHP site is at the last address. */
+const crowdAt = ({ addresses }: Scene, path: string, perS: number) =>
+  startCrowd({ ip: addresses.at(-1) ?? '', site: siteName, path, perS });
+
+const untilNamed = ({ admin }: Scene, code: string, words: string): Promise<string> =>
+  vi.waitFor(async () => {
+    const { verdict, findings } = await admin.status();
+    const found = findings.find((each) => each.code === code && each.message.includes(words));
+    expect([verdict, found?.code], JSON.stringify(findings)).toEqual(['red', code]);
+    return found?.remedy ?? '';
+  }, patiently(limitMs));
+
+const withoutMoves = async (scene: Scene, work: () => Promise<void>): Promise<void> => {
+  await scene.untilStored(1);
+  const since = String(Math.floor(Date.now() / 1000));
+  await work();
+  await scene.untilStored(3);
+  const signs = `journalctl -q --since "@$1" | grep -E 'sent to another node|Stopping (apache2|nginx|php|mariadb|patroni)|A processor failed' || :`;
+  for (const node of scene.nodes) expect(await scene.admin.on(node, signs, since), node).toBe('');
+};
+
+const count = (visits: readonly Visit[], wanted: number): number =>
+  visits.filter(({ status }) => status === wanted).length;
+
+export const rush: StoryEvent = {
+  name: 'rush',
+  happen: (scene) =>
+    withoutMoves(scene, async () => {
+      const crowd = crowdAt(scene, '/slow.php', 80);
+      try {
+        await untilNamed(scene, 'status/rush', 'slow.php');
+      } finally {
+        await crowd.end();
+      }
+      const refused = crowd.visits.find(({ status }) => status === 503);
+      expect([refused?.retryAfter, refused?.body]).toEqual([
+        '10',
+        expect.stringContaining('Trop de visiteurs à la fois'),
+      ]);
+      expect(count(crowd.visits, 200), 'visitors who were served').toBeGreaterThan(10 * count(crowd.visits, 0));
+    }),
+};
+
+export const blockedQueue: StoryEvent = {
+  name: 'blocked queue',
+  happen: (scene) =>
+    withoutMoves(scene, async () => {
+      const onNodes = (script: string) => Promise.all(scene.nodes.map((node) => scene.admin.on(node, script)));
+      await onNodes(': >/run/stuck');
+      const crowd = crowdAt(scene, '/stuck.php', 8);
+      try {
+        await untilNamed(scene, 'status/queue-blocked', 'stuck.php');
+      } finally {
+        await Promise.all([onNodes('rm /run/stuck'), crowd.end()]);
+      }
+    }),
+};
