@@ -11,6 +11,7 @@ import type { StackElement } from '../subjects/compose/stack.ts';
 import type { DatabaseElement } from '../subjects/database/database-element.ts';
 import type { CronLinesElement } from '../subjects/jobs/cron-lines-element.ts';
 import type { ProgramElement } from '../subjects/packaged/program-element.ts';
+import type { SizesElement } from '../subjects/sizes/sizes-element.ts';
 import type { CopiedFoldersElement } from '../subjects/uploads/copied-folders-element.ts';
 
 interface OnNode {
@@ -222,6 +223,7 @@ export type Element =
   | DatabaseElement
   | ProgramElement
   | CronLinesElement
+  | SizesElement
   | StackElement;
 
 /** Everything that a service needs: Pacemaker objects, and packages and other elements on the nodes. */

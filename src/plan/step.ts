@@ -24,6 +24,7 @@ export const waves = [
   'key',
   'reload',
   'restart',
+  'sizes',
   'device',
   'database',
   'maintenance-on',
@@ -48,6 +49,7 @@ export const oneByOne: ReadonlySet<Wave> = new Set([
   'device',
   'database',
   'restart',
+  'sizes',
 ]);
 
 /** Runs commands in order. The first one that fails ends the step. */

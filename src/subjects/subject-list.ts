@@ -25,6 +25,7 @@ import { provider } from './provider/provider.ts';
 import { sessions } from './sessions/sessions.ts';
 import { setAside } from './set-aside/set-aside.ts';
 import { setup } from './setup/setup.ts';
+import { sizes } from './sizes/sizes.ts';
 import { sqlite } from './sqlite/sqlite.ts';
 import type { StatusPart } from './status-part.ts';
 import type { Subject } from './subject.ts';
@@ -52,6 +53,7 @@ const byName = {
   sessions,
   valkey,
   database,
+  sizes,
   backups,
   offsite,
   // After the database, into which it writes.

@@ -164,6 +164,8 @@ it('says what stays, what ends, and what visitors notice', () => {
       Apache, started by systemd at boot, with shop.example.org
       /var/www/uploads, as plain folders
       MariaDB with all its data, as a single server
+      PHP’s workers, in /etc/php/*/fpm/pool.d/zz-relais.conf
+      MariaDB’s sizes, in /etc/mysql/conf.d/relais-sizes.cnf
       nightly backups in /var/backups/relais, as plain SQL
       the certificate of web, renewed by site-certificates.timer
       the worker queue, started by systemd at boot as worker-web:queue.service

@@ -11,6 +11,8 @@ case " $* " in *' apache2 '* | *' php '*) reload apache2 apache2ctl -t || exit ;
 case " $* " in *' nginx '*) reload nginx nginx -qt || exit ;; esac
 case " $* " in
   *' php '*)
+    # relais's lines for the pool have to fit the copied ones.
+    [ ! -x /usr/local/lib/relais/sizes ] || /usr/local/lib/relais/sizes write
     for program in /usr/sbin/php-fpm[0-9]*; do
       [ ! -x "$program" ] || reload "php${program##*php-fpm}-fpm" "$program" -t || exit
     done

@@ -30,6 +30,8 @@ own_pools() {
   # shellcheck disable=SC2016 # the syntax of dpkg-query
   stock=$(dpkg-query --show --showformat '${Conffiles}\n' "php$1-fpm" 2>/dev/null) || return 0
   for file in "/etc/php/$1/fpm/php-fpm.conf" "/etc/php/$1"/fpm/pool.d/*.conf; do
+    # relais writes it again when the new version starts.
+    [ "${file##*/}" != zz-relais.conf ] || continue
     [ ! -f "$file" ] || echo "$stock" | grep -qF " $file $(md5sum <"$file" | cut -d ' ' -f 1)" || echo "$file"
   done
 }

@@ -35,7 +35,7 @@ MOST_NAMES = 200_000
 WHOLE_BYTES = 1 << 20
 # Programs write these wherever they run.
 OF_PROGRAMS = re.compile(
-    r"relais([.-].*)?|\.relais-.*|.*\.kept-\d{4}-.*|lost\+found|__pycache__|\.git|.*\.(pid|log([.-]\d.*)?)"
+    r"(zz-)?relais([.-].*)?|\.relais-.*|.*\.kept-\d{4}-.*|lost\+found|__pycache__|\.git|.*\.(pid|log([.-]\d.*)?)"
 )
 SETS_UP_NETWORK = re.compile(rb"^Exec\w+=(.*[\s/])?(ip|ifconfig|ifup|nft|ip6?tables(-restore)?|wg|wg-quick)\s", re.M)
 

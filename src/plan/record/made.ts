@@ -112,6 +112,8 @@ const said = (element: Element): readonly unknown[] => {
       return [element.kind, element.program, element.lacks ?? []];
     case 'cron-lines':
       return [element.kind, element.lines];
+    case 'sizes':
+      return [element.kind];
     case 'stack':
       return [element.kind, element.service, element.images, element.owner];
   }

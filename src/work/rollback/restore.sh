@@ -172,6 +172,12 @@ rereads() {
   fi
 }
 
+php_rereads() {
+  for fpm in /usr/sbin/php-fpm[0-9]*; do
+    rereads PHP "/etc/php/${fpm##*php-fpm}" "php${fpm##*php-fpm}-fpm.service" "$fpm -t"
+  done
+}
+
 # A quorum device reads its settings only when it starts.
 device_restarts() {
   has "unit$tab"device corosync-qdevice.service || return 0
@@ -213,7 +219,8 @@ for phase; do
       [ -z "$units" ] || systemctl start $units || fail "could not start$units"
       own_addresses_back ;;
     servers)
-      servers_reread ;;
+      servers_reread
+      php_rereads ;;
     corosync)
       corosync_rereads
       device_restarts ;;

@@ -115,6 +115,7 @@ const nodeSteps = (on: NodeRollback): readonly Step[] => {
     ...servers.map((each) => restoreServer(on, each)),
     ...restoreFirewall(on),
     ...reloadServers(on),
+    ...reloadPhp(on),
     ...startUnits(on),
     // Sites are removed after their server has stopped using them, as in an apply.
     ...sites.map((site) => removeSite(on, site)),
@@ -185,6 +186,12 @@ const reloadServers = (on: NodeRollback): readonly Step[] => {
   const about = { node: on.node, origin: on.rollback.config.place };
   const kinds = on.isStopping ? [] : kindsReading(entriesOf(on, 'path').map(({ name }) => name));
   return kinds.flatMap((kind) => [testStep(kind, about), reloadServer(kind, about)]);
+};
+
+const reloadPhp = (on: NodeRollback): readonly Step[] => {
+  const pools = entriesOf(on, 'path').filter(({ name }) => name.startsWith('/etc/php/'));
+  if (on.isStopping || pools.length === 0) return [];
+  return [restoreStep(on, 'sizes', 'reload PHP gracefully', [], [restore(pools, ['servers'])])];
 };
 
 const startUnits = (on: NodeRollback): readonly Step[] => {

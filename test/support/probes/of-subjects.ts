@@ -28,6 +28,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   sessions: [logins],
   valkey: [stackProbes.valkey],
   database: [rowsIn.mariadb, stackProbes.rows],
+  sizes: 'no data',
   // Their data come back from a backup, after a dropped table and after a fire.
   backups: [rowsIn.mariadb],
   offsite: [rowsIn.mariadb, uploads, sqlite, logins],

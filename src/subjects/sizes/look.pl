@@ -1,0 +1,15 @@
+# Prints what a plan needs for the sizes. The functions of present.pl precede it.
+use strict;
+use warnings;
+
+print 'memory ', memory_mb(), "\n";
+print 'processors ', qx(env -u OMP_NUM_THREADS nproc);
+print "stored $_\n" for split /\n/, text_of(stored_file());
+print "unfinished\n" if -e unfinished_file();
+if (my $version = php_version()) {
+    my $pool = php_settings($version)->{www};
+    print $pool ? "pool\n" : "no-pool\n";
+    print "own pm.max_children $_\n" for grep { defined } own_workers($pool // {});
+}
+my %own = own_mariadb();
+print "own $_ $own{$_}\n" for sort keys %own;

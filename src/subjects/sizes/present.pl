@@ -1,0 +1,62 @@
+# ==== present ====
+# Reads what the machine has: its memory, and the settings of the admin. A plan asks the same, on a bare machine, too.
+use strict;
+use warnings;
+
+sub in_root { return ($ENV{RELAIS_ROOT} // '') . $_[0] }
+sub stored_file { return in_root('/var/lib/relais/sizes') }
+# It exists while the servers may not have the stored sizes yet.
+sub unfinished_file { return in_root('/run/relais-sizes.unfinished') }
+sub pool_file { return in_root("/etc/php/$_[0]/fpm/pool.d/zz-relais.conf") }
+sub mariadb_file { return in_root('/etc/mysql/conf.d/relais-sizes.cnf') }
+
+sub text_of {
+    open my $file, '<', $_[0] or return '';
+    local $/;
+    return <$file> // '';
+}
+
+sub memory_mb { return int(((text_of(in_root('/proc/meminfo')) =~ /^MemTotal:\s*(\d+)/m)[0] // 0) / 1024) }
+
+# Those of Debian 13 and 12. Only one can have the status socket.
+sub php_versions { return qw(8.4 8.2) }
+sub php_version { return (grep { -x in_root("/usr/sbin/php-fpm$_") } php_versions())[0] }
+
+# Returns the settings of php-fpm by section and name, without those of relais. The last one counts.
+sub php_settings {
+    my ($version) = @_;
+    my (%settings, %is_read, $read);
+    my $section = 'global';
+    $read = sub {
+        my ($path) = @_;
+        return if $path eq pool_file($version) || $is_read{$path}++;
+        for (split /\n/, text_of($path)) {
+            if (/^\s*\[([^\]]+)\]/) { $section = lc $1; next }
+            my ($name, $value) = /^\s*([\w.]+)\s*=\s*["']?([^;"']*?)\s*(?:[;"'].*)?$/ or next;
+            if ($name ne 'include') { $settings{$section}{$name} = $value }
+            else { $read->($_) for sort glob in_root($value =~ m{^/} ? $value : "/usr/$value") }
+        }
+    };
+    $read->(in_root("/etc/php/$version/fpm/php-fpm.conf"));
+    return \%settings;
+}
+
+# Returns the admin's number of workers in a pool; undefined for Debian's.
+sub own_workers {
+    my ($pool) = @_;
+    my $workers = $pool->{'pm.max_children'} // return;
+    return $workers eq '5' ? undef : $workers;
+}
+
+# Returns the sizes that the admin has set for MariaDB, by their names. Debian sets none.
+sub own_mariadb {
+    my @options = qx(my_print_defaults --mysqld 2>/dev/null);
+    my %ours = map { ("--$_\n" => 1) } text_of(mariadb_file()) =~ /^(\w+=.*)$/mg;
+    my %own;
+    for my $option (grep { !delete $ours{$_} } @options) {
+        my ($name, $value) = $option =~ /^--(?:loose[-_])?([\w-]+)=(\S+)/ or next;
+        $name =~ tr/-/_/;
+        $own{$name} = $value if $name =~ /^(?:innodb_buffer_pool_size|max_connections)$/;
+    }
+    return %own;
+}

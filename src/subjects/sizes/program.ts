@@ -1,0 +1,50 @@
+/** The program `sizes` on each node, and the query of a plan. */
+import { look } from '../../command/command.ts';
+import { programText } from '../../command/program-text.ts';
+import { Unclear } from '../../facts/answer.ts';
+import type { ElementKind } from '../../plan/element-kind.ts';
+import { logIn } from '../database/mariadb/node/program.ts';
+import type { SizesElement } from './sizes-element.ts';
+
+export const sizesProgram = '/usr/local/lib/relais/sizes';
+
+const present = programText(import.meta.url, './present.pl');
+
+export const sizesText = [
+  programText(import.meta.url, './head.pl'),
+  present,
+  logIn,
+  programText(import.meta.url, './sizes.pl'),
+].join('\n');
+
+/** Those of Debian 12 and 13, as in present.pl. */
+export const phpVersions = ['8.2', '8.4'] as const;
+
+/** All files that the program writes. */
+export const writtenFiles = [
+  '/var/lib/relais/sizes',
+  '/etc/mysql/conf.d/relais-sizes.cnf',
+  ...phpVersions.map((version) => `/etc/php/${version}/fpm/pool.d/zz-relais.conf`),
+];
+
+const query = { ...look(`${present}\n${programText(import.meta.url, './look.pl')}`), name: 'sizes' };
+
+export const sizesKind: ElementKind<SizesElement> = {
+  kind: 'sizes',
+  question: () => 'how much memory it has',
+  id: () => 'sizes',
+  query: () => query,
+  read: ({ exitCode, stdout, stderr }, desired) => {
+    if (exitCode !== 0) throw new Unclear(`The query ended with exit code ${exitCode}. ${stderr}`);
+    const lines = stdout.split('\n');
+    const after = (word: string): readonly string[] =>
+      lines.flatMap((line) => (line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []));
+    const [memoryMb, processors] = [Number(after('memory')[0]), Number(after('processors')[0])];
+    if (!(memoryMb > 0 && processors > 0)) return undefined;
+    const pool = lines.includes('pool') ? 'there' : lines.includes('no-pool') ? 'removed' : 'unknown';
+    const own = Object.fromEntries(after('own').map((line) => [line.replace(/ .*/, ''), line.replace(/^\S+ /, '')]));
+    const isUnfinished = lines.includes('unfinished');
+    return { ...desired, seen: { memoryMb, processors, stored: after('stored'), isUnfinished, pool, own } };
+  },
+  change: () => undefined,
+};
