@@ -150,18 +150,23 @@ export const poorPages: Find = ({ config, answers }, { services, unapplied }) =>
 
 const lateAfterMs = 2000;
 
-/** A server that runs, but could not be started any more: somebody broke its configuration since. */
-export const serverConfigurations: Find = ({ answers, config }) =>
-  serversOf(config).flatMap(({ kind, services }) =>
+/** A server that could not be started any more: somebody broke its configuration. It may still run. */
+export const serverConfigurations: Find = ({ answers, config }, { resources }) =>
+  serversOf(config).flatMap(({ kind, unit, services }) =>
     [...answers].flatMap(([node, answer]) => {
       const found = answer.kind === 'reached' ? answer.configurationFaults.get(kind.name) : undefined;
       if (found === undefined) return [];
+      const active = resources.find(({ id }) => id === serverId({ unit }))?.active;
+      const isStopped = active !== undefined && !active.some((each) => each.node === node);
+      const test = `To test it, type on ${node}: ${kind.configuration?.test}`;
       return [
         warning('status/server-configuration', {
           host: node,
           place: services[0]?.server?.place,
-          message: `${kind.title} still runs on ${node}, but could not start again, because its configuration has an error: ${describeConfigurationFault(found)}.`,
-          remedy: `Correct that line before ${kind.title} or ${node} restarts. To test it, type on ${node}: ${kind.configuration?.test}`,
+          message: `${kind.title} ${isStopped ? `can't start on ${node}` : `still runs on ${node}, but could not start again`}, because its configuration has an error: ${describeConfigurationFault(found)}.`,
+          remedy: isStopped
+            ? `Correct that line. ${test}`
+            : `Correct that line before ${kind.title} or ${node} restarts. ${test}`,
         }),
       ];
     }),

@@ -88,6 +88,7 @@ describe('as recorded on two Debian 13 nodes', () => {
     ]);
     expect(status.findings[1]).toMatchObject({ host: 'lan-slave' });
     expect(status.findings[1]?.remedy).toMatch(/let Pacemaker try again: relais recover$/);
+    expect(status.findings[3]?.message).toMatch(/^Apache can't start on lan-/);
     expect(status.findings[3]?.message).toContain(
       "has an error: line 1 of /etc/apache2/conf-enabled/by-hand.conf: Invalid command 'Nonsense'",
     );
