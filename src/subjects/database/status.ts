@@ -27,6 +27,8 @@ export const status: StatusPart = {
         'see [databases](databases.md#when-no-node-accepts-writes)',
       ],
       ['status/database-refuses', 'the database runs, but refuses entries', inMessage],
+      ['status/database-lock', 'statements wait for a lock that another connection holds', inMessage],
+      ['status/database-memory', 'the database was killed, because memory ran out', inMessage],
       ['status/database-copying', 'a node is catching up, and can’t take over yet', 'wait; leave the other node on'],
       [
         'status/database-stopped status/database-silent',

@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { writeProgramOfNodes } from '../../../../test/support/postgresql-program.ts';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
-import { programOfNodes } from './elements.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-catch-up-'));
 const prepare = `
@@ -24,7 +24,7 @@ def answers(known):
 `;
 
 beforeAll(() => {
-  writeFileSync(path.join(folder, 'database.py'), programOfNodes);
+  writeProgramOfNodes(folder);
   const nodes = { one: '192.0.2.11', two: '192.0.2.12' };
   writeFileSync(path.join(folder, 'settings.json'), JSON.stringify({ cluster: 'shop', node: 'two', nodes }));
   mkdirSync(path.join(folder, 'pg_wal'));

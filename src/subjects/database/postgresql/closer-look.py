@@ -40,6 +40,9 @@ def look_as_leader(tries=2):
     try:
         found = {"readOnly": rows(READ_ONLY), "archive": look_at_archive()}
     except OSError as error:
+        # causes.py reports that, and notices its end sooner.
+        if "too many clients" in str(error):
+            return {}
         # One late answer proves nothing on a busy machine.
         if tries > 1:
             time.sleep(5)

@@ -157,6 +157,7 @@ host=${config.nodes.map((node) => node.address).join(',')}
 port=${serverPort}
 dbname=postgres
 user=postgres
+application_name=relais
 sslmode=verify-ca
 sslrootcert=${folder}/ca.pem
 sslcert=${own}

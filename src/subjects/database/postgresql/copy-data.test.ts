@@ -4,13 +4,13 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
+import { writeProgramOfNodes } from '../../../../test/support/postgresql-program.ts';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
-import { programOfNodes } from './elements.ts';
 
 const root = mkdtempSync(path.join(tmpdir(), 'relais-copy-data-'));
 afterAll(() => rmSync(root, { recursive: true }));
 const [data, mark] = [path.join(root, 'data'), path.join(root, 'mark')];
-writeFileSync(path.join(root, 'database.py'), programOfNodes);
+writeProgramOfNodes(root);
 
 const python = startPython(
   `import sys

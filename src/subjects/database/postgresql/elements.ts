@@ -62,6 +62,16 @@ export const programOfNodes = [
   programText(import.meta.url, './new-version.py'),
   programText(import.meta.url, './set-up.py'),
 ].join('\n\n');
+
+/** The package that the program above imports. */
+const modules = {
+  '__init__.py': programText(import.meta.url, './node/relais_postgresql/__init__.py'),
+  'causes.py': programText(import.meta.url, './node/relais_postgresql/causes.py'),
+  'follow.py': programText(import.meta.url, './node/relais_postgresql/follow.py'),
+  'locks.py': programText(import.meta.url, './node/relais_postgresql/locks.py'),
+  'move.py': programText(import.meta.url, './node/relais_postgresql/move.py'),
+  'session.py': programText(import.meta.url, './node/relais_postgresql/session.py'),
+};
 export const needsText = programText(import.meta.url, './needs.sh');
 const program = programText(import.meta.url, './database.sh');
 const roleChanged = programText(import.meta.url, './role-changed.sh');
@@ -71,6 +81,7 @@ export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Pl
   const file = fileOn(node.name, origin);
   const [patroni, settings] = [patroniText(config, node), settingsText(config, node)];
   return [
+    ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/relais_postgresql/${name}`, text)),
     file(databaseProgram, program, 0o755),
     file('/usr/local/lib/relais/patroni.py', programOfNodes),
     file(waitProgram, visitorsWaitProgram, 0o755),

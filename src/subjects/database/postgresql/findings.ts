@@ -2,6 +2,7 @@
 import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Find } from '../../../work/status/judged.ts';
+import { causeFindings } from './cause-findings.ts';
 import { addedByApply, readNeeds, remedyFor } from './check-needs.ts';
 import { patroniUnit, serviceOf } from './configuration.ts';
 import { leaderTrouble, timeOf } from './leader-findings.ts';
@@ -28,7 +29,12 @@ export const postgresqlFindings: Find = ({ config, answers }) => {
   return judgePostgresql({ names: config.nodes.map(({ name }) => name), seen, place: service.place, now: Date.now() });
 };
 
-export const judgePostgresql = (nodes: Nodes): readonly Diagnostic[] => {
+export const judgePostgresql = (nodes: Nodes): readonly Diagnostic[] => [
+  ...[...nodes.seen].flatMap(([node, report]) => causeFindings(node, report, nodes.place)),
+  ...judgeRoles(nodes),
+];
+
+const judgeRoles = (nodes: Nodes): readonly Diagnostic[] => {
   const { names, seen, place } = nodes;
   if (seen.size === 0) return [];
   const leader = names.find((node) => ['ready', 'promoting', 'full'].includes(seen.get(node)?.state ?? ''));
@@ -60,7 +66,7 @@ const onlyReads = (node: string, leader: string, { seen, place, now }: Nodes): r
     fault('status/database-no-writes', {
       ...{ host: node, place },
       message: `Visitors can't enter anything: they come to ${node}, and PostgreSQL accepts writes on ${leader}.`,
-      remedy: `Wait 15 seconds. If it stays so, move the address there: relais move ${leader}`,
+      remedy: `Wait 15 seconds: the database follows the address. If it does not, move it: relais standby ${leader}\nAfterwards: relais resume ${leader}`,
     }),
   ];
 };

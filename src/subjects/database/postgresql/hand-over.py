@@ -11,32 +11,19 @@ def hand_over(to=None):
 
     wait_until(is_complete, 60, f"{to or 'No other node'} does not have all data yet", lambda: missing_on(cluster, to))
     leader = next((node for node in cluster.nodes if cluster.leads(node)), cluster.own)
-    words = [PROGRAM, "switch-over", leader, to or sync[0]]
+    write_buffers(cluster, leader)
     # Visitors who enter something meanwhile would get an error.
-    if serves(cluster) and os.path.exists(WAIT):
-        words = [WAIT, ",".join(cluster.settings["addresses"]), f"{PROGRAM} uses", *words]
-    sys.exit(subprocess.run(words).returncode)
+    with visitors_waiting(cluster.settings["addresses"] if serves(cluster) else [], f"{PROGRAM} uses"):
+        switch_over(cluster, leader, to or sync[0])
 
 
-WAIT = "/usr/local/lib/relais/while-visitors-wait"
-
-
-def uses():
-    """Prints something as long as requests use it.
-    A connection that rests for longer, or is old, belongs to a program that keeps it. Health checks use that, too.
-    """
-    clients = (
-        "backend_type = 'client backend' AND usename <> 'postgres' "
-        "AND (state <> 'idle' OR state_change > now() - interval '2 s' AND backend_start > now() - interval '15 s')"
-    )
-    print(
-        output(
-            "runuser", "-u", "postgres", "--", "psql", "-XAtqc",
-            f"SELECT pid FROM pg_stat_activity WHERE {clients}",
-            limit=3,
-        ),
-        end="",
-    )
+def write_buffers(cluster, leader):
+    """The server does that before it stops, while visitors wait. Then little is left."""
+    try:
+        rows("CHECKPOINT", HERE if leader == cluster.own else WRITER, limit=600)
+    except OSError:
+        # Without a free connection, the move is needed all the more.
+        pass
 
 
 def missing_on(cluster, to):
@@ -73,6 +60,8 @@ def switch_over(cluster, leader, to):
             answer.append((0, str(error)))
 
     threading.Thread(target=ask, daemon=True).start()
+    if leader == cluster.own:
+        threading.Thread(target=hand_lock_when_stopped, args=(cluster, to, lambda: bool(answer)), daemon=True).start()
     accepted = time.monotonic()
     while (address := address_for_writes()) != cluster.nodes[to]:
         if address:
@@ -83,9 +72,21 @@ def switch_over(cluster, leader, to):
             give_up(f"PostgreSQL did not go on on {to}")
         time.sleep(0.1)
     ended = time.monotonic()
+    if leader == cluster.own:
+        # The watcher would notice it up to a second later.
+        set_attribute("database-ready", 0)
     # Visitors come here until the address has followed.
-    while serves(cluster) and time.monotonic() - ended < 15:
+    while to != cluster.own and serves(cluster) and time.monotonic() - ended < 15:
         time.sleep(0.1)
     if not serves(cluster):
         ended = time.monotonic()
     print(f"no writes for {ended - accepted:.1f} s", flush=True)
+
+
+def hand_lock_when_stopped(cluster, to, is_over):
+    """Patroni sleeps for a second before it releases the lock. If this fails, Patroni still does."""
+    try:
+        if wait_for_stop(data_folder(), is_over):
+            hand_lock(cluster, cluster.own, to)
+    except (OSError, ValueError, KeyError):
+        pass

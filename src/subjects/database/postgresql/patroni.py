@@ -25,6 +25,10 @@
 import base64, ctypes, fcntl, glob, grp, hashlib, http.client, json, os, re, select, shlex, shutil, socket, ssl
 import struct, subprocess, sys, syslog, tempfile, threading, time
 
+from relais_postgresql.causes import Causes
+from relais_postgresql.follow import Follower, find_held, is_settled
+from relais_postgresql.move import WAIT, visitors_waiting, wait_for_stop
+
 # systemd starts it with the machine's own language, in which PostgreSQL's programs would answer.
 os.environ["LC_ALL"] = "C.UTF-8"
 

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { writeProgramOfNodes } from '../../../../test/support/postgresql-program.ts';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
-import { programOfNodes } from './elements.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-patroni-'));
 
@@ -29,7 +29,7 @@ const settings = {
 };
 
 beforeAll(() => {
-  writeFileSync(path.join(folder, 'database.py'), programOfNodes);
+  writeProgramOfNodes(folder);
   writeFileSync(path.join(folder, 'settings.json'), JSON.stringify(settings));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -83,9 +83,8 @@ it.skipIf(!hasPython)('follows the address once the cluster has stopped on this 
 database.subprocess.Popen = lambda words, **wishes: found.append(words[1])
 usual, watcher = database.output, database.Watcher(cluster)
 for serves, pacemaker in given:
-    database.serves = lambda cluster: serves
     database.output = lambda *words, **wishes: pacemaker
-    watcher.follow_address()
+    watcher.follow_address(serves)
     found.append(pacemaker)
 database.output = usual
 print(json.dumps(found))`,

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { programOfNodes } from './elements.ts';
+import { writeProgramOfNodes } from '../../../../test/support/postgresql-program.ts';
 
 const installed = '/usr/lib/postgresql';
 const version = existsSync(installed)
@@ -47,7 +47,7 @@ beforeAll(() => {
   if (!canRun) return;
   folder = mkdtempSync(path.join(tmpdir(), 'relais-position-'));
   spawnSync('chown', ['postgres', folder]);
-  writeFileSync(path.join(folder, 'database.py'), programOfNodes);
+  writeProgramOfNodes(folder);
   asPostgres('initdb', '-D', 'data', '--wal-segsize=1', '-A', 'trust', '--no-sync');
   // No port of this machine is used.
   const settings = `listen_addresses = ''\nunix_socket_directories = '${folder}'\nfsync = off\n`;

@@ -27,7 +27,7 @@ export const postgresql: Engine = {
   name: 'postgresql',
   title: 'PostgreSQL',
   units: ['patroni.service', 'etcd.service'],
-  // Measured with `relais move`: docs/measured.md.
+  // On a busy machine; usually it takes a third of that: docs/decisions/postgresql.md.
   handOverMs: 6000,
   heldPackages: ['(patroni|postgresql)'],
   packages: () => packages,

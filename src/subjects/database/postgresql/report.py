@@ -5,7 +5,7 @@ def keep_report(cluster, watcher):
         if watcher.seen:
             found = report(cluster, watcher.seen)
             # The arbiter may have taken seconds to answer.
-            write_text(f"{RUN}/state.json", json.dumps({**found, **watcher.seen}))
+            write_text(f"{RUN}/state.json", json.dumps({**found, **watcher.causes.found, **watcher.seen}))
         watcher.changed.wait(3)
         watcher.changed.clear()
 

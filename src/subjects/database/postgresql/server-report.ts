@@ -1,6 +1,37 @@
 /** The report of a node on its PostgreSQL: see report.py and closer-look.py. */
 import * as z from 'zod';
 
+/** A connection for which others wait: see node/relais_postgresql/locks.py. */
+const lock = z.object({
+  pid: z.int(),
+  account: z.string(),
+  database: z.string(),
+  isIdle: z.boolean(),
+  /** The age of its transaction. */
+  ageS: z.number(),
+  /** Empty where it is not known. */
+  table: z.string(),
+  waiting: z.number(),
+  waitedS: z.number(),
+  /** False where only changes of tables wait, such as ALTER TABLE. */
+  holdsUpRows: z.boolean(),
+});
+
+/** No connection is free. It has no users and no limit where relais got none either. */
+const connections = z.object({
+  allowed: z.number().optional(),
+  /** Those that are reserved for superusers are taken, too. */
+  refusesAdmin: z.boolean().optional(),
+  /** The one with the most connections is first. */
+  users: z.array(
+    z.object({
+      ...{ account: z.string(), database: z.string(), from: z.string(), count: z.number(), idle: z.number() },
+      /** Their pids; the idle ones are first. */
+      oldest: z.array(z.int()),
+    }),
+  ),
+});
+
 export const serverReport = z.object({
   state: z.string(),
   /** Seconds since 1970, of that state. */
@@ -25,6 +56,10 @@ export const serverReport = z.object({
   needs: z.array(z.string()).default([]),
   /** Lines of needs.sh: what this machine would need to serve the same data. */
   lacks: z.array(z.string()).default([]),
+  locks: z.array(lock).optional(),
+  connections: connections.optional(),
+  /** Seconds since 1970. */
+  killedForMemory: z.number().optional(),
   archive: z
     .object({ waiting: z.number().default(0), gap: z.boolean().default(false) })
     .default({ waiting: 0, gap: false }),

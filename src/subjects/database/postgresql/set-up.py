@@ -249,7 +249,6 @@ VERBS = {
     "follow": follow,
     "alone": alone,
     "keep": keep,
-    "uses": uses,
     "upgrade-room": upgrade_room,
     "upgrade-check": upgrade_check,
     "upgrade-aside": upgrade_aside,

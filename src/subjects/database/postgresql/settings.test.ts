@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { writeProgramOfNodes } from '../../../../test/support/postgresql-program.ts';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
-import { programOfNodes } from './elements.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-settings-'));
 const prepare = `
@@ -23,7 +23,7 @@ const ours = {
 };
 
 beforeAll(() => {
-  writeFileSync(path.join(folder, 'database.py'), programOfNodes);
+  writeProgramOfNodes(folder);
   writeFileSync(path.join(folder, 'pg_ident.conf'), '# MAPNAME\nstaff anna shop\nrelais root postgres\n');
   const settings = { cluster: 'shop', node: 'two', nodes: { one: '192.0.2.11', two: '192.0.2.12' } };
   writeFileSync(path.join(folder, 'settings.json'), JSON.stringify({ ...settings, shared: { postgresql: ours } }));

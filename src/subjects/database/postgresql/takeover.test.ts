@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { writeProgramOfNodes } from '../../../../test/support/postgresql-program.ts';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
-import { programOfNodes } from './elements.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-takeover-'));
 
@@ -46,8 +46,8 @@ watcher = database.Watcher(cluster)
 `;
 
 beforeAll(() => {
-  writeFileSync(path.join(folder, 'database.py'), programOfNodes);
-  const settings = { cluster: 'shop', node: 'two', nodes: { one: '192.0.2.11', two: '192.0.2.12' } };
+  writeProgramOfNodes(folder);
+  const settings = { cluster: 'shop', node: 'two', nodes: { one: '192.0.2.11', two: '192.0.2.12' }, addresses: [] };
   writeFileSync(path.join(folder, 'settings.json'), JSON.stringify(settings));
 });
 afterAll(() => rmSync(folder, { recursive: true }));

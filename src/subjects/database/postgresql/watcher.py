@@ -17,15 +17,22 @@ def watch():
     cluster = Cluster()
     os.makedirs(RUN, exist_ok=True)
     role = pipe("role", "postgres")
-    program, settings = os.stat(sys.argv[0]).st_mtime, os.stat(SETTINGS).st_mtime
+    started_with = read_change_times()
     watcher = Watcher(cluster)
     for work in (keep_report, keep_looking, keep_taking_over, keep_knocking):
         threading.Thread(target=work, args=(Cluster(), watcher), daemon=True).start()
-    while (os.stat(sys.argv[0]).st_mtime, os.stat(SETTINGS).st_mtime) == (program, settings):
+    threading.Thread(target=watcher.causes.keep_looking, args=(watcher.changed.set,), daemon=True).start()
+    while read_change_times() == started_with:
         began = time.monotonic()
         watcher.turn()
         if select.select([role], [], [], max(began + 1 - time.monotonic(), 0))[0]:
             os.read(role, 4096)
+
+
+def read_change_times():
+    """The watcher ends when an apply replaces one of its files, and systemd starts it again."""
+    modules = sorted(glob.glob(f"{os.path.dirname(sys.argv[0])}/relais_postgresql/*.py"))
+    return [os.stat(path).st_mtime for path in (sys.argv[0], SETTINGS, *modules)]
 
 
 class Watcher:
@@ -38,6 +45,7 @@ class Watcher:
         # Last state that Patroni itself reported.
         self.known = {}
         self.changed = threading.Event()
+        self.causes, self.follower = Causes(), Follower(frozenset(cluster.settings["addresses"]))
         # What the node attribute says before Patroni does, and until when.
         self.expected, self.telling = (0, 0.0), threading.Lock()
         self.handed_over, self.room = 0.0, None
@@ -72,8 +80,11 @@ class Watcher:
             self.end_frozen()
         if state == "full":
             self.leave_full()
+        held = find_held(self.follower.addresses)
         if state == "ready":
-            self.follow_address()
+            self.follow_address(held)
+        if self.follower.is_due(state, held, time.monotonic()):
+            self.fetch_to_visitors()
         self.standby_turns = self.standby_turns + 1 if state == "standby" else 0
         if self.standby_turns and self.standby_turns % 5 == 0:
             self.fetch_leader()
@@ -138,9 +149,9 @@ class Watcher:
                 pass
         self.silent = 0
 
-    def follow_address(self):
+    def follow_address(self, held):
         """The cluster was stopped on this node alone: its visitors went to another one, where they could only read."""
-        if serves(self.cluster):
+        if held:
             self.has_served = True
         elif self.has_served and output("systemctl", "is-active", "pacemaker.service").strip() != "active":
             self.has_served = False
@@ -164,6 +175,21 @@ class Watcher:
             note(f"{leader} accepts writes, but is not in the cluster: this node takes over PostgreSQL")
             words = [PROGRAM, "switch-over", leader, self.cluster.own]
             subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+    def fetch_to_visitors(self):
+        """Visitors come here although Pacemaker knows where writes are accepted: their server does not run there."""
+        ready = [node for node, value in attributes("database-ready").items() if value == "1"]
+        leader = next((node for node in ready if node != self.cluster.own and self.cluster.leads(node)), None)
+        # With a full disk, this node would hand the writes back.
+        if leader is None or not has_room() or self.cluster.ask("/patroni").get("pause") or not is_settled():
+            return
+        # The address may have left while Pacemaker was asked.
+        if not find_held(self.follower.addresses):
+            return
+        self.follower.note_attempt(time.monotonic())
+        note(f"Visitors come here, and can't go to {leader}: this node takes over PostgreSQL")
+        words = [PROGRAM, "switch-over", leader, self.cluster.own]
+        subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
     def leave_full(self):
         """Reads go on with a full disk, so Patroni sees nothing wrong. If the others are full too, nothing is won."""

@@ -1,0 +1,77 @@
+/** Findings that name why visitors get errors from a PostgreSQL that runs: see node/relais_postgresql/causes.py. */
+import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
+import { visible } from '../../../diagnostic/text-width.ts';
+import { patroniFile } from './configuration.ts';
+import { timeOf } from './leader-findings.ts';
+import type { ServerReport } from './server-report.ts';
+
+type Lock = NonNullable<ServerReport['locks']>[number];
+type Connections = NonNullable<ServerReport['connections']>;
+type User = Connections['users'][number];
+
+export const causeFindings = (node: string, report: ServerReport, place: Place): readonly Diagnostic[] => {
+  const { state, locks = [], connections, killedForMemory } = report;
+  // Visitors do not come to a standby.
+  const isUsed = state === 'ready' || state === 'full';
+  return [
+    ...(isUsed ? locks.map((lock) => holdsLock(lock, node, place)) : []),
+    ...(connections === undefined ? [] : [hasNoConnection(connections, isUsed ? fault : warning, node, place)]),
+    ...(killedForMemory === undefined ? [] : [wasKilled(killedForMemory, node, place)]),
+  ];
+};
+
+const holdsLock = (lock: Lock, node: string, place: Place): Diagnostic => {
+  const { pid, account, database, isIdle, ageS, table, waiting, waitedS, holdsUpRows } = lock;
+  const who = waiting === 1 ? '1 statement has' : `${waiting} statements have`;
+  const what = table === '' ? 'a lock' : `a lock on the table ${visible(table)}`;
+  const does = isIdle ? 'is idle in a transaction' : 'runs a statement in a transaction';
+  return (holdsUpRows ? fault : warning)('status/database-lock', {
+    ...{ host: node, place },
+    message: `${who} waited for up to ${duration(waitedS)} for ${what} in PostgreSQL on ${node}. Connection ${pid} holds it (account ${visible(account)}, database ${visible(database)}), and ${does} that began ${duration(ageS)} ago.`,
+    remedy: `To end that connection and undo its transaction, type on ${node}: runuser -u postgres -- psql -c 'SELECT pg_terminate_backend(${pid})'`,
+  });
+};
+
+const duration = (seconds: number): string => (seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min`);
+
+const hasNoConnection = (
+  { allowed, refusesAdmin, users }: Connections,
+  severe: typeof fault | typeof warning,
+  node: string,
+  place: Place,
+): Diagnostic => {
+  const limit = allowed === undefined ? '' : ` (max_connections is ${allowed})`;
+  const [most] = users;
+  return severe('status/database-refuses', {
+    ...{ host: node, place },
+    message: [`PostgreSQL on ${node} has no free connection${limit}.`, ...users.map(describeUser)].join(' '),
+    remedy:
+      most === undefined || allowed === undefined
+        ? `To see who has them, type on ${node}: ps -u postgres -o pid,etime,args\nTo end one of them: kill PID`
+        : [
+            `To end ${endConnections(most, node, refusesAdmin === true ? 'by signal' : 'by psql')}`,
+            `If the programs need that many, increase max_connections: patronictl -c ${patroniFile} edit-config`,
+          ].join('\n'),
+  });
+};
+
+const describeUser = ({ account, database, from, count, idle }: User): string =>
+  `The account ${visible(account)} has ${count} to the database ${visible(database)}${from === '' ? '' : ` from ${visible(from)}`} (${idle} idle).`;
+
+/** A program that logs in as a superuser also takes the connections that are reserved for psql. */
+const endConnections = ({ account, idle, oldest }: User, node: string, way: 'by signal' | 'by psql'): string => {
+  const pids = idle === 0 ? oldest : oldest.slice(0, idle);
+  const which = `the ${pids.length} oldest ${idle === 0 ? 'busy' : 'idle'} ones of ${visible(account)}`;
+  const words =
+    way === 'by signal'
+      ? `kill ${pids.join(' ')}`
+      : `runuser -u postgres -- psql -c 'SELECT pg_terminate_backend(unnest(ARRAY[${pids.join(',')}]))'`;
+  return `${which}, type on ${node}: ${words}`;
+};
+
+const wasKilled = (atS: number, node: string, place: Place): Diagnostic =>
+  warning('status/database-memory', {
+    ...{ host: node, place },
+    message: `PostgreSQL on ${node} was killed at ${timeOf(atS * 1000)}, because memory ran out. It starts again automatically, and this warning ends after 10 minutes.`,
+    remedy: `To see what uses the memory, type on ${node}: ps -eo rss,user,comm --sort=-rss | head\nGive ${node} more memory, or lower work_mem or shared_buffers: patronictl -c ${patroniFile} edit-config`,
+  });
