@@ -38,6 +38,8 @@ const appWith = (work: WebWork | undefined): ReturnType<typeof makeWebApp> => {
     drills: nothing,
     moves: nothing,
     machines: nothing,
+    visitors: nothing,
+    marks: nothing,
     work,
     files,
   });
@@ -197,6 +199,8 @@ const paths = [
   ['GET', '/drills'],
   ['GET', '/moves'],
   ['GET', '/machines'],
+  ['GET', '/visitors'],
+  ['GET', '/marks'],
   ['POST', '/predict'],
   ['POST', '/work'],
   ['POST', '/end'],

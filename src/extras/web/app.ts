@@ -32,6 +32,8 @@ export interface WebAppParts {
   readonly drills: () => Promise<readonly unknown[]>;
   readonly moves: () => Promise<readonly unknown[]>;
   readonly machines: () => Promise<unknown>;
+  readonly visitors: () => Promise<unknown>;
+  readonly marks: () => Promise<readonly unknown[]>;
   /** Missing if the page is read-only. */
   readonly work?: WebWork | undefined;
   /** The files of the page, by name. */
@@ -74,7 +76,7 @@ const doneSchema = z
   .refine(({ wish, typed }) => wish.kind !== 'reboot' || typed === wish.node);
 
 export const makeWebApp = (parts: WebAppParts): Hono<Variables> => {
-  const { hosts, sessions, statuses, drills, moves, machines, work, files } = parts;
+  const { hosts, sessions, statuses, drills, moves, machines, visitors, marks, work, files } = parts;
   const app = new Hono<Variables>();
   let streams = 0;
 
@@ -152,6 +154,10 @@ export const makeWebApp = (parts: WebAppParts): Hono<Variables> => {
   app.get('/moves', known, async (context) => context.json(await moves()));
 
   app.get('/machines', known, async (context) => context.json(await machines()));
+
+  app.get('/visitors', known, async (context) => context.json(await visitors()));
+
+  app.get('/marks', known, async (context) => context.json(await marks()));
 
   app.post('/end', known, sameOrigin, (context) => {
     sessions.close(context.get('session').id);

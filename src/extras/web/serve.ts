@@ -22,7 +22,9 @@ import { makeWebApp, type WebWork, type WorkAnswer } from './app.ts';
 import { Feed } from './feed.ts';
 import { followStatus } from './follow-status.ts';
 import { readMachines } from './machines.ts';
+import { readMarks } from './marks.ts';
 import { Sessions } from './sessions.ts';
+import { readVisitors } from './visitors.ts';
 
 interface WebWishes {
   /** The default is any free port. */
@@ -57,6 +59,8 @@ export const serveWeb = async (
     drills: () => readDrills(config, context),
     moves: async () => (await tellWhy(config, undefined, context)).moves,
     machines: () => readMachines(config, context),
+    visitors: () => readVisitors(config, context),
+    marks: () => readMarks(config, context),
     work: work === 'offered' ? workOn(config, context) : undefined,
     files: new Map([
       ...icons,

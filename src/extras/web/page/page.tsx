@@ -1,4 +1,4 @@
-/** The cluster's page: state, problems, nodes, services, last moves and drills. All data comes from relais web on the same machine. */
+/** The cluster's page: state, problems, nodes, services, visitors, last moves and drills. All data comes from relais web on the same machine. */
 import { render } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { ClusterStatus } from '../../../work/status/cluster-status.ts';
@@ -9,6 +9,7 @@ import { Machines } from './machines.tsx';
 import { Moves } from './moves.tsx';
 import { askServer, canWork } from './server.ts';
 import { Services } from './services.tsx';
+import { Visitors } from './visitors.tsx';
 import { type Wish, WorkDialog } from './work-dialog.tsx';
 
 const Page = () => {
@@ -22,6 +23,8 @@ const Page = () => {
   if (status === undefined) return <p class="wait">{isLost ? over : 'Checking the cluster …'}</p>;
   const { workUnderWay: work, findings } = status;
   const [worst] = findings;
+  const answering = status.nodes.map(({ name, ssh }) => `${name} ${ssh}`).join();
+  const serving = status.services.map(({ name, carriers }) => `${name} ${carriers}`).join();
   return (
     <>
       {isLost && (
@@ -48,8 +51,9 @@ const Page = () => {
       <OtherFindings status={status} />
       <Cluster status={status} onWish={setWish} />
       <Services status={status} onWish={setWish} />
-      <Machines of={status.nodes.map(({ name, ssh }) => `${name} ${ssh}`).join()} />
-      <Moves of={status.services.map(({ name, carriers }) => `${name} ${carriers}`).join()} />
+      <Visitors of={`${answering} ${serving} ${work?.doing}`} />
+      <Machines of={answering} />
+      <Moves of={serving} />
       <Drills />
       <footer>
         <span>
