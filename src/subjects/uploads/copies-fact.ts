@@ -20,6 +20,8 @@ const troubleSchema = z.object({
   count: z.number().optional(),
   items: z.number().optional(),
   names: z.array(z.string()).optional(),
+  /** A file whose name can't be copied: its bytes as in a URL, and a name that can. Both are relative to the folder. */
+  rename: z.object({ bytes: z.string(), to: z.string() }).optional(),
   /** Seconds since 1970. */
   at: z.number().optional(),
 });

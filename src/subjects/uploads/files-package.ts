@@ -18,6 +18,7 @@ export const filesModules = Object.entries({
   checkpoint: programText(import.meta.url, './node/relais_files/checkpoint.py'),
   decide: programText(import.meta.url, './node/relais_files/decide.py'),
   disk: programText(import.meta.url, './node/relais_files/disk.py'),
+  errors: programText(import.meta.url, './node/relais_files/errors.py'),
   examine: programText(import.meta.url, './node/relais_files/examine.py'),
   flush: programText(import.meta.url, './node/relais_files/flush.py'),
   kernel: programText(import.meta.url, './node/relais_files/kernel.py'),

@@ -1,9 +1,10 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { hasPython } from '../../../test/support/python.ts';
 import { aStatus, configFor } from '../../../test/support/sample-cluster.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import type { Judged } from '../../work/status/judged.ts';
@@ -129,4 +130,42 @@ it('says once what both nodes see', () => {
 it('has no complaint of a connection to a node that is lost, and says what may be only there', () => {
   const found = findingsOf({ 'lan-master': [{ kind: 'unconnected', peer: 'lan-slave' }] }, ['lan-slave']);
   expect(found.map(({ code }) => code)).toEqual(['status/uploads-away']);
+});
+
+/** Returns the findings for the errors that Syncthing lists for a real folder on lan-master. */
+const findingsOfErrors = (folder: string, errors: Readonly<Record<string, string>>): readonly Diagnostic[] => {
+  const program = `import json, sys
+from relais_files.errors import sort_errors
+errors = [{"path": path, "error": error} for path, error in json.load(sys.stdin).items()]
+print(json.dumps(sort_errors(sys.argv[1], "www-data", errors, len(errors))))`;
+  const cwd = path.join(import.meta.dirname, 'node');
+  const printed = execFileSync('python3', ['-B', '-c', program, folder], { cwd, input: JSON.stringify(errors) });
+  return findingsOf({ 'lan-master': JSON.parse(printed.toString()) });
+};
+
+it.skipIf(!hasPython)('names a file whose name can not be copied, with a command that renames it', () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'relais-names-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  mkdirSync(path.join(folder, 'é'));
+  writeFileSync(Buffer.concat([Buffer.from(`${folder}/é/`), Buffer.from("gr\xfcn's $(x).png", 'latin1')]), '');
+  writeFileSync(path.join(folder, 'é/mu\u0308de.png'), '');
+  const errors = {
+    "é/gr\ufffdn's $(x).png": 'scan: item is not in UTF8 encoding',
+    'é/mu\u0308de.png': 'normalizing path: item is not in the correct UTF8 normalization form',
+  };
+  for (const count of ['2 files', '1 file']) {
+    const [finding] = findingsOfErrors(folder, errors);
+    expect(finding?.message).toMatch(new RegExp(`^${count} of .* only on lan-master: é/`));
+    execFileSync('bash', ['-c', finding?.remedy.split('runuser -u www-data -- ')[1] ?? 'false']);
+  }
+  expect(readdirSync(path.join(folder, 'é')).toSorted()).toEqual(["grün's $(x).png", 'müde.png']);
+  expect(findingsOfErrors(folder, errors)).toEqual([]);
+});
+
+it.skipIf(!hasPython)('says whether a file does not arrive at a node, or does not leave it', () => {
+  const errors = { a: 'syncing: no space left on device', b: 'hashing: open b: permission denied' };
+  expect(findingsOfErrors(uploads, errors).map(({ message }) => message)).toEqual([
+    `1 file of ${uploads} is not copied to lan-master: a (no space left on device).`,
+    `1 file of ${uploads} is not copied from lan-master: b (permission denied).`,
+  ]);
 });

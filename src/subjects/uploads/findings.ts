@@ -155,7 +155,17 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
   'not-copied': ({ folder, folders, host, user, count, names }) => ({
     severity: 'yellow',
     message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} not copied to ${host}: ${names}.`,
-    remedy: `Give files that ${user === '' ? 'the folder’s owner' : user} may not read to that user, and see that the disk is not full: df -h ${quote(folders[0] ?? '/')}`,
+    remedy: `See that ${user === '' ? 'the folder’s owner' : user} may write there, and that the disk is not full: df -h ${quote(folders[0] ?? '/')}`,
+  }),
+  'not-read': ({ folder, host, user, count, names }) => ({
+    severity: 'yellow',
+    message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} not copied from ${host}: ${names}.`,
+    remedy: `On ${host}, give the files that ${user} may not read to that user.`,
+  }),
+  'refused-name': ({ folder, folders, host, user, count, names, rename }) => ({
+    severity: 'yellow',
+    message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} only on ${host}: ${names}. Names in Latin-1, or with separate accents as from a Mac, can't be copied.`,
+    remedy: `Rename ${count === 1 ? 'it' : 'each one'}, and change the name in the program that uses it, too.${rename === undefined ? '' : ` Type on ${host}: ${renameCommand(user, folders, rename)}`}`,
   }),
   missing: ({ folder, peers = [], count, names, passing }) => {
     const holders = peers.join(', ');
@@ -257,3 +267,14 @@ const timeOf = (at = 0, precision: 'minutes' | 'seconds' = 'minutes'): string =>
 /** The shell of SQLite gives up at once while a visitor writes, unless it is told to wait. */
 const sqliteOn = (user: string, [database = '']: readonly string[]): string =>
   `runuser -u ${user} -- sqlite3 -bail ${quote(database)} '.timeout 30000'`;
+
+/** Nobody can type the old name, so it is written as bytes: bash(1), QUOTING. No file is replaced. */
+const renameCommand = (
+  user: string,
+  [folder = '']: readonly string[],
+  { bytes, to }: NonNullable<CopyTrouble['rename']>,
+): string => {
+  const from = `${quote(`${folder}/`)}$'${bytes.replaceAll(/[^\w%./~-]/g, '').replaceAll('%', '\\x')}'`;
+  const readable = to.replaceAll(/\p{C}/gu, '_');
+  return `runuser -u ${user} -- mv -nT ${from} ${quote(`${folder}/${readable}`)} && sync -f ${quote(folder)}`;
+};

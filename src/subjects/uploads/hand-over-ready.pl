@@ -33,6 +33,12 @@ sub prepare {
             $refuse->('files from before the last boot are not compared with those of another node yet')
                 if is_holding(@folders);
             scan_changed($user, $_) for @folders;
+            # Visitors get such a file only from this node, so it is missed only if they leave.
+            for my $folder (is_here($service->{ip}) ? @folders : ()) {
+                my ($name) = refused_names($user, $folder) or next;
+                utf8::encode($name);
+                $refuse->("$folder/$name needs another name: its name is in Latin-1, or has separate accents");
+            }
             my $began = time;
             my ($least, $last, $since) = (9**20, '', $began);
             while (my %missing = %{ missing($user, $peers, @folders) }) {
@@ -92,11 +98,33 @@ sub trouble {
         return "relais-files\@$user.service does not answer" if !$state;
         return "$folder: $state->{error}" if $state->{error};
         next if !$state->{errors};
-        my ($first) = @{ (api($user, 'GET', 'folder/errors?folder=' . encode($folder)) // {})->{errors} // [] };
-        return "$folder: $state->{errors} files are not copied"
-            . ($first ? ", such as $first->{path}: $first->{error}" : '');
+        my @all = errors($user, $folder);
+        my ($first) = grep { !is_about_name($_) } @all;
+        next if @all && !$first;
+        my $example = $first ? ", such as $first->{path}: $first->{error}" : '';
+        utf8::encode($example);
+        return "$folder: $state->{errors} files are not copied$example";
     }
     return;
+}
+
+sub errors {
+    my ($user, $folder) = @_;
+    return @{ (api($user, 'GET', 'folder/errors?folder=' . encode($folder)) // {})->{errors} // [] };
+}
+
+# Syncthing sends only names in UTF-8 with composed letters. A node that has another name lacks nothing.
+sub is_about_name { my ($error) = @_; return $error->{error} =~ /item is not in [\w ]*UTF8 \w+(?: form)?$/ }
+
+# Syncthing misses the deletion of a name in Latin-1, so it scans the folders of such names again.
+sub refused_names {
+    my ($user, $folder) = @_;
+    my $list = sub { map { $_->{path} } grep { is_about_name($_) } errors($user, $folder) };
+    my %parents = map { (m{^(.*)/}s ? $1 : '') => 1 } $list->() or return;
+    my @subs = $parents{''} || keys %parents > 300 ? () : sort keys %parents;
+    utf8::encode($_) for @subs;
+    api($user, 'POST', 'db/scan?folder=' . encode($folder) . join '', map { '&sub=' . encode($_) } @subs);
+    return $list->();
 }
 
 # Whether an address is one of this node's: nothing else can be bound to.

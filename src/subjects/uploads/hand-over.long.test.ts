@@ -13,6 +13,8 @@ const at = (name: string): string => path.join(folder, name);
 let syncthing: Server;
 /** How many files the other node lacks at each look, the last number from then on; undefined where it is not connected. */
 let missing: number[] | undefined;
+/** The errors of the folder, and those that it has after a scan of its subfolder `ü`. */
+let errors: Record<'now' | 'afterScan', readonly { readonly path: string; readonly error: string }[]>;
 
 /** Visitors wait by way of src/subjects/address/, which has tests of its own. Here the last request uploads a picture. */
 const holding = `sub table { return 'table' }
@@ -42,6 +44,7 @@ beforeEach(async () => {
   );
   writeFileSync(at('program'), `${before}\n${holding}\n${after}`);
   missing = [0];
+  errors = { now: [], afterScan: [] };
   syncthing = createServer(({ method, url = '' }, response) => {
     const asked = url.replace(/^\/rest\//, '').replace(/\?.*/, '');
     if (method === 'POST')
@@ -49,12 +52,15 @@ beforeEach(async () => {
         at('log'),
         `scan ${decodeURIComponent(/folder=([^&]*)/.exec(url)?.[1] ?? '').replace(folder, '')}\n`,
       );
+    if (url.endsWith('&sub=%C3%BC')) errors.now = errors.afterScan;
+    const own = url.includes('relais-databases') ? [] : errors.now;
     const lacks = asked !== 'db/completion' ? 0 : (((missing ?? []).length > 1 ? missing?.shift() : missing?.[0]) ?? 0);
     const answers: Readonly<Record<string, unknown>> = {
       'config/devices': [{ deviceID: 'B', name: 'two' }],
       'system/connections': { connections: { B: { connected: missing !== undefined } } },
       'db/completion': { needItems: lacks, needDeletes: 0, needBytes: lacks * 1000 },
-      'db/status': { errors: 0 },
+      'db/status': { errors: own.length },
+      'folder/errors': { errors: own },
     };
     response.end(JSON.stringify(answers[asked] ?? {}));
   });
@@ -109,4 +115,21 @@ it('relais waits before a planned move until the others have all, or learns why 
   missing = undefined;
   expect((await handOver('prepare', 'web')).said).toMatch(/^refused no other node is connected by TCP port 22000/);
   expect((await handOver('prepare', 'other')).said).toBe('complete\n');
+});
+
+const latin1 = [{ path: 'ü/gr\ufffdn.png', error: 'scan: item is not in UTF8 encoding' }];
+
+it('a name that can not be copied keeps visitors on its node, until the file is gone', async () => {
+  errors = { now: latin1, afterScan: latin1 };
+  expect((await handOver('prepare', 'web')).said).toMatch(/^refused .*\/data\/ü\/gr\ufffdn.png needs another name/);
+  errors.afterScan = [];
+  expect((await handOver('prepare', 'web')).said).toBe('complete\n');
+});
+
+it('such a name does not keep visitors away from its node, as other errors do', async () => {
+  writeFileSync(at('list'), `web 192.0.2.1 ${at('data')}\n`);
+  errors = { now: latin1, afterScan: latin1 };
+  expect((await handOver('prepare', 'web')).said).toBe('complete\n');
+  errors.now = [...latin1, { path: 'ä.png', error: 'syncing: no space left on device' }];
+  expect((await handOver('prepare', 'web')).said).toMatch(/^refused .* such as ä.png: syncing: no space/);
 });

@@ -8,6 +8,8 @@
 import datetime, glob, http.client, json, os, pwd, re, shutil, socket, stat, subprocess, sys, time, urllib.parse
 import xml.etree.ElementTree as xml
 
+sys.dont_write_bytecode = True
+
 HERE = os.uname().nodename
 RECORD = "/var/lib/relais/files.json"
 NOTIFY = "/usr/local/lib/relais/notify"
@@ -203,6 +205,10 @@ def is_stuck(api: Api, folder: str, device: str, before: object) -> bool:
     return isinstance(before, list) and bool(before) and (len(names) >= MANY or not set(names).isdisjoint(before))
 
 
+def list_errors(api: Api, folder: str) -> list[dict[str, str]]:
+    return api.ask("folder/errors", folder=folder, perpage=MANY).get("errors") or []
+
+
 def look_at_user(user, folders, peers, record):
     api = Api(user)
     try:
@@ -239,7 +245,6 @@ def look_at_user(user, folders, peers, record):
         if need:
             missing = api.ask("db/need", folder=folder, perpage=20)
             names = [each["name"] for part in ("progress", "queued", "rest") for each in missing.get(part) or []]
-        errors = api.ask("folder/errors", folder=folder, perpage=20).get("errors") or []
         seen.append(
             {
                 "folder": folder,
@@ -252,16 +257,10 @@ def look_at_user(user, folders, peers, record):
         )
         if now.get("error"):
             troubles.append({"kind": "folder-error", "folders": [folder], "said": now["error"]})
-        if errors:
-            said = [f'{each["path"]} ({each["error"].split(": ")[-1]})' for each in errors[:3]]
-            troubles.append(
-                {
-                    "kind": "not-copied",
-                    "folders": [folder],
-                    "count": max(now["errors"], now.get("pullErrors", 0), len(errors)),
-                    "names": said,
-                }
-            )
+        if errors := list_errors(api, folder):
+            from relais_files.errors import sort_errors
+
+            troubles += sort_errors(folder, user, errors, max(now["errors"], now.get("pullErrors", 0)))
         if now.get("watchError"):
             troubles.append({"kind": "unwatched", "folders": [folder], "said": now["watchError"]})
         if need and away:
@@ -479,6 +478,8 @@ def note_changes(record):
                 if late:
                     note_late(noted, late, now)
                 wake(user, folder, status)
+                if status.get("errors") and not status.get("error"):
+                    clear_outdated_errors(api, folder)
                 if now - since_start > PERIOD and status.get("state") == "idle" and noted.get("lookedAgain") != started:
                     noted["lookedAgain"] = started
                     look_again(api, folder)
@@ -487,18 +488,20 @@ def note_changes(record):
 
 
 def note_deletions(noted, status, now):
-    """Many files that are gone within ten minutes are worth a word: a script or a person may have meant less."""
-    counts = [each for each in noted.get("counts", []) if now - each[0] < 600] + [[now, status["globalDeleted"]]]
-    least = min(count for _, count in counts)
-    gone = counts[-1][1] - least
-    if gone >= MANY and gone >= status["globalFiles"] / 10:
+    """Many files that are gone within ten minutes are worth a word: a script or a person may have meant less.
+    Syncthing counts a renamed file as deleted, too, so the number of files must have fallen as well.
+    """
+    deleted, files = status["globalDeleted"], status["globalFiles"]
+    # An earlier version of this program did not note the number of files.
+    counts = [each for each in noted.get("counts", []) if now - each[0] < 600 and len(each) == 3]
+    counts.append([now, deleted, files])
+    gone = max(min(deleted - deleted_then, files_then - files) for _, deleted_then, files_then in counts)
+    if gone >= MANY and gone >= files / 10:
         before = noted.get("deleted", {})
-        noted["deleted"] = {
-            "at": before["at"]
-            if now - before.get("at", 0) < 600
-            else max(at for at, count in counts if count == least),
-            "count": gone,
-        }
+        # The last look before any of them was deleted.
+        least = min(count for _, count, _ in counts)
+        began = max(at for at, count, _ in counts if count == least)
+        noted["deleted"] = {"at": before["at"] if now - before.get("at", 0) < 600 else began, "count": gone}
     noted["counts"] = counts
 
 
@@ -560,6 +563,16 @@ def look_again(api, folder):
         pass  # It goes on with it.
 
 
+def clear_outdated_errors(api: Api, folder: str) -> None:
+    from relais_files.errors import find_outdated
+
+    if parents := find_outdated(folder, list_errors(api, folder)):
+        try:
+            api.ask("db/scan", "POST", limit=1, folder=folder, sub=[] if "" in parents else parents)
+        except TimeoutError:
+            pass  # It goes on with it.
+
+
 def sentence(trouble):
     folder, names = ", ".join(trouble["folders"]), ", ".join(trouble.get("names", []))
     return {
@@ -568,6 +581,8 @@ def sentence(trouble):
         "unconnected": f"{folder} is not copied between {HERE} and {trouble.get('peer')}.",
         "folder-error": f"{folder} on {HERE} is empty or not mounted. Nothing was deleted elsewhere.",
         "not-copied": f"{trouble.get('count')} files of {folder} are not copied to {HERE}: {names}.",
+        "not-read": f"{trouble.get('count')} files of {folder} are only on {HERE}, which cannot read them: {names}.",
+        "refused-name": f"{trouble.get('count')} files of {folder} are only on {HERE}, and need other names: {names}.",
         "incomplete": (
             f"{trouble.get('peer')} does not have {trouble.get('count')} "
             f"of {trouble.get('items')} files of {folder} yet."

@@ -10,6 +10,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const python = startPython(
   `
 import importlib.util, os, sys, time
+sys.path.insert(0, os.path.join(os.path.dirname(sys.argv[1]), 'node'))
 spec = importlib.util.spec_from_file_location("watch", sys.argv[1])
 watch = importlib.util.module_from_spec(spec)
 spec.loader.exec_module(watch)
@@ -250,4 +251,42 @@ for seconds in given:
 print(json.dumps(found))
 `;
   expect(await python(text, [0, 200, 200])).toEqual([true, true, false]);
+});
+
+/** @param looks Syncthing's numbers of files and of deleted names, 30 s apart */
+const deletedAfter = (...looks: readonly (readonly [files: number, deleted: number])[]): Promise<unknown> =>
+  python(
+    `noted = {"counts": [[1000000, 0]]}
+for look, (files, deleted) in enumerate(given):
+    watch.note_deletions(noted, {"globalFiles": files, "globalDeleted": deleted}, 1000000 + 30 * look)
+print(json.dumps(noted.get("deleted")))`,
+    looks,
+  );
+
+it.skipIf(!hasPython)('many deleted files are reported, but not a folder that was renamed', async () => {
+  expect(await deletedAfter([1500, 0], [1501, 183], [1500, 1501], [1500, 1501])).toBeNull();
+  expect(await deletedAfter([1500, 0], [1500, 0], [900, 600], [3, 1501])).toEqual({ at: 1_000_030, count: 1497 });
+  expect(await deletedAfter([0, 0], [400, 0], [0, 400])).toEqual({ at: 1_000_030, count: 400 });
+});
+
+it.skipIf(!hasPython)('Syncthing scans the folder of a name in Latin-1 again once that file is gone', async () => {
+  const text = `
+top, scans = os.path.join(folder, "gone"), []
+os.makedirs(f"{top}/d")
+open(os.fsencode(top) + b"/d/gr\\xfcn.png", "w").close()
+class Api:
+    def __init__(self, user): pass
+    def ask(self, what, method="GET", **wishes):
+        if what == "db/scan": return scans[-1].append(wishes["sub"])
+        if what == "system/status": return {"startTime": "2020-01-01T00:00:00Z", "myID": "ME"}
+        if what == "events/disk": return []
+        if what == "folder/errors": return {"errors": [{"path": given, "error": "scan: item is not in UTF8 encoding"}]}
+        return {"globalDeleted": 0, "globalFiles": 1, "errors": 1}
+watch.Api, watch.copies, watch.holds = Api, lambda: [("www-data", [top], {})], lambda _: False
+scans.append([]); watch.note_changes({})
+os.remove(os.fsencode(top) + b"/d/gr\\xfcn.png")
+scans.append([]); watch.note_changes({})
+print(json.dumps(scans))
+`;
+  expect(await python(text, 'd/gr\ufffdn.png')).toEqual([[], [['d']]]);
 });
