@@ -53,7 +53,7 @@ def forget(repository, ids, prunes):
         words = [*ssh(), "prune" if prunes else "forget", repository]
         done = subprocess.run(words, input=text, capture_output=True, text=True, errors="replace", timeout=6 * 3600)
         if done.returncode != 0:
-            raise Refused(explain(done.stderr.splitlines()))
+            raise Refused(explain(done.stderr.splitlines(), repository))
         return
     for at in range(0, len(ids), 500):
         restic(repository, "forget", "--quiet", *ids[at : at + 500])

@@ -32,7 +32,24 @@ def restic_words(repository, *words, reads=False):
 
 
 def restic(repository, *words, reads=False, stdin=subprocess.DEVNULL, limit=86400, forgives=None):
-    """Returns what it prints. `forgives` matches the errors with which an incomplete snapshot is good enough."""
+    """Returns what it prints. `forgives` matches the errors with which an incomplete snapshot is good enough.
+    A restic that was killed leaves its lock. `unlock` removes only those of ended processes on this machine, and
+    those that were not renewed for 30 minutes.
+    """
+    try:
+        return run_restic(repository, words, reads, stdin, limit, forgives)
+    except Refused as why:
+        if not str(why).startswith(LOCKED):
+            raise
+        with suppress(Refused):
+            run_restic(repository, ["unlock"], False, subprocess.DEVNULL, 120, None)
+        # A part of the input may have been read.
+        if stdin != subprocess.DEVNULL:
+            raise
+    return run_restic(repository, words, reads, stdin, limit, forgives)
+
+
+def run_restic(repository, words, reads, stdin, limit, forgives):
     refuse_silent_s3()
     said = []
     with subprocess.Popen(
@@ -61,7 +78,7 @@ def restic(repository, *words, reads=False, stdin=subprocess.DEVNULL, limit=8640
     if process.returncode == 3 and forgives and errors and all(re.search(forgives, line) for line in errors):
         return printed
     if process.returncode != 0:
-        raise Refused(explain(said + ask_ssh_why(said)))
+        raise Refused(explain(said + ask_ssh_why(said), repository))
     return printed
 
 
@@ -112,11 +129,11 @@ def refuse_silent_s3():
             raise Refused(f"The store does not answer ({error.strerror or error}).") from None
 
 
-LOCKED = "The store is locked: it is being cleaned up, or another node uses it."
+LOCKED = "The store is locked"
 NO_REPOSITORY = "The store has no backups. If it was emptied, begin again: relais backup now"
 
 
-def explain(said):
+def explain(said, repository):
     """Returns one sentence for the lines that restic, ssh and the store have printed."""
     text = "\n".join(said)
     known = [
@@ -126,7 +143,7 @@ def explain(said):
         (r"Host key verification failed", f"The store has another ssh key. If that is right: rm {KNOWN_HOSTS}"),
         (r"Permission denied \(.*\)", "The store does not accept the key of the nodes. To see it: relais backup key"),
         (r"ssh: [^\n]*", "The store does not answer ({})."),
-        (r"already locked", LOCKED),
+        (r"already locked", explain_lock(text, repository)),
         (r"(?i)access denied|access key|signature[^\n]*match", "The store refuses the keys for S3 ({})."),
         (r"(config/?>?\S*:? .*|repository )(does not exist|no such file)|does not exist\.?\s+Is there", NO_REPOSITORY),
     ]
@@ -135,6 +152,18 @@ def explain(said):
             return sentence.replace("{}", found.group(0).strip())
     retried = [line for line in said if "retrying after" in line]
     return (retried[-1][:400] if retried else last_words(text)) or "restic did not finish in time."
+
+
+def explain_lock(text: str, repository: str) -> str:
+    """Only the machine of a lock can see that its process has ended. An arbiter does that itself."""
+    found = re.search(r"already locked (?:exclusively )?by PID (\d+) on ([\w.-]+)", text)
+    if not found:
+        return f"{LOCKED}: it is being cleaned up or checked."
+    pid, host = found.groups()
+    said = f"{LOCKED} by process {pid} on {host}. If that was killed, its lock ends within 30 minutes."
+    if host.split(".")[0] not in [node.split(".")[0] for node in SETTINGS.get("nodes", [])]:
+        return said
+    return f"{said} To end it at once, type on {host}: {PROGRAMS}/offsite restic {repository} unlock"
 
 
 # ---- Snapshots ----

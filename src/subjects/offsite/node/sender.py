@@ -269,7 +269,7 @@ def look_after_store(memory):
         for job in ("clean", "sqlite", "fill", "emptied"):
             note_trouble(job, None)
     # A machine that lost its power while it cleaned up has left its lock.
-    is_locked = any(each["why"] == LOCKED for each in state().get("troubles", {}).values())
+    is_locked = any(each["why"].startswith(LOCKED) for each in state().get("troubles", {}).values())
     if turn["is_own"] and memory.get("gone") != turn["gone"] or is_locked and is_due(memory, "unlocked", 60):
         memory["unlocked"] = time.monotonic()
         for repository in REPOSITORIES:
