@@ -19,6 +19,7 @@ import { parseCrm } from './crmsh/parse/parse-crm.ts';
 import { printCrm } from './crmsh/print/print-crm.ts';
 import { crmToCib } from './crmsh/to-cib/crm-to-cib.ts';
 import { withoutPlace } from './file-of.ts';
+import { withoutPrompts } from './without-prompts.ts';
 
 type Language = 'cib' | 'corosync' | 'crm';
 
@@ -43,8 +44,9 @@ export const convertFile = async (
   { from, to, schemas }: ConvertWishes,
   context: ActionEnvironment,
 ): Promise<Written> => {
-  const text = await readSource(file, context, 'other');
-  if (typeof text !== 'string') return { diagnostics: [text] };
+  const source = await readSource(file, context, 'other');
+  if (typeof source !== 'string') return { diagnostics: [source] };
+  const text = from === 'cib' ? withoutPrompts(source) : source;
   if (text.trim() === '') return { diagnostics: [nothingIn(file)] };
   rememberSource(file, text);
   const read = readers[from](text, file, to);

@@ -240,3 +240,29 @@ describe('two instances that speak from two addresses', () => {
     expect(nodesOf(one, instance('B', 2, '198.51.100.11', '198.51.100.12'))).not.toContain('links');
   });
 });
+
+const instanceWith = (lines: string): string =>
+  `vrrp_instance V {\n interface eth0\n virtual_router_id 7\n${lines}\n virtual_ipaddress {\n 192.0.2.20/24\n }\n}\n`;
+
+it('accepts a prefix length after a unicast address, as keepalived does', () => {
+  const { text } = importKeepalived(
+    instanceWith('unicast_src_ip 192.0.2.31/24\nunicast_peer {\n192.0.2.32/24\n}'),
+    'k',
+  );
+  expect(readConfig(text ?? '', 'relais.yaml').config?.nodes).toMatchObject([
+    { address: '192.0.2.31' },
+    { address: '192.0.2.32' },
+  ]);
+});
+
+it.each([
+  ['nginx', 'add nginx: { sites: … } to the service'],
+  ['gunicorn', 'unit: NAME'],
+])('warns once that the tracked process %s has to be named in the service', (process, remedy) => {
+  const conf = `vrrp_track_process web {\n process ${process}\n}\n${instanceWith('track_process {\n web\n}')}`;
+  expect(
+    importKeepalived(conf, 'k').diagnostics.filter(({ message }) => /process|does not run/.test(message)),
+  ).toMatchObject([
+    { severity: 'warning', message: expect.stringContaining(process), remedy: expect.stringContaining(remedy) },
+  ]);
+});

@@ -118,3 +118,21 @@ it('a corosync.conf as Windows saves it is read', async () => {
     expect((await importFile(name, { from: 'corosync' }, context)).text).toContain('\ncluster: web\n');
   }
 });
+
+it.each([
+  ['root@n1:~# cibadmin -Q\n', 'root@n1:~#\n', []],
+  ['[root@n1 ~]# cat cib.xml\r\n<?xml version="1.0"?>\n', '[root@n1 ~]# ', []],
+  ['$ sudo cibadmin -Q\n', '', []],
+  ['Signon to CIB failed\n', '', [1]],
+])('imports a CIB that was copied with the prompts of a shell, and no other text: %j', async (before, after, lines) => {
+  const cwd = mkdtempSync(path.join(tmpdir(), 'relais-import-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const resources = '<resources><primitive id="app" class="systemd" type="app"/></resources>';
+  const cib = `<cib epoch="1" num_updates="0" admin_epoch="0" validate-with="pacemaker-3.9">
+<configuration><crm_config/><nodes/>${resources}<constraints/></configuration>\n</cib>\n`;
+  writeFileSync(path.join(cwd, 'cib.xml'), before + cib + after);
+  const context = { cwd, env: {}, signal: new AbortController().signal };
+  const { text = '', diagnostics } = await importFile('cib.xml', { from: 'cib' }, context);
+  expect(diagnostics.filter(isFault).map(({ place }) => place?.line)).toEqual(lines);
+  expect(text.includes('systemd:app')).toBe(lines.length === 0);
+});

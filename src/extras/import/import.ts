@@ -35,6 +35,7 @@ import { clusterNameIn, importCorosync, nodeOf, withCorosync } from './import-co
 import type { KeepalivedOptions } from './keepalived/parse-keepalived-conf.ts';
 import type { Include } from './keepalived/read-lines.ts';
 import { recogniseServices } from './recognise-services.ts';
+import { withoutPrompts } from './without-prompts.ts';
 
 type Importer = (text: string, file: string, options: KeepalivedOptions) => Imported;
 
@@ -59,8 +60,9 @@ export const importFile = async (
   { from, schemas, configId }: ImportWishes,
   context: ActionEnvironment,
 ): Promise<Imported> => {
-  const text = await readSource(file, context, 'other');
-  if (typeof text !== 'string') return { diagnostics: [text] };
+  const source = await readSource(file, context, 'other');
+  if (typeof source !== 'string') return { diagnostics: [source] };
+  const text = from === 'cib' ? withoutPrompts(source) : source;
   if (text.trim() === '') return { diagnostics: [nothingIn(file)] };
   rememberSource(file, text);
   const pcs = from === 'cib' ? undefined : ofPcs(text, file);

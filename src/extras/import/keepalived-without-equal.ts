@@ -23,16 +23,19 @@ export const withoutEqual = (conf: KeepalivedConf, preferred: ReadonlySet<VrrpIn
       place: address.place,
     }),
   ),
-  ...conf.others.map(({ name }) =>
-    warning('import/no-equal', {
-      message: `${name.text} has no equivalent in relais.yaml.`,
-      remedy:
-        name.text === 'virtual_server'
-          ? 'For load balancing, add haproxy (ocf:heartbeat:haproxy) or ldirectord (ocf:heartbeat:ldirectord) under resources.'
-          : 'It is left out. Check whether you need it.',
-      place: name.place,
-    }),
-  ),
+  // A process is reported where it is tracked.
+  ...conf.others
+    .filter(({ name }) => name.text !== 'vrrp_track_process')
+    .map(({ name }) =>
+      warning('import/no-equal', {
+        message: `${name.text} has no equivalent in relais.yaml.`,
+        remedy:
+          name.text === 'virtual_server'
+            ? 'For load balancing, add haproxy (ocf:heartbeat:haproxy) or ldirectord (ocf:heartbeat:ldirectord) under resources.'
+            : 'It is left out. Check whether you need it.',
+        place: name.place,
+      }),
+    ),
 ];
 
 const ofInstance = (instance: VrrpInstance, conf: KeepalivedConf, preferred: boolean): readonly Diagnostic[] => [
@@ -42,7 +45,7 @@ const ofInstance = (instance: VrrpInstance, conf: KeepalivedConf, preferred: boo
   ...ofDelay(instance, preferred),
   ...ofMaster(instance),
   ...[...instance.addresses, ...instance.excludedAddresses].flatMap(ofAddress),
-  ...ofSettings(instance.settings),
+  ...ofSettings(instance.settings, conf),
   ...instance.trackScripts.map((tracked) => ofScript(tracked, conf)),
   ...instance.trackInterfaces.map(({ name }) => ofInterface(name)),
   ...ofNotify(instance.notify),
@@ -143,30 +146,60 @@ const ofAddress = ({ address, label, scope, broadcast, peer, others }: VirtualAd
           ],
   );
 
-const ofSettings = (settings: readonly Statement[]): readonly Diagnostic[] =>
-  settings.map(({ name }) =>
-    note('import/no-equal', {
+const ofSettings = (settings: readonly Statement[], conf: KeepalivedConf): readonly Diagnostic[] =>
+  settings.flatMap(({ name, block = [] }) => {
+    if (name.text === 'track_process') return block.map((line) => ofProcess(line.name, conf));
+    if (name.text === 'track_file' || name.text === 'track_bfd')
+      return warning('import/no-equal', {
+        message: `${name.text} is left out, so the address does not move for it.`,
+        remedy: 'To move the address by hand: relais standby NODE. For another check, add a resource with a monitor.',
+        place: name.place,
+      });
+    return note('import/no-equal', {
       message: `${name.text} is a VRRP setting and has no equivalent in a cluster.`,
       remedy: 'Nothing to do.',
       place: name.place,
-    }),
-  );
+    });
+  });
+
+const ofProcess = ({ text, place }: Word, { others }: KeepalivedConf): Diagnostic => {
+  const tracked = others.find(({ name, values }) => name.text === 'vrrp_track_process' && values[0]?.text === text);
+  const process = tracked?.block?.findLast(({ name }) => name.text === 'process')?.values[0]?.text ?? text;
+  return warning('import/track-process', {
+    message: `keepalived moves the address when ${process} does not run. The cluster does that only for a program that the service names.`,
+    remedy:
+      remedyForServer(process) ??
+      'Add the systemd unit of the program to the service: unit: NAME. relais then checks its health.',
+    place,
+  });
+};
+
+/** @param words name a program, perhaps among other things */
+const remedyForServer = (words: string): string | undefined => {
+  const [, title, field] = servers.find(([sign]) => sign.test(words)) ?? [];
+  return title && `Let relais manage ${title}: add ${field} to the service. relais then checks its health.`;
+};
+
+const servers = [
+  [/apache|httpd/, 'Apache', 'apache: { sites: … }'],
+  [/nginx/, 'nginx', 'nginx: { sites: … }'],
+  [/haproxy/, 'HAProxy', 'haproxy:'],
+] as const;
 
 const ofGroup = (group: SyncGroup, conf: KeepalivedConf): readonly Diagnostic[] => [
   ...group.trackScripts.map((tracked) => ofScript(tracked, conf)),
-  ...ofSettings(group.settings),
+  ...ofSettings(group.settings, conf),
   ...group.trackInterfaces.map(({ name }) => ofInterface(name)),
   ...ofNotify(group.notify),
 ];
 
 const ofScript = ({ name }: Tracked, { scripts }: KeepalivedConf): Diagnostic => {
   const script = scripts.find((each) => each.name.text === name.text)?.script?.text ?? '';
-  const isApache = /apache|httpd/.test(`${name.text} ${script}`);
   return warning('import/track-script', {
     message: `The script ${name.text} has no equivalent: a cluster checks the resource itself.`,
-    remedy: isApache
-      ? 'Let relais manage Apache: add apache: { sites: … } to the service. relais then checks its health.'
-      : 'Add the program that the script checks as a resource with a monitor, and a colocation with the address.',
+    remedy:
+      remedyForServer(`${name.text} ${script}`) ??
+      'Add the program that the script checks as a resource with a monitor, and a colocation with the address.',
     place: name.place,
     ...(script !== '' && { detail: script }),
   });

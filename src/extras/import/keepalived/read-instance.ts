@@ -109,8 +109,11 @@ const instanceFields = new Set([
   ...['unicast_src_ip', 'unicast_peer'],
 ]);
 
+/** keepalived ignores a prefix length after these addresses. */
 const addressOf = (word: Word | undefined, report: Report): Word | undefined => {
-  if (word === undefined || parseIp(word.text) !== undefined) return word;
+  if (word === undefined) return undefined;
+  const text = word.text.replace(/\/\d{1,3}$/, '');
+  if (parseIp(text) !== undefined) return { ...word, text };
   const message = `${word.text} is not an IPv4 or IPv6 address.`;
   report(
     fault('keepalived/bad-address', { message, remedy: 'Write an address, for example 192.0.2.1.', place: word.place }),
