@@ -7,7 +7,7 @@ import type { Compared } from '../compared.ts';
 import { fitSizes, type Machine, smallestOf } from './fit.ts';
 import { sizesProgram, writtenFiles } from './program.ts';
 import type { SizesSeen } from './sizes-element.ts';
-import { hasMariadb, usesPhp } from './users.ts';
+import { engineOf, usesPhp } from './users.ts';
 
 export const sizesChanges = ({ config, actual }: Pick<Compared, 'config' | 'actual'>): readonly Change[] => {
   const nodes = config.nodes.flatMap(({ name }) => {
@@ -54,8 +54,8 @@ const chooseMachine = (nodes: readonly SizesSeen[], nodesInFile: number): Machin
 };
 
 /** PHP always gets a number, because php-fpm may be installed by hand. */
-const sizesOf = ({ services }: ClusterConfig, machine: Machine) =>
-  fitSizes(machine, { hasPhp: true, engine: services.find(({ database }) => database)?.database?.engine });
+const sizesOf = (config: ClusterConfig, machine: Machine) =>
+  fitSizes(machine, { hasPhp: true, engine: engineOf(config) });
 
 /** The line `php` makes a change when a site gets PHP: the new php-fpm has started without these settings. */
 const linesFor = (config: ClusterConfig, machine: Machine): readonly string[] => {
@@ -65,7 +65,8 @@ const linesFor = (config: ClusterConfig, machine: Machine): readonly string[] =>
     `processors ${machine.processors}`,
     `php ${usesPhp(config)}`,
     `workers ${phpWorkers}`,
-    ...(hasMariadb(config) ? [`database ${databaseMb}`, `connections ${connections}`] : []),
+    ...(engineOf(config) === 'mariadb' ? [`database ${databaseMb}`, `connections ${connections}`] : []),
+    ...(engineOf(config) === 'postgresql' ? [`buffers ${databaseMb}`] : []),
   ];
 };
 
@@ -79,7 +80,10 @@ const describe = (config: ClusterConfig, machine: Machine, { pool, own }: SizesS
   const hasPool = pool === 'there' || (pool === 'unknown' && usesPhp(config) === 'yes');
   const parts = [
     ...(hasPool ? [part('pm.max_children', `${phpWorkers} PHP workers`)] : []),
-    ...(hasMariadb(config)
+    ...(engineOf(config) === 'postgresql'
+      ? [part('shared_buffers', `${databaseMb} MB for PostgreSQL from its next start`)]
+      : []),
+    ...(engineOf(config) === 'mariadb'
       ? [
           part('innodb_buffer_pool_size', `${databaseMb} MB for MariaDB`),
           part('max_connections', `${connections} connections`),

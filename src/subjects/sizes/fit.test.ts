@@ -38,6 +38,11 @@ describe('sizes that fit a machine', () => {
     });
   });
 
+  it("leave some of PostgreSQL's connections for jobs, on any machine", () => {
+    const sizes = fitSizes({ memoryMb: 257_000, processors: 64 }, { hasPhp: true, engine: 'postgresql' });
+    expect(sizes).toEqual({ phpWorkers: 72, databaseMb: 8192, connections: 100 });
+  });
+
   it('follow the least memory and the fewest processors of all nodes', () => {
     const nodes = [
       { memoryMb: 2000, processors: 8 },

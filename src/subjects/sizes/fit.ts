@@ -33,7 +33,8 @@ const systemMb = 640;
 const workerMb = 96;
 /** Further workers only wait for a processor, and make each page slower. */
 const workersPerProcessor = 8;
-const maxWorkers = 128;
+/** PostgreSQL keeps its 100 connections: more would need a restart of all nodes, in a certain order. */
+const maxWorkers = (engine: Programs['engine']): number => (engine === 'postgresql' ? 72 : 128);
 /** Jobs, backups, relais and the admin. */
 const spareConnections = 40;
 
@@ -43,10 +44,10 @@ export const fitSizes = (machine: Machine, { hasPhp, engine }: Programs): Sizes 
   const shareMb = Math.min(freeMb / 4, machine.processors * 512, 8192);
   const databaseMb = engine === undefined ? 0 : Math.max(debianDefaults.databaseMb, Math.floor(shareMb / 128) * 128);
   const fitting = Math.floor(((freeMb - databaseMb) * 0.75) / workerMb);
-  const workers = Math.min(fitting, machine.processors * workersPerProcessor, maxWorkers);
+  const workers = Math.min(fitting, machine.processors * workersPerProcessor, maxWorkers(engine));
   const phpWorkers = hasPhp ? Math.max(debianDefaults.phpWorkers, workers) : 0;
-  // During a move, the workers of two nodes are connected.
-  const needed = 2 * phpWorkers + spareConnections;
+  // During a move, the workers of two nodes are connected to MariaDB.
+  const needed = engine === 'mariadb' ? 2 * phpWorkers + spareConnections : 0;
   const connections = engine === undefined ? 0 : Math.max(debianDefaults.connections[engine], needed);
   return { phpWorkers, databaseMb, connections };
 };

@@ -1,5 +1,5 @@
 #!/usr/bin/perl
-# Made by relais: gives php-fpm and MariaDB the sizes that fit the smaller node. See docs/databases.md
+# Made by relais: gives php-fpm and the database the sizes that fit the smaller node. See docs/databases.md
 #
 #   sizes set LINE...         apply: stores the sizes, and gives them to the servers that run
 #   sizes write               before a server reads its settings: writes those that the admin has not set

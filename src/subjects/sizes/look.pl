@@ -11,5 +11,6 @@ if (my $version = php_version()) {
     print $pool ? "pool\n" : "no-pool\n";
     print "own pm.max_children $_\n" for grep { defined } own_workers($pool // {});
 }
+print "own shared_buffers $_\n" for grep { defined } own_postgresql();
 my %own = own_mariadb();
 print "own $_ $own{$_}\n" for sort keys %own;

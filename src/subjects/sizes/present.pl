@@ -48,6 +48,20 @@ sub own_workers {
     return $workers eq '5' ? undef : $workers;
 }
 
+# Returns the folder with the settings of the server that Patroni runs.
+sub postgresql_folder {
+    my ($folder) = text_of(in_root('/etc/relais/database/patroni.env')) =~ /^PATRONI_POSTGRESQL_CONFIG_DIR=(.+)$/m;
+    return defined $folder ? in_root($folder) : undef;
+}
+
+# Returns the admin's shared_buffers. pg_createcluster writes 128MB. Patroni's file and ALTER SYSTEM win anyway.
+sub own_postgresql {
+    my $folder = postgresql_folder() // return;
+    my @files = grep { !m{/relais-sizes\.conf$} } glob "$folder/postgresql.base.conf $folder/conf.d/*.conf";
+    my @values = map { text_of($_) =~ /^\s*shared_buffers\s*=?\s*'?([\w ]*\w)/mgi } @files, "$folder/postgresql.conf";
+    return (grep { $_ ne '128MB' } @values)[-1];
+}
+
 # Returns the sizes that the admin has set for MariaDB, by their names. Debian sets none.
 sub own_mariadb {
     my @options = qx(my_print_defaults --mysqld 2>/dev/null);

@@ -81,6 +81,23 @@ describe('the settings that a node writes', () => {
     expect(written({ 'etc/mysql/conf.d/own.cnf': `${line}\n` })(mariadb)).toEqual(['innodb_buffer_pool_size=768M']);
   });
 
+  it.each([
+    ['postgresql.base.conf', 'shared_buffers = 128MB # min 128kB', ['shared_buffers = 768MB']],
+    ['postgresql.base.conf', '#shared_buffers = 1GB', ['shared_buffers = 768MB']],
+    ['postgresql.base.conf', 'shared_buffers = 64MB', undefined],
+    ['conf.d/own.conf', "shared_buffers '2 GB'", undefined],
+    ['postgresql.conf', "shared_buffers = '1GB'", undefined],
+  ])('of PostgreSQL, with %s: %s', (name, line, wanted) => {
+    const folder = 'etc/postgresql/17/main';
+    const read = written({
+      'var/lib/relais/sizes': 'memory 3830\nbuffers 768\n',
+      'etc/relais/database/patroni.env': `PATRONI_POSTGRESQL_CONFIG_DIR=/${folder}\n`,
+      [`${folder}/conf.d/own.conf`]: '',
+      [`${folder}/${name}`]: `${line}\n`,
+    });
+    expect(read(`${folder}/conf.d/relais-sizes.conf`)).toEqual(wanted);
+  });
+
   it('do not bring back a pool that the admin has removed', () => {
     expect(written({ [`${pools}/www.conf`]: www.replace('www', 'shop'), [pool]: '[www]\n' })(pool)).toBeUndefined();
   });

@@ -24,6 +24,7 @@ export const phpVersions = ['8.2', '8.4'] as const;
 export const writtenFiles = [
   '/var/lib/relais/sizes',
   '/etc/mysql/conf.d/relais-sizes.cnf',
+  ...[15, 17].map((version) => `/etc/postgresql/${version}/main/conf.d/relais-sizes.conf`),
   ...phpVersions.map((version) => `/etc/php/${version}/fpm/pool.d/zz-relais.conf`),
 ];
 

@@ -12,11 +12,23 @@ my $finish_seconds = 10;
 sub write_all {
     my %sizes = text_of(stored_file()) =~ /^(\S+) (\S+)$/mg;
     # A machine that was made smaller has Debian's sizes until the next apply.
-    delete @sizes{qw(workers database connections)} if memory_mb() < 0.7 * ($sizes{memory} // 0);
+    delete @sizes{qw(workers database connections buffers)} if memory_mb() < 0.7 * ($sizes{memory} // 0);
     my $version = php_version() // '';
     unlink pool_file($_) for grep { $_ ne $version } php_versions();
     write_pool($version, %sizes ? pool_text(php_settings($version), $sizes{workers}) : '') if $version;
     write_file(mariadb_file(), mariadb_text(%sizes)) if -d in_root('/etc/mysql/conf.d');
+    write_postgresql($sizes{buffers});
+    return;
+}
+
+# The server reads it at its next start.
+sub write_postgresql {
+    my ($buffers_mb) = @_;
+    my $folder = (postgresql_folder() // return) . '/conf.d';
+    my $text = $buffers_mb && !defined own_postgresql() ? "# $notice\nshared_buffers = ${buffers_mb}MB\n" : '';
+    # The folder's owner could have put a link there.
+    local $> = (stat $folder)[4] // return;
+    write_file("$folder/relais-sizes.conf", $text);
     return;
 }
 

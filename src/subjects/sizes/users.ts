@@ -1,8 +1,8 @@
-/** The servers of a file that get sizes here. PostgreSQL gets its own through Patroni. */
+/** The servers of a file that get sizes. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 
-export const hasMariadb = ({ services }: ClusterConfig): boolean =>
-  services.some(({ database }) => database?.engine === 'mariadb');
+export const engineOf = ({ services }: ClusterConfig): 'mariadb' | 'postgresql' | undefined =>
+  services.find(({ database }) => database !== undefined)?.database?.engine;
 
 /** Whether the nodes run php-fpm. `maybe`: a site has the admin's own configuration, as after `relais twin`. */
 export const usesPhp = ({ services }: ClusterConfig): 'yes' | 'maybe' | 'no' => {

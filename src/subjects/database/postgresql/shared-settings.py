@@ -12,7 +12,8 @@ def own_settings(server):
     """Settings of the admin, the same on every node from now on."""
     lines = server.sql(
         "SELECT json_build_object(name, current_setting(name)) FROM pg_settings "
-        "WHERE source = 'configuration file' AND setting IS DISTINCT FROM boot_val"
+        "WHERE source = 'configuration file' AND setting IS DISTINCT FROM boot_val "
+        "AND sourcefile NOT LIKE '%/relais-sizes.conf'"
     ).splitlines()
     settings = {name: value for line in lines for name, value in json.loads(line).items()}
     return with_archive({name: value for name, value in settings.items() if not NOT_SHARED.search(name)}, "")
