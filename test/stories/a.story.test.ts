@@ -1,6 +1,6 @@
 /** Site A, from bare machines to a plain server. */
 
-import { blockedQueue, rush } from './events/busy.ts';
+import { blockedQueue, lock, rush } from './events/busy.ts';
 import { allOff, cutLink, powerCut } from './events/faults.ts';
 import { firstApplyOfA } from './events/first-apply.ts';
 import { droppedTable, fire, machineReplaced } from './events/losses.ts';
@@ -13,6 +13,7 @@ tell(siteA, [
   firstApplyOfA,
   rush,
   blockedQueue,
+  lock,
   move,
   reboot,
   powerCut,

@@ -28,6 +28,8 @@ export const status: StatusPart = {
       ],
       ['status/database-refuses', 'the database runs, but refuses entries', inMessage],
       ['status/database-lock', 'statements wait for a lock that another connection holds', inMessage],
+      ['status/database-behind', 'a node needs long for a statement of the other one, and rows wait', inMessage],
+      ['status/database-time-zones', 'MariaDB knows the names of time zones on one node only', inMessage],
       ['status/database-memory', 'the database was killed, because memory ran out', inMessage],
       ['status/database-copying', 'a node is catching up, and can’t take over yet', 'wait; leave the other node on'],
       [

@@ -1,7 +1,8 @@
-/** Ordinary bad days: too many visitors, and a script that blocks. `status` names them, and nothing moves. */
+/** Ordinary bad days: too many visitors, a script that blocks, and a lock. `status` names them, and nothing moves. */
 import { expect, vi } from 'vitest';
 import { patiently } from '../../real/admin.ts';
 import { startCrowd, type Visit } from '../../support/crowd.ts';
+import { databaseName } from '../../support/probes/tables.ts';
 import { siteName } from '../../support/probes/work/work-probe.ts';
 import { limitMs, type Scene } from '../scene.ts';
 import type { StoryEvent } from '../story.ts';
@@ -31,7 +32,7 @@ const withoutMoves = async (scene: Scene, work: () => Promise<void>): Promise<vo
   const since = String(Math.floor(Date.now() / 1000));
   await work();
   await scene.untilStored(3);
-  const signs = `journalctl -q --since "@$1" | grep -E 'sent to another node|Stopping (apache2|nginx|php|mariadb|patroni)|A processor failed' || :`;
+  const signs = `journalctl -q --since "@$1" | grep -E 'to another node|Stopping (apache2|nginx|php|mariadb|patroni)|A processor failed' || :`;
   for (const node of scene.nodes) expect(await scene.admin.on(node, signs, since), node).toBe('');
 };
 
@@ -69,5 +70,24 @@ export const blockedQueue: StoryEvent = {
       } finally {
         await Promise.all([onNodes('rm /run/stuck'), crowd.end()]);
       }
+    }),
+};
+
+/** Somebody has begun a transaction on the table of the probe, and has gone to lunch. */
+const holdLock = {
+  mariadb: `(echo 'BEGIN; SELECT COUNT(*) FROM entries FOR UPDATE;'; sleep 300) | mariadb ${databaseName}`,
+  postgresql: `(echo 'BEGIN; LOCK TABLE entries;'; sleep 300) | runuser -u postgres -- psql ${databaseName}`,
+} as const;
+
+export const lock: StoryEvent = {
+  name: 'lock',
+  happen: (scene) =>
+    withoutMoves(scene, async () => {
+      const { active } = await scene.roles();
+      await scene.admin.on(active, 'systemd-run --quiet --unit lunch sh -c "$1"', holdLock[scene.site.engine]);
+      const remedy = await untilNamed(scene, 'status/database-lock', 'entries');
+      await scene.admin.on(active, `cd /; ${remedy.split(`type on ${active}: `)[1]}`);
+      await scene.untilStored(2);
+      await scene.admin.on(active, 'systemctl stop lunch');
     }),
 };

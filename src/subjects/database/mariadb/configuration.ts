@@ -110,6 +110,8 @@ log_bin_trust_function_creators=1
 innodb_autoinc_lock_mode=2
 ${numbers(services)}# Events run beside the service's address alone: relais-database.service turns them on there, if you have them on.
 loose_event_scheduler=OFF
+# For relais status: who holds a lock on a table.
+plugin_load_add=metadata_lock_info
 # Data that a full copy replaced, where they have a disk of their own.
 ignore_db_dirs=relais-kept.sst
 # With 0 or 2, rows are lost when all machines lose their power.

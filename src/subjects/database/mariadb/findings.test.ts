@@ -85,3 +85,31 @@ it('asks whether rows of each node arrive on the other one', () => {
   const back = on('two', 'ready', { since: Date.now() / 1000 - 20, arrived: { one: 300 } });
   expect(judge([one, back])).toEqual([]);
 });
+
+it('names the statement that holds up all rows, and does not ask the admin to look for it', () => {
+  const applying = { database: 'shop', table: "it's", seconds: 94, holdsUpOthers: true, keyless: { counter: 'n' } };
+  const stalled = { why: 'stalled' };
+  const [only, ...more] = found([on('one', 'refusing', stalled), on('two', 'refusing', { ...stalled, applying })]);
+  expect([only?.severity, only?.code, more]).toEqual(['error', 'status/database-behind', []]);
+  expect(only?.remedy).toContain("sql 'ALTER TABLE `shop`.`it'\\''s` ADD PRIMARY KEY (`n`)'");
+});
+
+it('only warns of a long statement on the other node while rows are still stored', () => {
+  const applying = { database: 'shop', table: 'log', seconds: 9, holdsUpOthers: false };
+  expect(judge([on('one', 'ready', { serving: true }), on('two', 'ready', { applying })])).toEqual([
+    expect.stringMatching(/^warning .* shop\.log for 9 s\. Until that is done, two can't take over/),
+  ]);
+});
+
+it('names the account that has used up the connections', () => {
+  const full = { why: 'max_connections', mostConnections: { account: 'shop', count: 150, idle: 148 } };
+  expect(judge([on('one', 'refusing', full), on('two', 'ready')])).toEqual([
+    expect.stringContaining('The account shop has 150 (148 idle).'),
+  ]);
+});
+
+it('compares the names of time zones only between nodes that have counted them', () => {
+  const filled = on('one', 'ready', { timeZones: 486 });
+  expect(judge([filled, on('two', 'ready')])).toEqual([]);
+  expect(judge([filled, on('two', 'ready', { timeZones: 0 })])).toEqual([expect.stringContaining('but not on two')]);
+});

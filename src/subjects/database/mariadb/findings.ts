@@ -3,6 +3,7 @@ import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Find } from '../../../work/status/judged.ts';
 import { databasesOn, type SeenOnNode } from '../judge-database.ts';
+import { causeFindings } from './cause-findings.ts';
 import { voteUnit } from './configuration.ts';
 import { notArriving, refusal } from './refusals.ts';
 
@@ -31,6 +32,15 @@ interface Group {
 
 /** @param seen of the nodes that answered, in the file's order */
 export const judgeGroup = (seen: readonly SeenOnNode[], group: Group): readonly Diagnostic[] => {
+  const causes = causeFindings(seen, group.place);
+  const isExplained = ({ code, host }: Diagnostic): boolean =>
+    code === 'status/database-refuses' &&
+    causes.some(({ severity }) => severity === 'error') &&
+    seen.some(({ node, why }) => node === host && (why === 'stalled' || why === 'no answer'));
+  return [...causes, ...judgeStates(seen, group).filter((each) => !isExplained(each))];
+};
+
+const judgeStates = (seen: readonly SeenOnNode[], group: Group): readonly Diagnostic[] => {
   const { place } = group;
   const ready = seen.filter(({ state }) => state === 'ready');
   const [first] = ready;

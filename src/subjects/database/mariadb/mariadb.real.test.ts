@@ -97,6 +97,25 @@ services:
     expect(await readAll('plan')).toContain('Nothing to do');
   });
 
+  it('names a locked table, a slow DELETE without a key and missing time zones, each with a remedy that works', async () => {
+    const [serving, other] = await untilWhole();
+    const type = (remedy: string, node: string) => on(node, remedy.split(/[Tt]ype on \w+: /)[1] ?? 'false');
+    const inBackground = (statements: string) =>
+      on(serving, `systemd-run --quiet sh -c '(echo "$0"; sleep 100) | mariadb relais_rows' "$1"`, statements);
+    await on(serving, `mariadb relais_rows -e 'CREATE TABLE log SELECT seq AS n FROM seq_1_to_24000'`);
+    await inBackground('LOCK TABLES log WRITE;');
+    await pass(1);
+    await inBackground('DELETE FROM log WHERE n % 2 = 0;');
+    await type(await remedyFor('a lock on the table relais_rows.log'), serving);
+    await type(await remedyFor(/table relais_rows\.log for .* no primary key/), other);
+    expect(await on(serving, `mariadb -N relais_rows -e 'SELECT COUNT(row_id) FROM log'`)).toBe('12000');
+
+    await on(serving, 'mariadb-tzinfo-to-sql /usr/share/zoneinfo | mariadb mysql');
+    await type(await remedyFor(`but not on ${other}`), other);
+    const convert = `mariadb -N -e "SELECT CONVERT_TZ('2026-01-01 12:00', 'UTC', 'Europe/Paris')"`;
+    for (const node of nodes) expect(await on(node, convert), node).toBe('2026-01-01 13:00:00');
+  });
+
   const faults: typeof databaseFaults = {
     ...databaseFaults,
     // The one that is back must not go on with old data, though it waits for longer than any program does before it tries something else.

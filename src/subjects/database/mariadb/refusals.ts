@@ -2,15 +2,17 @@
 import { type Diagnostic, type fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { SeenOnNode } from '../judge-database.ts';
+import { causesOf } from './cause-findings.ts';
 import { openAccount } from './checks/servers.ts';
 import { databaseProgram } from './configuration.ts';
 
 /** @param severe a fault where no node accepts entries. @returns nothing for a node in another state */
 export const refusal = (
-  { node, state, why = '' }: SeenOnNode,
+  seen: SeenOnNode,
   place: Place,
   severe: typeof fault | typeof warning,
 ): readonly Diagnostic[] => {
+  const { node, state, why = '' } = seen;
   const about = { host: node, place };
   if (state === 'closed')
     return [
@@ -26,10 +28,13 @@ export const refusal = (
     remedy: (on: string) =>
       `See what is set there, and who holds a lock. On ${on}: ${databaseProgram} sql 'SHOW FULL PROCESSLIST'`,
   };
+  const most = why === 'max_connections' ? causesOf(seen).mostConnections : undefined;
+  const whose =
+    most === undefined ? '' : ` The account ${visible(most.account)} has ${most.count} (${most.idle} idle).`;
   return [
     severe('status/database-refuses', {
       ...about,
-      message: `The database on ${node} runs, but refuses entries: ${reason}.`,
+      message: `The database on ${node} runs, but refuses entries: ${reason}.${whose}`,
       remedy: remedy(node),
     }),
   ];

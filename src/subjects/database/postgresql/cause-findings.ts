@@ -1,11 +1,10 @@
 /** Findings that name why visitors get errors from a PostgreSQL that runs: see node/relais_postgresql/causes.py. */
 import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
+import { holdsLock, wasKilled } from '../causes.ts';
 import { patroniFile } from './configuration.ts';
-import { timeOf } from './leader-findings.ts';
 import type { ServerReport } from './server-report.ts';
 
-type Lock = NonNullable<ServerReport['locks']>[number];
 type Connections = NonNullable<ServerReport['connections']>;
 type User = Connections['users'][number];
 
@@ -13,26 +12,15 @@ export const causeFindings = (node: string, report: ServerReport, place: Place):
   const { state, locks = [], connections, killedForMemory } = report;
   // Visitors do not come to a standby.
   const isUsed = state === 'ready' || state === 'full';
+  const server = { engine: 'PostgreSQL', node, place };
+  const end = (pid: number): string => `runuser -u postgres -- psql -c 'SELECT pg_terminate_backend(${pid})'`;
+  const lower = `work_mem or shared_buffers: patronictl -c ${patroniFile} edit-config`;
   return [
-    ...(isUsed ? locks.map((lock) => holdsLock(lock, node, place)) : []),
+    ...(isUsed ? locks.map((lock) => holdsLock(lock, server, end(lock.pid))) : []),
     ...(connections === undefined ? [] : [hasNoConnection(connections, isUsed ? fault : warning, node, place)]),
-    ...(killedForMemory === undefined ? [] : [wasKilled(killedForMemory, node, place)]),
+    ...(killedForMemory === undefined ? [] : [wasKilled(killedForMemory, server, lower)]),
   ];
 };
-
-const holdsLock = (lock: Lock, node: string, place: Place): Diagnostic => {
-  const { pid, account, database, isIdle, ageS, table, waiting, waitedS, holdsUpRows } = lock;
-  const who = waiting === 1 ? '1 statement has' : `${waiting} statements have`;
-  const what = table === '' ? 'a lock' : `a lock on the table ${visible(table)}`;
-  const does = isIdle ? 'is idle in a transaction' : 'runs a statement in a transaction';
-  return (holdsUpRows ? fault : warning)('status/database-lock', {
-    ...{ host: node, place },
-    message: `${who} waited for up to ${duration(waitedS)} for ${what} in PostgreSQL on ${node}. Connection ${pid} holds it (account ${visible(account)}, database ${visible(database)}), and ${does} that began ${duration(ageS)} ago.`,
-    remedy: `To end that connection and undo its transaction, type on ${node}: runuser -u postgres -- psql -c 'SELECT pg_terminate_backend(${pid})'`,
-  });
-};
-
-const duration = (seconds: number): string => (seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min`);
 
 const hasNoConnection = (
   { allowed, refusesAdmin, users }: Connections,
@@ -68,10 +56,3 @@ const endConnections = ({ account, idle, oldest }: User, node: string, way: 'by 
       : `runuser -u postgres -- psql -c 'SELECT pg_terminate_backend(unnest(ARRAY[${pids.join(',')}]))'`;
   return `${which}, type on ${node}: ${words}`;
 };
-
-const wasKilled = (atS: number, node: string, place: Place): Diagnostic =>
-  warning('status/database-memory', {
-    ...{ host: node, place },
-    message: `PostgreSQL on ${node} was killed at ${timeOf(atS * 1000)}, because memory ran out. It starts again automatically, and this warning ends after 10 minutes.`,
-    remedy: `To see what uses the memory, type on ${node}: ps -eo rss,user,comm --sort=-rss | head\nGive ${node} more memory, or lower work_mem or shared_buffers: patronictl -c ${patroniFile} edit-config`,
-  });

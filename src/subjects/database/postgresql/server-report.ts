@@ -1,21 +1,6 @@
 /** The report of a node on its PostgreSQL: see report.py and closer-look.py. */
 import * as z from 'zod';
-
-/** A connection for which others wait: see node/relais_postgresql/locks.py. */
-const lock = z.object({
-  pid: z.int(),
-  account: z.string(),
-  database: z.string(),
-  isIdle: z.boolean(),
-  /** The age of its transaction. */
-  ageS: z.number(),
-  /** Empty where it is not known. */
-  table: z.string(),
-  waiting: z.number(),
-  waitedS: z.number(),
-  /** False where only changes of tables wait, such as ALTER TABLE. */
-  holdsUpRows: z.boolean(),
-});
+import { lockSchema } from '../causes.ts';
 
 /** No connection is free. It has no users and no limit where relais got none either. */
 const connections = z.object({
@@ -56,7 +41,7 @@ export const serverReport = z.object({
   needs: z.array(z.string()).default([]),
   /** Lines of needs.sh: what this machine would need to serve the same data. */
   lacks: z.array(z.string()).default([]),
-  locks: z.array(lock).optional(),
+  locks: z.array(lockSchema).optional(),
   connections: connections.optional(),
   /** Seconds since 1970. */
   killedForMemory: z.number().optional(),

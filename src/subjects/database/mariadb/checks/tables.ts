@@ -48,11 +48,12 @@ interface TableOn {
   readonly table: ExistingTable;
 }
 
+export const addKey = ({ counter }: Pick<ExistingTable, 'counter'>): string =>
+  counter === ''
+    ? 'ADD COLUMN row_id BIGINT UNSIGNED NOT NULL AUTO_INCREMENT INVISIBLE PRIMARY KEY'
+    : `ADD PRIMARY KEY (${sqlName(counter)})`;
+
 const keyRemedy = (keyless: readonly TableOn[]): string => {
-  const addKey = ({ counter }: ExistingTable): string =>
-    counter === ''
-      ? 'ADD COLUMN row_id BIGINT UNSIGNED NOT NULL AUTO_INCREMENT INVISIBLE PRIMARY KEY'
-      : `ADD PRIMARY KEY (${sqlName(counter)})`;
   const warned = keyless.some(({ table }) => table.counter === '')
     ? 'If an update of the program later adds its own key, it fails until you drop the column row_id. '
     : '';

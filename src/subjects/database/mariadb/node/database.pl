@@ -3,7 +3,7 @@
 # See docs/databases.md
 #
 # For an admin:
-#   database state              prints how MariaDB is here, as JSON
+#   database state              prints how MariaDB is here, as JSON, and what makes visitors wait
 #   database sql TEXT           runs statements, whatever password MariaDB's root has
 #   database kept FOLDER        prints as SQL the rows of data that were kept, and that the database does not have
 #
@@ -44,6 +44,7 @@
 #   log-in        how relais logs in
 #   server        how MariaDB is: the words above
 #   entries       whether entries arrive
+#   causes        why visitors wait: locks, and statements of another node
 #   events        events run only on the node with the address
 #   join-group    when, and as who, MariaDB joins the others
 #   own-data      data that only this node may have: keep

@@ -85,6 +85,7 @@ sub write_out_copy {
 # $_[0] the history of the group, $_[1] whether this node has all its data by now.
 sub release {
     my ($history, $is_complete) = @_;
+    return if !-e copy_folder(folder_of_this_start() // return);
     my $data = data_folder() // return;
     my $copy = copy_folder($data);
     return if !$history || !-e $copy;

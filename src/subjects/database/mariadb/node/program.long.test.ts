@@ -149,6 +149,20 @@ it('leads visitors to a node that accepts writes, and leaves a server alone that
   expect(read(two, 'log')).not.toContain('kill');
 }, 60_000);
 
+it.each([
+  ['oom-kill', true],
+  ['signal', false],
+])('reports a kill for memory after the result %s of systemd: %s', (result, isReported) => {
+  const node = makeNode('one', {});
+  const run = (verb: string): string =>
+    spawnSync('perl', [path.join(node, 'database'), verb], {
+      env: { ...environment(node).env, SERVICE_RESULT: result },
+      encoding: 'utf8',
+    }).stdout;
+  run('stopped');
+  expect('killedForMemory' in JSON.parse(run('state'))).toBe(isReported);
+});
+
 it('calls visitors, and deletes its old data, only when a full copy is on the disk', async () => {
   const node = makeNode('one', { status: status('ready') });
   mkdirSync(path.join(node, 'data.relais-before'));

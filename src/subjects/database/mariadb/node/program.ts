@@ -13,6 +13,7 @@ export const nodeProgram = [
   logIn,
   programText(import.meta.url, './server.pl'),
   programText(import.meta.url, './entries.pl'),
+  programText(import.meta.url, './causes.pl'),
   programText(import.meta.url, './events.pl'),
   programText(import.meta.url, './join-group.pl'),
   programText(import.meta.url, './own-data.pl'),

@@ -148,8 +148,16 @@ sub has_room {
 }
 
 sub free_mb {
-    my $data = data_folder() // return;
-    return (qx(df --output=avail --block-size=1M '$data' 2>/dev/null) =~ /(\d+)\s*$/)[0];
+    my $data = folder_of_this_start() // return;
+    return (qx(exec df --output=avail --block-size=1M '$data' 2>/dev/null) =~ /(\d+)\s*$/)[0];
+}
+
+# For what is asked every second: the folder can change only with a start of the server.
+my ($known_start, $known_folder) = ('');
+sub folder_of_this_start {
+    my $start = readlink('/run/systemd/units/invocation:mariadb.service') // return data_folder();
+    ($known_start, $known_folder) = ($start, scalar data_folder()) if $start ne $known_start || !defined $known_folder;
+    return $known_folder;
 }
 
 # ---- With what it was started. ----

@@ -6,10 +6,13 @@ use warnings;
 my ($verb, @words) = @ARGV;
 my %verbs = (
     watch => \&watch,
-    state => sub { print json({ %{ state() }, serving => serves() ? JSON::PP::true() : JSON::PP::false() }) },
+    state => sub {
+        my $seen = state();
+        print json({ %$seen, causes($seen->{state}), serving => serves() ? JSON::PP::true() : JSON::PP::false() });
+    },
     keep => \&keep,
     leave => \&leave,
-    stopped => sub { unlink run_file('.leaving'); set_attribute('database-ready', 0) },
+    stopped => sub { unlink run_file('.leaving'); set_attribute('database-ready', 0); note_stop() },
     kept => \&print_missing,
     sql => sub {
         my ($is_done, $said) = run_sql($_[0], 600);

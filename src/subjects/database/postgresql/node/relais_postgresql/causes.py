@@ -1,6 +1,7 @@
 """Looks for reasons why visitors get errors from a PostgreSQL that runs. It only reports: nothing moves or restarts."""
 
 import re
+import subprocess
 import time
 from collections import deque
 from collections.abc import Callable
@@ -96,3 +97,5 @@ class Causes:
         self.session = None
         if count_memory_kills() > self.kills[0]:
             self.killed = (time.monotonic(), int(time.time()))
+            # `relais why` reads this: see src/work/journal-events.ts.
+            subprocess.run(["logger", "-t", "relais", "PostgreSQL was killed, because memory ran out"], check=False)
