@@ -36,7 +36,7 @@ const signs = {
   'a node was lost': 'A processor failed',
   "the arbiter's vote was lost":
     "didn't send echo reply|Lost contact with quorum device|lost contact with quorum device",
-  'visitors were sent away': 'its visitors are sent to another node',
+  'visitors were sent away': 'its visitors go to another node',
   'Apache was restarted': 'Stopping apache2',
   'PostgreSQL was killed, or moved': 'does not answer: killed|takes over PostgreSQL|PostgreSQL accepts writes here',
 };

@@ -14,6 +14,8 @@ export interface JournalEvent {
   readonly trouble?: { readonly node: string; readonly of?: string | undefined; readonly task?: string };
   /** A program ended by itself. It is started again at once. */
   readonly died?: true;
+  /** It explains the other troubles of its node at that time, even those that were noticed first. */
+  readonly isRoot?: true;
   /** A node may get its visitors back because of this. */
   readonly returned?: { readonly node: string };
   /** A node has taken an address. */
@@ -88,16 +90,17 @@ const readers: readonly Reader[] = [
   },
   {
     // ocf:relais:unit logs this for each server, but the cause is the interface.
-    pattern: /\S+: cut; its visitors are sent to another node/,
+    pattern: /\S+: cut; its visitors (?:are sent|go) to another node/,
     read: (_, by) => {
-      const says = `the visitors’ interface of ${by} has no link: visitors are sent to another node`;
+      const says = `the visitors’ interface of ${by} has no link`;
       return { says, about: [by], trouble: { node: by, task: 'cut' } };
     },
   },
   {
-    pattern: /(\S+): (silent|errors|unavailable); its visitors are sent to another node/,
+    // Only a later line shows whether they went: the other node may be no better. Earlier versions log "are sent".
+    pattern: /(\S+): (silent|errors|unavailable); its visitors (?:are sent|go) to another node/,
     read: ([unit = '', kind = ''], by) => {
-      const says = `${nameOf(unit)} ${sickness[kind]} on ${by}: its visitors are sent to another node`;
+      const says = `${nameOf(unit)} ${sickness[kind]} on ${by}`;
       return { says, about: [by], trouble: { node: by, of: nameOf(unit) } };
     },
   },
@@ -105,9 +108,18 @@ const readers: readonly Reader[] = [
     // The program beside a database logs this: see src/subjects/database/mariadb/node/watch.pl.
     pattern: /^\S+: (\w+); writes go to another node/,
     read: ([state = ''], by) => ({
-      says: `the database on ${by} does not accept writes (${state}): visitors are sent to another node`,
+      says: `the database on ${by} does not accept writes (${state})`,
       about: [by],
       trouble: { node: by },
+    }),
+  },
+  {
+    pattern: /^(\w+ was killed), because memory ran out/,
+    read: ([what], by) => ({
+      says: `${what} on ${by}, because memory ran out`,
+      about: [by],
+      trouble: { node: by },
+      isRoot: true,
     }),
   },
   {
@@ -259,7 +271,8 @@ const words = [
   'state is now (lost|member)',
   'Actions: ',
   'Result of (start|stop|migrate_from|monitor) operation',
-  'its visitors are sent to another node',
+  'its visitors (are sent|go) to another node',
+  'because memory ran out',
   'writes go to another node',
   'token timed out',
   'Completed service synchronization',

@@ -174,7 +174,10 @@ export const programBehind = (
       );
 
 /** Adds the cause of the event, and a relais command that ran at that time, because it may be the cause. */
-export const withContext = ({ says, atMs, trouble }: JournalEvent, events: readonly JournalEvent[]): string => {
+export const withContext = (noticed: JournalEvent, events: readonly JournalEvent[]): string => {
+  const isRootOfIt = ({ isRoot, by, atMs }: JournalEvent): boolean =>
+    isRoot === true && by === noticed.trouble?.node && Math.abs(atMs - noticed.atMs) < settledMs;
+  const { says, atMs, trouble } = events.find(isRootOfIt) ?? noticed;
   // An address does not disappear without a cause.
   const isGone = trouble?.task === 'monitor';
   const first = isGone

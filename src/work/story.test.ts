@@ -115,9 +115,7 @@ it('tells why a node that runs lost its visitors', () => {
 60.0 one pacemaker-execd[2]:  notice: apache2_monitor_5000[77] error output [ apache2.service: silent; its visitors are sent to another node ]
 60.2 two pacemaker-controld[3]:  notice: Result of migrate_from operation for web-ip on two: OK
 `;
-  expect(tellMoves(new Map([['one', sick]]), services)[0]?.lines[0]?.says).toBe(
-    'apache2 does not answer on one: its visitors are sent to another node',
-  );
+  expect(tellMoves(new Map([['one', sick]]), services)[0]?.lines[0]?.says).toBe('apache2 does not answer on one');
 });
 
 it.each([
@@ -188,6 +186,16 @@ ${at}.3 two pacemaker-controld[3]:  notice: Result of migrate_from operation for
       'one was lost: its own journal may show the reason when it can be read',
     ],
     [
+      'errors of the web server, which were noticed before the kill of its database',
+      [
+        silent(60, 'apache2', 'errors'),
+        '60.4 one relais[8]: MariaDB was killed, because memory ran out\n',
+        silent(61, 'apache2', 'unavailable'),
+        moved(62, 'Migrate'),
+      ],
+      'MariaDB was killed on one, because memory ran out',
+    ],
+    [
       'a power cut while a verb is at work',
       [relais(40, 'apply'), relais(90, 'end of apply'), lost(80), moved(81, 'Move')].toSorted(),
       'one was lost: its own journal may show the reason when it can be read (during relais apply of relais.yaml by anna at desk)',
@@ -210,7 +218,7 @@ ${at}.3 two pacemaker-controld[3]:  notice: Result of migrate_from operation for
     [
       'a server that hangs after a standby that was ended',
       [standby(55, '(unset)', 'on'), standby(60, 'on', '(unset)'), silent(65, 'apache2'), moved(66, 'Migrate')],
-      'apache2 does not answer on one: its visitors are sent to another node',
+      'apache2 does not answer on one',
     ],
     [
       'a controller that was killed, and ran again before anything moved',
@@ -280,17 +288,17 @@ ${at}.3 two pacemaker-controld[3]:  notice: Result of migrate_from operation for
     [
       'the program behind a web server that has not missed it yet',
       [silent(65, 'app'), moved(66, 'Migrate')],
-      'app does not answer on one: its visitors are sent to another node',
+      'app does not answer on one',
     ],
     [
       'the program behind a web server, not the web server',
       [silent(64, 'apache2', 'unavailable'), silent(65, 'app'), moved(66, 'Migrate')],
-      'app does not answer on one: its visitors are sent to another node',
+      'app does not answer on one',
     ],
     [
       'the program behind a web server, also where the address stays',
       [silent(64, 'app'), silent(65, 'apache2', 'unavailable')],
-      'app does not answer on one: its visitors are sent to another node',
+      'app does not answer on one',
     ],
   ])('%s', (_, lines, cause) => {
     expect(causeIn(...lines)).toBe(cause);

@@ -20,18 +20,8 @@ const held = {
     ['power-off', 1797904027, moved, 'lan-master stopped suddenly: its power was cut, or it crashed or froze'],
     ['freeze-node', 1797904062, moved, 'lan-master hung: nothing ran there for 3 s'],
     ['isolate', 1797904104, moved, 'lan-master and lan-slave lost sight of each other, and both continued to run'],
-    [
-      'freeze-server',
-      1797904181,
-      moved,
-      'apache2 does not answer on lan-master: its visitors are sent to another node',
-    ],
-    [
-      'error-page',
-      1797904220,
-      moved,
-      'apache2 answers with errors on lan-master: its visitors are sent to another node',
-    ],
+    ['freeze-server', 1797904181, moved, 'apache2 does not answer on lan-master'],
+    ['error-page', 1797904220, moved, 'apache2 answers with errors on lan-master'],
     [
       ...(['network-restart', 1797904250, stayed] as const),
       'the network service was restarted on lan-master, then web-ip was found failed on lan-master: Not running',
@@ -49,18 +39,8 @@ const held = {
     ['power-off', 1797916023, moved, 'lan-master stopped suddenly: its power was cut, or it crashed or froze'],
     ['freeze-node', 1797916065, moved, 'lan-master hung: nothing ran there for 4 s'],
     ['isolate', 1797916097, moved, 'lan-master and lan-slave lost sight of each other, and both continued to run'],
-    [
-      'freeze-server',
-      1797916125,
-      moved,
-      'apache2 does not answer on lan-master: its visitors are sent to another node',
-    ],
-    [
-      'error-page',
-      1797916176,
-      moved,
-      'apache2 answers with errors on lan-master: its visitors are sent to another node',
-    ],
+    ['freeze-server', 1797916125, moved, 'apache2 does not answer on lan-master'],
+    ['error-page', 1797916176, moved, 'apache2 answers with errors on lan-master'],
     // These hosts have no network service, whose journal would tell of the cable.
     ['pull-cable', 1797916218, moved, 'lan-master and lan-slave lost sight of each other, and both continued to run'],
     ['stuck-address', 1797916259, stayed, 'web-ip could not stop on lan-master: error'],

@@ -170,6 +170,26 @@ it('leads visitors away from a server that hangs, back when it answers again, an
   await ended;
 });
 
+it.each([
+  ['asks for no visitors for a while', [], ['1', '0']],
+  ['keeps the visitors that it has', ['relais-address-web-ip'], ['1']],
+])('after a pause of the machine, a node %s', async (_, marks, reported) => {
+  for (const name of marks) writeFileSync(path.join(folder, name), '');
+  const watch = spawn('perl', [program, 'watch'], {
+    env: environment({ OCF_RESKEY_pages: url('/') }),
+    stdio: 'inherit',
+  });
+  children.push(watch);
+  await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
+  await untilRounds(1);
+  await setTimeout(400);
+  watch.kill('SIGSTOP');
+  await setTimeout(5500);
+  watch.kill('SIGCONT');
+  await untilRounds(2);
+  expect(ready()).toEqual(reported);
+});
+
 it.each(['away', 'starting'])(
   'sends nobody here after "%s" while an address still moves away, because Pacemaker would give the move up',
   async (was) => {

@@ -99,7 +99,9 @@ sub watch {
 
     # It ends when this program is replaced, too. The agent then starts the new version.
     while (inode_of($seen) == $own && changed_at($0) == $program_at) {
+        my $began = now();
         listen_for_a_second();
+        stand_back() if now() - $began > 5;
         if (membership_at() != $membership_at) {
             ($membership_at, $confirmed_at, $regrouped_at) = (membership_at(), now(), now());
         }
@@ -528,8 +530,16 @@ sub lead {
         return if $found =~ /^(?:errors|unavailable)$/ && has_visitors() && fails_everywhere();
         note('away');
         set_ready(0);
-        system 'logger', '-t', 'relais', "$unit: $found; its visitors are sent to another node";
+        system 'logger', '-t', 'relais', "$unit: $found; its visitors go to another node, if one is ready";
     }
+}
+
+# After a pause of this machine, Pacemaker may lack the attributes of the node that serves: docs/decisions/address.md.
+sub stand_back {
+    return if has_visitors() || (first_line($state) // '') ne 'well';
+    note('away');
+    set_ready(0);
+    system 'logger', '-t', 'relais', "$unit: this machine was paused, and asks for no visitors for 10 seconds";
 }
 
 # Whether an address is just moving away live. That takes longer if files go with it: see the address agent.
