@@ -22,7 +22,7 @@ class Changes:
     def read(self, folder: Folder) -> list[str]:
         """Notes the changes in `folder`. Returns the sessions that the other nodes have to get, or to end."""
         names = []
-        events = os.read(self.file, 1 << 16)
+        events = os.read(self.file, 1 << 20)
         at = 0
         while at < len(events):
             _, mask, _, length = struct.unpack_from("iIII", events, at)

@@ -9,6 +9,7 @@ import re
 import stat
 import time
 from contextlib import suppress
+from functools import lru_cache
 from typing import NamedTuple
 
 from relais_sessions.compare import Copy
@@ -105,7 +106,7 @@ class Folder:
             content = os.pread(file, min(about.st_size + 65536, LARGEST), 0)
             if not content and (not take_lock(file) or os.fstat(file).st_size):
                 return None
-            return Session(pwd.getpwuid(about.st_uid).pw_name, about.st_mtime_ns, content)
+            return Session(account(about.st_uid, int(time.monotonic())).pw_name, about.st_mtime_ns, content)
         except KeyError:
             return None
         finally:
@@ -149,7 +150,7 @@ class Folder:
 
     def write(self, name: str, session: Session) -> None:
         try:
-            owner = pwd.getpwnam(session.user)
+            owner = account(session.user, int(time.monotonic()))
             file = os.open(self.at(name), os.O_RDWR | os.O_NOFOLLOW | os.O_NONBLOCK)
         except FileNotFoundError:
             self.create(name, owner, session)
@@ -206,6 +207,12 @@ class Folder:
             # It may be gone, or not be a file.
             with suppress(OSError):
                 sync(path)
+
+
+@lru_cache(maxsize=16)
+def account(user: int | str, _second: int) -> pwd.struct_passwd:
+    """Reads /etc/passwd once in each second. Raises KeyError."""
+    return pwd.getpwuid(user) if isinstance(user, int) else pwd.getpwnam(user)
 
 
 def take_lock(file: int) -> bool:

@@ -27,6 +27,26 @@ TCP_USER_TIMEOUT = 18
 BROKEN = (OSError, asyncio.IncompleteReadError, ValueError, KeyError, TypeError)
 
 
+class Batches:
+    """Joins all that is written in one turn of the loop. A packet costs more than the session in it."""
+
+    def __init__(self, writer: asyncio.StreamWriter) -> None:
+        self.writer, self.unsent = writer, bytearray()
+
+    async def write(self, data: bytes) -> None:
+        if not self.unsent:
+            asyncio.get_running_loop().call_soon(self.flush)
+        self.unsent += data
+        if len(self.unsent) > 16384:
+            self.flush()
+        await self.writer.drain()
+
+    def flush(self) -> None:
+        data, self.unsent = self.unsent, bytearray()
+        if data and not self.writer.is_closing():
+            self.writer.write(data)
+
+
 @dataclass
 class Node:
     """This node. `addresses` are those of visitors."""
@@ -76,11 +96,11 @@ class Node:
     async def receive(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         try:
             notice_loss(writer)
-            await send_frame(writer, self.holdings().as_json())
+            batches = Batches(writer)
+            await send_frame(batches, self.holdings().as_json())
             while True:
                 self.accept(*await read_frame(reader))
-                writer.write(b"+")
-                await writer.drain()
+                await batches.write(b"+")
         except BROKEN:
             pass
         finally:
@@ -151,12 +171,12 @@ class Sender:
         }
         self.unanswered = 0
         self.note("")
-        answers = asyncio.ensure_future(self.count_answers(reader))
+        batches, answers = Batches(writer), asyncio.ensure_future(self.count_answers(reader))
         try:
             while not answers.done():
                 while self.waiting:
                     name = next(iter(self.waiting))
-                    await self.send(writer, name, self.waiting.pop(name))
+                    await self.send(batches, name, self.waiting.pop(name))
                 self.news.clear()
                 news = asyncio.ensure_future(self.news.wait())
                 await asyncio.wait([answers, news], return_when=asyncio.FIRST_COMPLETED)
@@ -165,7 +185,7 @@ class Sender:
         finally:
             answers.cancel()
 
-    async def send(self, writer: asyncio.StreamWriter, name: str, more: Head) -> None:
+    async def send(self, writer: Batches, name: str, more: Head) -> None:
         folder = self.node.folder
         head = {"name": name, "logout": folder.removals.logout_time(name), **more}
         session = folder.read(name)
@@ -184,10 +204,9 @@ class Sender:
         raise OSError("the connection ended")
 
 
-async def send_frame(writer: asyncio.StreamWriter, head: Head, content: bytes = b"") -> None:
+async def send_frame(writer: Batches, head: Head, content: bytes = b"") -> None:
     text = json.dumps(head).encode()
-    writer.write(struct.pack("!II", len(text), len(content)) + text + content)
-    await writer.drain()
+    await writer.write(struct.pack("!II", len(text), len(content)) + text + content)
 
 
 async def read_frame(reader: asyncio.StreamReader) -> tuple[Head, bytes]:

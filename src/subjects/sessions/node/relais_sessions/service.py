@@ -23,6 +23,7 @@ STATE = "/run/relais-sessions/state"
 REMOVALS = "/var/lib/relais/sessions/removed"
 LAST_SEEN = "/var/lib/relais/sessions/last-seen"
 SYNC_PAUSE_S = 0.2
+BATCH_S = 0.01
 
 
 async def main() -> None:
@@ -38,11 +39,11 @@ async def main() -> None:
     catch_up(LAST_SEEN, folder, is_serving=node.is_serving())
     senders = [Sender(node, name, addresses, port) for name, addresses in settings["nodes"].items()]
     loop, stopping = asyncio.get_running_loop(), asyncio.Event()
-    loop.add_reader(changes.file, pass_on, changes, folder, senders)
+    following = asyncio.ensure_future(pass_on(changes, folder, senders))
     loop.add_signal_handler(signal.SIGTERM, stopping.set)
     server, trusted = await listen(node, port)
     keeping = asyncio.ensure_future(keep_on_disk(folder, stopping))
-    tasks = [keeping, *(asyncio.ensure_future(sender.run()) for sender in senders)]
+    tasks = [keeping, following, *(asyncio.ensure_future(sender.run()) for sender in senders)]
     while not stopping.is_set() and fingerprint(path) == started and not any(task.done() for task in tasks):
         report(senders)
         with suppress(TimeoutError):
@@ -52,7 +53,7 @@ async def main() -> None:
             server.close()
             server, trusted = await listen(node, port)
     server.close()
-    loop.remove_reader(changes.file)
+    following.cancel()
     stopping.set()
     await keeping
     # A disk that was mounted on the folder has other sessions.
@@ -75,10 +76,20 @@ def fingerprint(folder: str) -> list[int]:
     return [about.st_dev, about.st_ino, *(os.stat(file).st_mtime_ns for file in files)]
 
 
-def pass_on(changes: Changes, folder: Folder, senders: list[Sender]) -> None:
-    for name in changes.read(folder):
-        for sender in senders:
-            sender.add(name)
+async def pass_on(changes: Changes, folder: Folder, senders: list[Sender]) -> None:
+    """A single change is sent at once. On a busy site, those of some milliseconds are sent together."""
+    loop, news = asyncio.get_running_loop(), asyncio.Event()
+    while True:
+        news.clear()
+        loop.add_reader(changes.file, news.set)
+        try:
+            await news.wait()
+        finally:
+            loop.remove_reader(changes.file)
+        for name in changes.read(folder):
+            for sender in senders:
+                sender.add(name)
+        await asyncio.sleep(BATCH_S)
 
 
 async def keep_on_disk(folder: Folder, stopping: asyncio.Event) -> None:
