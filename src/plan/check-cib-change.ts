@@ -107,7 +107,7 @@ const ofNode = (config: ClusterConfig, node: string, name: 'standby' | 'maintena
       name === 'standby'
         ? `${node} is in standby, but not because of the file. No services will run there.`
         : `${node} is in maintenance, but not because of the file. Pacemaker does not start, stop or move services there.`,
-    remedy: `To end this: ${resumeCommand(node, config.file)}`,
+    remedy: `${name === 'standby' ? 'If relais upgrade or reboot is at work there, wait for it. Otherwise, to' : 'To'} end this: ${resumeCommand(node, config.file)}`,
     host: node,
     place: config.nodes.find((each) => each.name === node)?.place ?? config.place,
   });

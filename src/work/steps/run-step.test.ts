@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { commandKey, recordedHost } from '../../../test/support/recorded-host.ts';
 import { addressAgent, databaseAgent } from '../../../test/support/sample-agents.ts';
 import { skipWaits } from '../../../test/support/skip-waits.ts';
-import type { Command } from '../../command/command.ts';
+import { type Command, command } from '../../command/command.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { clusterXmlAnswer } from '../../facts/cib.ts';
 import { parseCib, withoutSource } from '../../formats/cib/cib-xml.ts';
@@ -14,7 +14,7 @@ import { makePlan } from '../../plan/make-plan.ts';
 import type { Observed, ObservedNode } from '../../plan/observed.ts';
 import type { AwaitStoppedAction, Step, WriteAction } from '../../plan/step.ts';
 import { clusterView } from '../status/queries/cluster-view.ts';
-import { adviseCib, awaitStopped, verify } from './run-step.ts';
+import { adviseCib, awaitStopped, runStep, verify } from './run-step.ts';
 import type { StepContext } from './step-context.ts';
 
 const text = [
@@ -217,4 +217,15 @@ describe('the wait for resources to stop', () => {
       /^db, queue was not deleted, because Pacemaker on one did not confirm after 0\.001 s/,
     );
   });
+});
+
+it.each([
+  [100, /^Correct the error of apt/],
+  [124, /^The installation is slow, and continues on one/],
+])('tells an installation that ends with %i from one that is only slow', async (exitCode, remedy) => {
+  const host = { run: async () => ({ exitCode, stdout: '', stderr: '', elapsedMs: 1 }) };
+  const context = { ...contextOf('', ''), hosts: new Map([['one', host as unknown as Host]]) };
+  const action = { kind: 'run', commands: [command('apt-get')] } as const;
+  const step: Step = { id: 'one/packages', node: 'one', wave: 'packages', title: 'install', origin: config.place, action };
+  expect((await runStep(step, context))?.remedy).toMatch(remedy);
 });

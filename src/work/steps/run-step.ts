@@ -123,7 +123,11 @@ export const adviseCib = async (
   return printCib({ ...cib, configuration: advise(cib.configuration, unstated, seen).configuration });
 };
 
-const remedyFor = (step: Step, said: string): string => {
+const remedyFor = (step: Step, { exitCode, stdout, stderr }: CommandResult): string => {
+  const said = `${stdout}\n${stderr}`;
+  if (step.wave === 'packages' && exitCode === 124) {
+    return `The installation is slow, and continues on ${step.node}. Run relais apply again: it waits for the end. To watch it there: tail -f ${installLog}`;
+  }
   if (/Could not get lock|lock-frontend/i.test(said)) {
     return 'Another program is installing packages there (see its name above). Wait until it has finished, then run relais apply again.';
   }
@@ -150,7 +154,7 @@ const runCommands = async (step: Step, action: RunAction, context: StepContext):
         context.onNotice(notFetched(step, answer));
         return undefined;
       }
-      return stepFailed(step, answer, remedyFor(step, `${answer.stdout}\n${answer.stderr}`));
+      return stepFailed(step, answer, remedyFor(step, answer));
     }
   }
   return undefined;
@@ -213,7 +217,7 @@ const share = async (step: Step, action: ShareAction, context: StepContext): Pro
   if (action.make !== undefined) {
     await host.run(script(secretFolder, action.folder), { signal: context.signal });
     const answer = await host.run(action.make, { signal: context.signal });
-    if (answer.exitCode !== 0) return stepFailed(step, answer, remedyFor(step, `${answer.stdout}\n${answer.stderr}`));
+    if (answer.exitCode !== 0) return stepFailed(step, answer, remedyFor(step, answer));
   }
   for (const name of action.files) {
     const path = `${action.folder}/${name}`;
