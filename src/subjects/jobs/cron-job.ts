@@ -88,6 +88,7 @@ export const exactJob = (job: CronJob): JobFields | undefined => {
   const { file, when, user, variables } = job;
   const isMailed = variables.some((each) => /^MAILTO=./.test(each));
   if (file.endsWith('.timer') || isScript(file) || isMailed || hasPercent(job) || detaches(job)) return undefined;
+  if ([job.text, ...variables].some((text) => text.includes('\0'))) return undefined;
   const fields = { at: when, run: runOf(job), user, folder: folderOf(job) };
   return jobsSchema.safeParse({ job: fields }).success ? fields : undefined;
 };
