@@ -45,6 +45,8 @@ const exceptions: Readonly<Record<string, string>> = {
   'subjects/sqlite/first-databases.ts': 'a remedy for the admin',
   'subjects/uploads/clean-versions.py': 'a note that is written again',
   'subjects/uploads/prepare-copy.sh': onlyMoves,
+  'subjects/visitors/node/relais_visitors/history.py': 'figures for a chart, which may have a gap',
+  'subjects/visitors/node/relais_visitors/service.py': inMemory,
   'subjects/valkey/node/relais_valkey/servers.py': 'set-aside syncs it next',
 };
 

@@ -21,8 +21,8 @@ export type Row = readonly [what: string, result: string];
 const nodes = ['web1', 'web2'];
 
 /** @throws Error if an answer is an error: it would be quick */
-const requestsPerS = async (ip: string, site: string, path: string, clients: number): Promise<number> => {
-  const words = ['-t1', `-c${clients}`, '-d3s', '-H', `Host: ${site}`, `http://${ip}${path}`];
+const requestsPerS = async (ip: string, site: string, path: string, clients: number, seconds = 3): Promise<number> => {
+  const words = ['-t1', `-c${clients}`, `-d${seconds}s`, '-H', `Host: ${site}`, `http://${ip}${path}`];
   const { stdout } = await execa('wrk', words);
   if (/Non-2xx/.test(stdout)) throw new Error(`${ip}${path}:\n${stdout}`);
   return Number(/Requests\/sec:\s+([\d.]+)/.exec(stdout)?.[1]);
@@ -40,9 +40,11 @@ const speed = async ({ pair, plain }: Bench): Promise<readonly Row[]> => {
   const rows: Row[] = [];
   for (const [what, path, clients] of pages) {
     const rounds: (readonly [number, number])[] = [];
-    for (let round = 0; round < 3; round++) {
-      const alone = await requestsPerS(plain, phpSite, path, clients);
-      rounds.push([(await requestsPerS(pair, phpSite, path, clients)) / alone, alone]);
+    // The machine's speed changes within seconds, so turns are short. A short one would hide the copying of sessions.
+    const [count, seconds] = path === '/session.php' ? [3, 3] : [9, 1];
+    for (let round = 0; round < count; round++) {
+      const alone = await requestsPerS(plain, phpSite, path, clients, seconds);
+      rounds.push([(await requestsPerS(pair, phpSite, path, clients, seconds)) / alone, alone]);
       if (path === '/session.php') await pause(3000);
     }
     const [ratio, alone] = [median(rounds.map(([each]) => each)), median(rounds.map(([, each]) => each))];
@@ -77,7 +79,7 @@ const untilNormal = async (ip: string, site: string, path: string): Promise<numb
   return ((first() ?? Number.POSITIVE_INFINITY) - fromMs) / 1000;
 };
 
-const signsOfMoves = 'A processor failed|contact with quorum device|sent to another node|Stopping (apache2|nginx|php)';
+const signsOfMoves = 'A processor failed|contact with quorum device|to another node|Stopping (apache2|nginx|php)';
 
 const countMoves = async ({ lab }: Bench, sinceMs: number): Promise<number> => {
   const since = String(Math.floor(sinceMs / 1000));

@@ -155,7 +155,11 @@ const files: readonly File[] = [
               },
               drill: { page: '/guestbook.php', form: 'text=' },
             },
-            'app.test': { proxy: 'http://127.0.0.1:3000', expect: { path: '/', status: 200, text: 'Welcome' } },
+            'app.test': {
+              proxy: 'http://127.0.0.1:3000',
+              busy: './busy.html',
+              expect: { path: '/', status: 200, text: 'Welcome' },
+            },
             'old.test': { redirect: 'https://www.example.org' },
             'own.test': { conf: './own.conf' },
             'notes.test': { program: 'dokuwiki' },
@@ -198,7 +202,7 @@ const files: readonly File[] = [
 const ofPacemaker = new Set([...Object.keys(sectionShape), ...Object.keys(nodeShape)]);
 
 /** Fields whose text is a path on the admin's own machine: any visible characters will do there. */
-const takesAnyPath = /(?<!backups)\.(root|conf|cert|key|ca|file|environment|folder|identityFile|knownHostsFile)(\.|$)/;
+const takesAnyPath = /(?<!backups)\.(root|conf|busy|cert|key|ca|file|environment|folder|identityFile|knownHostsFile)(\.|$)/;
 
 /** A line for the shell on the nodes. */
 const takesCommand = /\.(jobs|workers)\.\w+\.run$/;

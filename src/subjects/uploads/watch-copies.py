@@ -528,7 +528,7 @@ def find_late(api, folder):
     try:
         api.ask("db/scan", "POST", limit=20, folder=folder, sub=unknown)
     except TimeoutError:
-        pass  # It goes on with it.
+        pass  # Syncthing continues the scan.
     # What is unknown even then is left out on purpose, such as a database.
     return [name for name in unknown if is_known(api, folder, name, 0)]
 
@@ -560,7 +560,7 @@ def look_again(api, folder):
     try:
         api.ask("db/scan", "POST", limit=1, folder=folder)
     except TimeoutError:
-        pass  # It goes on with it.
+        pass  # Syncthing continues the scan.
 
 
 def clear_outdated_errors(api: Api, folder: str) -> None:
@@ -570,7 +570,7 @@ def clear_outdated_errors(api: Api, folder: str) -> None:
         try:
             api.ask("db/scan", "POST", limit=1, folder=folder, sub=[] if "" in parents else parents)
         except TimeoutError:
-            pass  # It goes on with it.
+            pass  # Syncthing continues the scan.
 
 
 def sentence(trouble):

@@ -25,7 +25,7 @@ export const status: StatusPart = {
     Services: [
       ['status/rush', 'more visitors come than the node can serve, and some are [refused](rush.md)', inMessage],
       ['status/queue-blocked', 'all workers of PHP, or a program, wait for something', inMessage],
-      ['status/visitors-get-errors', 'real requests keep [failing](rush.md#what-visitors-get)', inMessage],
+      ['status/visitors-get-errors', 'real requests keep [failing](rush.md#the-last-minute)', inMessage],
       ['status/visitors-wait', 'nearly all requests of one kind are abandoned or late', inMessage],
       ['status/visitors-not-counted', 'the node that serves does not count what visitors get', '`relais apply`'],
     ],

@@ -39,7 +39,7 @@ const fullQueue = z.object({
 
 const stateSchema = z.object({
   minute: figures,
-  /** Of the last five seconds, if a queue is full. */
+  /** Counted in the last five seconds, if a queue is full. */
   recent: figures.nullable(),
   troubles: z.array(trouble),
   queues: z.array(fullQueue),

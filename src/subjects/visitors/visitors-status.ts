@@ -1,4 +1,4 @@
-/** What visitors got in the last minute, in `relais status`. */
+/** The visitors of the last minute, in `relais status`. */
 
 export interface VisitorsStatus {
   readonly node: string;

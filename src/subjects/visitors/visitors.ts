@@ -1,4 +1,4 @@
-/** What visitors get: each node counts it from the web server's log, and keeps the queues in front of PHP and other programs short. */
+/** Each node counts what visitors get, from the web server's log, and keeps the queues in front of PHP and other programs short. */
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { SiteConfig } from '../../config/site-config.ts';

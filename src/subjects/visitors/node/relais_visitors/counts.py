@@ -124,7 +124,7 @@ def judge(group: Group, seconds: list[tuple[int, Tally]], now: int, what: Litera
     served_since = sum(tally.outcomes["served"] for at, tally in seconds if at > failing[-1])
     if now - failing[-1] >= SERVED_S and served_since >= FEWEST_SERVED:
         return None
-    # What was served before it began says nothing about it.
+    # Answers from before it began say nothing about it.
     tallies = [tally for at, tally in seconds if at >= failing[0]]
     failed = sum(tally.outcomes[each] for tally in tallies for each in outcomes)
     requests = sum(tally.outcomes.total() - tally.outcomes["refused"] for tally in tallies)

@@ -13,7 +13,7 @@ ABANDONED_MS = 3000
 LATE_MS = 10_000
 # Apache's time includes the transfer, so a large request or answer is never late.
 LARGE_BYTES = 300_000
-# What is further behind is skipped: some 200,000 requests.
+# Older lines are skipped: some 200,000 requests.
 MOST_BYTES = 8 << 20
 READING_METHODS = (b"GET", b"HEAD", b"OPTIONS", b"PROPFIND", b"REPORT")
 
