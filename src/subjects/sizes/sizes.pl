@@ -5,7 +5,7 @@ use warnings;
 use IO::Handle ();
 
 my $status_socket = '/run/php/relais-status.sock';
-my $notice = 'Made by relais. Do not edit it: relais leaves out each value that you set in another file.';
+my $notice = 'Made by relais, without the values that you set in another file. Edit it only after relais leave.';
 my $finish_seconds = 10;
 
 # ---- The files ----
