@@ -24,7 +24,7 @@ sub prepare {
             my @folders = (@{ $service->{folders}{$user} }, $snapshots);
             my $why = trouble($user, @folders);
             $refuse->($why) if defined $why;
-            my $peers = peers($user);
+            my $peers = await_peers($user);
             $refuse->(
                 "no other node is connected by TCP port 22000 and up, or relais-files\@$user.service does not run there"
             ) if !%$peers;
@@ -57,6 +57,17 @@ sub prepare {
     }
     print "complete\n";
     return;
+}
+
+# After a boot, Syncthing may need a minute to connect again.
+sub await_peers {
+    my ($user) = @_;
+    my $end = time + 90;
+    while (1) {
+        my $peers = peers($user);
+        return $peers if %$peers || time >= $end;
+        sleep 0.5;
+    }
 }
 
 # Nodes that do not have them would begin with empty databases, and what is here would have to give way.

@@ -40,7 +40,8 @@ beforeEach(async () => {
     readFileSync(path.join(import.meta.dirname, name), 'utf8')
       .replaceAll('/etc/relais/hand-over', at('list'))
       .replaceAll('/usr/local/lib/relais/databases', at('bin/databases'))
-      .replaceAll('/run/', `${folder}/`),
+      .replaceAll('/run/', `${folder}/`)
+      .replace('time + 90', 'time + 3'),
   );
   writeFileSync(at('program'), `${before}\n${holding}\n${after}`);
   missing = [0];
@@ -115,6 +116,14 @@ it('relais waits before a planned move until the others have all, or learns why 
   missing = undefined;
   expect((await handOver('prepare', 'web')).said).toMatch(/^refused no other node is connected by TCP port 22000/);
   expect((await handOver('prepare', 'other')).said).toBe('complete\n');
+});
+
+it('waits for a node that has booted, and is not connected yet', async () => {
+  missing = undefined;
+  syncthing.on('request', ({ url }) => {
+    if (url?.endsWith('system/connections')) missing = [0];
+  });
+  expect((await handOver('prepare', 'web')).said).toBe('complete\n');
 });
 
 const latin1 = [{ path: 'ü/gr\ufffdn.png', error: 'scan: item is not in UTF8 encoding' }];
