@@ -14,7 +14,7 @@ export interface JournalEvent {
   readonly trouble?: { readonly node: string; readonly of?: string | undefined; readonly task?: string };
   /** A program ended by itself. It is started again at once. */
   readonly died?: true;
-  /** It explains the other troubles of its node at that time, even those that were noticed first. */
+  /** It explains the errors of its node's servers at that time, even those that were noticed first. */
   readonly isRoot?: true;
   /** A node may get its visitors back because of this. */
   readonly returned?: { readonly node: string };
@@ -118,9 +118,12 @@ const readers: readonly Reader[] = [
     read: ([what], by) => ({
       says: `${what} on ${by}, because memory ran out`,
       about: [by],
-      trouble: { node: by },
       isRoot: true,
     }),
+  },
+  {
+    pattern: /^(PostgreSQL has (?:no free connection|statements that wait for a lock))$/,
+    read: ([what], by) => ({ says: `${what} on ${by}`, about: [by], isRoot: true }),
   },
   {
     // systemd logs this if a process ends without being stopped: systemd.service(5).
@@ -273,6 +276,7 @@ const words = [
   'Result of (start|stop|migrate_from|monitor) operation',
   'its visitors (are sent|go) to another node',
   'because memory ran out',
+  'PostgreSQL has (no free|statements)',
   'writes go to another node',
   'token timed out',
   'Completed service synchronization',

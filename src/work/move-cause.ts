@@ -176,8 +176,9 @@ export const programBehind = (
 /** Adds the cause of the event, and a relais command that ran at that time, because it may be the cause. */
 export const withContext = (noticed: JournalEvent, events: readonly JournalEvent[]): string => {
   const isRootOfIt = ({ isRoot, by, atMs }: JournalEvent): boolean =>
-    isRoot === true && by === noticed.trouble?.node && Math.abs(atMs - noticed.atMs) < settledMs;
-  const { says, atMs, trouble } = events.find(isRootOfIt) ?? noticed;
+    isRoot === true && by === noticed.trouble?.node && Math.abs(atMs - noticed.atMs) < 2 * settledMs;
+  const isError = noticed.died === undefined && noticed.trouble?.task === undefined;
+  const { says, atMs, trouble } = (isError ? events.find(isRootOfIt) : undefined) ?? noticed;
   // An address does not disappear without a cause.
   const isGone = trouble?.task === 'monitor';
   const first = isGone

@@ -15,6 +15,12 @@ EVERY_S = 2
 # A kill is over at once. The admin should still find it.
 SHOW_KILL_S = 600
 TOO_MANY_CONNECTIONS = "53300"
+# `relais why` reads these: see src/work/journal-events.ts.
+NOTES = {
+    "connections": "PostgreSQL has no free connection",
+    "killedForMemory": "PostgreSQL was killed, because memory ran out",
+    "locks": "PostgreSQL has statements that wait for a lock",
+}
 
 OVERVIEW = f"""
 SELECT count(*) FILTER (WHERE backend_type = 'client backend') AS used,
@@ -57,6 +63,8 @@ class Causes:
         while True:
             before = self.found.keys()
             self.look()
+            for cause in sorted(self.found.keys() - before):
+                subprocess.run(["logger", "-t", "relais", NOTES[cause]], check=False)
             if self.found.keys() != before:
                 on_change()
             time.sleep(EVERY_S / 2 if "locks" in self.found or "connections" in self.found else EVERY_S)
@@ -97,5 +105,3 @@ class Causes:
         self.session = None
         if count_memory_kills() > self.kills[0]:
             self.killed = (time.monotonic(), int(time.time()))
-            # `relais why` reads this: see src/work/journal-events.ts.
-            subprocess.run(["logger", "-t", "relais", "PostgreSQL was killed, because memory ran out"], check=False)
