@@ -202,7 +202,8 @@ const files: readonly File[] = [
 const ofPacemaker = new Set([...Object.keys(sectionShape), ...Object.keys(nodeShape)]);
 
 /** Fields whose text is a path on the admin's own machine: any visible characters will do there. */
-const takesAnyPath = /(?<!backups)\.(root|conf|busy|cert|key|ca|file|environment|folder|identityFile|knownHostsFile)(\.|$)/;
+const takesAnyPath =
+  /(?<!backups)\.(root|conf|busy|cert|key|ca|file|environment|folder|identityFile|knownHostsFile)(\.|$)/;
 
 /** A line for the shell on the nodes. */
 const takesCommand = /\.(jobs|workers)\.\w+\.run$/;

@@ -106,13 +106,16 @@ const differenceLines = (
   );
   return [...Map.groupBy(same, ({ nodes: on }) => whereOf(on, nodeNames))].flatMap(([where, found]) => [
     paint('title', where),
-    ...found
+    ...(found.length > mostItems ? found.toSorted((a, b) => rankOf(a.item) - rankOf(b.item)) : found)
       .slice(0, mostItems)
       .flatMap(({ item }) => itemLines(detail === 'shown' ? item : { ...item, detail: [] }, paint)),
     ...(found.length > mostItems ? [`    and ${found.length - mostItems} more`] : []),
     '',
   ]);
 };
+
+/** Where not all fit, packages and sizes say more than the names of files and units. */
+const rankOf = ({ title }: Item): number => (/^(packages:|sizes for) /.test(title) ? 0 : 1);
 
 const whereOf = (nodes: readonly string[], all: readonly string[]): string => {
   if (nodes.includes('cluster')) return 'in the cluster';

@@ -70,13 +70,13 @@ export const plainName = (code: string, most: number, remedy: string) =>
   });
 
 /** A path on the controller. */
-export const path = (remedy: string) =>
+export const path = (remedy: string, whyElse?: (text: string) => string | undefined) =>
   textOf({
     code: 'config/bad-path',
     why: (text) => {
       if (text === '') return 'is empty';
       if (text.startsWith('-')) return 'begins with a hyphen, so programs would read it as an option';
-      return text.length > 4000 ? 'is longer than 4000 characters' : undefined;
+      return text.length > 4000 ? 'is longer than 4000 characters' : whyElse?.(text);
     },
     remedy,
   });

@@ -57,7 +57,7 @@ const fullQueue = (config: ClusterConfig, host: string, queue: FullQueue, { rece
   if (workers !== null && workers.longestS >= blocksAfterS)
     return fault('status/queue-blocked', {
       ...about,
-      message: `Visitors of ${names} get no pages on ${host}: ${workers.inScript} of PHP's ${workers.all} workers are held by ${visible(workers.script)}, for up to ${workers.longestS} s. ${effect}.`,
+      message: `Visitors of ${names} get no pages on ${host}: ${workers.inScript} of PHP's ${workers.all} workers are held by ${scriptText(workers.script)}, for up to ${workers.longestS} s. ${effect}.`,
       remedy: `${othersFirst}That script waits for something, such as a lock, a mail server or another site. To see its connections, type on ${host}: ss -tnp | grep php-fpm. To end these requests: systemctl restart 'php*-fpm.service'`,
     });
   if (answersPerS === 0)
@@ -66,14 +66,16 @@ const fullQueue = (config: ClusterConfig, host: string, queue: FullQueue, { rece
       message: `Visitors of ${names} get no pages on ${host}: ${program} has stopped answering. ${effect}.`,
       remedy: `${othersFirst}It may wait for something, such as a lock or another site. To see its last messages: relais logs`,
     });
-  const script = workers === null || workers.script === '' ? '' : ` Most of its work is ${visible(workers.script)}.`;
+  const script = workers === null || workers.script === '' ? '' : ` Most of its work is ${scriptText(workers.script)}.`;
   const refused = refusedPerS === 0 ? effect : `${countText(refusedPerS)} more are refused`;
   return (refusedPerS > answersPerS ? fault : warning)('status/rush', {
     ...about,
     message: `More visitors come to ${names} than ${host} can serve: ${program} answers ${countText(Math.ceil(answersPerS))} requests a second, and ${refused}.${script}`,
-    remedy: `Do not move the site: the visitors would move with it. To see who sends most, type on ${host}: tail -qn 5000 ${logFolder(config)}/*access.log | cut -d ' ' -f 1 | sort | uniq -c | sort -n | tail`,
+    remedy: `Do not move the site: the visitors would move with it. To see who sends most, type on ${host}: tail -qn 5000 ${logFolder(config)}/*access.log | cut -d ' ' -f 1 | sort | uniq -c | sort -n | tail\nBlock a robot in the web server. For real visitors, make that page quicker, or the machines larger.`,
   });
 };
+
+const scriptText = (path: string): string => visible(path.replace(/\/versions\/[0-9a-f]{64}\//, '/current/'));
 
 const logFolder = (config: ClusterConfig): string => webServersOf(config)[0]?.log.replace(/\/[^/]+$/, '') ?? '/var/log';
 
@@ -94,9 +96,13 @@ const failing = (config: ClusterConfig, host: string, trouble: Trouble): Diagnos
       message: `${whose} wait in vain on ${host}: ${share} were abandoned, or took more than 10 s${path === '' ? '' : `, most of them for ${visible(path)}`}.`,
       remedy: `${othersFirst}PHP waits for something, such as a lock or another site. To see its connections, type on ${host}: ss -tnp | grep php-fpm`,
     });
+  const isCrowd = status === 503 && serverKind?.name === 'apache' && ofFile?.proxy !== undefined;
+  const hint = isCrowd
+    ? '\n“failed to acquire connection” means that the program runs, but is too slow for so many visitors.'
+    : '';
   return (2 * failed >= requests ? fault : warning)('status/visitors-get-errors', {
     ...about,
     message: `${whose} get errors on ${host}: ${share} failed, most often with HTTP ${status}${path === '' ? '' : ` for ${visible(path)}`}.`,
-    remedy: `${othersFirst}To see the reason, type on ${host}: tail ${log}`,
+    remedy: `${othersFirst}To see the reason, type on ${host}: tail ${log}${hint}`,
   });
 };

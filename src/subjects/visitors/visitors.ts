@@ -62,6 +62,9 @@ const usualPage = `<!DOCTYPE html>
 </html>
 `;
 
+/** Browsers believe a byte order mark more than the header, in which Apache may declare Latin-1. */
+const inUtf8 = (page: string): string => page.replace(/^\ufeff?/, '\ufeff');
+
 const settingsOf = (servers: readonly WebServer[]): string => {
   const settings = {
     logs: servers.map(({ log }) => log),
@@ -87,7 +90,7 @@ const elements = (
   const ownPage = (site: SiteConfig): readonly Element[] =>
     site.busyPage === undefined
       ? []
-      : [{ ...file(`${pagesFolder}/${pageName(site)}`, content.textOf(site.busyPage)), origin: site.place }];
+      : [{ ...file(`${pagesFolder}/${pageName(site)}`, inUtf8(content.textOf(site.busyPage))), origin: site.place }];
   return [
     ...Object.entries(programFiles).map(([name, text]) =>
       file(`/usr/local/lib/relais/${name}`, text, name === 'visitors' ? 0o755 : 0o644),

@@ -226,6 +226,13 @@ it.each([
   const host = { run: async () => ({ exitCode, stdout: '', stderr: '', elapsedMs: 1 }) };
   const context = { ...contextOf('', ''), hosts: new Map([['one', host as unknown as Host]]) };
   const action = { kind: 'run', commands: [command('apt-get')] } as const;
-  const step: Step = { id: 'one/packages', node: 'one', wave: 'packages', title: 'install', origin: config.place, action };
+  const step: Step = {
+    id: 'one/packages',
+    node: 'one',
+    wave: 'packages',
+    title: 'install',
+    origin: config.place,
+    action,
+  };
   expect((await runStep(step, context))?.remedy).toMatch(remedy);
 });

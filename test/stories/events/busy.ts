@@ -27,13 +27,20 @@ const untilNamed = ({ admin }: Scene, code: string, words: string): Promise<stri
     return found?.remedy ?? '';
   }, patiently(limitMs));
 
+const signs = [
+  'Actions: ',
+  'Stopping (apache2|nginx|php|mariadb|patroni|compose)',
+  '(apache2|nginx|mariadb|patroni).service: .* to another node',
+  'A processor failed',
+];
+
 const withoutMoves = async (scene: Scene, work: () => Promise<void>): Promise<void> => {
   await scene.untilStored(1);
   const since = String(Math.floor(Date.now() / 1000));
   await work();
   await scene.untilStored(3);
-  const signs = `journalctl -q --since "@$1" | grep -E 'to another node|Stopping (apache2|nginx|php|mariadb|patroni)|A processor failed' || :`;
-  for (const node of scene.nodes) expect(await scene.admin.on(node, signs, since), node).toBe('');
+  const search = 'journalctl -q --since "@$1" | grep -E "$2" || :';
+  for (const node of scene.nodes) expect(await scene.admin.on(node, search, since, signs.join('|')), node).toBe('');
 };
 
 const count = (visits: readonly Visit[], wanted: number): number =>

@@ -140,6 +140,7 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig): readonly strin
   if (redirect !== undefined) return [`Redirect permanent / ${withSlash(redirect)}`];
   if (proxy !== undefined) {
     const to = withSlash(proxy);
+    const most = site.waitsWhenBusy === true ? '' : 'max=16 acquire=1000 ';
     return [
       'ProxyPreserveHost On',
       'RequestHeader set X-Forwarded-Proto expr=%{REQUEST_SCHEME}',
@@ -147,7 +148,7 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig): readonly strin
       'AllowEncodedSlashes NoDecode',
       // Without retry=0, mod_proxy would not use a restarted program for a minute.
       // `max` counts in each process. Without it, a program that hangs could block all 25 threads, and with them the other sites.
-      `ProxyPass / ${to} retry=0 max=16 acquire=1000 upgrade=websocket timeout=${slowestAnswerS} responsefieldsize=65536 nocanon`,
+      `ProxyPass / ${to} retry=0 ${most}upgrade=websocket timeout=${slowestAnswerS} responsefieldsize=65536 nocanon`,
       `ProxyPassReverse / ${to}`,
       ...apacheLimit(site, portOfProxy(proxy)),
     ];
