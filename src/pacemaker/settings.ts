@@ -111,6 +111,7 @@ export const ownSettings = (
   fencing: 'none' | 'devices' | 'watchdog' | 'pacemaker',
   tie: 'open' | 'broken' | 'by an arbiter' = 'broken',
   lostNodeS = 0,
+  serviceCount = 0,
 ): Readonly<Record<SettingsSection, Values>> => {
   const hasDelay = fencing === 'devices' && tie === 'open';
   return {
@@ -123,6 +124,8 @@ export const ownSettings = (
       'dc-deadtime': '500ms',
       // A lost node causes two events, the second one after the arbiter's vote. A scheduler run between them would cost a second.
       'transition-delay': tie === 'by an arbiter' ? '500ms' : '100ms',
+      // A busy node would do one thing at a time, so one address would wait for the start of another one's program.
+      ...(serviceCount > 1 && { 'load-threshold': '0%' }),
     },
     rsc_defaults: {
       // Services stay on their node unless another one is preferred.

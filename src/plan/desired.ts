@@ -88,6 +88,7 @@ export const wantedConfiguration = (config: ClusterConfig, expansion: Expansion)
     config.fencing.kind,
     hasOpenTie(config) ? 'open' : config.arbiter === undefined ? 'broken' : 'by an arbiter',
     watchdogTimings(config).lostNodeS,
+    config.services.length,
   );
   const properties: Values = Object.assign({}, ...subjects.map((subject) => subject.properties?.(config)));
   const settings = (section: SettingsSection) =>
