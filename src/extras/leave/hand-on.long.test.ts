@@ -188,7 +188,7 @@ it('does the same for nginx', () => {
     server {
         include /etc/nginx/site/server.conf;
         server_name app.example.org;
-        access_log /var/log/nginx/app.example.org-access.log combined;
+        access_log /var/log/nginx/app.example.org-access.log combined buffer=32k flush=1s;
         error_log /var/log/nginx/app.example.org-error.log;
         client_max_body_size 1g;
         large_client_header_buffers 4 32k;
@@ -198,7 +198,7 @@ it('does the same for nginx', () => {
     server {
         include /etc/nginx/site/server.conf;
         server_name app.example.org;
-        access_log /var/log/nginx/app.example.org-access.log combined;
+        access_log /var/log/nginx/app.example.org-access.log combined buffer=32k flush=1s;
         error_log /var/log/nginx/app.example.org-error.log;
         client_max_body_size 1g;
         large_client_header_buffers 4 32k;
@@ -241,6 +241,7 @@ it('does the same for nginx', () => {
 
     # Copies that Syncthing writes when a file was changed on two nodes. They could be run as programs.
     if ($uri ~ "\\.sync-conflict-") { return 404; }
+
     "
   `);
 });
