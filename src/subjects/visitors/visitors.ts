@@ -33,6 +33,8 @@ Description=Counts what visitors get, and keeps queues short
 StartLimitIntervalSec=0
 
 [Service]
+# An earlier relais removes the program. The unit must not count as running then.
+Type=exec
 ExecStart=${program}
 Restart=always
 RestartSec=1
