@@ -259,6 +259,9 @@ ExecCondition=/bin/sh -c '[ -d ${folder}/store/member ] || [ -e ${folder}/new ]'
 ExecStartPre=/bin/sh -c 'sha256sum </etc/systemd/system/${unit} >/run/${run}/started'
 ExecStart=/usr/bin/etcd
 ExecStartPost=/bin/rm -f ${folder}/new
+# While etcd stops in order, it answers with errors, and Patroni takes those for the loss of its lock.
+KillSignal=SIGKILL
+SuccessExitStatus=SIGKILL
 Restart=always
 RestartSec=2s
 LimitNOFILE=65536
