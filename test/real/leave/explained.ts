@@ -46,6 +46,11 @@ const ofOthers: Explanation = {
   on: ['other'],
 };
 
+export const sizesFiles =
+  /\/etc\/((mysql|postgresql\/\d+\/main)\/conf\.d\/relais-sizes\.co?nf|php\/[\d.]+\/fpm\/pool\.d\/zz-relais\.conf)$/;
+
+const ofSizes: Explanation = { why: 'PHP and the database keep their sizes', lines: sizesFiles, on: ['kept', 'other'] };
+
 const ofSite: readonly Explanation[] = [
   {
     why: 'the site, its server and its database start at boot',
@@ -69,7 +74,7 @@ const ofSite: readonly Explanation[] = [
   },
 ].map((each) => ({ ...each, on: ['kept'] }));
 
-const explanations: readonly Explanation[] = [...ofPackages, ofOthers, ...ofSite];
+const explanations: readonly Explanation[] = [...ofPackages, ofOthers, ofSizes, ...ofSite];
 
 /** @param found lines of differences() */
 export const unexplained = (role: Role, found: readonly string[]): readonly string[] =>

@@ -19,7 +19,7 @@ import { adminOf, patiently } from '../admin.ts';
 import { isAll } from '../extent.ts';
 import { dateBack, raisePebble } from '../pebble.ts';
 import { runRelais } from '../run-relais.ts';
-import { type Role, unexplained } from './explained.ts';
+import { type Role, sizesFiles, unexplained } from './explained.ts';
 import { differences, stateOf } from './machine-state.ts';
 
 const impossible = await realHostsImpossible();
@@ -157,7 +157,8 @@ services:
     const named = await on(name, "find / /usr -xdev -name '*relais*' ! -path '/proc/*' ! -path '/tmp/*'");
     // The copy of the data stays as it was, with the tables that relais had in it.
     const isInCopy = (file: string): boolean => roles[name] === 'other' && file === '/var/lib/mysql/relais';
-    expect(named.split('\n').filter((file) => !namedByRelais.test(file) && !isInCopy(file))).toEqual([]);
+    const stays = (file: string): boolean => namedByRelais.test(file) || sizesFiles.test(file) || isInCopy(file);
+    expect(named.split('\n').filter((file) => !stays(file))).toEqual([]);
     expect(await on(name, 'systemctl --failed --plain --no-legend')).toBe('');
   });
 
