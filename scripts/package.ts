@@ -70,8 +70,8 @@ function manualOf(program: Command): string {
   const example = printNewFile({
     cluster: 'cluster-ha',
     nodes: [
-      { name: 'lan-master', address: '192.168.78.133' },
-      { name: 'lan-slave', address: '192.168.78.134' },
+      { name: 'web1', address: '192.168.78.133' },
+      { name: 'web2', address: '192.168.78.134' },
     ],
     failover: 'balanced',
     address: '192.168.78.139/24',

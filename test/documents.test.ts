@@ -12,7 +12,7 @@ const documents = [
 
 /** The sections that an example may leave out. */
 const usual = `cluster: cluster-ha
-nodes: { lan-master: 192.0.2.11, lan-slave: 192.0.2.12 }
+nodes: { NODES }
 fencing: none
 services: { web: { address: 192.0.2.50/24 } }`.split('\n');
 
@@ -20,7 +20,10 @@ services: { web: { address: 192.0.2.50/24 } }`.split('\n');
 const complete = (text: string): string => {
   if (/^cluster:/m.test(text)) return text;
   const written = new Set([...text.matchAll(/^[a-z_]+:/gm)].map(([key]) => key));
-  return [...usual.filter((line) => !written.has(line.split(' ')[0] ?? '')), text].join('\n');
+  // Pages for people who come from a tutorial have its names.
+  const [one, two] = /lan-(master|slave)/.test(text) ? ['lan-master', 'lan-slave'] : ['web1', 'web2'];
+  const added = usual.filter((line) => !written.has(line.split(' ')[0] ?? '')).join('\n');
+  return `${added.replace('NODES', `${one}: 192.0.2.11, ${two}: 192.0.2.12`)}\n${text}`;
 };
 
 const examples = [

@@ -41,7 +41,7 @@ test('a node that returns has a row of its own', () => {
   ]);
 });
 
-test('lost entries stand beside the seconds, in the README, too', () => {
+test('lost rows stand beside the seconds, in the manual, too', () => {
   const runs = [0, 7].map((lost) => ({
     fault: { gapMs: 3000 + 100 * lost, failedRequests: 15 },
     entries: { acknowledged: 90, lost, by: ['one', 'two'] },
@@ -49,7 +49,7 @@ test('lost entries stand beside the seconds, in the README, too', () => {
   const series = [{ setup: 'patroni', fault: 'power-off', runs }];
   const [, row] = rowsOf(series, [{ name: 'power-off', title: 'power cut' }], [{ name: 'patroni' }]);
   expect(row?.[1]).toMatch(/ \/ 3.70 s, 7 lost$/);
-  expect(printReadmes(series).get('README.md')).toContain(' / 3.7 s, **7 lost** |');
+  expect(printReadmes(series).get('docs/measured.md')).toContain(' / 3.7 s, **7 lost** |');
 });
 
 test('the tables of both READMEs have the recorded figures: npm run bench:failover -- --record', () => {

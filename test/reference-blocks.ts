@@ -51,16 +51,16 @@ export const blockNotes: Readonly<Record<string, BlockNotes>> = {
   'nodes.NAME': {
     page: 'start.md#the-nodes',
     example: `nodes:
-  lan-master: 192.168.78.133
-  lan-slave:
+  web1: 192.168.78.133
+  web2:
     address: 192.168.78.134
     ssh: { user: admin }`,
   },
   ssh: {
     page: 'start.md#the-nodes',
     example: `nodes:
-  lan-master: 192.168.78.133
-  lan-slave:
+  web1: 192.168.78.133
+  web2:
     address: 192.168.78.134
     ssh: { user: admin, port: 2222, identityFile: ~/.ssh/id_ed25519 }`,
   },
@@ -74,8 +74,8 @@ export const blockNotes: Readonly<Record<string, BlockNotes>> = {
     page: 'safety.md#fencing',
     example: `arbiter: 192.168.78.140
 fencing:
-  lan-master: { ipmi: 192.168.79.133, username: ha, password: { env: BMC_PASSWORD } }
-  lan-slave: { ipmi: 192.168.79.134, username: ha, password: { env: BMC_PASSWORD } }`,
+  web1: { ipmi: 192.168.79.133, username: ha, password: { env: BMC_PASSWORD } }
+  web2: { ipmi: 192.168.79.134, username: ha, password: { env: BMC_PASSWORD } }`,
   },
   failover: {
     page: 'safety.md#failover-times',
@@ -85,7 +85,7 @@ fencing:
   },
   'services.NAME': {
     page: 'websites.md',
-    example: web('    prefer: lan-master'),
+    example: web('    prefer: web1'),
   },
   'services.NAME.address': {
     page: 'websites.md',
@@ -146,7 +146,7 @@ fencing:
     compose: { file: ./compose.yaml, volumes: { media: sync, cache: no } }`,
   },
   'services.NAME.jobs.NAME': {
-    page: 'jobs.md',
+    page: 'programs.md#jobs',
     example: `services:
   web:
     address: 192.168.78.139/24

@@ -41,6 +41,7 @@ const tiny: ConfiguredKind = {
         origin: place,
       }),
     ),
+  plainFiles: () => [],
   errorLog: (site) => `/var/log/tiny/${site}`,
 };
 
@@ -70,7 +71,7 @@ let relais: Awaited<ReturnType<typeof load>>;
 
 beforeAll(async () => {
   vi.resetModules();
-  vi.doMock('../src/subjects/websites/service-kinds.ts', async () => {
+  vi.doMock('../src/subjects/service-kinds.ts', async () => {
     const { sitesSchema } = await import('../src/subjects/websites/sites-schema.ts');
     const kinds = [{ ...tiny, schema: z.strictObject({ sites: sitesSchema({ php: 'Tiny runs no programs' }) }) }];
     return { serviceKinds: kinds, configuredKinds: kinds };
@@ -80,7 +81,7 @@ beforeAll(async () => {
 
 // Pure tests share a process.
 afterAll(() => {
-  vi.doUnmock('../src/subjects/websites/service-kinds.ts');
+  vi.doUnmock('../src/subjects/service-kinds.ts');
   vi.resetModules();
 });
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 
 const root = path.join(import.meta.dirname, '..');
-/** Each with the word that replaced it: see docs/source.md, Words. */
+/** Each with the word that replaced it: see CONTRIBUTING.md, Words. */
 const retired = new Map(
   Object.entries({
     face: 'CLI context',

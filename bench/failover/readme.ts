@@ -48,7 +48,7 @@ const lostMachine = ['power-off', 'freeze-node', 'pull-cable'];
 
 const tables: readonly Table[] = [
   {
-    file: 'README.md',
+    file: 'docs/measured.md',
     corner: 'event on the serving machine',
     columns: {
       relais: 'relais without an arbiter (grade D)',
@@ -66,8 +66,8 @@ const tables: readonly Table[] = [
     printSeconds: medianAndWorst,
   },
   {
-    file: 'README.md',
-    corner: 'event on the machine that accepts entries',
+    file: 'docs/measured.md',
+    corner: 'event on the machine that accepts writes',
     columns: { mariadb: 'relais, MariaDB', postgresql: 'relais, PostgreSQL', patroni: 'Patroni by its defaults' },
     rows: titlesOf('move', ...lostMachine, 'database-killed', 'database-frozen', 'link-cut'),
     never: 'until it is back',
@@ -75,7 +75,7 @@ const tables: readonly Table[] = [
   },
   {
     file: 'docs/measured.md',
-    corner: 'PostgreSQL: no new entries for',
+    corner: 'PostgreSQL: no new rows for',
     columns: {
       postgresql: 'no fencing',
       'postgresql-bmc': 'a BMC each',
@@ -86,19 +86,26 @@ const tables: readonly Table[] = [
     printSeconds: medianAndWorst,
   },
   {
+    file: 'README.md',
+    corner: 'no order can be saved for',
+    columns: { mariadb: 'MariaDB', postgresql: 'PostgreSQL' },
+    rows: titlesOf('move', ...lostMachine, 'database-killed'),
+    never: 'until it is back',
+    printSeconds: (gapsMs) => `${seconds(median(gapsMs))} s`,
+  },
+  {
     file: 'README.fr.md',
-    corner: 'sur la machine qui répond',
-    columns: {
-      'relais-fenced': 'avec relais, un arbitre et le fencing',
-      tutorial: 'avec la configuration des tutoriels',
-    },
+    corner: 'durée sans enregistrement',
+    columns: { mariadb: 'MariaDB', postgresql: 'PostgreSQL' },
     rows: {
-      'planned-stop': 'bascule volontaire',
+      move: 'bascule volontaire',
       'power-off': 'coupure de courant',
-      'apache-frozen': 'Apache se fige',
+      'freeze-node': 'la machine se fige',
+      'pull-cable': 'câble débranché',
+      'database-killed': 'la base de données plante',
     },
-    never: 'la panne passe inaperçue',
-    printSeconds: (gapsMs) => `${seconds(median(gapsMs)).replace('.', ',')} s sans réponse`,
+    never: 'jusqu’à son retour',
+    printSeconds: (gapsMs) => `${seconds(median(gapsMs)).replace('.', ',')} s`,
   },
 ];
 

@@ -2,8 +2,8 @@
 # Five services of a compose.yaml on two machines: a proxy, a program, a worker, PostgreSQL and Redis.
 cluster: notes
 nodes:
-  lan-master: 192.168.78.133
-  lan-slave: 192.168.78.134
+  web1: 192.168.78.133
+  web2: 192.168.78.134
 arbiter: 192.168.78.140 # any third Debian machine: remembers which node has the newest entries
 fencing: none
 services:

@@ -2,8 +2,8 @@
 # A compose.yaml with a program and its database, on two machines.
 cluster: notes
 nodes:
-  lan-master: 192.168.78.133
-  lan-slave: 192.168.78.134
+  web1: 192.168.78.133
+  web2: 192.168.78.134
 arbiter: 192.168.78.140 # any third Debian machine: remembers which node has the newest entries
 fencing: none
 services:

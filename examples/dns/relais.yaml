@@ -2,8 +2,8 @@
 # Name service for a house or an office, on two machines: dnsmasq, with your names and a list of blocked ones.
 cluster: cluster-ha
 nodes:
-  lan-master: 192.168.78.133
-  lan-slave: 192.168.78.134
+  web1: 192.168.78.133
+  web2: 192.168.78.134
 fencing: none
 failover: balanced
 services:

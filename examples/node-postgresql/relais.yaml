@@ -2,8 +2,8 @@
 # A Node program that keeps its entries in PostgreSQL, behind nginx, on two machines.
 cluster: entries
 nodes:
-  lan-master: 192.168.78.133
-  lan-slave: 192.168.78.134
+  web1: 192.168.78.133
+  web2: 192.168.78.134
 arbiter: 192.168.78.140 # any third Debian machine: remembers which node has the newest entries
 fencing: none
 backups: arbiter # every moment of the database, and all files. Keep a copy of ./backup-password

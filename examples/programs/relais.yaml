@@ -2,8 +2,8 @@
 # Ten programs on two machines. Keep the lines of those that you want.
 cluster: programs
 nodes:
-  lan-master: 192.168.78.133
-  lan-slave: 192.168.78.134
+  web1: 192.168.78.133
+  web2: 192.168.78.134
 arbiter: 192.168.78.140 # any third Debian machine: decides which copy of the database continues
 fencing: none
 services:

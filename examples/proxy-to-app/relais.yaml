@@ -2,8 +2,8 @@
 # A Node program behind nginx with HTTPS, on two machines.
 cluster: cluster-ha
 nodes:
-  lan-master: 192.168.78.133
-  lan-slave: 192.168.78.134
+  web1: 192.168.78.133
+  web2: 192.168.78.134
 fencing: none
 failover: balanced
 services:

@@ -2,17 +2,17 @@
 # Two bare Debian machines, one address, one web site with HTTPS.
 cluster: cluster-ha
 nodes:
-  lan-master: 192.168.78.133
-  lan-slave: 192.168.78.134
+  web1: 192.168.78.133
+  web2: 192.168.78.134
 arbiter: 192.168.78.140 # any third Debian machine that is always on: when the two lose each other, it decides which one continues
 fencing: # what switches each machine off when it hangs: here its BMC (iDRAC, iLO, …). Without one: docs/safety.md
-  lan-master: { ipmi: 192.168.79.133, username: ha, password: { file: ./bmc-password }, cipher: 3 }
-  lan-slave: { ipmi: 192.168.79.134, username: ha, password: { file: ./bmc-password }, cipher: 3 }
+  web1: { ipmi: 192.168.79.133, username: ha, password: { file: ./bmc-password }, cipher: 3 }
+  web2: { ipmi: 192.168.79.134, username: ha, password: { file: ./bmc-password }, cipher: 3 }
 failover: balanced
 services:
   web:
     address: 192.168.78.139/24
-    # prefer: lan-master # goes back there by itself after a failure; without it, it stays where it is
+    # prefer: web1 # goes back there by itself after a failure; without it, it stays where it is
     tls: own # the cluster's own authority: `relais ca` prints what browsers have to trust. For a name on the internet: auto
     apache:
       sites:

@@ -2,8 +2,8 @@
 # WordPress with its database and its pictures on two machines.
 cluster: blog
 nodes:
-  lan-master: 192.168.78.133
-  lan-slave: 192.168.78.134
+  web1: 192.168.78.133
+  web2: 192.168.78.134
 arbiter: 192.168.78.140 # any third Debian machine: decides which copy of the database continues
 fencing: none
 backups: arbiter # every moment of the database, and all files. Keep a copy of ./backup-password

@@ -100,7 +100,8 @@ const rules: Readonly<Record<string, Rule>> = {
         (code) =>
           injected.some(({ fault }) => fault.red?.test(code)) ||
           (injected.length > 1 && programStarts.test(code)) ||
-          (code === 'status/database-no-writes' && !isWritten),
+          (code === 'status/database-no-writes' && !isWritten) ||
+          (code === 'status/visitors-get-errors' && hadErrors(look, [visits, writes ?? []])),
       );
       // Whoever was without a page a moment before may be told so.
       const isServed = longestGap(visits, look.fromMs - 3000, look.untilMs).seconds < 1;
@@ -132,6 +133,10 @@ const rules: Readonly<Record<string, Rule>> = {
     return only.fault.why.test(told.cause ?? '') ? [] : [`why does not name ${only.fault.name}: ${said}`];
   },
 };
+
+/** The finding lasts until ten seconds have passed without a failure. */
+const hadErrors = ({ fromMs, untilMs }: Look, series: readonly (readonly Visit[])[]): boolean =>
+  series.some((each) => each.length > 0 && longestGap(each, fromMs - 12_000, untilMs).seconds >= 1.5);
 
 const falseGreen = (look: Look, { visits, injected, slowness }: Round): readonly string[] => {
   const isServed = visits.some(

@@ -6,6 +6,7 @@ import { type Budget, faultBudgets, limitsOf, wayBack } from '../plan/impact/fau
 import { seedSchema } from '../plan/seed-cib.ts';
 import type { State } from '../plan/state.ts';
 import { type Report, stream } from '../progress/progress.ts';
+import { runStep } from '../progress/run-step.ts';
 import { expand } from '../subjects/expand.ts';
 import { fencingGrade } from '../subjects/fencing/devices-in-cib.ts';
 import type { FencingGrade } from '../subjects/fencing/fencing-grade.ts';
@@ -145,14 +146,8 @@ const checkHosts = async (
 };
 
 /** Shows the connections as a step, because a host that is down costs seconds. A check reports those that failed. */
-const connect = async (config: ClusterConfig, report: Report, context: ActionEnvironment): Promise<OpenHosts> => {
-  const step = { id: 'check/connect', title: 'connect to the nodes' };
-  const began = performance.now();
-  report({ kind: 'started', ...step });
-  const opened = await openHosts(config, context);
-  report({ kind: 'finished', ...step, outcome: 'done', elapsedMs: performance.now() - began });
-  return opened;
-};
+const connect = (config: ClusterConfig, report: Report, context: ActionEnvironment): Promise<OpenHosts> =>
+  runStep(report, { id: 'check/connect', title: 'connect to the nodes' }, () => openHosts(config, context));
 
 /** Each service has its own limits: files and a database are handed over before the address. The longest one counts. */
 export const budgetsOf = (config: ClusterConfig): readonly FaultBudget[] => {

@@ -9,10 +9,10 @@ import { rememberSource } from '../diagnostic/source-texts.ts';
 import { type ControllerFile, type ListedFolder, listFolder, type NamedBy } from '../hosts/controller-files.ts';
 import { type ControllerFolder, readFolder } from '../hosts/folder-content.ts';
 import { boundAddresses } from '../subjects/address/bound-address.ts';
+import { serviceKinds } from '../subjects/service-kinds.ts';
 import { ownConfigurations } from '../subjects/websites/own-configurations.ts';
 import { kindNamed } from '../subjects/websites/servers.ts';
 import { type ControllerContent, type ServiceKind, withoutContent } from '../subjects/websites/service-kind.ts';
-import { serviceKinds } from '../subjects/websites/service-kinds.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { checkOwnCertificate } from './own-certificate.ts';
 

@@ -12,6 +12,7 @@ import type { Observed } from '../plan/observed.ts';
 import { isEmpty, type Plan } from '../plan/plan.ts';
 import type { State } from '../plan/state.ts';
 import type { Report } from '../progress/progress.ts';
+import { runStep } from '../progress/run-step.ts';
 import { predict } from '../work/predict.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { drillsOf } from './drill-records.ts';
@@ -69,21 +70,14 @@ export const runPreflight = async (
   plan: Plan,
   report: Report,
   context: ActionEnvironment,
-): Promise<readonly Diagnostic[]> => {
-  const id = 'plan/preflight';
-  const title = 'check the nodes for problems';
-  const began = performance.now();
-  report({ kind: 'started', id, title });
-  try {
-    return await preflight(config, hosts, [], () => {}, {
+): Promise<readonly Diagnostic[]> =>
+  runStep(report, { id: 'plan/preflight', title: 'check the nodes for problems' }, () =>
+    preflight(config, hosts, [], () => {}, {
       signal: context.signal,
       desired: provesServers(plan) ? desired : undefined,
       opened: openedIn(plan),
-    });
-  } finally {
-    report({ kind: 'finished', id, title, outcome: 'done', elapsedMs: performance.now() - began });
-  }
-};
+    }),
+  );
 
 const provesServers = ({ steps }: Plan): boolean => steps.some(({ sources }) => sources !== undefined);
 

@@ -1,14 +1,17 @@
 /** Tests fencing: the cluster switches a node off and on, as if it hung, and relais checks which machine boots. */
+
 import { setTimeout as pass } from 'node:timers/promises';
 import { type CommandResult, command, withTimeout } from '../command/command.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault, isFault } from '../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../hosts/host.ts';
 import { type Report, stream } from '../progress/progress.ts';
+import { runStep } from '../progress/run-step.ts';
 import { failedTrial, fencedAttribute } from '../subjects/fencing/findings.ts';
 import { pagesOf } from '../subjects/websites/pages.ts';
 import type { ClusterStatus } from '../work/status/cluster-status.ts';
 import { observeStatus } from '../work/status/observe-status.ts';
+import { obstaclesTo } from '../work/status/take-away.ts';
 import type { ActionContext } from './action-context.ts';
 import { hostsOnDemand } from './open-hosts.ts';
 import { pageAsker } from './page-asker.ts';
@@ -98,7 +101,8 @@ export const proveFencing = async (
   }
 };
 
-const whyNot = (node: string, { nodes, file }: ClusterConfig, status: ClusterStatus): readonly Diagnostic[] => {
+const whyNot = (node: string, config: ClusterConfig, status: ClusterStatus): readonly Diagnostic[] => {
+  const { nodes, file } = config;
   const place = nodes.find(({ name }) => name === node)?.place;
   if (place === undefined) {
     const names = nodes.map(({ name }) => name).join(', ');
@@ -112,7 +116,8 @@ const whyNot = (node: string, { nodes, file }: ClusterConfig, status: ClusterSta
     const message = `The cluster is not healthy, so switching ${node} off would be an outage.`;
     return [fault('drill/not-healthy', { place, message, remedy: 'Fix the problems first: relais status' }), ...faults];
   }
-  if (status.fencing?.nodes.some((each) => each.node === node && each.devices.length > 0)) return [];
+  if (status.fencing?.nodes.some((each) => each.node === node && each.devices.length > 0))
+    return obstaclesTo('failure', node, config, status);
   return [
     fault('drill/no-fence-device', {
       place,
@@ -256,21 +261,10 @@ const watchPages = (
   };
 };
 
-const step = async <T extends Diagnostic | undefined>(
-  report: Report,
-  title: string,
-  signal: AbortSignal,
-  work: () => Promise<T>,
-): Promise<T> => {
-  const began = performance.now();
-  const id = `drill/${title}`;
-  report({ kind: 'started', id, title });
-  const diagnostic = await work();
-  const elapsedMs = performance.now() - began;
-  report(
-    diagnostic === undefined
-      ? { kind: 'finished', id, title, outcome: signal.aborted ? 'cut short' : 'done', elapsedMs }
-      : { kind: 'failed', id, title, diagnostic, elapsedMs },
+const step = (report: Report, title: string, signal: AbortSignal, work: () => Promise<Diagnostic | undefined>) =>
+  runStep(
+    report,
+    { id: `drill/${title}`, title },
+    work,
+    (failure) => failure ?? (signal.aborted ? 'cut short' : 'done'),
   );
-  return diagnostic;
-};

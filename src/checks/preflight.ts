@@ -1,4 +1,5 @@
 /** Runs all checks that need the hosts, in parallel. */
+
 import type { Command, CommandResult } from '../command/command.ts';
 import type { ClusterConfig, NodeConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, isFault } from '../diagnostic/diagnostic.ts';
@@ -8,6 +9,7 @@ import { hostFacts } from '../facts/fact-list.ts';
 import { type Host, HostError, type RunOptions } from '../hosts/host.ts';
 import { type AgentsSeen, agentQueries, agentReader } from '../plan/agents/agents-seen.ts';
 import type { Report } from '../progress/progress.ts';
+import { runStep } from '../progress/run-step.ts';
 import type { AgentsToCheck, Check, CheckedNode, CheckInput } from './check.ts';
 import { checks, logins } from './check-list.ts';
 
@@ -91,17 +93,12 @@ const runCheck = async (check: Check, input: CheckInput, report: Report): Promis
     report({ kind: 'finished', id, title, outcome: 'skipped', elapsedMs: 0 });
     return [];
   }
-  const started = performance.now();
-  report({ kind: 'started', id, title });
-  const found = await outcome(check, input);
-  const diagnostic = found.find(isFault);
-  const elapsedMs = performance.now() - started;
-  report(
-    diagnostic === undefined
-      ? { kind: 'finished', id, title, outcome: 'done', elapsedMs }
-      : { kind: 'failed', id, title, diagnostic, elapsedMs },
+  return await runStep(
+    report,
+    { id, title },
+    () => outcome(check, input),
+    (found) => found.find(isFault),
   );
-  return found;
 };
 
 const outcome = async (check: Check, input: CheckInput): Promise<readonly Diagnostic[]> => {

@@ -1,15 +1,20 @@
-/** Runs `relais backup test` and `relais backup key`. */
+/** Runs `relais backup test`, `key` and `check-password`. */
+import { text } from 'node:stream/consumers';
 import { backedUpIn } from '../actions/backed-up.ts';
 import { withPasswords } from '../actions/fencing-passwords.ts';
 import { noStore, testRestore } from '../actions/offsite.ts';
 import { keepPassword, makePasswordFile } from '../actions/offsite-password.ts';
 import { hostFault, openHosts } from '../actions/open-hosts.ts';
+import { checkPasswordCopy } from '../actions/password-copy.ts';
+import { secret } from '../command/secret.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import { resultText } from '../subjects/offsite/offsite-status.ts';
 import { storeKey } from '../subjects/offsite/store-key.ts';
+import { askSecret } from './ask-yes.ts';
 import type { CliContext } from './cli-context.ts';
 import { loadConfig } from './load-config.ts';
+import { sayInterrupted } from './phrases.ts';
 import { printDiagnostics } from './print-diagnostics.ts';
 import { type BackupFlags, loadBackedUp, printJson } from './run-backup.ts';
 
@@ -53,4 +58,27 @@ export const runBackupKey = async (file: string, cliContext: CliContext): Promis
   }
   if (wanted.kind === 'file') printDiagnostics([keepPassword(wanted.path, store.name)], cliContext);
   cliContext.out(`restrict ${storeKey(password, store).publicKey}\n`);
+};
+
+export const runCheckPassword = async (file: string, cliContext: CliContext): Promise<void> => {
+  const config = await loadConfig(file, cliContext);
+  if (config === undefined) return;
+  if (config.backups === undefined) return stop([noStore(backedUpIn(config), 'A password')], cliContext);
+  const copy = await (cliContext.interactive
+    ? askSecret('The password, from your copy', cliContext)
+    : text(process.stdin));
+  if (copy === undefined) return sayInterrupted(cliContext);
+  await using open = await openHosts(config, cliContext);
+  const result = await checkPasswordCopy(secret(copy), config, open.hosts, cliContext.env);
+  const { store, place } = config.backups;
+  if (result === 'same') return cliContext.out(`Your copy opens ${store.name}. Keep the name of the store with it.\n`);
+  const words = {
+    differs: {
+      message: 'Your copy is not the password of the backups, so it could not restore them.',
+      remedy: 'Copy it again from the file backup-password, or on a node: cat /etc/relais/offsite/password',
+    },
+    unknown: { message: 'No node that answers has a password for backups.', remedy: 'Set them up first: relais apply' },
+  }[result];
+  const unreached = result === 'unknown' ? open.failures.map((error) => hostFault(error, config.nodes)) : [];
+  stop([...unreached, fault('backups/copy-not-confirmed', { place, ...words })], cliContext);
 };

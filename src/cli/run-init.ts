@@ -129,7 +129,7 @@ const completed = async (known: Answers, takeOver: TakeOver, cliContext: CliCont
   }
   cliContext.err(
     `error: ${nodes === undefined ? '--node' : '--address'} is missing, and there is no terminal to ask for it\n` +
-      'Example: relais init --node lan-master=192.0.2.11 --node lan-slave=192.0.2.12 --address 192.0.2.10/24\n',
+      'Example: relais init --node web1=192.0.2.11 --node web2=192.0.2.12 --address 192.0.2.10/24\n',
   );
   cliContext.exit(2);
   return undefined;

@@ -1,4 +1,5 @@
 /** Runs `relais level`: shows what the other nodes lack, asks, and copies it. */
+
 import { lockReached } from '../actions/lock-nodes.ts';
 import { hostFault, openHosts } from '../actions/open-hosts.ts';
 import { nameFile } from '../command/name-file.ts';
@@ -6,10 +7,10 @@ import { type Diagnostic, isFault } from '../diagnostic/diagnostic.ts';
 import { emptiedOnSource } from '../extras/level/left-out.ts';
 import { levelMember } from '../extras/level/level-node.ts';
 import { compareMembers, type Difference, type LevelWishes } from '../extras/level/members.ts';
-import { untilFailure } from '../extras/twin/steps.ts';
 import { firstOf, lacksText } from '../facts/setup/setup.ts';
 import { HostError } from '../hosts/host.ts';
 import { type Report, stream } from '../progress/progress.ts';
+import { untilFailure } from '../progress/run-step.ts';
 import { askYes } from './ask-yes.ts';
 import type { CliContext } from './cli-context.ts';
 import { loadConfig } from './load-config.ts';

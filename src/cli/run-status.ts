@@ -1,5 +1,6 @@
 /** Runs `relais status`: shows the state of the cluster, once or repeatedly. */
 import { styleText } from 'node:util';
+import { type ChecklistItem, readChecklist } from '../actions/checklist.ts';
 import { readStatus, watchStatus } from '../actions/status.ts';
 import { nameFile } from '../command/name-file.ts';
 import type { Diagnostic, Severity } from '../diagnostic/diagnostic.ts';
@@ -10,6 +11,7 @@ import { providerKind } from '../subjects/provider/provider-kinds.ts';
 import { statusParts } from '../subjects/subject-list.ts';
 import { sinceText } from '../work/lock/lock-holder.ts';
 import type { ClusterStatus, NodeStatus, PageAnswer, ServiceStatus, Verdict } from '../work/status/cluster-status.ts';
+import { checklistHint, checklistText } from './checklist-text.ts';
 import type { CliContext } from './cli-context.ts';
 import { loadConfig } from './load-config.ts';
 import { sayInterrupted } from './phrases.ts';
@@ -21,7 +23,7 @@ const clearScreen = '\u001B[H\u001B[2J\u001B[3J';
 
 export const runStatus = async (
   file: string,
-  { output, watch, timeout }: StatusOptions,
+  { output, watch, timeout, checklist }: StatusOptions,
   cliContext: CliContext,
 ): Promise<void> => {
   const config = await loadConfig(file, cliContext, 'new');
@@ -45,8 +47,21 @@ export const runStatus = async (
     return;
   }
   const status = await readStatus(config, { limitMs }, cliContext);
-  if (status === undefined) sayInterrupted(cliContext);
-  else tell(status);
+  if (status === undefined) return sayInterrupted(cliContext);
+  const items = await readChecklist(config, status, cliContext.env);
+  if (checklist === true && status.viewOf !== undefined) return showChecklist(items, output, cliContext);
+  tell(status);
+  if (output === 'text' && status.verdict === 'green') cliContext.out(nameFile(checklistHint(items), file));
+};
+
+const showChecklist = (
+  checklist: readonly ChecklistItem[],
+  output: StatusOptions['output'],
+  cliContext: CliContext,
+): void => {
+  const json = `${JSON.stringify({ format: 'relais.checklist/1', checklist }, undefined, 2)}\n`;
+  cliContext.out(output === 'json' ? json : checklistText(checklist));
+  cliContext.exit(checklist.every(({ done }) => done) ? 0 : 1);
 };
 
 const tellPlugin = ({ text, exitCode }: PluginResult, cliContext: CliContext): void => {
@@ -286,6 +301,7 @@ export interface StatusOptions {
   readonly output: 'text' | 'json' | 'nagios' | 'prometheus';
   /** Seconds between two updates; true when the option has no value. */
   readonly watch?: number | true;
+  readonly checklist?: true;
   /** Seconds after which a silent node counts as not reached. */
   readonly timeout: number;
 }

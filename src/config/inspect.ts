@@ -1,6 +1,6 @@
 /** Checks the content of the file: first each field, then the rules about several fields. */
 import type { Diagnostic } from '../diagnostic/diagnostic.ts';
-import { serviceKinds } from '../subjects/websites/service-kinds.ts';
+import { serviceKinds } from '../subjects/service-kinds.ts';
 import { type Draft, draftOf } from './draft.ts';
 import { rules } from './rules/rule-list.ts';
 import { type FileContent, fileSchema } from './schema/file-schema.ts';

@@ -8,9 +8,9 @@ import { jobConfigsOf } from '../subjects/jobs/make-jobs.ts';
 import { programNamed } from '../subjects/packaged/program-list.ts';
 import { withPrograms } from '../subjects/packaged/program-sites.ts';
 import { writtenFolder } from '../subjects/program-data/written-folder.ts';
+import { serviceKinds } from '../subjects/service-kinds.ts';
 import type { TlsContent } from '../subjects/tls/tls-schema.ts';
 import { optionsOf, pathOf, type SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
-import { serviceKinds } from '../subjects/websites/service-kinds.ts';
 import type { SitesContent } from '../subjects/websites/sites-schema.ts';
 import { workerConfigsOf } from '../subjects/workers/workers-schema.ts';
 import type {

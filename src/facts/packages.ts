@@ -1,6 +1,6 @@
 /** Facts about packages: which ones a host has (dpkg-query(1)), which are broken, and who has the locks of dpkg. */
 import { command, script } from '../command/command.ts';
-import { serviceKinds } from '../subjects/websites/service-kinds.ts';
+import { serviceKinds } from '../subjects/service-kinds.ts';
 import { defineFact, type Fact } from './fact.ts';
 
 interface PackageState {

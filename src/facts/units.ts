@@ -1,6 +1,6 @@
 /** Reads the states of systemd units: systemctl(1) show. */
 import { command, script } from '../command/command.ts';
-import { serviceKinds } from '../subjects/websites/service-kinds.ts';
+import { serviceKinds } from '../subjects/service-kinds.ts';
 import { type ByName, defineFact, type Fact } from './fact.ts';
 
 export interface UnitState {

@@ -47,7 +47,7 @@ const setOf = (map: z.ZodType) =>
     fields: { rule: 'rules', nvpairs: 'pairs' },
     keys: {
       ...keysOf('attribute-set'),
-      rule: rules('When the set is used. The default is always.', { expressions: ['#uname eq lan-master'] }),
+      rule: rules('When the set is used. The default is always.', { expressions: ['#uname eq web1'] }),
       nvpairs: key(pairs(map), 'Names and values.', { ip: '192.0.2.10' }),
     },
   });

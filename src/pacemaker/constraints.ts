@@ -16,7 +16,7 @@ const sets = key(
   [['web-ip', 'web']],
 );
 
-const onlyHere = { expressions: ['#uname eq lan-master'] };
+const onlyHere = { expressions: ['#uname eq web1'] };
 
 const lifetime = key(
   one(
@@ -50,7 +50,7 @@ const ticket = object({ kind: 'ticket', keys: { ...keysOf('ticket'), sets } });
 export const constraints = key(
   byKind({
     location: key(byId(location), 'Preferred nodes of a resource.', {
-      'web-home': { rsc: 'web', node: 'lan-master', score: 100 },
+      'web-home': { rsc: 'web', node: 'web1', score: 100 },
     }),
     colocation: key(byId(colocation), 'Resources that run on the same node, or on different nodes.', {
       'web-with-ip': { rsc: 'web', 'with-rsc': 'web-ip', score: 'INFINITY' },
@@ -64,5 +64,5 @@ export const constraints = key(
     }),
   }),
   'Rules for the nodes and the order of resources. Each constraint has its id as key.',
-  { location: { 'web-home': { rsc: 'web', node: 'lan-master', score: 100 } } },
+  { location: { 'web-home': { rsc: 'web', node: 'web1', score: 100 } } },
 );

@@ -57,5 +57,5 @@ const isList = (value: TopologyValue | undefined): value is readonly Said[] => A
 export const fencingTopology = key(
   topology,
   'The order in which fence devices are tried: node → list of levels. Each level is one device, or a list of devices that must all succeed.',
-  { 'lan-master': ['fence-1', ['pdu-a', 'pdu-b']] },
+  { web1: ['fence-1', ['pdu-a', 'pdu-b']] },
 );

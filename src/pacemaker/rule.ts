@@ -47,7 +47,7 @@ const comparisonText = xmlText.check((context) => {
     params: {
       code: 'pacemaker/bad-expression',
       remedy:
-        'Write ATTRIBUTE OPERATION VALUE, for example "#uname eq lan-master" (with quotes, because of #), or "defined ATTRIBUTE".',
+        'Write ATTRIBUTE OPERATION VALUE, for example "#uname eq web1" (with quotes, because of #), or "defined ATTRIBUTE".',
     },
   });
 });
@@ -134,7 +134,7 @@ const conditions: Form<readonly Condition[]> = {
 const ruleForm = object({
   kind: 'rule',
   fields: { expressions: 'conditions' },
-  keys: { ...keysOf('rule'), expressions: key(conditions, 'The conditions.', ['#uname eq lan-master']) },
+  keys: { ...keysOf('rule'), expressions: key(conditions, 'The conditions.', ['#uname eq web1']) },
 });
 const rule: Form<Rule> = { ...ruleForm, schema: ruleForm.schema.meta({ id: 'rule' }) };
 

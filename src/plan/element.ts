@@ -133,7 +133,7 @@ export interface ServerCertificateElement extends OnNode {
   readonly kind: 'server-certificate';
   /** PEM file with certificate, chain and key. */
   readonly path: string;
-  /** Its line in certificatesList: see src/subjects/tls/program.ts. */
+  /** Its line in the list of certificates: see src/subjects/tls/program.ts. */
   readonly line: string;
   /** The shell program that makes it. */
   readonly program: string;

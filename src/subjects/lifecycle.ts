@@ -9,6 +9,7 @@ import type { Host } from '../hosts/host.ts';
 import type { Change } from '../plan/element-kind.ts';
 import type { Compared } from './compared.ts';
 import type { Input } from './inputs.ts';
+import type { PlainFile } from './plain-server.ts';
 import type { StatusPart } from './status-part.ts';
 
 export interface Lifecycle {
@@ -145,8 +146,8 @@ export interface Standalone {
   readonly ends?: Lines;
   /** Runs on the kept node after the cluster has ended. It can be run again. */
   readonly step?: (config: ClusterConfig) => StandaloneStep | undefined;
-  /** Files that the kept node needs afterwards. They belong to root. */
-  readonly files?: (config: ClusterConfig) => readonly { path: string; content: string; mode: number }[];
+  /** Files that the kept node needs afterwards. Timers among them are started, in place of those with `relais` in their name. @param config as it was applied */
+  readonly files?: (config: ClusterConfig) => readonly PlainFile[];
   /** Runs on each other node, before its servers are stopped. */
   readonly onOthers?: (config: ClusterConfig) => readonly Command[];
 }

@@ -12,10 +12,12 @@ export interface StatusPart {
   /** Facts that every node has to answer, by their names. The text completes "web1 did not say …". */
   readonly required?: Readonly<Record<string, string>>;
   readonly findings: Readonly<Partial<Record<Rank, readonly Find[]>>>;
-  /** Every code of its findings, for docs/trouble.md: `vitest run test/trouble.test.ts -u`. */
+  /** Every code of its findings, for docs/findings.md: `vitest run test/findings.test.ts -u`. */
   readonly meanings: Meanings;
   /** A node with a finding of one of these codes can't take over. */
   readonly preventsTakeover?: readonly string[];
+  /** Codes of its findings with which the cluster does not survive the failure of a node. */
+  readonly preventsFailover?: readonly string[];
   /** Its keys of `status --output json`. */
   readonly summary?: (observed: Observed) => Partial<Shown>;
   /** Its lines in the text, as cells. Subjects may share a label. */

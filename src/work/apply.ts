@@ -6,6 +6,7 @@ import { HostError } from '../hosts/host.ts';
 import type { Plan } from '../plan/plan.ts';
 import { oneByOne, type Step, type Wave, waves } from '../plan/step.ts';
 import { type Progress, type Report, stream } from '../progress/progress.ts';
+import { runStep as runReported } from '../progress/run-step.ts';
 import { answeringAddresses } from './steps/answering-addresses.ts';
 import { runStep } from './steps/run-step.ts';
 import type { StepContext } from './steps/step-context.ts';
@@ -73,19 +74,17 @@ const take = async (
 ): Promise<{ readonly record: StepRecord; readonly diagnostic?: Diagnostic }> => {
   const { id, node, wave, title } = step;
   const began = performance.now();
-  report({ kind: 'started', id, host: node, title });
-  const diagnostic = await attempt(step, stage, report);
-  const elapsedMs = performance.now() - began;
-  if (isWait(step) && stage.signal.aborted && (diagnostic?.code ?? 'host/cancelled') === 'host/cancelled') {
-    report({ kind: 'finished', id, host: node, title, outcome: 'cut short', elapsedMs });
-    return { record: { id, node, wave, title, outcome: 'not reached', elapsedMs } };
-  }
-  if (diagnostic === undefined) {
-    report({ kind: 'finished', id, host: node, title, outcome: 'done', elapsedMs });
-    return { record: { id, node, wave, title, outcome: 'done', elapsedMs } };
-  }
-  report({ kind: 'failed', id, host: node, title, diagnostic, elapsedMs });
-  return { record: { id, node, wave, title, outcome: 'failed', elapsedMs }, diagnostic };
+  const isCutShort = (failure: Diagnostic | undefined): boolean =>
+    isWait(step) && stage.signal.aborted && (failure?.code ?? 'host/cancelled') === 'host/cancelled';
+  const ending = await runReported(
+    report,
+    { id, host: node, title },
+    () => attempt(step, stage, report).then((failure) => (isCutShort(failure) ? 'cut short' : (failure ?? 'done'))),
+    (result) => result,
+  );
+  const about = { id, node, wave, title, elapsedMs: performance.now() - began };
+  if (typeof ending !== 'string') return { record: { ...about, outcome: 'failed' }, diagnostic: ending };
+  return { record: { ...about, outcome: ending === 'done' ? 'done' : 'not reached' } };
 };
 
 const interrupted = (): Diagnostic =>

@@ -1,7 +1,9 @@
 /** The end of an apply with rollback timers: its changes are kept or undone, and an undo is checked. */
+
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { leftHeld } from '../plan/maintenance-mode.ts';
 import type { Report } from '../progress/progress.ts';
+import { runStep } from '../progress/run-step.ts';
 import { qdeviceUnit } from '../subjects/arbiter/arbiter-names.ts';
 import type { ApplyResult, StepRecord } from './apply.ts';
 import { backToForce } from './history/last-apply-notices.ts';
@@ -32,18 +34,13 @@ export const confirmOrRollBack = async (
     });
     return result;
   }
-  const title = 'undo all changes';
-  const step = 'apply/roll-back';
-  const began = performance.now();
-  report({ kind: 'started', id: step, title });
-  const { takenOver, unknown, failed, worse } = await rollbackTimer.rollBack(why, report);
-  const elapsedMs = performance.now() - began;
-  if (takenOver.length > 0) {
-    const diagnostic = wasTakenOver(takenOver);
-    report({ kind: 'failed', id: step, title, diagnostic, elapsedMs });
-    return { ...result, outcome: 'failed', diagnostics: [diagnostic] };
-  }
-  report({ kind: 'finished', id: step, title, outcome: 'done', elapsedMs });
+  const { takenOver, unknown, failed, worse } = await runStep(
+    report,
+    { id: 'apply/roll-back', title: 'undo all changes' },
+    () => rollbackTimer.rollBack(why, report),
+    (undone) => (undone.takenOver.length > 0 ? wasTakenOver(undone.takenOver) : 'done'),
+  );
+  if (takenOver.length > 0) return { ...result, outcome: 'failed', diagnostics: [wasTakenOver(takenOver)] };
   return {
     ...result,
     outcome: 'rolled back',
@@ -65,11 +62,11 @@ const compareWithBackup = async (
 ): Promise<string | undefined> => {
   const id = 'apply/look-back';
   const title = 'check that the cluster is as healthy as before, and that new connections work';
-  const began = performance.now();
-  report({ kind: 'started', id, title });
-  const why = (await whatIsWrong(result, rollbackTimer)) ?? (await rollbackTimer.confirm());
-  report({ kind: 'finished', id, title, outcome: 'done', elapsedMs: performance.now() - began });
-  return why;
+  return await runStep(
+    report,
+    { id, title },
+    async () => (await whatIsWrong(result, rollbackTimer)) ?? (await rollbackTimer.confirm()),
+  );
 };
 
 /** A successful apply has already checked the cluster. The changes of a failed one are kept if they do no harm. */

@@ -15,8 +15,8 @@ import type { Entry } from './wordpress-author.ts';
 const impossible = await realHostsImpossible();
 const [network = ''] = impossible === undefined ? await networksForTests(1) : [];
 const nodes = [
-  { name: 'lan-master', addresses: [`${network}.133`] },
-  { name: 'lan-slave', addresses: [`${network}.134`] },
+  { name: 'web1', addresses: [`${network}.133`] },
+  { name: 'web2', addresses: [`${network}.134`] },
   { name: 'arbiter', addresses: [`${network}.140`] },
 ];
 const patience = { timeout: 120_000, interval: 1000 };

@@ -42,8 +42,8 @@ const drills = ['stop-cluster', 'freeze-server', 'power-off'] as const;
 
 describe.skipIf(impossible !== undefined)('the example', () => {
   const nodes = [
-    { name: 'lan-master', addresses: [`${network}.133`] },
-    { name: 'lan-slave', addresses: [`${network}.134`] },
+    { name: 'web1', addresses: [`${network}.133`] },
+    { name: 'web2', addresses: [`${network}.134`] },
   ];
   const { lab } = labForTests({ name: 'examples', nodes, hosts: 'furnished' });
   afterAll(() => rmSync(folder, { recursive: true }));

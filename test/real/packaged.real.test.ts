@@ -68,8 +68,8 @@ describe.skipIf(impossible !== undefined).each(cases)('programs on Debian $debia
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-packaged-'));
   const file = path.join(folder, 'relais.yaml');
   const nodes = [
-    { name: 'lan-master', addresses: [`${network}.133`] },
-    { name: 'lan-slave', addresses: [`${network}.134`] },
+    { name: 'web1', addresses: [`${network}.133`] },
+    { name: 'web2', addresses: [`${network}.134`] },
     { name: 'arbiter', addresses: [`${network}.140`] },
   ];
   const { lab } = labForTests({ name: 'packaged', debian, nodes, hosts: 'mariadb' });
@@ -135,7 +135,7 @@ describe.skipIf(impossible !== undefined).each(cases)('programs on Debian $debia
 
   it('lets people log in with the first password and work, and hides what is not for them', async () => {
     await everybody(async ({ visitor: { program, logIn }, ask }) =>
-      logIn(ask, program === undefined ? '' : await on('lan-slave', 'cat', passwordFile(program))),
+      logIn(ask, program === undefined ? '' : await on('web2', 'cat', passwordFile(program))),
     );
     await enter('first');
     await findAll();

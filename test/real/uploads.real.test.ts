@@ -29,8 +29,8 @@ const mostLostInACut = 50;
 
 describe.skipIf(impossible !== undefined)('the entries of a guestbook', () => {
   const nodes = [
-    { name: 'lan-master', addresses: [`${network}.133`] },
-    { name: 'lan-slave', addresses: [`${network}.134`] },
+    { name: 'web1', addresses: [`${network}.133`] },
+    { name: 'web2', addresses: [`${network}.134`] },
   ];
   const { lab } = labForTests({ name: 'uploads', nodes, hosts: 'uploads' });
   const { relais, status, serving } = adminOf(lab, () => folder);

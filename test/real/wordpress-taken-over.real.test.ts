@@ -66,12 +66,12 @@ const sumOfFiles =
 const sumOfEntries = "mariadb blog -NBe 'SELECT COUNT(*), SUM(CRC32(post_content)) FROM wp_posts'";
 
 describe.skipIf(impossible !== undefined)('a WordPress of one machine gets a second one', () => {
-  const nodes = ['lan-master', 'lan-slave'] as const;
+  const nodes = ['web1', 'web2'] as const;
   const { lab } = labForTests({ name: 'taken-over', nodes: [...nodes, 'arbiter'], hosts: 'furnished' });
   const site = 'blog.test';
   const entries: Entry[] = [];
   const addressOf = (host: string): string => hostOfLab(lab(), host).address;
-  const floating = (): string => addressOf('lan-master').replace(/\d+$/, '100');
+  const floating = (): string => addressOf('web1').replace(/\d+$/, '100');
 
   const on = async (host: string, script: string): Promise<string> => {
     const { exitCode, stdout, stderr } = await runOn(lab(), host, ['bash', '-c', script], { timeoutMs: 600_000 });
@@ -87,7 +87,7 @@ describe.skipIf(impossible !== undefined)('a WordPress of one machine gets a sec
 
   /** An entry with a picture each second, through the address that visitors know so far. @returns the longest time without an accepted one, in s */
   const publishWhile = async (work: () => Promise<unknown>): Promise<number> => {
-    const blog = { ip: addressOf('lan-master'), site };
+    const blog = { ip: addressOf('web1'), site };
     let isOver = false;
     const working = work().finally(() => {
       isOver = true;
@@ -122,48 +122,48 @@ describe.skipIf(impossible !== undefined)('a WordPress of one machine gets a sec
       .replace('<?php\n', "<?php\ndefine('WP_HTTP_BLOCK_EXTERNAL', true);\n");
     const unpack = await wordsOn(
       lab(),
-      'lan-master',
+      'web1',
       ['sh', '-c', 'mkdir -p /var/www/blog && tar -x -C /var/www/blog'],
       'pipes',
     );
     const packed = execFileSync('tar', ['-c', '-C', path.join(example, 'wordpress'), '.'], { maxBuffer: 2 ** 30 });
     execFileSync(unpack[0] ?? '', unpack.slice(1), { input: packed });
-    await runOn(lab(), 'lan-master', ['sh', '-c', 'cat >/var/www/blog/wp-config.php'], { stdin: settings });
+    await runOn(lab(), 'web1', ['sh', '-c', 'cat >/var/www/blog/wp-config.php'], { stdin: settings });
     rmSync(example, { recursive: true });
     for (const { name } of lab().hosts) await on(name, `echo '127.0.0.1 ${site}' >>/etc/hosts`);
-    await on('lan-master', oneMachine);
-    const blog = { ip: addressOf('lan-master'), site };
+    await on('web1', oneMachine);
+    const blog = { ip: addressOf('web1'), site };
     await installWordPress(blog);
-    await on('lan-master', yearsOfWork);
+    await on('web1', yearsOfWork);
     entries.push(await publish(blog, 'the last one of the single machine'));
   }, 900_000);
   afterAll(() => rmSync(folder, { recursive: true }));
 
   it('keeps every entry, picture and plugin, and its author goes on writing', async () => {
     const machines = nodes.flatMap((node) => ['--node', `${node}=${addressOf(node)}`]);
-    const others = ['--arbiter', addressOf('arbiter'), '--address', `${floating()}/24`, '--take-over', 'lan-master'];
+    const others = ['--arbiter', addressOf('arbiter'), '--address', `${floating()}/24`, '--take-over', 'web1'];
     await relais('init', '--cluster', 'blog', ...machines, ...others);
     process.stderr.write(readFileSync(path.join(folder, 'relais.yaml'), 'utf8'));
     await relais('check');
     const longestS = await publishWhile(async () => {
       await relais('apply', '--yes', '--output', 'plain');
     });
-    const size = await on('lan-slave', 'du -sm /var/lib/mysql/blog /var/www/blog');
+    const size = await on('web2', 'du -sm /var/lib/mysql/blog /var/www/blog');
     const load = readFileSync('/proc/loadavg', 'utf8').split(' ')[0];
     process.stderr.write(
       `no entry accepted for ${longestS.toFixed(1)} s (load ${load}); on the second machine, in MB:\n${size}\n`,
     );
-    await vi.waitFor(async () => expect(await on('lan-slave', sumOfFiles)).toBe(await on('lan-master', sumOfFiles)), {
+    await vi.waitFor(async () => expect(await on('web2', sumOfFiles)).toBe(await on('web1', sumOfFiles)), {
       timeout: 300_000,
       interval: 5000,
     });
-    expect(await on('lan-slave', sumOfEntries)).toBe(await on('lan-master', sumOfEntries));
+    expect(await on('web2', sumOfEntries)).toBe(await on('web1', sumOfEntries));
     expect(entries.length).toBeGreaterThan(10);
     expect(await findMissing({ ip: floating(), site }, entries)).toEqual([]);
   });
 
   it('has all of that after the old machine has died', async () => {
-    await powerOff(lab(), 'lan-master');
+    await powerOff(lab(), 'web1');
     const blog = { ip: floating(), site };
     await vi.waitFor(async () => expect(await findMissing(blog, entries)).toEqual([]), {
       timeout: 60_000,
@@ -171,9 +171,9 @@ describe.skipIf(impossible !== undefined)('a WordPress of one machine gets a sec
     });
     entries.push(await publish(blog, 'the first one of the second machine'));
     expect(await findMissing(blog, entries)).toEqual([]);
-    expect(await on('lan-slave', `curl -s -H 'Host: ${site}' http://127.0.0.1/`)).toContain('a greeting by the plugin');
+    expect(await on('web2', `curl -s -H 'Host: ${site}' http://127.0.0.1/`)).toContain('a greeting by the plugin');
     expect(
-      await on('lan-slave', 'mariadb blog -NBe "SELECT COUNT(*) FROM wp_posts WHERE post_title LIKE \'Old entry %\'"'),
+      await on('web2', 'mariadb blog -NBe "SELECT COUNT(*) FROM wp_posts WHERE post_title LIKE \'Old entry %\'"'),
     ).toBe(String(oldEntries));
   });
 });

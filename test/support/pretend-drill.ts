@@ -15,6 +15,7 @@ export const aDrill = (stage: Stage, change: Partial<Drill> = {}): Drill => ({
   summary: 'pretend to do something',
   action: (node) => `do something to ${node}`,
   budget: () => ({ gapMs: 60_000, failedRequests: 'in the gap' }),
+  loss: 'services',
   successor: 'another node',
   inject: async (_, node) => {
     stage.done.push(`inject ${node}`);

@@ -1,13 +1,14 @@
 /** Checks whether planned work is possible now: another node must be able to serve the visitors. */
+
 import { fileWord } from '../../command/quote.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
 import { nearest } from '../../diagnostic/nearest.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
 import type { PlannedWork } from '../../plan/impact/planned-work.ts';
-import { statusParts } from '../../subjects/subject-list.ts';
 import { releasesDiffer } from '../../subjects/updates/findings.ts';
 import type { ClusterStatus, NodeStatus } from '../../work/status/cluster-status.ts';
+import { obstaclesTo, successorsOf, unfitFor } from '../../work/status/take-away.ts';
 
 /** The requested work. A move may omit its target node. */
 export type WorkWish =
@@ -106,76 +107,12 @@ export const checkWork = (wish: WorkWish, config: ClusterConfig, status: Cluster
   if (wish.kind === 'standby' && node.state === 'standby') return unchanged(`${node.name} is already in standby.`);
   const faults = [
     ...(wish.kind === 'reboot' ? checkReboot(node, config, status) : []),
-    ...checkOthers(node, config, status),
+    ...obstaclesTo(wish.kind === 'reboot' ? 'shutdown' : 'services', node.name, config, status),
   ];
   return faults.length > 0 ? refused(...faults) : { kind: 'fit', work: wish };
 };
 
-/** Finds the nodes that could take over, and why others could not. */
-const successorsOf = (
-  leaving: string,
-  { file }: ClusterConfig,
-  { nodes, findings: all }: ClusterStatus,
-): { readonly ready: readonly string[]; readonly others: readonly Unfit[] } => {
-  // A page that is late everywhere is no worse on another node.
-  const isLateToo = all.some(({ code, host }) => code === silent && host === leaving);
-  const findings = all.filter(({ code }) => !(isLateToo && code === silent));
-  const judged = nodes
-    .filter(({ name }) => name !== leaving)
-    .map((node) => ({ node, unfit: unfitFor(node, file, findings) }));
-  return {
-    ready: judged.flatMap(({ node, unfit }) => (unfit === undefined ? [node.name] : [])),
-    others: judged.flatMap(({ unfit }) => unfit ?? []),
-  };
-};
-
-interface Unfit {
-  readonly why: string;
-  readonly remedy: string;
-}
-
-const silent = 'status/instance-silent';
-
-const cold = new Set(statusParts.flatMap(({ preventsTakeover = [] }) => preventsTakeover));
-
-/** Why this node could not serve visitors now. */
-const unfitFor = (
-  { name, state }: NodeStatus,
-  file: string,
-  findings: ClusterStatus['findings'],
-): Unfit | undefined => {
-  const why = `${name} is ${state === 'standby' ? 'in standby' : state}`;
-  if (findings.some(({ code, host }) => code === 'status/node-missed-apply' && host === name))
-    return { why: `${name} has missed an apply`, remedy: `Update it first: relais apply${fileWord(file)}` };
-  if (state === 'standby' || state === 'maintenance')
-    return { why, remedy: `Let ${name} serve first: relais resume ${name}${fileWord(file)}` };
-  if (state !== 'online')
-    return { why, remedy: `Bring ${name} back first. To see its problem: relais status${fileWord(file)}` };
-  const found = findings.find(({ code, host }) => cold.has(code) && host === name);
-  return found && { why: found.message.replace(/\.$/, ''), remedy: found.remedy };
-};
-
-const checkOthers = (node: NodeStatus, config: ClusterConfig, status: ClusterStatus): readonly Diagnostic[] => {
-  const held = status.services
-    .filter(({ carriers, holders }) => [...carriers, ...holders].includes(node.name))
-    .map(({ name }) => name);
-  const { ready, others } = successorsOf(node.name, config, status);
-  if (held.length === 0 || ready.length > 0) return [];
-  return [
-    fault('work/nobody-left', {
-      message: `No other node could serve ${joinNames(held)} without ${node.name}: ${others.length === 0 ? 'it is the only node' : others.map(({ why }) => why).join('; ')}.`,
-      remedy: others[0]?.remedy ?? 'Add a second node to the file, then run relais apply.',
-      place: config.nodes.find(({ name }) => name === node.name)?.place,
-      host: node.name,
-    }),
-  ];
-};
-
-const checkReboot = (
-  node: NodeStatus,
-  config: ClusterConfig,
-  { quorum, findings }: ClusterStatus,
-): readonly Diagnostic[] => {
+const checkReboot = (node: NodeStatus, config: ClusterConfig, { findings }: ClusterStatus): readonly Diagnostic[] => {
   const about = { host: node.name, place: config.nodes.find(({ name }) => name === node.name)?.place };
   if (node.ssh !== 'reached')
     return [
@@ -195,15 +132,6 @@ const checkReboot = (
             ...about,
             message: `${node.name} does not start the cluster at boot, so it would not rejoin automatically.`,
             remedy: `To enable it: relais apply${fileWord(config.file)}`,
-          }),
-        ]
-      : []),
-    ...(quorum !== undefined && node.corosync === 'active' && quorum.votes - 1 < quorum.needed
-      ? [
-          fault('work/loses-quorum', {
-            ...about,
-            message: `All services would stop while ${node.name} boots: only ${quorum.votes - 1} of ${quorum.expected} votes would be left, and ${quorum.needed} are needed.`,
-            remedy: `Bring the other votes back first: relais status${fileWord(config.file)}`,
           }),
         ]
       : []),

@@ -1,10 +1,12 @@
 /** Moves all services away from a node, and lets it serve again. */
+
 import { type Command, command, script, withTimeout } from '../../command/command.ts';
 import { type Diagnostic, isFault } from '../../diagnostic/diagnostic.ts';
+import { runStep, StepFailed } from '../../progress/run-step.ts';
 import type { ActionContext } from '../action-context.ts';
 import { awaitWell } from '../await-well.ts';
 import { servicesOn, untilReadyToLeave } from './ready-to-leave.ts';
-import { hostOf, lookAgain, mustRun, step, type WorkContext, WorkFault } from './work-step.ts';
+import { hostOf, lookAgain, mustRun, type WorkContext } from './work-step.ts';
 
 /**
  * Puts the node in standby and waits until its services answer elsewhere. If they do not, ends the standby.
@@ -21,7 +23,7 @@ export const leaveNode = async (
   await untilReadyToLeave(leaving, on, context);
   context.leaves?.(`${node} may be in standby. Let it serve again: relais resume ${node}`);
   try {
-    await step(on.report, 'standby', `move all services away from ${node}`, async () => {
+    await runStep(on.report, { id: 'standby', title: `move all services away from ${node}` }, async () => {
       await mustRun(asked, command('crm_standby', '--node', node, '--lifetime', lifetime, '--update', 'on'));
       await mustRun(asked, untilIdle, context.signal);
     });
@@ -29,13 +31,13 @@ export const leaveNode = async (
     // Requests that were still running may have written more files.
     await untilReadyToLeave(leaving, on, context, ['last']);
   } catch (error) {
-    if (context.signal.aborted || !(error instanceof WorkFault)) {
+    if (context.signal.aborted || !(error instanceof StepFailed)) {
       if (lifetime === 'reboot') await resumeNode(node, on);
       throw error;
     }
     await resumeNode(node, on);
     const { message, remedy, ...rest } = error.diagnostic;
-    throw new WorkFault(
+    throw new StepFailed(
       {
         ...rest,
         message: `The cluster was not healthy without ${node}, so relais ended its standby. ${message}`,
@@ -47,13 +49,15 @@ export const leaveNode = async (
 };
 
 export const resumeNode = (node: string, on: WorkContext): Promise<void> =>
-  step(on.report, 'resume', `let ${node} serve again`, () => mustRun(hostOf(on, on.before.viewOf ?? ''), resume(node)));
+  runStep(on.report, { id: 'resume', title: `let ${node} serve again` }, () =>
+    mustRun(hostOf(on, on.before.viewOf ?? ''), resume(node)),
+  );
 
 export const untilWell = (on: WorkContext, context: ActionContext): Promise<void> =>
-  step(on.report, 'settle', 'wait until the cluster is healthy', async () => {
+  runStep(on.report, { id: 'settle', title: 'wait until the cluster is healthy' }, async () => {
     const unwell = await awaitWell(on, (text) => on.report({ kind: 'line', id: 'settle', text }), context);
     context.signal.throwIfAborted();
-    if (unwell !== undefined && (await newFaults(on)).length > 0) throw new WorkFault(unwell);
+    if (unwell !== undefined && (await newFaults(on)).length > 0) throw new StepFailed(unwell);
   });
 
 /** Returns only faults that did not exist before the work. */

@@ -1,12 +1,13 @@
 /** Before services leave a node, each subject waits until the other nodes have all that it needs. */
+import { runStep, StepFailed } from '../../progress/run-step.ts';
 import type { BeforeMove, Move } from '../../subjects/lifecycle.ts';
 import { subjects } from '../../subjects/subject-list.ts';
 import type { ActionContext } from '../action-context.ts';
-import { hostOf, step, type WorkContext, WorkFault } from './work-step.ts';
+import { hostOf, type WorkContext } from './work-step.ts';
 
 type Leaving = Pick<Move, 'from' | 'to' | 'services'>;
 
-/** @throws WorkFault when the services have to stay */
+/** @throws StepFailed when the services have to stay */
 export const untilReadyToLeave = async (
   leaving: Leaving,
   on: WorkContext,
@@ -21,9 +22,9 @@ export const untilReadyToLeave = async (
       const wait = beforeMove !== 'nothing' && beforeMove.stage === stage ? beforeMove.waitOf(move) : undefined;
       if (wait === undefined) continue;
       const id = `${leaving.from}/${wait.id}`;
-      await step(on.report, id, wait.title, async () => {
+      await runStep(on.report, { id, title: wait.title }, async () => {
         const refusal = await wait.run((text) => on.report({ kind: 'line', id, text }));
-        if (refusal !== undefined) throw new WorkFault(refusal);
+        if (refusal !== undefined) throw new StepFailed(refusal);
       });
     }
 };

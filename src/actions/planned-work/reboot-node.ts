@@ -1,11 +1,13 @@
 /** Reboots a node, and waits until it is a member of the cluster again. */
+
 import { command, withTimeout } from '../../command/command.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
+import { runStep, StepFailed } from '../../progress/run-step.ts';
 import { observeStatus } from '../../work/status/observe-status.ts';
 import type { ActionContext } from '../action-context.ts';
 import { inTime } from './downtime.ts';
-import { hostOf, step, type WorkContext, WorkFault } from './work-step.ts';
+import { hostOf, type WorkContext } from './work-step.ts';
 
 /** Servers with much memory test it for minutes. */
 const longestBootMs = 15 * 60_000;
@@ -30,9 +32,9 @@ export const rebootMachine = (
   { config, report }: Pick<WorkContext, 'config' | 'report'>,
   context: ActionContext,
 ): Promise<void> =>
-  step(report, 'reboot', `reboot ${host.name}`, async () => {
+  runStep(report, { id: 'reboot', title: `reboot ${host.name}` }, async () => {
     const before = await bootOf(host, context.signal);
-    if (before === undefined) throw new WorkFault(notBack(host.name, 'does not say when it booted'));
+    if (before === undefined) throw new StepFailed(notBack(host.name, 'does not say when it booted'));
     await host.run(withTimeout(command('systemctl', '--no-block', 'reboot'), 10_000)).catch(ignoreLoss);
     await closeAnew(host);
     await until(longestBootMs, context.signal, notBack(host.name, 'has not come back'), async () => {
@@ -44,7 +46,7 @@ export const rebootMachine = (
 
 /** Waits until the node is a member again. Its services may return only then. */
 export const awaitMember = (node: string, on: WorkContext, context: ActionContext): Promise<void> =>
-  step(on.report, 'join', `wait until ${node} is back in the cluster`, () =>
+  runStep(on.report, { id: 'join', title: `wait until ${node} is back in the cluster` }, () =>
     until(longestJoinMs, context.signal, notBack(node, 'runs, but has not rejoined the cluster'), async () => {
       const { nodes } = await observeStatus(on.config, on.hosts, { signal: context.signal });
       return nodes.some(({ name, state }) => name === node && (state === 'online' || state === 'standby'));
@@ -82,13 +84,13 @@ const bootOf = async (host: Host, signal: AbortSignal): Promise<string | undefin
 const until = async (
   limitMs: number,
   signal: AbortSignal,
-  otherwise: WorkFault['diagnostic'],
+  otherwise: StepFailed['diagnostic'],
   isSo: () => Promise<boolean>,
 ): Promise<void> => {
   const endMs = performance.now() + limitMs;
   while (!(await isSo())) {
     signal.throwIfAborted();
-    if (performance.now() > endMs) throw new WorkFault(otherwise);
+    if (performance.now() > endMs) throw new StepFailed(otherwise);
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }
   signal.throwIfAborted();

@@ -1,7 +1,9 @@
 /** Executes planned work, measures what visitors notice, and waits until the cluster is healthy. */
+
 import { type Command, script, withTimeout } from '../../command/command.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { PlannedWork } from '../../plan/impact/planned-work.ts';
+import { runStep } from '../../progress/run-step.ts';
 import { addressId } from '../../subjects/address/address-resource.ts';
 import { databaseProgram } from '../../subjects/database/database-fact.ts';
 import type { ClusterStatus, Verdict } from '../../work/status/cluster-status.ts';
@@ -11,7 +13,7 @@ import { leaveNode, resumeNode, untilWell } from './leave-node.ts';
 import { untilReadyToLeave } from './ready-to-leave.ts';
 import { rebootNode } from './reboot-node.ts';
 import { type VisitorsSaw, watchVisitors } from './watch-visitors.ts';
-import { hostOf, lookAgain, mustRun, outcomeOf, step, type WorkContext, type WorkOutcome } from './work-step.ts';
+import { hostOf, lookAgain, mustRun, outcomeOf, type WorkContext, type WorkOutcome } from './work-step.ts';
 
 export interface WorkResult extends WorkOutcome {
   readonly work: PlannedWork;
@@ -67,7 +69,7 @@ const carryOut = async (work: PlannedWork, on: WorkContext, context: ActionConte
     case 'move': {
       const [from = ''] = before.services.find(({ name }) => name === work.service)?.carriers ?? [];
       await untilReadyToLeave({ from, to: work.node, services: [work.service] }, on, context);
-      await step(on.report, 'move', `move ${work.service} to ${work.node}`, () =>
+      await runStep(on.report, { id: 'move', title: `move ${work.service} to ${work.node}` }, () =>
         mustRun(asked, move(addressId({ name: work.service }), work.node)),
       );
       break;
@@ -85,7 +87,7 @@ const carryOut = async (work: PlannedWork, on: WorkContext, context: ActionConte
       break;
     case 'maintenance':
       await pauseDatabases(work.mode, on);
-      await step(on.report, 'maintenance', `switch maintenance mode ${work.mode}`, () =>
+      await runStep(on.report, { id: 'maintenance', title: `switch maintenance mode ${work.mode}` }, () =>
         mustRun(asked, maintenance(work.mode)),
       );
       if (work.mode === 'on') return;

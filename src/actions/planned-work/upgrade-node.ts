@@ -1,11 +1,13 @@
 /** Upgrades Debian's packages on one node, which is in standby during that time. */
+
 import { type Command, script, withTimeout } from '../../command/command.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { installMarker, upgradeMarker } from '../../facts/packages.ts';
 import type { Host } from '../../hosts/host.ts';
 import { aptScript } from '../../plan/elements/packages.ts';
+import { runStep, StepFailed } from '../../progress/run-step.ts';
 import { daemonUnits } from '../../subjects/updates/updates.ts';
-import { step, type WorkContext, WorkFault } from './work-step.ts';
+import type { WorkContext } from './work-step.ts';
 
 export interface Upgradable {
   readonly node: string;
@@ -58,7 +60,7 @@ find_outdated "$@" | sed 's/^/outdated /'`;
 /**
  * Updates apt's package lists first.
  * @param units that the cluster starts and stops
- * @throws WorkFault when apt fails, HostError when the host is lost
+ * @throws StepFailed when apt fails, HostError when the host is lost
  */
 export const lookForUpgrades = async (
   host: Host,
@@ -68,7 +70,7 @@ export const lookForUpgrades = async (
   const asked = withTimeout(script(lookScript, upgradeMarker, installMarker, ...units), 10 * 60_000);
   const { exitCode, stdout, stderr } = await host.run(asked, { signal });
   if (exitCode !== 0)
-    throw new WorkFault(
+    throw new StepFailed(
       fault('upgrade/apt-refuses', {
         host: host.name,
         message: `apt on ${host.name} can't list the available upgrades.`,
@@ -105,12 +107,12 @@ rm -f ${installMarker}`;
 export const countOf = ({ length }: Upgradable['packages']): string => `${length} package${length === 1 ? '' : 's'}`;
 
 export const upgradePackages = (host: Host, { packages }: Upgradable, { report }: WorkContext): Promise<void> =>
-  step(report, `${host.name}/packages`, `upgrade ${countOf(packages)} on ${host.name}`, async () => {
+  runStep(report, { id: `${host.name}/packages`, title: `upgrade ${countOf(packages)} on ${host.name}` }, async () => {
     const { exitCode, stderr } = await host.run(withTimeout(script(aptScript(inside)), 60 * 60_000), {
       onLine: (text) => report({ kind: 'line', id: `${host.name}/packages`, text }),
     });
     if (exitCode === 0) return;
-    throw new WorkFault(
+    throw new StepFailed(
       fault('upgrade/packages-failed', {
         host: host.name,
         message: `apt could not upgrade all packages on ${host.name}. This node stays in standby. The other nodes serve, and were not changed after it.`,

@@ -1,13 +1,16 @@
 /** Upgrades Debian's packages on all nodes, one after the other, while the others serve. Continues an interrupted upgrade. */
+import { fileWord } from '../../command/quote.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
 import { HostError } from '../../hosts/host.ts';
 import type { Effect } from '../../plan/impact/impact.ts';
 import { onceItLasts, stream } from '../../progress/progress.ts';
+import { runStep, StepFailed } from '../../progress/run-step.ts';
 import { engineOf } from '../../subjects/database/engines.ts';
 import { releasesDiffer, releaseUnfinished } from '../../subjects/updates/findings.ts';
 import { unitsInCluster } from '../../subjects/updates/updates.ts';
 import type { ClusterStatus, Verdict } from '../../work/status/cluster-status.ts';
+import { obstaclesTo } from '../../work/status/take-away.ts';
 import type { ActionContext } from '../action-context.ts';
 import { lockReached } from '../lock-nodes.ts';
 import { hostFault, hostsOnDemand } from '../open-hosts.ts';
@@ -27,16 +30,7 @@ import {
   upgradePackages,
 } from './upgrade-node.ts';
 import { type VisitorsSaw, watchVisitors } from './watch-visitors.ts';
-import {
-  hostOf,
-  lookAgain,
-  mustRun,
-  outcomeOf,
-  step,
-  type WorkContext,
-  WorkFault,
-  type WorkOutcome,
-} from './work-step.ts';
+import { hostOf, lookAgain, mustRun, outcomeOf, type WorkContext, type WorkOutcome } from './work-step.ts';
 import { namesOf } from './work-text.ts';
 
 type UpgradePrediction =
@@ -100,7 +94,7 @@ export const predictUpgrade = async (config: ClusterConfig, context: ActionConte
           return context.signal.aborted ? { kind: 'interrupted' } : { kind: 'fit', nodes, interruptions };
         } catch (error) {
           if (context.signal.aborted) return { kind: 'interrupted' };
-          if (error instanceof WorkFault) return { kind: 'refused', diagnostics: [error.diagnostic] };
+          if (error instanceof StepFailed) return { kind: 'refused', diagnostics: [error.diagnostic] };
           if (error instanceof HostError) return { kind: 'refused', diagnostics: [hostFault(error, config.nodes)] };
           throw error;
         }
@@ -136,18 +130,21 @@ const databaseUnit = (config: ClusterConfig): readonly string[] => engineOf(conf
 
 /** Requires all nodes to be online, except one that an earlier upgrade left in standby. */
 const checkCluster = (
-  { file }: ClusterConfig,
-  { nodes, findings }: ClusterStatus,
+  config: ClusterConfig,
+  status: ClusterStatus,
   upgrades: readonly Upgradable[],
 ): readonly Diagnostic[] => {
+  const { nodes, findings } = status;
   const begun = new Set(upgrades.flatMap(({ node, upgrade }) => (upgrade === 'begun' ? [node] : [])));
   const away = nodes.filter(({ name, state }) => state !== 'online' && !begun.has(name));
   const faults = findings.filter(isFault);
-  if (away.length === 0 && faults.length === 0) return [];
+  // Any upgrade may restart Corosync, or ask for a reboot.
+  const first = upgrades[0]?.node ?? '';
+  if (away.length === 0 && faults.length === 0) return obstaclesTo('shutdown', first, config, status);
   return [
     fault('upgrade/not-well', {
       message: `Upgrade not started: ${away.length === 0 ? 'the cluster is not healthy' : away.map(({ name, state }) => `${name} is ${state === 'standby' ? 'in standby' : state}`).join(', ')}. Nothing was changed.`,
-      remedy: `To see how to fix this: relais status${file === 'relais.yaml' ? '' : ` ${file}`}`,
+      remedy: `To see how to fix this: relais status${fileWord(config.file)}`,
     }),
     ...faults,
   ];
@@ -200,7 +197,7 @@ const upgradeAll = async (
     async () => {
       const found = await upgradables(on, on.before, context);
       const [unfit] = found.length === 0 ? [] : checkCluster(on.config, on.before, found);
-      if (unfit !== undefined) throw new WorkFault(unfit);
+      if (unfit !== undefined) throw new StepFailed(unfit);
       nodes = found.map(({ node, packages }) => ({ node, packages, outcome: 'not reached' }));
       const told = (node: string, outcome: UpgradedNode['outcome']): void => {
         nodes = nodes.map((each) => (each.node === node ? { ...each, outcome } : each));
@@ -225,12 +222,12 @@ const upgradeAll = async (
   };
 };
 
-/** @throws WorkFault when visitors would notice the standby of the node */
+/** @throws StepFailed when visitors would notice the standby of the node */
 const mustGoUnnoticed = async (node: string, { config, hosts }: WorkContext, context: ActionContext): Promise<void> => {
   const leave = await lookAndPredict({ kind: 'standby', node }, config, hosts, context);
   const noticed = leave.kind === 'fit' ? leave.impact.effects.filter(({ effect }) => effect === 'interrupted') : [];
   if (noticed.length === 0) return;
-  throw new WorkFault(
+  throw new StepFailed(
     fault('upgrade/next-interrupts', {
       host: node,
       message: `${node} is next, but visitors of ${namesOf(noticed)} would notice its upgrade. relais has not asked you about this yet, so ${node} was not changed.`,
@@ -252,7 +249,7 @@ const upgradeNode = async (
     await mustRun(host, setMark);
     await leaveNode(node, 'forever', on, context).catch(async (error: unknown) => {
       // leaveNode has ended the standby.
-      if (error instanceof WorkFault) await mustRun(host, clearMark);
+      if (error instanceof StepFailed) await mustRun(host, clearMark);
       throw error;
     });
   }
@@ -264,8 +261,10 @@ const upgradeNode = async (
   const isRebooted = await askReboot(host);
   if (isRebooted) await rebootNode(node, on, context);
   else {
-    await step(on.report, `${node}/restart`, `restart the cluster software on ${node} if it was upgraded`, () =>
-      mustRun(host, restartCluster),
+    await runStep(
+      on.report,
+      { id: `${node}/restart`, title: `restart the cluster software on ${node} if it was upgraded` },
+      () => mustRun(host, restartCluster),
     );
     await awaitMember(node, on, context);
   }

@@ -1,9 +1,12 @@
-/** Runs the steps of planned work, reports their progress, and turns errors into results. */
+/** The context of planned work, and its errors as results. */
+
 import type { Command } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
+import { runCommands } from '../../hosts/run-commands.ts';
 import type { Report } from '../../progress/progress.ts';
+import { StepFailed } from '../../progress/run-step.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 import { observeStatus } from '../../work/status/observe-status.ts';
 import type { ActionContext } from '../action-context.ts';
@@ -23,19 +26,6 @@ export interface WorkContext {
   readonly onDatabasePause?: (ms: number) => void;
 }
 
-/** A failed step. Thrown inside the work; callers get its diagnostic. */
-export class WorkFault extends Error {
-  override readonly name = 'WorkFault';
-  readonly diagnostic: Diagnostic;
-  readonly outcome: 'put back' | 'failed';
-
-  constructor(diagnostic: Diagnostic, outcome: 'put back' | 'failed' = 'failed') {
-    super(diagnostic.message);
-    this.diagnostic = diagnostic;
-    this.outcome = outcome;
-  }
-}
-
 export interface WorkOutcome {
   /** `put back`: visitors got no page any more, so the work was undone. */
   readonly outcome: 'done' | 'put back' | 'failed' | 'interrupted';
@@ -53,7 +43,7 @@ export const outcomeOf = async (
     return { outcome: 'done', diagnostics: [] };
   } catch (error) {
     if (signal.aborted) return { outcome: 'interrupted', diagnostics: [] };
-    if (error instanceof WorkFault) return { outcome: error.outcome, diagnostics: [error.diagnostic] };
+    if (error instanceof StepFailed) return { outcome: error.outcome, diagnostics: [error.diagnostic] };
     if (error instanceof HostError) return { outcome: 'failed', diagnostics: [hostFault(error, nodes)] };
     throw error;
   }
@@ -77,12 +67,10 @@ export const hostOf = ({ hosts }: Pick<WorkContext, 'hosts'>, node: string): Hos
   return host;
 };
 
-/** @throws WorkFault when the exit code is not 0 */
+/** @throws StepFailed when the exit code is not 0 */
 export const mustRun = async (host: Host, what: Command, signal?: AbortSignal): Promise<void> => {
-  const { exitCode, stderr } = await host.run(what, { signal });
-  if (exitCode === 0) return;
   const program = what.argv[0] === 'sh' ? 'Pacemaker' : `\`${what.argv.join(' ')}\``;
-  throw new WorkFault(
+  await runCommands(host, [what], { signal }, ({ exitCode, stderr }) =>
     fault('work/step-failed', {
       host: host.name,
       message: `${program} failed on ${host.name} (exit code ${exitCode}).`,
@@ -90,20 +78,4 @@ export const mustRun = async (host: Host, what: Command, signal?: AbortSignal): 
       detail: stderr.trim().split('\n').slice(-5).join('\n'),
     }),
   );
-};
-
-/** Reports the start and end of one step. @throws what the work throws */
-export const step = async (report: Report, id: string, title: string, work: () => Promise<void>): Promise<void> => {
-  const began = performance.now();
-  const elapsedMs = (): number => performance.now() - began;
-  report({ kind: 'started', id, title });
-  try {
-    await work();
-    report({ kind: 'finished', id, title, outcome: 'done', elapsedMs: elapsedMs() });
-  } catch (error) {
-    if (error instanceof WorkFault)
-      report({ kind: 'failed', id, title, diagnostic: error.diagnostic, elapsedMs: elapsedMs() });
-    else report({ kind: 'finished', id, title, outcome: 'cut short', elapsedMs: elapsedMs() });
-    throw error;
-  }
 };

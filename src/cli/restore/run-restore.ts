@@ -1,4 +1,5 @@
 /** Runs `relais restore --from STORE MACHINE MACHINE`: one question, then the data, then the ordinary apply. */
+
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { openHost } from '../../actions/open-hosts.ts';
@@ -11,8 +12,9 @@ import type { LogIn } from '../../extras/restore/old-setup.ts';
 import { type Prepared, prepareRestore, type Wishes } from '../../extras/restore/prepare-restore.ts';
 import { type Access, removeProgram } from '../../extras/restore/restore-program.ts';
 import { bringServerBack, type PreparedServer } from '../../extras/restore/single-server.ts';
-import { orFaults, type Watched } from '../../extras/restore/steps.ts';
+import type { Watched } from '../../extras/restore/steps.ts';
 import { stream } from '../../progress/progress.ts';
+import { untilFailure } from '../../progress/run-step.ts';
 import { passwordName } from '../../subjects/offsite/make-offsite.ts';
 import { readStore } from '../../subjects/offsite/store-address.ts';
 import { askSecret, askYes } from '../ask-yes.ts';
@@ -75,7 +77,7 @@ const restoreServer = async (prepared: PreparedServer, flags: RestoreFlags, cliC
 
 const follow = <T>(work: (watched: Watched) => Promise<T>, cliContext: CliContext) =>
   actionContext(cliContext, 'auto').follow(
-    stream((report) => orFaults(() => work({ report, signal: cliContext.signal }))),
+    stream((report) => untilFailure(() => work({ report, signal: cliContext.signal }))),
   );
 
 const stop = (diagnostics: readonly Diagnostic[], cliContext: CliContext, code = 1): void => {

@@ -87,6 +87,17 @@ export const backup: Verb = (program, cliContext) => {
       const { runBackupKey } = await import('../run-backup-store.ts');
       await runBackupKey(path, cliContext);
     });
+  parent
+    .command('check-password')
+    .summary('check your copy of the password of the backups')
+    .description(
+      'Asks for the password as you keep it in another place, and compares it with that of the nodes. Without a terminal, it is read from standard input.',
+    )
+    .argument('[file]', 'the file', 'relais.yaml')
+    .action(async (path: string) => {
+      const { runCheckPassword } = await import('../run-backup-store.ts');
+      await runCheckPassword(path, cliContext);
+    });
   addSingleServer(parent, cliContext);
 };
 

@@ -45,7 +45,7 @@ export const init: Verb = (program, cliContext) => {
       `
 Examples:
   relais init
-  relais init --node lan-master=192.0.2.11 --node lan-slave=192.0.2.12 \\
+  relais init --node web1=192.0.2.11 --node web2=192.0.2.12 \\
               --address 192.0.2.10/24 --site www.example.org=./site
   relais init … --site app.example.org=http://127.0.0.1:3000 --unit myapp
   relais init ./compose.yaml`,

@@ -21,6 +21,9 @@ export const status: Verb = (program, cliContext) => {
         .default('text'),
     )
     .option('--watch [seconds]', 'refresh every 2 seconds, or as often as given, until Ctrl-C', readSeconds)
+    .addOption(
+      new Option('--checklist', 'show what is open before going live; exits with 1 if anything is').conflicts('watch'),
+    )
     .option(
       '--timeout <seconds>',
       'how long to wait for a node, and three times as long for the answers of an overloaded one',

@@ -1,7 +1,7 @@
 /** All rules about several fields. A new rule needs a line here. */
 
+import { serviceKinds } from '../../subjects/service-kinds.ts';
 import { subjects } from '../../subjects/subject-list.ts';
-import { serviceKinds } from '../../subjects/websites/service-kinds.ts';
 import type { Rule } from '../draft.ts';
 import { failoverFigures } from './failover.ts';
 import { knownNodes, nodeCount, nodeLinks, numberedNodes } from './nodes.ts';

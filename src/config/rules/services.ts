@@ -1,7 +1,7 @@
 /** Rules about services: addresses, ports, servers and the names of their sites. */
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import { parseIp, printIp } from '../../net/ip.ts';
-import { serviceKinds } from '../../subjects/websites/service-kinds.ts';
+import { serviceKinds } from '../../subjects/service-kinds.ts';
 import type { Rule, Written } from '../draft.ts';
 import { isYes } from '../schema/fields.ts';
 import { valueAt } from '../yaml-path.ts';

@@ -14,9 +14,9 @@ import { jobsSchema } from '../../subjects/jobs/jobs-schema.ts';
 import { notifySchema } from '../../subjects/notify/notify-schema.ts';
 import { offsiteSchema } from '../../subjects/offsite/offsite-schema.ts';
 import { providerNameSchema, providersSchema } from '../../subjects/provider/provider-schema.ts';
+import { serviceKinds } from '../../subjects/service-kinds.ts';
 import { tlsSchema } from '../../subjects/tls/tls-schema.ts';
 import { syncSchema } from '../../subjects/uploads/synced-folder-schema.ts';
-import { serviceKinds } from '../../subjects/websites/service-kinds.ts';
 import { expectUrlSchema } from '../../subjects/websites/sites-schema.ts';
 import { workersSchema } from '../../subjects/workers/workers-schema.ts';
 import { nameOf, textOf } from '../grammar/grammar.ts';
@@ -102,7 +102,7 @@ const service = z.strictObject({
   prefer: described(
     z.string(),
     'The node to which the service moves back automatically when that node works again. Default: the service stays where it is.',
-    'lan-master',
+    'web1',
   ).optional(),
   ...serverFields,
   tls: tlsSchema.optional(),
@@ -165,10 +165,10 @@ const nodesSchema = described(
     ),
     'config/no-node',
     'there is no node in it.',
-    'Add at least two machines, each with its address: lan-master: 192.168.78.133.',
+    'Add at least two machines, each with its address: web1: 192.168.78.133.',
   ),
   'The machines of the cluster, by their host names (`uname -n` prints them). Their order sets the node IDs of Corosync.',
-  { 'lan-master': '192.168.78.133', 'lan-slave': { address: '192.168.78.134' } },
+  { web1: '192.168.78.133', web2: { address: '192.168.78.134' } },
 );
 
 export const fileSchema = z

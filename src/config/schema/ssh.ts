@@ -11,7 +11,7 @@ const sshHost = textOf({
     // A Host in ~/.ssh/config may have the same names as a node.
     return text.includes('@') ? 'contains “@”, but the user has its own field' : whyNotNodeName(text);
   },
-  remedy: 'Write a name, an address, or a Host of your ~/.ssh/config: host: lan-slave.example.org.',
+  remedy: 'Write a name, an address, or a Host of your ~/.ssh/config: host: web2.example.org.',
 });
 
 const userName = textOf({
@@ -30,7 +30,7 @@ export const sshSchema = described(
     host: described(
       sshHost,
       'The destination for ssh: a name, an address, or a Host of ~/.ssh/config. Default: the address of the node.',
-      'lan-slave.example.org',
+      'web2.example.org',
     ).optional(),
     user: described(
       userName,

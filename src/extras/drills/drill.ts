@@ -6,6 +6,7 @@ import type { Host } from '../../hosts/host.ts';
 import type { Budget } from '../../plan/impact/fault-budget.ts';
 import type { Report } from '../../progress/progress.ts';
 import type { NodeStatus } from '../../work/status/cluster-status.ts';
+import type { Loss } from '../../work/status/take-away.ts';
 
 export interface Drill {
   readonly name: string;
@@ -15,6 +16,8 @@ export interface Drill {
   readonly summary: string;
   /** Describes the fault, such as `stop the cluster on lan-master`. */
   readonly action: (node: string) => string;
+  /** The part of the node that the cluster loses. */
+  readonly loss: Loss;
   /** Allowed interruption until the page is back. */
   readonly budget: (failover: FailoverConfig) => Budget;
   /** `another node`: the drill fails when no other node takes over. */
@@ -23,7 +26,7 @@ export interface Drill {
   readonly cleanupHint: string;
   /** Returns why this drill is not possible here; absent when it only needs a healthy cluster. */
   readonly check?: (context: DrillContext, holder: NodeStatus | undefined) => Promise<readonly Diagnostic[]>;
-  /** Causes the fault on the node that has the address. @throws DrillFault, HostError */
+  /** Causes the fault on the node that has the address. @throws StepFailed, HostError */
   readonly inject: (context: DrillContext, node: string) => Promise<void>;
   /** Repairs the fault. Also called when `inject` failed, and again while the earlier state is not restored. */
   readonly restore: (context: DrillContext, node: string) => Promise<void>;
@@ -85,15 +88,4 @@ export interface HoldersSeen {
   readonly hosts: readonly string[];
   /** Holders of the address over time, in ms since the epoch by this machine's clock. */
   readonly turns: readonly { readonly atMs: number; readonly hosts: readonly string[] }[];
-}
-
-/** A failed step. Thrown inside the drill; callers get its diagnostic. */
-export class DrillFault extends Error {
-  override readonly name = 'DrillFault';
-  readonly diagnostic: Diagnostic;
-
-  constructor(diagnostic: Diagnostic) {
-    super(diagnostic.message);
-    this.diagnostic = diagnostic;
-  }
 }

@@ -2,8 +2,8 @@
 import { command, script } from '../../command/command.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { faultBudgets } from '../../plan/impact/fault-budget.ts';
+import { configuredKinds } from '../../subjects/service-kinds.ts';
 import { reloadCommand } from '../../subjects/websites/restart/server-reload.ts';
-import { configuredKinds } from '../../subjects/websites/service-kinds.ts';
 import { type Drill, withServer } from './drill.ts';
 import { onNode, undoneWithin } from './run-on-node.ts';
 
@@ -13,6 +13,7 @@ export const errorPage: Drill = {
   summary: 'make every page answer with error 500 on the node that has the address',
   action: (node) => `make every page answer with error 500 on ${node}`,
   budget: faultBudgets['error-page'],
+  loss: 'services',
   successor: 'any node',
   cleanupHint: `The node that had the address may still answer with errors. This ends ${undoneWithin}.`,
   check: async (context) => {

@@ -3,7 +3,7 @@ import { fault } from '../../diagnostic/diagnostic.ts';
 import { faultBudgets } from '../../plan/impact/fault-budget.ts';
 import type { Drill, Switch, Switches } from './drill.ts';
 
-interface Words extends Pick<Drill, 'title' | 'summary' | 'action' | 'successor' | 'cleanupHint'> {
+interface Words extends Pick<Drill, 'title' | 'summary' | 'action' | 'loss' | 'successor' | 'cleanupHint'> {
   readonly name: 'power-off' | 'freeze-node' | 'pull-cable' | 'isolate';
 }
 
@@ -43,6 +43,7 @@ const power = fromOutside(
     title: 'Power cut',
     summary: 'cut the power of the node that has the address',
     action: (node) => `cut the power of ${node}`,
+    loss: 'failure',
     successor: 'another node',
     cleanupHint: 'The node that had the address may be off. Switch it on: relais lab power on NODE.',
   },
@@ -73,6 +74,7 @@ export const isolate = fromOutside('traffic', {
   summary: 'cut the cluster traffic of the node that has the address; visitors still reach it',
   action: (node) => `cut the cluster traffic of ${node}`,
   // The arbiter may decide for the node that has the address.
+  loss: 'failure',
   successor: 'any node',
   cleanupHint:
     'The cluster traffic of the node that had the address may still be cut. Reconnect it: relais lab heal NODE.',
@@ -86,6 +88,7 @@ export const pullCable = fromOutside(
     title: 'Network cable pulled',
     summary: 'pull the network cable of the node that has the address',
     action: (node) => `pull the network cable of ${node}`,
+    loss: 'failure',
     successor: 'another node',
     cleanupHint:
       'The cable of the node that had the address may still be unplugged. Reconnect it: relais lab cable heal NODE.',
@@ -99,6 +102,7 @@ export const freezeNode = fromOutside('processor', {
   title: 'A machine hangs',
   summary: 'freeze all programs of the node that has the address, as on a machine that hangs',
   action: (node) => `freeze ${node}`,
+  loss: 'failure',
   successor: 'another node',
   cleanupHint: 'The node that had the address may still be frozen. End this: relais lab thaw NODE.',
 });

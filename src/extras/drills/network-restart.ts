@@ -19,6 +19,7 @@ export const networkRestart: Drill = {
   summary: 'restart the network service of the node that has the address',
   action: (node) => `restart the network service of ${node}`,
   budget: faultBudgets['network-restart'],
+  loss: 'services',
   successor: 'any node',
   cleanupHint: 'The network service of the node that had the address may still be starting.',
   check: async (context, holder) => {

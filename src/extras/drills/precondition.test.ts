@@ -6,6 +6,7 @@ import type { Drill, DrillContext } from './drill.ts';
 import { drills } from './drill-list.ts';
 import { powerOff } from './from-outside.ts';
 import { seekPermission } from './precondition.ts';
+import { standby } from './standby.ts';
 import { stopCluster } from './stop-cluster.ts';
 
 const withNode = (name: string, change: Partial<NodeStatus>): ClusterStatus => ({
@@ -60,8 +61,30 @@ test('what was not applied yet is not drilled', async () => {
 });
 
 test('a stand-by that is not warm is not relied upon', async () => {
-  const cold = warning('status/instance-missing', { message: 'apache is not on lan-slave.', remedy: 'apply' });
-  expect(await refusalsOf({ ...aStatus, findings: [cold] })).toContain('drill/stand-by-cold');
+  for (const code of ['status/instance-missing', 'status/database-stopped']) {
+    const cold = warning(code, { host: 'lan-slave', message: 'It is not on lan-slave.', remedy: 'apply' });
+    expect(await refusalsOf({ ...aStatus, findings: [cold] })).toEqual(['drill/stand-by-cold', 'work/nobody-left']);
+  }
+});
+
+test('without the vote of the arbiter, only drills that leave the node in the cluster are allowed', async () => {
+  const status = { ...aStatus, quorum: { quorate: 'yes', votes: 2, expected: 3, needed: 2, flags: [] } } as const;
+  for (const drill of [powerOff, stopCluster])
+    expect(await refusalsOf(status, drill)).toEqual(['drill/stand-by-cold', 'work/loses-quorum']);
+  expect(await refusalsOf(status, standby)).toEqual([]);
+});
+
+test('the power is not cut while the database could not take over', async () => {
+  const nodes = [
+    { node: 'lan-master', state: 'ready' },
+    { node: 'lan-slave', state: 'copying' },
+  ];
+  const noVote = warning('status/database-vote-missing', { message: 'No vote.', remedy: 'Start it.' });
+  for (const status of [
+    { ...aStatus, database: { engine: 'mariadb', nodes } },
+    { ...aStatus, findings: [noVote] },
+  ])
+    expect(await refusalsOf(status, powerOff)).toEqual(['drill/stand-by-cold', 'work/no-failover']);
 });
 
 test('a node that would not come back by itself keeps its power', async () => {

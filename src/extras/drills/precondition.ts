@@ -1,6 +1,8 @@
 /** Checks whether a drill is allowed now: on an unhealthy cluster, it would cause an outage. */
+
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
+import { obstaclesTo } from '../../work/status/take-away.ts';
 import type { Drill, DrillContext } from './drill.ts';
 
 type Permission =
@@ -57,12 +59,15 @@ export const seekPermission = async (
     refuse('drill/not-applied', 'The cluster does not match the file.', 'Apply the file first: relais apply');
     refusals.push(...unapplied);
   }
-  const cold = status.findings.filter(
-    ({ code }) => code === 'status/instance-missing' || code === 'status/instance-silent',
-  );
-  if (cold.length > 0) {
-    refuse('drill/stand-by-cold', 'The node that would take over is not ready.', 'Fix the problems below first.');
-    refusals.push(...cold);
+  const obstacles =
+    refusals.length > 0 || holder === undefined ? [] : obstaclesTo(drill.loss, holder, context.config, status);
+  if (obstacles.length > 0) {
+    refuse(
+      'drill/stand-by-cold',
+      'The cluster could not take over now, so a drill would be an outage.',
+      'Fix the problems below first.',
+    );
+    refusals.push(...obstacles);
   }
   return refusals.length > 0 || holder === undefined
     ? { kind: 'refused', diagnostics: refusals }

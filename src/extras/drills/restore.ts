@@ -1,6 +1,8 @@
 /** Repairs the fault of a drill, and waits until the earlier state of the cluster is restored. */
+
 import { command } from '../../command/command.ts';
 import { HostError } from '../../hosts/host.ts';
+import { StepFailed } from '../../progress/run-step.ts';
 import { addressId } from '../../subjects/address/address-resource.ts';
 import { serverId, serverOf } from '../../subjects/websites/servers.ts';
 import type { Restored } from '../../work/drill-result.ts';
@@ -8,7 +10,8 @@ import { forgetFailure } from '../../work/forget-failure.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 import { isFailedAction } from '../../work/status/findings/resources.ts';
 import { observeStatus } from '../../work/status/observe-status.ts';
-import { type Drill, type DrillContext, DrillFault } from './drill.ts';
+import { forbidsLoss } from '../../work/status/take-away.ts';
+import type { Drill, DrillContext } from './drill.ts';
 
 const pollMs = 250;
 /** Repairs again after this time, because the first repair may have run before the fault was complete. */
@@ -78,7 +81,7 @@ const attempt = async (work: () => Promise<void>): Promise<string | undefined> =
     await work();
     return undefined;
   } catch (error) {
-    if (error instanceof HostError || error instanceof DrillFault) return error.message;
+    if (error instanceof HostError || error instanceof StepFailed) return error.message;
     throw error;
   }
 };
@@ -106,7 +109,8 @@ export const notAsBefore = (before: ClusterStatus, now: ClusterStatus): readonly
     return home && service.carriers[0] !== prefer ? [`${name} is on ${service.carriers[0]}, but was on ${prefer}`] : [];
   });
   // The next drill would be refused.
-  const silent = now.findings.flatMap(({ code, message }) => (code === 'status/instance-silent' ? [message] : []));
+  const known = new Set(before.findings.map(({ code }) => code));
+  const silent = now.findings.flatMap(({ code, message }) => (forbidsLoss(code) && !known.has(code) ? [message] : []));
   return [...nodes, ...resources, ...services, ...databasesBehind(before, now), ...silent, ...newFailures(before, now)];
 };
 

@@ -6,7 +6,8 @@ import { type Recording, recordedHost } from '../../../test/support/recorded-hos
 import { configFor } from '../../../test/support/sample-cluster.ts';
 import { skipWaits } from '../../../test/support/skip-waits.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
-import { type Drill, DrillFault } from './drill.ts';
+import { StepFailed } from '../../progress/run-step.ts';
+import type { Drill } from './drill.ts';
 import { type DrillOutcome, runDrill } from './run-drill.ts';
 
 const healthy = JSON.parse(
@@ -131,7 +132,7 @@ describe('a drill', () => {
     const drill = aDrill(stage, {
       inject: async () => {
         stage.done.push('tried');
-        throw new DrillFault(fault('drill/step-failed', { message, remedy: 'Look.' }));
+        throw new StepFailed(fault('drill/step-failed', { message, remedy: 'Look.' }));
       },
     });
     const outcome = await hold(stage, drill);

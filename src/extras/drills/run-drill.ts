@@ -1,15 +1,17 @@
 /** Runs the steps of a drill: check, measure, cause the fault, wait for the page, repair, evaluate. */
+
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { limitsOf, requestTimeoutMs } from '../../plan/impact/fault-budget.ts';
 import { type Progress, type Report, stream } from '../../progress/progress.ts';
+import { runStep, StepFailed, type StepName } from '../../progress/run-step.ts';
 import { pagesOf } from '../../subjects/websites/pages.ts';
 import type { DrillResult, EntryCount, Restored } from '../../work/drill-result.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 import { observeStatus } from '../../work/status/observe-status.ts';
 import { analyse, judgeByPages } from './analyse.ts';
 import { judgeEntries, judgePeace, shownWithinMs, type Unfit } from './before-fault.ts';
-import { type Drill, type DrillContext, DrillFault } from './drill.ts';
+import type { Drill, DrillContext } from './drill.ts';
 import { type AskEntryPage, type EntryWriter, entryPageOf, writeEntries } from './entries.ts';
 import { type DrillLog, makeResult } from './make-result.ts';
 import { seekPermission } from './precondition.ts';
@@ -71,7 +73,7 @@ const hold = async (options: DrillOptions, report: Report): Promise<DrillOutcome
   }
 
   const startedAt = new Date();
-  const before = await step(report, 'look', 'check the cluster', () =>
+  const before = await step(report, { id: 'look', title: 'check the cluster' }, () =>
     observeStatus(config, hosts, { signal, limits: { loginMs: 10_000, answerMs: 10_000 } }),
   );
   const permission = await seekPermission(drill, context, before, client.name);
@@ -137,8 +139,10 @@ const measurePeace = async (
   const first = await probe.until((record) => isSuccess(record), 10_000, signal);
   if (first === undefined)
     return { code: 'drill/page-not-reached', message: `${client.name} gets no page from ${service.address.ip}.` };
-  await step(report, 'steady', `measure for ${steadyMs / 1000} s before the fault, from ${client.name}`, () =>
-    passTime(probe, steadyMs, signal),
+  await step(
+    report,
+    { id: 'steady', title: `measure for ${steadyMs / 1000} s before the fault, from ${client.name}` },
+    () => passTime(probe, steadyMs, signal),
   );
   const found = analyse(probe.records, undefined, judgeByPages(pages ?? new Map()));
   return judgePeace(found, holder, nodeHeader) ?? (entries && (await judgeEntries(entries, service, signal)));
@@ -184,12 +188,12 @@ const run = async ({
     signal.throwIfAborted();
     log.actionUs = probe.nowUs();
     mark(`start: ${drill.action(holder)}`);
-    await step(report, 'action', drill.action(holder), () => drill.inject(context, holder));
+    await step(report, { id: 'action', title: drill.action(holder) }, () => drill.inject(context, holder));
     mark('fault is active');
     // The same node may still serve for a while before the fault has an effect, so its page counts only after the budget.
     const settledUs = probe.nowUs() + limits.budgetMs * 1000;
     const waitFor = drill.successor === 'another node' ? 'another node to answer' : 'the page to be back';
-    await step(report, 'takeover', `wait for ${waitFor}`, async () => {
+    await step(report, { id: 'takeover', title: `wait for ${waitFor}` }, async () => {
       const back = await probe.until(
         (record) =>
           isSuccess(record) &&
@@ -202,12 +206,14 @@ const run = async ({
       );
       mark(back?.kind === 'answered' ? `${back.node} answers` : 'nobody answers');
     });
-    await step(report, 'after', `measure for ${steadyMs / 1000} s after it`, () => passTime(probe, steadyMs, signal));
+    await step(report, { id: 'after', title: `measure for ${steadyMs / 1000} s after it` }, () =>
+      passTime(probe, steadyMs, signal),
+    );
     const status = (await options.askStatus?.()) ?? 0;
     if (status >= 500) diagnostics.push(errorPage(status));
     missingMeanwhile = (await entries?.findMissing(Math.min(shownWithinMs, entriesWithinMs), signal))?.length ?? 0;
   } catch (error) {
-    if (error instanceof DrillFault) diagnostics.push(error.diagnostic);
+    if (error instanceof StepFailed) diagnostics.push(error.diagnostic);
     else if (!(error instanceof HostError || error instanceof ProbeError || signal.aborted)) throw error;
     else if (!signal.aborted) diagnostics.push(hostFault(error as Error));
     if (signal.aborted)
@@ -218,13 +224,13 @@ const run = async ({
   } finally {
     log.restoreUs = probe.nowUs();
     mark('start of the repair');
-    restored = await step(report, 'restore', `repair ${holder}`, () =>
+    restored = await step(report, { id: 'restore', title: `repair ${holder}` }, () =>
       restore(drill, context, holder, before, restoreLimitOf(context.service)),
     );
     mark(restored.outcome === 'as-before' ? 'earlier state restored' : 'earlier state not restored');
   }
   if (!signal.aborted) {
-    await step(report, 'back', `measure for another ${steadyMs / 1000} s`, () =>
+    await step(report, { id: 'back', title: `measure for another ${steadyMs / 1000} s` }, () =>
       passTime(probe, steadyMs, signal),
     ).catch(() => {});
   }
@@ -264,29 +270,17 @@ const countEntries = async (
   { entriesWithinMs = usualEntriesWithinMs, signal }: DrillOptions,
 ): Promise<EntryCount> => {
   await entries.stop();
-  const lost = await step(report, 'entries', 'search for all entries', () =>
+  const lost = await step(report, { id: 'entries', title: 'search for all entries' }, () =>
     entries.findMissing(entriesWithinMs, signal),
   );
   return { acknowledged: entries.acknowledged.length, missingMeanwhile, lost };
 };
 
-/** Reports the start and end of one step. @throws what the work throws */
-const step = async <T>(report: Report, id: string, title: string, work: () => Promise<T>): Promise<T> => {
-  const startMs = performance.now();
-  const elapsedMs = (): number => performance.now() - startMs;
-  report({ kind: 'started', id, title });
-  try {
-    const result = await work();
-    report({ kind: 'finished', id, title, outcome: 'done', elapsedMs: elapsedMs() });
-    return result;
-  } catch (error) {
+const step = <T>(report: Report, name: StepName, work: () => Promise<T>): Promise<T> =>
+  runStep(report, name, work, undefined, (error) => {
     const message = `Interrupted: ${error instanceof Error ? error.message : error}`;
-    const diagnostic =
-      error instanceof DrillFault ? error.diagnostic : fault('drill/broken-off', { message, remedy: 'See below.' });
-    report({ kind: 'failed', id, title, diagnostic, elapsedMs: elapsedMs() });
-    throw error;
-  }
-};
+    return fault('drill/broken-off', { message, remedy: 'See below.' });
+  });
 
 /** Refuses the drill before anything was changed. */
 const refuse = (

@@ -1,9 +1,11 @@
 /** Drills that run commands on the node. The node repairs the fault itself if relais can't. */
+
 import { type Command, command, script, withTimeout } from '../../command/command.ts';
 import { shellLine } from '../../command/quote.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
-import { type Drill, type DrillContext, DrillFault } from './drill.ts';
+import { StepFailed } from '../../progress/run-step.ts';
+import type { Drill, DrillContext } from './drill.ts';
 
 interface NodeCommands {
   readonly inject: readonly Command[];
@@ -56,11 +58,11 @@ export const hostOf = ({ hosts }: DrillContext, node: string): Host => {
   return host;
 };
 
-/** @throws DrillFault when the exit code is not 0 */
+/** @throws StepFailed when the exit code is not 0 */
 const mustRun = async (host: Host, what: Command): Promise<void> => {
   const answer = await host.run(what);
   if (answer.exitCode === 0) return;
-  throw new DrillFault(
+  throw new StepFailed(
     fault('drill/step-failed', {
       host: host.name,
       message: `\`${what.argv.join(' ').replaceAll(/\s+/g, ' ').slice(0, 200)}\` failed with exit code ${answer.exitCode}.`,

@@ -14,6 +14,7 @@ export const standby: Drill = {
   summary: 'put the node that has the address into standby',
   action: (node) => `put ${node} into standby`,
   budget: faultBudgets.standby,
+  loss: 'services',
   successor: 'another node',
   cleanupHint: `The node that had the address may be in standby. This ends ${undoneWithin}.`,
   ...onNode((_, node) => ({ inject: [standbyOf(node, '--update', 'on')], undo: [standbyOf(node, '--delete')] })),

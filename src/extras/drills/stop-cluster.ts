@@ -27,6 +27,7 @@ export const stopCluster: Drill = {
   summary: 'stop the cluster on the node that has the address, as before maintenance',
   action: (node) => `stop the cluster on ${node}`,
   budget: faultBudgets['stop-cluster'],
+  loss: 'shutdown',
   successor: 'another node',
   cleanupHint,
   ...onNode(() => ({
@@ -48,6 +49,7 @@ export const killCorosync: Drill = {
   action: (node) => `kill Corosync on ${node}`,
   budget: faultBudgets['kill-corosync'],
   // systemd may restart it before the other nodes detect the loss.
+  loss: 'failure',
   successor: 'any node',
   cleanupHint,
   ...onNode(() => ({
@@ -69,6 +71,7 @@ export const stuckAddress: Drill = {
   summary: 'make the address fail on the node that holds it, and its stop, too',
   action: (node) => `make the address fail on ${node}, and its stop, too`,
   budget: faultBudgets['stuck-address'],
+  loss: 'failure',
   successor: 'any node',
   cleanupHint: `The address may be blocked on the node that held it. Its agent works again ${undoneWithin}.`,
   ...onNode(() => ({

@@ -1,5 +1,7 @@
 /** Chooses the installed container engine. Installs podman if there is none. */
+
 import type { Report } from '../../progress/progress.ts';
+import { runStep } from '../../progress/run-step.ts';
 import type { LabEngine } from './engine.ts';
 import { docker } from './engines/docker.ts';
 import { isBusy, lacksRunc, podman } from './engines/podman.ts';
@@ -98,17 +100,13 @@ const installIfMissing = async (
       remedy: `Install ${program}, then run the same command again.`,
     });
   }
-  const startedAt = performance.now();
-  const id = `lab/install/${program}`;
   const title = `Install ${packageName} on this machine (apt-get install ${packageName})`;
-  report({ kind: 'started', id, title });
   const env = { DEBIAN_FRONTEND: 'noninteractive' };
-  const first = await askTool(words, { timeoutMs: 600_000, signal, env });
-  if (first.exitCode !== 0) {
+  await runStep(report, { id: `lab/install/${program}`, title }, async () => {
+    if ((await askTool(words, { timeoutMs: 600_000, signal, env })).exitCode === 0) return;
     await runTool(['apt-get', 'update'], { timeoutMs: 300_000, signal, env });
     await runTool(words, { timeoutMs: 600_000, signal, env });
-  }
-  report({ kind: 'finished', id, title, outcome: 'done', elapsedMs: performance.now() - startedAt });
+  });
 };
 
 /** @returns why labs do not work on this machine; undefined if they do */

@@ -4,6 +4,7 @@ import { chmod, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { Report } from '../../progress/progress.ts';
+import { runStep } from '../../progress/run-step.ts';
 import { needPackage } from './choose-engine.ts';
 import type { LabEngine } from './engine.ts';
 import {
@@ -57,12 +58,8 @@ const ensureTag = async (engine: LabEngine, tag: string, make: () => Promise<voi
 };
 
 /** Reports work that is done once for an image. */
-export const reported = async (report: Report, title: string, work: () => Promise<void>): Promise<void> => {
-  const startedAt = performance.now();
-  report({ kind: 'started', id: 'lab/image', title });
-  await work();
-  report({ kind: 'finished', id: 'lab/image', title, outcome: 'done', elapsedMs: performance.now() - startedAt });
-};
+export const reported = (report: Report, title: string, work: () => Promise<void>): Promise<void> =>
+  runStep(report, { id: 'lab/image', title }, work);
 
 const build = async (
   engine: LabEngine,

@@ -1,6 +1,7 @@
 /** Types of labs: Debian hosts on this machine, as stored in lab.json. */
 
-import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
+import { fault } from '../../diagnostic/diagnostic.ts';
+import { StepFailed } from '../../progress/run-step.ts';
 import type { ProviderKind } from './providers/provider-api.ts';
 
 export interface Lab {
@@ -156,13 +157,11 @@ export const clusterPackages: readonly string[] = [
 ];
 
 /** An error of a lab, with a diagnostic for the admin. */
-export class LabError extends Error {
+export class LabError extends StepFailed {
   override readonly name = 'LabError';
-  readonly diagnostic: Diagnostic;
 
   constructor(code: string, rest: Parameters<typeof fault>[1]) {
-    const diagnostic = fault(code, rest);
-    super(`${diagnostic.message}${diagnostic.detail === undefined ? '' : `\n${diagnostic.detail}`}`);
-    this.diagnostic = diagnostic;
+    super(fault(code, rest));
+    if (rest.detail !== undefined) this.message += `\n${rest.detail}`;
   }
 }

@@ -3,6 +3,7 @@
 import { connect } from 'node:net';
 import { holds, parseSubnet, type Subnet } from '../../net/ip.ts';
 import type { Report } from '../../progress/progress.ts';
+import { runStep } from '../../progress/run-step.ts';
 import { ensureBmcs } from './bmc.ts';
 import { chooseEngine, needPackage, openEngine } from './choose-engine.ts';
 import { refuseTaken, takenSubnets } from './choose-subnets.ts';
@@ -128,22 +129,13 @@ const wishesOf = ({ file, watchdogs, providers }: LabPlan): Pick<Lab, 'file' | '
   ...(providers !== undefined && { providers }),
 });
 
-const step = async (report: Report, host: LabHost, work: () => Promise<'done' | 'unchanged'>): Promise<void> => {
-  const id = `lab/raise/${host.name}`;
-  const title = `Create ${host.name} at ${host.address}`;
-  const startedAt = performance.now();
-  const elapsedMs = (): number => performance.now() - startedAt;
-  report({ kind: 'started', id, host: host.name, title });
-  try {
-    const outcome = await work();
-    report({ kind: 'finished', id, host: host.name, title, outcome, elapsedMs: elapsedMs() });
-  } catch (error) {
-    if (error instanceof LabError) {
-      report({ kind: 'failed', id, host: host.name, title, diagnostic: error.diagnostic, elapsedMs: elapsedMs() });
-    }
-    throw error;
-  }
-};
+const step = (report: Report, { name, address }: LabHost, work: () => Promise<'done' | 'unchanged'>) =>
+  runStep(
+    report,
+    { id: `lab/raise/${name}`, host: name, title: `Create ${name} at ${address}` },
+    work,
+    (outcome) => outcome,
+  );
 
 /** Refuses new networks that this machine needs. Skips existing ones. @throws LabError lab/subnet-taken, lab/machine-answers */
 const refuseNetworks = async (lab: Pick<Lab, 'networks' | 'hosts'>): Promise<void> => {

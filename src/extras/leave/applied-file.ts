@@ -6,13 +6,15 @@ import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
 import { standaloneParts } from '../../subjects/subject-list.ts';
 
-/** @param applied the text of the file that the kept node got last; '' if unknown */
-export const checkApplied = (config: ClusterConfig, applied = ''): readonly Diagnostic[] => {
-  if (applied === '') return [];
-  const read = readConfig(applied, config.file);
-  const last = read.config ?? read.faulty;
-  if (last === undefined) return [];
-  const [now, before] = [partsOf(config), partsOf(last)];
+/** Returns the file that runs; the given one if that is unknown. @param text of the file that the kept node got last */
+export const readApplied = (config: ClusterConfig, text = ''): ClusterConfig => {
+  if (text === '') return config;
+  const read = readConfig(text, config.file);
+  return read.config ?? read.faulty ?? config;
+};
+
+export const checkApplied = (config: ClusterConfig, applied: ClusterConfig): readonly Diagnostic[] => {
+  const [now, before] = [partsOf(config), partsOf(applied)];
   const only = (where: string, parts: readonly string[], others: readonly string[]): readonly string[] => {
     const own = parts.filter((part) => !others.includes(part));
     return own.length === 0 ? [] : [`Only in the ${where}: ${joinNames(own)}.`];

@@ -7,11 +7,14 @@ import { hostFault, hostsOnDemand } from '../../actions/open-hosts.ts';
 import { type PageAsker, pageAsker } from '../../actions/page-asker.ts';
 import { carryOutWork } from '../../actions/planned-work/planned-work.ts';
 import { type VisitorsSaw, watchVisitors } from '../../actions/planned-work/watch-visitors.ts';
+import type { CommandResult } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { addressesOf, arbiterHost } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
+import { runCommands } from '../../hosts/run-commands.ts';
 import { type Report, stream } from '../../progress/progress.ts';
+import { runStep, StepFailed, untilFailure } from '../../progress/run-step.ts';
 import { type PageQuery, pagesOf } from '../../subjects/websites/pages.ts';
 import type { PageAnswer } from '../../work/status/cluster-status.ts';
 import type { LeaveStep } from './leave-steps.ts';
@@ -106,68 +109,43 @@ const runPhases = async (
 ): Promise<readonly Diagnostic[]> => {
   for (const phase of phases) {
     if (signal.aborted) return [];
-    const failed = await Promise.all(phase.map((step) => runStep(step, hosts, config, keep, report)));
-    const diagnostics = failed.flatMap((each) => each ?? []);
+    const failed = await Promise.all(phase.map((step) => runOne(step, hosts, config, keep, report)));
+    const diagnostics = failed.flat();
     if (diagnostics.length > 0) return diagnostics;
   }
   return [];
 };
 
-const runStep = async (
+const runOne = async (
   { id, on, title, commands }: LeaveStep,
   hosts: ReadonlyMap<string, Host>,
   config: ClusterConfig,
   keep: string,
   report: Report,
-): Promise<Diagnostic | undefined> => {
+): Promise<readonly Diagnostic[]> => {
   const host = hosts.get(on);
-  if (host === undefined) return undefined;
-  const began = performance.now();
-  report({ kind: 'started', id, host: on, title });
-  const diagnostic = await runCommands(host, commands, { config, keep, title }, (text) =>
-    report({ kind: 'line', id, host: on, text }),
-  );
-  const about = { id, host: on, title, elapsedMs: performance.now() - began };
-  report(
-    diagnostic === undefined
-      ? { kind: 'finished', outcome: 'done', ...about }
-      : { kind: 'failed', diagnostic, ...about },
-  );
-  return diagnostic;
-};
-
-interface About {
-  readonly config: ClusterConfig;
-  readonly keep: string;
-  readonly title: string;
-}
-
-const runCommands = async (
-  host: Host,
-  commands: LeaveStep['commands'],
-  { config, keep, title }: About,
-  onLine: (text: string) => void,
-): Promise<Diagnostic | undefined> => {
+  if (host === undefined) return [];
   const again = `relais leave --keep ${keep}`;
-  try {
-    for (const each of commands) {
-      const { exitCode, stdout, stderr } = await host.run(inTurn(each), { onLine, whenLost: 'finish' });
-      if (exitCode === 0) continue;
-      return fault('leave/step-failed', {
-        host: host.name,
-        message: `${host.name} could not ${title}. Visitors are still served by ${keep}.`,
-        remedy: `Correct the cause, then continue: ${again}`,
-        detail: `${stdout}\n${stderr}`.trim().split('\n').slice(-8).join('\n'),
-      });
-    }
-    return undefined;
-  } catch (error) {
+  const explain = ({ stdout, stderr }: CommandResult): Diagnostic =>
+    fault('leave/step-failed', {
+      host: on,
+      message: `${on} could not ${title}. Visitors are still served by ${keep}.`,
+      remedy: `Correct the cause, then continue: ${again}`,
+      detail: `${stdout}\n${stderr}`.trim().split('\n').slice(-8).join('\n'),
+    });
+  const explainLoss = (error: unknown): never => {
     if (!(error instanceof HostError)) throw error;
-    return {
+    throw new StepFailed({
       ...hostFault(error, machinesOf(config)),
-      remedy: `When ${host.name} can be reached again, run: ${again}`,
-    };
-  }
+      remedy: `When ${on} can be reached again, run: ${again}`,
+    });
+  };
+  return await untilFailure(async () => {
+    await runStep(report, { id, host: on, title }, (onLine) =>
+      runCommands(host, commands.map(inTurn), { onLine, whenLost: 'finish' }, explain).catch(explainLoss),
+    );
+    return [];
+  });
 };
 
 type Asked = readonly { readonly page: PageQuery; readonly answer: PageAnswer }[];

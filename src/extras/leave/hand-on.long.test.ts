@@ -1,4 +1,4 @@
-/** Runs hand-on.pl on the files that an apply writes: what visitors need is there under its new name, and nothing names relais's files any more. */
+/** Renders the plain server, and runs hand-on.pl on the files that an apply writes: what visitors need is there under its new name, and nothing names relais's files any more. */
 import { spawnSync } from 'node:child_process';
 import {
   chmodSync,
@@ -17,12 +17,14 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { oneIn } from '../../../test/fuzz/runs.ts';
+import type { Command } from '../../command/command.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { desiredState } from '../../plan/desired.ts';
+import { keepRules } from '../../subjects/firewall/close-ports.ts';
 import { openMark } from '../../subjects/packaged/packaged-program.ts';
 import { withoutContent } from '../../subjects/websites/service-kind.ts';
-
-const program = readFileSync(new URL('./hand-on.pl', import.meta.url), 'utf8');
+import { findPlainFiles, handOn as handOnCommand } from './plain-files.ts';
 
 const head = 'cluster: c\nnodes: { one: 192.0.2.11, two: 192.0.2.12 }\nfencing: none\nservices:\n';
 
@@ -42,6 +44,7 @@ const withNginx = `${head}
 `;
 
 let root = '';
+let applied: ClusterConfig;
 beforeEach(() => {
   root = mkdtempSync(path.join(tmpdir(), 'relais-hand-on-'));
   mkdirSync(path.join(root, 'bin'));
@@ -51,10 +54,12 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 /** What an apply of that file has put on a node. */
-const apply = (yaml: string): void => {
-  const { config } = readConfig(yaml, 'relais.yaml');
-  if (config === undefined) throw new Error('The test has a broken file.');
-  const texts = { ...withoutContent, textOf: () => '[Service]\nExecStart=/usr/bin/work\n' };
+const apply = (yaml: string, ownText = '[Service]\nExecStart=/usr/bin/work\n'): void => {
+  const { config, diagnostics } = readConfig(yaml, 'relais.yaml');
+  if (config === undefined)
+    throw new Error(`The test has a broken file: ${diagnostics.map(({ message }) => message).join(' ')}`);
+  applied = config;
+  const texts = { ...withoutContent, textOf: () => ownText };
   for (const element of desiredState(config, texts).nodes.get('one')?.values() ?? []) {
     if (element.kind === 'file') put(element.path, typeof element.content === 'string' ? element.content : 'A=1\n');
     if (element.kind === 'link') {
@@ -74,39 +79,77 @@ const put = (file: string, text: string): void => {
   writeFileSync(root + file, text);
 };
 const textOf = (file: string): string => readFileSync(root + file, 'utf8');
-const run = (text: string, ...tests: readonly string[]) =>
-  spawnSync('perl', ['-e', text, '--', root, ...tests], {
+const run = ({ argv: [program = '', ...words], stdin }: Command) =>
+  spawnSync(program, words, {
+    input: typeof stdin === 'object' && 'reveal' in stdin ? stdin.reveal() : '',
     encoding: 'utf8',
     env: { ...process.env, PATH: `${root}/bin:${process.env.PATH ?? ''}` },
   });
-const handOn = (...tests: readonly string[]) => run(program, ...tests);
+const plainFiles = () =>
+  findPlainFiles(applied, 'one', async (file) => (existsSync(root + file) ? textOf(file) : undefined));
+const prepare = async (...tests: readonly string[]) => handOnCommand((await plainFiles()).files, tests, root);
+const handOn = async (...tests: readonly string[]) => run(await prepare(...tests));
+/** The last step of a leave deletes these. */
+const isOfCluster = (name: string): boolean => /(^|\/)relais([/-]|$)/.test(name);
 const filesIn = (folder: string): readonly string[] =>
   readdirSync(root + folder, { recursive: true, encoding: 'utf8' }).toSorted();
+const plainIn = (folder: string): readonly string[] => filesIn(folder).filter((name) => !isOfCluster(name));
 
-it.each(['nginx', 'apache'])(
-  'leaves nothing in the configuration of %s that needs the counter of visitors',
-  (server) => {
-    const sites = '{ a.test: { proxy: "http://127.0.0.1:3000" }, b.test: { root: ./b, php: yes, busy: ./busy.html } }';
-    apply(`${head}  web: { address: 192.0.2.21/24, tls: own, ${server}: { sites: ${sites} } }\n`);
-    const folder = `${root}/etc/${server.replace('apache', 'apache2')}`;
-    const needing = (): string =>
-      spawnSync('grep', ['-riE', 'visitors\\.log|busy|_queue|retry-after|-charset', folder], { encoding: 'utf8' })
-        .stdout;
-    expect(needing()).not.toBe('');
-    expect(handOn().status).toBe(0);
-    expect(needing()).toBe('');
-    expect(
-      textOf(`${folder.slice(root.length)}/sites-available/site-a.test.conf`).match(/127.0.0.1:3000/g),
-    ).not.toBeNull();
-  },
-);
+const ownSites = {
+  nginx: `server { listen 443 ssl; server_name c.example.org; root /srv/c; ssl_certificate /etc/nginx/relais/web.pem; access_log /var/log/c.log;
+  location ~ \\.php$ { add_header A b; fastcgi_pass unix:/run/php/php-fpm.sock; } }\n`,
+  apache:
+    '<VirtualHost *:443>\nServerName c.example.org\nSSLCertificateFile /etc/apache2/relais/web.pem\n</VirtualHost>\n',
+};
 
-it('gives the sites, their certificates and a program’s environment other names, and leaves the names of sites alone', () => {
+it.each(['nginx', 'apache'] as const)('leaves nothing with %s that needs relais or its files', async (server) => {
+  const sites =
+    'a.example.org: { proxy: "http://127.0.0.1:3000" }, b.example.org: { root: ./b, php: yes, busy: ./busy.html }, c.example.org: { conf: ./c.conf }';
+  const work =
+    'jobs: { mail: { at: "07:00", run: ./mail, user: app, folder: /srv/relais/app/current } }, workers: { queue: { run: ./queue, folder: /srv/relais/app/current, user: app } }';
+  apply(
+    `${head}  web: { address: 192.0.2.21/24, tls: auto, database: mariadb, valkey: yes, ${work}, ${server}: { packages: [php-mysql], sites: { ${sites} } } }
+  app: { unit: { name: app, folder: ./app, environment: ./app.env }, expect: "http://127.0.0.1:3000/"  }
+arbiter: 192.0.2.13\n`,
+    ownSites[server],
+  );
+  const { files, copies } = await plainFiles();
+  expect(copies).toEqual([]);
+  const lines = files.flatMap((file) =>
+    file.kind === 'text' ? file.content.split('\n').map((line) => `${file.path}: ${line}`) : [],
+  );
+  const needsRelais = /(?<!\/srv|\/backups|challenge)\/relais[/-]|[$]relais_|Relais-|Retry-After/;
+  expect(lines.filter((line) => needsRelais.test(line))).toEqual([]);
+  expect(await handOn()).toMatchObject({ status: 0, stderr: '' });
+  const folder = `/etc/${server.replace('apache', 'apache2')}`;
+  expect(textOf(`${folder}/sites-available/site-c.example.org.conf`)).toContain(`${folder}/site/web.pem`);
+  expect(filesIn(folder).filter((name) => /(enabled|conf\.d)\/.*relais/.test(name))).toEqual([]);
+  for (const file of ['site-job-web:mail.service', 'worker-web:queue.service.d/site.conf', 'app.service.d/site.conf'])
+    expect(textOf(`/etc/systemd/system/${file}`)).toContain('EnvironmentFile=/etc/site/app.env\n');
+});
+
+it('leaves the command of a job as the admin wrote it', async () => {
+  const command = 'du /var/lib/relais-files >/etc/relais-report';
+  apply(withApache.replace('    tls: auto\n', `    jobs: { look: { at: "07:00", run: "${command}" } }\n`));
+  expect(await handOn()).toMatchObject({ status: 0 });
+  expect(textOf('/etc/systemd/system/site-job-shop:look.service')).toContain(command);
+});
+
+it('keeps a copy of a file that was changed by hand, and names it', async () => {
+  apply(withNginx);
+  put('/etc/nginx/sites-available/relais-app.example.org.conf', '# fixed at night\n');
+  const copy = '/etc/nginx/sites-available/site-app.example.org.conf.before-leave';
+  expect((await plainFiles()).copies).toEqual([copy]);
+  expect(await handOn()).toMatchObject({ status: 0 });
+  expect(textOf(copy)).toBe('# fixed at night\n');
+});
+
+it('gives the sites, their certificates and a program’s environment other names, and leaves the names of sites alone', async () => {
   apply(withApache);
-  const { status, stderr } = handOn('apache2.service', 'true');
+  const { status, stderr } = await handOn('apache2.service', 'true');
   expect(stderr).toBe('');
   expect(status).toBe(0);
-  expect(filesIn('/etc/apache2').filter((name) => !name.includes('mods-enabled/'))).toMatchInlineSnapshot(`
+  expect(plainIn('/etc/apache2').filter((name) => !name.includes('mods-enabled/'))).toMatchInlineSnapshot(`
     [
       "conf-enabled",
       "conf-enabled/site.conf",
@@ -166,10 +209,10 @@ it('gives the sites, their certificates and a program’s environment other name
   expect(textOf('/etc/site/work.env')).toBe('A=1\n');
 });
 
-it('does the same for nginx', () => {
+it('does the same for nginx', async () => {
   apply(withNginx);
-  expect(handOn('nginx.service', 'true').status).toBe(0);
-  expect(filesIn('/etc/nginx')).toMatchInlineSnapshot(`
+  expect((await handOn('nginx.service', 'true')).status).toBe(0);
+  expect(plainIn('/etc/nginx')).toMatchInlineSnapshot(`
     [
       "conf.d",
       "conf.d/site.conf",
@@ -231,8 +274,6 @@ it('does the same for nginx', () => {
   `);
   expect(textOf('/etc/nginx/site/server.conf')).toMatchInlineSnapshot(`
     "# Set up by relais, which has left. Change it as you like.
-
-
     include /etc/nginx/site/acme*.conf;
 
     # Hidden files belong to the programs of a site: .env, .git, .htpasswd, .user.ini. Only .well-known is for visitors (RFC 8615).
@@ -241,14 +282,13 @@ it('does the same for nginx', () => {
 
     # Copies that Syncthing writes when a file was changed on two nodes. They could be run as programs.
     if ($uri ~ "\\.sync-conflict-") { return 404; }
-
     "
   `);
 });
 
-it('goes on renewing the certificates: list, note beside each certificate, program and timer agree', () => {
+it('goes on renewing the certificates: list, note beside each certificate, program and timer agree', async () => {
   apply(withApache);
-  expect(handOn().status).toBe(0);
+  expect((await handOn()).status).toBe(0);
   const [first = ''] = textOf('/etc/site/certificates').split('\n');
   expect(first).toContain(' /etc/apache2/site/shop.pem ');
   expect(first).toContain('DNS:relais.example.org');
@@ -269,9 +309,9 @@ it('goes on renewing the certificates: list, note beside each certificate, progr
   expect(textOf('/said')).toContain('enable --now site-certificates.timer');
 });
 
-it('goes on running the jobs, by systemd alone', () => {
+it('goes on running the jobs, by systemd alone', async () => {
   apply(withApache.replace('    tls: auto\n', '    jobs: { mail: { at: "07:00", run: php mail.php } }\n'));
-  expect(handOn().status).toBe(0);
+  expect((await handOn()).status).toBe(0);
   expect(textOf('/etc/systemd/system/site-job-shop:mail.service')).toMatchInlineSnapshot(`
     "# Set up by relais, which has left. Change it as you like.
     [Unit]
@@ -310,15 +350,18 @@ it('goes on running the jobs, by systemd alone', () => {
   expect(textOf('/said')).toContain('enable --now site-job-shop:mail.timer');
 });
 
-it.each(['apache', 'nginx'])('keeps the site of a packaged program open with %s, and its job at work', (server) => {
-  apply(`${head}  web: { address: 192.0.2.20/24, database: mariadb, ${server}: { sites: { a.test: { program: wordpress } } } }
+it.each(['apache', 'nginx'])(
+  'keeps the site of a packaged program open with %s, and its job at work',
+  async (server) => {
+    apply(`${head}  web: { address: 192.0.2.20/24, database: mariadb, ${server}: { sites: { a.test: { program: wordpress } } } }
 arbiter: 192.0.2.13
 `);
-  expect(handOn()).toMatchObject({ status: 0 });
-  const site = `/etc/${server === 'apache' ? 'apache2' : server}/sites-available/site-a.test.conf`;
-  for (const file of [site, '/etc/systemd/system/site-job-web:wordpress.service'])
-    expect(textOf(file)).toContain(openMark('wordpress'));
-});
+    expect(await handOn()).toMatchObject({ status: 0 });
+    const site = `/etc/${server === 'apache' ? 'apache2' : server}/sites-available/site-a.test.conf`;
+    for (const file of [site, '/etc/systemd/system/site-job-web:wordpress.service'])
+      expect(textOf(file)).toContain(openMark('wordpress'));
+  },
+);
 
 it('keeps the firewall’s rules for visitors under another name', () => {
   const block = (name: string, who: string): string =>
@@ -328,40 +371,48 @@ it('keeps the firewall’s rules for visitors under another name', () => {
     `table inet filter { }\n${block('relais', 'the cluster in, whatever the rules above say. relais rewrites the lines between these two marks.')}`,
   );
   put('/etc/ufw/user.rules', '### tuple ### allow tcp 80 0.0.0.0/0 any 0.0.0.0/0 in comment=72656c616973\n');
-  expect(handOn().status).toBe(0);
+  expect(run(keepRules(root))).toMatchObject({ status: 0, stderr: '' });
   expect(textOf('/etc/nftables.conf')).toBe(
     `table inet filter { }\n${block('site', 'visitors in, whatever the rules above say.')}`,
   );
   expect(textOf('/etc/ufw/user.rules')).toContain(`comment=${Buffer.from('site').toString('hex')}\n`);
 });
 
-it('gives a server its former configuration back that refuses the new one, and is done again after that', () => {
+it('gives a server its former configuration back that refuses the new one, and is done again after that', async () => {
   apply(withApache);
   const before = filesIn('/etc');
-  const { status, stderr } = handOn('apache2.service', 'echo broken; exit 1');
+  const { status, stderr } = await handOn('apache2.service', 'echo broken; exit 1');
   expect(status).toBe(1);
   expect(stderr).toContain('apache2.service refuses its configuration');
   expect(stderr).toContain('broken');
   expect(filesIn('/etc').filter((name) => !/(^|\/)site(\/|$)/.test(name))).toEqual(before);
   expect(existsSync(`${root}/etc/apache2/sites-enabled/000-0-relais-relais.example.org.conf`)).toBe(true);
-  expect(handOn('apache2.service', 'true').status).toBe(0);
+  expect((await handOn('apache2.service', 'true')).status).toBe(0);
   expect(existsSync(`${root}/etc/apache2/sites-enabled/000-0-site-relais.example.org.conf`)).toBe(true);
   const after = filesIn('/etc');
-  expect(handOn('apache2.service', 'true').status).toBe(0);
+  expect((await handOn('apache2.service', 'true')).status).toBe(0);
   expect(filesIn('/etc')).toEqual(after);
 });
 
 /** The power is lost after so many changes of the names of files. */
-const cutOff = (changes: number): string => `BEGIN {
+const cutOff = (changes: number, { argv: [perl = '', option = '', program, ...words], ...rest }: Command): Command => ({
+  ...rest,
+  argv: [
+    perl,
+    option,
+    `BEGIN {
   my $left = ${changes};
   my $before = sub { kill 'KILL', $$ if !$left-- };
   *CORE::GLOBAL::rename = sub ($$) { $before->(); CORE::rename($_[0], $_[1]) };
   *CORE::GLOBAL::symlink = sub ($$) { $before->(); CORE::symlink($_[0], $_[1]) };
-  *CORE::GLOBAL::unlink = sub (@) { for (@_) { $before->(); CORE::unlink($_) } };
+  *CORE::GLOBAL::unlink = sub (@) { scalar grep { $before->(); CORE::unlink($_) } @_ };
 }
-${program}`;
+${program}`,
+    ...words,
+  ],
+});
 
-it('ends as in one go where it was cut off, and is done again', () => {
+it('ends as in one go where it was cut off, and is done again', async () => {
   const state = (): Readonly<Record<string, string>> =>
     Object.fromEntries(
       ['/etc', '/var/lib', '/usr/local/lib']
@@ -370,13 +421,16 @@ it('ends as in one go where it was cut off, and is done again', () => {
         .map((name) => [name, textOf(name)]),
     );
   apply(withApache);
-  expect(handOn('apache2.service', 'true').status).toBe(0);
+  expect((await handOn('apache2.service', 'true')).status).toBe(0);
   const after = state();
   for (let changes = 0; ; changes += oneIn(9)) {
     for (const folder of ['etc', 'var', 'usr']) rmSync(`${root}/${folder}`, { recursive: true });
     apply(withApache);
-    if (run(cutOff(changes), 'apache2.service', 'true').status === 0) break;
-    expect(handOn('apache2.service', 'true'), `after ${changes} changes`).toMatchObject({ status: 0, stderr: '' });
+    if (run(cutOff(changes, await prepare('apache2.service', 'true'))).status === 0) break;
+    expect(await handOn('apache2.service', 'true'), `after ${changes} changes`).toMatchObject({
+      status: 0,
+      stderr: '',
+    });
     expect(state(), `after ${changes} changes`).toEqual(after);
   }
 });

@@ -1,7 +1,6 @@
 /** The steps with which a cluster ends: one node continues as a plain server, and nothing of relais's stays on any machine. Each can be run again. */
 import { posix } from 'node:path';
 import { type Command, command, script } from '../../command/command.ts';
-import { writeFile } from '../../command/file.ts';
 import { programText } from '../../command/program-text.ts';
 import { saveToDisk } from '../../command/save-to-disk.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
@@ -11,10 +10,11 @@ import { maintenanceOnStep } from '../../plan/maintenance-mode.ts';
 import type { Applied } from '../../plan/record/applied.ts';
 import { leaveCommand } from '../../subjects/lifecycle.ts';
 import { keepContent, removeContent } from '../../subjects/program-data/site-content.ts';
+import { configuredKinds } from '../../subjects/service-kinds.ts';
 import { inventoryOf, standaloneParts, unitsOf } from '../../subjects/subject-list.ts';
-import { configuredKinds } from '../../subjects/websites/service-kinds.ts';
 import { removeConditions } from '../twin/copy/cron-guard.ts';
 import { addressAtBoot } from './look.ts';
+import { handOn, type PlainFiles } from './plain-files.ts';
 
 export interface LeaveStep {
   readonly id: string;
@@ -45,6 +45,8 @@ export interface Leaving {
   readonly made: ReadonlyMap<string, Applied['made']>;
   /** Closes ports that only the cluster needed, by machine. */
   readonly ports: ReadonlyMap<string, readonly Command[]>;
+  /** The files of the plain server. */
+  readonly files: PlainFiles['files'];
   readonly stage: LeaveStage;
   readonly packages: 'keep' | 'remove';
 }
@@ -77,9 +79,8 @@ export const packageSteps = (machines: readonly string[]): readonly LeaveStep[] 
 
 /** The address is permanent before the cluster ends, so that it is there after a boot at any moment. */
 const keptSteps = (leaving: Leaving): readonly LeaveStep[] => {
-  const { config, keep, stage, ports } = leaving;
+  const { config, keep, stage, ports, files } = leaving;
   const servers = unitsOf(config, 'serves');
-  const files = standaloneParts.flatMap((part) => part.files?.(config) ?? []);
   const tests = configuredKinds.flatMap(({ unit, configuration }) =>
     servers.includes(unit) ? [unit, configuration.test] : [],
   );
@@ -103,13 +104,7 @@ const keptSteps = (leaving: Leaving): readonly LeaveStep[] => {
       ...{ id: `${keep}/configuration`, on: keep, title: 'take relais out of the configuration of the web server' },
       commands: [
         ...(ports.get(keep) ?? []),
-        ...files.map(({ path, content, mode }) =>
-          leaveCommand(`write ${posix.basename(path)}`, writeFile(path, content, { mode, owner: 'root:root' })),
-        ),
-        leaveCommand(
-          'hand-on',
-          command('perl', '-e', programText(import.meta.url, './hand-on.pl'), '--', '', ...tests),
-        ),
+        leaveCommand('hand-on', handOn(files, tests), 300_000),
         saveToDisk,
         leaveCommand('alone', script(': >/var/lib/relais/alone')),
       ],

@@ -14,7 +14,11 @@ interface LeaveText {
 }
 
 export const describeLeave = (plan: LeavePlan, config: ClusterConfig): LeaveText => ({
-  stays: [...addressLines(plan), ...standaloneParts.flatMap(({ stays }) => stays?.(config) ?? [])],
+  stays: [
+    ...addressLines(plan),
+    ...standaloneParts.flatMap(({ stays }) => stays?.(config) ?? []),
+    ...plan.copies.map((path) => `${path}, which is not in use: the node’s file differed from what relais.yaml gives`),
+  ],
   ends: endLines(plan, config),
   visitors: visitorLines(plan, config),
 });

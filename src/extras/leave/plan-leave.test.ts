@@ -151,6 +151,7 @@ it('says what stays, what ends, and what visitors notice', () => {
       others: ['two', 'arbiter'],
       missing: [],
       unmanaged: ['dummy'],
+      copies: ['/etc/apache2/conf-enabled/site.conf.before-leave'],
       packages: 'keep',
     },
     addresses: [{ address, nic: 'eth0', program: 'ifupdown', file: '/etc/network/interfaces' }],
@@ -169,6 +170,7 @@ it('says what stays, what ends, and what visitors notice', () => {
       nightly backups in /var/backups/relais, as plain SQL
       the certificate of web, renewed by site-certificates.timer
       the worker queue, started by systemd at boot as worker-web:queue.service
+      /etc/apache2/conf-enabled/site.conf.before-leave, which is not in use: the node’s file differed from what relais.yaml gives
 
     Ends:
       the services on two. Copies of the data stay there

@@ -4,21 +4,18 @@ import type { ActionContext } from '../../actions/action-context.ts';
 import { openArbiter } from '../../actions/open-arbiter.ts';
 import { hostFault, openHosts } from '../../actions/open-hosts.ts';
 import { readStatus } from '../../actions/status.ts';
-import type { Command } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { addressesOf, arbiterHost } from '../../config/cluster-config.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
-import { answerIn } from '../../facts/answer.ts';
 import type { Host } from '../../hosts/host.ts';
 import { arbiterState } from '../../plan/arbiter-state.ts';
 import { desiredState } from '../../plan/desired.ts';
-import type { FirewallElement, Opening } from '../../plan/element.ts';
-import type { State } from '../../plan/state.ts';
-import { firewallKind } from '../../subjects/firewall/firewall-kind.ts';
+import { portsToClose } from '../../subjects/firewall/close-ports.ts';
 import { observe } from '../../work/observe.ts';
-import { checkApplied } from './applied-file.ts';
+import { checkApplied, readApplied } from './applied-file.ts';
 import { type LeaveStage, type LeaveStep, leaveSteps, packageSteps } from './leave-steps.ts';
 import { type AddressAtBoot, addressAtBoot, lookAt, type MachineSeen, readAddressAtBoot } from './look.ts';
+import { findPlainFiles } from './plain-files.ts';
 import { checkAbsent, checkAddresses, checkName, checkNote, checkStatus, notThere, stillBusy } from './refusals.ts';
 
 export interface LeaveWishes {
@@ -42,6 +39,8 @@ export interface LeavePlan {
   readonly addresses: readonly AddressAtBoot[];
   /** Resources that relais did not make: nothing starts them at the next boot. */
   readonly unmanaged: readonly string[];
+  /** Paths for copies of files on the kept node that differ from what relais.yaml gives. */
+  readonly copies: readonly string[];
   readonly packages: LeaveWishes['packages'];
   readonly phases: readonly (readonly LeaveStep[])[];
 }
@@ -102,7 +101,7 @@ const planFor = async (
   const machines = [keep, ...[...hosts.keys()].filter((name) => name !== keep)];
   // The vote may be all that is left of relais on an arbiter.
   const others = machines.slice(1).filter((name) => name === arbiterHost || seen.get(name)?.traces === true);
-  const about = { keep, others, missing, packages, standby: [], addresses: [], unmanaged: [] };
+  const about = { keep, others, missing, packages, standby: [], addresses: [], unmanaged: [], copies: [] };
   if (![...seen.values()].some(({ traces }) => traces)) {
     if (packages === 'keep') return { kind: 'unchanged' };
     return { kind: 'fit', plan: { ...about, hasLeft: true, phases: [packageSteps(machines)] } };
@@ -112,7 +111,8 @@ const planFor = async (
   const stage = stageOf(seen.get(keep));
   const nodes = new Map([...hosts].filter(([name]) => name !== arbiterHost));
   const observed = await observe(nodes, { nodes: new Map() }, context.signal);
-  const unapplied = checkApplied(config, observed.get(keep)?.fileApplied);
+  const applied = readApplied(config, observed.get(keep)?.fileApplied);
+  const unapplied = checkApplied(config, applied);
   if (unapplied.length > 0) return { kind: 'refused', diagnostics: unapplied };
   const status = stage === 'cluster' ? await readStatus(config, {}, context) : undefined;
   if (context.signal.aborted) return { kind: 'interrupted' };
@@ -122,7 +122,11 @@ const planFor = async (
   const away = status === undefined ? checkAddresses(keep, config, seen.get(keep)?.addresses) : [];
   if (away.length > 0) return { kind: 'refused', diagnostics: away };
   const made = new Map([...observed].map(([name, { applied }]) => [name, applied?.made ?? {}] as const));
-  const ports = await portsToClose(config, keep, hosts);
+  const ports = await portsToClose(config, { nodes: desiredState(config), arbiter: arbiterState(config) }, keep, hosts);
+  const isAhead = stage === 'cluster' || stage === 'ending';
+  const { files, copies } = isAhead
+    ? await findPlainFiles(applied, keep, (path) => readText(host, path))
+    : { files: [], copies: [] };
   return {
     kind: 'fit',
     plan: {
@@ -130,7 +134,8 @@ const planFor = async (
       standby: (status?.nodes ?? []).flatMap(({ name, state }) => (name !== keep && state === 'online' ? [name] : [])),
       addresses: await readAddresses(config, host),
       unmanaged: (status?.resources ?? []).flatMap(({ id, owner }) => (owner === 'unmanaged' ? [id] : [])),
-      phases: leaveSteps({ config, keep, others, machines, made, ports, packages, stage }),
+      copies,
+      phases: leaveSteps({ config, keep, others, machines, made, ports, files, packages, stage }),
     },
   };
 };
@@ -143,6 +148,11 @@ const chooseNode = ({ nodes, services }: ClusterConfig, seen: ReadonlyMap<string
   return noted ?? names.find((name) => seen.get(name)?.addresses.includes(ip)) ?? services[0]?.prefer ?? names[0] ?? '';
 };
 
+const readText = async (host: Host, path: string): Promise<string | undefined> => {
+  const bytes = await host.read(path);
+  return bytes && Buffer.from(bytes).toString('utf8');
+};
+
 const stageOf = (seen: MachineSeen | undefined): LeaveStage =>
   seen?.traces !== true ? 'left' : seen.alone ? 'alone' : seen.cluster ? 'cluster' : 'ending';
 
@@ -150,43 +160,4 @@ const readAddresses = async (config: ClusterConfig, host: Host): Promise<readonl
   const addresses = config.services.flatMap(addressesOf);
   const answers = await host.ask(addresses.map((address) => addressAtBoot('look', address)));
   return addresses.map(({ ip, prefix }, at) => readAddressAtBoot(`${ip}/${prefix}`, answers[at]?.stdout ?? ''));
-};
-
-/** Visitors' ports stay open on the kept node. On the arbiter, ports of other clusters stay open. */
-const portsToClose = async (
-  config: ClusterConfig,
-  keep: string,
-  machines: ReadonlyMap<string, Host>,
-): Promise<ReadonlyMap<string, readonly Command[]>> => {
-  const forVisitors = openingsOf(desiredState(config), keep).filter(({ from }) => from.length === 0);
-  const own = openingsOf(arbiterState(config), arbiterHost);
-  const isOwn = ({ protocol, ports, from }: Opening): boolean =>
-    own.some(
-      (each) => each.protocol === protocol && each.ports === ports && from.every((ip) => each.from.includes(ip)),
-    );
-  const closing = [...machines].map(async ([name, host]): Promise<[string, readonly Command[]]> => {
-    const stays = (opening: Opening): boolean => name === arbiterHost && !isOwn(opening);
-    return [name, await closePorts(host, config, name === keep ? forVisitors : [], stays)];
-  });
-  return new Map(await Promise.all(closing));
-};
-
-const openingsOf = ({ nodes }: State, node: string): readonly Opening[] => {
-  const firewall = nodes.get(node)?.get('firewall');
-  return firewall?.kind === 'firewall' ? firewall.openings : [];
-};
-
-/** @param stays whether another opening of relais stays, too */
-const closePorts = async (
-  host: Host,
-  { place }: ClusterConfig,
-  openings: readonly Opening[],
-  stays: (opening: Opening) => boolean,
-): Promise<readonly Command[]> => {
-  const desired: FirewallElement = { kind: 'firewall', node: host.name, openings, beside: 'nothing', origin: place };
-  const seen = firewallKind.read(answerIn(await host.run(firewallKind.query(desired))), desired);
-  if (seen === undefined) return [];
-  const others = seen.openings.filter((opening) => !openings.includes(opening) && stays(opening));
-  const change = firewallKind.change({ ...desired, openings: [...openings, ...others] }, seen);
-  return (change?.steps ?? []).flatMap(({ action }) => (action.kind === 'run' ? action.commands : []));
 };

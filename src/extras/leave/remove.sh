@@ -28,7 +28,7 @@ for agent in /usr/sbin/fence_ipmi /usr/sbin/fence_shelly; do
   ! grep -qs 'Made by relais' "$agent" || rm -f "$agent"
 done
 for server in apache2 nginx haproxy; do
-  rm -rf "/etc/$server/relais"
+  rm -rf "/etc/$server/relais" /var/log/$server/relais-visitors.log*
   rm -f /etc/$server/sites-available/relais-* /etc/$server/sites-enabled/relais-* \
     /etc/$server/sites-enabled/000-0-relais-* /etc/$server/conf-enabled/relais* /etc/$server/conf.d/relais*
 done

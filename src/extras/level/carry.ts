@@ -1,10 +1,12 @@
 /** Carries files from one node to another, through this machine. */
+
 import { type Command, command, script, withStdin, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { SshConfig } from '../../config/cluster-config.ts';
 import type { Host } from '../../hosts/host.ts';
 import { readOutput } from '../../hosts/read-output.ts';
-import { StepFailed, stepFailed } from '../twin/steps.ts';
+import { StepFailed } from '../../progress/run-step.ts';
+import { stepFailed } from '../twin/steps.ts';
 
 export const carryText = programText(import.meta.url, './carry.py');
 

@@ -1,4 +1,5 @@
 /** Gives a node what another one has beyond relais.yaml. Nothing is deleted, and no package is removed. */
+
 import { script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
@@ -7,6 +8,7 @@ import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { isForEachMachine, isNamedIn, readSetup, type SetupDetails, setupDetails } from '../../facts/setup/setup.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { Report } from '../../progress/progress.ts';
+import { StepFailed } from '../../progress/run-step.ts';
 import {
   findPackages,
   installPackages,
@@ -21,7 +23,7 @@ import { keyFolders } from '../twin/copy-server.ts';
 import { askServer } from '../twin/look-at-server.ts';
 import { guardOf } from '../twin/only-once.ts';
 import type { RunningServer } from '../twin/server.ts';
-import { StepFailed, type Steps, stepFailed, stepsOn } from '../twin/steps.ts';
+import { type Steps, stepFailed, stepsOn } from '../twin/steps.ts';
 import { carry, makeRoom } from './carry.ts';
 import { addConditions, isJobFile, type Job, jobsWithoutCondition } from './jobs.ts';
 import { emptiedOnSource, jobsLeft, noSuchPackages, otherRelease, tooLarge } from './left-out.ts';

@@ -1,4 +1,5 @@
 /** Chooses the node that `relais level` copies from, and compares the others with it. */
+
 import type { ActionContext } from '../../actions/action-context.ts';
 import { openHost } from '../../actions/open-hosts.ts';
 import { fileWord } from '../../command/quote.ts';
@@ -7,10 +8,10 @@ import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { appliedRecord } from '../../facts/last-apply.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { Report } from '../../progress/progress.ts';
+import { StepFailed } from '../../progress/run-step.ts';
 import { interfaces } from '../../work/status/queries/node.ts';
 import { askServer } from '../twin/look-at-server.ts';
 import type { RunningServer } from '../twin/server.ts';
-import { StepFailed } from '../twin/steps.ts';
 import { type Compared, compareSetups, type Levelling, type OpenNode } from './level-node.ts';
 
 export interface LevelWishes {

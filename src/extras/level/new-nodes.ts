@@ -1,11 +1,12 @@
 /** Before an apply adds a machine to a running cluster, that machine gets what the nodes have beyond relais.yaml. */
+
 import type { ActionContext } from '../../actions/action-context.ts';
 import { openHost } from '../../actions/open-hosts.ts';
 import type { ClusterSnapshot, Planned } from '../../actions/plan.ts';
 import { type Diagnostic, isFault } from '../../diagnostic/diagnostic.ts';
 import { newNodes } from '../../plan/new-nodes.ts';
 import { stream } from '../../progress/progress.ts';
-import { untilFailure } from '../twin/steps.ts';
+import { untilFailure } from '../../progress/run-step.ts';
 import { levelNewNode, type OpenNode } from './level-node.ts';
 
 /** Faults about files, accounts and units that the other node may have. */

@@ -75,7 +75,7 @@ keep_collation() {
   characters=$(mariadb_setting character-set-server) collation=$(mariadb_setting collation-server)
   [ -n "$characters" ] && [ -n "$collation" ] || { echo 'MariaDB does not print its settings.' >&2; return 1; }
   cat >"/etc/mysql/mariadb.conf.d/71-as-in-$mariadb.cnf" <<END
-# Made by relais: MariaDB $new_mariadb sorts text and isolates transactions as $mariadb did. See docs/next-debian.md
+# Made by relais: MariaDB $new_mariadb sorts text and isolates transactions as $mariadb did. See docs/updates.md
 [mariadb-$new_mariadb]
 character_set_collations=
 character_set_server=$characters

@@ -67,7 +67,7 @@ const ofApt: Find = ({ name, lines, sources }, { debian, codename }) => [
     (names, words): Obstacle => [
       'foreign-packages',
       `${name} has ${names} from a source other than Debian. relais knows the upgrade only for Debian's own packages.`,
-      `Install Debian's versions, or upgrade by hand: docs/next-debian.md. To see the sources, type on ${name}: apt-cache policy ${words}`,
+      `Install Debian's versions, or upgrade by hand: docs/updates.md#the-next-debian. To see the sources, type on ${name}: apt-cache policy ${words}`,
     ],
   ),
 ];
@@ -104,7 +104,7 @@ const ofPackages: Find = (seen, { debian, postgresql }, without) => {
       (names, words): Obstacle => [
         'database-packages',
         `${name} has ${names}. Debian ${debian[1]} can't keep that for PostgreSQL ${postgresql[0]}, or lacks it for ${postgresql[1]}.`,
-        `If no database uses it, type on ${name}: apt-get remove ${words}\nOtherwise upgrade by hand: docs/next-debian.md`,
+        `If no database uses it, type on ${name}: apt-get remove ${words}\nOtherwise upgrade by hand: docs/updates.md#the-next-debian`,
       ],
     ),
   ];

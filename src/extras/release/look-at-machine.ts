@@ -1,12 +1,12 @@
 /** Asks a machine what the next release would change there. Changes only lists of apt, and downloads on request. */
 
-import { WorkFault } from '../../actions/planned-work/work-step.ts';
 import { type Command, script, withStdin, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { secret } from '../../command/secret.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
+import { StepFailed } from '../../progress/run-step.ts';
 import { engineOf } from '../../subjects/database/engines.ts';
 import { fencingPackages } from '../../subjects/fencing/fencing-elements.ts';
 import type { ReleaseStep } from '../../subjects/updates/releases.ts';
@@ -40,7 +40,7 @@ interface PackageChanges {
   readonly words: readonly string[];
 }
 
-/** @throws WorkFault when apt fails, HostError when the host is lost */
+/** @throws StepFailed when apt fails, HostError when the host is lost */
 export const lookAtMachine = async (
   host: Host,
   config: ClusterConfig,
@@ -102,7 +102,7 @@ const withSources = (verb: 'simulate' | 'download', { sources, changes }: Machin
 const ask = async (host: Host, what: Command, { debian }: ReleaseStep, signal: AbortSignal): Promise<string> => {
   const { exitCode, stdout, stderr } = await host.run(withTimeout(what, 2 * 3_600_000), { signal });
   if (exitCode === 0 && stdout.endsWith('end\n')) return stdout;
-  throw new WorkFault(
+  throw new StepFailed(
     fault('release/apt-refuses', {
       host: host.name,
       message: `apt on ${host.name} can't get the packages of Debian ${debian[1]}. Nothing was changed there.`,

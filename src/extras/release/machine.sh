@@ -1,4 +1,4 @@
-# Made by relais: upgrades this machine to the next release of Debian. See docs/next-debian.md
+# Made by relais: upgrades this machine to the next release of Debian. See docs/updates.md
 #
 #   begin      stops the cluster here, keeps it from starting, and installs relais-release.service
 #   packages   that service: runs apt. It starts again at a boot, until apt has finished

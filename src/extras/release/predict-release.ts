@@ -1,22 +1,25 @@
 /** Looks at all machines before an upgrade to the next release: what is in the way, what changes, and in which order. */
+
 import type { ActionContext } from '../../actions/action-context.ts';
 import { machinesOf } from '../../actions/open-arbiter.ts';
 import { hostFault, hostsOnDemand } from '../../actions/open-hosts.ts';
 import { pageAsker } from '../../actions/page-asker.ts';
 import { planChanges } from '../../actions/plan.ts';
-import { lookAgain, WorkFault } from '../../actions/planned-work/work-step.ts';
+import { lookAgain } from '../../actions/planned-work/work-step.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { arbiterHost } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { isEmpty } from '../../plan/plan.ts';
 import { onceItLasts, stream } from '../../progress/progress.ts';
+import { StepFailed } from '../../progress/run-step.ts';
 import { engineOf } from '../../subjects/database/engines.ts';
 import type { ReleaseState, ReleaseStep } from '../../subjects/updates/releases.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
+import { whyUnhealthy } from '../../work/status/take-away.ts';
 import { judgeMachine } from './judge-machine.ts';
 import { lookAtMachine, type MachineSeen } from './look-at-machine.ts';
-import { notSound, stateOf, whyUnsound } from './release-work.ts';
+import { notSound, stateOf } from './release-work.ts';
 
 export interface ReleaseWishes {
   readonly release: ReleaseStep;
@@ -64,7 +67,7 @@ export const predictRelease = async (
     return context.signal.aborted ? undefined : { ...plan, diagnostics };
   } catch (error) {
     if (context.signal.aborted) return undefined;
-    if (error instanceof WorkFault) return refused(error.diagnostic);
+    if (error instanceof StepFailed) return refused(error.diagnostic);
     if (error instanceof HostError) return refused(hostFault(error, machinesOf(config)));
     throw error;
   }
@@ -112,7 +115,7 @@ const lookAtAll = async (
     (part === 'database' ? postgresql === release.postgresql[0] : debian === release.debian[0]);
   const isFirstRun = begun.length === 0 && nodes.every(isUntouched);
   const why = isFirstRun
-    ? whyUnsound(
+    ? whyUnhealthy(
         status,
         status.nodes.flatMap(({ name, state }) =>
           state === 'standby' && name === old.find((each) => each !== arbiterHost) ? [name] : [],

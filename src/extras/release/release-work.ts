@@ -1,16 +1,20 @@
 /** The parts that all stages of an upgrade to the next release use: the lock, the machines' states, and waiting for a healthy cluster. */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ActionContext } from '../../actions/action-context.ts';
 import { lockReached } from '../../actions/lock-nodes.ts';
 import type { PageAsker } from '../../actions/page-asker.ts';
-import { lookAgain, step, type WorkContext, WorkFault } from '../../actions/planned-work/work-step.ts';
+import { lookAgain, type WorkContext } from '../../actions/planned-work/work-step.ts';
 import type { Command } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
-import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
+import { runCommands } from '../../hosts/run-commands.ts';
 import { stream } from '../../progress/progress.ts';
+import { runStep, StepFailed } from '../../progress/run-step.ts';
 import { type ReleaseState, type ReleaseStep, releaseState } from '../../subjects/updates/releases.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
+import { whyUnhealthy } from '../../work/status/take-away.ts';
 
 export interface ReleaseWork {
   readonly config: ClusterConfig;
@@ -28,12 +32,12 @@ export interface ReleaseWork {
 
 export type Stage = ReleaseWork & WorkContext;
 
-/** A reboot ends a node's lock, so each stage takes it again. @throws WorkFault when another command has it */
+/** A reboot ends a node's lock, so each stage takes it again. @throws StepFailed when another command has it */
 export const inStage = async (work: ReleaseWork, run: (stage: Stage) => Promise<void>): Promise<void> => {
   const { config, hosts, context, waitMs } = work;
   context.signal.throwIfAborted();
   const lock = await lockReached(hosts, config, { doing: 'upgrade', waitMs }, context);
-  if (!('release' in lock)) throw new WorkFault(lock);
+  if (!('release' in lock)) throw new StepFailed(lock);
   try {
     await context.follow(stream(async (report) => await run({ ...work, report, before: await lookAgain(work) })));
   } finally {
@@ -41,83 +45,49 @@ export const inStage = async (work: ReleaseWork, run: (stage: Stage) => Promise<
   }
 };
 
-/** @throws WorkFault when it does not say, HostError when it is lost */
+/** @throws StepFailed when it does not say, HostError when it is lost */
 export const stateOf = async (host: Host): Promise<ReleaseState> => {
   const answer = await host.run(releaseState.ask);
   if (answer.exitCode === 0) return releaseState.read(answer) ?? { debian: '' };
   const message = `${host.name} does not say which release it has.`;
   const remedy = 'Check the machine: relais check';
-  throw new WorkFault(fault('release/no-answer', { host: host.name, message, remedy, detail: answer.stderr.trim() }));
+  throw new StepFailed(fault('release/no-answer', { host: host.name, message, remedy, detail: answer.stderr.trim() }));
 };
 
 /** Runs a command as a step, and shows its lines. It runs on if the connection is lost, and Ctrl-C waits for it, unless it only watches. @returns what it printed */
-export const runStep = async (
+export const runStepOfStage = async (
   { report, again, context }: Stage,
   host: Host,
   title: string,
   what: Command,
   failed: Pick<Diagnostic, 'code' | 'message'> & { readonly first?: string; readonly onlyWatches?: true },
 ): Promise<string> => {
-  const id = `${host.name}/${title}`;
-  let printed = '';
-  await step(report, id, title, async () => {
-    const onLine = (text: string): void => report({ kind: 'line', id, text });
-    const ending = failed.onlyWatches ? { signal: context.signal } : ({ whenLost: 'finish' } as const);
-    const { exitCode, stdout, stderr } = await host.run(what, { onLine, ...ending });
-    printed = stdout;
-    if (exitCode === 0) return;
-    const { code, message, first = `Fix what ${host.name} reports.` } = failed;
-    const detail = stderr.trim().split('\n').slice(-14).join('\n');
-    throw new WorkFault(fault(code, { host: host.name, message, remedy: `${first} Then: ${again}`, detail }));
-  });
+  const { code, message, first = `Fix what ${host.name} reports.`, onlyWatches } = failed;
+  const ending = onlyWatches ? { signal: context.signal } : ({ whenLost: 'finish' } as const);
+  const printed = await runStep(report, { id: `${host.name}/${title}`, title }, (onLine) =>
+    runCommands(host, [what], { onLine, ...ending }, ({ stderr }) => {
+      const detail = stderr.trim().split('\n').slice(-14).join('\n');
+      return fault(code, { host: host.name, message, remedy: `${first} Then: ${again}`, detail });
+    }),
+  );
   context.signal.throwIfAborted();
   return printed;
-};
-
-/** Why the cluster could not lose one more machine; undefined if it could. @param absent machines that do not count */
-export const whyUnsound = (status: ClusterStatus, absent: readonly string[]): string | undefined => {
-  const counts = (name: string | undefined): boolean => !absent.includes(name ?? '');
-  const { nodes, arbiter, database, findings, services } = status;
-  const needsArbiter = counts('arbiter');
-  return [
-    ...nodes
-      .filter(({ name, state }) => counts(name) && state !== 'online')
-      .map(({ name, state }) => `${name} is ${state}.`),
-    ...findings.filter((each) => isFault(each) && counts(each.host)).map(({ message }) => message),
-    ...findings
-      .filter(
-        ({ code, host }) =>
-          counts(host) &&
-          (/^status\/instance-/.test(code) || (needsArbiter && code === 'status/database-vote-missing')),
-      )
-      .map(({ message }) => message),
-    ...(arbiter?.nodes ?? [])
-      .filter(({ node, state }) => needsArbiter && counts(node) && state !== 'votes')
-      .map(({ node }) => `${node} has no vote of the arbiter.`),
-    ...nodes
-      .filter(({ name }) => database !== undefined && counts(name))
-      .filter(
-        ({ name }) => !database?.nodes.some(({ node, state }) => node === name && ['ready', 'standby'].includes(state)),
-      )
-      .map(({ name }) => `The database on ${name} does not have all data.`),
-    ...services.filter(({ carriers }) => carriers.length === 0).map(({ name }) => `No node serves ${name}.`),
-  ][0];
 };
 
 /** Long enough for a machine that has just got its power back. */
 const patienceMs = 240_000;
 
-/** @throws WorkFault when it stays unhealthy */
+/** @throws StepFailed when it stays unhealthy */
 export const untilSound = async (stage: Stage, absent: readonly string[] = []): Promise<ClusterStatus> => {
   const { report, context, again } = stage;
   let status = await lookAgain(stage);
-  if (whyUnsound(status, absent) === undefined) return status;
-  await step(report, 'sound', 'wait until the cluster is healthy', async () => {
+  if (whyUnhealthy(status, absent) === undefined) return status;
+  await runStep(report, { id: 'sound', title: 'wait until the cluster is healthy' }, async () => {
     for (const untilMs = performance.now() + patienceMs; ; status = await lookAgain(stage)) {
-      const why = whyUnsound(status, absent);
+      const why = whyUnhealthy(status, absent);
       if (why === undefined) return;
       report({ kind: 'line', id: 'sound', text: why });
-      if (performance.now() > untilMs) throw new WorkFault(notSound(why, again));
+      if (performance.now() > untilMs) throw new StepFailed(notSound(why, again));
       await pause(3000, undefined, { signal: context.signal });
     }
   });

@@ -1,10 +1,12 @@
 /** Tries the servers of a node outside of the cluster, before and after its upgrade. No visitor comes to a node whose pages got worse. */
-import { hostOf, step, WorkFault } from '../../actions/planned-work/work-step.ts';
+
+import { hostOf } from '../../actions/planned-work/work-step.ts';
 import { script, withStdin, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { quote } from '../../command/quote.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
+import { runStep, StepFailed } from '../../progress/run-step.ts';
 import { releaseFolder } from '../../subjects/updates/releases.ts';
 import { errorLogsOf } from '../../subjects/websites/error-log.ts';
 import { expectationOf, runsOnce, type Server, serverId, serversOf } from '../../subjects/websites/servers.ts';
@@ -40,7 +42,7 @@ const tryAll = async (host: Host, stage: Stage, waitS: number) => {
 const fileOf = (server: Server): string => `${releaseFolder}/pages-${serverId(server)}`;
 
 export const notePages = (node: string, stage: Stage): Promise<void> =>
-  step(stage.report, `${node}/pages`, `note how the pages of ${node} answer`, async () => {
+  runStep(stage.report, { id: `${node}/pages`, title: `note how the pages of ${node} answer` }, async () => {
     const host = hostOf(stage, node);
     for (const { server, stdout } of await tryAll(host, stage, 20))
       await host.run(withStdin(script('mkdir -p "$1" && cat >"$2"', releaseFolder, fileOf(server)), stdout));
@@ -58,9 +60,9 @@ export const whatIsWorse = (before: string, now: string): string | undefined => 
   return found === 'well' || (wasFound !== '' && wasFound !== 'well') ? undefined : 'it does not answer as expected';
 };
 
-/** @throws WorkFault when a server is worse than before */
+/** @throws StepFailed when a server is worse than before */
 export const tryPages = (node: string, stage: Stage): Promise<void> =>
-  step(stage.report, `${node}/trial`, `try the pages of ${node}, without visitors`, async () => {
+  runStep(stage.report, { id: `${node}/trial`, title: `try the pages of ${node}, without visitors` }, async () => {
     const host = hostOf(stage, node);
     await needEnvironments(host, stage);
     const files = await Promise.all(triedServers(stage).map((server) => host.read(fileOf(server))));
@@ -70,11 +72,11 @@ export const tryPages = (node: string, stage: Stage): Promise<void> =>
       const worse = whatIsWorse(notes[at] ?? '', stdout);
       if (worse === undefined) continue;
       const sites = server.services.flatMap((service) => service.server?.sites ?? []);
-      throw new WorkFault(
+      throw new StepFailed(
         fault('release/page-fails', {
           host: node,
           message: `${server.unit} fails on ${node} with Debian ${stage.release.debian[1]}: ${worse}. No visitor comes to ${node}.`,
-          remedy: `Fix it on ${node}. To try it there: systemctl start ${server.unit}; its errors are in ${errorLogsOf(server.kind, sites)}\nThen: ${stage.again}\nThe way back is in docs/next-debian.md.`,
+          remedy: `Fix it on ${node}. To try it there: systemctl start ${server.unit}; its errors are in ${errorLogsOf(server.kind, sites)}\nThen: ${stage.again}\nThe way back is in docs/updates.md#the-next-debian.`,
           detail: stderr.trim(),
         }),
       );
@@ -95,7 +97,7 @@ const needEnvironments = async (host: Host, { release, again }: Stage): Promise<
   );
   const folders = stdout.split('\n').filter(Boolean);
   if (folders.length === 0) return;
-  throw new WorkFault(
+  throw new StepFailed(
     fault('release/python-environment', {
       host: host.name,
       message: `${folders.join(', ')} on ${host.name} was made for Python ${release.python[0]}, which is ${release.python[1]} now. No visitor comes to ${host.name}.`,

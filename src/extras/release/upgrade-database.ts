@@ -4,20 +4,21 @@ import { backedUpIn } from '../../actions/backed-up.ts';
 import { backUpNow, failed } from '../../actions/backup.ts';
 import { inDowntime } from '../../actions/planned-work/downtime.ts';
 import { leaveNode, resumeNode } from '../../actions/planned-work/leave-node.ts';
-import { hostOf, step, WorkFault } from '../../actions/planned-work/work-step.ts';
+import { hostOf } from '../../actions/planned-work/work-step.ts';
 import { command, withTimeout } from '../../command/command.ts';
 import { isFault } from '../../diagnostic/diagnostic.ts';
+import { runStep, StepFailed } from '../../progress/run-step.ts';
 import { databaseProgram } from '../../subjects/database/database-fact.ts';
-import { notSound, runStep, type Stage, stateOf, untilSound } from './release-work.ts';
+import { notSound, runStepOfStage, type Stage, stateOf, untilSound } from './release-work.ts';
 
-/** Does nothing where the file has `backups: no`. @throws WorkFault when it fails */
+/** Does nothing where the file has `backups: no`. @throws StepFailed when it fails */
 export const backUp = async ({ config, context, report }: Stage): Promise<void> => {
   const backedUp = backedUpIn(config);
   if (backedUp.database === undefined) return;
-  await step(report, 'backup', 'make a backup of the database', async () => {
+  await runStep(report, { id: 'backup', title: 'make a backup of the database' }, async () => {
     const made = await backUpNow(backedUp, context, () => {});
     const [first] = made.diagnostics.filter(isFault);
-    if (failed(made) && first !== undefined) throw new WorkFault(first);
+    if (failed(made) && first !== undefined) throw new StepFailed(first);
   });
 };
 
@@ -56,7 +57,7 @@ export const upgradeDatabase = (stage: Stage): Promise<void> =>
 
 const run = (stage: Stage, node: string, verb: string, title: string, message: string): Promise<string> => {
   const asked = withTimeout(command(databaseProgram, verb, stage.release.postgresql[1]), 48 * 3_600_000);
-  return runStep(stage, hostOf(stage, node), title, asked, { code: 'release/database-failed', message });
+  return runStepOfStage(stage, hostOf(stage, node), title, asked, { code: 'release/database-failed', message });
 };
 
 /** @param begun the node on which an earlier run began. @returns the node that has the new version now */
@@ -66,7 +67,7 @@ const switchLeader = async (begun: string | undefined, stage: Stage): Promise<st
   // An earlier run may have stopped the other nodes. They catch up first, so that each is a way back.
   if (begun !== undefined) await goBack(begun, stage);
   const leader = (await untilSound(stage)).database?.writesOn;
-  if (leader === undefined) throw new WorkFault(notSound('No node accepts writes.', again));
+  if (leader === undefined) throw new StepFailed(notSound('No node accepts writes.', again));
   const others = config.nodes.map(({ name }) => name).filter((name) => name !== leader);
   const stays = `PostgreSQL ${old} keeps running, with all data.`;
   await backUp(stage);
@@ -112,7 +113,7 @@ const switchLeader = async (begun: string | undefined, stage: Stage): Promise<st
     stage.onDatabasePause(Number(/^no writes for ([\d.]+) s$/m.exec(printed)?.[1] ?? 0) * 1000);
     return leader;
   } catch (error) {
-    if (error instanceof WorkFault && (await stateOf(hostOf(stage, leader))).postgresql === old)
+    if (error instanceof StepFailed && (await stateOf(hostOf(stage, leader))).postgresql === old)
       await goBack(leader, stage);
     throw error;
   }

@@ -1,9 +1,10 @@
 /** Brings one machine to the next release, from whatever phase it is in: see machine.sh. */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import { inDowntime } from '../../actions/planned-work/downtime.ts';
 import { leaveNode, resumeNode } from '../../actions/planned-work/leave-node.ts';
 import { awaitMember, rebootMachine } from '../../actions/planned-work/reboot-node.ts';
-import { hostOf, lookAgain, step, WorkFault } from '../../actions/planned-work/work-step.ts';
+import { hostOf, lookAgain } from '../../actions/planned-work/work-step.ts';
 import { type Command, script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { quote } from '../../command/quote.ts';
@@ -11,11 +12,12 @@ import { arbiterHost } from '../../config/cluster-config.ts';
 import { fault, note } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
+import { runStep, StepFailed } from '../../progress/run-step.ts';
 import { databaseState } from '../../subjects/database/database-fact.ts';
 import { engineOf } from '../../subjects/database/engines.ts';
 import { unitsOf } from '../../subjects/subject-list.ts';
 import { ownSettings } from './look-at-machine.ts';
-import { notSound, runStep, type Stage, stateOf, untilSound } from './release-work.ts';
+import { notSound, runStepOfStage, type Stage, stateOf, untilSound } from './release-work.ts';
 import { notePages, tryPages } from './try-servers.ts';
 
 const body = [
@@ -44,7 +46,7 @@ const onMachine = ({ config, release }: Stage, { name }: Host, verb: 'begin' | '
 };
 
 const run = (stage: Stage, host: Host, verb: 'begin' | 'join' | 'end', title: string): Promise<string> =>
-  runStep(stage, host, title, onMachine(stage, host, verb), {
+  runStepOfStage(stage, host, title, onMachine(stage, host, verb), {
     code: 'release/step-failed',
     message: `relais could not ${title}.`,
   });
@@ -67,12 +69,18 @@ const installAndBoot = async (host: Host, address: string, stage: Stage): Promis
   const { underWay } = await stateOf(host);
   if (underWay === undefined || underWay.phase === 'packages')
     await run(stage, host, 'begin', name === arbiterHost ? 'prepare the arbiter' : `stop the cluster on ${name}`);
-  await runStep(stage, host, `install Debian ${release.debian[1]} on ${name}`, onMachine(stage, host, 'follow'), {
-    code: 'release/packages-failed',
-    message: `apt could not finish on ${name}. No visitor comes there, and no other machine was changed after it.`,
-    first: `Fix what it reports; all its output is in /run/relais-release.log on ${name}.`,
-    onlyWatches: true,
-  });
+  await runStepOfStage(
+    stage,
+    host,
+    `install Debian ${release.debian[1]} on ${name}`,
+    onMachine(stage, host, 'follow'),
+    {
+      code: 'release/packages-failed',
+      message: `apt could not finish on ${name}. No visitor comes there, and no other machine was changed after it.`,
+      first: `Fix what it reports; all its output is in /run/relais-release.log on ${name}.`,
+      onlyWatches: true,
+    },
+  );
   if ((await stateOf(host)).underWay?.phase === 'boot') await rebootMachine(host, address, stage, context);
 };
 
@@ -113,7 +121,7 @@ export const upgradeNode = (node: string, stage: Stage): Promise<void> =>
 const mustBeSpare = async (node: string, stage: Stage): Promise<void> => {
   const { services, database } = await untilSound(stage, [node]);
   if (services.some(({ carriers }) => carriers.includes(node)) || database?.writesOn === node)
-    throw new WorkFault(notSound(`${node} still has visitors.`, stage.again));
+    throw new StepFailed(notSound(`${node} still has visitors.`, stage.again));
 };
 
 /**
@@ -134,7 +142,7 @@ const untilDatabaseIsThere = async (host: Host, stage: Stage): Promise<void> => 
   const engine = engineOf(stage.config);
   if (engine === undefined) return;
   const id = `${host.name}/database`;
-  await step(stage.report, id, `wait until ${engine.title} on ${host.name} has all data`, async () => {
+  await runStep(stage.report, { id, title: `wait until ${engine.title} on ${host.name} has all data` }, async () => {
     for (let sinceMs = performance.now(); ; await pause(2000, undefined, { signal: stage.context.signal })) {
       const { state = 'starting' } = databaseState.read(await host.run(databaseState.ask)) ?? {};
       if (state === 'ready' || state === 'standby') return;
@@ -144,7 +152,7 @@ const untilDatabaseIsThere = async (host: Host, stage: Stage): Promise<void> => 
       const { headline } = await lookAgain(stage);
       const message = `${engine.title} on ${host.name} is ${state}, and does not get the data. ${headline}`;
       const remedy = `Start all other machines. To see why, type on ${host.name}: journalctl -u ${engine.units[0]} -n 50\nThen: ${stage.again}`;
-      throw new WorkFault(fault('release/database-not-there', { host: host.name, message, remedy }));
+      throw new StepFailed(fault('release/database-not-there', { host: host.name, message, remedy }));
     }
   });
   if (engine.name !== 'mariadb') return;

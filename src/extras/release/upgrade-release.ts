@@ -1,4 +1,5 @@
 /** Brings a cluster to the next release of Debian while it serves: the arbiter, one node after the other, and PostgreSQL last. */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ActionContext } from '../../actions/action-context.ts';
 import { machinesOf } from '../../actions/open-arbiter.ts';
@@ -6,22 +7,17 @@ import { hostsOnDemand } from '../../actions/open-hosts.ts';
 import { pageAsker } from '../../actions/page-asker.ts';
 import { resumeNode } from '../../actions/planned-work/leave-node.ts';
 import { type VisitorsSaw, watchVisitors } from '../../actions/planned-work/watch-visitors.ts';
-import {
-  hostOf,
-  lookAgain,
-  outcomeOf,
-  step,
-  WorkFault,
-  type WorkOutcome,
-} from '../../actions/planned-work/work-step.ts';
+import { hostOf, lookAgain, outcomeOf, type WorkOutcome } from '../../actions/planned-work/work-step.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { arbiterHost } from '../../config/cluster-config.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
+import { runStep, StepFailed } from '../../progress/run-step.ts';
 import type { Verdict } from '../../work/status/cluster-status.ts';
+import { whyUnhealthy } from '../../work/status/take-away.ts';
 import { download } from './look-at-machine.ts';
 import { differencesOf, type ReleasePlan, type ReleaseWishes } from './predict-release.ts';
-import { inStage, type ReleaseWork, type Stage, stateOf, untilSound, whyUnsound } from './release-work.ts';
+import { inStage, type ReleaseWork, type Stage, stateOf, untilSound } from './release-work.ts';
 import { backUp, upgradeDatabase } from './upgrade-database.ts';
 import { emptyNode, upgradeArbiter, upgradeNode } from './upgrade-machine.ts';
 
@@ -92,11 +88,15 @@ const upgradeAll = async (
   for (const { machine, seen } of machines) {
     if (seen !== undefined && seen === fresh[0])
       await inStage(work, async (stage) => {
-        await step(stage.report, 'download', `download Debian ${work.release.debian[1]}`, async () => {
-          await Promise.all(
-            fresh.map((each) => download(hostOf({ hosts }, each.name), each, work.release, work.context.signal)),
-          );
-        });
+        await runStep(
+          stage.report,
+          { id: 'download', title: `download Debian ${work.release.debian[1]}` },
+          async () => {
+            await Promise.all(
+              fresh.map((each) => download(hostOf({ hosts }, each.name), each, work.release, work.context.signal)),
+            );
+          },
+        );
         if (isFirstRun) await backUp(stage);
       });
     if (machine === arbiterHost) await inStage(work, (stage) => upgradeArbiter(hostOf({ hosts }, machine), stage));
@@ -135,8 +135,10 @@ const leave = async (node: string, work: ReleaseWork, mayGiveUp: Wishes['mayGive
     if (!isLast || !isMember(stage)) return;
     // It can take over again while the new release proves itself, and while the admin thinks.
     if (!isPreferred) await resumeNode(node, stage);
-    await step(stage.report, 'prove', `let Debian ${release.debian[1]} serve for ${provenMs / 1000} s`, () =>
-      pause(provenMs, undefined, { signal: context.signal }),
+    await runStep(
+      stage.report,
+      { id: 'prove', title: `let Debian ${release.debian[1]} serve for ${provenMs / 1000} s` },
+      () => pause(provenMs, undefined, { signal: context.signal }),
     );
     await mustHaveStayed(node, stage);
     isAsked = mayGiveUp !== undefined;
@@ -153,10 +155,10 @@ const leave = async (node: string, work: ReleaseWork, mayGiveUp: Wishes['mayGive
 const mustHaveStayed = async (node: string, stage: Stage): Promise<void> => {
   const status = await lookAgain(stage);
   const back = status.services.find(({ carriers }) => carriers.includes(node));
-  const why = back === undefined ? whyUnsound(status, [node]) : `${back.name} has returned to ${node}.`;
+  const why = back === undefined ? whyUnhealthy(status, [node]) : `${back.name} has returned to ${node}.`;
   if (why === undefined) return;
   await resumeNode(node, stage);
-  throw new WorkFault(
+  throw new StepFailed(
     fault('release/not-proven', {
       message: `Debian ${stage.release.debian[1]} did not serve well, so ${node} keeps Debian ${stage.release.debian[0]}. ${why}`,
       remedy: `To see the reason: relais status, and relais why\nThen: ${stage.again}`,

@@ -1,4 +1,5 @@
 /** Puts the data of a backup on the new machines, and writes the admin's folder. The ordinary apply then makes a cluster of them. */
+
 import { writeSchemaBeside } from '../../actions/write-first-file.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { printJsonSchema } from '../../config/schema-at.ts';
@@ -8,10 +9,11 @@ import { readOutput } from '../../hosts/read-output.ts';
 import { arbiterState } from '../../plan/arbiter-state.ts';
 import { desiredState } from '../../plan/desired.ts';
 import { type Element, sha256Of } from '../../plan/element.ts';
+import { StepFailed } from '../../progress/run-step.ts';
 import { offsiteFolder } from '../../subjects/offsite/node-files.ts';
 import { inventoryOf } from '../../subjects/subject-list.ts';
 import { rememberSecond } from '../twin/copy/copy-commands.ts';
-import { StepFailed, stepsOn } from '../twin/steps.ts';
+import { stepsOn } from '../twin/steps.ts';
 import { beginFolder, endFolder, isInside, writeContent, writeOwnFiles } from './admin-folder.ts';
 import { refuseNewSnapshots } from './find-backup.ts';
 import type { NewMachine } from './new-machines.ts';

@@ -1,8 +1,8 @@
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
+import { StepFailed } from '../../progress/run-step.ts';
 import { inputsFolder } from '../../subjects/inputs.ts';
 import { offsitePackages } from '../../subjects/offsite/node-files.ts';
 import { ownFilesOnNode } from '../../subjects/offsite/own-files.ts';
-import { StepFailed } from '../twin/steps.ts';
 import type { NewMachine } from './new-machines.ts';
 import { answersHere, stillWorks } from './old-machines.ts';
 import {

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { type Document, isMap, isScalar, isSeq, parseDocument, visit } from 'yaml';
 import { parseIp, sameIp, sameNetwork } from '../../net/ip.ts';
 import type { Store } from '../../subjects/offsite/store-address.ts';
-import { serviceKinds } from '../../subjects/websites/service-kinds.ts';
+import { serviceKinds } from '../../subjects/service-kinds.ts';
 import { expandAliases, keysAt, type Path, pathsLike, print, remove, set, textAt, textsLike } from './document.ts';
 import { addressesOf, type NewMachine } from './new-machines.ts';
 import { makeRehearsal } from './rehearsal-file.ts';

@@ -1,8 +1,9 @@
 /** Installs the packages that somebody had chosen on the old machine, from the same sources. */
+
 import { script, withTimeout } from '../../command/command.ts';
 import { isForEachMachine } from '../../facts/setup/setup.ts';
 import type { Host } from '../../hosts/host.ts';
-import { StepFailed } from '../twin/steps.ts';
+import { StepFailed } from '../../progress/run-step.ts';
 import { installPackages, knownPackages, order } from './restore-program.ts';
 import { runStep, type Watched } from './steps.ts';
 

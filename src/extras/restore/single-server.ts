@@ -1,13 +1,14 @@
 /** `relais restore` for the backups of a single server: the new machine becomes a plain server again, and continues them. */
+
 import * as z from 'zod';
 import { type Diagnostic, fault, isFault, warning } from '../../diagnostic/diagnostic.ts';
 import { ofMachine } from '../../facts/setup/of-machine.ts';
 import { printableLine } from '../../hosts/printable.ts';
+import { StepFailed } from '../../progress/run-step.ts';
 import { siteFolder } from '../../subjects/offsite/node-files.ts';
 import { planBackups } from '../single-server/plan-backups.ts';
 import { runStart } from '../single-server/start-backups.ts';
 import { askServer } from '../twin/look-at-server.ts';
-import { StepFailed } from '../twin/steps.ts';
 import { addressesOf, type NewMachine } from './new-machines.ts';
 import { bringPackages } from './old-packages.ts';
 import { isRehearsal, stopCron } from './rehearsal.ts';

@@ -1,10 +1,11 @@
 /** Steps of a restore, with their progress. The first one that fails ends the command. */
+
 import type { Command } from '../../command/command.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
 import { printableLine } from '../../hosts/printable.ts';
+import { runCommands, runStepOn } from '../../hosts/run-commands.ts';
 import type { Report } from '../../progress/progress.ts';
-import { StepFailed, stepsOn } from '../twin/steps.ts';
 
 export interface Watched {
   readonly report: Report;
@@ -25,17 +26,17 @@ export const runStep = (
   commands: readonly Command[],
   { report, signal, lines = 'shown', explain }: Watched & StepOptions,
 ): Promise<string> =>
-  stepsOn(host, report, signal).step(title, async (line) => {
+  runStepOn(host, report, title, (line) => {
     const onLine = (text: string): void => void (lines === 'shown' && !/^[{[]/.test(text) && line(text));
-    let printed = '';
-    for (const each of commands) {
-      const { exitCode, stdout, stderr } = await host.run(each, { signal, onLine });
-      const said = stderr.trim().split('\n').slice(-6);
-      const detail = said.map((text) => printableLine(text, 600)).join('\n');
-      if (exitCode !== 0) throw new StepFailed(explain?.(detail) ?? stepFailed(host.name, title, detail));
-      printed = stdout;
-    }
-    return printed;
+    return runCommands(host, commands, { signal, onLine }, ({ stderr }) => {
+      const detail = stderr
+        .trim()
+        .split('\n')
+        .slice(-6)
+        .map((text) => printableLine(text, 600))
+        .join('\n');
+      return explain?.(detail) ?? stepFailed(host.name, title, detail);
+    });
   });
 
 const stepFailed = (host: string, title: string, detail: string): Diagnostic =>
@@ -49,14 +50,4 @@ const stepFailed = (host: string, title: string, detail: string): Diagnostic =>
 export const together = async <T>(works: readonly Promise<T>[]): Promise<readonly T[]> => {
   await Promise.allSettled(works);
   return await Promise.all(works);
-};
-
-/** @returns the result of the work, or the fault that ended it */
-export const orFaults = async <T>(work: () => Promise<T>): Promise<T | readonly Diagnostic[]> => {
-  try {
-    return await work();
-  } catch (error) {
-    if (error instanceof StepFailed) return [error.diagnostic];
-    throw error;
-  }
 };

@@ -1,15 +1,17 @@
 /** Lets a server that is in no cluster send backups to a store, and ends that. */
+
 import { command, script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
 import { type Progress, type Report, stream } from '../../progress/progress.ts';
+import { untilFailure } from '../../progress/run-step.ts';
 import { logSettings } from '../../subjects/database/mariadb/configuration.ts';
 import { offsiteFolder, offsiteProgram, offsiteUnit, siteFolder, walUnit } from '../../subjects/offsite/node-files.ts';
 import { makeSiteId } from '../../subjects/offsite/offsite.ts';
 import { sendNow } from '../../subjects/offsite/offsite-commands.ts';
 import { installPackages } from '../twin/copy/copy-commands.ts';
-import { stepsOn, untilFailure } from '../twin/steps.ts';
+import { stepsOn } from '../twin/steps.ts';
 import type { BackupsPlan } from './plan-backups.ts';
 
 const minutesMs = 60_000;

@@ -1,4 +1,5 @@
 /** Copies a running server to its second machine while it serves. On the server itself, its cron jobs and timers get a condition. */
+
 import { command } from '../../command/command.ts';
 import { quote } from '../../command/quote.ts';
 import { saveToDisk } from '../../command/save-to-disk.ts';
@@ -7,6 +8,7 @@ import type { Host } from '../../hosts/host.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { readOutput } from '../../hosts/read-output.ts';
 import { type Progress, type Report, stream } from '../../progress/progress.ts';
+import { StepFailed, untilFailure } from '../../progress/run-step.ts';
 import {
   continueCertificate,
   disableOthers,
@@ -25,7 +27,7 @@ import { copyFirewall, exchanged } from './copy/firewall.ts';
 import { sizeText } from './describe-server.ts';
 import { guardOf } from './only-once.ts';
 import type { Machine } from './open-machines.ts';
-import { StepFailed, type Steps, stepFailed, stepsOn, untilFailure } from './steps.ts';
+import { type Steps, stepFailed, stepsOn } from './steps.ts';
 import { webService } from './twin-file.ts';
 
 interface Copy {

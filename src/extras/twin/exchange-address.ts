@@ -1,4 +1,5 @@
 /** Makes the address of a running server the service address, and gives the server a new one: nobody notices, and the server undoes it unless relais confirms. */
+
 import path from 'node:path';
 import type { ActionEnvironment } from '../../actions/action-context.ts';
 import { openHost } from '../../actions/open-hosts.ts';
@@ -10,6 +11,7 @@ import { HostError } from '../../hosts/host.ts';
 import { hostDiagnostic } from '../../hosts/host-diagnostic.ts';
 import { configuredPort } from '../../hosts/ssh.ts';
 import { type Progress, stream } from '../../progress/progress.ts';
+import { StepFailed, untilFailure } from '../../progress/run-step.ts';
 import { rentedFrom } from '../../subjects/provider/checks.ts';
 import { hardwareVendor } from '../../subjects/provider/provider-fact.ts';
 import type { Machine, Machines } from './open-machines.ts';
@@ -24,7 +26,7 @@ import {
   readConfigured,
   whyNoExchange,
 } from './own-address/own-address.ts';
-import { StepFailed, type Steps, stepsOn, untilFailure } from './steps.ts';
+import { type Steps, stepsOn } from './steps.ts';
 
 interface ExchangeCheck {
   readonly state: ExchangeState;

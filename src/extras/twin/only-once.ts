@@ -15,7 +15,7 @@ export const findOnlyOnce = (server: RunningServer): readonly Diagnostic[] =>
 export const guardOf = (service: string): string => `/etc/systemd/system/${service}.d/relais-beside.conf`;
 
 const besideAddress =
-  'relais twin lets it run only on the machine that has the service address. To have it made up for after a failure, write it under jobs: in relais.yaml (docs/jobs.md).';
+  'relais twin lets it run only on the machine that has the service address. To have it made up for after a failure, write it under jobs: in relais.yaml (docs/programs.md#jobs).';
 
 export const becomesJob =
   'relais twin writes it under jobs: in relais.yaml. It then runs only on the machine that has the service address.';

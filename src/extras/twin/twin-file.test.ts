@@ -126,7 +126,7 @@ it('writes a sound file with what was found beside each line', () => {
 
     # These stay as they are, and run only on the machine that has the service address:
     # - The cron job of root: @daily php /srv/report.php # a
-    # Under jobs: of the service, relais also makes up for a missed run, and reports a failed one: docs/jobs.md
+    # Under jobs: of the service, relais also makes up for a missed run, and reports a failed one: docs/programs.md#jobs
     "
   `);
   expect(beside).toMatchInlineSnapshot(`

@@ -249,7 +249,7 @@ const jobLines = (jobs: readonly Diagnostic[]): readonly string[] =>
         ...jobs.map(
           ({ message }) => `# - ${comment(message.replace(/ would (run|start its job) on both machines/, ''))}`,
         ),
-        '# Under jobs: of the service, relais also makes up for a missed run, and reports a failed one: docs/jobs.md',
+        '# Under jobs: of the service, relais also makes up for a missed run, and reports a failed one: docs/programs.md#jobs',
       ];
 
 /** The rest of the work is the admin's. */

@@ -41,7 +41,7 @@ export const countsText = (counts: Counts): string => {
 const failures = [
   ['errors', 'with an error'],
   ['refused', 'refused in a rush'],
-  ['abandoned', 'given up by the visitor'],
+  ['abandoned', 'abandoned'],
   ['late', 'answered after 10 s or more'],
 ] as const;
 

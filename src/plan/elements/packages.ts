@@ -4,7 +4,7 @@ import { programText } from '../../command/program-text.ts';
 import { installLog, installMarker, installUnit, packageSub } from '../../facts/packages.ts';
 import { databaseUnits } from '../../subjects/database/engines.ts';
 import { sbdUnit } from '../../subjects/fencing/watchdog.ts';
-import { serviceKinds } from '../../subjects/websites/service-kinds.ts';
+import { serviceKinds } from '../../subjects/service-kinds.ts';
 import type { PackagesElement } from '../element.ts';
 import type { ElementKind } from '../element-kind.ts';
 

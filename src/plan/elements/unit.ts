@@ -1,7 +1,7 @@
 /** systemd units: whether they start at boot, and whether they run. */
 import { type Command, command, script, withTimeout } from '../../command/command.ts';
 import { isRunning, unitStates } from '../../facts/units.ts';
-import { serviceKinds } from '../../subjects/websites/service-kinds.ts';
+import { serviceKinds } from '../../subjects/service-kinds.ts';
 import type { ClockElement, UnitElement } from '../element.ts';
 import type { ElementKind } from '../element-kind.ts';
 import type { ServiceImpact, Wave } from '../step.ts';

@@ -3,7 +3,7 @@ import type { ClusterConfig, ServerConfig } from '../../config/cluster-config.ts
 import { addressesOf } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { sameIp } from '../../net/ip.ts';
-import { configuredKinds } from '../websites/service-kinds.ts';
+import { configuredKinds } from '../service-kinds.ts';
 
 /** @param textOf reads the admin's own file */
 export const boundAddresses = (config: ClusterConfig, textOf: (file: string) => string): readonly Diagnostic[] => {

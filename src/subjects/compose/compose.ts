@@ -95,5 +95,7 @@ export const compose: ServiceKind = {
   ports: [],
   readsHtaccess: false,
   elements,
+  // See standalone.ts.
+  plainFiles: () => [],
   errorLog: () => 'its journal (journalctl)',
 };

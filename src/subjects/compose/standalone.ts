@@ -2,6 +2,7 @@
 import { script } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { leaveCommand, type Standalone } from '../lifecycle.ts';
+import { plainHead, plainText } from '../plain-server.ts';
 import { definitionFile, programOfNodes } from './compose.ts';
 import { stackUnit } from './compose-schema.ts';
 
@@ -12,8 +13,7 @@ const stacksOf = ({ services }: ClusterConfig): readonly string[] =>
   services.flatMap(({ name, server }) => (server?.compose === undefined ? [] : [name]));
 
 /** The rule that lets visitors wait goes with the containers, or it would block whatever gets their port next. */
-const unitText = (service: string): string => `# Set up by relais, which has left. Change it as you like.
-[Unit]
+const unitText = (service: string): string => `${plainHead}[Unit]
 Description=Containers of ${service}
 After=network-online.target mariadb.service postgresql.service valkey-server.service redis-server.service
 Wants=network-online.target
@@ -52,12 +52,9 @@ export const standalone: Standalone = {
             ),
           ),
         },
-  files: (config) => [
-    ...(stacksOf(config).length === 0 ? [] : [{ path: program, content: programOfNodes, mode: 0o755 }]),
-    ...stacksOf(config).map((name) => ({
-      path: `/etc/systemd/system/${stackUnit(name)}`,
-      content: unitText(name),
-      mode: 0o644,
-    })),
-  ],
+  files: (config) =>
+    stacksOf(config).flatMap((name) => [
+      plainText(program, programOfNodes, 0o755),
+      plainText(`/etc/systemd/system/${stackUnit(name)}`, unitText(name)),
+    ]),
 };

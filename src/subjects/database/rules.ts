@@ -2,7 +2,7 @@
 import type { Rule } from '../../config/draft.ts';
 import { valueAt } from '../../config/yaml-path.ts';
 import { fault, warning } from '../../diagnostic/diagnostic.ts';
-import { serviceKinds } from '../websites/service-kinds.ts';
+import { serviceKinds } from '../service-kinds.ts';
 import { backupRules } from './backups/rules.ts';
 
 /** With two votes the loss of either machine would stop all writes. */

@@ -77,7 +77,7 @@ const device = z
     nodes: described(
       z.union([z.array(nodeKey()).min(1), z.record(nodeKey(), plugWord)]),
       'The nodes of a device for several nodes: node → plug.',
-      { 'lan-master': 101, 'lan-slave': 102 },
+      { web1: 101, web2: 102 },
     ).optional(),
     plug: described(plugWord, 'The outlet or virtual machine of this node on the device.', 101).optional(),
     password: password.optional(),
@@ -115,7 +115,7 @@ const device = z
     });
   }) as unknown as z.ZodType<DeviceValue>;
 
-const example = { 'lan-master': { ipmi: '192.168.79.133', username: 'ha', password: { env: 'BMC_PASSWORD' } } };
+const example = { web1: { ipmi: '192.168.79.133', username: 'ha', password: { env: 'BMC_PASSWORD' } } };
 
 export const fencingSchema = described(
   z.union([

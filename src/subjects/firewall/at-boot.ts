@@ -1,11 +1,16 @@
 /** Rules that no firewall service of the host restores at boot. A small unit of relais does it. */
 import { type Command, script } from '../../command/command.ts';
+import type { Form } from '../plain-server.ts';
 import type { FirewallBackends } from './allow-rule.ts';
 import { isEnabled, type Look, linesOf } from './look.ts';
 
-const list = '/etc/relais/firewall';
-const program = '/usr/local/lib/relais/firewall';
-const unit = '/etc/systemd/system/relais-firewall.service';
+const pathsIn = (form: Form) => ({
+  list: `/etc/${form}/firewall`,
+  program: `/usr/local/lib/${form}/firewall`,
+  unit: `/etc/systemd/system/${form}-firewall.service`,
+});
+
+const { list, program, unit } = pathsIn('relais');
 
 /**
  * The rules that a chain needs at boot. A line of the list is one of:
@@ -53,13 +58,11 @@ export const atBoot = (look: Look, chains: readonly BootRules[], goal: 'keep' | 
   return {
     backends: [{ name: list, lacking: [], unkept: [], surplus: [], notes }],
     checks: [],
-    commands: [after.length === 0 ? takeAway : install(after)],
+    commands: [after.length === 0 ? takeAway : install('relais', after.join('\n'))],
   };
 };
 
-const install = (lines: readonly string[]): Command =>
-  script(
-    `set -eu
+const installScript = `set -eu
 place() {
   mkdir -p "\${1%/*}"
   printf '%s\\n' "$2" >"$1.relais-new"
@@ -80,9 +83,13 @@ place "$1" "$2"
 place "$3" "$4"
 place "$5" "$(printf '%s\\n' "$6" | sed "s#^\\(After\\|WantedBy\\)=.*#&$loaders#")"
 systemctl daemon-reload
-systemctl enable --quiet "\${5##*/}"`,
-    ...[list, lines.join('\n'), program, programText, unit, unitText],
-  );
+systemctl enable --quiet "\${5##*/}"`;
+
+/** @param rules the text of the list */
+const install = (form: Form, rules: string, text = installScript): Command => {
+  const paths = pathsIn(form);
+  return script(text, paths.list, rules, paths.program, programOf(form), paths.unit, unitText(form));
+};
 
 const takeAway: Command = script(
   `systemctl disable --quiet "\${3##*/}" 2>/dev/null
@@ -92,18 +99,23 @@ systemctl daemon-reload`,
   ...[list, program, unit],
 );
 
-const programText = `#!/bin/sh
-# Made by relais: lets its cluster through firewalls whose rules no service keeps. The rules stand in ${list}.
+const purposes: Readonly<Record<Form, string>> = {
+  relais: 'Made by relais: lets its cluster',
+  site: 'Set up by relais, which has left. Lets visitors',
+};
+
+const programOf = (form: Form): string => `#!/bin/sh
+# ${purposes[form]} through firewalls whose rules no service keeps. The rules stand in ${pathsIn(form).list}.
 failed=0
 while read -r tool place rest; do
   case $tool in
     iptables-nft | ip6tables-nft | iptables-legacy | ip6tables-legacy)
       "$tool-save" -t filter | grep -q '^:INPUT DROP\\|^-A INPUT' || continue
-      "$tool" -w -C INPUT $rest -m comment --comment relais -j ACCEPT 2>/dev/null && continue
+      "$tool" -w -C INPUT $rest -m comment --comment ${form} -j ACCEPT 2>/dev/null && continue
       at=1
       [ "$place" = top ] || at=$(($("$tool" -w -S INPUT | grep -c '^-A') - place + 1))
       [ "$at" -ge 1 ] || at=1
-      "$tool" -w -I INPUT "$at" $rest -m comment --comment relais -j ACCEPT || failed=1 ;;
+      "$tool" -w -I INPUT "$at" $rest -m comment --comment ${form} -j ACCEPT || failed=1 ;;
     nft)
       chain=$(printf '%s' "$rest" | cut -d ' ' -f 1-3)
       rules=$(nft list chain $chain 2>/dev/null) || continue
@@ -111,20 +123,29 @@ while read -r tool place rest; do
       printf '%s' "$rules" | grep -qF "$rule" && continue
       nft "$place rule $rest" || failed=1 ;;
   esac
-done <${list}
+done <${pathsIn(form).list}
 exit $failed`;
 
-const unitText = `[Unit]
-Description=Openings of the relais cluster in the firewall
+const unitText = (form: Form): string => `[Unit]
+Description=Openings ${form === 'site' ? 'for visitors' : 'of the relais cluster'} in the firewall
 # A host may come up without ever asking for this target, before which firewalls are loaded.
 Wants=network.target
 After=network.target nftables.service netfilter-persistent.service rc-local.service
-Before=corosync.service
-ConditionPathExists=${list}
+${form === 'site' ? '' : 'Before=corosync.service\n'}ConditionPathExists=${pathsIn(form).list}
 
 [Service]
 Type=oneshot
-ExecStart=/bin/sh ${program}
+ExecStart=/bin/sh ${pathsIn(form).program}
 
 [Install]
 WantedBy=multi-user.target`;
+
+/** For the plain server. The list is read on the node, after the ports of the cluster have left it. */
+export const keepAtBoot: Command = install(
+  'site',
+  '',
+  `[ -f ${list} ] || exit 0
+rules=$(sed '/^#/d; s/comment "relais"/comment "site"/' ${list}) || exit
+set -- "$1" "$rules" "$3" "$4" "$5" "$6"
+${installScript}`,
+);

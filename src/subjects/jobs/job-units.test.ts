@@ -18,7 +18,7 @@ it('gives the shell each command as it is in the file', () => {
     const [web] = config?.services ?? [];
     const [job] = web?.jobs ?? [];
     if (web === undefined || job === undefined) continue;
-    const lines = serviceText(web, job).split('\n');
+    const lines = serviceText(web, job, 'relais').split('\n');
     const [command = ''] = lines.filter((line) => line.startsWith('ExecStart='));
     expect(argumentsIn(command.replace('ExecStart=', ''))).toEqual(['/bin/sh', '-c', `cd /srv/app || exit; ${run}`]);
     expect(lines).toHaveLength(23);

@@ -9,6 +9,7 @@ import type { Resource } from '../../formats/cib/model/resources.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { addressId } from '../address/address-resource.ts';
 import { assistants, emptyInventory, type Inventory, type Standalone, type Unit } from '../lifecycle.ts';
+import { type Form, rendered } from '../plain-server.ts';
 import type { Subject } from '../subject.ts';
 import { readyAttribute, serverOf } from '../websites/servers.ts';
 import { commandUsers } from './check-users.ts';
@@ -48,8 +49,8 @@ const elements = (config: ClusterConfig, { name: node }: NodeConfig): readonly E
       (service.jobs ?? []).flatMap((job): readonly Element[] => {
         const unit = jobUnit(service.name, job.name);
         return [
-          file(`/etc/systemd/system/${unit}.service`, serviceText(service, job), job.place),
-          file(`/etc/systemd/system/${unit}.timer`, timerText(service.name, job), job.place),
+          file(`/etc/systemd/system/${unit}.service`, serviceText(service, job, 'relais'), job.place),
+          file(`/etc/systemd/system/${unit}.timer`, timerText(service.name, job, 'relais'), job.place),
           { kind: 'unit', node, unit: `${unit}.timer`, enabled: true, active: true, origin: job.place },
         ];
       }),
@@ -107,12 +108,22 @@ const standalone: Standalone = {
   summary: 'timers of systemd start them',
   parts: (config) => allJobs(config).map(({ service, name }) => `the job ${service}:${name}`),
   stays: (config) =>
-    allJobs(config).map(({ service, name }) => `the job ${name}, started by site-job-${service}:${name}.timer`),
+    allJobs(config).map(({ service, name }) => `the job ${name}, started by ${jobUnit(service, name, 'site')}.timer`),
+  files: ({ services }) =>
+    services.flatMap((service) =>
+      (service.jobs ?? []).flatMap((job) => {
+        const unitIn = (form: Form): string => `/etc/systemd/system/${jobUnit(service.name, job.name, form)}`;
+        return [
+          rendered((form) => `${unitIn(form)}.service`, serviceText(service, job, 'site')),
+          rendered((form) => `${unitIn(form)}.timer`, timerText(service.name, job, 'site')),
+        ];
+      }),
+    ),
 };
 
 export const jobs: Subject = {
   name: 'jobs',
-  title: '[jobs](jobs.md)',
+  title: '[jobs](programs.md#jobs)',
   rules: [commandRules('jobs')],
   kinds: [cronLinesKind],
   checks: [commandUsers, sameJobs],

@@ -18,10 +18,14 @@ export const status: StatusPart = {
   findings: { work: [jobFindings] },
   meanings: {
     'Jobs and programs': [
-      ['status/job-failed', 'a [job](jobs.md) failed', inMessage],
-      ['status/job-cut-off', 'a failure or a move ended a [job](jobs.md), and its result is unknown', inMessage],
-      ['status/job-late', 'a [job](jobs.md) has not run at its time', inMessage],
-      ['status/jobs-unknown', 'no node reports whether the [jobs](jobs.md) have run', inMessage],
+      ['status/job-failed', 'a [job](programs.md#jobs) failed', inMessage],
+      [
+        'status/job-cut-off',
+        'a failure or a move ended a [job](programs.md#jobs), and its result is unknown',
+        inMessage,
+      ],
+      ['status/job-late', 'a [job](programs.md#jobs) has not run at its time', inMessage],
+      ['status/jobs-unknown', 'no node reports whether the [jobs](programs.md#jobs) have run', inMessage],
     ],
   },
 };

@@ -58,7 +58,7 @@ export const judgeUse = (
       fault('check/program-in-use', {
         ...{ host, place: site.place },
         message: `${host} already has a ${title} (${visible(file)}), and program: would begin a new one, because no node has ${setUpMark(name)}.`,
-        remedy: `To keep it, write its virtual host under conf: and its folders under sync:. If relais had set it up, restore ${programFolder(name)}. See docs/packaged.md`,
+        remedy: `To keep it, write its virtual host under conf: and its folders under sync:. If relais had set it up, restore ${programFolder(name)}. See docs/websites.md#programs-from-debians-packages`,
       }),
     ];
   }

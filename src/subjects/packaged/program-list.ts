@@ -1,6 +1,6 @@
 /**
  * All values of `program:`. A new one is a `PackagedProgram` and its shell program in programs/, a line here, a row in
- * docs/packaged.md, and a visitor in test/real/packaged/.
+ * docs/websites.md#programs-from-debians-packages, and a visitor in test/real/packaged/.
  */
 import type { PackagedProgram } from './packaged-program.ts';
 import { cacti } from './programs/cacti.ts';

@@ -5,7 +5,7 @@ export const status: StatusPart = {
   findings: {},
   meanings: {
     'Files that programs write': [
-      ['status/entries-kept', 'an SQLite database lacks entries that only one node had', inMessage],
+      ['status/entries-kept', 'an SQLite database lacks rows that only one node had', inMessage],
       ['status/database-not-copied', 'an SQLite database is no longer copied', inMessage],
       [
         'status/database-in-files',

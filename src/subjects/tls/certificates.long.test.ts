@@ -4,7 +4,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test as anyTest, expect, onTestFinished } from 'vitest';
-import { configuredKinds } from '../websites/service-kinds.ts';
+import { configuredKinds } from '../service-kinds.ts';
 import { acmeHookText, certificatesProgram, makeAcmeAccount } from './program.ts';
 
 /** Each starts some hundred programs: minutes where others have the processors. */

@@ -1,7 +1,7 @@
 # Makes or fetches the certificates of this node, and renews them in time.
 # $1 is `ensure` (each server has one that it can start with, be it signed by the node itself) or `renew`.
 # Each line of the input is a certificate: SERVER ISSUER PEM UNIT DIRECTORY EMAIL AUTHORITY NAMES; - is none.
-# Above this text stand $authority, $acme, $hook and $list, and the function acme_answer, which writes
+# Above this text stand $authority, $acme, $hook, $list and $form, and the function acme_answer, which writes
 # what has the server $1 answer ACME to $answer.relais-new.
 what=$1 failed=0 give_up=$(($(date +%s) + 150)) all_good=yes
 # The reason stands beside the certificate, for relais status.
@@ -228,12 +228,12 @@ while read -r line; do
   openssl x509 -in "$pem" -noout -checkend $(($(days_before_end "$pem") * 64800)) >/dev/null 2>&1 || all_good=
 done
 # Otherwise nobody notices that renewals have ended, until the certificate does.
-due=/usr/local/lib/relais/due
-[ "$what:$all_good" != renew:yes ] || [ ! -x $due ] ||
-  $due relais-certificates.timer 259200 'The renewal of certificates' \
+due=/usr/local/lib/$form/due
+[ "$what:$all_good" != renew:yes ] || [ ! -x "$due" ] ||
+  "$due" relais-certificates.timer 259200 'The renewal of certificates' \
   'See why: journalctl -u relais-certificates -n 20. Then try it: systemctl start relais-certificates'
 # Keys that no service has a use for any more.
-[ "$what" = ensure ] || for old in /etc/*/relais/*.pem.line; do
+[ "$what" = ensure ] || for old in /etc/*/"$form"/*.pem.line; do
   grep -qF " ${old%.line} " "$list" || rm -f -- "${old%.line}" "${old%.line}.why" "$old"
 done
 exit $failed

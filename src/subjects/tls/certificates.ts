@@ -1,41 +1,21 @@
 /** The parts of HTTPS on a node: certificates, the authority or account for them, and a timer that renews them. */
-import { createHash } from 'node:crypto';
 import { script } from '../../command/command.ts';
 import { secret } from '../../command/secret.ts';
-import type {
-  ClusterConfig,
-  NodeConfig,
-  ServiceAddress,
-  ServiceConfig,
-  TlsConfig,
-} from '../../config/cluster-config.ts';
-import { addressesOf } from '../../config/cluster-config.ts';
-import { maskOf, parseSubnet, printIp } from '../../net/ip.ts';
+import type { ClusterConfig, NodeConfig, ServiceConfig, TlsConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement, ServerCertificateElement, SharedElement } from '../../plan/element.ts';
 import type { ConfiguredKind, ControllerContent } from '../websites/service-kind.ts';
 import { pemFile } from '../websites/sites.ts';
+import { permittedNames } from './permitted-names.ts';
 import {
-  acmeAuthorityFile,
   acmeFolder,
-  acmeHook,
-  acmeHookText,
   authorityFolder,
-  bindAccountFile,
-  bindAccountProgram,
   bindingFile,
-  certificatesList,
   certificatesProgram,
-  certificatesProgramFile,
   makeAcmeAccount,
   makeAuthority,
+  tlsPaths,
 } from './program.ts';
-
-/** A service with HTTPS, and its server. */
-interface Secured {
-  readonly service: ServiceConfig;
-  readonly kind: ConfiguredKind;
-  readonly tls: TlsConfig;
-}
+import { bindProgram, lineOf, renewalFiles, type Secured, securedIn } from './renewal.ts';
 
 /** @param kinds all kinds of servers, because a node's program must know how each one answers. */
 export const tlsElements = (
@@ -44,13 +24,11 @@ export const tlsElements = (
   kinds: readonly ConfiguredKind[],
   content: ControllerContent,
 ): readonly Element[] => {
-  const secured = config.services.flatMap((service): readonly Secured[] => {
-    const kind = kinds.find(({ name }) => name === service.server?.kind);
-    return kind === undefined || service.tls === undefined ? [] : [{ service, kind, tls: service.tls }];
-  });
+  const secured = securedIn(config, kinds);
   const made = secured.filter(({ tls }) => tls.issuer !== 'files');
-  const lines = made.map((each) => lineOf(config, each));
+  const lines = made.map((each) => lineOf(config, each, 'relais'));
   const [first] = made;
+  const paths = tlsPaths('relais');
   const file = (path: string, text: FileElement['content'], mode: number): FileElement => {
     const origin = first?.tls.place ?? config.place;
     return { kind: 'file', node: node.name, path, content: text, mode, owner: 'root:root', of: 'systemd', origin };
@@ -63,22 +41,18 @@ export const tlsElements = (
       ? []
       : [
           ...shared(config, node, made),
-          file(certificatesProgramFile, `#!/bin/sh\n${head}${certificatesProgram(kinds)}`, 0o755),
-          file(acmeHook, `#!/bin/sh\n${head}${acmeHookText}`, 0o755),
-          file(certificatesList, lines.map((line) => `${line}\n`).join(''), 0o644),
-          file('/etc/systemd/system/relais-certificates.service', renewService, 0o644),
-          file('/etc/systemd/system/relais-certificates.timer', renewTimer, 0o644),
+          ...renewalFiles(config, kinds, 'relais').map(({ path, text, mode }) => file(path, text, mode)),
           ...made
             .flatMap(({ tls: { eab } }) => eab ?? [])
             .slice(0, 1)
             .flatMap(({ id, key }) => [
-              file(bindAccountFile, `#!/usr/bin/perl\n${head}${bindAccountProgram}`, 0o755),
+              file(paths.bind, bindProgram('relais'), 0o755),
               file(bindingFile, secret(`${id} ${content.secretOf(key).reveal().trim()}\n`), 0o400),
             ]),
           ...made
             .flatMap(({ tls: { ca } }) => ca ?? [])
             .slice(0, 1)
-            .map((ca) => file(acmeAuthorityFile, content.textOf(ca), 0o644)),
+            .map((ca) => file(paths.acmeAuthority, content.textOf(ca), 0o644)),
           ...made.map(
             ({ service, kind, tls }, at): ServerCertificateElement => ({
               kind: 'server-certificate',
@@ -103,32 +77,6 @@ export const tlsElements = (
   ];
 };
 
-const head = '# Made by relais: this node’s certificates, made or fetched, and renewed in time.\n';
-
-/** systemd.exec(5): only this service trusts the admin's own ACME authority, not the rest of the node. */
-const renewService = `[Unit]
-Description=Certificates of relais: renew those that are due
-After=network-online.target
-
-[Service]
-Type=oneshot
-BindReadOnlyPaths=-${acmeAuthorityFile}:/etc/ssl/certs/ca-certificates.crt
-ExecStart=/bin/sh -c '${certificatesProgramFile} renew <${certificatesList}'
-`;
-
-/** The nodes run it at different times. If the DNS name of a site is corrected, the site has its certificate within two hours. */
-const renewTimer = `[Unit]
-Description=Certificates of relais: look whether one is due
-
-[Timer]
-OnCalendar=hourly
-RandomizedDelaySec=1h
-Persistent=true
-
-[Install]
-WantedBy=timers.target
-`;
-
 /** The key is never printed. The node gets it on stdin. */
 const ownFiles = (
   node: NodeConfig,
@@ -146,30 +94,6 @@ const ownFiles = (
   of: kind.name,
   origin: place,
 });
-
-/** Returns a line for the node's program: see certificatesList. */
-const lineOf = (config: ClusterConfig, { service, kind, tls }: Secured): string => {
-  const names = [
-    ...(service.server?.sites ?? [])
-      .flatMap(({ serverName, aliases }) => [serverName, ...aliases])
-      .map((name) => `DNS:${name}`),
-    ...(tls.issuer === 'own' ? addressesOf(service).map(({ ip }) => `IP:${ip}`) : []),
-  ];
-  const authority = tls.issuer === 'own' ? digestOf(permittedNames(config)) : '-';
-  const { directory = '-', email = '-' } = tls;
-  return [
-    kind.name,
-    tls.issuer,
-    pemFile(kind, service),
-    kind.unit,
-    directory,
-    email,
-    authority,
-    [...new Set(names)].join(','),
-  ].join(' ');
-};
-
-const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
 
 const shared = (config: ClusterConfig, node: NodeConfig, made: readonly Secured[]): readonly SharedElement[] => {
   const about = { kind: 'shared', node: node.name, sha256: '' } as const;
@@ -207,37 +131,3 @@ const shared = (config: ClusterConfig, node: NodeConfig, made: readonly Secured[
         ]),
   ];
 };
-
-/**
- * The names that the cluster's own authority may sign for, in the syntax of openssl(1). Browsers trust it only for these. They are the domains of the
- * sites and the networks of the addresses, so that a new site in them needs no new trust.
- */
-const permittedNames = ({ services }: ClusterConfig): string => {
-  const own = services.filter(({ tls }) => tls?.issuer === 'own');
-  const names = own
-    .flatMap(({ server }) => server?.sites ?? [])
-    .flatMap(({ serverName, aliases }) => [serverName, ...aliases]);
-  const domains = [...new Set(names.map(domainAround))].toSorted();
-  const networks = [...new Set(own.flatMap(addressesOf).map(networkOf))].toSorted();
-  return [...domains.map((domain) => `permitted;DNS:${domain}`), ...networks.map((ip) => `permitted;IP:${ip}`)].join(
-    ',',
-  );
-};
-
-/** `192.0.2.0/255.255.255.0` */
-const networkOf = ({ ip, prefix }: ServiceAddress): string => {
-  const network = parseSubnet(`${ip}/${prefix}`);
-  return network === undefined ? ip : `${printIp(network.base)}/${printIp(maskOf(network))}`;
-};
-
-/** `www.example.org` → `example.org`, but never a public suffix such as co.uk. */
-const domainAround = (name: string): string => {
-  const labels = name.toLowerCase().split('.');
-  const rest = labels.slice(1);
-  return rest.length < 2 || (rest.length === 2 && sharedSuffix.test(rest.join('.')))
-    ? name.toLowerCase()
-    : rest.join('.');
-};
-
-/** Second levels under which countries register domains (publicsuffix.org). */
-const sharedSuffix = /^(ac|asso|co|com|edu|gob|gouv|gov|govt|gv|id|ltd|me|mil|ne|net|nom|or|org|plc|sch)\.[a-z]{2}$/;

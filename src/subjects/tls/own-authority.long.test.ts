@@ -9,7 +9,7 @@ import { askHere } from '../../../test/ask-here.ts';
 import { putProgram } from '../../../test/support/put-program.ts';
 import { answerIn } from '../../facts/answer.ts';
 import type { ServerCertificateElement } from '../../plan/element.ts';
-import { configuredKinds } from '../websites/service-kinds.ts';
+import { configuredKinds } from '../service-kinds.ts';
 import { authorityFolder, certificatesProgram, makeAuthority } from './program.ts';
 import { serverCertificateKind } from './server-certificate-kind.ts';
 

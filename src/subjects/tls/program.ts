@@ -7,22 +7,25 @@
  */
 import { scratchFolder } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
+import type { Form } from '../plain-server.ts';
 import type { ConfiguredKind } from '../websites/service-kind.ts';
 
-export const authorityFolder = '/var/lib/relais/authority';
+export const tlsPaths = (form: Form) => ({
+  authority: `/var/lib/${form}/authority`,
+  acme: `/var/lib/${form}/acme`,
+  /** One line for each certificate: `SERVER ISSUER PEM UNIT DIRECTORY EMAIL AUTHORITY NAMES`. - means none. */
+  list: `/etc/${form}/certificates`,
+  program: `/usr/local/lib/${form}/certificates`,
+  /** The CA certificate of an ACME authority without a public certificate. */
+  acmeAuthority: `/etc/${form}/acme-authority.pem`,
+  /** uacme(1) offers every kind of challenge, and uses the first one that its hook accepts. */
+  hook: `/usr/local/lib/${form}/acme-http`,
+  /** Registers an ACME account that belongs to the admin's account. */
+  bind: `/usr/local/lib/${form}/bind-acme-account`,
+  unit: `/etc/systemd/system/${form}-certificates`,
+});
 
-export const acmeFolder = '/var/lib/relais/acme';
-
-/** One line for each certificate: `SERVER ISSUER PEM UNIT DIRECTORY EMAIL AUTHORITY NAMES`. - means none. */
-export const certificatesList = '/etc/relais/certificates';
-
-export const certificatesProgramFile = '/usr/local/lib/relais/certificates';
-
-/** The CA certificate of an ACME authority without a public certificate. */
-export const acmeAuthorityFile = '/etc/relais/acme-authority.pem';
-
-/** uacme(1) offers every kind of challenge, and uses the first one that its hook accepts. */
-export const acmeHook = '/usr/local/lib/relais/acme-http';
+export const { authority: authorityFolder, acme: acmeFolder } = tlsPaths('relais');
 
 /** Records the requested names and the failed ones, for the program that started uacme. */
 export const acmeHookText = `[ "$1" = done ] || echo "$1 $3" >>"\${RELAIS_ASKED:-/dev/null}"
@@ -32,33 +35,30 @@ export const acmeHookText = `[ "$1" = done ] || echo "$1 $3" >>"\${RELAIS_ASKED:
 /** `KEYID KEY` of the admin's account at the authority. */
 export const bindingFile = `${acmeFolder}/binding`;
 
-/** Registers an ACME account that belongs to the admin's account. */
-export const bindAccountFile = '/usr/local/lib/relais/bind-acme-account';
-
 export const bindAccountProgram = programText(import.meta.url, './bind-account.pl');
 
 /** $1 is `ensure` (creates a temporary certificate if there is none) or `renew`. The lines come on stdin. */
-export const certificatesProgram = (
-  kinds: readonly ConfiguredKind[],
-): string => `authority=${authorityFolder} acme=${acmeFolder} hook=${acmeHook} bind=${bindAccountFile} list=${certificatesList}
+export const certificatesProgram = (kinds: readonly ConfiguredKind[], form: Form = 'relais'): string => {
+  const { authority, acme, hook, bind, list } = tlsPaths(form);
+  return `authority=${authority} acme=${acme} hook=${hook} bind=${bind} list=${list} form=${form}
 umask 077
 ${scratchFolder('work')}
 # What answers ACME for every name.
 acme_answer() {
   case $1 in
-${kinds
-  .flatMap(({ name, acme }) =>
-    acme === undefined
-      ? []
-      : [
-          `    ${name}) answer='${acme.path}'; sed "s/THUMBPRINT/$thumbprint/" >"$answer.relais-new" <<'END' ;;`,
-          `${acme.answer}END`,
-        ],
-  )
-  .join('\n')}
+${kinds.flatMap((kind) => answerLines(kind, form)).join('\n')}
   esac
 }
 ${programText(import.meta.url, './certificates.sh')}`;
+};
+
+const answerLines = ({ name, acme }: ConfiguredKind, form: Form): readonly string[] =>
+  acme === undefined
+    ? []
+    : [
+        `    ${name}) answer='${acme.pathIn(form)}'; sed "s/THUMBPRINT/$thumbprint/" >"$answer.relais-new" <<'END' ;;`,
+        `${acme.answer}END`,
+      ];
 
 /** sh: creates the authority for the cluster $3 in the folder $1. It may sign only for the names in $2 (RFC 5280, 4.2.1.10). */
 export const makeAuthority = `umask 077

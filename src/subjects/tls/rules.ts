@@ -2,7 +2,7 @@
 import type { Rule } from '../../config/draft.ts';
 import { valueAt } from '../../config/yaml-path.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
-import { serviceKinds } from '../websites/service-kinds.ts';
+import { serviceKinds } from '../service-kinds.ts';
 
 /** Certificates need sites in the file, and a server that relais configures. */
 const namesKnown: Rule = ({ services, isSound }, yaml) =>

@@ -3,10 +3,11 @@
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { inputsOf } from '../inputs.ts';
 import { assistants, emptyInventory, type Inventory, type Standalone } from '../lifecycle.ts';
+import { configuredKinds } from '../service-kinds.ts';
 import type { Subject } from '../subject.ts';
-import { configuredKinds } from '../websites/service-kinds.ts';
 import { tlsElements } from './certificates.ts';
 import { acmeFolder, authorityFolder } from './program.ts';
+import { plainCertificates } from './renewal.ts';
 import { tlsRules } from './rules.ts';
 import { serverCertificateKind } from './server-certificate-kind.ts';
 import { status } from './status.ts';
@@ -43,6 +44,7 @@ const standalone: Standalone = {
       const renewal = given.issuer === 'files' ? 'renew it yourself' : 'renewed by site-certificates.timer';
       return [`the certificate of ${name}, ${renewal}`];
     }),
+  files: (config) => plainCertificates(config, configuredKinds),
 };
 
 export const tls: Subject = {

@@ -17,7 +17,7 @@ export const status: StatusPart = {
     Nodes: [
       [
         'status/release-unfinished status/releases-differ',
-        'the cluster is between two [releases of Debian](next-debian.md)',
+        'the cluster is between two [releases of Debian](updates.md#the-next-debian)',
         inMessage,
       ],
       ['status/database-version', 'PostgreSQL is still that of the former release', '`relais upgrade --database`'],

@@ -224,7 +224,7 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     severity: 'yellow',
     message: `A program on ${host} writes into ${folder}, but visitors use ${serving ?? 'another node'}: ${names}.`,
     remedy:
-      'Find the cron job or script, and write it under jobs: of the service. Then it runs only on the node with the address: docs/jobs.md',
+      'Find the cron job or script, and write it under jobs: of the service. Then it runs only on the node with the address: docs/programs.md#jobs',
   }),
   'rows-kept': ({ folder, folders, peer, user, count, file, serving, ip }) => {
     // All or none, so that the command can be typed again without entering a row twice.

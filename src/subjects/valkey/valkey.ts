@@ -15,6 +15,7 @@ import { addressId, ruledLocation } from '../address/address-resource.ts';
 import { visitorsWaitProgram } from '../address/hold-visitors.ts';
 import { waitProgram } from '../database/postgresql/configuration.ts';
 import { assistants, emptyInventory, type Inventory, type Standalone, type Unit } from '../lifecycle.ts';
+import { plainText } from '../plain-server.ts';
 import type { Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { valkeyCommands, valkeyInUse } from './checks.ts';
@@ -163,11 +164,9 @@ const standalone: Standalone = {
   parts: (config) => (valkeyService(config) === undefined ? [] : ['Valkey']),
   stays: (config) => (valkeyService(config) === undefined ? [] : ['Valkey with all its data, as a single server']),
   files: (config) =>
-    (valkeyService(config) === undefined ? [] : servers).map((server) => ({
-      path: `/etc/systemd/system/${server.unit}.d/append-only.conf`,
-      content: plainDropIn(server),
-      mode: 0o644,
-    })),
+    (valkeyService(config) === undefined ? [] : servers).map((server) =>
+      plainText(`/etc/systemd/system/${server.unit}.d/append-only.conf`, plainDropIn(server)),
+    ),
 };
 
 const inventory = (config: ClusterConfig): Inventory => {

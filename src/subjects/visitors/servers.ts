@@ -5,7 +5,7 @@ import { healthUserAgent } from '../websites/sites.ts';
 export const runFolder = '/run/relais-visitors';
 export const pagesFolder = '/usr/local/lib/relais/busy';
 
-type Limited = Pick<SiteConfig, 'serverName' | 'busyPage' | 'waitsWhenBusy'>;
+export type Limited = Pick<SiteConfig, 'serverName' | 'busyPage' | 'waitsWhenBusy'>;
 
 /** No site has the name of the usual page. */
 export const pageName = ({ serverName, busyPage }: Limited): string =>
@@ -45,7 +45,7 @@ export const nginxLimit = (site: Limited, queue: string | undefined): readonly s
     ? []
     : [`if (-e $relais_queue-${queue}) { error_page 503 /.relais-busy/${pageName(site)}; return 503; }`];
 
-/** For every server block. It is one line, so that `relais leave` finds it. */
+/** For every server block. */
 export const nginxBusyLocation = (headerFile: string): string =>
   `location ^~ /.relais-busy/ { internal; alias ${pagesFolder}/; include ${headerFile}; add_header Relais-Queue full always; add_header Retry-After ${retryAfterS} always; add_header Cache-Control no-store always; }`;
 

@@ -6,10 +6,10 @@ import type { ClusterConfig, FailoverConfig } from '../../config/cluster-config.
 import type { ExpectedUrl, SiteConfig } from '../../config/site-config.ts';
 import { clone, primitive } from '../../formats/cib/build.ts';
 import type { Resource } from '../../formats/cib/model/resources.ts';
+import { serviceKinds } from '../service-kinds.ts';
 import type { UnitExpectation } from './agent/unit-agent.ts';
 import type { Served } from './served.ts';
 import type { ServiceKind } from './service-kind.ts';
-import { serviceKinds } from './service-kinds.ts';
 
 /** One program that runs on every node, or only on the node with the address, and the services that use it. */
 export interface Server {

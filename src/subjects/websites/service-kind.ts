@@ -1,6 +1,6 @@
 /**
  * A kind of service: everything that checks, plans, applies, `status` and drills need to know about a server program. Each kind has a folder
- * here and a line in service-kinds.ts.
+ * here and a line in ../service-kinds.ts.
  */
 import type * as z from 'zod';
 import { type Secret, secret } from '../../command/secret.ts';
@@ -8,6 +8,7 @@ import type { NodeConfig, ServerConfig } from '../../config/cluster-config.ts';
 import type { Rule } from '../../config/draft.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import type { Element } from '../../plan/element.ts';
+import type { Form, PlainFile } from '../plain-server.ts';
 import type { Binding } from './binding.ts';
 import type { Served } from './served.ts';
 import type { VirtualHost } from './virtual-hosts.ts';
@@ -39,9 +40,11 @@ export interface ServiceKind {
    * How it answers ACME's http-01 (RFC 8555, 8.3) for every site, for requests of any node: a file of its configuration. THUMBPRINT is replaced
    * by that of the account. Absent if it cannot do this.
    */
-  readonly acme?: { readonly path: string; readonly answer: string };
+  readonly acme?: { readonly pathIn: (form: Form) => string; readonly answer: string };
   /** Returns what a node needs for one service, in addition to the packages. */
   readonly elements: (context: ElementContext) => readonly Element[];
+  /** Returns what the plain server needs for one service after `relais leave`, in place of the elements. */
+  readonly plainFiles: (context: ServerContext) => readonly PlainFile[];
   /** The log with the errors of a site. Without a name: the server's own, where the admin's configuration of a site usually logs, too. */
   readonly errorLog: (serverName?: string) => string;
   /** For drills: a configuration file that makes every page of these sites answer with error 500. */
@@ -97,13 +100,16 @@ export interface ConfigurationFault {
   readonly at?: { readonly file: string; readonly line: number };
 }
 
-export interface ElementContext {
+export interface ServerContext {
   readonly service: Served;
   readonly server: ServerConfig;
-  readonly node: NodeConfig;
-  readonly content: ControllerContent;
   /** The first site of this kind in the file. It answers for unknown names. */
   readonly first: SiteConfig | undefined;
+}
+
+export interface ElementContext extends ServerContext {
+  readonly node: NodeConfig;
+  readonly content: ControllerContent;
 }
 
 /** Reads files and folders on the controller that relais.yaml names, once for each plan. */

@@ -3,7 +3,8 @@ import type { ServiceConfig } from '../../config/cluster-config.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { Element, FileElement, LinkElement, TreeElement } from '../../plan/element.ts';
-import type { ConfiguredKind, ControllerContent, ElementContext } from './service-kind.ts';
+import { adapted, type Form, type PlainFile, plainHead, rendered } from '../plain-server.ts';
+import type { ConfiguredKind, ControllerContent, ElementContext, ServerContext } from './service-kind.ts';
 
 /** The folder that holds every version of a site on a node. */
 const siteFolder = (serverName: string): string => `/srv/relais/${serverName}`;
@@ -16,8 +17,19 @@ export const servedFolder = ({ serverName, public: shown }: Pick<SiteConfig, 'se
   `${documentRoot(serverName)}${shown === undefined ? '' : `/${shown}`}`;
 
 /** Certificate, chain and key in one file, so that they change together. Every server accepts this. */
-export const pemFile = ({ configuration }: ConfiguredKind, service: Pick<ServiceConfig, 'name'>): string =>
-  `${configuration.folder}/relais/${service.name}.pem`;
+export const pemFile = (kind: ConfiguredKind, service: Pick<ServiceConfig, 'name'>, form: Form = 'relais'): string =>
+  `${ownFolder(kind, form)}${service.name}.pem`;
+
+const ownFolder = ({ configuration }: ConfiguredKind, form: Form): string => `${configuration.folder}/${form}/`;
+
+/** The admin's own configuration names the certificates by their paths. */
+export const withPlainPaths = (kind: ConfiguredKind, text: string): string =>
+  text.replaceAll(ownFolder(kind, 'relais'), ownFolder(kind, 'site'));
+
+export const headOf = (form: Form): string =>
+  form === 'site'
+    ? plainHead
+    : '# Made by relais from relais.yaml: changes made here are replaced by the next apply.\n';
 
 /** The response header with the name of the node. */
 export const servedByHeader = 'Relais-Node';
@@ -54,17 +66,14 @@ export const siteElements = (
 ): readonly Element[] => {
   const { file, link } = configurationOn(node.name, name);
   const pages = server.sites.flatMap((site) => {
-    const conf = `relais-${site.serverName}.conf`;
     const root = site.roots.get(node.name);
-    const available = `${folder}/sites-available/${conf}`;
-    // Servers read the sites in the order of the file names, and answer unknown names with the first one.
-    const enabled = `${folder}/sites-enabled/${site === first ? '000-0-' : ''}${conf}`;
+    const { available, enabled, target } = pathsOf(folder, site, first, 'relais');
     return [
       ...(root === undefined ? [] : [siteTree(service.name, site, node.name, root, content)]),
       site.conf === undefined
         ? file(available, write(site), site.place)
         : { ...file(available, complete(content.textOf(site.conf), site), site.place), source: site.conf },
-      link(enabled, `../sites-available/${conf}`, site.place),
+      link(enabled, target, site.place),
       ...(site.replaces ?? []).map((path) => link(path, '', site.place)),
     ];
   });
@@ -80,6 +89,45 @@ export const siteElements = (
     },
   ]);
   return [...(runsPhp ? php : []), ...pages];
+};
+
+const pathsOf = (folder: string, site: SiteConfig, first: SiteConfig | undefined, form: Form) => {
+  const conf = `${form}-${site.serverName}.conf`;
+  return {
+    available: `${folder}/sites-available/${conf}`,
+    // Servers read the sites in the order of the file names, and answer unknown names with the first one.
+    enabled: `${folder}/sites-enabled/${site === first ? '000-0-' : ''}${conf}`,
+    target: `../sites-available/${conf}`,
+  };
+};
+
+/**
+ * Returns the configuration of each site for the plain server. The admin's own comes from the node, because the file here may have changed.
+ * @param complete exchanges relais's lines in the admin's own configuration
+ */
+export const plainSites = (
+  { server, first }: ServerContext,
+  kind: ConfiguredKind,
+  write: (site: SiteConfig) => string,
+  complete: (text: string, site: SiteConfig) => string = (text) => text,
+): readonly PlainFile[] => {
+  const { folder } = kind.configuration;
+  const sites = server.sites.flatMap((site): readonly PlainFile[] => {
+    const availableIn = (form: Form): string => pathsOf(folder, site, first, form).available;
+    const { enabled, target } = pathsOf(folder, site, first, 'site');
+    return [
+      site.conf === undefined
+        ? rendered(availableIn, write(site))
+        : adapted(availableIn('site'), availableIn('relais'), (text) => withPlainPaths(kind, complete(text, site))),
+      { kind: 'link', path: enabled, target },
+    ];
+  });
+  return [
+    ...sites,
+    ...['', '000-0-'].map(
+      (start): PlainFile => ({ kind: 'gone', path: `${folder}/sites-enabled/${start}relais-*.conf` }),
+    ),
+  ];
 };
 
 /** The units in Debian 12 and 13, the oldest first. */

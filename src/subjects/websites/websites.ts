@@ -17,7 +17,7 @@ import {
 } from './checks/servers.ts';
 import { inventory } from './inventory.ts';
 import { portsOf, type Server, serverResource, serversOf } from './servers.ts';
-import type { ControllerContent } from './service-kind.ts';
+import type { ControllerContent, ServerContext } from './service-kind.ts';
 import { status } from './status.ts';
 
 const standalone: Standalone = {
@@ -29,7 +29,13 @@ const standalone: Standalone = {
       const [title, sites] = [server.kind.unit === '' ? server.unit : server.kind.title, sitesOf(server)];
       return `${title}, started by systemd at boot${sites.length === 0 ? '' : `, with ${joinNames(sites)}`}`;
     }),
+  files: (config) => serversOf(config).flatMap((server) => contextsOf(server).flatMap(server.kind.plainFiles)),
 };
+
+const contextsOf = ({ services }: Server): readonly ServerContext[] =>
+  services.flatMap((service) =>
+    service.server === undefined ? [] : { service, server: service.server, first: services[0]?.server?.sites[0] },
+  );
 
 const sitesOf = ({ services }: Server): readonly string[] =>
   services.flatMap(({ server }) => (server?.sites ?? []).map(({ serverName }) => serverName));
@@ -74,18 +80,12 @@ const packagesOf = ({ kind, services }: Server): readonly string[] => [
 
 const serverElements = (
   { place }: ClusterConfig,
-  { kind, unit, services }: Server,
+  server: Server,
   node: NodeConfig,
   content: ControllerContent,
 ): readonly Element[] => [
-  ...unique(
-    services.flatMap((service) =>
-      service.server === undefined
-        ? []
-        : kind.elements({ service, server: service.server, node, content, first: services[0]?.server?.sites[0] }),
-    ),
-  ),
-  { kind: 'unit', node: node.name, unit, enabled: false, active: 'by-cluster', origin: place },
+  ...unique(contextsOf(server).flatMap((context) => server.kind.elements({ ...context, node, content }))),
+  { kind: 'unit', node: node.name, unit: server.unit, enabled: false, active: 'by-cluster', origin: place },
 ];
 
 /** Removes duplicates, because services of the same kind need the same elements. */

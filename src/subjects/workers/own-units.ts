@@ -4,8 +4,8 @@ import type { Rule } from '../../config/draft.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { missingUnits } from '../../facts/units.ts';
 import { programSitesOf } from '../packaged/program-sites.ts';
+import { serviceKinds } from '../service-kinds.ts';
 import { hasPackages, packagesOf } from '../websites/checks/servers.ts';
-import { serviceKinds } from '../websites/service-kinds.ts';
 import { unitsOf } from '../websites/unit/rules.ts';
 
 /** Two resources would start and stop it against each other. */

@@ -11,6 +11,7 @@ import { addressId } from '../address/address-resource.ts';
 import { commandRules } from '../jobs/rules.ts';
 import { emptyInventory, type Inventory, type Standalone } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
+import { plainDropIn } from '../websites/unit/unit.ts';
 import { newVersions } from './new-versions.ts';
 import { unitsExist, unitsOnce } from './own-units.ts';
 import { status } from './status.ts';
@@ -75,6 +76,7 @@ const standalone: Standalone = {
   parts: (config) => ofEach(config, (service, { name }) => [`the worker ${service.name}:${name}`]),
   stays: (config) =>
     ofEach(config, (_, { name, unit }) => [`the worker ${name}, started by systemd at boot as ${unit}`]),
+  files: (config) => ofEach(config, (_, { unit, command }) => [plainDropIn(unit, command?.environment)]),
 };
 
 export const workers: Subject = {

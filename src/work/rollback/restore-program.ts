@@ -5,7 +5,7 @@ import { quote } from '../../command/quote.ts';
 import { configurationFile } from '../../subjects/database/mariadb/configuration.ts';
 import { sbdUnit } from '../../subjects/fencing/watchdog.ts';
 import { siteContentProgram } from '../../subjects/program-data/site-content.ts';
-import { configuredKinds } from '../../subjects/websites/service-kinds.ts';
+import { configuredKinds } from '../../subjects/service-kinds.ts';
 
 const serverLines = configuredKinds
   .map(({ title, unit, configuration: { folder, test } }) => `  rereads ${title} ${folder} ${unit} '${test}'`)

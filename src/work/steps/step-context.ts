@@ -4,9 +4,9 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, type Place } from '../../diagnostic/diagnostic.ts';
 import type { Host, HostError } from '../../hosts/host.ts';
 import type { Step } from '../../plan/step.ts';
+import { configuredKinds } from '../../subjects/service-kinds.ts';
 import type { PageQuery } from '../../subjects/websites/pages.ts';
 import { remedyForRefusal } from '../../subjects/websites/refused-configuration.ts';
-import { configuredKinds } from '../../subjects/websites/service-kinds.ts';
 import type { PageAnswer } from '../status/cluster-status.ts';
 
 const lastLines = (text: string, count: number): string => text.trimEnd().split('\n').slice(-count).join('\n');

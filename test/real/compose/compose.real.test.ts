@@ -14,7 +14,7 @@ import { askNotes, type NotesWritten, writeNotesWhile } from './notes-visitors.t
 
 const impossible = await realHostsImpossible();
 const examples = path.join(import.meta.dirname, '../../../examples');
-const nodes = ['lan-master', 'lan-slave'] as const;
+const nodes = ['web1', 'web2'] as const;
 const otherThan = (node: string): string => nodes.find((each) => each !== node) ?? '';
 
 const cases = [

@@ -1,4 +1,4 @@
-/** The ways back to Debian 12 that docs/next-debian.md describes, typed as it does, while visitors write. */
+/** The ways back to Debian 12 that docs/updates.md describes, typed as it does, while visitors write. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

@@ -34,8 +34,27 @@ export const cutLink: StoryEvent = {
     await scene.fail([active], () => scene.inLab('cable', 'cut', active));
     await untilTakenOver(scene, active);
     await scene.inLab('cable', 'heal', active);
+    await deleteKeysSetAside(scene, active);
   },
 };
+
+/**
+ * A node without a cable accepts writes to Valkey for some seconds, from requests that it had already. They are set aside, and the admin deletes them
+ * as `status` says. The probes look only at the keys in use.
+ */
+const deleteKeysSetAside = ({ admin }: Scene, node: string): Promise<void> =>
+  vi.waitFor(
+    async () => {
+      const { verdict, headline, findings } = await admin.status();
+      const kept = findings.find(
+        ({ code, host, severity }) => code === 'status/valkey-kept' && host === node && severity === 'warning',
+      );
+      const [deletion] = /rm -r \S+\/dump\.rdb\.kept-\S+$/.exec(kept?.remedy ?? '') ?? [];
+      if (deletion !== undefined) await admin.on(node, deletion);
+      expect(verdict, headline).toBe('green');
+    },
+    { timeout: limitMs, interval: 5000 },
+  );
 
 export const allOff: StoryEvent = {
   name: 'all machines off',

@@ -1,15 +1,11 @@
 # ---- The command find ----
 # The log of the chosen snapshot, as open_source has fetched it.
 OPENED = f"{HOME}/opened.json"
-# More unusable snapshots than these are no accident of the last seconds.
-MOST_TRIES = 10
 
 
 def find(order):
     everything, log = all_snapshots()
-    files = [each for each in of_kind("files", everything) if each["era"] > 0]
-    if not files:
-        raise Refused("The store has no backup of any files: its machines never finished their first one.")
+    files = offsite.sent_files(everything)
     site, passed, begun = files[-1]["site"], [], state()
     # Once the new nodes run, they send newer snapshots themselves.
     begun = begun if begun["done"] and begun["files"]["site"] == site else {"done": []}
@@ -29,7 +25,7 @@ def find(order):
     database = begun["database"] if is_back else find_database(logs, at, everything, passed)
     return {
         **{"files": {**chosen, "time": time_text(chosen["at"])}, "database": database, "passed": passed},
-        **{"about": about(), "file": file_in_force(), "ownFiles": own_files(order["ownFiles"])},
+        **{"about": about(), "file": offsite.file_in_force(OLD), "ownFiles": own_files(order["ownFiles"])},
         "newest": last_of([everything, log]),
     }
 
@@ -40,32 +36,9 @@ def own_files(patterns: list[str]) -> dict[str, str]:
     return {position: text for path in found for position, text in read_json(path, {}).items()}
 
 
-def newest_first(snapshots):
-    """The era decides, not a clock. But a sender may notice only after IDLE_S that another one has sent, too."""
-    last = snapshots[-1]["at"] if snapshots else 0
-    is_later = lambda each: each["era"] > 0 and last < each["at"] <= last + offsite.IDLE_S + 60
-    later = sorted(filter(is_later, snapshots), key=lambda each: each["at"])
-    return [*(each for each in snapshots if not is_later(each)), *later][::-1]
-
-
-def first_usable(snapshots, try_it, passed):
-    for each in snapshots[:MOST_TRIES]:
-        try:
-            return try_it(each)
-        except Refused as why:
-            # That is not the snapshot's fault.
-            if re.match(r"The store |.*No space left", str(why), re.I):
-                raise
-            passed.append({"kind": each["kind"], "time": time_text(each["at"]), "why": str(why)})
-    raise Refused(f"The newest backups can't be read: {passed[-1]['why']} Name an earlier moment: --to TIME")
-
-
 def open_files(snapshot):
     fetch_old(snapshot["id"])
-    if about() is None:
-        raise Refused("It does not describe its machine.")
-    if about()["format"] != 1:
-        raise Refused("It was made by a newer relais.")
+    offsite.check_about(about())
     return snapshot
 
 
@@ -107,18 +80,6 @@ def opened_log(snapshot):
         save_to_disk(offsite.FETCHED)
         write_json(OPENED, {"id": snapshot["id"], "opened": opened})
     return read_json(OPENED)["opened"]
-
-
-def file_in_force():
-    """That of the last apply that succeeded. An apply sends a snapshot before it notes its own success."""
-    applies = sorted(glob.glob(f"{OLD}{ROOT}/var/lib/relais/history/[0-9]*/relais.yaml"), reverse=True)
-    record = f"{OLD}{ROOT}/var/lib/relais/applied.json"
-    is_whole = os.path.exists(record) and "apply" not in read_json(record, {})
-    for path in applies:
-        outcome = read_json(f"{os.path.dirname(path)}/outcome.json", {}).get("outcome")
-        if outcome == "done" or outcome is None and is_whole and os.path.getmtime(record) >= os.path.getmtime(path):
-            return read_text(path)
-    return read_text(applies[0]) if applies else None
 
 
 def newest(_):

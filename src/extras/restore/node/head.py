@@ -24,6 +24,7 @@ from contextlib import closing, suppress
 
 import offsite
 from offsite import FAILURES, Refused, of_kind, read_json, read_text, restic, run, succeeds, time_text, write_json
+from offsite import first_usable, newest_first
 
 ROOT = offsite.ROOT
 # With the password and the key for the store. It is gone with the next boot.
@@ -72,9 +73,7 @@ def say(text):
 def fetch_old(snapshot):
     if read_json(f"{OLD}/snapshot.json") == snapshot:
         return
-    shutil.rmtree(OLD, ignore_errors=True)
-    wanted = (f"--include={each}" for each in (*(ROOT + path for path in offsite.QUIET), offsite.ABOUT))
-    restic("all", "restore", snapshot, "--target", OLD, *wanted, reads=True)
+    offsite.fetch_machine(snapshot, OLD)
     save_to_disk(OLD)
     write_json(f"{OLD}/snapshot.json", snapshot)
 

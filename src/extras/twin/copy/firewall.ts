@@ -1,8 +1,10 @@
 /** Gives a machine the firewall of another one, and switches it off again if it locks the admin out. */
+
 import { script } from '../../../command/command.ts';
 import { type Diagnostic, warning } from '../../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../../hosts/host.ts';
-import { StepFailed, type Steps, stepFailed } from '../steps.ts';
+import { StepFailed } from '../../../progress/run-step.ts';
+import { type Steps, stepFailed } from '../steps.ts';
 
 const byUnit = (unit: string, more = ''): Pick<Kind, 'on' | 'off'> => ({
   on: `systemctl --quiet enable ${unit} && systemctl restart ${unit}`,

@@ -3,6 +3,7 @@ import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { FileElement } from '../../../plan/element.ts';
 import { assistants, emptyInventory, type Standalone } from '../../lifecycle.ts';
+import { plainText } from '../../plain-server.ts';
 import type { Subject } from '../../subject.ts';
 import type { Engine } from '../engine.ts';
 import { engineOf } from '../engines.ts';
@@ -17,13 +18,17 @@ const standalone: Standalone = {
   summary: 'they continue, as plain SQL',
   parts: (config) => folderOf(config).map((folder) => `backups in ${folder}`),
   stays: (config) => folderOf(config).map((folder) => `nightly backups in ${folder}, as plain SQL`),
-  // The service calls it by this name.
-  files: (config) =>
-    folderOf(config).map(() => ({
-      path: '/usr/local/lib/site/backups',
-      content: programText(import.meta.url, './dump-databases.sh'),
-      mode: 0o755,
-    })),
+  files: (config) => {
+    const [wanted, engine] = [backupsOf(config), engineOf(config)];
+    if (wanted === undefined || engine === undefined) return [];
+    const program = '/usr/local/lib/site/backups';
+    return [
+      plainText(program, programText(import.meta.url, './dump-databases.sh'), 0o755),
+      plainText('/etc/site/backups', settingsText(engine, wanted.settings)),
+      plainText('/etc/systemd/system/site-backup.service', serviceText(program, '')),
+      plainText('/etc/systemd/system/site-backup.timer', timerAt(wanted.settings.at)),
+    ];
+  },
 };
 
 export const backups: Subject = {
@@ -54,28 +59,35 @@ export const backups: Subject = {
 
 export const backupFiles = (
   engine: Engine,
-  { keep, at, folder }: BackupSettings,
+  settings: BackupSettings,
   machine: 'a node' | 'a single server',
 ): readonly Pick<FileElement, 'path' | 'content' | 'mode'>[] => [
   { path: backupsProgram, content: programText(import.meta.url, './backups.pl'), mode: 0o755 },
   { path: '/usr/local/lib/relais/backup-database', content: engine.backups.copyProgram, mode: 0o755 },
   {
     path: '/etc/relais/backups',
-    content: `engine ${engine.name}\nkeep ${keep}\nat ${at}\nfolder ${folder}\n${machine === 'a node' ? '' : 'single yes\n'}`,
+    content: `${settingsText(engine, settings)}${machine === 'a node' ? '' : 'single yes\n'}`,
     mode: 0o644,
   },
-  { path: '/etc/systemd/system/relais-backup.service', content: service, mode: 0o644 },
-  { path: '/etc/systemd/system/relais-backup.timer', content: timerAt(at), mode: 0o644 },
+  {
+    path: '/etc/systemd/system/relais-backup.service',
+    content: serviceText(backupsProgram, ', when no other node makes one'),
+    mode: 0o644,
+  },
+  { path: '/etc/systemd/system/relais-backup.timer', content: timerAt(settings.at), mode: 0o644 },
 ];
 
+const settingsText = ({ name }: Engine, { keep, at, folder }: BackupSettings): string =>
+  `engine ${name}\nkeep ${keep}\nat ${at}\nfolder ${folder}\n`;
+
 /** One that failed is tried again: the disk may have room by then, or the database be ready. */
-const service = `[Unit]
-Description=Makes the nightly backup of the database, when no other node makes one
+const serviceText = (program: string, when: string): string => `[Unit]
+Description=Makes the nightly backup of the database${when}
 After=time-sync.target
 
 [Service]
 Type=oneshot
-ExecStart=${backupsProgram} nightly
+ExecStart=${program} nightly
 Restart=on-failure
 RestartSec=15min
 Nice=15

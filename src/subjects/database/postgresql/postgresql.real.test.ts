@@ -55,7 +55,7 @@ const runsInstalled = `set -e
 readlink "/proc/${postmaster}/exe" | grep -v deleted
 dpkg-query --show 'postgresql-[0-9]*' | grep -F +newer`;
 
-/** sh: docs/postgresql.md, "Rows that only a lost machine had", for the folder $1. */
+/** sh: docs/databases.md, "Rows that only a lost machine had", for the folder $1. */
 const bringBackKept = `set -e
 /usr/local/lib/relais/database kept "$1" | grep 'relais_rows public.numbered'
 /usr/local/lib/relais/database kept "$1" relais_rows numbered >/tmp/rows.sql

@@ -145,14 +145,21 @@ def find_time(at):
 
 
 def find_drop(what):
+    began = []
     for source in all_sources():
+        began.append(source["since"])
         chain, files, _ = opened = open_source(source)
         accident = last_accident(ENGINE.drops(chain["position"], files), what)
         if accident:
             first = accident[0]
             found = {"at": first["at"], "stop": first["stop"], "statement": first["statement"][:300]}
             return opened, {**found, "statements": len(accident)}
-    raise Refused(f"The log has no DROP or TRUNCATE of {what}. For other statements, name the time: --to 14:29")
+    if not began:
+        raise Refused("There is no backup with a log yet, so nothing can be restored. See: relais backup list")
+    raise Refused(
+        f"The log has no DROP or TRUNCATE of {what} since it begins, at {time_text(min(began))}. "
+        "For other statements, name the time: --to 14:29"
+    )
 
 
 def last_accident(drops, what):
@@ -195,6 +202,64 @@ def list_moments():
         "files": {**span(min(each["at"] for each in files), files[-1]["at"]), "count": len(files)} if files else None,
     }
     print(json.dumps(answer))
+
+
+# ---- The snapshot that relais restore takes. The test takes it in the same way ----
+# More unusable snapshots than these are no accident of the last seconds.
+MOST_TRIES = 10
+
+
+def sent_files(everything: list[dict]) -> list[dict]:
+    files = [each for each in of_kind("files", everything) if each["era"] > 0]
+    if not files:
+        raise Refused("The store has no backup of any files: its machines never finished their first one.")
+    return files
+
+
+def newest_first(snapshots):
+    """The era decides, not a clock. But a sender may notice only after IDLE_S that another one has sent, too."""
+    last = snapshots[-1]["at"] if snapshots else 0
+    is_later = lambda each: each["era"] > 0 and last < each["at"] <= last + IDLE_S + 60
+    later = sorted(filter(is_later, snapshots), key=lambda each: each["at"])
+    return [*(each for each in snapshots if not is_later(each)), *later][::-1]
+
+
+def first_usable(snapshots, try_it, passed):
+    for each in snapshots[:MOST_TRIES]:
+        try:
+            return try_it(each)
+        except Refused as why:
+            # That is not the snapshot's fault.
+            if re.match(r"The store |.*No space left", str(why), re.I):
+                raise
+            passed.append({"kind": each["kind"], "time": time_text(each["at"]), "why": str(why)})
+    raise Refused(f"The newest backups can't be read: {passed[-1]['why']} Name an earlier moment: --to TIME")
+
+
+def fetch_machine(snapshot: str, old: str) -> None:
+    """Fetches the settings of the machine that has sent it, and its description."""
+    shutil.rmtree(old, ignore_errors=True)
+    wanted = (f"--include={each}" for each in (*(ROOT + path for path in QUIET), ABOUT))
+    restic("all", "restore", snapshot, "--target", old, *wanted, reads=True)
+
+
+def check_about(about: dict | None) -> None:
+    if about is None:
+        raise Refused("It does not describe its machine.")
+    if about["format"] != 1:
+        raise Refused("It was made by a newer relais.")
+
+
+def file_in_force(old: str) -> str | None:
+    """That of the last apply that succeeded. An apply sends a snapshot before it notes its own success."""
+    applies = sorted(glob.glob(f"{old}{ROOT}/var/lib/relais/history/[0-9]*/relais.yaml"), reverse=True)
+    record = f"{old}{ROOT}/var/lib/relais/applied.json"
+    is_whole = os.path.exists(record) and "apply" not in read_json(record, {})
+    for path in applies:
+        outcome = read_json(f"{os.path.dirname(path)}/outcome.json", {}).get("outcome")
+        if outcome == "done" or outcome is None and is_whole and os.path.getmtime(record) >= os.path.getmtime(path):
+            return read_text(path)
+    return read_text(applies[0]) if applies else None
 
 
 # ---- The command test ----
@@ -251,8 +316,23 @@ def test_database():
 
 
 def test_files():
-    """restic compares each piece with its digest. No room is needed."""
-    newest = send_files(era_by_hand("all"))
-    about = json.loads(restic("all", "dump", newest, ABOUT, reads=True))
-    pipe(restic_words("all", "dump", newest, "/", reads=True), ["cat"])
+    """restic compares each piece with its digest. No room is needed for the folders."""
+    send_files(era_by_hand("all"))
+    old, passed = f"{HOME}/tested", []
+
+    def open_files(snapshot: dict) -> dict:
+        fetch_machine(snapshot["id"], old)
+        check_about(read_json(old + ABOUT))
+        return snapshot
+
+    try:
+        chosen = first_usable(newest_first(sent_files(snapshots("all"))), open_files, passed)
+        about, file = read_json(old + ABOUT), file_in_force(old)
+    finally:
+        shutil.rmtree(old, ignore_errors=True)
+    if passed:
+        raise Refused(f"A restore would pass over the files of {passed[0]['time']}. {passed[0]['why']}")
+    if file is None and SETTINGS["addresses"]:
+        raise Refused(f"The files of {time_text(chosen['at'])} have no relais.yaml, which a restore needs.")
+    pipe(restic_words("all", "dump", chosen["id"], "/", reads=True), ["cat"])
     return {"files": about["count"]}

@@ -7,15 +7,24 @@ import type { SiteConfig } from '../../../config/site-config.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Element, LinkElement } from '../../../plan/element.ts';
 import { programNamed } from '../../packaged/program-list.ts';
+import { type Form, inCluster, type PlainFile, rendered } from '../../plain-server.ts';
 import { apacheLimit, portOfProxy } from '../../visitors/servers.ts';
 import { linesOf, toBinding } from '../binding.ts';
 import type { Served } from '../served.ts';
-import type { ConfigurationFault, ConfiguredKind, ControllerContent, ElementContext } from '../service-kind.ts';
+import type {
+  ConfigurationFault,
+  ConfiguredKind,
+  ControllerContent,
+  ElementContext,
+  ServerContext,
+} from '../service-kind.ts';
 import {
   configurationOn,
   documentRoot,
+  headOf,
   healthUserAgent,
   pemFile,
+  plainSites,
   servedByHeader,
   servedFolder,
   servedSiteHeader,
@@ -31,6 +40,7 @@ import { programLines } from './program-site.ts';
 
 const etc = '/etc/apache2';
 const unit = 'apache2.service';
+const phpFpm = 'proxy:unix:/run/php/php-fpm.sock|fcgi://localhost';
 
 /**
  * systemd.unit(5): units that are ordered before Pacemaker stop after it. Without a PID file, systemd must guess which process is Apache's
@@ -54,10 +64,18 @@ const elements = (context: ElementContext): readonly Element[] => {
       return { ...link(`${etc}/mods-enabled/${name}`, `../mods-available/${name}`, server.place), keep: 'always' };
     }),
     { ...file(`/etc/systemd/system/${unit}.d/relais.conf`, unitOrder, server.place), of: 'systemd' },
-    file(`${etc}/conf-enabled/relais.conf`, serverConf(node.name), server.place),
-    ...siteElements(context, apache, (site) => siteConf(service, site)),
+    file(serverFile('relais'), clusterConf(node.name), server.place),
+    ...siteElements(context, apache, (site) => siteConf(service, site, 'relais')),
   ];
 };
+
+const plainFiles = (context: ServerContext): readonly PlainFile[] => [
+  rendered(serverFile, `${headOf('site')}${serverLines}`),
+  ...plainSites(context, apache, (site) => siteConf(context.service, site, 'site')),
+  { kind: 'gone', path: `${etc}/conf-enabled/relais*.conf` },
+];
+
+const serverFile = (form: Form): string => `${etc}/conf-enabled/${form}.conf`;
 
 const modulesOf = (
   { tls }: Served,
@@ -79,14 +97,11 @@ const modulesOf = (
   ]),
 ];
 
-const head = '# Made by relais from relais.yaml: changes made here are replaced by the next apply.\n';
-
 /**
  * Also applies to the admin's own virtual hosts. <If> comes after all other sections, so that no <Location> opens these files again. It looks only
  * at files below DocumentRoot, or of an Alias: a program behind a proxy may have such paths.
  */
-const serverConf = (node: string): string => `${head}Header always set ${servedByHeader} ${node}
-LimitRequestFieldSize 32768
+const serverLines = `LimitRequestFieldSize 32768
 
 # Hidden files belong to the programs of a site: .env, .git, .htpasswd, .user.ini. Only .well-known is for visitors (RFC 8615).
 <If "'%{DOCUMENT_ROOT}|%{REQUEST_FILENAME}' =~ m#^([^|]*)\\|(?>\\1|).*/\\.(?!well-known(/|$))# && -e %{REQUEST_FILENAME}">
@@ -100,43 +115,56 @@ LimitRequestFieldSize 32768
 
 # Visitors never get PHP's source. Where no module and no line of a site runs these files, php-fpm does, or they are an error (503).
 AddHandler "${phpFpm}" .php .phtml
+`;
 
+const clusterConf = (node: string): string => `${headOf('relais')}Header always set ${servedByHeader} ${node}
+${serverLines}
 # While the address goes to another node, each open connection ends after its next answer, so that the request after that goes there, too.
 SetEnvIfExpr "-f '/run/relais-closing'" nokeepalive
 `;
-
-const phpFpm = 'proxy:unix:/run/php/php-fpm.sock|fcgi://localhost';
 
 /**
  * The virtual host of one site. It listens on all addresses, because Apache searches a name only among the virtual hosts that match an address
  * best. Otherwise it would never find the admin's own virtual hosts. Health checks are not logged.
  */
-const siteConf = (service: Served, site: SiteConfig): string => {
+const siteConf = (service: Served, site: SiteConfig, form: Form): string => {
   const { tls } = service;
-  if (tls === undefined) return `${head}${virtualHost(80, site, answerOf(site))}`;
-  const pem = pemFile(apache, service);
+  const answer = answerOf(site, form);
+  if (tls === undefined) return `${headOf(form)}${virtualHost(80, site, answer, form)}`;
   const secured = [
     'SSLEngine on',
-    `SSLCertificateFile ${pem}`,
+    `SSLCertificateFile ${pemFile(apache, service, form)}`,
     ...(tls.hsts === 'yes' ? ['Header always set Strict-Transport-Security "max-age=31536000"'] : []),
-    ...answerOf(site),
+    ...answer,
   ];
   // An ACME authority also requests the aliases, and possibly only an alias leads here.
   const toHttps = `RedirectMatch permanent "^/(?!\\.well-known/acme-challenge/)(.*)" "https://${site.serverName}/$1"`;
-  const plain = tls.http === 'serve' ? answerOf(site) : [toHttps];
-  return `${head}${virtualHost(80, site, plain)}${virtualHost(443, site, secured)}`;
+  const plain = tls.http === 'serve' ? answer : [toHttps];
+  return `${headOf(form)}${virtualHost(80, site, plain, form)}${virtualHost(443, site, secured, form)}`;
 };
 
-const virtualHost = (port: number, { serverName, aliases }: SiteConfig, lines: readonly string[]): string =>
-  `<VirtualHost *:${port}>
-    ServerName ${serverName}
-${aliases.map((alias) => `    ServerAlias ${alias}\n`).join('')}    Header always set ${servedSiteHeader} ${serverName}
-${lines.map((line) => `    ${line}\n`).join('')}    ErrorLog \${APACHE_LOG_DIR}/${serverName}-error.log
-    CustomLog \${APACHE_LOG_DIR}/${serverName}-access.log combined "expr=! (%{REMOTE_ADDR} == '127.0.0.1' && %{HTTP_USER_AGENT} == '${healthUserAgent}')"
-</VirtualHost>
-`;
+const withoutHealthChecks = `"expr=! (%{REMOTE_ADDR} == '127.0.0.1' && %{HTTP_USER_AGENT} == '${healthUserAgent}')"`;
 
-const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig): readonly string[] => {
+const virtualHost = (
+  port: number,
+  { serverName, aliases }: SiteConfig,
+  answer: readonly string[],
+  form: Form,
+): string => {
+  const lines = [
+    `ServerName ${serverName}`,
+    ...aliases.map((alias) => `ServerAlias ${alias}`),
+    ...inCluster(form, `Header always set ${servedSiteHeader} ${serverName}`),
+    ...answer,
+    `ErrorLog \${APACHE_LOG_DIR}/${serverName}-error.log`,
+    [`CustomLog \${APACHE_LOG_DIR}/${serverName}-access.log combined`, ...inCluster(form, withoutHealthChecks)].join(
+      ' ',
+    ),
+  ];
+  return `<VirtualHost *:${port}>\n${lines.map((line) => `    ${line}\n`).join('')}</VirtualHost>\n`;
+};
+
+const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig, form: Form): readonly string[] => {
   if (redirect !== undefined) return [`Redirect permanent / ${withSlash(redirect)}`];
   if (proxy !== undefined) {
     const to = withSlash(proxy);
@@ -150,7 +178,7 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig): readonly strin
       // `max` counts in each process. Without it, a program that hangs could block all 25 threads, and with them the other sites.
       `ProxyPass / ${to} retry=0 ${most}upgrade=websocket timeout=${slowestAnswerS} responsefieldsize=65536 nocanon`,
       `ProxyPassReverse / ${to}`,
-      ...apacheLimit(site, portOfProxy(proxy)),
+      ...inCluster(form, ...apacheLimit(site, portOfProxy(proxy))),
     ];
   }
   const program = programNamed(site.program);
@@ -168,7 +196,12 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig): readonly strin
     ...(php === true && site.public !== undefined ? ['    FallbackResource /index.php'] : []),
     '</Directory>',
     ...(php === true
-      ? ['<FilesMatch "\\.ph(?:p|tml)$">', `    SetHandler "${phpFpm}"`, ...versionForPhp(site), '</FilesMatch>']
+      ? [
+          '<FilesMatch "\\.ph(?:p|tml)$">',
+          `    SetHandler "${phpFpm}"`,
+          ...inCluster(form, ...versionForPhp(site)),
+          '</FilesMatch>',
+        ]
       : []),
   ];
 };
@@ -255,7 +288,7 @@ export const apache: ConfiguredKind = {
     reload: 'gracefully (no request is lost, some may wait a second)',
   },
   acme: {
-    path: `${etc}/conf-enabled/relais-acme.conf`,
+    pathIn: (form) => `${etc}/conf-enabled/${form}-acme.conf`,
     // Applies to every virtual host, also to the admin's own.
     answer: `<LocationMatch "^/\\.well-known/acme-challenge/(?<token>[A-Za-z0-9_-]+)$">
     Redirect 200
@@ -265,6 +298,7 @@ export const apache: ConfiguredKind = {
 `,
   },
   elements,
+  plainFiles,
   errorLog: (serverName) => `/var/log/apache2/${serverName === undefined ? '' : `${serverName}-`}error.log`,
   // <If> is evaluated in every virtual host, so visitors and health checks get the same answer.
   errorPages: (sites) => ({

@@ -8,9 +8,9 @@ import type { SiteConfig } from '../../../config/site-config.ts';
 import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import { textOf } from '../../../plan/element.ts';
+import { configuredKinds } from '../../service-kinds.ts';
 import { createFolder } from '../refused-configuration.ts';
 import type { ConfiguredKind } from '../service-kind.ts';
-import { configuredKinds } from '../service-kinds.ts';
 import { hasPackages, packagesOf } from './servers.ts';
 
 export const siteFolders: Check = {
@@ -228,7 +228,7 @@ const phpSocket = '/run/php/php-fpm.sock';
 /** The version of PHP in each release of Debian. */
 const phpVersions: Readonly<Record<string, string>> = { 12: '8.2', 13: '8.4' };
 
-/** Returns nothing for a socket that an apply brings: with PHP, or with a program that relais starts. */
+/** Returns nothing for a socket that an apply adds: with PHP, or with a program that relais starts. */
 const missingSocket = (
   { site, path, line }: ServedPath,
   config: ClusterConfig,

@@ -12,11 +12,11 @@ import { type Element, textOf } from '../../../plan/element.ts';
 import { primitivesOf } from '../../../plan/impact/parts.ts';
 import { sourcesOf, testAsPlanned } from '../../../plan/staged-steps.ts';
 import type { State } from '../../../plan/state.ts';
+import { configuredKinds, serviceKinds } from '../../service-kinds.ts';
 import { remedyForRefusal } from '../refused-configuration.ts';
 import { readerOf } from '../restart/server-reload.ts';
 import { portsOf, type Server, serverId, serversOf } from '../servers.ts';
 import { type ConfigurationFault, type ConfiguredKind, describeConfigurationFault } from '../service-kind.ts';
-import { configuredKinds, serviceKinds } from '../service-kinds.ts';
 import { findProgram, packagesField, startedProgram } from '../unit/started-program.ts';
 
 /** Units that the file only names exist on every node, or a package in the file may install them. */

@@ -3,8 +3,10 @@ import * as z from 'zod';
 import { described, path } from '../../../config/schema/fields.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Element, FileElement } from '../../../plan/element.ts';
+import { adapted } from '../../plain-server.ts';
 import { linesOf, toBinding } from '../binding.ts';
 import type { ConfigurationFault, ConfiguredKind, ElementContext } from '../service-kind.ts';
+import { withPlainPaths } from '../sites.ts';
 import { packagesSchema } from '../sites-schema.ts';
 
 const etc = '/etc/haproxy';
@@ -99,6 +101,7 @@ export const haproxy: ConfiguredKind = {
     reload: 'gracefully (no request is lost)',
   },
   elements,
+  plainFiles: () => [adapted(`${etc}/haproxy.cfg`, `${etc}/haproxy.cfg`, (text) => withPlainPaths(haproxy, text))],
   // Its log is a file only if rsyslog is installed.
   errorLog: () => 'journalctl -u haproxy',
 };

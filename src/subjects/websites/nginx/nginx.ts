@@ -6,14 +6,17 @@ import type { SiteConfig } from '../../../config/site-config.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Element } from '../../../plan/element.ts';
 import { programNamed } from '../../packaged/program-list.ts';
+import { type Form, inCluster, type PlainFile, rendered } from '../../plain-server.ts';
 import { nginxBusyLocation, nginxCount, nginxLimit, portOfProxy } from '../../visitors/servers.ts';
 import { toBinding } from '../binding.ts';
 import type { Served } from '../served.ts';
-import type { ConfigurationFault, ConfiguredKind, ElementContext } from '../service-kind.ts';
+import type { ConfigurationFault, ConfiguredKind, ElementContext, ServerContext } from '../service-kind.ts';
 import {
   configurationOn,
+  headOf,
   healthUserAgent,
   pemFile,
+  plainSites,
   servedByHeader,
   servedFolder,
   servedSiteHeader,
@@ -32,7 +35,9 @@ const unit = 'nginx.service';
 
 /** If this file exists, every server block of relais reads it. */
 const drillConf = `${etc}/relais-drill.conf`;
-const acmeConf = `${etc}/relais/acme.conf`;
+const acmeConf = (form: Form): string => `${etc}/${form}/acme.conf`;
+const httpFile = (form: Form): string => `${etc}/conf.d/${form}.conf`;
+const defaultSite = `${etc}/sites-enabled/default`;
 
 /** systemd.unit(5): units that are ordered before Pacemaker stop after it. */
 const unitOrder = `# Made by relais: the cluster starts and stops nginx, so at a shutdown the cluster goes first.
@@ -45,34 +50,48 @@ const elements = (context: ElementContext): readonly Element[] => {
   const { file, link } = configurationOn(node.name, nginx.name);
   return [
     { ...file(`/etc/systemd/system/${unit}.d/relais.conf`, unitOrder, server.place), of: 'systemd' },
-    file(`${etc}/conf.d/relais.conf`, httpConf, server.place),
+    file(httpFile('relais'), clusterHttpConf, server.place),
     file(headerFile, headerConf(node.name), server.place),
-    file(serverFile, serverConf(node.name), server.place),
+    file(serverFile('relais'), clusterServerConf(node.name), server.place),
     // Debian's page would answer for unknown names. The link is not removed but made empty, because a later installation would create it again.
-    link(`${etc}/sites-enabled/default`, '/dev/null', server.place),
-    ...siteElements(context, nginx, (site) => siteConf(service, site), ownSiteConf),
+    link(defaultSite, '/dev/null', server.place),
+    ...siteElements(context, nginx, (site) => siteConf(service, site, 'relais'), ownSiteConf),
   ];
 };
 
-const head = '# Made by relais from relais.yaml: changes made here are replaced by the next apply.\n';
+const plainFiles = (context: ServerContext): readonly PlainFile[] => [
+  rendered(httpFile, `${headOf('site')}${connectionMap('site')}`),
+  rendered(serverFile, `${headOf('site')}${serverLines('site')}`),
+  ...plainSites(
+    context,
+    nginx,
+    (site) => siteConf(context.service, site, 'site'),
+    (text, site) => ownSiteConf(asBrought(text), site, 'site'),
+  ),
+  { kind: 'gone', path: `${etc}/conf.d/relais*.conf` },
+  { kind: 'gone', path: defaultSite, target: '/dev/null' },
+];
 
-/** Health checks are not logged. Programs behind nginx get the browser's headers for WebSockets. */
-const httpConf = `${head}map "$remote_addr $http_user_agent" $relais_logged {
-    "127.0.0.1 ${healthUserAgent}" 0;
-    default 1;
-}
-map $http_upgrade $relais_connection {
+/** Programs behind nginx get the browser's headers for WebSockets. */
+const connectionMap = (form: Form): string => `map $http_upgrade $${form}_connection {
     "" "";
     default upgrade;
 }
-map "$server_protocol $http_upgrade" $relais_close {
+`;
+
+/** Health checks are not logged. */
+const clusterHttpConf = `${headOf('relais')}map "$remote_addr $http_user_agent" $relais_logged {
+    "127.0.0.1 ${healthUserAgent}" 0;
+    default 1;
+}
+${connectionMap('relais')}map "$server_protocol $http_upgrade" $relais_close {
     "HTTP/1.1 " close;
     default "";
 }
 `;
 
 /** nginx leaves out a header without a value. "close" counts, also next to its own "keep-alive" (RFC 9112, 9.3). */
-const headerConf = (node: string): string => `${head}add_header ${servedByHeader} ${node} always;
+const headerConf = (node: string): string => `${headOf('relais')}add_header ${servedByHeader} ${node} always;
 add_header Connection $relais_closing always;
 `;
 
@@ -80,21 +99,23 @@ add_header Connection $relais_closing always;
  * Every server block reads this first, also the admin's own. Only files that exist are refused: a program behind a proxy may have such paths.
  * For locations with their own folder, see own-site.ts.
  */
-const serverConf = (node: string): string => `${headerConf(node)}
+const serverLines = (form: Form): string => `include ${acmeConf(form).replace('.conf', '*.conf')};
+
+# Hidden files belong to the programs of a site: .env, .git, .htpasswd, .user.ini. Only .well-known is for visitors (RFC 8615).
+set ${hiddenPath(form)} "/.none";
+if ($uri ~ "/\\.(?!well-known(/|$))") { set ${hiddenPath(form)} $uri; }
+
+# Copies that Syncthing writes when a file was changed on two nodes. They could be run as programs.
+if ($uri ~ "\\.sync-conflict-") { return 404; }
+`;
+
+const clusterServerConf = (node: string): string => `${headerConf(node)}
 # While the address goes to another node, each answer ends its connection, so that the next request goes there, too.
 set $relais_closing "";
 if (-e /run/relais-closing) { set $relais_closing $relais_close; }
 
 include ${drillConf.replace('.conf', '*.conf')};
-include ${acmeConf.replace('.conf', '*.conf')};
-
-# Hidden files belong to the programs of a site: .env, .git, .htpasswd, .user.ini. Only .well-known is for visitors (RFC 8615).
-set ${hiddenPath} "/.none";
-if ($uri ~ "/\\.(?!well-known(/|$))") { set ${hiddenPath} $uri; }
-
-# Copies that Syncthing writes when a file was changed on two nodes. They could be run as programs.
-if ($uri ~ "\\.sync-conflict-") { return 404; }
-
+${serverLines('relais')}
 ${nginxBusyLocation(headerFile)}
 `;
 
@@ -102,51 +123,56 @@ ${nginxBusyLocation(headerFile)}
 const hasIpv6 = (service: Served): boolean => addressesOf(service).some(({ ip }) => ip.includes(':'));
 
 /** No site has default_server, because nginx would reject a second one. */
-const siteConf = (service: Served, site: SiteConfig): string => {
+const siteConf = (service: Served, site: SiteConfig, form: Form): string => {
   const { tls } = service;
   const block = (port: string, lines: readonly string[]): string => {
     const listen = [`listen ${port};`, ...(hasIpv6(service) ? [`listen [::]:${port};`] : [])];
-    return serverBlock([...listen, ...lines], site);
+    return serverBlock([...listen, ...lines], site, form);
   };
-  if (tls === undefined) return `${head}${block('80', answerOf(site))}`;
+  const answer = answerOf(site, form);
+  if (tls === undefined) return `${headOf(form)}${block('80', answer)}`;
   const secured = [
-    `ssl_certificate ${pemFile(nginx, service)};`,
-    `ssl_certificate_key ${pemFile(nginx, service)};`,
+    `ssl_certificate ${pemFile(nginx, service, form)};`,
+    `ssl_certificate_key ${pemFile(nginx, service, form)};`,
     ...(tls.hsts === 'yes' ? ['add_header Strict-Transport-Security "max-age=31536000" always;'] : []),
-    ...answerOf(site),
+    ...answer,
   ];
-  const plain = tls.http === 'serve' ? answerOf(site) : ['location / { return 301 https://$host$request_uri; }'];
+  const plain = tls.http === 'serve' ? answer : ['location / { return 301 https://$host$request_uri; }'];
   // Debian 12 does not know "http2 on", and 13 takes this with a warning.
-  return `${head}${block('80', plain)}${block('443 ssl http2', secured)}`;
+  return `${headOf(form)}${block('80', plain)}${block('443 ssl http2', secured)}`;
 };
 
-const serverBlock = (lines: readonly string[], { serverName, aliases }: SiteConfig): string =>
-  `server {
-    include ${serverFile};
-    server_name ${[serverName, ...aliases].join(' ')};
-    add_header ${servedSiteHeader} ${serverName} always;
-    access_log /var/log/nginx/${serverName}-access.log combined buffer=32k flush=1s if=$relais_logged;
-    ${nginxCount}
-    error_log /var/log/nginx/${serverName}-error.log;
-    ${largestBody}
-    large_client_header_buffers 4 32k;
-${lines.map((line) => `    ${line}\n`).join('')}}
-`;
+const serverBlock = (answer: readonly string[], { serverName, aliases }: SiteConfig, form: Form): string => {
+  const log = `access_log /var/log/nginx/${serverName}-access.log combined buffer=32k flush=1s`;
+  const lines = [
+    `include ${serverFile(form)};`,
+    `server_name ${[serverName, ...aliases].join(' ')};`,
+    ...inCluster(form, `add_header ${servedSiteHeader} ${serverName} always;`),
+    `${[log, ...inCluster(form, 'if=$relais_logged')].join(' ')};`,
+    ...inCluster(form, nginxCount),
+    `error_log /var/log/nginx/${serverName}-error.log;`,
+    largestBody,
+    'large_client_header_buffers 4 32k;',
+    ...answer,
+  ];
+  return `server {\n${lines.map((line) => `    ${line}\n`).join('')}}\n`;
+};
 
-const answerOf = (site: SiteConfig): readonly string[] => {
+const answerOf = (site: SiteConfig, form: Form): readonly string[] => {
   const { proxy, redirect, php } = site;
+  const limitOf = (queue: string | undefined): readonly string[] => inCluster(form, ...nginxLimit(site, queue));
   if (redirect !== undefined) return [`location / { return 301 ${redirect.replace(/\/$/, '')}$request_uri; }`];
-  if (proxy !== undefined) return proxyTo(proxy, nginxLimit(site, portOfProxy(proxy)));
+  if (proxy !== undefined) return proxyTo(proxy, limitOf(portOfProxy(proxy)), form);
   const program = programNamed(site.program);
-  if (program !== undefined) return programLines(program, nginxLimit(site, 'php'));
+  if (program !== undefined) return programLines(program, limitOf('php'), form);
   return [
     `root ${servedFolder(site)};`,
-    refuseHidden,
+    refuseHidden(form),
     `index ${php === true ? 'index.php ' : ''}index.html;`,
     php === true
       ? 'location / { try_files $uri $uri/ /index.php?$args; }'
       : 'location / { try_files $uri $uri/ =404; }',
-    ...(php === true ? phpLocation(nginxLimit(site, 'php')) : []),
+    ...(php === true ? phpLocation(limitOf('php')) : []),
   ];
 };
 
@@ -154,7 +180,7 @@ const answerOf = (site: SiteConfig): readonly string[] => {
  * The program gets a path as the visitor sent it. Slow answers, silent WebSockets and long cookies are no errors. If the URL has its own path, nginx
  * can only add the decoded path to it.
  */
-const proxyTo = (url: string, limit: readonly string[]): readonly string[] => [
+const proxyTo = (url: string, limit: readonly string[], form: Form): readonly string[] => [
   'location / {',
   ...limit.map((line) => `    ${line}`),
   `    proxy_pass ${isBare(url) ? url.replace(/\/$/, '') : `${url.replace(/\/$/, '')}/`};`,
@@ -163,7 +189,7 @@ const proxyTo = (url: string, limit: readonly string[]): readonly string[] => [
   '    proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;',
   '    proxy_set_header X-Forwarded-Proto $scheme;',
   '    proxy_set_header Upgrade $http_upgrade;',
-  '    proxy_set_header Connection $relais_connection;',
+  `    proxy_set_header Connection $${form}_connection;`,
   `    proxy_read_timeout ${slowestAnswerS}s;`,
   // With buffers, server-sent events would all arrive at the end.
   '    proxy_buffering off;',
@@ -223,12 +249,13 @@ export const nginx: ConfiguredKind = {
     reload: 'gracefully (no request is lost)',
   },
   acme: {
-    path: acmeConf,
+    pathIn: acmeConf,
     // In the server block itself, so that it comes before the admin's locations, redirects and passwords.
     answer: `if ($uri ~ "^/\\.well-known/acme-challenge/([A-Za-z0-9_-]+)$") { return 200 "$1.THUMBPRINT"; }
 `,
   },
   elements,
+  plainFiles,
   errorLog: (serverName) => `/var/log/nginx/${serverName === undefined ? '' : `${serverName}-`}error.log`,
   errorPages: () => ({ path: drillConf, content: 'return 500;\n' }),
 };

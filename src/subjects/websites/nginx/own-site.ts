@@ -1,69 +1,75 @@
 /** Adds relais's lines to the admin's own nginx configuration of a site. */
-import type { SiteConfig } from '../../../config/site-config.ts';
-import { nginxCount, nginxLimit } from '../../visitors/servers.ts';
+import type { Form } from '../../plain-server.ts';
+import { type Limited, nginxCount, nginxLimit } from '../../visitors/servers.ts';
 import { type Block, blocksNamed, isBlock, readBlocks, type Statement } from './blocks.ts';
 
 /** Every server block reads this file first. */
-export const serverFile = '/etc/nginx/relais/server.conf';
+export const serverFile = (form: Form): string => `/etc/nginx/${form}/server.conf`;
 
 /** The default of nginx is 1 MB. This is the limit of Apache 2.4.53 and later. */
 export const largestBody = 'client_max_body_size 1g;';
 
 /** The variable with the path of a request for a hidden file. For all other requests, it is the path of no file. */
-export const hiddenPath = '$relais_hidden';
+export const hiddenPath = (form: Form): string => `$${form}_hidden`;
 
 /** Refuses the file, if it is in the folder of this block. */
-export const refuseHidden = `if (-e $document_root${hiddenPath}) { return 404; }`;
+export const refuseHidden = (form: Form): string => `if (-e $document_root${hiddenPath(form)}) { return 404; }`;
 
 /** An alias replaces a part of the path, so the file can't be looked for. Only files are behind an alias. */
-const refuseHiddenPath = `if (${hiddenPath} != "/.none") { return 404; }`;
+const refuseHiddenPath = (form: Form): string => `if (${hiddenPath(form)} != "/.none") { return 404; }`;
 
 /** Where nothing runs PHP, visitors must not get its source. */
-const phpIsHidden = `if ($uri ~ "\\.ph(p|tml)$") { set ${hiddenPath} $uri; }`;
+const phpIsHidden = (form: Form): string => `if ($uri ~ "\\.ph(p|tml)$") { set ${hiddenPath(form)} $uri; }`;
 
 /**
  * Adds them to the line of the opening brace, so that nginx reports the line numbers of the admin's file. They must come before the admin's lines,
  * because a redirect of the whole server would answer first.
  */
-export const ownSiteConf = (
-  text: string,
-  site: Pick<SiteConfig, 'serverName' | 'busyPage' | 'waitsWhenBusy'>,
-): string => {
-  const insertions = blocksNamed('server', readBlocks(text)).flatMap((server) => [
-    {
-      at: server.start,
-      text: [
-        ` include ${serverFile};`,
-        ...(setsBodySize(server) ? [] : [largestBody]),
-        ...(isFolderAlone(server) ? [phpIsHidden] : []),
-        ...(rootOf(server) === 'named' ? [refuseHidden] : []),
-      ].join(' '),
-    },
-    // The lines of the block (set) may define its folder.
-    ...(rootOf(server) === 'defined later' && server.end !== undefined
-      ? [{ at: server.end, text: ` ${refuseHidden}` }]
-      : []),
-    // A location with its own headers ignores those of the server block.
-    ...blocksWith('root', server)
-      .filter(isLocation)
-      .map(({ start }) => ({ at: start, text: ` ${refuseHidden}` })),
-    ...blocksWith('alias', server).map(({ start }) => ({ at: start, text: ` ${refuseHiddenPath}` })),
-    ...blocksWith('add_header', server).map((block) => ({ at: block.start, text: ` include ${headerFile};` })),
-    ...blocksWith('access_log', { ...server, statements: [server] })
-      .filter(logsRequests)
-      .map(({ start }) => ({ at: start, text: ` ${nginxCount}` })),
-    ...blocksWith('fastcgi_pass', server)
-      .filter((block) => isLocation(block) && usesDebiansPool(block))
-      .flatMap(({ start }) => nginxLimit(site, 'php').map((line) => ({ at: start, text: ` ${line}` }))),
-  ]);
-  return insertions
+export const ownSiteConf = (text: string, site: Limited, form: Form = 'relais'): string =>
+  blocksNamed('server', readBlocks(text))
+    .flatMap((server) => [...forAnyServer(server, form), ...(form === 'relais' ? forCluster(server, site) : [])])
     .toSorted((one, other) => other.at - one.at)
-    .reduce((done, { at, text: added }) => `${done.slice(0, at)}${added}${done.slice(at)}`, text);
-};
+    .reduce((done, { at, text: added }) => `${done.slice(0, at)} ${added}${done.slice(at)}`, text);
+
+interface Insertion {
+  readonly at: number;
+  readonly text: string;
+}
+
+const forAnyServer = (server: Block, form: Form): readonly Insertion[] => [
+  {
+    at: server.start,
+    text: [
+      `include ${serverFile(form)};`,
+      ...(setsBodySize(server) ? [] : [largestBody]),
+      ...(isFolderAlone(server) ? [phpIsHidden(form)] : []),
+      ...(rootOf(server) === 'named' ? [refuseHidden(form)] : []),
+    ].join(' '),
+  },
+  // The lines of the block (set) may define its folder.
+  ...(rootOf(server) === 'defined later' && server.end !== undefined
+    ? [{ at: server.end, text: refuseHidden(form) }]
+    : []),
+  ...blocksWith('root', server)
+    .filter(isLocation)
+    .map(({ start }) => ({ at: start, text: refuseHidden(form) })),
+  ...blocksWith('alias', server).map(({ start }) => ({ at: start, text: refuseHiddenPath(form) })),
+];
+
+const forCluster = (server: Block, site: Limited): readonly Insertion[] => [
+  // A location with its own headers ignores those of the server block.
+  ...blocksWith('add_header', server).map((block) => ({ at: block.start, text: `include ${headerFile};` })),
+  ...blocksWith('access_log', { ...server, statements: [server] })
+    .filter(logsRequests)
+    .map(({ start }) => ({ at: start, text: nginxCount })),
+  ...blocksWith('fastcgi_pass', server)
+    .filter((block) => isLocation(block) && usesDebiansPool(block))
+    .flatMap(({ start }) => nginxLimit(site, 'php').map((line) => ({ at: start, text: line }))),
+];
 
 /** Returns the admin's original text. */
 export const asBrought = (text: string): string =>
-  [phpIsHidden, refuseHidden, refuseHiddenPath, nginxCount].reduce(
+  [phpIsHidden('relais'), refuseHidden('relais'), refuseHiddenPath('relais'), nginxCount].reduce(
     (written, added) => written.replaceAll(` ${added}`, ''),
     text.replaceAll(
       / (include \/etc\/nginx\/relais\/(server|header)\.conf|client_max_body_size 1g);| if \(-e \$relais_queue-php\) \{[^}]*\}/g,

@@ -1,5 +1,6 @@
 /** The lines of nginx's server block for PHP, and for a program from Debian's packages. */
 import { notSetUpText, openMark, type PackagedProgram, programFolder } from '../../packaged/packaged-program.ts';
+import type { Form } from '../../plain-server.ts';
 import { slowestAnswerS } from '../sites.ts';
 import { refuseHidden } from './own-site.ts';
 
@@ -22,7 +23,7 @@ export const phpLocation = (
     'fastcgi_pass unix:/run/php/php-fpm.sock;',
   ]);
 
-export const programLines = (program: PackagedProgram, limit: readonly string[]): readonly string[] => {
+export const programLines = (program: PackagedProgram, limit: readonly string[], form: Form): readonly string[] => {
   const { name, root, written, closed, answersAll, environment } = program;
   const missing = answersAll === true ? '/index.php?$args' : '=404';
   return [
@@ -30,7 +31,7 @@ export const programLines = (program: PackagedProgram, limit: readonly string[])
     'index index.php;',
     `if (!-e ${openMark(name)}) { return 403 "${notSetUpText}"; }`,
     ...closed.map((path) => `if ($uri ~ "^${path}") { return 403; }`),
-    refuseHidden,
+    refuseHidden(form),
     `location / { try_files $uri $uri/ ${missing}; }`,
     ...(written === undefined
       ? []

@@ -2,12 +2,14 @@
  * Starts a new version of a program on one node after the other. Visitors use the other nodes until it answers. If it does not answer,
  * the node gets the old version back.
  */
+
 import { type Command, type CommandResult, script, withTimeout } from '../../../command/command.ts';
 import { type Diagnostic, fault } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Host } from '../../../hosts/host.ts';
 import type { RestartAction, Step } from '../../../plan/step.ts';
 import type { Report } from '../../../progress/progress.ts';
+import { type OnLine, runStep } from '../../../progress/run-step.ts';
 import { restoreUnread } from '../../../work/rollback-timer/timer-commands.ts';
 import { hostOf, type StepContext } from '../../../work/steps/step-context.ts';
 import { restartProgram } from './restart-program.ts';
@@ -55,21 +57,19 @@ export const restoreVersion = async (
   report: Report,
 ): Promise<Diagnostic | undefined> => {
   const about = { id: `${host.name}/version before`, host: host.name, title: 'restore the old version' };
-  const began = performance.now();
-  report({ kind: 'started', ...about });
   const commands = [
     restoreUnread(history, ['restart']),
     ...begun.flatMap(({ action }) => (action.kind === 'restart' ? [restart(action, 'back')] : [])),
   ];
-  let diagnostic: Diagnostic | undefined;
-  for (const command of commands) {
-    const answer = await host.run(command, { onLine: (text) => report({ kind: 'line', ...about, text }) });
-    if (answer.exitCode !== 0 && answer.exitCode !== leftAsItIs) diagnostic ??= notAsBefore(host.name, answer);
-  }
-  const elapsedMs = performance.now() - began;
-  if (diagnostic === undefined) report({ kind: 'finished', ...about, outcome: 'done', elapsedMs });
-  else report({ kind: 'failed', ...about, diagnostic, elapsedMs });
-  return diagnostic;
+  const runAll = async (onLine: OnLine): Promise<Diagnostic | undefined> => {
+    let diagnostic: Diagnostic | undefined;
+    for (const command of commands) {
+      const answer = await host.run(command, { onLine });
+      if (answer.exitCode !== 0 && answer.exitCode !== leftAsItIs) diagnostic ??= notAsBefore(host.name, answer);
+    }
+    return diagnostic;
+  };
+  return await runStep(report, about, runAll, (failure) => failure);
 };
 
 const notAsBefore = (node: string, answer: CommandResult): Diagnostic =>

@@ -6,9 +6,9 @@ import type { Change } from '../../../plan/element-kind.ts';
 import type { Observed } from '../../../plan/observed.ts';
 import type { State } from '../../../plan/state.ts';
 import type { ServiceImpact, Step } from '../../../plan/step.ts';
+import { configuredKinds } from '../../service-kinds.ts';
 import { kindNamed, serversOf } from '../servers.ts';
 import type { ConfiguredKind } from '../service-kind.ts';
-import { configuredKinds } from '../service-kinds.ts';
 
 export const testCommand = ({ configuration }: ConfiguredKind): Command => script(`exec 2>&1; ${configuration.test}`);
 

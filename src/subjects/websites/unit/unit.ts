@@ -1,9 +1,11 @@
 /** Any systemd unit: one that already exists on the nodes, or one that relais copies with its environment and folder. */
+import { posix } from 'node:path';
 import * as z from 'zod';
 import { textOf } from '../../../config/grammar/grammar.ts';
 import { described, path } from '../../../config/schema/fields.ts';
 import type { Element, FileElement } from '../../../plan/element.ts';
-import type { ElementContext, ServiceKind } from '../service-kind.ts';
+import type { PlainFile } from '../../plain-server.ts';
+import type { ElementContext, ServerContext, ServiceKind } from '../service-kind.ts';
 import { documentRoot } from '../sites.ts';
 import { packagesSchema } from '../sites-schema.ts';
 import { unitRules } from './rules.ts';
@@ -96,6 +98,28 @@ ${files.environment === undefined ? '' : `EnvironmentFile=${environmentFile(serv
 
 export const environmentFile = (name: string): string => `/etc/relais/${name}.env`;
 
+/** @param file from `environmentFile` */
+export const plainEnvironment = (file: string): string => `/etc/site/${posix.basename(file)}`;
+
+/** The cluster started the unit again after a failure, and gave it its environment. */
+export const plainDropIn = (name: string, environment: string | undefined): PlainFile => ({
+  ...{ kind: 'derived', path: `/etc/systemd/system/${name}.d/site.conf`, mode: 0o644 },
+  from: [`/etc/systemd/system/${name}`, `/usr/lib/systemd/system/${name}`],
+  derive: (own) => {
+    const lines = [
+      ...(environment === undefined ? [] : [`EnvironmentFile=${plainEnvironment(environment)}\n`]),
+      ...(/^(Restart=|Type=oneshot)/m.test(own) ? [] : ['Restart=on-failure\n']),
+    ];
+    return lines.length === 0 ? undefined : `[Service]\n${lines.join('')}`;
+  },
+});
+
+const plainFiles = ({ service, server }: ServerContext): readonly PlainFile[] => {
+  const from = server.files?.environment === undefined ? undefined : environmentFile(service.name);
+  const dropIn = plainDropIn(server.unit ?? '', from);
+  return from === undefined ? [dropIn] : [{ kind: 'copy', path: plainEnvironment(from), from }, dropIn];
+};
+
 export const unit: ServiceKind = {
   name: 'unit',
   title: 'the unit',
@@ -133,5 +157,6 @@ export const unit: ServiceKind = {
   ports: [],
   readsHtaccess: false,
   elements,
+  plainFiles,
   errorLog: () => 'its journal (journalctl)',
 };

@@ -1,4 +1,4 @@
-/** Explains each code of a finding about the cluster and its nodes, and what to do. docs/trouble.md prints these with those of the subjects. */
+/** Explains each code of a finding about the cluster and its nodes, and what to do. docs/findings.md prints these with those of the subjects. */
 import type { Meanings } from '../../../subjects/status-part.ts';
 
 export const clusterMeanings: Meanings = {
@@ -31,7 +31,7 @@ export const clusterMeanings: Meanings = {
   ],
   Cluster: [
     ['status/no-cluster', 'Corosync or Pacemaker runs on no node', '`relais apply`'],
-    ['status/no-quorum', 'too few nodes are left, so the services stop', 'see [No quorum](#no-quorum)'],
+    ['status/no-quorum', 'too few nodes are left, so the services stop', 'see [No quorum](trouble.md#no-quorum)'],
     [
       'status/split-brain status/apart',
       'the nodes have no contact with each other',

@@ -23,7 +23,7 @@ const lateMs = minuteMs + 15_000;
 
 /**
  * Judges a job that is due at one second of each minute. Each run must belong to another minute, and each minute must be followed by a run. A fault may cut a
- * run off, and after the loss of all nodes one may be repeated: docs/jobs.md.
+ * run off, and after the loss of all nodes one may be repeated: docs/programs.md#jobs.
  * @param by cron does not make up for a run at whose time no node has the address (docs/twin.md), so one in a row may be left out
  */
 export const judgeJob = (

@@ -1,4 +1,4 @@
-/** The findings of `relais status` in docs/trouble.md are printed from the list beside their code. */
+/** The findings of `relais status` in docs/findings.md are printed from the list beside their code. */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
@@ -39,15 +39,13 @@ const printFindings = (): string =>
       const lines = rows.map(
         ([codes, meaning, remedy]) => `| \`${codes.replaceAll(' ', '`, `')}\` | ${meaning} | ${remedy} |`,
       );
-      return [`### ${title}`, '| code | meaning | what to do |', '|---|---|---|', ...lines, ''].join('\n');
+      return [`## ${title}`, '| code | meaning | what to do |', '|---|---|---|', ...lines, ''].join('\n');
     })
     .join('\n');
 
-it('docs/trouble.md has them as printed (printed again by: vitest run test/trouble.test.ts -u)', async () => {
-  const page = read('docs/trouble.md');
-  const from = page.indexOf('\n### ', page.indexOf('\n## All findings\n')) + 1;
-  const to = page.indexOf('\n## ', from) + 1;
-  expect([from, to]).not.toContain(0);
-  const printed = `${page.slice(0, from)}${printFindings()}\n${page.slice(to)}`;
-  await expect(printed).toMatchFileSnapshot('../docs/trouble.md');
+it('docs/findings.md has them as printed (printed again by: vitest run test/findings.test.ts -u)', async () => {
+  const page = read('docs/findings.md');
+  const from = page.indexOf('\n## ') + 1;
+  expect(from).not.toBe(0);
+  await expect(`${page.slice(0, from)}${printFindings()}`).toMatchFileSnapshot('../docs/findings.md');
 });
