@@ -67,7 +67,7 @@ describe.each(releases)('on Debian %s', (debian) => {
       ];
       for (const [scope, xml] of theirs) await tryOn('one', `cibadmin --create --scope ${scope} --xml-text '${xml}'`);
       await tryOn('one', 'crm_resource --wait --timeout 30');
-      expect((await run('plan')).stdout).toContain('left alone\n    primitive queue, location queue-there');
+      expect((await run('plan')).stdout).toContain('not managed by relais\n    primitive queue, location queue-there');
       expect((await run('status')).stdout).toContain('not in the file');
       file.resources = { ...own, queue: { agent: 'ocf:pacemaker:Dummy' } };
       write();

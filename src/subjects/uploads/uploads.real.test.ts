@@ -35,12 +35,13 @@ describe.skipIf(impossible !== undefined)('folders that programs write into', ()
     vi.waitFor(async () => {
       for (const node of ['one', 'two']) expect(await filesOn(node)).toEqual(expect.arrayContaining([...names]));
     }, patience);
+  /** A lost connection is YELLOW for its first minute, counted from the next look of the node's timer. */
   const isNamed = (words: RegExp): Promise<void> =>
     vi.waitFor(async () => {
       const { verdict, findings } = await status();
       expect(findings.map(({ message }) => message).join('\n')).toMatch(words);
       expect(verdict).toBe('red');
-    }, patience);
+    }, patiently(150_000));
 
   beforeAll(async () => {
     const [one, two] = lab().hosts;

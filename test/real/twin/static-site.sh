@@ -27,3 +27,6 @@ echo 'a page' >/var/www/shop/index.html
 printf 'server {\n  listen 80;\n  server_name %s;\n  root /var/www/shop;\n}\n' "$2" >/etc/nginx/sites-available/shop
 ln -sf ../sites-available/shop /etc/nginx/sites-enabled/shop
 rm /etc/nginx/sites-enabled/default
+
+# The test cuts the power next.
+sync
