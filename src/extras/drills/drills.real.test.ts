@@ -122,7 +122,7 @@ describe.skipIf(impossible !== undefined).each(releases)('on Debian %s', (debian
     async () => {
       const { result } = await drill('isolate');
       expect(result).toMatchObject({ verdict: 'failed', oneHolder: { verdict: 'violated' } });
-      expect(result.reasons[0]).toContain('Both one and two had the address');
+      expect(result.reasons[0]).toContain('one and two had the address at the same time');
       expect((await status()).verdict).toBe('green');
     },
   );
