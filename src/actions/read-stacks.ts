@@ -2,8 +2,9 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { ClusterConfig, ServiceConfig } from '../config/cluster-config.ts';
+import type { Claimant } from '../subjects/compose/clashes.ts';
 import { makeStack } from '../subjects/compose/make-stack.ts';
-import type { Disk } from '../subjects/compose/read-compose.ts';
+import type { Disk } from '../subjects/compose/disk.ts';
 import { BadText } from '../subjects/compose/variables.ts';
 import { portsOf, serversOf } from '../subjects/websites/servers.ts';
 
@@ -37,10 +38,13 @@ export const disk: Disk = {
       : undefined,
 };
 
-export const withStacks = (config: ClusterConfig, cwd: string): ClusterConfig => ({
-  ...config,
-  services: config.services.map((service) => withStack(service, portsOfSites(config), cwd)),
-});
+export const withStacks = (config: ClusterConfig, cwd: string): ClusterConfig => {
+  const earlier: Claimant[] = [];
+  return {
+    ...config,
+    services: config.services.map((service) => withStack(service, portsOfSites(config), cwd, earlier)),
+  };
+};
 
 const portsOfSites = (config: ClusterConfig): ReadonlyMap<string, string> =>
   new Map(
@@ -49,18 +53,25 @@ const portsOfSites = (config: ClusterConfig): ReadonlyMap<string, string> =>
       .flatMap((server) => portsOf(server).map((port) => [port, server.kind.title] as const)),
   );
 
-const withStack = (service: ServiceConfig, taken: ReadonlyMap<string, string>, cwd: string): ServiceConfig => {
+/** @param earlier gets this stack, too */
+const withStack = (
+  service: ServiceConfig,
+  taken: ReadonlyMap<string, string>,
+  cwd: string,
+  earlier: Claimant[],
+): ServiceConfig => {
   const { name, server, database, valkey, address, moreAddresses } = service;
   if (server?.compose === undefined) return service;
   const { compose: wishes, place, expect, ports } = server;
   const stack = makeStack(
     {
       ...{ name, wishes, place, shown: path.relative(cwd, wishes.file), page: expect?.url, opened: ports },
-      ...{ database: database?.engine, hasValkey: valkey !== undefined, taken },
+      ...{ database: database?.engine, hasValkey: valkey !== undefined, taken, earlier },
       addresses: [address, ...moreAddresses].map(({ ip }) => ip),
     },
     disk,
   );
+  earlier.push({ name, claims: stack.claims });
   const page = expect ?? (stack.page === undefined ? undefined : { url: stack.page });
   return {
     ...service,

@@ -1,6 +1,7 @@
 /** Requests one page from this machine as a visitor would: over a connection to a given address, with a given Host header. */
 
 import type { Agent } from 'node:http';
+import { isIP } from 'node:net';
 
 // Importing node:http as a module would also load undici, which costs 20 ms.
 const askHttp = process.getBuiltinModule('node:http').request;
@@ -75,7 +76,7 @@ export const askPage = ({
   new Promise((resolve) => {
     const startMs = performance.now();
     const request = scheme === undefined ? askHttp : process.getBuiltinModule('node:https').request;
-    const secured = scheme === undefined ? {} : { servername: site, rejectUnauthorized: false };
+    const secured = scheme === undefined ? {} : { servername: isIP(site) ? '' : site, rejectUnauthorized: false };
     const agent = connection === 'kept' ? keeperOf(scheme ?? 'http') : false;
     const headers = { host: site, 'user-agent': 'relais' };
     const asking = request({ host: ip, port, path, agent, headers, ...secured });

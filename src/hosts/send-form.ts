@@ -1,4 +1,5 @@
 /** Sends a form to a page as a browser would, or reads the page, over a new connection to a given address. */
+import { isIP } from 'node:net';
 
 interface FormPage {
   readonly ip: string;
@@ -32,7 +33,7 @@ export const sendForm = ({
 }: FormPage): Promise<FormAnswer | undefined> =>
   new Promise((resolve) => {
     const { request } = process.getBuiltinModule(scheme === undefined ? 'node:http' : 'node:https');
-    const secured = scheme === undefined ? {} : { servername: site, rejectUnauthorized: false };
+    const secured = scheme === undefined ? {} : { servername: isIP(site) ? '' : site, rejectUnauthorized: false };
     const sent =
       form === undefined
         ? {}

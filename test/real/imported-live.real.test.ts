@@ -97,16 +97,16 @@ describe.skipIf(impossible !== undefined).each(releases)('a cluster made by hand
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it('is imported as it is: its plan is empty, and its check names what is wrong with it', async () => {
+  it('is imported as it is: its plan leaves the cluster as it is, and its check names what is wrong with it', async () => {
     const imported = await run('import', '--from', 'live', ...addresses);
     expect(imported.exitCode, imported.stderr).toBe(0);
     tutorial = imported.stdout;
     writeFileSync(file, tutorial);
-    // Nothing differs, and its httpd does not run: that is told, too.
-    const plan = await run('plan', '--output', 'json');
-    expect(plan.exitCode, plan.stderr).toBe(1);
-    expect(JSON.parse(plan.stdout)).toMatchObject({ differences: [] });
-    expect(plan.stderr).toContain('httpd does not run');
+    const plan = await run('plan');
+    expect(plan.exitCode, plan.stderr).toBe(0);
+    // Only the programs of relais itself are added.
+    expect(plan.stdout.split('\n').filter((line) => /^ +[+~-] /.test(line) && !line.includes('relais'))).toEqual([]);
+    expect(plan.stdout).toContain('httpd could not start');
     const check = await run('check', '--offline', '--output', 'plain');
     const lines = imported.stdout.split('\n');
     const at = (words: string): number => lines.findIndex((line) => line.includes(words)) + 1;
@@ -129,7 +129,7 @@ describe.skipIf(impossible !== undefined).each(releases)('a cluster made by hand
     expect(plan.exitCode, plan.stdout + plan.stderr).toBe(2);
     const both = ['primitive failover-ip', `- params ip = ${other}`, `+ params ip = ${vip}`];
     expect(plan.stdout.replaceAll(/ +/g, ' ')).toMatch(new RegExp(both.map(escaped).join('\\s+'), 'm'));
-    expect(plan.stdout).toMatch(/left alone\n {4}primitive queue, property cluster-delay\n/);
+    expect(plan.stdout).toMatch(/not managed by relais\n {4}primitive queue, property cluster-delay\n/);
   });
 
   /** Held by test/plans/secrets-kept-elsewhere too: with the true cibsecret(8) only where all is tried. */

@@ -41,11 +41,14 @@ const longForm = z.strictObject({
   'writes-as': described(
     z.record(
       service,
-      word(
-        '^(root|[1-9][0-9]{0,4})$',
-        'the number of a user, or root',
-        'Write it as id -u prints it in the container: 1000',
-      ),
+      z.union([
+        z.int().min(1).max(99_999),
+        word(
+          '^(root|[1-9][0-9]{0,4})$',
+          'the number of a user, or root',
+          'Write it as id -u prints it in the container: 1000',
+        ),
+      ]),
     ),
     'The user as which a service writes into copied volumes, where compose.yaml does not say. One that would write as root is run as an ordinary user.',
     { web: '33' },
@@ -86,7 +89,8 @@ export interface ComposeConfig {
 export const composeConfigOf = (content: ComposeContent, absolute: (file: string) => string): ComposeConfig => {
   const written = typeof content === 'string' ? { file: content } : content;
   const { volumes = {}, 'writes-as': writesAs = {}, without = [], keep = [], pulled = '' } = written;
-  return { file: absolute(written.file), volumes, writesAs, without, keep, pulled };
+  const users = Object.fromEntries(Object.entries(writesAs).map(([name, user]) => [name, String(user)]));
+  return { file: absolute(written.file), volumes, writesAs: users, without, keep, pulled };
 };
 
 export const stackProgram = '/usr/local/lib/relais/stack';

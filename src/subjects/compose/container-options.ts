@@ -1,5 +1,5 @@
 /** Translates the keys of a service in compose.yaml to options of podman-create(1). A key without a line here is refused. */
-import { type Fields, fieldsOf, listOf, pairsOf, scalar } from './read-compose.ts';
+import { type Fields, fieldsOf, isFields, isYes, listOf, mapFields, pairsOf, scalar } from './fields.ts';
 import type { Port } from './stack.ts';
 import { BadText, splitWords } from './variables.ts';
 
@@ -12,7 +12,7 @@ const each =
 const flag =
   (option: string): Translate =>
   (value) =>
-    scalar(value) === 'true' ? [`--${option}`] : [];
+    isYes(value) ? [`--${option}`] : [];
 const ignored: Translate = () => [];
 
 export const wordsOf = (value: unknown): readonly string[] =>
@@ -29,7 +29,7 @@ const secondsOf = (value: unknown): number => {
 const healthcheck: Translate = (value) => {
   const { test, disable } = fieldsOf(value);
   const words = Array.isArray(test) ? test.map(scalar) : test == null ? [] : ['CMD-SHELL', scalar(test)];
-  if (disable === true || words[0] === 'NONE') return ['--no-healthcheck'];
+  if (isYes(disable) || words[0] === 'NONE') return ['--no-healthcheck'];
   if (words.length === 0) return [];
   // podman splits a text that begins with CMD at its spaces, even a list, and gives a list of one word to a shell.
   const command =
@@ -39,20 +39,45 @@ const healthcheck: Translate = (value) => {
 
 const deploy: Translate = (value) => {
   const { resources, replicas = '1' } = fieldsOf(value);
-  const { limits, reservations } = fieldsOf(resources);
-  if (scalar(replicas) !== '1' || fieldsOf(reservations).devices !== undefined)
-    throw new BadText('has replicas or devices under deploy, which relais does not know');
-  return [...each('memory')(fieldsOf(limits).memory), ...each('cpus')(fieldsOf(limits).cpus)];
+  const { limits, reservations } = mapFields(fieldsOf(resources), fieldsOf) as Readonly<
+    Record<string, Fields | undefined>
+  >;
+  if (scalar(replicas) !== '1') throw new BadText('has replicas under deploy, and relais runs each service once');
+  return [
+    ...each('memory')(limits?.memory),
+    ...each('cpus')(limits?.cpus),
+    ...each('pids-limit')(limits?.pids),
+    ...each('memory-reservation')(reservations?.memory),
+  ];
 };
+
+/** podman refuses an owner. Everybody may write there instead, as in /tmp. */
+const tmpfs: Translate = (value) =>
+  listOf(value).map((one) => {
+    const [folder, options = ''] = scalar(one).split(':');
+    const others = options.split(',').filter((option) => !/^(uid|gid|mode)=/.test(option));
+    return `--tmpfs=${/\b[ug]id=/.test(options) ? `${folder}:${[...others, 'mode=1777'].join(',')}` : scalar(one)}`;
+  });
 
 const translations: Readonly<Record<string, Translate>> = {
   ...Object.fromEntries(
     [
       // Read elsewhere.
       ...['image', 'build', 'command', 'environment', 'env_file', 'volumes', 'secrets', 'ports', 'depends_on', 'links'],
-      ...['container_name', 'networks', 'restart', 'profiles'],
+      ...['container_name', 'networks', 'restart', 'profiles', 'configs', 'volumes_from'],
       // The cluster decides these.
-      ...['expose', 'labels', 'logging', 'pull_policy', 'platform', 'stdin_open', 'tty', 'init', 'develop', 'attach'],
+      ...[
+        'expose',
+        'labels',
+        'logging',
+        'pull_policy',
+        'platform',
+        'stdin_open',
+        'tty',
+        'develop',
+        'attach',
+        'annotations',
+      ],
     ].map((key) => [key, ignored]),
   ),
   ...Object.fromEntries(
@@ -66,13 +91,19 @@ const translations: Readonly<Record<string, Translate>> = {
       'group_add',
       'shm_size',
       'stop_signal',
-      'tmpfs',
       'cpus',
+      'cpu_shares',
+      'oom_score_adj',
       'pids_limit',
     ].map((key) => [key, each(key.replaceAll('_', '-'))]),
   ),
   entrypoint: (value) =>
     value === null ? [] : [`--entrypoint=${wordsOf(value).length === 0 ? '' : JSON.stringify(wordsOf(value))}`],
+  // Without it, the node decides by the image: see node/container.py.
+  init: (value) => (value === null ? [] : [`--init=${isYes(value)}`]),
+  tmpfs,
+  dns_opt: each('dns-option'),
+  memswap_limit: each('memory-swap'),
   working_dir: each('workdir'),
   devices: each('device'),
   mem_limit: each('memory'),
@@ -99,10 +130,7 @@ const translations: Readonly<Record<string, Translate>> = {
   deploy,
 };
 
-export const knownKeys: readonly string[] = Object.keys(translations);
-
-export const unknownKeys = (service: Fields): readonly string[] =>
-  Object.keys(service).filter((key) => !Object.hasOwn(translations, key) && !key.startsWith('x-'));
+export const serviceKeys: readonly string[] = Object.keys(translations);
 
 /** @throws BadText */
 export const optionsOf = (service: Fields): readonly string[] =>
@@ -113,26 +141,34 @@ export const optionsOf = (service: Fields): readonly string[] =>
 const mostPorts = 200;
 
 /** @throws BadText */
-export const portsOf = (service: Fields): readonly Port[] =>
-  listOf(service.ports).flatMap((entry) => {
-    const { host_ip = '', published = '', target, protocol = 'tcp' } = fieldsOf(entry);
-    const text =
-      typeof entry === 'object'
-        ? `${scalar(host_ip)}:${scalar(published)}:${scalar(target)}/${scalar(protocol)}`
-        : scalar(entry);
-    const [, ip = '', first, last = first, inner, kind] =
-      /^(?:(\[[\da-f:]+\]|[\d.]*):)?(\d+)(?:-(\d+))?:(\d+)(?:-\d+)?(?:\/(tcp|udp))?$/i.exec(text) ?? [];
-    const count = Number(last) - Number(first) + 1;
-    if (!(count > 0 && count <= mostPorts && Number(first) > 0 && Number(last) < 65_536 && Number(inner) < 65_536))
-      throw new BadText(`has the port “${text}”. Write the node's port and the container's, such as 8080:80`);
-    if (!/^(|0\.0\.0\.0|127\.[\d.]+|\[::1?\])$/.test(ip))
-      throw new BadText(`publishes a port on ${ip}, which only one machine has. Leave the address out`);
-    return Array.from({ length: ip.startsWith('[') ? 0 : count }, (_, at): Port => {
-      return {
-        ip: ip === '0.0.0.0' ? '' : ip,
-        published: Number(first) + at,
-        target: Number(inner) + at,
-        protocol: kind === 'udp' ? 'udp' : 'tcp',
-      };
-    });
+export const portsOf = (service: Fields): readonly Port[] => {
+  const all = listOf(service.ports).flatMap(readPorts);
+  // The same port for IPv4 and for IPv6 is one.
+  return [...new Map(all.map((port) => [`${port.ip} ${port.published} ${port.protocol}`, port])).values()];
+};
+
+export const portText = ({ published, protocol }: Port): string => `${published}${protocol === 'udp' ? '/udp' : ''}`;
+
+const addresses: Readonly<Record<string, string>> = { '0.0.0.0': '', '::': '', '::1': '127.0.0.1' };
+
+const readPorts = (entry: unknown): readonly Port[] => {
+  const { host_ip = '', published = '', target, protocol = 'tcp' } = fieldsOf(entry);
+  const text = isFields(entry)
+    ? `${scalar(host_ip)}:${scalar(published)}:${scalar(target)}/${scalar(protocol)}`
+    : scalar(entry);
+  const [whole, written = '', first, last = first, inner, innerLast = inner, kind] =
+    /^(?:(?:\[?([\da-f:.]*)\]?:)?(?:(\d+)(?:-(\d+))?)?:)?(\d+)(?:-(\d+))?(?:\/(tcp|udp))?$/i.exec(text) ?? [];
+  // Docker chooses a port by chance, so no visitor knows it.
+  if (whole !== undefined && Number(first ?? 0) === 0) return [];
+  // Of several ports for one of the container, Docker takes the first that is free.
+  const count = Number(innerLast) - Number(inner) + 1;
+  const isSound = count === 1 || count === Number(last) - Number(first) + 1;
+  if (!(isSound && count > 0 && count <= mostPorts && Number(last) < 65_536 && Number(innerLast) < 65_536))
+    throw new BadText(`has the port “${text}”. Write the node's port and the container's, such as 8080:80`);
+  const ip = addresses[written] ?? written;
+  if (!/^(|127\.[\d.]+)$/.test(ip))
+    throw new BadText(`publishes a port on ${ip}, which only one machine has. Leave the address out`);
+  return Array.from({ length: count }, (_, at): Port => {
+    return { ip, published: Number(first) + at, target: Number(inner) + at, protocol: kind === 'udp' ? 'udp' : 'tcp' };
   });
+};

@@ -4,8 +4,10 @@ import { stringify } from 'yaml';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import type { ComposeConfig } from './compose-schema.ts';
 import { isEngineSocket, needsAnswer } from './mounts.ts';
-import { type Disk, readCompose } from './read-compose.ts';
-import { type Reading, readServices, within } from './sort-services.ts';
+import { readCompose } from './read-compose.ts';
+import type { Disk } from './disk.ts';
+import { readServices } from './sort-services.ts';
+import { type Reading, within } from './reading.ts';
 import { writerOf, writes } from './volume-owner.ts';
 
 const meanings = {
@@ -30,6 +32,8 @@ export const firstLines = (file: string, shown: string, disk: Disk): readonly st
   const answerFor = ({ key, to, isReadOnly }: (typeof open)[number]): ComposeConfig['volumes'][string] => {
     const isSettings = isReadOnly || to.startsWith('/etc/');
     if (isSettings && key.startsWith('.') && disk.hasContent(path.resolve(compose.folder, key))) return 'copy';
+    // The nodes have it, and no container changes it.
+    if (key.startsWith('/') && open.every((each) => each.key !== key || each.isReadOnly)) return 'no';
     return /(^|[/_-])(cache|tmp|logs?)$/.test(to) ? 'no' : 'sync';
   };
   const volumes = Object.fromEntries(

@@ -55,8 +55,33 @@ const roles: readonly (readonly [RegExp, Role])[] = [
   ],
 ];
 
-export const roleOf = (reference: string): Role | undefined =>
-  roles.find(([name]) => name.test(repositoryOf(reference)))?.[1];
+interface Signs {
+  readonly reference: string;
+  /** Its entry point and its command, as one text. */
+  readonly command: string;
+  readonly environment: Readonly<Record<string, string>>;
+  /** Folders in the container whose files are kept. */
+  readonly folders: readonly string[];
+}
+
+/** The image of a database also runs its clients, and a database may have any image. */
+export const roleOf = ({ reference, command, environment, folders }: Signs): Role | undefined => {
+  const named = roles.find(([name]) => name.test(repositoryOf(reference)))?.[1];
+  if (named !== undefined) return clients.test(command) && !servers.test(command) ? undefined : named;
+  const [, kind, password] = dataFolders.find(([folder]) => folders.some((each) => folder.test(each))) ?? [];
+  if (kind === undefined) return undefined;
+  const isPlain = Object.keys(environment).some((name) => password?.test(name));
+  return isPlain ? { kind } : otherDatabase('a program with its own database server');
+};
+
+const clients = /\b(pg_dump(all)?|psql|mysqldump|(mariadb|mysql)-dump|(redis|valkey)-cli)\b/;
+const servers = /^(postgres\b|-)|\b((redis|valkey)-server|mysqld|mariadbd|docker-entrypoint)\b/;
+
+/** With the variable by which the official image of that server gets its first password. */
+const dataFolders = [
+  [/^\/(var\/lib|bitnami)\/postgresql(\/(\d+\/)?(data|docker))?$/, 'postgresql', /^POSTGRES(QL)?_PASSWORD/],
+  [/^\/(var\/lib\/mysql|bitnami\/(mariadb|mysql))$/, 'mariadb', /^(MARIADB|MYSQL)_(ROOT_)?PASSWORD/],
+] as const;
 
 /** From the Dockerfiles and entry points of these images. */
 const users: readonly (readonly [RegExp, string])[] = [

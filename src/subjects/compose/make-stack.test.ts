@@ -4,7 +4,7 @@ import type { ComposeConfig } from './compose-schema.ts';
 import { firstLines } from './first-lines.ts';
 import { pinnedImage } from './images.ts';
 import { makeStack, type StackWishes } from './make-stack.ts';
-import type { Disk } from './read-compose.ts';
+import type { Disk } from './disk.ts';
 import type { StackDefinition } from './stack.ts';
 
 const diskWith = (files: Readonly<Record<string, string>>): Disk => {
@@ -30,7 +30,7 @@ const stackOf = (services: string, wishes: Partial<ComposeConfig> = {}, files = 
         opened: [],
         place: undefined,
       },
-      ...{ database: 'postgresql', hasValkey: true, taken: new Map(), ...asked },
+      ...{ database: 'postgresql', hasValkey: true, taken: new Map(), earlier: [], ...asked },
       wishes: { file: '/a/compose.yaml', volumes: {}, writesAs: {}, without: [], keep: [], pulled: '', ...wishes },
     },
     diskWith({ 'compose.yaml': `services:\n${services}`, ...files }),
@@ -121,12 +121,50 @@ it.each<[string, string, Partial<ComposeConfig>?, Partial<StackWishes>?]>([
   ['bad-value', `${app()}  db: { image: postgres }`],
   ['bad-value', app() + db().replace('USER: shop', 'USER: "a\'b"')],
   ['bad-value', app('env_file: gone.env')],
-  ['bad-value', app().replace('80:3000', '3000')],
+  ['no-port', app().replace('80:3000', '3000')],
+  ['bad-value', app().replace('80:3000', '80:3000-3002')],
+  ['bad-value', app('volumes: [{ type: volume, source: m, target: /m, volume: { subpath: ../x } }]')],
+  ['unknown-key', app('healthcheck: { tset: x }')],
+  ['unknown-key', app('deploy: { resources: { reservations: { devices: [] } } }')],
+  ['unknown-key', `${app()}models: {}`],
+  [
+    'volume-elsewhere',
+    `${app('volumes: [m:/m]')}volumes: { m: { driver_opts: { type: nfs } } }`,
+    { volumes: { m: 'no' } },
+  ],
+  ['redis-password', `${app()}  r: { image: bitnami/redis, environment: [REDIS_PASSWORD=x] }`],
+  [
+    'needs-database',
+    `${app()}  d: { image: own, environment: [MYSQL_PASSWORD=x, MYSQL_USER=a, MYSQL_DATABASE=a], volumes: [d:/var/lib/mysql] }`,
+  ],
+  ['not-twice', `${app()}  d: { image: all-in-one, volumes: [d:/var/lib/postgresql/data] }`],
+  [
+    'fixed-address',
+    `${app('environment: [API=http://10.5.0.6:80]')}  b: { image: b, networks: { n: { ipv4_address: 10.5.0.6 } } }`,
+  ],
+  [
+    'routes-from-docker',
+    app('volumes: [/var/run/docker.sock:/var/run/docker.sock]').replace('shop', 'traefik:3'),
+    { volumes: { '/var/run/docker.sock': 'no' } },
+  ],
+  [
+    'root-login',
+    `${app('environment: [DB_USER=root]')}  db: { image: mariadb, environment: [MARIADB_USER=a, MARIADB_PASSWORD=b, MARIADB_DATABASE=c] }`,
+    {},
+    { database: 'mariadb' },
+  ],
+  ['clash', app(), {}, { earlier: [{ name: 'blog', claims: [{ kind: 'port', name: '80' }] }] }],
+  ['clash', app() + db(), {}, { earlier: [{ name: 'blog', claims: [{ kind: 'account', name: 'shop' }] }] }],
+  ['unreadable', app('extends: app')],
+  ['unreadable', `${app()}include: [compose.yaml]`],
+  ['unreadable', app('image: other')],
+  ['unset', app('environment: [KEY=$SECRET]')],
+  ['database-locale', app() + db().replace('POSTGRES_USER', 'POSTGRES_INITDB_ARGS: --lc-collate=C, POSTGRES_USER')],
   ['bad-value', app().replace('shop', '--privileged')],
   ['unreadable', app('environment: { A: "${A:?}" }')],
   ['unreadable', '  app: [\n'],
   ['unreadable', '  app: &a { image: shop, x-self: *a }'],
-])('refuses with %s: %s', (code, services, wishes, asked) => {
+])('names %s: %s', (code, services, wishes, asked) => {
   expect(stackOf(services, wishes, {}, asked).diagnostics.map((each) => each.code)).toEqual([`compose/${code}`]);
 });
 
@@ -179,4 +217,78 @@ it.each([
   expect((JSON.parse(definition.reveal()) as StackDefinition).containers[0]?.options).toContain(
     `--health-cmd=${given}`,
   );
+});
+
+const definitionOf = (...given: Parameters<typeof stackOf>): StackDefinition => {
+  const { definition, diagnostics } = stackOf(...given);
+  expect(diagnostics.filter(({ severity }) => severity === 'error')).toEqual([]);
+  return JSON.parse(definition.reveal()) as StackDefinition;
+};
+const mountsOf = (...given: Parameters<typeof stackOf>): readonly string[] =>
+  definitionOf(...given).containers.flatMap(({ name, mounts }) =>
+    mounts.map(({ kind, from, below, to }) => `${name}: ${kind} ${from}${below ? ` + ${below}` : ''} at ${to}`),
+  );
+
+it('gives a container only the part of a volume that it asks for, and shares a folder inside another one', () => {
+  const services = `${app('user: "5", volumes: [./data:/data, m:/m]')}  front:
+    image: nginx
+    volumes: [./data/public:/public:ro, { type: volume, source: m, target: /m, read_only: true, volume: { subpath: a/b } }]
+  worker: { image: shop, volumes_from: ["app:ro"] }
+`;
+  const volumes = { './data': 'sync', m: 'sync' } as const;
+  expect(mountsOf(services, { volumes }).slice(2)).toEqual([
+    ...['front: copied data + public at /public', 'front: copied m + a/b at /m'],
+    ...['worker: copied data at /data', 'worker: copied m at /m'],
+  ]);
+  // A cluster that has a line for the inner folder has its files there.
+  const apart = { volumes: { ...volumes, './data/public': 'sync' } } as const;
+  expect(mountsOf(services, apart)).toContain('front: copied data-public at /public');
+  expect(stackOf(services, apart).diagnostics).toMatchObject([{ code: 'compose/folder-apart', severity: 'warning' }]);
+});
+
+it('finds $PWD next to compose.yaml, and keeps the folder of a line that was written without it', () => {
+  const services = app('user: "5", volumes: [$PWD/site.conf:/etc/site.conf, "${PWD}/data:/data"]');
+  for (const key of ['./data', '/data'])
+    expect(mountsOf(services, { volumes: { [key]: 'sync' } }, { 'site.conf': 'x' })).toEqual([
+      'app: file site-conf at /etc/site.conf',
+      'app: copied data at /data',
+    ]);
+});
+
+it('names the override file, and its lines in faults', () => {
+  const { diagnostics } = stackOf(app(), {}, { 'compose.override.yaml': 'services:\n  app:\n    pid: host\n' });
+  expect(diagnostics).toMatchObject([
+    { code: 'compose/unknown-key', place: { file: 'compose.override.yaml', line: 3 } },
+    { code: 'compose/override', remedy: expect.stringContaining('COMPOSE_FILE=compose.yaml') },
+  ]);
+  const alone = { 'compose.override.yaml': 'services: { app: { pid: host } }', '.env': 'COMPOSE_FILE=compose.yaml' };
+  expect(stackOf(app(), {}, alone).diagnostics).toEqual([]);
+});
+
+it('watches the page that visitors get, and lets the containers find their servers at the ports of the file', () => {
+  const others = `  adminer: { image: adminer, ports: ["127.0.0.1:8080:8080"] }
+  mail: { image: mailpit, ports: ["1025:1025", "8025:8025"] }
+  cache: { image: redis, command: redis-server --port 6380 }
+  dump: { image: postgres, entrypoint: [sh, -c, "pg_dump -h postgres shop"], deploy: { restart_policy: { condition: any } } }
+`;
+  expect(definitionOf(others + app() + db('command: -p 5433'))).toMatchObject({
+    page: 'http://127.0.0.1:80/',
+    servers: [
+      { port: 6379, inside: 6380 },
+      { port: 5432, inside: 5433 },
+    ],
+    containers: [{ name: 'adminer' }, { name: 'mail' }, { name: 'dump', restarts: 'always' }, { name: 'app' }],
+  });
+});
+
+it('gives podman the options in the forms that it accepts', () => {
+  const [container] = definitionOf(
+    app('init: false, tmpfs: ["/run:uid=5,size=1m,mode=700"], read_only: "${NO:-true}"'),
+  ).containers;
+  expect(container?.options).toEqual(['--init=false', '--tmpfs=/run:size=1m,mode=1777', '--read-only']);
+});
+
+it('refuses a .env that doubles its values', () => {
+  const [refusal] = stackOf(app(), {}, { '.env': `A=x\n${'A=$A$A\n'.repeat(60)}` }).diagnostics;
+  expect(refusal?.message).toBe('.env has a variable of more than 128 KiB.');
 });

@@ -1,41 +1,96 @@
 /** Decides what becomes of the volumes and secrets of a service in compose.yaml. */
 import path from 'node:path';
 import type { ComposeConfig } from './compose-schema.ts';
-import { type ComposeFile, type Disk, type Fields, fieldsOf, listOf, scalar } from './read-compose.ts';
+import { type Fields, fieldsOf, isFields, isYes, listOf, scalar } from './fields.ts';
+import type { ComposeFile } from './read-compose.ts';
+import type { Disk } from './disk.ts';
 import type { Mount } from './stack.ts';
 import { BadText } from './variables.ts';
 
 export interface Volume {
   /** Its key under `volumes:` of relais.yaml: `media`, `./data`, or `web:/tmp` for one without a name. */
   readonly key: string;
+  /** The container gets only this folder of it. */
+  readonly below?: string;
   readonly to: string;
   readonly isReadOnly: boolean;
+  /** It does not begin with what the image has there. */
+  readonly staysEmpty?: true;
 }
 
-/** Those of the file, and those that relais.yaml adds for the image. @throws BadText */
-export const volumesOf = (
-  name: string,
-  service: Fields,
-  { volumes }: Pick<ComposeConfig, 'volumes'>,
-): readonly Volume[] => {
-  const written = listOf(service.volumes).flatMap((entry): readonly Volume[] => {
-    const { type, source, target, read_only } = fieldsOf(entry);
-    if (type === 'tmpfs') return [];
-    const parts =
-      typeof entry === 'object'
-        ? [scalar(source), scalar(target), read_only === true ? 'ro' : '']
-        : scalar(entry).split(':');
-    const [from = '', inner = '', mode = ''] = parts.length === 1 ? ['', ...parts] : parts;
-    if (!/^\/[^:,]*$/.test(inner) || /[:,]/.test(from))
-      throw new BadText(`has the volume “${parts.join(':')}”, which is not SOURCE:/FOLDER`);
-    const to = path.posix.resolve(inner);
-    const key = from === '' ? `${name}:${to}` : from.replace(/(?<=.)\/+$/, '');
-    return [{ key, to, isReadOnly: mode.split(',').includes('ro') }];
+type Answers = Pick<ComposeConfig, 'volumes'>;
+
+/** Those of the file, those that relais.yaml adds for the image, and those of `volumes_from`. @throws BadText */
+export const volumesOf = (name: string, compose: ComposeFile, wishes: Answers, depth = 0): readonly Volume[] => {
+  const service = compose.services.get(name);
+  if (service === undefined || depth > 5) throw new BadText(`has volumes_from with ${name}, which is no other service`);
+  const written = listOf(service.volumes).flatMap((entry) => readVolume(entry, name, compose, wishes));
+  const added = Object.keys(wishes.volumes)
+    .filter((key) => key.startsWith(`${name}:/`) && !written.some((each) => each.key === key))
+    .map((key) => ({ key, to: key.slice(name.length + 1), isReadOnly: false }));
+  const inherited = listOf(service.volumes_from).flatMap((entry) => {
+    const [other = '', mode] = scalar(entry).split(':');
+    return volumesOf(other, compose, wishes, depth + 1).map((each) =>
+      mode === 'ro' ? { ...each, isReadOnly: true } : each,
+    );
   });
-  const added = Object.keys(volumes).filter(
-    (key) => key.startsWith(`${name}:/`) && !written.some((each) => each.key === key),
-  );
-  return [...written, ...added.map((key) => ({ key, to: key.slice(name.length + 1), isReadOnly: false }))];
+  return [...new Map([...inherited, ...written, ...added].map((each) => [each.to, each])).values()];
+};
+
+const readVolume = (entry: unknown, service: string, compose: ComposeFile, wishes: Answers): readonly Volume[] => {
+  const { type = 'volume', source, target, read_only, volume } = fieldsOf(entry);
+  if (type === 'tmpfs') return [];
+  if (type !== 'volume' && type !== 'bind')
+    throw new BadText(`has a volume of the type ${scalar(type)}, which relais does not know`);
+  const { subpath, nocopy } = fieldsOf(volume);
+  const parts = isFields(entry)
+    ? [scalar(source), scalar(target), [isYes(read_only) && 'ro', isYes(nocopy) && 'nocopy'].filter(Boolean).join()]
+    : scalar(entry).split(':');
+  const [from = '', inner = '', mode = ''] = parts.length === 1 ? ['', ...parts] : parts;
+  const below = path.posix.join(scalar(subpath)).replace(/^\.$|\/$/, '');
+  if (!/^\/[^:,]*$/.test(inner) || /[:,]/.test(from))
+    throw new BadText(`has the volume “${parts.join(':')}”, which is not SOURCE:/FOLDER`);
+  if (/^\/|^\.\.(\/|$)|[:,]/.test(below))
+    throw new BadText(`has the subpath “${below}”, which is not inside its volume`);
+  const to = path.posix.resolve(inner);
+  const key = from === '' ? `${service}:${to}` : keyOf(from.replace(/(?<=.)\/+$/, ''), compose, wishes);
+  const modes = mode.split(',');
+  return [
+    {
+      key,
+      to,
+      isReadOnly: modes.includes('ro'),
+      ...(below && { below }),
+      ...(modes.includes('nocopy') && { staysEmpty: true }),
+    },
+  ];
+};
+
+/** `$PWD/data` is `./data`, unless relais.yaml has a line for its full path, or for `/data`, as when PWD had no value. */
+const keyOf = (source: string, { folder }: ComposeFile, { volumes }: Answers): string => {
+  if (!`${source}/`.startsWith(`${folder}/`)) return source;
+  const inside = source.slice(folder.length);
+  return [source, inside].find((key) => Object.hasOwn(volumes, key)) ?? `.${inside}`;
+};
+
+/** Returns the outermost folder among `all` that has this one, if that is another one. */
+export const outerOf = ({ key }: Volume, all: readonly Volume[]): string | undefined =>
+  all
+    .map((each) => each.key)
+    .filter((other) => isPath(other) && /[^./]/.test(other) && key.startsWith(`${other}/`))
+    .toSorted()[0];
+
+/** A folder inside another one is a part of that one, unless it has its own line in relais.yaml or is a file of this machine. */
+export const withinOuter = (
+  volume: Volume,
+  all: readonly Volume[],
+  wishes: Answers,
+  files: Omit<Files, 'texts'>,
+): Volume => {
+  const outer = outerOf(volume, all);
+  if (outer === undefined || Object.hasOwn(wishes.volumes, volume.key) || isEngineSocket(volume)) return volume;
+  const below = path.posix.relative(outer, volume.key);
+  return needsAnswer(volume, files) && !below.startsWith('..') ? { ...volume, key: outer, below } : volume;
 };
 
 export const isEngineSocket = ({ key }: Volume): boolean => /(docker|podman)\.sock$/.test(key);
@@ -66,15 +121,21 @@ export const mountOf = (
   answer: ComposeConfig['volumes'][string] | undefined,
   files: Files,
 ): readonly Mount[] => {
-  const { key, to, isReadOnly } = volume;
+  const { key, below, to, isReadOnly, staysEmpty } = volume;
   const { compose, disk, texts } = files;
   if (isEngineSocket(volume)) return [];
   if (isOfNode(volume) || (answer === 'no' && key.startsWith('/')))
-    return [{ kind: 'node', from: key, to, isReadOnly }];
+    return [{ kind: 'node', from: path.posix.join(key, below ?? ''), to, isReadOnly }];
   const [from, source] = [folderOf(key), path.resolve(compose.folder, key)];
   if (needsAnswer(volume, files) && answer !== 'copy')
     return [
-      { kind: answer === 'sync' ? 'copied' : 'cache', from, to, isReadOnly, ...(!isPath(key) && { isFilled: true }) },
+      {
+        kind: answer === 'sync' ? 'copied' : 'cache',
+        from,
+        to,
+        isReadOnly,
+        ...(below ? { below } : !isPath(key) && !staysEmpty && { isFilled: true }),
+      },
     ];
   const inside = disk.filesIn(source) ?? (disk.textOf(source) === undefined ? undefined : ['']);
   if (!isPath(key) || inside === undefined || inside.length === 0 || inside.length > mostFiles)
@@ -82,21 +143,23 @@ export const mountOf = (
       `has the volume ${key}, which can't be “copy”: that is for a folder with 1 to ${mostFiles} files on this machine`,
     );
   for (const file of inside) texts.set(path.join(from, file), disk.textOf(path.join(source, file)) ?? '');
-  return [{ kind: 'file', from, to, isReadOnly: true }];
+  return [{ kind: 'file', from: path.join(from, below ?? ''), to, isReadOnly: true }];
 };
 
 /** Returns the texts by their paths in the container. @throws BadText */
-export const secretsOf = (service: Fields, { compose, disk }: Omit<Files, 'texts'>): ReadonlyMap<string, string> =>
+export const filesOf = (
+  section: 'secrets' | 'configs',
+  service: Fields,
+  { compose, disk }: Omit<Files, 'texts'>,
+): ReadonlyMap<string, string> =>
   new Map(
-    listOf(service.secrets).map((entry) => {
+    listOf(service[section]).map((entry) => {
       const { source = entry, target = source } = fieldsOf(entry);
-      const { file, environment } = fieldsOf(fieldsOf(compose.top.secrets)[scalar(source)]);
-      const text =
-        file === undefined
-          ? compose.lookUp(scalar(environment))
-          : disk.textOf(path.resolve(compose.folder, scalar(file)));
+      const { file, environment, content } = fieldsOf(fieldsOf(compose.top[section])[scalar(source)]);
+      const inFile = file === undefined ? undefined : disk.textOf(path.resolve(compose.folder, scalar(file)));
+      const text = content === undefined ? (inFile ?? compose.lookUp(scalar(environment))) : scalar(content);
       if (text === undefined || /[:,]/.test(scalar(target)))
-        throw new BadText(`needs the secret ${scalar(source)}, whose file or variable is not there`);
-      return [path.posix.resolve('/run/secrets', scalar(target)), text];
+        throw new BadText(`needs ${scalar(source)} of ${section}, whose file or variable is not there`);
+      return [path.posix.resolve(section === 'secrets' ? '/run/secrets' : '/', scalar(target)), text];
     }),
   );

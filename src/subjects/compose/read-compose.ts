@@ -1,51 +1,27 @@
-/** Reads a compose.yaml with its variables: the Compose Specification. Knows nothing of the cluster. */
+/** Reads a project as `docker compose up` does in its folder: the Compose Specification. Knows nothing of the cluster. */
 import path from 'node:path';
-import { isNode, isPair, LineCounter, parseDocument, visit, YAMLMap } from 'yaml';
 import { type Diagnostic, fault, type Place } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
-import { BadText, interpolate, type Lookup, readVariables } from './variables.ts';
-
-/** Files on the controller, by their absolute paths. */
-export interface Disk {
-  /** @returns undefined unless it is a file. @throws BadText for one that is large, or no text */
-  readonly textOf: (file: string) => string | undefined;
-  /** The paths of all files below a folder, relative to it; undefined unless it is a folder. */
-  readonly filesIn: (folder: string) => readonly string[] | undefined;
-  /** Whether it is a folder that is not empty. */
-  readonly hasContent: (folder: string) => boolean;
-}
-
-export type Fields = Readonly<Record<string, unknown>>;
+import type { Disk } from './disk.ts';
+import { BadLine } from './compose-text.ts';
+import { type Fields, fieldsOf, listOf, scalar } from './fields.ts';
+import { type Loader, loaderOf, loadProject, notes } from './load-project.ts';
+import { BadText, interpolate, type Lookup } from './variables.ts';
 
 export interface ComposeFile {
-  /** Those without `profiles`, with all variables replaced. */
+  /** Those of the active profiles, merged from all files, with all variables replaced. */
   readonly services: ReadonlyMap<string, Fields>;
   readonly top: Fields;
   readonly folder: string;
+  /** The names of all files in messages, in the order in which they were read. */
+  readonly files: readonly string[];
+  /** Variables without a value and without a default, with the services that use them. */
+  readonly unset: readonly { readonly variable: string; readonly service: string }[];
   readonly lookUp: Lookup;
   readonly placeOf: (...keys: readonly string[]) => Place;
 }
 
-export const fieldsOf = (value: unknown): Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Fields) : {};
-
-export const listOf = (value: unknown): readonly unknown[] =>
-  Array.isArray(value) ? value : value == null ? [] : [value];
-
-/** @throws BadText for a list or a map */
-export const scalar = (value: unknown): string => {
-  if (typeof value === 'object' && value !== null) throw new BadText('has a list or a map where a text belongs');
-  return String((value as string | number | boolean | null | undefined) ?? '');
-};
-
-/** Reads `[A=1, B]` and `{ A: 1, B: }`. A name without a value has undefined. */
-export const pairsOf = (value: unknown, sign = /=/): readonly (readonly [string, string | undefined])[] =>
-  Array.isArray(value)
-    ? value.map(scalar).map((text) => {
-        const at = text.search(sign);
-        return at < 0 ? [text, undefined] : [text.slice(0, at), text.slice(at + 1)];
-      })
-    : Object.entries(fieldsOf(value)).map(([name, each]) => [name, each === null ? undefined : scalar(each)]);
+const mostServices = 50;
 
 /** @param file absolute. @param shown its name in messages. @param asked the line of relais.yaml that names it */
 export const readCompose = (
@@ -54,92 +30,72 @@ export const readCompose = (
   asked: Place | undefined,
   disk: Disk,
 ): ComposeFile | Diagnostic => {
-  const refuse = (message: string, remedy: string, place = asked): Diagnostic =>
-    fault('compose/unreadable', { place, message: visible(message), remedy });
-  const folder = path.dirname(file);
-  let what = shown;
+  const loader = loaderOf(path.dirname(file), path.dirname(shown), disk);
   try {
-    const text = disk.textOf(file);
-    if (text === undefined) return refuse(`${shown} is not there, or can't be read.`, 'Correct the path.');
-    what = path.join(path.dirname(shown), '.env');
-    const variables = readVariables(disk.textOf(path.join(folder, '.env')) ?? '');
-    what = shown;
-    const lineCounter = new LineCounter();
-    const document = parseDocument(text, { merge: true, lineCounter, prettyErrors: false });
-    const placeAt = (offset: number): Place => {
-      const { line, col } = lineCounter.linePos(offset);
-      return { file: shown, line, column: col };
-    };
-    const [error] = document.errors;
-    if (error !== undefined)
-      return refuse(`${shown} is not valid YAML (${error.code}).`, 'Correct this line.', placeAt(error.pos[0]));
-    // A password such as 012345 stays as it is written.
-    visit(document, {
-      Scalar: (_, node) => {
-        if (typeof node.value === 'number') node.value = node.source;
-      },
-    });
-    const placeOf = (...keys: readonly string[]): Place => {
-      const parent = keys.length > 1 ? document.getIn(keys.slice(0, -1), true) : document.contents;
-      const pair =
-        parent instanceof YAMLMap
-          ? parent.items.find((each) => isPair(each) && String(each.key) === keys.at(-1))
-          : undefined;
-      if (isNode(pair?.key)) return placeAt(pair.key.range?.[0] ?? 0);
-      return keys.length > 1 ? placeOf(...keys.slice(0, -1)) : placeAt(0);
-    };
-    const lookUp: Lookup = (name) => variables.get(name);
-    const top = fieldsOf(document.toJS({ maxAliasCount: 1000 }));
-    const services = new Map<string, Fields>();
-    for (const [name, service] of Object.entries(fieldsOf(top.services))) {
-      what = `The service ${name} of ${shown}`;
-      if (listOf(fieldsOf(service).profiles).length === 0) services.set(name, fieldsOf(withValues(service, lookUp, 0)));
-    }
-    if (services.size === 0 || services.size > mostServices)
-      return refuse(
-        `${shown} has ${services.size} services, and 1 to ${mostServices} are possible.`,
-        'Name the file that docker compose up reads.',
-      );
-    return { services, top: { ...top, secrets: withValues(top.secrets, lookUp, 0) }, folder, lookUp, placeOf };
+    loader.reads(file);
+    if (disk.textOf(file) === undefined) throw new BadText("is not there, or can't be read");
+    return readProject(file, loader);
   } catch (error) {
-    if (error instanceof ReferenceError)
-      return refuse(`${shown} has too many aliases, or one without its anchor.`, 'Correct them.');
     if (!(error instanceof BadText)) throw error;
-    return refuse(
-      `${what} ${error.message}.`,
-      `Correct it. Variables come from ${path.join(path.dirname(shown), '.env')} only.`,
-    );
+    const variables = `Variables come from ${path.join(path.dirname(shown), '.env')} only.`;
+    return fault('compose/unreadable', {
+      place: error instanceof BadLine ? error.place : asked,
+      message: visible(`${loader.reading()} ${error.message}.`),
+      remedy: /variable/.test(error.message) ? `Correct it. ${variables}` : 'Correct it.',
+    });
   }
 };
 
-const mostServices = 50;
-
-const withValues = (value: unknown, lookUp: Lookup, depth: number): unknown => {
-  if (depth > 20) throw new BadText('contains itself');
-  if (typeof value === 'string') return interpolate(value, lookUp);
-  if (Array.isArray(value)) return value.map((each) => withValues(each, lookUp, depth + 1));
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, withValues(each, lookUp, depth + 1)]));
+const readProject = (file: string, loader: Loader): ComposeFile => {
+  const { folder } = loader;
+  const variables = loader.variablesIn([path.join(folder, '.env')], (name) => (name === 'PWD' ? folder : undefined));
+  const files = filesOf(file, variables, loader);
+  const name = variables('COMPOSE_PROJECT_NAME') || nameOf(files, variables, loader);
+  const lookUp: Lookup = (wanted) => (wanted === 'COMPOSE_PROJECT_NAME' ? name : variables(wanted));
+  const top = loadProject(files, folder, lookUp, loader);
+  const placeOf = (...keys: readonly string[]): Place => loader.placeOf(keys);
+  const profiles = (lookUp('COMPOSE_PROFILES') ?? '').split(',').map((each) => each.trim());
+  const isActive = ({ profiles: own }: Fields): boolean =>
+    listOf(own).length === 0 || profiles.includes('*') || listOf(own).some((each) => profiles.includes(scalar(each)));
+  const all = Object.entries(fieldsOf(top.services)).map(([service, fields]) => [service, fieldsOf(fields)] as const);
+  const services = new Map(all.filter(([, fields]) => isActive(fields)));
+  loader.reads(file);
+  if (services.size === 0 && all.length > 0)
+    throw new BadText('has only services with profiles. Choose yours by the variable COMPOSE_PROFILES');
+  if (services.size === 0 || services.size > mostServices)
+    throw new BadText(`has ${services.size} services, and 1 to ${mostServices} are possible`);
+  for (const [service, fields] of services)
+    if (fields[notes.failure] !== undefined)
+      throw new BadLine(
+        `has the service ${service}, which ${scalar(fields[notes.failure])}`,
+        placeOf('services', service),
+      );
+  const unset = [...services].flatMap(([service, fields]) =>
+    listOf(fields[notes.unset]).map((variable) => ({ variable: scalar(variable), service })),
+  );
+  return { services, top, folder, files: loader.files(), unset, lookUp, placeOf };
 };
 
-/** `environment` counts more than `env_file`. @throws BadText */
-export const environmentOf = (
-  service: Fields,
-  { folder, lookUp }: ComposeFile,
-  disk: Disk,
-): Readonly<Record<string, string>> => {
-  const fromFiles = listOf(service.env_file).flatMap((each) => {
-    const name = scalar(typeof each === 'object' ? fieldsOf(each).path : each);
-    const text = disk.textOf(path.resolve(folder, name));
-    if (text === undefined && fieldsOf(each).required !== false)
-      throw new BadText(`needs the file ${name}, which is not there`);
-    return [...readVariables(text ?? '', lookUp)];
-  });
-  const own = pairsOf(service.environment).flatMap(([name, value = lookUp(name)]) =>
-    value === undefined ? [] : [[name, value] as const],
-  );
-  const all = [...fromFiles, ...own];
-  const odd = all.find(([name, value]) => !/^[\w.:-]+$/.test(name) || value.includes('\0'));
-  if (odd !== undefined) throw new BadText(`has the variable “${odd[0]}”, which a program can't get`);
-  return Object.fromEntries(all);
+const usualNames = /^(docker-)?compose\.ya?ml$/;
+const overrideNames = ['compose', 'docker-compose'].flatMap((name) => [
+  `${name}.override.yml`,
+  `${name}.override.yaml`,
+]);
+
+/** A file with another name is read alone, as with `docker compose -f`. */
+const filesOf = (file: string, variables: Lookup, { folder, isThere }: Loader): readonly string[] => {
+  if (!usualNames.test(path.basename(file))) return [file];
+  const listed = variables('COMPOSE_FILE');
+  const inFolder = (name: string): string => path.resolve(folder, name);
+  if (listed) return listed.split(variables('COMPOSE_PATH_SEPARATOR') || ':').map(inFolder);
+  return [file, ...overrideNames.map(inFolder).filter(isThere).slice(0, 1)];
+};
+
+const nameOf = (files: readonly string[], variables: Lookup, loader: Loader): string => {
+  const written = files.map((file) => scalar(loader.parse(file).name)).findLast(Boolean);
+  const name = interpolate(written ?? '', variables) || path.basename(loader.folder);
+  return name
+    .toLowerCase()
+    .replaceAll(/[^\w-]/g, '')
+    .replace(/^[_-]+/, '');
 };

@@ -1,59 +1,16 @@
 /** Sorts the services of a compose.yaml: containers, servers that relais replaces, and what can't be kept twice. */
-import type { Place } from '../../diagnostic/diagnostic.ts';
 import { nearest } from '../../diagnostic/nearest.ts';
 import type { ComposeConfig } from './compose-schema.ts';
-import { knownKeys, unknownKeys } from './container-options.ts';
-import { pinnedImage, type Role, roleOf } from './images.ts';
-import { secretsOf, type Volume, volumesOf } from './mounts.ts';
-import {
-  type ComposeFile,
-  type Disk,
-  environmentOf,
-  type Fields,
-  fieldsOf,
-  listOf,
-  pairsOf,
-  scalar,
-} from './read-compose.ts';
-import type { Account, PinnedImage } from './stack.ts';
+import { wordsOf } from './container-options.ts';
+import { environmentOf } from './environment.ts';
+import { fieldsOf, listOf, pairsOf, scalar } from './fields.ts';
+import { pinnedImage, roleOf } from './images.ts';
+import { unknownInService } from './known-keys.ts';
+import { volumesOf, withinOuter } from './mounts.ts';
+import { type Reading, type ServiceRead, within } from './reading.ts';
+import { hasRedisPassword } from './replaced-servers.ts';
+import type { Account } from './stack.ts';
 import { BadText } from './variables.ts';
-
-export interface Reading {
-  /** The name of the service in relais.yaml. */
-  readonly name: string;
-  readonly wishes: ComposeConfig;
-  readonly compose: ComposeFile;
-  readonly disk: Disk;
-  /** Gets a fault. Default place: `compose:` in relais.yaml. */
-  readonly refuse: (code: string, message: string, remedy: string, place?: Place) => void;
-}
-
-export interface ServiceRead extends PinnedImage {
-  readonly name: string;
-  readonly fields: Fields;
-  /** All names by which the others know it. */
-  readonly names: readonly string[];
-  readonly environment: Readonly<Record<string, string>>;
-  readonly volumes: readonly Volume[];
-  /** Absent for a program. */
-  readonly role: Role | undefined;
-}
-
-/** Turns BadText into a fault of this service. */
-export const within = <T>({ refuse, compose }: Reading, service: string, read: () => T): readonly T[] => {
-  try {
-    return [read()];
-  } catch (error) {
-    if (!(error instanceof BadText)) throw error;
-    refuse(
-      'bad-value',
-      `The service ${service} ${error.message}.`,
-      'Correct it. A $NAME that .env does not have is empty.',
-      compose.placeOf('services', service),
-    );
-    return [];
-  }
-};
 
 export const leaveOut = (service: string): string => `To run without it, write under compose: without: [${service}]`;
 
@@ -62,7 +19,7 @@ export const readServices = (reading: Reading): readonly ServiceRead[] => {
   const links = [...compose.services.values()].flatMap((fields) =>
     listOf(fields.links).filter((each) => typeof each === 'string'),
   );
-  return [...compose.services]
+  const services = [...compose.services]
     .filter(([name]) => !wishes.without.includes(name))
     .flatMap(([name, fields]) => {
       if (fields.image === undefined) {
@@ -84,7 +41,11 @@ export const readServices = (reading: Reading): readonly ServiceRead[] => {
         ].filter(Boolean);
         if (!names.every((each) => /^[A-Za-z0-9][\w.-]{0,200}$/.test(each)))
           throw new BadText('has a name that no host can have');
-        const [environment, volumes] = [environmentOf(fields, compose, disk), volumesOf(name, fields, wishes)];
+        const [environment, volumes] = [environmentOf(fields, compose, disk), volumesOf(name, compose, wishes)];
+        const command = [...wordsOf(fields.entrypoint), ...wordsOf(fields.command)].join(' ');
+        const folders = volumes
+          .filter(({ key, isReadOnly }) => !isReadOnly && wishes.volumes[key] !== 'no')
+          .map(({ to }) => to);
         return {
           ...image,
           name,
@@ -92,10 +53,19 @@ export const readServices = (reading: Reading): readonly ServiceRead[] => {
           names: [...new Set(names)],
           environment,
           volumes,
-          role: roleOf(image.reference),
+          role: roleOf({ reference: image.reference, command, environment, folders }),
         };
       });
     });
+  const ofPrograms = services.flatMap(({ role, volumes }) => (role === undefined ? volumes : []));
+  return services.flatMap((each) =>
+    each.role !== undefined
+      ? each
+      : within(reading, each.name, () => ({
+          ...each,
+          volumes: each.volumes.map((volume) => withinOuter(volume, ofPrograms, wishes, reading)),
+        })),
+  );
 };
 
 export const isReplaced = ({ name, role }: ServiceRead, { keep }: ComposeConfig): boolean =>
@@ -142,7 +112,7 @@ export const checkServices = (services: readonly ServiceRead[], offered: Offered
           `The service ${name} of compose.yaml would lose its data at a takeover.`,
           `Let ${titles[role.kind as 'valkey']} of the nodes take its place. Write next to compose: ${field}`,
         );
-      else if (role.kind === 'valkey' && /requirepass/.test(JSON.stringify(fields.command ?? '')))
+      else if (role.kind === 'valkey' && within(reading, name, () => hasRedisPassword(service, reading))[0])
         refuse(
           'redis-password',
           `The service ${name} has a password, and Valkey of the nodes has none.`,
@@ -152,42 +122,16 @@ export const checkServices = (services: readonly ServiceRead[], offered: Offered
       seen.add(kind);
     }
     if (isReplaced(service, wishes)) continue;
-    for (const key of unknownKeys(fields)) {
-      const meant = nearest(key, knownKeys);
+    for (const { keys, known } of unknownInService(fields)) {
+      const meant = nearest(keys.at(-1) ?? '', known);
       refuse(
         'unknown-key',
-        `The service ${name} has ${key}, which relais does not know.`,
-        meant === undefined ? `Remove it.\n${leaveOut(name)}` : `Did you mean ${meant}?`,
-        compose.placeOf('services', name, key),
+        `The service ${name} has ${keys.join('.')}, which relais does not know.`,
+        meant === undefined
+          ? `If the program works without it, remove it.\n${leaveOut(name)}`
+          : `Did you mean ${meant}?`,
+        compose.placeOf('services', name, ...keys),
       );
     }
   }
-};
-
-/** The account that the image would have made at its first start. @throws BadText */
-export const accountOf = (
-  { environment, fields }: ServiceRead,
-  engine: Account['engine'],
-  reading: Reading,
-): Account => {
-  const secrets = secretsOf(fields, reading);
-  const setting = (...words: readonly string[]): string | undefined =>
-    (engine === 'postgresql' ? ['POSTGRES', 'POSTGRESQL'] : ['MARIADB', 'MYSQL'])
-      .flatMap((prefix) => words.map((word) => `${prefix}_${word}`))
-      .map((name) => environment[name] ?? secrets.get(environment[`${name}_FILE`] ?? '')?.trimEnd())
-      .find(Boolean);
-  const user = setting('USER', 'USERNAME') ?? (engine === 'postgresql' ? 'postgres' : '');
-  const [password, database = engine === 'postgresql' ? user : ''] = [setting('PASSWORD'), setting('DB', 'DATABASE')];
-  const needed = engine === 'postgresql' ? 'POSTGRES_PASSWORD' : 'MARIADB_USER, MARIADB_PASSWORD and MARIADB_DATABASE';
-  if (password === undefined || user === '' || database === '' || (engine === 'mariadb' && /^(root|mysql)$/.test(user)))
-    throw new BadText(`names no account with a password. Give it ${needed}, and the programs the same`);
-  if (
-    ![user, database].every((each) => /^\w[\w.-]{0,62}$/.test(each)) ||
-    /^(relais|mysql$|sys$|template[01]$)/.test(database) ||
-    /^relais/.test(user)
-  )
-    throw new BadText(
-      `has the user “${user}” and the database “${database}”. Use other names, of letters, digits, - and _`,
-    );
-  return { engine, user, password, database };
 };

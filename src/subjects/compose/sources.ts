@@ -1,7 +1,7 @@
 /** Collects the files that a stack is made of. They may burn with the admin's machine, so the nodes and their backups have them. */
 import path from 'node:path';
 import { type Secret, secret } from '../../command/secret.ts';
-import type { Disk } from './read-compose.ts';
+import type { Disk } from './disk.ts';
 
 /** The position of compose.yaml: see `Input`. */
 export const positionOf = (service: string): string => `${service}/compose`;

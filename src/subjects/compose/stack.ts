@@ -12,12 +12,19 @@ export interface Stack {
   readonly owner?: number | undefined;
   /** As under `ports:`. */
   readonly ports: readonly string[];
-  /** The first published port, as the URL of the health check. */
+  /** The URL of the health check. */
   readonly page?: string | undefined;
+  /** It can't share these with another stack. */
+  readonly claims: readonly Claim[];
   /** Says what becomes of each service and volume. */
   readonly lines: readonly string[];
   /** With a fault, nothing else here counts. */
   readonly diagnostics: readonly Diagnostic[];
+}
+
+export interface Claim {
+  readonly kind: 'port' | 'database' | 'account';
+  readonly name: string;
 }
 
 export interface PinnedImage {
@@ -33,11 +40,19 @@ export interface StackDefinition {
   readonly owner: number | undefined;
   readonly page: string | undefined;
   readonly account: Account | undefined;
-  /** Servers of the node, and the names by which the containers know them. */
-  readonly servers: readonly { readonly port: number; readonly names: readonly string[] }[];
+  readonly servers: readonly Server[];
   /** Texts by their path below the folder of `file` mounts. */
   readonly files: Readonly<Record<string, string>>;
   readonly containers: readonly Container[];
+}
+
+/** A server of the node. */
+export interface Server {
+  readonly port: number;
+  /** The containers know it by these. */
+  readonly names: readonly string[];
+  /** Its port for the containers, if that is another one. */
+  readonly inside?: number;
 }
 
 export interface Account {
@@ -76,6 +91,8 @@ export interface Mount {
   /** `copied` and `cache`: `from` is the name of a folder. `file`: a path among the files. `node`: a path on the node. */
   readonly kind: 'copied' | 'cache' | 'file' | 'node';
   readonly from: string;
+  /** A folder inside a `copied` or `cache` one. */
+  readonly below?: string;
   readonly to: string;
   readonly isReadOnly: boolean;
   /** A new folder begins with what the image has there, as a volume of Docker does. */

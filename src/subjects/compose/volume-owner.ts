@@ -1,7 +1,7 @@
 /** Finds the user who owns the copied volumes of a stack. */
 import type { ComposeConfig } from './compose-schema.ts';
 import { userOf } from './images.ts';
-import type { Reading, ServiceRead } from './sort-services.ts';
+import type { Reading, ServiceRead } from './reading.ts';
 
 export const writes = ({ volumes }: ServiceRead, { volumes: answers }: ComposeConfig): boolean =>
   volumes.some(({ key, isReadOnly }) => answers[key] === 'sync' && !isReadOnly);

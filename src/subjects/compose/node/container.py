@@ -54,7 +54,7 @@ class Container:
             pid = int(file.read())
         process, proxies = os.pidfd_open(pid), []
         try:
-            proxies.extend(lead_to_node(pid, each["port"]) for each in self.stack.facts["servers"])
+            proxies.extend(lead_to_node(pid, each) for each in self.stack.facts["servers"])
             if not self.await_others():
                 return 0
             self.pid = pid
@@ -109,6 +109,14 @@ class Container:
     def file(self, kind):
         return f"{self.stack.folder}/{self.name}.{kind}"
 
+    def needs_init(self) -> bool:
+        """Process 1 gets no signal that it does not handle, so each stop would take 10 s. But s6 has to be process 1."""
+        options = self.facts["options"]
+        if any(each.startswith("--init=") for each in options):
+            return False
+        config = json.loads(run("podman", "image", "inspect", "--format={{json .Config}}", self.facts["pin"]))
+        return not has_own_init(config, options, self.facts["command"])
+
     def create(self):
         stack, facts = self.stack, self.facts
         # Values stay out of the process list. The file has a line for each.
@@ -119,7 +127,8 @@ class Container:
         hosts += [(name, SERVERS) for each in stack.facts["servers"] for name in each["names"]]
         ports = [] if stack.is_trial else facts["ports"]
         run(
-            "podman", "create", "--replace", "--pull=never", "--init", "--image-volume=ignore", f"--name={self.title}",
+            "podman", "create", "--replace", "--pull=never", "--image-volume=ignore", f"--name={self.title}",
+            *(["--init"] if self.needs_init() else []),
             f"--label=relais.stack={stack.name}", f"--pidfile={self.file('pid')}", "--cgroups=no-conmon",
             "--log-driver=journald", f"--network={stack.network}", f"--ip={self.ip}", f"--hostname={self.name}",
             # As with Docker, each user may listen on port 80.
@@ -147,6 +156,8 @@ class Container:
         path = self.path_of(mount)
         if mount["kind"] == "node" and not os.path.exists(path):
             return []
+        if "below" in mount:
+            path = folder_inside(path, mount["below"])
         mode = "ro" if mount["isReadOnly"] else "O" if self.stack.is_trial and os.path.isdir(path) else "rw"
         return [f"--volume={path}:{mount['to']}:{mode}"]
 
@@ -189,6 +200,38 @@ class Container:
             succeeds("podman", "image", "unmount", self.facts["pin"])
 
 
+def folder_inside(top: str, below: str) -> str:
+    """Makes it, for the owner of the volume. A container may have put a link there, which must not be followed."""
+    found, parent = os.stat(top), os.open(top, os.O_DIRECTORY)
+    try:
+        for name in below.split("/"):
+            is_new = False
+            with suppress(FileExistsError):
+                os.mkdir(name, 0o700, dir_fd=parent)
+                is_new = True
+            try:
+                inner = os.open(name, os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=parent)
+            except OSError as error:
+                raise Failed(f"{top}/{below} is no folder, or a link: {error.strerror}") from error
+            os.close(parent)
+            parent = inner
+            if is_new:
+                os.fchown(parent, found.st_uid, found.st_gid)
+                os.fchmod(parent, found.st_mode & 0o777)
+    finally:
+        os.close(parent)
+    return f"{top}/{below}"
+
+
+def has_own_init(config: dict, options: list[str], command: list[str]) -> bool:
+    """`config` is that of the image. A script in front of s6-overlay shows only in the image's variables."""
+    given = [each.removeprefix("--entrypoint=") for each in options if each.startswith("--entrypoint=")]
+    entry = json.loads(given[0] or "[]") if given else config.get("Entrypoint") or []
+    words = [*entry, *(command or ([] if given else config.get("Cmd") or []))]
+    is_init = bool(words) and re.fullmatch(r"(/usr)?(/sbin|/lib/systemd)?/(init|systemd)", words[0]) is not None
+    return is_init or not given and any(each.startswith("S6_") for each in config.get("Env") or [])
+
+
 def is_at_work(connection: str) -> bool:
     """Reads a line of ss(8), which leaves out zeros. An open connection is at rest once the server has spoken last."""
     unread, unsent = map(int, connection.split()[:2])
@@ -209,16 +252,17 @@ def limits():
     return [f"--ulimit=nofile={files}:{files}", f"--ulimit=nproc={processes}:{processes}"]
 
 
-def lead_to_node(pid, port):
+def lead_to_node(pid, server):
     """
     Listens inside the container, and connects to 127.0.0.1 of the node. So the servers need no other address, and no
     firewall is in between. A socket stays in the network in which it was made: network_namespaces(7).
     """
+    port = server["port"]
     own, inner = (os.open(f"/proc/{whose}/ns/net", os.O_RDONLY) for whose in ("thread-self", pid))
     try:
         if LIBC.setns(inner, CLONE_NEWNET) != 0:
             raise OSError(ctypes.get_errno(), "setns")
-        listener = socket.create_server((SERVERS, port), backlog=1024)
+        listener = socket.create_server((SERVERS, server.get("inside", port)), backlog=1024)
     finally:
         LIBC.setns(own, CLONE_NEWNET)
         os.close(own)

@@ -10,6 +10,7 @@
 # /etc/relais/stacks/SERVICE.json describes them. A container is called SERVICE-NAME: podman exec -it web-app sh
 import ctypes, glob, http.client, ipaddress, json, os, re, select, shutil, signal, socket, ssl, subprocess, sys
 import resource, threading, time, urllib.parse
+from contextlib import suppress
 
 # A server that relais has left has them elsewhere.
 DEFINITIONS = os.environ.get("STACKS", "/etc/relais/stacks")

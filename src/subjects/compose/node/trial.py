@@ -7,10 +7,14 @@ def try_next(service):
     stack = Stack(service, is_trial=True)
     for each in stack.containers.values():
         check_image(each)
+    old = Stack(service)
+    check_volumes(old, stack)
     if is_stopped(service):
         # It may publish other ports.
         stack.hold(True)
         return
+    check_database(old.facts.get("account"), stack.facts.get("account"))
+    keep_password(old.facts.get("account"), stack.facts)
     has_backup = stack.facts.get("account") and os.path.exists(f"{PROGRAMS}/backups")
     if has_backup:
         print("makes a backup of the database", flush=True)
@@ -18,26 +22,90 @@ def try_next(service):
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     signal.signal(signal.SIGHUP, lambda *_: sys.exit(129))
     try:
-        names = with_those_before(stack, changed_or_published(stack))
+        names = with_those_before(stack, [each["name"] for each in stack.facts["containers"] if each["ports"]])
         print(f"starts {', '.join(names)}", flush=True)
         stack.start(names)
         watch_trial(stack, [stack.containers[name] for name in names])
     except Failed as why:
         kept = f" If it has changed tables, the backup {backup} has them as they were." if has_backup else ""
-        raise Failed(f"{why}\nThe old version keeps running.{kept}") from why
+        again = "To fetch a corrected image with the same tag, change pulled: under compose:"
+        raise Failed(f"{why}\nThe old version keeps running.{kept} {again}") from why
     finally:
         stack.stop()
         stack.remove()
         succeeds("podman", "network", "rm", stack.network)
 
 
-def changed_or_published(stack):
-    """A worker that is not changed need not run twice."""
-    old = Stack(stack.service).facts.get("containers", [])
-    return [each["name"] for each in stack.facts["containers"] if each["ports"] or each not in old]
+def check_volumes(old: Stack, new: Stack) -> None:
+    """The name of a volume and its answer are in its path. A program must not begin with an empty folder by mistake."""
+    before, copied = folders_of(old, "copied"), folders_of(new, "copied")
+    # The cache of a node without visitors is old.
+    caches = {} if is_stopped(old.service) else folders_of(old, "cache")
+    for path, inner in {**before, **caches}.items():
+        following = [each for each in copied if copied[each] == inner and each not in before]
+        if path in copied or not has_files(path) or any(map(has_files, following)):
+            continue
+        if following:
+            own = f"chown -hR --reference={os.path.dirname(following[0])} {following[0]}"
+            remedy = f"mv -T {path} {following[0]}" if path in before else f"cp -aT {path} {following[0]} && {own}"
+        elif path in before:
+            remedy = f"mv -T {path} {path}.old"
+        else:
+            continue
+        raise Failed(
+            f"{path} has files, and the new version would not get them. To {'keep them' if following else 'go without'}, "
+            f"type on the node with the address, and apply again: {remedy}"
+        )
+
+
+def folders_of(stack: Stack, kind: str) -> dict[str, str]:
+    """Returns for each folder on the node where a container has it."""
+    mounts = ((each, mount) for each in stack.containers.values() for mount in each.facts["mounts"])
+    return {each.path_of(mount): mount["to"] for each, mount in mounts if mount["kind"] == kind}
+
+
+def has_files(path: str) -> bool:
+    return os.path.isdir(path) and bool(os.listdir(path))
+
+
+def check_database(old: dict | None, new: dict | None) -> None:
+    """Another name would give the program an empty database next to its full one."""
+    if not old or not new or old["engine"] != new["engine"] or old["database"] == new["database"]:
+        return
+    if new["engine"] == "postgresql":
+        names = run("runuser", "-u", "postgres", "--", "psql", "-XAtc", "SELECT datname FROM pg_database")
+    else:
+        names = run("runuser", "-u", "mysql", "--", "mariadb", "--no-defaults", "--user=mysql", "-NBe", "SHOW DATABASES")
+    if new["database"] not in names.splitlines():
+        raise Failed(
+            f"The data are in the database {old['database']}, and the new version would get the empty {new['database']}. "
+            f"Give it the former name again. To begin with an empty one, create it first: CREATE DATABASE"
+        )
+
+
+def keep_password(old: dict | None, facts: dict) -> None:
+    """The running version needs its password, so the trial uses that one, too. The real start sets the new one."""
+    new = facts.get("account")
+    if not old or not new or old["user"] != new["user"] or old["password"] == new["password"]:
+        return
+    plain, encoded = (re.escape(each) for each in (new["password"], urllib.parse.quote(new["password"], safe="")))
+
+    def with_former(text: str) -> str:
+        """A short password may be the name of the user, too. So only its place shows that it is the password."""
+        text = re.sub(f"(?<=:)({plain}|{encoded})(?=@)", lambda _: urllib.parse.quote(old["password"], safe=""), text)
+        named = rf"""(?i:(\w*(?:pass|pwd|secret)\w*['"]?\s*(?:=>?|:|,)\s*['"]?)){plain}(?![^\s'";&])"""
+        return re.sub(named, lambda found: found[1] + old["password"], text)
+
+    for each in facts["containers"]:
+        lines = {name: with_former(f"{name}={value}") for name, value in each["environment"].items()}
+        each["environment"].update({name: line.removeprefix(f"{name}=") for name, line in lines.items()})
+    for path, text in facts["files"].items():
+        facts["files"][path] = old["password"] if text.strip() == new["password"] else with_former(text)
+    facts["account"] = {**new, "password": old["password"]}
 
 
 def with_those_before(stack, names):
+    """No other container is tried: a worker would take real tasks, and its files would be thrown away."""
     before = {other for name in names for other in stack.containers[name].facts["after"]}
     # A program may need a container by its name, without saying so.
     for name in names:

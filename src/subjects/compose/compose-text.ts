@@ -1,0 +1,65 @@
+/** Parses one file of Compose, and finds the lines of its keys. */
+import { isMap, isNode, isScalar, LineCounter, parseDocument, visit } from 'yaml';
+import type { Place } from '../../diagnostic/diagnostic.ts';
+import { type Fields, fieldsOf } from './fields.ts';
+import { tags, withoutTag } from './merge.ts';
+import { BadText } from './variables.ts';
+
+export class BadLine extends BadText {
+  readonly place: Place;
+
+  constructor(message: string, place: Place) {
+    super(message);
+    this.place = place;
+  }
+}
+
+export interface ComposeText {
+  /** A key whose value has `!reset` or `!override` begins with that tag: see merge.ts. */
+  readonly top: Fields;
+  /** The line of the deepest of these keys that the file has, and how many it has. */
+  readonly find: (keys: readonly string[]) => { readonly place: Place; readonly depth: number };
+}
+
+/** @param shown its name in messages. @throws BadLine */
+export const parseCompose = (text: string, shown: string): ComposeText => {
+  const lineCounter = new LineCounter();
+  // The library's own search for repeated keys takes quadratic time.
+  const document = parseDocument(text, { merge: true, lineCounter, prettyErrors: false, uniqueKeys: false });
+  const placeAt = (offset = 0): Place => {
+    const { line, col } = lineCounter.linePos(offset);
+    return { file: shown, line, column: col };
+  };
+  const [error] = document.errors;
+  if (error !== undefined) throw new BadLine(`is not valid YAML (${error.code})`, placeAt(error.pos[0]));
+  visit(document, {
+    Map: (_, { items }) => {
+      const seen = new Set<unknown>();
+      for (const { key, value } of items) {
+        if (!isScalar(key)) continue;
+        if (seen.has(key.value)) throw new BadLine(`has the key ${key.source} twice`, placeAt(key.range?.[0]));
+        seen.add(key.value);
+        if (isNode(value) && tags.includes(value.tag ?? '')) key.value = `${value.tag} ${key.source}`;
+      }
+    },
+    // A password such as 012345 stays as it is written.
+    Scalar: (_, node) => {
+      if (typeof node.value === 'number') node.value = node.source;
+    },
+  });
+  const find: ComposeText['find'] = (keys) => {
+    let [node, place, depth]: [unknown, Place, number] = [document.contents, placeAt(), 0];
+    for (const wanted of keys) {
+      const pair = isMap(node) ? node.items.find(({ key }) => withoutTag(String(key)) === wanted) : undefined;
+      if (!isNode(pair?.key)) break;
+      [node, place, depth] = [pair.value, placeAt(pair.key.range?.[0]), depth + 1];
+    }
+    return { place, depth };
+  };
+  try {
+    return { top: fieldsOf(document.toJS({ maxAliasCount: 1000 })), find };
+  } catch (failure) {
+    if (!(failure instanceof Error)) throw failure;
+    throw new BadLine('has too many aliases, or one without a fitting anchor', placeAt());
+  }
+};

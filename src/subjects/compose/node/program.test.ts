@@ -1,0 +1,106 @@
+/** The rules of the program `stack` that need no podman. */
+import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { hasPython, startPython } from '../../../../test/support/python.ts';
+import { programOfNodes } from '../compose.ts';
+
+const root = mkdtempSync(path.join(tmpdir(), 'relais-stack-'));
+writeFileSync(path.join(root, 'stack.py'), programOfNodes);
+afterAll(() => rmSync(root, { recursive: true }));
+
+const python = startPython('import sys\nsys.path.insert(0, sys.argv[1])\nimport stack\nfrom stack import *\n', root);
+
+/** Returns the value, or the message of the failure. */
+const attempt = (expression: string, given: unknown, before = '') =>
+  python(
+    `${before}\ntry:\n    print(json.dumps(${expression}))\nexcept Failed as why:\n    print(json.dumps(str(why)))`,
+    given,
+  );
+
+describe.skipIf(!hasPython)('a container', () => {
+  it.each([
+    ['s6-overlay', { Entrypoint: ['/init'] }, [], true],
+    ['a script in front of it', { Entrypoint: ['/start.sh'], Env: ['S6_VERBOSITY=1'] }, [], true],
+    [
+      'the same with another entry point',
+      { Entrypoint: ['/init'], Env: ['S6_VERBOSITY=1'] },
+      ['--entrypoint=["sh"]'],
+      false,
+    ],
+    ['an ordinary program', { Entrypoint: null, Cmd: ['/app/init'] }, [], false],
+  ])('has its own init or not: %s', async (_, config, options, wanted) => {
+    expect(await attempt('has_own_init(*given, [])', [config, options])).toBe(wanted);
+  });
+
+  it('gets a folder inside its volume, but never one that a link there points to', async () => {
+    const volume = path.join(root, 'volume');
+    mkdirSync(volume, { mode: 0o750 });
+    symlinkSync(root, path.join(volume, 'link'));
+    expect(await attempt('folder_inside(*given)', [volume, 'a/b'])).toBe(`${volume}/a/b`);
+    expect(statSync(`${volume}/a/b`).mode).toBe(statSync(volume).mode);
+    expect(await attempt('folder_inside(*given)', [volume, 'link/x'])).toContain('is no folder, or a link');
+  });
+});
+
+describe.skipIf(!hasPython)('a new version', () => {
+  const mount = (kind: string, from: string) => ({ kind, from, to: '/media' });
+  const [media, uploads, cache] = [mount('copied', 'media'), mount('copied', 'uploads'), mount('cache', 'media')];
+  const [inMedia, inUploads] = ['/srv/volumes/web/media', '/srv/volumes/web/uploads'];
+  const inCache = '/var/cache/relais-stacks/web/media';
+
+  it.each([
+    ['keeps its volume', [media], [media], [inMedia], null],
+    ['has renamed it', [media], [uploads], [inMedia], `mv -T ${inMedia} ${inUploads}`],
+    ['has renamed it, and the admin has moved the files', [media], [uploads], [inUploads], null],
+    ['has none any more', [media], [], [inMedia], `mv -T ${inMedia} ${inMedia}.old`],
+    ['copies what was a cache', [cache], [media], [inCache], `cp -aT ${inCache} ${inMedia}`],
+    ['does without its cache', [cache], [], [inCache], null],
+  ])('is refused only if it would miss files: it %s', async (_, before, after, filled, remedy) => {
+    const result = await attempt(
+      'check_volumes(Stack("web"), Stack("web", is_trial=True))',
+      { before, after, filled },
+      `stack.read_json = lambda file: {"containers": [{"name": "app", "mounts": given["after" if "next" in file else "before"]}]}
+stack.has_files, stack.is_stopped = given["filled"].__contains__, lambda _: False`,
+    );
+    expect(result).toEqual(remedy && expect.stringContaining(remedy));
+  });
+
+  it('is refused if it would get an empty database', async () => {
+    const accounts = ['shop', 'store'].map((database) => ({ engine: 'postgresql', database }));
+    const check = (names: string) =>
+      attempt('check_database(*given[:2])', [...accounts, names], 'stack.run = lambda *_: given[2]');
+    expect(await check('postgres\nshop')).toContain('would get the empty store');
+    expect(await check('shop\nstore')).toBeNull();
+  });
+
+  it('is tried with the password that the running one needs', async () => {
+    const account = { user: 'shop', password: 'shop', database: 'shop' };
+    const environment = {
+      URL: 'postgres://shop:shop@db/shop',
+      DB_PASSWORD: 'shop',
+      DB_USER: 'shop',
+      DSN: 'user=shop password=shop',
+    };
+    const facts = {
+      account,
+      containers: [{ environment }],
+      files: { secret: 'shop\n', settings: 'user: shop\npass: "shop"\n' },
+    };
+    expect(await attempt('keep_password(*given) or given[1]', [{ ...account, password: 'o/d' }, facts])).toEqual({
+      account: { ...account, password: 'o/d' },
+      containers: [
+        {
+          environment: {
+            URL: 'postgres://shop:o%2Fd@db/shop',
+            DB_PASSWORD: 'o/d',
+            DB_USER: 'shop',
+            DSN: 'user=shop password=o/d',
+          },
+        },
+      ],
+      files: { secret: 'o/d', settings: 'user: shop\npass: "o/d"\n' },
+    });
+  });
+});

@@ -1,0 +1,124 @@
+/** Warns where a stack runs otherwise than with Docker, and may still be right. */
+import path from 'node:path';
+import { type Diagnostic, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
+import { visible } from '../../diagnostic/text-width.ts';
+import { volumesFolder } from './compose-schema.ts';
+import { fieldsOf } from './fields.ts';
+import { folderOf, needsAnswer, outerOf } from './mounts.ts';
+import { type Reading, type ServiceRead, within } from './reading.ts';
+import type { Account } from './stack.ts';
+
+interface Sorted {
+  readonly programs: readonly ServiceRead[];
+  readonly replaced: readonly ServiceRead[];
+  readonly account: Account | undefined;
+  /** `compose:` in relais.yaml. */
+  readonly place: Place | undefined;
+}
+
+export const findRisks = (sorted: Sorted, reading: Reading): readonly Diagnostic[] => {
+  const { account, place } = sorted;
+  return [
+    ...notCopied(reading, place),
+    ...(account?.user === 'postgres' ? [asSuperuser(place)] : []),
+    ...[overrides, unsetVariables, volumeRisks, databaseSettings].flatMap((find) => find(sorted, reading)),
+  ].map((each) => ({ ...each, message: visible(each.message) }));
+};
+
+type Find = (sorted: Sorted, reading: Reading) => readonly Diagnostic[];
+
+/** It often has settings for the developer's machine. */
+const overrides: Find = ({ place }, { compose: { files, lookUp } }) =>
+  files
+    .filter((file) => /compose\.override\.ya?ml$/.test(file) && !lookUp('COMPOSE_FILE'))
+    .map((file) =>
+      note('compose/override', {
+        place,
+        message: `${file} counts on the nodes, too, as for docker compose up.`,
+        remedy: `To leave it out, write into .env: COMPOSE_FILE=${path.basename(files[0] ?? '')}`,
+      }),
+    );
+
+const unsetVariables: Find = ({ programs, replaced }, { compose }) => {
+  const used = compose.unset.filter(({ service }) => [...programs, ...replaced].some(({ name }) => name === service));
+  const [first] = used;
+  if (first === undefined) return [];
+  const names = [...new Set(used.map(({ variable }) => variable))];
+  return [
+    warning('compose/unset', {
+      place: compose.placeOf('services', first.service),
+      message: `The containers get an empty text for ${names.join(', ')}: .env has no value, and variables of your shell do not count.`,
+      remedy: `Write the values into .env. If one should be empty: ${first.variable}=`,
+    }),
+  ];
+};
+
+const volumeRisks: Find = ({ programs }, reading) => {
+  const { name: stack, compose, wishes, disk } = reading;
+  const all = programs.flatMap(({ volumes }) => volumes);
+  return programs.flatMap(({ name, volumes }) =>
+    volumes.flatMap((volume) => {
+      const { key, isReadOnly } = volume;
+      const risk = (code: string, message: string, remedy: string): Diagnostic =>
+        warning(code, { place: compose.placeOf('services', name, 'volumes'), message, remedy });
+      const [isFolder = true] = within(reading, name, () => needsAnswer(volume, reading));
+      const [outer, folder] = [outerOf(volume, all), `${volumesFolder(stack)}/${folderOf(key)}`];
+      if (!isFolder)
+        return isReadOnly || !key.startsWith('.') || disk.textOf(path.resolve(compose.folder, key))?.trim() !== ''
+          ? []
+          : risk(
+              'compose/written-file',
+              `${key} is empty, so ${name} probably writes it, but a single file is read-only on the nodes.`,
+              'Put it into a folder, and give the container that folder.',
+            );
+      if (outer !== undefined && wishes.volumes[key] === 'sync' && wishes.volumes[outer] === 'sync')
+        return risk(
+          'compose/folder-apart',
+          `${key} has its own line under volumes, so its files are not those inside ${outer}.`,
+          `To share them, move the files of ${folder} there, and remove that line.`,
+        );
+      if (fieldsOf(fieldsOf(compose.top.volumes)[key]).external && wishes.volumes[key] === 'sync')
+        return {
+          ...risk(
+            'compose/external-volume',
+            `The volume ${key} is external. The containers get ${folder}, not the volume of Docker.`,
+            'If that one has data, copy them there before the first start.',
+          ),
+          severity: 'note',
+        };
+      return [];
+    }),
+  );
+};
+
+const databaseSettings: Find = ({ replaced }, { compose }) =>
+  replaced
+    .filter(({ environment }) => /locale|lc-/.test(environment.POSTGRES_INITDB_ARGS ?? ''))
+    .map(({ name }) =>
+      warning('compose/database-locale', {
+        place: compose.placeOf('services', name, 'environment'),
+        message: `POSTGRES_INITDB_ARGS of ${name} does not count: a new database gets the locale of the nodes.`,
+        remedy: 'If the program needs another one, create its database yourself: docs/containers.md',
+      }),
+    );
+
+/** Data never go from the controller to the nodes: they would replace newer ones. */
+const notCopied = ({ name, wishes, compose, disk }: Reading, place: Place | undefined): readonly Diagnostic[] =>
+  Object.entries(wishes.volumes)
+    .filter(
+      ([key, answer]) => answer === 'sync' && key.startsWith('.') && disk.hasContent(path.resolve(compose.folder, key)),
+    )
+    .map(([key]) =>
+      warning('compose/not-copied', {
+        place,
+        message: `${key} has files on this machine, and relais does not copy them to the nodes.`,
+        remedy: `If they are settings, write ${key}: copy. If they are data, put them into ${volumesFolder(name)}/${folderOf(key)} on the node with the address, and rename the folder here.`,
+      }),
+    );
+
+const asSuperuser = (place: Place | undefined): Diagnostic =>
+  warning('compose/superuser', {
+    place,
+    message: 'The containers log in as postgres, who may read and change every database, and files of the node.',
+    remedy: 'Give the database service another POSTGRES_USER, and the programs the same.',
+  });
