@@ -56,7 +56,7 @@ export const checklistOf = (config: ClusterConfig, status: ClusterStatus, noted:
     {
       item: 'backups',
       done: config.backups !== undefined && isApplied,
-      purpose: 'the site survives a fire, and a deleted table',
+      purpose: 'the site survives a deleted table, and a fire if the store is in another building',
       remedy: add('backups: arbiter, or another store,'),
     },
     {

@@ -148,6 +148,8 @@ export interface Standalone {
   readonly step?: (config: ClusterConfig) => StandaloneStep | undefined;
   /** Files that the kept node needs afterwards. Timers among them are started, in place of those with `relais` in their name. @param config as it was applied */
   readonly files?: (config: ClusterConfig) => readonly PlainFile[];
+  /** Runs on the kept node when it has these files. */
+  readonly afterFiles?: (config: ClusterConfig) => readonly Command[];
   /** Runs on each other node, before its servers are stopped. */
   readonly onOthers?: (config: ClusterConfig) => readonly Command[];
 }

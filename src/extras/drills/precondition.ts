@@ -33,7 +33,7 @@ export const seekPermission = async (
     refuse(
       'drill/not-healthy',
       'The cluster is not healthy, so a drill would be an outage.',
-      'Fix the problems below first.',
+      'Fix the other problems first.',
     );
     refusals.push(...faults);
   }
@@ -65,7 +65,7 @@ export const seekPermission = async (
     refuse(
       'drill/stand-by-cold',
       'The cluster could not take over now, so a drill would be an outage.',
-      'Fix the problems below first.',
+      'Fix the other problems first.',
     );
     refusals.push(...obstacles);
   }

@@ -105,6 +105,7 @@ const keptSteps = (leaving: Leaving): readonly LeaveStep[] => {
       commands: [
         ...(ports.get(keep) ?? []),
         leaveCommand('hand-on', handOn(files, tests), 300_000),
+        ...standaloneParts.flatMap(({ afterFiles }) => afterFiles?.(config) ?? []),
         saveToDisk,
         leaveCommand('alone', script(': >/var/lib/relais/alone')),
       ],

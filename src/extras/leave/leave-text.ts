@@ -14,11 +14,7 @@ interface LeaveText {
 }
 
 export const describeLeave = (plan: LeavePlan, config: ClusterConfig): LeaveText => ({
-  stays: [
-    ...addressLines(plan),
-    ...standaloneParts.flatMap(({ stays }) => stays?.(config) ?? []),
-    ...plan.copies.map((path) => `${path}, which is not in use: the node’s file differed from what relais.yaml gives`),
-  ],
+  stays: [...addressLines(plan), ...standaloneParts.flatMap(({ stays }) => stays?.(config) ?? [])],
   ends: endLines(plan, config),
   visitors: visitorLines(plan, config),
 });
@@ -44,12 +40,15 @@ export const leaveLines = (plan: LeavePlan, config: ClusterConfig): readonly str
 const addressLines = ({ addresses }: LeavePlan): readonly string[] =>
   addresses.map(({ address, nic, program, file }) => `${address} on ${nic}, set at boot by ${program} (${file})`);
 
-const endLines = ({ others, unmanaged, packages }: LeavePlan, config: ClusterConfig): readonly string[] => {
+const endLines = ({ others, unmanaged, packages, copies }: LeavePlan, config: ClusterConfig): readonly string[] => {
   const nodes = others.filter((name) => name !== arbiterHost);
   return [
     ...(nodes.length === 0 ? [] : [`the services on ${joinNames(nodes)}. Copies of the data stay there`]),
     ...(others.includes(arbiterHost) ? ['the vote of the arbiter'] : []),
     ...standaloneParts.flatMap(({ ends }) => ends?.(config) ?? []),
+    ...copies.map(
+      (path) => `a file on the node that differs from relais.yaml, as after a change by hand. A copy stays as ${path}`,
+    ),
     ...unmanaged.map((id) => `the start of ${id} at boot: Pacemaker runs it, and relais did not make it`),
     ...(packages === 'remove' ? ['packages that only a cluster needs'] : []),
   ];

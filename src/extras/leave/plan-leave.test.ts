@@ -170,12 +170,12 @@ it('says what stays, what ends, and what visitors notice', () => {
       nightly backups in /var/backups/relais, as plain SQL
       the certificate of web, renewed by site-certificates.timer
       the worker queue, started by systemd at boot as worker-web:queue.service
-      /etc/apache2/conf-enabled/site.conf.before-leave, which is not in use: the node’s file differed from what relais.yaml gives
 
     Ends:
       the services on two. Copies of the data stay there
       the vote of the arbiter
       the quick answer to visitors in a rush (busy:)
+      a file on the node that differs from relais.yaml, as after a change by hand. A copy stays as /etc/apache2/conf-enabled/site.conf.before-leave
       the start of dummy at boot: Pacemaker runs it, and relais did not make it
 
     Visitors notice:

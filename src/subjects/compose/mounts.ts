@@ -18,12 +18,15 @@ export interface Volume {
   readonly staysEmpty?: true;
 }
 
+const mostVolumes = 200;
+
 type Answers = Pick<ComposeConfig, 'volumes'>;
 
 /** Those of the file, those that relais.yaml adds for the image, and those of `volumes_from`. @throws BadText */
 export const volumesOf = (name: string, compose: ComposeFile, wishes: Answers, depth = 0): readonly Volume[] => {
   const service = compose.services.get(name);
   if (service === undefined || depth > 5) throw new BadText(`has volumes_from with ${name}, which is no other service`);
+  if (listOf(service.volumes).length > mostVolumes) throw new BadText(`has more than ${mostVolumes} volumes`);
   const written = listOf(service.volumes).flatMap((entry) => readVolume(entry, name, compose, wishes));
   const added = Object.keys(wishes.volumes)
     .filter((key) => key.startsWith(`${name}:/`) && !written.some((each) => each.key === key))

@@ -53,7 +53,9 @@ export const offsite: Subject = {
     summary: 'they end. `relais backup start` begins new ones',
     parts: () => [],
     ends: ({ backups }) =>
-      backups === undefined ? [] : ['backups off the site (backups:). For new ones: relais backup start'],
+      backups === undefined
+        ? []
+        : ['backups off the site (backups:). For new ones: relais backup start root@SERVER --to STORE'],
   },
   status,
 };

@@ -39,7 +39,7 @@ export const compareNodes = (config: ClusterConfig, serving: Seen, spare: Seen):
   const level = (from: Seen, lacks: readonly Lack[]): string =>
     [`relais level${fileWord(file)} --from ${from.node}`, ...lacks.map((lack) => `--only ${wordOf(lack)}`)].join(' ');
   const onPurpose = (lacks: readonly Lack[]): string =>
-    `If the nodes should differ in this, add to ${file}, and apply: mayDiffer: [${lacks.slice(0, 3).map(patternOf).join(', ')}]`;
+    `If the nodes should differ in this, add to ${file}, and apply: mayDiffer: [${lacks.slice(0, 6).map(patternOf).join(', ')}]${lacks.length > 6 ? `, and ${lacks.length - 6} more` : ''}`;
   const report = (code: string, lacks: readonly Lack[], message: string, remedies: readonly string[]) =>
     lacks.length === 0
       ? []

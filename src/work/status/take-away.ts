@@ -25,13 +25,18 @@ export const obstaclesTo = (
     ...(loss === 'failure' ? checkData(node, config, status) : []),
   ].map((each) => ({ ...each, host: node, place: config.nodes.find(({ name }) => name === node)?.place }));
 
-const checkVotes = (node: string, { file }: ClusterConfig, { quorum, nodes }: ClusterStatus): readonly Diagnostic[] => {
+const checkVotes = (
+  node: string,
+  { file }: ClusterConfig,
+  { quorum, nodes, arbiter }: ClusterStatus,
+): readonly Diagnostic[] => {
   const votes = nodes.some(({ name, corosync }) => name === node && corosync === 'active');
   if (quorum === undefined || !votes || quorum.votes - 1 >= quorum.needed) return [];
+  const missing = arbiter?.nodes.some(({ state }) => state !== 'votes') ? 'the arbiter' : 'the other votes';
   return [
     fault('work/loses-quorum', {
       message: `All services would stop without ${node}: only ${quorum.votes - 1} of ${quorum.expected} votes would be left, and ${quorum.needed} are needed.`,
-      remedy: `Bring the other votes back first: relais status${fileWord(file)}`,
+      remedy: `Bring ${missing} back first: relais status${fileWord(file)}`,
     }),
   ];
 };

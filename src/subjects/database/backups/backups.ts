@@ -1,8 +1,9 @@
 /** Nightly backups of a database: every node makes one, one after the other. */
+import { command } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { FileElement } from '../../../plan/element.ts';
-import { assistants, emptyInventory, type Standalone } from '../../lifecycle.ts';
+import { assistants, emptyInventory, leaveCommand, type Standalone } from '../../lifecycle.ts';
 import { plainText } from '../../plain-server.ts';
 import type { Subject } from '../../subject.ts';
 import type { Engine } from '../engine.ts';
@@ -26,9 +27,14 @@ const standalone: Standalone = {
       plainText(program, programText(import.meta.url, './dump-databases.sh'), 0o755),
       plainText('/etc/site/backups', settingsText(engine, wanted.settings)),
       plainText('/etc/systemd/system/site-backup.service', serviceText(program, '')),
-      plainText('/etc/systemd/system/site-backup.timer', timerAt(wanted.settings.at)),
+      plainText('/etc/systemd/system/site-backup.timer', timerAt([wanted.settings.at])),
     ];
   },
+  // The backups of the cluster have another form, which only relais restores with one command.
+  afterFiles: (config) =>
+    folderOf(config).map(() =>
+      leaveCommand('first backup', command('systemctl', 'start', '--no-block', 'site-backup.service')),
+    ),
 };
 
 export const backups: Subject = {
@@ -74,7 +80,11 @@ export const backupFiles = (
     content: serviceText(backupsProgram, ', when no other node makes one'),
     mode: 0o644,
   },
-  { path: '/etc/systemd/system/relais-backup.timer', content: timerAt(settings.at), mode: 0o644 },
+  {
+    path: '/etc/systemd/system/relais-backup.timer',
+    content: timerAt([settings.at, anHourAfter(settings.at)]),
+    mode: 0o644,
+  },
 ];
 
 const settingsText = ({ name }: Engine, { keep, at, folder }: BackupSettings): string =>
@@ -95,15 +105,14 @@ IOSchedulingClass=idle
 `;
 
 /**
- * Persistent: a night without power is made up for at the next boot. systemd leaves out a time that the change to summer time skips, so there is a second one an
- * hour later: it finds that night's backup made, or makes it.
+ * Persistent: a night without power is made up for at the next boot. systemd leaves out a time that the change to summer time skips, so a node has a second one an
+ * hour later: it finds that night's backup made, or makes it. The plain server's program would make two.
  */
-const timerAt = (time: string): string => `[Unit]
+const timerAt = (times: readonly string[]): string => `[Unit]
 Description=Makes the backup of the database every night
 
 [Timer]
-OnCalendar=*-*-* ${time}:00
-OnCalendar=*-*-* ${anHourAfter(time)}:00
+${times.map((time) => `OnCalendar=*-*-* ${time}:00`).join('\n')}
 AccuracySec=1s
 Persistent=true
 

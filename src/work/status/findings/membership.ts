@@ -49,7 +49,9 @@ export const noCluster: Find = ({ config, answers }, { viewOf, nodes, services }
       message: forming
         ? 'Pacemaker does not answer yet: the cluster is starting.'
         : `The cluster does not run on any reachable node (${reached.map(({ name }) => name).join(', ')}).`,
-      remedy: forming ? 'Check again in a few seconds: `relais status`.' : 'To start it: `relais apply`.',
+      remedy: forming
+        ? 'Check again in a few seconds: `relais status`.'
+        : 'To start it: `relais apply`. After `relais leave` nothing is to be done: that has ended the cluster.',
     }),
   ];
 };
