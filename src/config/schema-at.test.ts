@@ -9,7 +9,7 @@ describe('what a fault shows as right', () => {
   it.each([
     ['cluster', 'cluster: cluster-ha'],
     ['nodes.one', 'one: 192.168.78.133'],
-    ['constraints.location.l1', 'l1: { rsc: web, node: lan-master, score: 100 }'],
+    ['constraints.location.l1', 'l1: { rsc: web, node: web1, score: 100 }'],
     ['constraints.order.o1', 'o1: { first: web-ip, then: web }'],
     ['constraints.order', 'order: { ip-then-web: { first: web-ip, then: web } }'],
     [

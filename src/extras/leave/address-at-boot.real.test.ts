@@ -83,7 +83,7 @@ describe.skipIf(impossible !== undefined)('the address of a kept node', () => {
     await on(
       'sh',
       '-ec',
-      `export DEBIAN_FRONTEND=noninteractive\napt-get -qq update\n${makeInterface}\n${configurations[program]}`,
+      `export DEBIAN_FRONTEND=noninteractive\napt-get -qq update\n${makeInterface}\n${configurations[program]}\nsync`,
     );
     await boot();
     // As the cluster has set it.

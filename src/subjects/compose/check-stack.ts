@@ -5,9 +5,9 @@ import { portText } from './container-options.ts';
 import { fieldsOf } from './fields.ts';
 import { unknownAtTop } from './known-keys.ts';
 import { folderOf, isEngineSocket, needsAnswer } from './mounts.ts';
+import { type Reading, type ServiceRead, within } from './reading.ts';
 import { rootLoginOf } from './replaced-servers.ts';
 import { leaveOut } from './sort-services.ts';
-import { type Reading, type ServiceRead, within } from './reading.ts';
 import type { Container } from './stack.ts';
 
 const addVolumes = ({ volumes }: ComposeConfig, answers: Iterable<readonly [string, string]>): string => {

@@ -1,8 +1,8 @@
 /** The variables that a container gets. */
 import path from 'node:path';
+import type { Disk } from './disk.ts';
 import { type Fields, fieldsOf, isYes, listOf, pairsOf, scalar } from './fields.ts';
 import type { ComposeFile } from './read-compose.ts';
-import type { Disk } from './disk.ts';
 import { BadText, readRawVariables, readVariables } from './variables.ts';
 
 /** `environment` counts more than `env_file`, also where it has a name without a value. @throws BadText */

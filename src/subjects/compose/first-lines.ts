@@ -3,11 +3,11 @@ import path from 'node:path';
 import { stringify } from 'yaml';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import type { ComposeConfig } from './compose-schema.ts';
+import type { Disk } from './disk.ts';
 import { isEngineSocket, needsAnswer } from './mounts.ts';
 import { readCompose } from './read-compose.ts';
-import type { Disk } from './disk.ts';
-import { readServices } from './sort-services.ts';
 import { type Reading, within } from './reading.ts';
+import { readServices } from './sort-services.ts';
 import { writerOf, writes } from './volume-owner.ts';
 
 const meanings = {

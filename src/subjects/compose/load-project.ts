@@ -2,9 +2,9 @@
 import path from 'node:path';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import { type ComposeText, parseCompose } from './compose-text.ts';
+import type { Disk } from './disk.ts';
 import { type Fields, fieldsOf, isFields, listOf, mapFields, scalar } from './fields.ts';
 import { inLongForm, merge, rebase, withoutTag, withPathsFrom } from './merge.ts';
-import type { Disk } from './disk.ts';
 import { BadText, interpolate, type Lookup, readVariables } from './variables.ts';
 
 /** Keys that the loader adds to a service. They count only if its profile is active. */

@@ -1,10 +1,10 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: this is the syntax of Compose.
 import { expect, it } from 'vitest';
 import type { ComposeConfig } from './compose-schema.ts';
+import type { Disk } from './disk.ts';
 import { firstLines } from './first-lines.ts';
 import { pinnedImage } from './images.ts';
 import { makeStack, type StackWishes } from './make-stack.ts';
-import type { Disk } from './disk.ts';
 import type { StackDefinition } from './stack.ts';
 
 const diskWith = (files: Readonly<Record<string, string>>): Disk => {

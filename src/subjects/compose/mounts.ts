@@ -1,9 +1,9 @@
 /** Decides what becomes of the volumes and secrets of a service in compose.yaml. */
 import path from 'node:path';
 import type { ComposeConfig } from './compose-schema.ts';
+import type { Disk } from './disk.ts';
 import { type Fields, fieldsOf, isFields, isYes, listOf, scalar } from './fields.ts';
 import type { ComposeFile } from './read-compose.ts';
-import type { Disk } from './disk.ts';
 import type { Mount } from './stack.ts';
 import { BadText } from './variables.ts';
 

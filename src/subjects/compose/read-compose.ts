@@ -2,8 +2,8 @@
 import path from 'node:path';
 import { type Diagnostic, fault, type Place } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
-import type { Disk } from './disk.ts';
 import { BadLine } from './compose-text.ts';
+import type { Disk } from './disk.ts';
 import { type Fields, fieldsOf, listOf, scalar } from './fields.ts';
 import { type Loader, loaderOf, loadProject, notes } from './load-project.ts';
 import { BadText, interpolate, type Lookup } from './variables.ts';

@@ -110,7 +110,7 @@ class Container:
         return f"{self.stack.folder}/{self.name}.{kind}"
 
     def needs_init(self) -> bool:
-        """Process 1 gets no signal that it does not handle, so each stop would take 10 s. But s6 has to be process 1."""
+        """Process 1 gets only signals that it handles, so each stop would take 10 s. But s6 has to be process 1."""
         options = self.facts["options"]
         if any(each.startswith("--init=") for each in options):
             return False

@@ -53,8 +53,8 @@ def check_volumes(old: Stack, new: Stack) -> None:
         else:
             continue
         raise Failed(
-            f"{path} has files, and the new version would not get them. To {'keep them' if following else 'go without'}, "
-            f"type on the node with the address, and apply again: {remedy}"
+            f"{path} has files, and the new version would not get them. "
+            f"To {'keep them' if following else 'go without'}, type on the node with the address, and apply again: {remedy}"
         )
 
 
@@ -75,10 +75,12 @@ def check_database(old: dict | None, new: dict | None) -> None:
     if new["engine"] == "postgresql":
         names = run("runuser", "-u", "postgres", "--", "psql", "-XAtc", "SELECT datname FROM pg_database")
     else:
-        names = run("runuser", "-u", "mysql", "--", "mariadb", "--no-defaults", "--user=mysql", "-NBe", "SHOW DATABASES")
+        client = ("mariadb", "--no-defaults", "--user=mysql")
+        names = run("runuser", "-u", "mysql", "--", *client, "-NBe", "SHOW DATABASES")
     if new["database"] not in names.splitlines():
         raise Failed(
-            f"The data are in the database {old['database']}, and the new version would get the empty {new['database']}. "
+            f"The data are in the database {old['database']}, "
+            f"and the new version would get the empty {new['database']}. "
             f"Give it the former name again. To begin with an empty one, create it first: CREATE DATABASE"
         )
 

@@ -51,7 +51,7 @@ export const noCluster: Find = ({ config, answers }, { viewOf, nodes, services }
         : `The cluster does not run on any reachable node (${reached.map(({ name }) => name).join(', ')}).`,
       remedy: forming
         ? 'Check again in a few seconds: `relais status`.'
-        : 'To start it: `relais apply`. After `relais leave` nothing is to be done: that has ended the cluster.',
+        : 'To start it, unless you have ended it by `relais leave`: `relais apply`.',
     }),
   ];
 };
