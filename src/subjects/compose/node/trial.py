@@ -54,7 +54,8 @@ def check_volumes(old: Stack, new: Stack) -> None:
             continue
         raise Failed(
             f"{path} has files, and the new version would not get them. "
-            f"To {'keep them' if following else 'go without'}, type on the node with the address, and apply again: {remedy}"
+            f"To {'keep them' if following else 'go without'}, "
+            f"type on the node with the address, and apply again: {remedy}"
         )
 
 
