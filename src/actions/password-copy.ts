@@ -3,9 +3,11 @@ import { createHash } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { command } from '../command/command.ts';
+import { fileWord } from '../command/quote.ts';
 import type { Secret } from '../command/secret.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { Host } from '../hosts/host.ts';
+import type { Plan } from '../plan/plan.ts';
 import { passwordOnNode, passwordText } from '../subjects/offsite/node-files.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { folderOf, nameOf } from './drill-records.ts';
@@ -18,6 +20,12 @@ const noteOf = ({ cluster }: ClusterConfig, env: Env): string =>
 
 export const hasPasswordCopy = async (config: ClusterConfig, env: Env): Promise<boolean> =>
   (await readFile(noteOf(config, env), 'utf8').catch(() => '')) === `${config.backups?.store.name}\n`;
+
+/** For the end of an apply that brings the password to a node. The warning about a new one stands hundreds of steps earlier. */
+export const passwordReminder = ({ file, steps }: Pick<Plan, 'file' | 'steps'>): string =>
+  steps.some(({ action }) => action.kind === 'write' && action.path === passwordOnNode)
+    ? `Nobody can restore the backups without their password. Keep it in another place, and try that copy: relais backup check-password${fileWord(file)}\n`
+    : '';
 
 /** The copy does not leave this machine. @returns `unknown` if no node has a password. @throws HostError */
 export const checkPasswordCopy = async (

@@ -2,6 +2,7 @@
 
 import { type Applied, alwaysOutdated, applyPlan, differencesLeft } from '../actions/apply.ts';
 import { clusterNow, faultsOf, lookAtServices, withNow } from '../actions/cluster-now.ts';
+import { passwordReminder } from '../actions/password-copy.ts';
 import type { ClusterSnapshot } from '../actions/plan.ts';
 import { unknownNames } from '../actions/unknown-names.ts';
 import { nameFile } from '../command/name-file.ts';
@@ -64,6 +65,7 @@ const report = async (
     cliContext.err(`${cluster}: applied, ${done} steps in ${elapsed(result.elapsedMs)}${whatAnswers(config, plan)}.\n`);
     cliContext.err(await whomToLead(config, plan));
     cliContext.err(nameFile(whomToTrust(plan), plan.file));
+    cliContext.err(passwordReminder(plan));
     return;
   }
   const undone = tellUndone(result, 'Their changes stay; relais apply continues from here.');

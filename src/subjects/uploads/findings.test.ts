@@ -23,7 +23,7 @@ const findingsOf = (
   const answers = Object.entries(said).map(([node, troubles]) => {
     const stdout = JSON.stringify({ troubles: troubles.map((one) => ({ folders: [uploads], ...one })) });
     const seen = copies.read({ exitCode: 0, stdout, stderr: '', elapsedMs: 0 });
-    return [node, { kind: 'reached', copies: seen }] as const;
+    return [node, { kind: 'reached', copies: seen, members: [] }] as const;
   });
   const nodes = aStatus.nodes.map((node) => (offline.includes(node.name) ? { ...node, state: 'offline' } : node));
   const observed = { config, answers: new Map(answers) } as unknown as Observed;
@@ -130,6 +130,10 @@ it('says once what both nodes see', () => {
 it('has no complaint of a connection to a node that is lost, and says what may be only there', () => {
   const found = findingsOf({ 'lan-master': [{ kind: 'unconnected', peer: 'lan-slave' }] }, ['lan-slave']);
   expect(found.map(({ code }) => code)).toEqual(['status/uploads-away']);
+});
+
+it('expects no files from a machine that was installed anew', () => {
+  expect(findingsOf({ 'lan-master': [], 'lan-slave': [] }, ['lan-slave'])).toEqual([]);
 });
 
 /** Returns the findings for the errors that Syncthing lists for a real folder on lan-master. */

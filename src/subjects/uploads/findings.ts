@@ -3,6 +3,7 @@ import { quote } from '../../command/quote.ts';
 import { type Diagnostic, fault, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
+import type { NodeAnswers } from '../../work/status/observed.ts';
 import { copyUnit, flushUnit } from './copied-folder.ts';
 import type { CopyTrouble } from './copies-fact.ts';
 
@@ -42,11 +43,16 @@ export const copiedFolders: Find = ({ config, answers }, { nodes, services }) =>
   );
   const named = new Set(found.flatMap(({ code, message }) => (code === 'status/not-copied' ? [message] : [])));
   const away = nodes
-    .filter(({ name }) => !online.has(name) && ![...named].some((message) => message.includes(`only on ${name}`)))
+    .filter(({ name }) => !online.has(name) && !isBare(answers.get(name)))
+    .filter(({ name }) => ![...named].some((message) => message.includes(`only on ${name}`)))
     .map(({ name }) => lastSecond(name, place));
   // All nodes report the same problem, so it is printed once.
   return [...new Map([...found, ...away].map((one) => [one.message, one])).values()];
 };
+
+/** The machine runs, and says that it belongs to no cluster: it was installed anew. */
+const isBare = (answer: NodeAnswers | undefined): boolean =>
+  answer?.kind === 'reached' && answer.members.length === 0 && (answer.unknown ?? []).length === 0;
 
 const leftAside = (folder: string, host: string, place: Place): Diagnostic =>
   warning('status/set-aside', {

@@ -1,4 +1,5 @@
 /** From bare machines to a site. */
+import { expect } from 'vitest';
 import { raisePebble } from '../../real/pebble.ts';
 import { writeFiles } from '../scene.ts';
 import { makeImage } from '../sites/site-b.ts';
@@ -10,7 +11,7 @@ export const firstApplyOfA: StoryEvent = {
   happen: async (scene) => {
     writeVersion(scene, '1');
     writeFiles(scene.folder, { 'ca.pem': (await raisePebble(scene.lab, scene.network.addresses[0])).ca });
-    await scene.admin.relais(...apply);
+    expect(await scene.admin.readAll(...apply)).toMatch(/: applied, .*: relais backup check-password\n/s);
   },
 };
 
