@@ -5,7 +5,7 @@ import { allOff, cutLink, powerCut } from './events/faults.ts';
 import { firstApplyOfA } from './events/first-apply.ts';
 import { droppedTable, fire, machineReplaced } from './events/losses.ts';
 import { newKeys } from './events/new-keys.ts';
-import { badDeploy, deploy, leave, move, reboot, rebootAlone, rollback } from './events/planned.ts';
+import { badDeploy, deploy, leave, minuteAlone, move, reboot, rebootAlone, rollback } from './events/planned.ts';
 import { siteA } from './sites/site-a.ts';
 import { tell } from './story.ts';
 
@@ -28,4 +28,5 @@ tell(siteA, [
   fire,
   leave,
   rebootAlone,
+  minuteAlone,
 ]);

@@ -8,14 +8,14 @@ import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Resource } from '../../formats/cib/model/resources.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { addressId } from '../address/address-resource.ts';
-import { assistants, emptyInventory, type Inventory, type Standalone, type Unit } from '../lifecycle.ts';
+import { assistants, emptyInventory, type Inventory, leaveCommand, type Standalone, type Unit } from '../lifecycle.ts';
 import { type Form, rendered } from '../plain-server.ts';
 import type { Subject } from '../subject.ts';
 import { readyAttribute, serverOf } from '../websites/servers.ts';
 import { commandUsers } from './check-users.ts';
 import { cronLinesKind } from './cron-lines-kind.ts';
 import { followerText, followerUnit, jobUnit, serviceText, timerText, unitsStartedBy } from './job-units.ts';
-import { jobsList } from './jobs-agent.ts';
+import { jobsList, passOnLastRuns } from './jobs-agent.ts';
 import { commandRules } from './rules.ts';
 import { sameJobs } from './same-jobs.ts';
 import { status } from './status.ts';
@@ -109,6 +109,14 @@ const standalone: Standalone = {
   parts: (config) => allJobs(config).map(({ service, name }) => `the job ${service}:${name}`),
   stays: (config) =>
     allJobs(config).map(({ service, name }) => `the job ${name}, started by ${jobUnit(service, name, 'site')}.timer`),
+  step: (config) =>
+    servicesWithJobs(config).length === 0
+      ? undefined
+      : {
+          id: 'jobs',
+          title: 'tell systemd when each job ran last',
+          commands: [leaveCommand('jobs', passOnLastRuns())],
+        },
   files: ({ services }) =>
     services.flatMap((service) =>
       (service.jobs ?? []).flatMap((job) => {

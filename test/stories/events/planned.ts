@@ -1,4 +1,5 @@
 /** The admin's daily work. Visitors must not notice it. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, vi } from 'vitest';
 import { openEngine } from '../../../src/extras/lab/choose-engine.ts';
 import { hostOfLab } from '../../../src/extras/lab/log-in.ts';
@@ -84,3 +85,6 @@ export const rebootAlone: StoryEvent = {
     await scene.powerOn(server);
   },
 };
+
+/** A job counts as left out only 75 s after its time. Without this, the story would end before those of `leave` are judged. */
+export const minuteAlone: StoryEvent = { name: 'a minute of the plain server', happen: () => sleep(60_000) };
