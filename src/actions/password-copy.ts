@@ -21,7 +21,7 @@ const noteOf = ({ cluster }: ClusterConfig, env: Env): string =>
 export const hasPasswordCopy = async (config: ClusterConfig, env: Env): Promise<boolean> =>
   (await readFile(noteOf(config, env), 'utf8').catch(() => '')) === `${config.backups?.store.name}\n`;
 
-/** For the end of an apply that brings the password to a node. The warning about a new one stands hundreds of steps earlier. */
+/** For the end of an apply that copies the password to a node. The warning about a new one is hundreds of steps earlier. */
 export const passwordReminder = ({ file, steps }: Pick<Plan, 'file' | 'steps'>): string =>
   steps.some(({ action }) => action.kind === 'write' && action.path === passwordOnNode)
     ? `Nobody can restore the backups without their password. Keep it in another place, and try that copy: relais backup check-password${fileWord(file)}\n`

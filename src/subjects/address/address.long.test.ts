@@ -13,7 +13,8 @@ const put = (name: string, content: string): void => putProgram(path.join(folder
 beforeEach(() => {
   folder = mkdtempSync(path.join(tmpdir(), 'relais-address-'));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+// The agent leaves work in the background, which may still write there.
+afterEach(() => rmSync(folder, { recursive: true, maxRetries: 10 }));
 
 /** A stand-in for ip(8), whose one interface holds what the file `held` lists. */
 const ip = (): string => `#!/bin/sh

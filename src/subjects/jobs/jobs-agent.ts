@@ -16,7 +16,7 @@ const main = programText(import.meta.url, './jobs.pl');
 const paths = (root: string): string =>
   `($list, $records, $state) = qw(${root}${jobsList} ${root}/var/lib/relais/jobs ${root}/run/relais-jobs);`;
 
-/** It brings its own text, because the nodes may have the agent of an older relais. */
+/** It has its own text, because the nodes may have the agent of an older relais. */
 export const passOnLastRuns = (root = ''): Command =>
   command('perl', '-e', [paths(root), record, programText(import.meta.url, './last-runs.pl')].join('\n'), root);
 

@@ -1,5 +1,5 @@
 # Tells systemd when each job last began, after the cluster has ended. The timers of the plain server then make up for
-# a run that is due before they start: Persistent= in systemd.timer(5). Above this text stands record.pl.
+# a run that is due before they start: Persistent= in systemd.timer(5). record.pl comes before this text.
 #
 #   last-runs ROOT   ROOT is '' but in tests
 use strict;

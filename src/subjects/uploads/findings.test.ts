@@ -132,7 +132,7 @@ it('has no complaint of a connection to a node that is lost, and says what may b
   expect(found.map(({ code }) => code)).toEqual(['status/uploads-away']);
 });
 
-it('expects no files from a machine that was installed anew', () => {
+it('expects no files from a machine that was reinstalled', () => {
   expect(findingsOf({ 'lan-master': [], 'lan-slave': [] }, ['lan-slave'])).toEqual([]);
 });
 

@@ -50,7 +50,7 @@ export const copiedFolders: Find = ({ config, answers }, { nodes, services }) =>
   return [...new Map([...found, ...away].map((one) => [one.message, one])).values()];
 };
 
-/** The machine runs, and says that it belongs to no cluster: it was installed anew. */
+/** The machine runs, and says that it belongs to no cluster: it was reinstalled. */
 const isBare = (answer: NodeAnswers | undefined): boolean =>
   answer?.kind === 'reached' && answer.members.length === 0 && (answer.unknown ?? []).length === 0;
 
