@@ -160,7 +160,7 @@ const readPorts = (entry: unknown): readonly Port[] => {
     /^(?:(?:\[?([\da-f:.]*)\]?:)?(?:(\d+)(?:-(\d+))?)?:)?(\d+)(?:-(\d+))?(?:\/(tcp|udp))?$/i.exec(text) ?? [];
   // Docker chooses a port by chance, so no visitor knows it.
   if (whole !== undefined && Number(first ?? 0) === 0) return [];
-  // Docker takes the first free port of a range that leads to one port of the container.
+  // Docker takes the first free port of a range that points to one port of the container.
   const count = Number(innerLast) - Number(inner) + 1;
   const isSound = count === 1 || count === Number(last) - Number(first) + 1;
   if (!(isSound && count > 0 && count <= mostPorts && Number(last) < 65_536 && Number(innerLast) < 65_536))
