@@ -10,7 +10,7 @@ import { type Counts, endWithCounts, prepareHosts, runProject } from './run-test
 const [which = 'all', ...words] = process.argv.slice(2);
 const isReady = (await prepareHosts()) === 'ready';
 
-const onHosts = (project: string): readonly Counts[] => (isReady ? [runProject(project, words)] : []);
+const onHosts = (project: string, only = words): readonly Counts[] => (isReady ? [runProject(project, only)] : []);
 const npmTest = (): readonly Counts[] => [runProject('quick'), ...onHosts('journey')];
 
 /** CI is stopped after 90 minutes. The rest is for images that have to be built, and for a slow machine. */
@@ -30,5 +30,9 @@ const inRotation = (): readonly Counts[] => {
 
 if (which === 'hosts') endWithCounts([...onHosts('hosts'), ...onHosts('heavy')]);
 else if (which === 'ci')
-  endWithCounts([...npmTest(), runProject('long'), runProject('exhaustive'), ...onHosts('stories'), ...inRotation()]);
+  endWithCounts([
+    ...[...npmTest(), runProject('long'), runProject('exhaustive')],
+    // The power cuts of the stories prove nothing unless the lab's disks lose what was not synced.
+    ...[...onHosts('heavy', ['own-disk']), ...onHosts('stories'), ...inRotation()],
+  ]);
 else endWithCounts(npmTest());

@@ -38,7 +38,6 @@ export const hostSeconds: Readonly<Record<string, number>> = {
   'test/real/health.real.test.ts': 242,
   'test/real/uploads.real.test.ts': 214,
   'test/real/secrets.real.test.ts': 151,
-  'src/extras/lab/disks/own-disk.real.test.ts': 121,
   'src/hosts/ssh.real.test.ts': 105,
   'src/checks/preflight.real.test.ts': 103,
   'src/subjects/compose/agrees-with-compose.real.test.ts': 75,

@@ -43,10 +43,11 @@ export interface LabEngine {
   /** Unpacks a tar archive at the root of a host that was created from an image; it may be off. */
   unpack(container: string, tar: Uint8Array): Promise<void>;
   /**
-   * Powers it on, and returns the pid of its first process. The host boots when it gets its first network interface.
+   * Powers it on, and returns the pid of its first process, or undefined if that was killed at once. The host boots when it gets its first
+   * network interface.
    * @param mountRoot called before the start, when no process of the host is left
    */
-  startHost(container: string, mountRoot?: () => Promise<void>): Promise<number>;
+  startHost(container: string, mountRoot?: () => Promise<void>): Promise<number | undefined>;
   /** Kills all its processes at once. No error if it is already off. */
   killHost(container: string): Promise<void>;
   freezeHost(container: string): Promise<void>;

@@ -1,8 +1,10 @@
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { setTimeout as pass } from 'node:timers/promises';
 import { afterAll, describe, expect, it } from 'vitest';
 import { labForTests, networksForTests } from '../../../test/support/lab-for-tests.ts';
 import type { Progress } from '../../progress/progress.ts';
-import { realHostsImpossible } from './choose-engine.ts';
+import { openEngine, realHostsImpossible } from './choose-engine.ts';
 import { cutCable, heal, healCable, isolate } from './cut-cable.ts';
 import type { Lab } from './lab.ts';
 import { labStatus } from './lab-status.ts';
@@ -123,6 +125,23 @@ describe.skipIf(impossible !== undefined)('a lab of Debian 13', () => {
     expect(journal).toContain('OpenBSD Secure Shell server');
     expect(journal).not.toMatch(/Reached target.*(Shutdown|Power.?Off)|Stopping/i);
     expect(await say(lab(), 'two', 'journalctl', '--list-boots', '--quiet')).toMatch(/^ *-1 .*\n *0 /);
+  });
+
+  it.each(['started', 'given its cable'])('may be fenced when it has just been %s', async (moment) => {
+    const host = hostOfLab(lab(), 'two');
+    const engine = await openEngine(lab().engine);
+    await powerOff(lab(), 'two');
+    const fence = async (): Promise<void> => {
+      let pid: number | undefined;
+      while (pid === undefined) pid = await engine.pidOf(host.container);
+      while (moment !== 'started' && !existsSync(`/sys/class/net/${host.links[0]?.outside}`)) await pass(1);
+      // Not by the lab's own program, which needs so long to start that the host would boot first.
+      process.kill(pid, 'SIGKILL');
+    };
+    await Promise.all([powerOn(lab(), 'two'), fence()]);
+    await expect.poll(() => engine.pidOf(host.container), { timeout: 30_000, interval: 200 }).toBeUndefined();
+    await powerOn(lab(), 'two');
+    await waitForLogin(lab(), 'two', 30_000);
   });
 
   it('drops cluster traffic of an isolated host both ways, and that alone, over a power cycle too', async () => {

@@ -1,5 +1,7 @@
 /** Switches the power of lab hosts. */
 
+import { existsSync } from 'node:fs';
+import { setTimeout as pass } from 'node:timers/promises';
 import { openEngine } from './choose-engine.ts';
 import { cutCables } from './cut-cable.ts';
 import { mountDisk } from './disks/own-disk.ts';
@@ -59,14 +61,27 @@ const startAndPlugIn = async (engine: LabEngine, lab: Lab, host: LabHost): Promi
   const cable = running === undefined ? 'missing' : await cableOf(host, running);
   if (cable !== 'missing' && running !== undefined) await startPrograms(lab, host, running);
   if (cable === 'well') return 'unchanged';
-  if (cable === 'loose') await attachToSwitches(lab, host);
-  else await plugIn(lab, host, running ?? (await start(engine, host)));
+  const pid = running ?? (await start(engine, host));
+  if (pid === undefined) return 'done';
+  try {
+    await (cable === 'loose' ? attachToSwitches(lab, host) : plugIn(lab, host, pid));
+  } catch (error) {
+    // A BMC or a provider may cut the power at any moment. The host was on, and is off again, like a real one.
+    if (!(await endsSoon(pid))) throw error;
+  }
   return 'done';
 };
 
-/** @returns its first process */
-const start = async (engine: LabEngine, { container, disk }: LabHost): Promise<number> =>
+/** @returns its first process; undefined if its power was cut at once */
+const start = async (engine: LabEngine, { container, disk }: LabHost): Promise<number | undefined> =>
   engine.startHost(container, disk === undefined ? undefined : () => mountDisk(disk));
+
+/** A cut stops the disk a moment before it kills the processes. */
+const endsSoon = async (pid: number): Promise<boolean> => {
+  const hasEnded = (): boolean => !existsSync(`/proc/${pid}/ns/net`);
+  for (let count = 0; count < 20 && !hasEnded(); count += 1) await pass(100);
+  return hasEnded();
+};
 
 /** Starts the programs that run on this machine as long as the host does. @param pid its first process */
 const startPrograms = async (lab: Lab, host: LabHost, pid: number): Promise<void> => {

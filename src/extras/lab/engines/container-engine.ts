@@ -75,6 +75,9 @@ const powerOnScript = (beforeInit: readonly string[]): string =>
     'exec /sbin/init',
   ].join('\n');
 
+/** 128 and the number of SIGKILL. */
+const killedExitCode = '137';
+
 export const containerEngine = (quirks: EngineQuirks): LabEngine => {
   const { kind, global, systemd, onImage, rights, beforeInit, unpack, listedLabel } = quirks;
   const argv = (...words: string[]): string[] => [kind, ...global, ...words];
@@ -192,6 +195,8 @@ export const containerEngine = (quirks: EngineQuirks): LabEngine => {
       await runTool(argv('start', container));
       const pid = await pidOf(container);
       if (pid !== undefined) return pid;
+      const ended = await askTool(argv('container', 'inspect', '--format', '{{.State.ExitCode}}', container));
+      if (ended.stdout.trim() === killedExitCode) return undefined;
       const logs = await askTool(argv('logs', '--tail', '20', container));
       throw new LabError('lab/host-ended', {
         message: `${container} stopped immediately after it was powered on.`,
