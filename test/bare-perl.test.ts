@@ -9,7 +9,7 @@ import { hostFacts } from '../src/facts/fact-list.ts';
 import { arbiterState } from '../src/plan/arbiter-state.ts';
 import { desiredState } from '../src/plan/desired.ts';
 import { kindOf } from '../src/plan/elements/element-kind-list.ts';
-import { withoutContent } from '../src/subjects/websites/service-kind.ts';
+import { withoutContent } from '../src/subjects/service-kind.ts';
 
 const folder = path.join(import.meta.dirname, 'machines');
 

@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { siteContentProgram } from '../src/subjects/program-data/site-content.ts';
+import { siteContentProgram } from '../src/plan/elements/site-content.ts';
 
 export type Files = Readonly<Record<string, string>>;
 

@@ -9,9 +9,9 @@ import { desiredState } from '../src/plan/desired.ts';
 import type { Element } from '../src/plan/element.ts';
 import type { Inventory } from '../src/subjects/lifecycle.ts';
 import { siteFolder } from '../src/subjects/offsite/node-files.ts';
+import { withoutContent } from '../src/subjects/service-kind.ts';
 import type { Subject } from '../src/subjects/subject.ts';
 import { inventoryOf, subjects } from '../src/subjects/subject-list.ts';
-import { withoutContent } from '../src/subjects/websites/service-kind.ts';
 
 const head = `cluster: shop
 nodes: { one: 192.0.2.11, two: 192.0.2.12 }

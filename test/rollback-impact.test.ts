@@ -13,7 +13,7 @@ import { liveCib } from '../src/plan/live-cib.ts';
 import { makePlan } from '../src/plan/make-plan.ts';
 import type { Observed } from '../src/plan/observed.ts';
 import type { Step } from '../src/plan/step.ts';
-import { withoutContent } from '../src/subjects/websites/service-kind.ts';
+import { withoutContent } from '../src/subjects/service-kind.ts';
 import { backupTargetsOf } from '../src/work/history/journal.ts';
 import type { RestoreChange } from '../src/work/rollback/compare-with-backup.ts';
 import { cibUndo, type KeptEntry } from '../src/work/rollback/kept-entry.ts';

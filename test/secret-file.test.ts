@@ -19,7 +19,7 @@ import type { Plan } from '../src/plan/plan.ts';
 import { planText } from '../src/plan/plan-text.ts';
 import { digestOfSecrets, plainPlan } from '../src/plan/saved-plan.ts';
 import type { State } from '../src/plan/state.ts';
-import { withoutContent } from '../src/subjects/websites/service-kind.ts';
+import { withoutContent } from '../src/subjects/service-kind.ts';
 import { apply } from '../src/work/apply.ts';
 import { observe } from '../src/work/observe.ts';
 import { comparisonProgram } from '../src/work/rollback/compare-with-backup.ts';

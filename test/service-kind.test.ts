@@ -6,7 +6,7 @@ import type { Command } from '../src/command/command.ts';
 import type { ClusterConfig } from '../src/config/cluster-config.ts';
 import type { DrillContext } from '../src/extras/drills/drill.ts';
 import type { FileElement } from '../src/plan/element.ts';
-import type { ConfiguredKind } from '../src/subjects/websites/service-kind.ts';
+import type { ConfiguredKind } from '../src/subjects/service-kind.ts';
 import type { Judged } from '../src/work/status/judged.ts';
 import type { Observed } from '../src/work/status/observed.ts';
 

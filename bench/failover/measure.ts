@@ -1,10 +1,10 @@
 /** One fault on one setup: what visitors notice of it, and of its undoing. */
 import { loadavg } from 'node:os';
+import { servedByHeader } from '../../src/config/site-names.ts';
 import { analyse } from '../../src/extras/drills/analyse.ts';
 import { isSuccess, type Probe, startProbe } from '../../src/extras/drills/probe/start-probe.ts';
 import type { Lab } from '../../src/extras/lab/lab.ts';
 import type { Host } from '../../src/hosts/host.ts';
-import { servedByHeader } from '../../src/subjects/websites/sites.ts';
 import type { Fault } from './faults.ts';
 import { nodesOf, onHost, type Setup, type Site } from './setups.ts';
 

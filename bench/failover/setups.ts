@@ -5,10 +5,10 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { servedByHeader } from '../../src/config/site-names.ts';
 import { findLab } from '../../src/extras/lab/find-lab.ts';
 import type { Lab, LabHost } from '../../src/extras/lab/lab.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
-import { servedByHeader } from '../../src/subjects/websites/sites.ts';
 import { relais as program, timed } from '../beside/timed.ts';
 
 export interface Setup {

@@ -1,6 +1,7 @@
 /** Visitors of the soak's sites: they ask all the time, each by a new connection, whatever became of the last. */
+
+import { servedByHeader } from '../../src/config/site-names.ts';
 import { type Probe, startProbe } from '../../src/extras/drills/probe/start-probe.ts';
-import { servedByHeader } from '../../src/subjects/websites/sites.ts';
 import type { Place } from './place.ts';
 
 export interface Visit {

@@ -3,7 +3,7 @@ import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { Diagnostic, Place } from '../diagnostic/diagnostic.ts';
 import { backupsOf } from '../subjects/database/backups/wanted-backups.ts';
 import type { Engine } from '../subjects/database/engine.ts';
-import { engineOf } from '../subjects/database/engines.ts';
+import { engineOf } from '../subjects/database-engines.ts';
 import { listLeftOut } from './backup-gaps.ts';
 import type { Machine } from './open-hosts.ts';
 

@@ -3,16 +3,16 @@ import { readFile, realpath } from 'node:fs/promises';
 import path from 'node:path';
 import { secret } from '../command/secret.ts';
 import type { ClusterConfig, ServerConfig } from '../config/cluster-config.ts';
+import { kindNamed } from '../config/servers.ts';
 import type { SiteConfig } from '../config/site-config.ts';
 import { type Diagnostic, fault, isFault, note, type Place } from '../diagnostic/diagnostic.ts';
 import { rememberSource } from '../diagnostic/source-texts.ts';
 import { type ControllerFile, type ListedFolder, listFolder, type NamedBy } from '../hosts/controller-files.ts';
 import { type ControllerFolder, readFolder } from '../hosts/folder-content.ts';
 import { boundAddresses } from '../subjects/address/bound-address.ts';
+import { type ControllerContent, type ServiceKind, withoutContent } from '../subjects/service-kind.ts';
 import { serviceKinds } from '../subjects/service-kinds.ts';
 import { ownConfigurations } from '../subjects/websites/own-configurations.ts';
-import { kindNamed } from '../subjects/websites/servers.ts';
-import { type ControllerContent, type ServiceKind, withoutContent } from '../subjects/websites/service-kind.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { checkOwnCertificate } from './own-certificate.ts';
 

@@ -6,7 +6,7 @@ import { lockFile } from '../facts/last-apply.ts';
 import type { Host } from '../hosts/host.ts';
 import { desiredState } from '../plan/desired.ts';
 import { makePlan } from '../plan/make-plan.ts';
-import { withoutContent } from '../subjects/websites/service-kind.ts';
+import { withoutContent } from '../subjects/service-kind.ts';
 import { observe } from '../work/observe.ts';
 import { reportTo } from './action-context.ts';
 import { applyPlan } from './apply.ts';

@@ -7,7 +7,7 @@ import type { Observed } from '../plan/observed.ts';
 import { passwordFile } from '../subjects/fencing/devices-in-file.ts';
 import { notifyTargets } from '../subjects/notify/program.ts';
 import { secretsFile } from '../subjects/provider/provider-elements.ts';
-import { providerKind } from '../subjects/provider/provider-kinds.ts';
+import { providerKind } from '../subjects/provider-kinds.ts';
 import type { ActionContext, ActionEnvironment } from './action-context.ts';
 import { completeOffsite, howToTell, whyUnknown, withOffsiteSecrets } from './offsite-password.ts';
 

@@ -1,10 +1,10 @@
 /** Restores files that were deleted in a copied folder, from the nodes that keep them. */
 import { command } from '../command/command.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
+import { writtenFolder } from '../config/site-names.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import type { Host } from '../hosts/host.ts';
 import { type KeptFile, listDeleted, readDeleted, restoreDeleted } from '../subjects/program-data/deleted-files.ts';
-import { writtenFolder } from '../subjects/program-data/written-folder.ts';
 import { copiedFolders } from '../subjects/uploads/copied-folder.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { hostFault, openHosts } from './open-hosts.ts';

@@ -2,7 +2,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { ServiceConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault, warning } from '../diagnostic/diagnostic.ts';
-import type { ControllerContent } from '../subjects/websites/service-kind.ts';
+import type { ControllerContent } from '../subjects/service-kind.ts';
 
 /** Warn three weeks before a certificate expires. */
 const soonMs = 21 * 86_400_000;

@@ -1,9 +1,9 @@
 /** Requests a page from this machine, as a visitor does. Headers of the answer name the node and the site. */
 
 import type { ClusterConfig } from '../config/cluster-config.ts';
+import { type PageQuery, pagesOf } from '../config/pages.ts';
+import { servedByHeader, servedSiteHeader } from '../config/site-names.ts';
 import { askPage } from '../hosts/ask-page.ts';
-import { type PageQuery, pagesOf } from '../subjects/websites/pages.ts';
-import { servedByHeader, servedSiteHeader } from '../subjects/websites/sites.ts';
 import type { PageAnswer } from '../work/status/cluster-status.ts';
 
 export type PageAsker = (query: PageQuery) => Promise<PageAnswer>;

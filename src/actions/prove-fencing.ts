@@ -3,12 +3,12 @@
 import { setTimeout as pass } from 'node:timers/promises';
 import { type CommandResult, command, withTimeout } from '../command/command.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
+import { pagesOf } from '../config/pages.ts';
 import { type Diagnostic, fault, isFault } from '../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../hosts/host.ts';
 import { type Report, stream } from '../progress/progress.ts';
 import { runStep } from '../progress/run-step.ts';
 import { failedTrial, fencedAttribute } from '../subjects/fencing/findings.ts';
-import { pagesOf } from '../subjects/websites/pages.ts';
 import type { ClusterStatus } from '../work/status/cluster-status.ts';
 import { observeStatus } from '../work/status/observe-status.ts';
 import { obstaclesTo } from '../work/status/take-away.ts';

@@ -2,12 +2,12 @@
 
 import path from 'node:path';
 import type { ClusterConfig } from '../config/cluster-config.ts';
+import { withOwnLogs } from '../config/error-log.ts';
 import { type ReadConfig, readConfig } from '../config/read-config.ts';
 import { inOrder, isFault } from '../diagnostic/diagnostic.ts';
 import { rememberSource } from '../diagnostic/source-texts.ts';
 import { checkIds } from '../plan/check-ids.ts';
 import { expand } from '../subjects/expand.ts';
-import { withOwnLogs } from '../subjects/websites/error-log.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { readSource, wrongFormat } from './read-source.ts';
 

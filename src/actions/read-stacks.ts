@@ -2,11 +2,11 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { ClusterConfig, ServiceConfig } from '../config/cluster-config.ts';
+import { portsOf, serversOf } from '../config/servers.ts';
 import type { Claimant } from '../subjects/compose/clashes.ts';
 import type { Disk } from '../subjects/compose/disk.ts';
 import { makeStack } from '../subjects/compose/make-stack.ts';
 import { BadText } from '../subjects/compose/variables.ts';
-import { portsOf, serversOf } from '../subjects/websites/servers.ts';
 
 const mostBytes = 1 << 20;
 

@@ -6,7 +6,7 @@ import { arbiterHost } from '../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../hosts/host.ts';
 import { databaseProgram } from '../subjects/database/database-fact.ts';
-import { engineOf } from '../subjects/database/engines.ts';
+import { engineOf } from '../subjects/database-engines.ts';
 import type { ClusterStatus } from '../work/status/cluster-status.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { openHost, openHosts } from './open-hosts.ts';

@@ -12,7 +12,7 @@ import { packTar, type SmallFile } from '../hosts/tar.ts';
 import { hideSecrets, redact } from '../plan/record/redact.ts';
 import { expand } from '../subjects/expand.ts';
 import { notifyKinds } from '../subjects/notify/notify-schema.ts';
-import { providerKinds } from '../subjects/provider/provider-kinds.ts';
+import { providerKinds } from '../subjects/provider-kinds.ts';
 import { unitsOf } from '../subjects/subject-list.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { withPasswords } from './fencing-passwords.ts';

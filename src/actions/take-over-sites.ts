@@ -3,10 +3,10 @@ import { script, withTimeout } from '../command/command.ts';
 import { quote } from '../command/quote.ts';
 import type { NewFile, NewSite } from '../config/new-file.ts';
 import { type Diagnostic, fault, note, warning } from '../diagnostic/diagnostic.ts';
+import { readVirtualHost, type VirtualHost } from '../formats/virtual-hosts.ts';
 import { type Host, HostError } from '../hosts/host.ts';
 import { hostDiagnostic } from '../hosts/host-diagnostic.ts';
 import { whyNotCopied } from '../subjects/uploads/folder-rules.ts';
-import { readVirtualHost, type VirtualHost } from '../subjects/websites/virtual-hosts.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { loginTo, openHost } from './open-hosts.ts';
 

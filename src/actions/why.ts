@@ -1,9 +1,10 @@
 /** Explains the last moves of services from the journals of the nodes. */
+
+import { addressId } from '../config/address-id.ts';
 import type { ClusterConfig, ServiceConfig } from '../config/cluster-config.ts';
+import { serverId, serverOf, serversOf } from '../config/servers.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../hosts/host.ts';
-import { addressId } from '../subjects/address/address-resource.ts';
-import { serverId, serverOf, serversOf } from '../subjects/websites/servers.ts';
 import { journalQuery } from '../work/journal-events.ts';
 import type { Told } from '../work/move-cause.ts';
 import { type Move, tellMoves } from '../work/story.ts';

@@ -1,10 +1,10 @@
 /** Checks each machine: Debian release, clock, disk space, memory and the state of dpkg. */
 import type { ClusterConfig } from '../config/cluster-config.ts';
+import { serversOf } from '../config/servers.ts';
 import { type Diagnostic, fault, note, warning } from '../diagnostic/diagnostic.ts';
 import { takesPackages, timeService } from '../facts/machine.ts';
 import { installMarker, installUnit } from '../facts/packages.ts';
 import { printableLine } from '../hosts/printable.ts';
-import { serversOf } from '../subjects/websites/servers.ts';
 import type { Check, CheckedNode } from './check.ts';
 
 /** Every node runs a supported Debian release. */

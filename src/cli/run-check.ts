@@ -2,8 +2,8 @@
 import { checkCluster, type FaultBudget } from '../actions/check.ts';
 import { type Diagnostic, isFault } from '../diagnostic/diagnostic.ts';
 import { printMs } from '../plan/impact/fault-budget.ts';
+import { gradeText } from '../plan/impact/fencing-grade.ts';
 import type { Progress } from '../progress/progress.ts';
-import { gradeText } from '../subjects/fencing/fencing-grade.ts';
 import type { CliContext } from './cli-context.ts';
 import { ofFencing } from './load-config.ts';
 import { actionContext } from './prepare-plan.ts';

@@ -6,7 +6,7 @@ import type { ComposeConfig } from '../subjects/compose/compose-schema.ts';
 import type { DatabaseConfig } from '../subjects/database/database-config.ts';
 import type { JobConfig } from '../subjects/jobs/job-config.ts';
 import type { Store } from '../subjects/offsite/store-address.ts';
-import type { ProviderName } from '../subjects/provider/provider-kinds.ts';
+import type { ProviderName } from '../subjects/provider-kinds.ts';
 import type { SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
 import type { WorkerConfig } from '../subjects/workers/worker-config.ts';
 import type { ExpectedUrl, SiteConfig } from './site-config.ts';

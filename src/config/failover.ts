@@ -1,8 +1,8 @@
 /** Converts a failover profile to Corosync's timings (see docs/decisions/relais-yaml.md). */
 import type { Place } from '../diagnostic/diagnostic.ts';
-import { deviceTimings } from '../subjects/arbiter/corosync-device.ts';
 import type { FailoverConfig } from './cluster-config.ts';
 import { parseDuration } from './grammar/grammar.ts';
+import { deviceTimings } from './lost-node-timings.ts';
 import type { FileContent } from './schema/file-schema.ts';
 
 type Written = NonNullable<FileContent['failover']>;

@@ -6,11 +6,10 @@ import type { PacemakerPart } from '../pacemaker/read-sections.ts';
 import { fencingDelayMs, isFalse, propertyPair } from '../pacemaker/settings.ts';
 import { fenceDevicesIn, switchOffMs, writtenOut } from '../subjects/fencing/devices-in-file.ts';
 import type { PasswordSource } from '../subjects/fencing/fencing-schema.ts';
-import { watchdogTimings } from '../subjects/fencing/watchdog.ts';
 import { notifyKinds } from '../subjects/notify/notify-schema.ts';
 import { makeOffsite } from '../subjects/offsite/make-offsite.ts';
 import { slowestMoveMs } from '../subjects/provider/move-time.ts';
-import { providerKind, providerNames } from '../subjects/provider/provider-kinds.ts';
+import { providerKind, providerNames } from '../subjects/provider-kinds.ts';
 import type {
   ArbiterConfig,
   BackendConfig,
@@ -23,6 +22,7 @@ import type {
   SshConfig,
 } from './cluster-config.ts';
 import { readFailover } from './failover.ts';
+import { watchdogTimings } from './lost-node-timings.ts';
 import { besideFile, makeServer, makeService } from './make-service.ts';
 import type { FileContent } from './schema/file-schema.ts';
 import type { YamlText } from './yaml-text.ts';

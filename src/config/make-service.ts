@@ -1,18 +1,16 @@
 /** Makes the services of a ClusterConfig: their addresses, certificates, servers and sites. */
+
 import path from 'node:path';
 import type { Place } from '../diagnostic/diagnostic.ts';
 import { familyOf, parseIp, printIp } from '../net/ip.ts';
 import { type ComposeContent, composeConfigOf, stackUnit, volumesFolder } from '../subjects/compose/compose-schema.ts';
-import { databaseConfigOf } from '../subjects/database/database-config.ts';
-import { jobConfigsOf } from '../subjects/jobs/make-jobs.ts';
+import { makeDataAndWork } from '../subjects/field-list.ts';
 import { programNamed } from '../subjects/packaged/program-list.ts';
 import { withPrograms } from '../subjects/packaged/program-sites.ts';
-import { writtenFolder } from '../subjects/program-data/written-folder.ts';
 import { serviceKinds } from '../subjects/service-kinds.ts';
 import type { TlsContent } from '../subjects/tls/tls-schema.ts';
 import { optionsOf, pathOf, type SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
 import type { SitesContent } from '../subjects/websites/sites-schema.ts';
-import { workerConfigsOf } from '../subjects/workers/workers-schema.ts';
 import type {
   ClusterConfig,
   NodeConfig,
@@ -24,6 +22,7 @@ import type {
 import { isYes } from './schema/fields.ts';
 import type { FileContent } from './schema/file-schema.ts';
 import type { DrillPage, SiteConfig } from './site-config.ts';
+import { writtenFolder } from './site-names.ts';
 import type { YamlText } from './yaml-text.ts';
 
 type ServiceContent = NonNullable<FileContent['services']>[string];
@@ -42,7 +41,6 @@ export const makeService = (
     : [makeAddress(service.address, yaml.valuePlace([...at, 'address']))];
   if (address === undefined) return undefined;
   const server = makeServer(service, nodes, yaml, file, at);
-  const around = { name, server, backends };
   return withPrograms({
     name,
     address,
@@ -52,10 +50,7 @@ export const makeService = (
     tls: makeTls(service.tls, file, yaml.keyPlace([...at, 'tls'])),
     sync: withVolumes(name, copiedFolders(service.sync?.map(pathOf), server), server),
     syncOptions: syncOptionsOf(optionsOf(service.sync), server),
-    database: databaseConfigOf(service.database, () => yaml.keyPlace(['services', name, 'database'])),
-    jobs: jobConfigsOf(service.jobs, around, (job) => yaml.keyPlace([...at, 'jobs', job])),
-    workers: workerConfigsOf(service.workers, around, (worker) => yaml.keyPlace([...at, 'workers', worker])),
-    valkey: isYes(service.valkey) ? yaml.keyPlace([...at, 'valkey']) : undefined,
+    ...makeDataAndWork(service, { name, server, backends }, (...below) => yaml.keyPlace([...at, ...below])),
     replaces: service.replaces,
     place: yaml.keyPlace(at),
   });

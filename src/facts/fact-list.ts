@@ -1,6 +1,5 @@
 /** All facts that are read from a machine before it is changed. A new one is a file here or in its subject, and a line here. */
 import { firewall } from '../subjects/firewall/firewall-fact.ts';
-import { releaseState } from '../subjects/updates/releases.ts';
 import { configurationFaults } from '../subjects/websites/configurations-fact.ts';
 import { bootAddresses } from './boot-addresses.ts';
 import { madePrimitives } from './cib.ts';
@@ -10,6 +9,7 @@ import { brokenMarks } from './files.ts';
 import { clock, container, diskRoom, memory, nodeName, osRelease } from './machine.ts';
 import { claimedAddresses, links, sockets } from './network.ts';
 import { brokenPackages, dpkgLock, packages } from './packages.ts';
+import { releaseState } from './releases.ts';
 import { units } from './units.ts';
 
 export const hostFacts = {

@@ -5,10 +5,9 @@
 import { command, script, withTimeout } from '../command/command.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
+import { qdeviceUnit, sbdUnit } from '../facts/cluster-units.ts';
 import type { CorosyncChange } from '../formats/corosync/diff-corosync-conf.ts';
-import { qdeviceUnit } from '../subjects/arbiter/arbiter-names.ts';
-import { namesDevice } from '../subjects/arbiter/quorum-device.ts';
-import { sbdUnit } from '../subjects/fencing/watchdog.ts';
+import { namesDevice } from './corosync-device.ts';
 import type { Change } from './element-kind.ts';
 import { unitKind } from './elements/unit.ts';
 import { maintenanceModeIn, maintenanceOffStep, maintenanceOnStep } from './maintenance-mode.ts';

@@ -2,6 +2,7 @@
 
 import type { ClusterConfig, NodeConfig } from '../config/cluster-config.ts';
 import { hasOpenTie } from '../config/corosync-conf.ts';
+import { watchdogTimings } from '../config/lost-node-timings.ts';
 import { corosyncConfFile } from '../facts/corosync.ts';
 import { configuration, type Values } from '../formats/cib/build.ts';
 import type { Configuration } from '../formats/cib/model/cib.ts';
@@ -13,9 +14,8 @@ import {
   withoutOfPacemaker,
 } from '../pacemaker/settings.ts';
 import { expand } from '../subjects/expand.ts';
-import { watchdogTimings } from '../subjects/fencing/watchdog.ts';
+import type { ControllerContent } from '../subjects/service-kind.ts';
 import { subjects } from '../subjects/subject-list.ts';
-import type { ControllerContent } from '../subjects/websites/service-kind.ts';
 import { desiredCorosync } from './desired-corosync.ts';
 import type { Element, Expansion } from './element.ts';
 import { kindOf } from './elements/element-kind-list.ts';

@@ -1,22 +1,22 @@
 /** Removes objects of relais that are no longer needed on a node, after the services have stopped using them. Manual changes are kept in a copy. */
 import { posix } from 'node:path';
 import { type Command, script } from '../command/command.ts';
+import { addressId } from '../config/address-id.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, note, type Place } from '../diagnostic/diagnostic.ts';
 import type { Configuration } from '../formats/cib/model/cib.ts';
-import { addressId } from '../subjects/address/address-resource.ts';
-import { removeContent } from '../subjects/program-data/site-content.ts';
-import { kindsReading, reloadCommand, reloadImpact, testCommand } from '../subjects/websites/restart/server-reload.ts';
-import type { ConfiguredKind } from '../subjects/websites/service-kind.ts';
+import type { ConfiguredKind } from '../subjects/service-kind.ts';
 import type { Element } from './element.ts';
 import type { Change } from './element-kind.ts';
 import { takeBlockAway } from './elements/block.ts';
 import { kindOf } from './elements/element-kind-list.ts';
+import { removeContent } from './elements/site-content.ts';
 import { type Staying, siteNames, siteStops } from './gone-sites.ts';
 import { primitivesOf } from './impact/parts.ts';
 import type { Observed, ObservedNode } from './observed.ts';
 import { goneElements } from './record/applied.ts';
 import { elementDigest } from './record/made.ts';
+import { kindsReading, reloadCommand, reloadImpact, testCommand } from './servers/server-reload.ts';
 import type { State } from './state.ts';
 import type { BackupTarget, ServiceImpact, Step } from './step.ts';
 

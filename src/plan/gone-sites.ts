@@ -1,6 +1,6 @@
 /** Finds sites that visitors lose, because their names are no longer in the file. Other changes of a site do not matter. */
 import type { ClusterConfig } from '../config/cluster-config.ts';
-import { documentRoot } from '../subjects/websites/sites.ts';
+import { documentRoot } from '../config/site-names.ts';
 import type { Applied } from './record/applied.ts';
 import type { ServiceImpact } from './step.ts';
 

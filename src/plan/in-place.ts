@@ -6,10 +6,10 @@
  * them with the new definition, and finds them running.
  */
 import { script, withTimeout } from '../command/command.ts';
+import { isAddressAgent } from '../config/address-id.ts';
 import { type CibEdit, editConfiguration, sectionOf } from '../formats/cib/edit/edit-cib.ts';
 import type { Configuration } from '../formats/cib/model/cib.ts';
 import type { Primitive, Resource } from '../formats/cib/model/resources.ts';
-import { isAddressAgent } from '../subjects/address/address-resource.ts';
 import { commitStep } from './cib-steps.ts';
 import type { Comparison } from './compare.ts';
 import { primitivesOf } from './impact/parts.ts';

@@ -1,12 +1,12 @@
 /** Finds the line of the file that requires an object of the configuration. */
 
 import type { ClusterConfig } from '../config/cluster-config.ts';
+import { serverClone, serverId, serversOf } from '../config/servers.ts';
 import type { Place } from '../diagnostic/diagnostic.ts';
 import type { Item } from '../formats/cib/codec/codec.ts';
 import { type CibObject, topObjects } from '../formats/cib/edit/edit-cib.ts';
 import type { Configuration } from '../formats/cib/model/cib.ts';
 import type { PlaceOf } from '../formats/cib/version/rewrite.ts';
-import { serverClone, serverId, serversOf } from '../subjects/websites/servers.ts';
 
 /** For a top-level object, returns its own line in the file, or the line of its service. */
 export const topOrigin = (config: ClusterConfig, object: CibObject): Place =>

@@ -2,9 +2,10 @@
  * Prints a whole plan for people: the differences of each node, the steps, and at the end the effect on the services, so that it is visible on the
  * terminal after a long text. It is sorted, so that equal plans have equal texts. For a short version, see plan-summary.ts.
  */
-import { gradeText } from '../subjects/fencing/fencing-grade.ts';
+
 import type { Difference, UnreachableNode } from './difference.ts';
 import type { ExpectedGap } from './impact/expected-gap.ts';
+import { gradeText } from './impact/fencing-grade.ts';
 import type { Effect, Impact } from './impact/impact.ts';
 import { isEmpty, type Plan } from './plan.ts';
 import { causeWords } from './record/cause.ts';

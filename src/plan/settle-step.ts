@@ -1,7 +1,7 @@
 /** The last step of every apply. It succeeds only if the cluster is complete and the pages answer. */
 
+import { addressId } from '../config/address-id.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
-import { addressId } from '../subjects/address/address-resource.ts';
 import type { Step } from './step.ts';
 
 /** @param missing names of unreachable nodes, @param leaving names of nodes that are removed from the cluster afterwards. */

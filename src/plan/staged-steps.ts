@@ -5,11 +5,11 @@ import { secret } from '../command/secret.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { Place } from '../diagnostic/diagnostic.ts';
 import { corosyncConfFile } from '../facts/corosync.ts';
-import { readerOf } from '../subjects/websites/restart/server-reload.ts';
-import type { ConfiguredKind } from '../subjects/websites/service-kind.ts';
-import { findProgram, startedProgram } from '../subjects/websites/unit/started-program.ts';
+import type { ConfiguredKind } from '../subjects/service-kind.ts';
 import type { Element, FileElement, LinkElement, ServerCertificateElement } from './element.ts';
 import type { Change } from './element-kind.ts';
+import { readerOf } from './servers/server-reload.ts';
+import { findProgram, startedProgram } from './servers/started-program.ts';
 import type { State } from './state.ts';
 import type { Step } from './step.ts';
 

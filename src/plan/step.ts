@@ -76,7 +76,7 @@ export interface RestartedServer {
   /** Its node attribute, and its resource. */
   readonly ready: string;
   readonly resource: string;
-  /** The answer that is expected of the new version, if the cluster does not know it yet: see expectationText in src/subjects/websites/agent/unit-agent.ts. */
+  /** The answer that is expected of the new version, if the cluster does not know it yet: see expectationText in src/plan/servers/unit-agent.ts. */
   readonly expects: string;
 }
 

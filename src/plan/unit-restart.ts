@@ -4,21 +4,15 @@
  * configuration at the same time, because the port may have changed.
  */
 import type { ClusterConfig } from '../config/cluster-config.ts';
-import { expectationFile } from '../subjects/websites/agent/unit-agent.ts';
-import { readerOf } from '../subjects/websites/restart/server-reload.ts';
-import {
-  holdsAddress,
-  newExpectation,
-  primitiveOf,
-  type ServerState,
-  stateOn,
-} from '../subjects/websites/restart/server-state.ts';
-import { readyAttribute, runsOnce, type Server, serverId, serversOf } from '../subjects/websites/servers.ts';
-import { documentRoot } from '../subjects/websites/sites.ts';
+import { readyAttribute, runsOnce, type Server, serverId, serversOf } from '../config/servers.ts';
+import { documentRoot } from '../config/site-names.ts';
 import type { FileElement, LinkElement, TreeElement } from './element.ts';
 import { kindOf } from './elements/element-kind-list.ts';
 import type { LiveCib } from './live-cib.ts';
 import { namesThere, type Observed } from './observed.ts';
+import { readerOf } from './servers/server-reload.ts';
+import { holdsAddress, newExpectation, primitiveOf, type ServerState, stateOn } from './servers/server-state.ts';
+import { expectationFile } from './servers/unit-agent.ts';
 import type { State } from './state.ts';
 import type { RestartAction, RestartedServer, Step } from './step.ts';
 

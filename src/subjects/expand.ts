@@ -2,8 +2,8 @@
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { Expansion } from '../plan/element.ts';
 import { agentFiles } from './agent-files.ts';
+import { type ControllerContent, withoutContent } from './service-kind.ts';
 import { inventoryOf, serversFirst, subjects } from './subject-list.ts';
-import { type ControllerContent, withoutContent } from './websites/service-kind.ts';
 
 /** @param content not needed for IDs, packages and constraints. */
 export const expand = (config: ClusterConfig, content: ControllerContent = withoutContent): Expansion => ({

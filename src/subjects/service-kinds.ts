@@ -3,10 +3,10 @@
  * src/config/injection.test.ts. test/service-kind.test.ts shows what follows from it.
  */
 import { compose } from './compose/compose.ts';
+import type { ConfiguredKind, ServiceKind } from './service-kind.ts';
 import { apache } from './websites/apache/apache.ts';
 import { haproxy } from './websites/haproxy/haproxy.ts';
 import { nginx } from './websites/nginx/nginx.ts';
-import type { ConfiguredKind, ServiceKind } from './websites/service-kind.ts';
 import { unit } from './websites/unit/unit.ts';
 
 export const serviceKinds: readonly ServiceKind[] = [apache, nginx, haproxy, unit, compose];

@@ -1,4 +1,5 @@
 /** A subject's part of `relais status`. It is the file status.ts in the subject's folder. */
+import type { Diagnostic } from '../diagnostic/diagnostic.ts';
 import type { Fact } from '../facts/fact.ts';
 import type { ClusterStatus } from '../work/status/cluster-status.ts';
 import type { Find, Shown } from '../work/status/judged.ts';
@@ -18,11 +19,18 @@ export interface StatusPart {
   readonly preventsTakeover?: readonly string[];
   /** Codes of its findings with which the cluster does not survive the failure of a node. */
   readonly preventsFailover?: readonly string[];
+  /** Codes that the end of an apply treats specially. It waits for all other warnings and errors to go, and is undone if an error stays. */
+  readonly afterApply?: Readonly<Partial<Record<AfterApply, readonly string[]>>>;
+  /** Whether one of its findings explains another finding, whose own remedy would not help. That one is not shown. */
+  readonly explains?: (finding: Diagnostic, all: readonly Diagnostic[]) => boolean;
   /** Its keys of `status --output json`. */
   readonly summary?: (observed: Observed) => Partial<Shown>;
   /** Its lines in the text, as cells. Subjects may share a label. */
   readonly rows?: { readonly label: string; readonly of: (status: ClusterStatus) => readonly (readonly string[])[] };
 }
+
+/** `lasts`: waiting does not change this warning. `harmless`: nor this error, which is no reason to undo. `hopeless`: an error for which it is undone at once. */
+export type AfterApply = 'lasts' | 'harmless' | 'hopeless';
 
 type Facts = Readonly<Record<string, Fact<unknown>>>;
 

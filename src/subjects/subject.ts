@@ -1,8 +1,10 @@
 /** A subject of relais.yaml: what it needs on the nodes, the arbiter and in the cluster, and its part in each command. It is a folder here and a line in subject-list.ts. */
+
 import type { Check } from '../checks/check.ts';
 import type { ClusterConfig, NodeConfig } from '../config/cluster-config.ts';
 import type { ConfigurationRule } from '../config/configuration-rules/configuration-rule.ts';
 import type { Rule } from '../config/draft.ts';
+import type { Diagnostic } from '../diagnostic/diagnostic.ts';
 import type { Values } from '../formats/cib/build.ts';
 import type { Alert } from '../formats/cib/model/cib.ts';
 import type { Constraint } from '../formats/cib/model/constraints.ts';
@@ -10,9 +12,10 @@ import type { Resource } from '../formats/cib/model/resources.ts';
 import type { Element, Opening, UnitElement } from '../plan/element.ts';
 import type { Change, SomeKind } from '../plan/element-kind.ts';
 import type { Step } from '../plan/step.ts';
+import type { StepContext } from '../work/steps/step-context.ts';
 import type { Compared, Planned } from './compared.ts';
 import type { Inventory, Lifecycle } from './lifecycle.ts';
-import type { ControllerContent } from './websites/service-kind.ts';
+import type { ControllerContent } from './service-kind.ts';
 
 export interface Subject extends Installation, Lifecycle {
   readonly name: string;
@@ -37,6 +40,8 @@ export interface Installation {
   ) => readonly Element[];
   /** Kinds of elements that only this subject has. */
   readonly kinds?: readonly SomeKind[];
+  /** Carries out the kinds of actions that only its steps have. */
+  readonly runners?: Runners;
   /** Units of one node that need Corosync, and that Pacemaker needs. */
   readonly unitsBeforePacemaker?: (config: ClusterConfig, node: NodeConfig) => readonly UnitElement[];
   /** Ports that must be open on one node. */
@@ -57,6 +62,11 @@ export interface Installation {
   /** Steps that test on the nodes whether the plan will work, before the cluster is changed. */
   readonly proofs?: (planned: Planned) => readonly Step[];
 }
+
+/** Each returns undefined if the step succeeded. */
+export type Runners = { readonly [K in Step['action']['kind']]?: Runner<Extract<Step['action'], { kind: K }>> };
+
+export type Runner<A> = (step: Step, action: A, context: StepContext) => Promise<Diagnostic | undefined>;
 
 /** Data that were set aside instead of deleted: see set-aside/set-aside.pl. */
 export interface Kept {

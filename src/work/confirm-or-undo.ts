@@ -1,10 +1,10 @@
 /** The end of an apply with rollback timers: its changes are kept or undone, and an undo is checked. */
 
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
+import { qdeviceUnit } from '../facts/cluster-units.ts';
 import { leftHeld } from '../plan/maintenance-mode.ts';
 import type { Report } from '../progress/progress.ts';
 import { runStep } from '../progress/run-step.ts';
-import { qdeviceUnit } from '../subjects/arbiter/arbiter-names.ts';
 import type { ApplyResult, StepRecord } from './apply.ts';
 import { backToForce } from './history/last-apply-notices.ts';
 import type { RollbackTimer } from './rollback-timer/rollback-timer.ts';

@@ -1,9 +1,9 @@
 /** Clears failures in Pacemaker, so that it tries to start the resources on that node again. */
 import { command, withTimeout } from '../command/command.ts';
 import type { Host } from '../hosts/host.ts';
-import { isFenceDevice } from '../subjects/fencing/findings.ts';
 import { type Failure, forgetFailure } from './forget-failure.ts';
 import type { ClusterStatus, ResourceStatus } from './status/cluster-status.ts';
+import { isFenceDevice } from './status/cluster-status.ts';
 import type { ClusterView } from './status/queries/cluster-view.ts';
 
 /**

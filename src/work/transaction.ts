@@ -5,7 +5,6 @@ import { type Diagnostic, fault, note } from '../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../hosts/host.ts';
 import { type Step, type Wave, waves } from '../plan/step.ts';
 import type { Report } from '../progress/progress.ts';
-import { restoreVersion } from '../subjects/websites/restart/restart-servers.ts';
 import type { StepRecord, Watch } from './apply.ts';
 import { compareAfterUndo, confirmOrRollBack, filesBack } from './confirm-or-undo.ts';
 import type { HistoryTexts } from './history/begin-history.ts';
@@ -14,6 +13,7 @@ import type { Lock } from './lock/take-lock.ts';
 import { finishMaintenanceMode } from './rollback-timer/finish-maintenance-mode.ts';
 import { openRollbackTimer } from './rollback-timer/rollback-timer.ts';
 import { restoreUnread, type Unconfirmed } from './rollback-timer/timer-commands.ts';
+import { restoreVersion } from './steps/restart-servers.ts';
 
 export interface TransactionOptions {
   readonly hosts: ReadonlyMap<string, Host>;

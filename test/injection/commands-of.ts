@@ -11,7 +11,7 @@ import { makePlan } from '../../src/plan/make-plan.ts';
 import type { Observed } from '../../src/plan/observed.ts';
 import type { Action } from '../../src/plan/step.ts';
 import { firewallKind } from '../../src/subjects/firewall/firewall-kind.ts';
-import { withoutContent } from '../../src/subjects/websites/service-kind.ts';
+import { withoutContent } from '../../src/subjects/service-kind.ts';
 import { verifyCommand } from '../../src/work/complaints.ts';
 
 const noFirewall: Answer = { exitCode: 0, stdout: 'end\n', stderr: '', elapsedMs: 0 };

@@ -1,11 +1,11 @@
 /** A model of some nodes and their cluster: files, packages, units, the CIB; what survives a loss of power, and what doesn't. */
 
 import { cibFile } from '../../src/facts/cib.ts';
+import { qdeviceUnit } from '../../src/facts/cluster-units.ts';
 import { corosyncConfFile } from '../../src/facts/corosync.ts';
 import type { CorosyncItem } from '../../src/formats/corosync/conf.ts';
 import { parseCorosyncConf } from '../../src/formats/corosync/parse-corosync-conf.ts';
-import { qdeviceUnit } from '../../src/subjects/arbiter/arbiter-names.ts';
-import { namesDevice } from '../../src/subjects/arbiter/quorum-device.ts';
+import { namesDevice } from '../../src/plan/corosync-device.ts';
 import { apache } from '../../src/subjects/websites/apache/apache.ts';
 
 export type Entry =

@@ -6,12 +6,12 @@ import { cibFile } from '../../src/facts/cib.ts';
 import { corosyncConfFile } from '../../src/facts/corosync.ts';
 import { installMarker } from '../../src/facts/packages.ts';
 import { installScript } from '../../src/plan/elements/packages.ts';
+import { siteContentProgram } from '../../src/plan/elements/site-content.ts';
 import { letGo, withoutMaintenanceMode } from '../../src/plan/maintenance-mode.ts';
-import { siteContentProgram } from '../../src/subjects/program-data/site-content.ts';
+import { restartProgram } from '../../src/plan/servers/restart-program.ts';
+import { comparePages } from '../../src/plan/servers/server-pages.ts';
+import { reloadCommand, testCommand } from '../../src/plan/servers/server-reload.ts';
 import { apache } from '../../src/subjects/websites/apache/apache.ts';
-import { restartProgram } from '../../src/subjects/websites/restart/restart-program.ts';
-import { comparePages } from '../../src/subjects/websites/restart/server-pages.ts';
-import { reloadCommand, testCommand } from '../../src/subjects/websites/restart/server-reload.ts';
 import { parametersOf, textOf } from './command-words.ts';
 import {
   cibOf,

@@ -16,7 +16,7 @@ import type { Element } from '../../src/plan/element.ts';
 import { makePlan } from '../../src/plan/make-plan.ts';
 import type { Observed } from '../../src/plan/observed.ts';
 import type { State } from '../../src/plan/state.ts';
-import { withoutContent } from '../../src/subjects/websites/service-kind.ts';
+import { withoutContent } from '../../src/subjects/service-kind.ts';
 import { observe } from '../../src/work/observe.ts';
 import { textOf } from './command-words.ts';
 import { bareCluster } from './model-cluster.ts';

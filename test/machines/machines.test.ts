@@ -13,7 +13,7 @@ import { printCrm } from '../../src/extras/import/crmsh/print/print-crm.ts';
 import { arbiterState } from '../../src/plan/arbiter-state.ts';
 import { desiredState } from '../../src/plan/desired.ts';
 import type { Element } from '../../src/plan/element.ts';
-import { withoutContent } from '../../src/subjects/websites/service-kind.ts';
+import { withoutContent } from '../../src/subjects/service-kind.ts';
 
 const files = readdirSync(import.meta.dirname).filter((name) => name.endsWith('.yaml'));
 

@@ -20,7 +20,7 @@ import type { Plan } from '../../src/plan/plan.ts';
 import { planSummary } from '../../src/plan/plan-summary.ts';
 import { type Paint, planText } from '../../src/plan/plan-text.ts';
 import type { State } from '../../src/plan/state.ts';
-import { withoutContent } from '../../src/subjects/websites/service-kind.ts';
+import { withoutContent } from '../../src/subjects/service-kind.ts';
 import { caseDigest, readArbiter, readCase } from './read-case.ts';
 
 const here = import.meta.dirname;

@@ -21,7 +21,7 @@ import { seedCib } from '../../src/plan/seed-cib.ts';
 import type { State } from '../../src/plan/state.ts';
 import type { ArbiterSeen } from '../../src/subjects/arbiter/quorum-device.ts';
 import { firewallKind } from '../../src/subjects/firewall/firewall-kind.ts';
-import { withoutContent } from '../../src/subjects/websites/service-kind.ts';
+import { withoutContent } from '../../src/subjects/service-kind.ts';
 
 interface Otherwise extends Partial<Omit<ObservedNode, 'elements' | 'cib' | 'pacemaker'>> {
   /** Nothing of relais was ever there. */

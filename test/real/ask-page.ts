@@ -1,6 +1,7 @@
 /** A visitor's request for the site through its address. */
+
+import { servedByHeader } from '../../src/config/site-names.ts';
 import { askPage } from '../../src/hosts/ask-page.ts';
-import { servedByHeader } from '../../src/subjects/websites/sites.ts';
 import { serverName } from './two-nodes.ts';
 
 /** Status, serving node and size, or why there was no answer. */

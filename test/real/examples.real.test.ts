@@ -5,11 +5,11 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, write
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
+import { servedByHeader } from '../../src/config/site-names.ts';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
 import { askPage } from '../../src/hosts/ask-page.ts';
-import { servedByHeader } from '../../src/subjects/websites/sites.ts';
 import type { DrillResult } from '../../src/work/drill-result.ts';
 import type { ClusterStatus } from '../../src/work/status/cluster-status.ts';
 import { labForTests, networksForTests } from '../support/lab-for-tests.ts';

@@ -11,7 +11,7 @@ import { makePlan } from '../../src/plan/make-plan.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planSummary } from '../../src/plan/plan-summary.ts';
 import { type Paint, planText } from '../../src/plan/plan-text.ts';
-import { withoutContent } from '../../src/subjects/websites/service-kind.ts';
+import { withoutContent } from '../../src/subjects/service-kind.ts';
 import { caseDigest } from '../plans/read-case.ts';
 import { lookAt, observedIn, readRecorded } from './read-cluster.ts';
 

@@ -2,7 +2,7 @@
 
 import type { ClusterConfig } from '../../src/config/cluster-config.ts';
 import type { DrillContext } from '../../src/extras/drills/drill.ts';
-import { gradeOf } from '../../src/subjects/fencing/fencing-grade.ts';
+import { gradeOf } from '../../src/plan/impact/fencing-grade.ts';
 import type { ClusterStatus, NodeStatus } from '../../src/work/status/cluster-status.ts';
 
 const place = { file: 'relais.yaml', line: 1, column: 1 };

@@ -1,6 +1,8 @@
 /** An admin at a cluster of the model: looks at its status, types verbs of relais, and changes the file. */
 import { checkWork, type WorkWish } from '../../src/actions/planned-work/check-work.ts';
+import { addressId } from '../../src/config/address-id.ts';
 import type { ClusterConfig } from '../../src/config/cluster-config.ts';
+import { pagesOf } from '../../src/config/pages.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import { appliedFile } from '../../src/facts/last-apply.ts';
 import { parseCib, printCib } from '../../src/formats/cib/cib-xml.ts';
@@ -10,9 +12,7 @@ import { desiredState } from '../../src/plan/desired.ts';
 import { cibAfterWork, impactOfWork } from '../../src/plan/impact/planned-work.ts';
 import { makePlan } from '../../src/plan/make-plan.ts';
 import { parseApplied } from '../../src/plan/record/applied.ts';
-import { addressId } from '../../src/subjects/address/address-resource.ts';
-import { pagesOf } from '../../src/subjects/websites/pages.ts';
-import { withoutContent } from '../../src/subjects/websites/service-kind.ts';
+import { withoutContent } from '../../src/subjects/service-kind.ts';
 import { apply } from '../../src/work/apply.ts';
 import { observe } from '../../src/work/observe.ts';
 import { finishMaintenanceMode } from '../../src/work/rollback-timer/finish-maintenance-mode.ts';

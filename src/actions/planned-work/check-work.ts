@@ -4,9 +4,9 @@ import { fileWord } from '../../command/quote.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
 import { nearest } from '../../diagnostic/nearest.ts';
+import { releasesDiffer } from '../../facts/releases.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
 import type { PlannedWork } from '../../plan/impact/planned-work.ts';
-import { releasesDiffer } from '../../subjects/updates/findings.ts';
 import type { ClusterStatus, NodeStatus } from '../../work/status/cluster-status.ts';
 import { obstaclesTo, successorsOf, unfitFor } from '../../work/status/take-away.ts';
 

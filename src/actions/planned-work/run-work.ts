@@ -1,10 +1,10 @@
 /** Executes planned work, measures what visitors notice, and waits until the cluster is healthy. */
 
 import { type Command, script, withTimeout } from '../../command/command.ts';
+import { addressId } from '../../config/address-id.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { PlannedWork } from '../../plan/impact/planned-work.ts';
 import { runStep } from '../../progress/run-step.ts';
-import { addressId } from '../../subjects/address/address-resource.ts';
 import { databaseProgram } from '../../subjects/database/database-fact.ts';
 import type { ClusterStatus, Verdict } from '../../work/status/cluster-status.ts';
 import type { ActionContext } from '../action-context.ts';

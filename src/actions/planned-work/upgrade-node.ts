@@ -2,11 +2,11 @@
 
 import { type Command, script, withTimeout } from '../../command/command.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
+import { daemonUnits } from '../../facts/cluster-units.ts';
 import { installMarker, upgradeMarker } from '../../facts/packages.ts';
 import type { Host } from '../../hosts/host.ts';
 import { aptScript } from '../../plan/elements/packages.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
-import { daemonUnits } from '../../subjects/updates/updates.ts';
 import type { WorkContext } from './work-step.ts';
 
 export interface Upgradable {

@@ -2,12 +2,12 @@
 import { fileWord } from '../../command/quote.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
+import { releasesDiffer, releaseUnfinished } from '../../facts/releases.ts';
 import { HostError } from '../../hosts/host.ts';
 import type { Effect } from '../../plan/impact/impact.ts';
 import { onceItLasts, stream } from '../../progress/progress.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
-import { engineOf } from '../../subjects/database/engines.ts';
-import { releasesDiffer, releaseUnfinished } from '../../subjects/updates/findings.ts';
+import { engineOf } from '../../subjects/database-engines.ts';
 import { unitsInCluster } from '../../subjects/updates/updates.ts';
 import type { ClusterStatus, Verdict } from '../../work/status/cluster-status.ts';
 import { obstaclesTo } from '../../work/status/take-away.ts';

@@ -1,6 +1,6 @@
 /** Requests the services' pages during planned work, and reports what visitors noticed. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
-import { type PageQuery, pagesOf } from '../../subjects/websites/pages.ts';
+import { type PageQuery, pagesOf } from '../../config/pages.ts';
 import type { PageAnswer } from '../../work/status/cluster-status.ts';
 import type { PageAsker } from '../page-asker.ts';
 

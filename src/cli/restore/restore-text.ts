@@ -9,7 +9,7 @@ import { type Found, restoreHome } from '../../extras/restore/restore-program.ts
 import type { PreparedServer } from '../../extras/restore/single-server.ts';
 import { sizeText } from '../../extras/twin/describe-server.ts';
 import { sameIp } from '../../net/ip.ts';
-import { engines } from '../../subjects/database/engines.ts';
+import { engines } from '../../subjects/database-engines.ts';
 import { elapsed } from '../phrases.ts';
 
 export const whatComesBack = (prepared: Prepared): string => {

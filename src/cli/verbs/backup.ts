@@ -1,9 +1,9 @@
 /** `relais backup`: backups of the database, and what comes back from them. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { StartFlags } from '../../subjects/offsite/single-server/wishes.ts';
 import { answerPrograms } from '../answer-programs.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { BackupFlags, RestoreFlags } from '../run-backup.ts';
-import type { StartFlags } from '../run-backup-server.ts';
 import type { Verb } from '../verb.ts';
 
 const format = 'relais.backup/1';

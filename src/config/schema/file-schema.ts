@@ -1,24 +1,18 @@
 /**
- * The schema of relais.yaml. A new field is a line here or in the schema of its subject, and a value in ../cluster-config.ts, which ../make-config.ts fills. A file in
+ * The schema of relais.yaml. A new field is a line here or in src/subjects/field-list.ts, and a value in ../cluster-config.ts, which ../make-config.ts fills. A file in
  * ../injection.test.ts must have it, because hostile text is tried in all fields. Then print schema and reference again: `bin/relais schema > relais.schema.json;
  * npx vitest run --project quick test/reference.test.ts test/machines -u`.
  */
+
 import * as z from 'zod';
 import { corosyncOfNodeSchema } from '../../pacemaker/corosync.ts';
 import { nodeShape } from '../../pacemaker/nodes.ts';
 import { sectionShape } from '../../pacemaker/read-sections.ts';
-import { arbiterSchema } from '../../subjects/arbiter/arbiter-schema.ts';
-import { databaseSchema } from '../../subjects/database/database-schema.ts';
-import { fencingSchema } from '../../subjects/fencing/fencing-schema.ts';
-import { jobsSchema } from '../../subjects/jobs/jobs-schema.ts';
-import { notifySchema } from '../../subjects/notify/notify-schema.ts';
-import { offsiteSchema } from '../../subjects/offsite/offsite-schema.ts';
-import { providerNameSchema, providersSchema } from '../../subjects/provider/provider-schema.ts';
+import { dataAndWorkFields, quorumFields, upkeepFields } from '../../subjects/field-list.ts';
+import { providerNameSchema } from '../../subjects/provider/provider-schema.ts';
 import { serviceKinds } from '../../subjects/service-kinds.ts';
 import { tlsSchema } from '../../subjects/tls/tls-schema.ts';
-import { syncSchema } from '../../subjects/uploads/synced-folder-schema.ts';
 import { expectUrlSchema } from '../../subjects/websites/sites-schema.ts';
-import { workersSchema } from '../../subjects/workers/workers-schema.ts';
 import { nameOf, textOf } from '../grammar/grammar.ts';
 import {
   described,
@@ -113,15 +107,7 @@ const service = z.strictObject({
     'Runs the unit only on the node with the address, for programs that must not run twice. A move then takes as long as the start of the program. Default: no.',
     'yes',
   ).optional(),
-  sync: syncSchema.optional(),
-  database: databaseSchema.optional(),
-  jobs: jobsSchema.optional(),
-  workers: workersSchema.optional(),
-  valkey: described(
-    yesOrNo(),
-    'Valkey (Redis on Debian 12) for programs, at localhost:6379 of every node and without a password. All nodes have its data, and the one with the address accepts writes. Default: no.',
-    'yes',
-  ).optional(),
+  ...dataAndWorkFields,
   replaces: described(
     z.array(objectId).min(1),
     'Groups, resources and constraints that already exist in the cluster and that this service replaces, by their IDs. An apply stops and removes them, and then starts the service.',
@@ -184,8 +170,7 @@ export const fileSchema = z
       'cluster-ha',
     ),
     nodes: nodesSchema,
-    arbiter: arbiterSchema.optional(),
-    fencing: fencingSchema.optional(),
+    ...quorumFields,
     adopt: described(
       z.union([z.literal('all'), z.array(objectId)]),
       'Objects that already exist in the cluster and that relais may take over: all that are also in the file, or those with these IDs.',
@@ -193,19 +178,7 @@ export const fileSchema = z
     ).optional(),
     failover: failoverSchema.optional(),
     services: servicesSchema.optional(),
-    notify: notifySchema.optional(),
-    backups: offsiteSchema.optional(),
-    providers: providersSchema.optional(),
-    metrics: described(
-      z.enum(['textfile']),
-      'Each node writes the state of the cluster for Prometheus every 30 seconds, with the names of relais status --output prometheus. node_exporter (package prometheus-node-exporter) reads it.',
-      'textfile',
-    ).optional(),
-    updates: described(
-      z.enum(['unattended']),
-      'Lets unattended-upgrades and needrestart update and restart Corosync and Pacemaker, on all nodes and at any time. Default: updates wait for relais upgrade, which updates one node after the other.',
-      'unattended',
-    ).optional(),
+    ...upkeepFields,
     mayDiffer: mayDifferSchema.optional(),
     ...sectionShape,
   })

@@ -1,8 +1,8 @@
 /** The probe for a site's own form: sends numbered entries all the time, and searches for them afterwards. Drills and the demo count what is lost with it. */
 import { setTimeout as pass } from 'node:timers/promises';
 import type { ServiceConfig } from '../../config/cluster-config.ts';
+import { type PageQuery, pagesOf } from '../../config/pages.ts';
 import type { DrillPage } from '../../config/site-config.ts';
-import { type PageQuery, pagesOf } from '../../subjects/websites/pages.ts';
 
 /** Sends a form to the page, or reads the page. Returns undefined without a complete answer. */
 export type AskEntryPage = (form?: string) => Promise<{ readonly status: number; readonly text: string } | undefined>;

@@ -2,8 +2,8 @@
 import { command, script } from '../../command/command.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { faultBudgets } from '../../plan/impact/fault-budget.ts';
+import { reloadCommand } from '../../plan/servers/server-reload.ts';
 import { configuredKinds } from '../../subjects/service-kinds.ts';
-import { reloadCommand } from '../../subjects/websites/restart/server-reload.ts';
 import { type Drill, withServer } from './drill.ts';
 import { onNode, undoneWithin } from './run-on-node.ts';
 

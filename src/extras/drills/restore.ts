@@ -1,10 +1,10 @@
 /** Repairs the fault of a drill, and waits until the earlier state of the cluster is restored. */
 
 import { command } from '../../command/command.ts';
+import { addressId } from '../../config/address-id.ts';
+import { serverId, serverOf } from '../../config/servers.ts';
 import { HostError } from '../../hosts/host.ts';
 import { StepFailed } from '../../progress/run-step.ts';
-import { addressId } from '../../subjects/address/address-resource.ts';
-import { serverId, serverOf } from '../../subjects/websites/servers.ts';
 import type { Restored } from '../../work/drill-result.ts';
 import { forgetFailure } from '../../work/forget-failure.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';

@@ -1,11 +1,11 @@
 /** Runs the steps of a drill: check, measure, cause the fault, wait for the page, repair, evaluate. */
 
+import { pagesOf } from '../../config/pages.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { limitsOf, requestTimeoutMs } from '../../plan/impact/fault-budget.ts';
 import { type Progress, type Report, stream } from '../../progress/progress.ts';
 import { runStep, StepFailed, type StepName } from '../../progress/run-step.ts';
-import { pagesOf } from '../../subjects/websites/pages.ts';
 import type { DrillResult, EntryCount, Restored } from '../../work/drill-result.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 import { observeStatus } from '../../work/status/observe-status.ts';

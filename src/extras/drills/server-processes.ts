@@ -1,7 +1,7 @@
 /** Drills: the server behind a service dies or hangs, by signals to all processes of its unit. */
 import { type Command, command, script, withTimeout } from '../../command/command.ts';
+import { serverOf } from '../../config/servers.ts';
 import { faultBudgets } from '../../plan/impact/fault-budget.ts';
-import { serverOf } from '../../subjects/websites/servers.ts';
 import { type Drill, type DrillContext, withServer } from './drill.ts';
 import { onNode, undoneWithin } from './run-on-node.ts';
 

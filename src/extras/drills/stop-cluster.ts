@@ -1,8 +1,8 @@
 /** Drills: the cluster stops on the node while the machine runs: cleanly, killed, or with an address that can't be released. */
 import { command, script } from '../../command/command.ts';
+import { qdeviceUnit } from '../../facts/cluster-units.ts';
 import { faultBudgets } from '../../plan/impact/fault-budget.ts';
 import { agentsFolder } from '../../subjects/agent-files.ts';
-import { qdeviceUnit } from '../../subjects/arbiter/arbiter-names.ts';
 import type { Drill } from './drill.ts';
 import { inItsOwnUnit, onNode, undoneWithin } from './run-on-node.ts';
 

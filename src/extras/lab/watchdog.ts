@@ -5,7 +5,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { quote } from '../../command/quote.ts';
-import { sbdSettings, sbdUnit } from '../../subjects/fencing/watchdog.ts';
+import { sbdSettings, sbdUnit } from '../../facts/cluster-units.ts';
 import type { Lab, LabHost } from './lab.ts';
 import { labFolder } from './lab-folder.ts';
 import { checkedHostName } from './lab-names.ts';

@@ -10,12 +10,12 @@ import { type VisitorsSaw, watchVisitors } from '../../actions/planned-work/watc
 import type { CommandResult } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { addressesOf, arbiterHost } from '../../config/cluster-config.ts';
+import { type PageQuery, pagesOf } from '../../config/pages.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { runCommands } from '../../hosts/run-commands.ts';
 import { type Report, stream } from '../../progress/progress.ts';
 import { runStep, StepFailed, untilFailure } from '../../progress/run-step.ts';
-import { type PageQuery, pagesOf } from '../../subjects/websites/pages.ts';
 import type { PageAnswer } from '../../work/status/cluster-status.ts';
 import type { LeaveStep } from './leave-steps.ts';
 import { inTurn, lookAt } from './look.ts';

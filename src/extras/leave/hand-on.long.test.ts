@@ -23,7 +23,7 @@ import { readConfig } from '../../config/read-config.ts';
 import { desiredState } from '../../plan/desired.ts';
 import { keepRules } from '../../subjects/firewall/close-ports.ts';
 import { openMark } from '../../subjects/packaged/packaged-program.ts';
-import { withoutContent } from '../../subjects/websites/service-kind.ts';
+import { withoutContent } from '../../subjects/service-kind.ts';
 import { findPlainFiles, handOn as handOnCommand } from './plain-files.ts';
 
 const head = 'cluster: c\nnodes: { one: 192.0.2.11, two: 192.0.2.12 }\nfencing: none\nservices:\n';

@@ -2,7 +2,7 @@
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { arbiterHost } from '../../config/cluster-config.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
-import { engineOf } from '../../subjects/database/engines.ts';
+import { engineOf } from '../../subjects/database-engines.ts';
 import { standaloneParts } from '../../subjects/subject-list.ts';
 import type { LeavePlan } from './plan-leave.ts';
 

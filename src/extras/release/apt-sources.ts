@@ -1,5 +1,5 @@
 /** Rewrites apt's sources for the next release: sources.list(5), in both of its styles. */
-import type { ReleaseStep } from '../../subjects/updates/releases.ts';
+import type { ReleaseStep } from '../../facts/releases.ts';
 
 export interface NextSources {
   /** The text of each file, by path. */

@@ -2,7 +2,7 @@
 import { quote } from '../../command/quote.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
-import type { ReleaseStep } from '../../subjects/updates/releases.ts';
+import type { ReleaseStep } from '../../facts/releases.ts';
 import type { MachineSeen } from './look-at-machine.ts';
 
 export interface MachineJudged {

@@ -5,11 +5,11 @@ import { programText } from '../../command/program-text.ts';
 import { secret } from '../../command/secret.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
+import type { ReleaseStep } from '../../facts/releases.ts';
 import type { Host } from '../../hosts/host.ts';
 import { StepFailed } from '../../progress/run-step.ts';
-import { engineOf } from '../../subjects/database/engines.ts';
+import { engineOf } from '../../subjects/database-engines.ts';
 import { fencingPackages } from '../../subjects/fencing/fencing-elements.ts';
-import type { ReleaseStep } from '../../subjects/updates/releases.ts';
 import { type NextSources, nextSources } from './apt-sources.ts';
 
 export const ownSettings = programText(import.meta.url, './own-settings.sh');

@@ -8,11 +8,11 @@ import { lookAgain, type WorkContext } from '../../actions/planned-work/work-ste
 import type { Command } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
+import { type ReleaseState, type ReleaseStep, releaseState } from '../../facts/releases.ts';
 import type { Host } from '../../hosts/host.ts';
 import { runCommands } from '../../hosts/run-commands.ts';
 import { stream } from '../../progress/progress.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
-import { type ReleaseState, type ReleaseStep, releaseState } from '../../subjects/updates/releases.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 import { whyUnhealthy } from '../../work/status/take-away.ts';
 

@@ -4,12 +4,13 @@ import { hostOf } from '../../actions/planned-work/work-step.ts';
 import { script, withStdin, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { quote } from '../../command/quote.ts';
+import { errorLogsOf } from '../../config/error-log.ts';
+import { runsOnce, type Server, serverId, serversOf } from '../../config/servers.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
+import { releaseFolder } from '../../facts/releases.ts';
 import type { Host } from '../../hosts/host.ts';
+import { expectationOf } from '../../plan/servers/unit-agent.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
-import { releaseFolder } from '../../subjects/updates/releases.ts';
-import { errorLogsOf } from '../../subjects/websites/error-log.ts';
-import { expectationOf, runsOnce, type Server, serverId, serversOf } from '../../subjects/websites/servers.ts';
 import { ownSettings } from './look-at-machine.ts';
 import type { Stage } from './release-work.ts';
 

@@ -14,7 +14,7 @@ import { visible } from '../../diagnostic/text-width.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
 import { databaseState } from '../../subjects/database/database-fact.ts';
-import { engineOf } from '../../subjects/database/engines.ts';
+import { engineOf } from '../../subjects/database-engines.ts';
 import { unitsOf } from '../../subjects/subject-list.ts';
 import { ownSettings } from './look-at-machine.ts';
 import { notSound, runStepOfStage, type Stage, stateOf, untilSound } from './release-work.ts';

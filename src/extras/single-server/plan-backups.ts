@@ -1,31 +1,20 @@
 /** Decides what a single server sends to the store, and which files it needs for that. */
-import type { OffsiteConfig } from '../../config/cluster-config.ts';
+
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
 import { printableLine } from '../../hosts/printable.ts';
-import { backupFiles } from '../../subjects/database/backups/backups.ts';
-import { usual } from '../../subjects/database/backups/backups-schema.ts';
 import type { Engine } from '../../subjects/database/engine.ts';
-import { engines } from '../../subjects/database/engines.ts';
-import {
-  accessFiles,
-  type NodeFile,
-  offsitePackages,
-  type SentFolder,
-  senderFiles,
-} from '../../subjects/offsite/node-files.ts';
+import { engines } from '../../subjects/database-engines.ts';
+import type { SentFolder } from '../../subjects/offsite/node-files.ts';
+import { type Sender, senderOf, type Wishes } from '../../subjects/offsite/single-server/sender.ts';
 import { movedFolders } from '../twin/moved-folders.ts';
 import type { RunningServer } from '../twin/server.ts';
 import { databaseOf } from '../twin/twin-file.ts';
 
-export type Wishes = Omit<OffsiteConfig, 'place'>;
-
-export interface BackupsPlan {
+export interface BackupsPlan extends Sender {
   readonly engine: Engine | undefined;
   readonly folders: readonly SentFolder[];
   /** The size of the folders that were looked at. */
   readonly bytes: number;
-  readonly packages: readonly string[];
-  readonly files: readonly NodeFile[];
   /** Data that the backups leave out. */
   readonly warnings: readonly Diagnostic[];
 }
@@ -44,24 +33,9 @@ export const planBackups = (server: RunningServer, wishes: Wishes): BackupsPlan 
     ...outermost.map((path): SentFolder => ({ path, kind: 'if there' })),
     ...wishes.also.filter((path) => !outermost.includes(path)).map((path): SentFolder => ({ path, kind: 'also' })),
   ];
-  const { name } = server.machine;
-  const settings = {
-    ...{ cluster: name, node: name, nodes: [name], addresses: [], servicesWithFiles: [], folders },
-    ...{ keepDays: wishes.keepDays, engine: engine?.name, backupsFolder: engine && usual.folder },
-  };
   return {
     ...{ engine, folders, bytes: found.reduce((sum, { bytes }) => sum + bytes, 0) },
-    packages: [
-      ...offsitePackages(wishes),
-      ...(engine === undefined ? [] : ['perl', ...engine.backups.packages]),
-      ...(engine?.name === 'mariadb' ? ['mariadb-backup'] : []),
-    ],
-    files: [
-      ...accessFiles(wishes),
-      ...senderFiles(settings),
-      // The store has the earlier ones.
-      ...(engine === undefined ? [] : backupFiles(engine, { ...usual, keep: 2 }, 'a single server')),
-    ],
+    ...senderOf(server.machine.name, wishes, folders, engine),
     warnings: server.databases.filter((each) => each !== database).flatMap(leftOut),
   };
 };

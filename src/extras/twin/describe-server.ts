@@ -1,7 +1,7 @@
 /** Describes a running server for people. */
 
+import type { VirtualHost } from '../../formats/virtual-hosts.ts';
 import { printableLine } from '../../hosts/printable.ts';
-import type { VirtualHost } from '../../subjects/websites/virtual-hosts.ts';
 import { ownFiles } from './own-files.ts';
 import type { RunningServer } from './server.ts';
 

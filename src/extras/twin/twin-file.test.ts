@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
 import { valuesOf } from '../../facts/fact.ts';
 import { desiredState } from '../../plan/desired.ts';
-import { withoutContent } from '../../subjects/websites/service-kind.ts';
+import { withoutContent } from '../../subjects/service-kind.ts';
 import { copyPlan } from './copy/copy-plan.ts';
 import { findOnlyOnce } from './only-once.ts';
 import { type RunningServer, serverLooks } from './server.ts';

@@ -1,9 +1,9 @@
 /** Finds missing Debian packages, and installs them without starting their daemons. */
 import { look, script } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
+import { sbdUnit } from '../../facts/cluster-units.ts';
 import { installLog, installMarker, installUnit, packageSub } from '../../facts/packages.ts';
-import { databaseUnits } from '../../subjects/database/engines.ts';
-import { sbdUnit } from '../../subjects/fencing/watchdog.ts';
+import { databaseUnits } from '../../subjects/database-engines.ts';
 import { serviceKinds } from '../../subjects/service-kinds.ts';
 import type { PackagesElement } from '../element.ts';
 import type { ElementKind } from '../element-kind.ts';

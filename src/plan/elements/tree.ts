@@ -2,9 +2,9 @@
 import { posix } from 'node:path';
 import { look, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
-import { writersWords } from '../../subjects/program-data/site-content.ts';
 import type { TreeElement } from '../element.ts';
 import type { ElementKind } from '../element-kind.ts';
+import { writersWords } from './site-content.ts';
 
 const body = programText(import.meta.url, './tree.pl');
 

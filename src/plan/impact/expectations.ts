@@ -1,9 +1,9 @@
 /** Finds what the last step of an apply must expect: resources that are stopped on purpose, a planned loss of quorum, and further addresses whose pages it checks. */
 
+import { isAddressAgent } from '../../config/address-id.ts';
 import { addressesOf as servedAt } from '../../config/cluster-config.ts';
 import type { Configuration } from '../../formats/cib/model/cib.ts';
 import type { Transition } from '../../formats/transition/transition.ts';
-import { isAddressAgent } from '../../subjects/address/address-resource.ts';
 import { ownedIn } from '../ownership-tag.ts';
 import type { SettleAction, Step } from '../step.ts';
 import type { Impact } from './impact.ts';

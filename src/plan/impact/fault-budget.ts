@@ -1,6 +1,6 @@
 /** The longest allowed interruption for each kind of fault, computed from `failover` in the file, and from what the service's programs write. */
 import type { ClusterConfig, FailoverConfig, ServiceConfig } from '../../config/cluster-config.ts';
-import { engineOf } from '../../subjects/database/engines.ts';
+import { engineOf } from '../../subjects/database-engines.ts';
 
 export interface Budget {
   /** The longest time without a page, in ms. */

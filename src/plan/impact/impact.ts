@@ -1,7 +1,7 @@
 /** The impact of an apply on visitors, as text that people see before the apply. */
 import type { TransitionAction } from '../../formats/transition/transition.ts';
-import type { FencingGrade } from '../../subjects/fencing/fencing-grade.ts';
 import type { ExpectedGap } from './expected-gap.ts';
+import type { FencingGrade } from './fencing-grade.ts';
 
 export interface Impact {
   readonly prediction: PredictionKind;

@@ -1,10 +1,10 @@
 /** Finds the resources of each service, also of services that are no longer in the file. */
 
+import { addressId, isAddressAgent } from '../../config/address-id.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { runsOnce, serverId, serverOf } from '../../config/servers.ts';
 import type { Configuration } from '../../formats/cib/model/cib.ts';
 import type { Clone, Primitive, Resource } from '../../formats/cib/model/resources.ts';
-import { addressId, isAddressAgent } from '../../subjects/address/address-resource.ts';
-import { runsOnce, serverId, serverOf } from '../../subjects/websites/servers.ts';
 
 export interface ServiceParts {
   readonly name: string;

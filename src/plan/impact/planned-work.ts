@@ -1,10 +1,11 @@
 /** Predicts the impact of planned work on a running cluster: the CIB after the work, and Pacemaker's actions for it. */
+
+import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { attributeSet, location } from '../../formats/cib/build.ts';
 import { parseCib } from '../../formats/cib/cib-xml.ts';
 import { type CibEdit, editCib } from '../../formats/cib/edit/edit-cib.ts';
 import type { Cib } from '../../formats/cib/model/cib.ts';
-import { addressId } from '../../subjects/address/address-resource.ts';
 import { ownedIn } from '../ownership-tag.ts';
 import { isPendingStandby } from '../unreachable/pending-standby.ts';
 import type { DrilledGaps } from './expected-gap.ts';

@@ -2,11 +2,11 @@
 
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
+import { kindNamed } from '../../config/servers.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import { saidBy } from '../../formats/corosync/diff-corosync-conf.ts';
 import { parseCorosyncConf } from '../../formats/corosync/parse-corosync-conf.ts';
 import { isAgentFile } from '../../subjects/agent-files.ts';
-import { kindNamed } from '../../subjects/websites/servers.ts';
 import { type Element, type FileElement, sha256Of } from '../element.ts';
 
 /** Enough data to find the object again, and to know which program must be reloaded after its removal. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
-import { withoutContent } from '../../subjects/websites/service-kind.ts';
+import { withoutContent } from '../../subjects/service-kind.ts';
 import { desiredState } from '../desired.ts';
 import type { Step } from '../step.ts';
 import { parseApplied } from './applied.ts';

@@ -9,8 +9,8 @@ import { parseCorosyncConf } from '../../formats/corosync/parse-corosync-conf.ts
 import { attributeOf } from '../../formats/xml/element.ts';
 import { parseXml } from '../../formats/xml/parse-xml.ts';
 import { propertyPair } from '../../pacemaker/settings.ts';
-import { namesDevice } from '../../subjects/arbiter/quorum-device.ts';
 import { commitStep } from '../cib-steps.ts';
+import { namesDevice } from '../corosync-device.ts';
 import type { Member } from '../corosync-members.ts';
 import type { UnreachableNode } from '../difference.ts';
 import type { Change } from '../element-kind.ts';

@@ -1,12 +1,13 @@
 /** The resource of a service address. It runs on a node where the server answers, if possible on the preferred one. */
+import { addressId } from '../../config/address-id.ts';
 import type { BackendConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { readyAttribute, runsOnce, type Server, serverClone, serverId, serverOf } from '../../config/servers.ts';
 import { colocation, location, order, primitive, xmlId } from '../../formats/cib/build.ts';
 import type { Expression } from '../../formats/cib/model/attributes.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Resource } from '../../formats/cib/model/resources.ts';
 import { routedPart } from '../provider/provider-resource.ts';
 import { serversOfEach, usedBackends } from '../websites/backends.ts';
-import { readyAttribute, runsOnce, type Server, serverClone, serverId, serverOf } from '../websites/servers.ts';
 
 /** Higher than the stickiness of 1, so that the address moves back when its preferred node works again. */
 const preferScore = '100';
@@ -19,12 +20,6 @@ const wellScore = '1000';
 
 /** Higher than any preference. Lower than that of the web server, because some sites may not need the program. */
 const programScore = '400';
-
-export const addressId = (service: Pick<ServiceConfig, 'name'>): string => `${service.name}-ip`;
-
-/** Whether an agent sets a service address: IPaddr2, or relais's own agent since 0.1. */
-export const isAddressAgent = (type: string | undefined): boolean =>
-  type === 'address' || type === 'provider-address' || type === 'IPaddr2';
 
 export const addressResource = (service: ServiceConfig): Resource => {
   const server = serverOf(service);

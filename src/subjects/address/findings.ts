@@ -1,5 +1,6 @@
 /** Addresses that no node has, that two have, or that are elsewhere than Pacemaker believes. */
 import { fileWord } from '../../command/quote.ts';
+import { addressId } from '../../config/address-id.ts';
 import { type Diagnostic, fault, note, warning } from '../../diagnostic/diagnostic.ts';
 import { endMaintenanceMode, resumeCommand } from '../../plan/maintenance-mode.ts';
 import type { NodeStatus, ResourceStatus } from '../../work/status/cluster-status.ts';
@@ -7,7 +8,6 @@ import { awaitedToStart } from '../../work/status/findings/membership.ts';
 import type { Find } from '../../work/status/judged.ts';
 import { viewOf as viewIn } from '../../work/status/observed.ts';
 import { isPending } from '../../work/status/queries/cib.ts';
-import { addressId } from './address-resource.ts';
 
 /** Reports an address on two hosts. This is the worst problem, so the interfaces themselves are checked. */
 export const doubleAddress: Find = ({ config }, { services, viewOf, nodes, resources }) =>

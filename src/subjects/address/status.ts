@@ -1,9 +1,11 @@
 /** The part of `relais status` about who has each address. */
+
 import type { StatusPart } from '../status-part.ts';
-import { doubleAddress, misplacedAddress, missingAddress } from './findings.ts';
+import { doubleAddress, keptFromServing, misplacedAddress, missingAddress } from './findings.ts';
 
 export const status: StatusPart = {
   findings: { 'two holders': [doubleAddress], address: [misplacedAddress, missingAddress] },
+  afterApply: { hopeless: [keptFromServing] },
   meanings: {
     Services: [
       [

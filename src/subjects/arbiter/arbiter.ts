@@ -1,13 +1,16 @@
 /** `arbiter:` gives the third vote. corosync-qnetd runs on a machine that is not a node, and corosync-qdevice on each node asks it. */
 
 import { arbiterHost } from '../../config/cluster-config.ts';
+import { qdeviceUnit } from '../../facts/cluster-units.ts';
+import { usesTls } from '../../plan/corosync-device.ts';
 import { desiredCorosync } from '../../plan/desired-corosync.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
-import { arbiterPort, qdevicePackage, qdeviceUnit, qnetdPackage, qnetdUnit } from './arbiter-names.ts';
+import { arbiterPort, qdevicePackage, qnetdPackage, qnetdUnit } from './arbiter-names.ts';
 import { certificateQuery } from './certificate-kind.ts';
 import { arbiterReached, quorumDevice } from './checks.ts';
-import { deviceRemoval, reachSteps, usesTls } from './quorum-device.ts';
+import { handCertificate } from './hand-certificate.ts';
+import { deviceRemoval, reachSteps } from './quorum-device.ts';
 import { arbiterForHalves, arbiterName, oneQuorumDevice } from './rules.ts';
 import { status } from './status.ts';
 
@@ -23,6 +26,7 @@ export const arbiter: Subject = {
   title: '[`arbiter:`](safety.md#arbiter)',
   // Certificates are compared for all machines together: see certificateChanges.
   kinds: [{ ...certificateQuery, change: () => undefined }],
+  runners: { certificate: handCertificate },
   rules: [arbiterForHalves, arbiterName, oneQuorumDevice],
   packages: (config) => (config.arbiter === undefined ? [] : [qdevicePackage]),
   elements: (config, { name: node }) =>

@@ -5,9 +5,10 @@ import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts'
 import { corosyncConfFile } from '../../facts/corosync.ts';
 import { isRunning } from '../../facts/units.ts';
 import { printableLine } from '../../hosts/printable.ts';
+import { deviceHostIn, namesDevice } from '../../plan/corosync-device.ts';
 import { desiredCorosync } from '../../plan/desired-corosync.ts';
 import { arbiterPort, qnetdUnit } from './arbiter-names.ts';
-import { deviceHostIn, namesDevice, reachArbiter } from './quorum-device.ts';
+import { reachArbiter } from './quorum-device.ts';
 
 /** Before the first apply, the arbiter does not listen yet, and its firewall may be closed. This is not reported. */
 export const arbiterReached: Check = {

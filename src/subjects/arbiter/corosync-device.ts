@@ -1,5 +1,7 @@
 /** The section of corosync.conf with which the nodes ask the arbiter: corosync-qdevice(8), corosync-qnetd(8). */
-import type { ClusterConfig, FailoverConfig, ServiceConfig } from '../../config/cluster-config.ts';
+
+import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { deviceTimings } from '../../config/lost-node-timings.ts';
 import { type CorosyncSection, section } from '../../formats/corosync/conf.ts';
 
 /** @param ids the nodeid of each node, by its name. */
@@ -38,20 +40,3 @@ const whoeverServes = ({ address }: ServiceConfig): CorosyncSection =>
     // corosync-qdevice splits it into words and starts no shell. ip(8) also succeeds if it does not find the address.
     exec_serves: `/bin/sh -c "ip -oneline address show to ${address.ip} | grep -q ."`,
   });
-
-interface DeviceTimings {
-  /** The nodes send a heartbeat every 0.8 × this time. corosync-qnetd counts a node as lost after 1.5 × that interval. */
-  readonly timeoutMs: number;
-  /** How long Corosync waits for the arbiter's vote when a node is lost. */
-  readonly syncTimeoutMs: number;
-}
-
-/**
- * The timeout equals the token, so that the arbiter and the other nodes detect a lost node at the same time. The minimum is 1250 ms, because
- * corosync-qnetd accepts no heartbeat below 1000 ms. The maximum is 3000 ms, so that the arbiter has detected a dead node (1.2 × timeout) before
- * Corosync stops waiting for its vote after 4000 ms. sbd does not trust a device whose sync_timeout is not below the 5 s of its watchdog.
- */
-export const deviceTimings = ({ tokenMs }: Pick<FailoverConfig, 'tokenMs'>): DeviceTimings => ({
-  timeoutMs: Math.min(3000, Math.max(1250, tokenMs)),
-  syncTimeoutMs: 4000,
-});

@@ -2,8 +2,9 @@
 
 import { arbiterHost } from '../../config/cluster-config.ts';
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
+import { qdeviceUnit } from '../../facts/cluster-units.ts';
 import type { Find } from '../../work/status/judged.ts';
-import { arbiterPort, qdeviceUnit, qnetdUnit } from './arbiter-names.ts';
+import { arbiterPort, qnetdUnit } from './arbiter-names.ts';
 
 /** The file has an arbiter that the cluster does not use yet. */
 export const arbiterNotSetUp: Find = ({ config }, { arbiter, viewOf }) =>

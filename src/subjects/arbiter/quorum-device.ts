@@ -1,18 +1,20 @@
 /** Chooses the quorum device of the nodes: as in the file, or the present one if the file has none or it cannot be set up yet. */
+
 import { type Command, command, script, withTimeout } from '../../command/command.ts';
 import type { ArbiterConfig, ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, note, warning } from '../../diagnostic/diagnostic.ts';
-import { type CorosyncItem, corosyncConf, section } from '../../formats/corosync/conf.ts';
+import { qdeviceUnit } from '../../facts/cluster-units.ts';
+import { corosyncConf, section } from '../../formats/corosync/conf.ts';
 import { parseCorosyncConf } from '../../formats/corosync/parse-corosync-conf.ts';
 import { printCorosyncConf } from '../../formats/corosync/print-corosync-conf.ts';
-import { inside, setting } from '../../plan/corosync-members.ts';
+import { deviceHostIn, devicesIn, usesTls } from '../../plan/corosync-device.ts';
 import type { CertificateElement, Element } from '../../plan/element.ts';
 import type { Change } from '../../plan/element-kind.ts';
 import { namesUnreachable, type Observed, type ObservedNode } from '../../plan/observed.ts';
 import type { State } from '../../plan/state.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Compared } from '../compared.ts';
-import { arbiterPort, qdevicePackage, qdeviceUnit, qnetdPackage } from './arbiter-names.ts';
+import { arbiterPort, qdevicePackage, qnetdPackage } from './arbiter-names.ts';
 
 /** The arbiter in the file. `look` is missing if relais cannot log in there. */
 export interface ArbiterSeen {
@@ -64,25 +66,6 @@ export const chooseDevice = (seen: Seen): DeviceChoice => {
 const said = (...diagnostics: readonly Diagnostic[]): DeviceChoice => ({ kind: 'as the file says', diagnostics });
 
 const asSaid = said();
-
-/** corosync-qdevice(8): without a model, it does not start. */
-const devicesIn = (text: string): readonly (readonly CorosyncItem[])[] =>
-  inside(parseCorosyncConf(text).conf?.items ?? [], 'quorum')
-    .flatMap((quorum) => inside(quorum, 'device'))
-    .filter((device) => setting(device, 'model') !== '');
-
-/** @param text of a corosync.conf. */
-export const namesDevice = (text: string): boolean => devicesIn(text).length > 0;
-
-/** Returns '' for a device without a host, and undefined without a device. @param text of a corosync.conf. */
-export const deviceHostIn = (text: string): string | undefined => {
-  const [device] = devicesIn(text);
-  return device && setting(inside(device, 'net').flat(), 'host');
-};
-
-/** Without TLS, a node needs no certificate. This is possible only under corosync: in the file. @param text of a corosync.conf. */
-export const usesTls = (text: string): boolean =>
-  setting(inside(devicesIn(text)[0] ?? [], 'net').flat(), 'tls') !== 'off';
 
 const isManaged = (observed: Observed): boolean =>
   [...observed.values()].some(({ applied }) => applied?.quorumDevice === 'managed');

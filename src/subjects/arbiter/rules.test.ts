@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { corosyncOf } from '../../config/corosync-conf.ts';
+import { deviceTimings } from '../../config/lost-node-timings.ts';
 import { readConfig } from '../../config/read-config.ts';
-import { deviceTimings } from './corosync-device.ts';
 
 const lines = [
   'cluster: c',

@@ -4,6 +4,7 @@ import { arbiterNotSetUp, arbiterSilent } from './findings.ts';
 
 export const status: StatusPart = {
   findings: { takeover: [arbiterSilent, arbiterNotSetUp] },
+  afterApply: { lasts: ['status/arbiter-not-set-up'] },
   meanings: {
     Cluster: [
       [

@@ -3,7 +3,7 @@ import { command, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { inputsFolder } from '../inputs.ts';
-import type { ElementContext, ServiceKind } from '../websites/service-kind.ts';
+import type { ElementContext, ServiceKind } from '../service-kind.ts';
 import { composeSchema, stackProgram, stackUnit } from './compose-schema.ts';
 
 export const saveImagesProgram = '/usr/local/lib/relais/save-images';

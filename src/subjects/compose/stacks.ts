@@ -6,6 +6,7 @@ import type { Step } from '../../plan/step.ts';
 import type { Planned } from '../compared.ts';
 import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
+import { bringImages } from './bring-images.ts';
 import { definitionFile, imagesFolder, saveImagesProgram, tryStack } from './compose.ts';
 import { stackUnit } from './compose-schema.ts';
 import { positionOf } from './sources.ts';
@@ -54,6 +55,7 @@ export const stacks: Subject = {
   name: 'stacks',
   title: '[`compose:`](containers.md)',
   kinds: [stackKind],
+  runners: { images: bringImages },
   changes: stackChanges,
   proofs: trials,
   inventory,

@@ -2,9 +2,9 @@
 
 import { script, withTimeout } from '../../command/command.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
+import { engineOf } from '../database-engines.ts';
 import type { BeforeMove } from '../lifecycle.ts';
 import { databaseProgram } from './database-fact.ts';
-import { engineOf } from './engines.ts';
 
 /** A copy of a large database takes hours; the program gives up when nothing moves. */
 const longestCopyMs = 12 * 3_600_000;

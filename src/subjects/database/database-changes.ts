@@ -5,8 +5,8 @@ import { arbiterHost } from '../../config/cluster-config.ts';
 import type { Element } from '../../plan/element.ts';
 import type { Change } from '../../plan/element-kind.ts';
 import type { ObservedNode } from '../../plan/observed.ts';
+import { engineOf } from '../database-engines.ts';
 import { machineSeenIn } from './database-kind.ts';
-import { engineOf } from './engines.ts';
 
 export interface MachinesSeen {
   readonly config: ClusterConfig;

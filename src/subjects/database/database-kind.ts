@@ -2,8 +2,8 @@
 import { command } from '../../command/command.ts';
 import { Unclear } from '../../facts/answer.ts';
 import type { ElementKind } from '../../plan/element-kind.ts';
+import { engines } from '../database-engines.ts';
 import type { DatabaseElement } from './database-element.ts';
-import { engines } from './engines.ts';
 
 /** The element as it is, with what the machine reported. */
 interface SeenDatabase extends DatabaseElement {

@@ -1,15 +1,15 @@
 /** The database of a service, the same on every node: `database:`. */
 
+import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { location, xmlId } from '../../formats/cib/build.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
-import { addressId } from '../address/address-resource.ts';
+import { engineOf } from '../database-engines.ts';
 import { assistants, emptyInventory, type Inventory, type NewKeys } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { databaseChanges } from './database-changes.ts';
 import { databaseKind } from './database-kind.ts';
-import { engineOf } from './engines.ts';
 import { keptDatabases } from './kept-data.ts';
 import { existingDataChecks } from './mariadb/checks/checks.ts';
 import { postgresqlCheck } from './postgresql/checks.ts';

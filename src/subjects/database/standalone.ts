@@ -2,8 +2,8 @@
 import { type Command, command } from '../../command/command.ts';
 import { addressesOf, type ClusterConfig } from '../../config/cluster-config.ts';
 import { whileVisitorsWait } from '../address/hold-visitors.ts';
+import { engineOf } from '../database-engines.ts';
 import { leaveCommand, type Standalone } from '../lifecycle.ts';
-import { engineOf } from './engines.ts';
 
 const titleOf = (config: ClusterConfig): readonly string[] => [engineOf(config)?.title ?? []].flat();
 

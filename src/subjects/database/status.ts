@@ -20,6 +20,7 @@ export const status: StatusPart = {
   preventsTakeover: ['status/database-disk-full', 'status/database-silent', 'status/database-stopped'],
   preventsFailover: ['status/database-vote-missing'],
   findings: { database: [mariadbFindings, postgresqlFindings] },
+  afterApply: { lasts: ['status/database-kept'] },
   meanings: {
     Database: [
       [

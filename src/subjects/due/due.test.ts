@@ -17,7 +17,7 @@ import { askHere } from '../../../test/ask-here.ts';
 import { codes, recordedConfig, recordingOf, statusOf } from '../../../test/status-of-recording.ts';
 import type { CommandResult } from '../../command/command.ts';
 import { emptyInventory } from '../lifecycle.ts';
-import { withoutContent } from '../websites/service-kind.ts';
+import { withoutContent } from '../service-kind.ts';
 import { due } from './due.ts';
 import { lateWork, noteFolders } from './late-fact.ts';
 

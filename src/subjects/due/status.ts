@@ -14,6 +14,7 @@ export const status: StatusPart = {
   facts,
   required: { late: 'whether work is late' },
   findings: { work: [late] },
+  afterApply: { lasts: ['status/late'] },
   meanings: {
     Nodes: [['status/late', 'a backup, a copy, a renewal or an update is overdue', inMessage]],
   },

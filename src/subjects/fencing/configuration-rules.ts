@@ -20,7 +20,7 @@ import { canonicalProperty } from '../../formats/cib/version/pacemaker-version.t
 import { rewrite } from '../../formats/cib/version/rewrite.ts';
 import type { ReadSections } from '../../pacemaker/read-sections.ts';
 import { isFalse, propertyPair } from '../../pacemaker/settings.ts';
-import { gradeOf, tieOf } from './fencing-grade.ts';
+import { gradeOf, tieOf } from '../../plan/impact/fencing-grade.ts';
 
 /** Fencing can also be switched off by a property of Pacemaker. */
 export const fencingOff: ConfigurationRule = ({ configuration, placeOf }, draft, yaml) => {

@@ -2,8 +2,8 @@
 import type { Check, CheckedNode, CheckInput } from '../../checks/check.ts';
 import type { NodeConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
+import { type FenceDeviceInCib, fenceDevicesOf, queryAbout } from '../../plan/impact/fence-devices.ts';
 import { type DeviceAnswer, type DeviceQuery, fenceDeviceFact } from './device-fact.ts';
-import { type FenceDeviceInCib, fenceDevicesOf, queryAbout } from './devices-in-cib.ts';
 import { passwordFile } from './devices-in-file.ts';
 import { isIpmiAgent } from './ipmi-agent.ts';
 

@@ -1,38 +1,15 @@
 /** The order of steps for fencing: the devices must answer, then run, and then fencing is switched on. It is removed in the reverse order. */
+
 import { script, withTimeout } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { cibFile } from '../../facts/cib.ts';
-import type { CibEdit } from '../../formats/cib/edit/edit-cib.ts';
-import type { Configuration } from '../../formats/cib/model/cib.ts';
-import { canonicalProperty } from '../../formats/cib/version/pacemaker-version.ts';
-import { isFalse, propertyOf } from '../../pacemaker/settings.ts';
+import { devicesPut } from '../../plan/fencing-order.ts';
+import { fenceDevicesOf, queryAbout } from '../../plan/impact/fence-devices.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Planned } from '../compared.ts';
 import { proveDevice } from './device-fact.ts';
-import { fenceDevicesOf, queryAbout } from './devices-in-cib.ts';
 import { passwordFile } from './devices-in-file.ts';
 import { isAskedOn } from './fencing-elements.ts';
-
-/** Returns the edit that switches fencing on or off, if the active configuration differs. */
-export const fencingSwitch = (
-  live: Configuration,
-  edits: readonly CibEdit[],
-): { readonly to: 'on' | 'off'; readonly edit: CibEdit } | undefined => {
-  const edit = edits.find(
-    (each) => each.kind === 'set' && each.section === 'crmConfig' && canonicalProperty(each.name) === 'fencing-enabled',
-  );
-  if (edit?.kind !== 'set') return undefined;
-  const [was, is] = [isFalse(propertyOf(live, 'fencing-enabled')), isFalse(edit.value)];
-  return was === is ? undefined : { to: is ? 'off' : 'on', edit };
-};
-
-/** Returns the IDs of new and changed devices. */
-export const devicesPut = (edits: readonly CibEdit[]): readonly string[] =>
-  edits.flatMap((edit) =>
-    edit.kind === 'put' && edit.object.kind === 'primitive' && edit.object.class === 'stonith'
-      ? (edit.object.id ?? [])
-      : [],
-  );
 
 /** Also tries devices again that have failed, because the old password may have been the reason. $@ are IDs. */
 const awaitDevices = `for id; do crm_resource --cleanup --resource "$id" >/dev/null 2>&1 </dev/null; done

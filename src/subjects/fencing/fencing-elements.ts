@@ -1,10 +1,13 @@
 /** The parts of fencing on the nodes: agents, and passwords in files that only root can read; or sbd for the watchdog. */
 import type { ClusterConfig, FenceDeviceConfig, NodeConfig } from '../../config/cluster-config.ts';
+import { watchdogTimings } from '../../config/lost-node-timings.ts';
+import { sbdSettings, sbdUnit } from '../../facts/cluster-units.ts';
 import { oneSet } from '../../formats/cib/build.ts';
 import type { Alert } from '../../formats/cib/model/cib.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { passwordFile } from './devices-in-file.ts';
-import { sbdPackage, sbdSettings, sbdUnit, watchdogTimings } from './watchdog.ts';
+
+const sbdPackage = 'sbd';
 
 /** Debian packages of agents with another name, and the packages that relais's own agents need. */
 const packagedWith: Readonly<Record<string, string>> = {

@@ -1,5 +1,6 @@
 /** `fencing:` switches off a node that no longer answers before another one takes over: with a device, or with the node's own watchdog. */
 
+import { sbdUnit } from '../../facts/cluster-units.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { fencedNodes, fencingOff, fencingWithoutDevice, needsFencing, quorumIgnored } from './configuration-rules.ts';
@@ -15,7 +16,6 @@ import {
 import { fenceDevices, fencingSaid, watchdogHasArbiter, withoutFencing } from './rules.ts';
 import { status } from './status.ts';
 import { fencedByItself, fenceRace, fencesAnother, oneBoardForTwo, pretendedFencing } from './useless-devices.ts';
-import { sbdUnit } from './watchdog.ts';
 import { watchdogs } from './watchdog-checks.ts';
 import { watchdogProofs } from './watchdog-steps.ts';
 

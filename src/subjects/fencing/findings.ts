@@ -3,11 +3,11 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import type { Configuration } from '../../formats/cib/model/cib.ts';
 import { isFalse, propertyOf } from '../../pacemaker/settings.ts';
+import { type FenceDeviceInCib, fenceDevicesOf, fencingGrade, resetsItself } from '../../plan/impact/fence-devices.ts';
 import type { FencingStatus, QuorumStatus, ResourceStatus } from '../../work/status/cluster-status.ts';
 import { lacksQuorum } from '../../work/status/findings/membership.ts';
 import type { Find, Judged } from '../../work/status/judged.ts';
 import type { ClusterView } from '../../work/status/queries/cluster-view.ts';
-import { type FenceDeviceInCib, fenceDevicesOf, fencingGrade, resetsItself } from './devices-in-cib.ts';
 
 /** A permanent node attribute: the time of the last successful `relais drill fence`, or `failed` and the time of a failed one. */
 export const fencedAttribute = 'relais-fenced';
@@ -18,8 +18,6 @@ export const deviceFailed = 'status/fence-device-failed';
 
 /** The code for a device that reported success, but did not switch its node off. */
 export const trialFailed = 'status/fencing-trial-failed';
-
-export const isFenceDevice = ({ agent }: Pick<ResourceStatus, 'agent'>): boolean => agent.startsWith('stonith:');
 
 /** Grades the active configuration. Devices that do not work are ignored: no other node takes over from their nodes, but no address is on two nodes. */
 export const fencingOf = (

@@ -5,8 +5,8 @@ import { valueAt } from '../../config/yaml-path.ts';
 import { type Diagnostic, fault, note, warning } from '../../diagnostic/diagnostic.ts';
 import { nearest } from '../../diagnostic/nearest.ts';
 import { fencingWords } from '../../pacemaker/settings.ts';
+import { gradeOf, tieOf } from '../../plan/impact/fencing-grade.ts';
 import { fenceDevicesIn } from './devices-in-file.ts';
-import { gradeOf, tieOf } from './fencing-grade.ts';
 
 /** The file must define fencing, with `fencing` or with properties and resources of Pacemaker. */
 export const fencingSaid: Rule = (_draft, yaml) => {

@@ -1,9 +1,11 @@
 /** The part of `relais status` about fence devices and lost nodes. */
+
 import type { StatusPart } from '../status-part.ts';
-import { failedTrials, fenceDevicesFailing, uncleanNodes } from './findings.ts';
+import { deviceFailed, failedTrials, fenceDevicesFailing, trialFailed, uncleanNodes } from './findings.ts';
 
 export const status: StatusPart = {
   findings: { membership: [uncleanNodes], takeover: [fenceDevicesFailing, failedTrials] },
+  afterApply: { harmless: [deviceFailed], lasts: [trialFailed] },
   meanings: {
     Nodes: [['status/node-unclean', 'a lost node may still run', 'unplug its power, then `relais recover`']],
     Fencing: [

@@ -1,7 +1,7 @@
 /** A device for one machine must not switch off another one. */
 import { expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
-import { fencingGrade } from './devices-in-cib.ts';
+import { fencingGrade } from '../../plan/impact/fence-devices.ts';
 
 const nodes = ['n1', 'n2'];
 const device = (id: string, params: string): string =>

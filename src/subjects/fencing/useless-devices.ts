@@ -7,9 +7,9 @@ import { intervalMs } from '../../formats/cib/edit/interval.ts';
 import type { Configuration } from '../../formats/cib/model/cib.ts';
 import { canonicalProperty } from '../../formats/cib/version/pacemaker-version.ts';
 import { isFalse, ownSettings, propertyPair, withOwnSettings } from '../../pacemaker/settings.ts';
+import { boardAgents, switchesOneMachine } from '../../plan/impact/fence-devices.ts';
+import { tieOf } from '../../plan/impact/fencing-grade.ts';
 import { type Device, devicesIn, hostsOf } from './configuration-rules.ts';
-import { boardAgents, switchesOneMachine } from './devices-in-cib.ts';
-import { tieOf } from './fencing-grade.ts';
 
 /**
  * Without `pcmk_host_list`, Pacemaker counts on a device for each node if it can't say which ones it has, as a BMC: pacemaker-fenced(7), pcmk_host_check.

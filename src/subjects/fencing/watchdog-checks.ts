@@ -1,9 +1,10 @@
 /** Checks that each node has a watchdog for sbd. With sbd but without a watchdog, Pacemaker does not start. */
 import type { Check, CheckedNode } from '../../checks/check.ts';
+import { watchdogTimings } from '../../config/lost-node-timings.ts';
 import { type Diagnostic, fault, note, type Place } from '../../diagnostic/diagnostic.ts';
+import { sbdUnit } from '../../facts/cluster-units.ts';
 import { isRunning } from '../../facts/units.ts';
 import { printableLine } from '../../hosts/printable.ts';
-import { sbdUnit, watchdogTimings } from './watchdog.ts';
 import { isSoftdog, type Watchdog, watchdog } from './watchdog-fact.ts';
 
 const useSoftdog = 'echo softdog >/etc/modules-load.d/softdog.conf && modprobe softdog';

@@ -5,18 +5,14 @@
 import { command } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
-import type { CibEdit } from '../../formats/cib/edit/edit-cib.ts';
-import { editConfiguration } from '../../formats/cib/edit/edit-cib.ts';
+import { sbdSettings, sbdUnit } from '../../facts/cluster-units.ts';
 import type { Configuration } from '../../formats/cib/model/cib.ts';
-import { canonicalProperty } from '../../formats/cib/version/pacemaker-version.ts';
-import { isFalse, propertyPair } from '../../pacemaker/settings.ts';
 import type { Change } from '../../plan/element-kind.ts';
+import { countsOnWatchdogs } from '../../plan/impact/fence-devices.ts';
 import { namesUnreachable, type Observed, type ObservedNode } from '../../plan/observed.ts';
 import type { State } from '../../plan/state.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Compared } from '../compared.ts';
-import { countsOnWatchdogs } from './devices-in-cib.ts';
-import { sbdSettings, sbdUnit } from './watchdog.ts';
 import { proveWatchdog } from './watchdog-fact.ts';
 
 /** Removes sbd if relais has set it up and it is no longer needed. */
@@ -98,44 +94,3 @@ export const watchdogWaits = (
     }),
   ];
 };
-
-/** Pacemaker sets this itself when sbd runs. A configuration that is tested earlier needs it. Otherwise it has fencing without any device. */
-const haveWatchdog: CibEdit = { kind: 'set', section: 'crmConfig', name: 'have-watchdog', value: 'true' };
-
-/** Edits for testing a configuration before it is active. */
-export const watchdogEdits = (next: Configuration): readonly CibEdit[] =>
-  countsOnWatchdogs(next) ? [haveWatchdog] : [];
-
-interface WatchdogOff {
-  /** Edits that are made while sbd still runs. */
-  readonly first: readonly CibEdit[];
-  readonly rest: readonly CibEdit[];
-}
-
-/** For edits that end fencing by watchdogs. Fencing is switched off first. If another kind replaces it, fencing is switched on at the end. */
-export const watchdogOff = (live: Configuration, edits: readonly CibEdit[]): WatchdogOff | undefined => {
-  if (!countsOnWatchdogs(live) || countsOnWatchdogs(editConfiguration(live, edits))) return undefined;
-  const [timeout, others] = partition(edits, 'fencing-watchdog-timeout');
-  const enabled = propertyPair(live.crmConfig, 'fencing-enabled');
-  if (isFalse(enabled?.value)) return { first: timeout, rest: others };
-  const [said, rest] = partition(others, 'fencing-enabled');
-  const name = enabled?.name ?? 'stonith-enabled';
-  const as = enabled?.value ?? 'true';
-  return {
-    first: [{ kind: 'set', section: 'crmConfig', name, value: 'false' }, ...timeout],
-    rest: [
-      ...rest,
-      ...(said.length === 0 ? [{ kind: 'set', section: 'crmConfig', name, value: as } as const] : said),
-    ].filter((edit) => !(isOf('fencing-enabled', edit) && edit.kind === 'set' && isFalse(edit.value))),
-  };
-};
-
-const partition = (edits: readonly CibEdit[], name: string): readonly [readonly CibEdit[], readonly CibEdit[]] => [
-  edits.filter((edit) => isOf(name, edit)),
-  edits.filter((edit) => !isOf(name, edit)),
-];
-
-const isOf = (name: string, edit: CibEdit): boolean =>
-  (edit.kind === 'set' || edit.kind === 'unset') &&
-  edit.section === 'crmConfig' &&
-  canonicalProperty(edit.name) === name;

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
+import { deviceTimings, watchdogTimings } from '../../config/lost-node-timings.ts';
 import { readConfig } from '../../config/read-config.ts';
-import { deviceTimings } from '../arbiter/corosync-device.ts';
-import { watchdogTimings } from './watchdog.ts';
 
 const read = (...more: readonly string[]) => {
   const lines = ['cluster: c', 'nodes: { one: 192.0.2.11, two: 192.0.2.12 }', 'fencing: watchdog', ...more];

@@ -3,8 +3,8 @@ import * as z from 'zod';
 import type { BackendConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described } from '../../config/schema/fields.ts';
+import { documentRoot } from '../../config/site-names.ts';
 import { usedBackends } from '../websites/backends.ts';
-import { documentRoot } from '../websites/sites.ts';
 import { environmentFile } from '../websites/unit/unit.ts';
 import type { CommandLine } from './job-config.ts';
 

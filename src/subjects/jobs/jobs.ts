@@ -2,16 +2,17 @@
  * `jobs:` of a service: commands that run at their times, on the node with its address, and never twice. Timers wake them on every node; a resource of
  * Pacemaker says on which node they run; and all nodes share a record of what has run: see jobs.pl.
  */
+
+import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { readyAttribute, serverOf } from '../../config/servers.ts';
 import { colocation, order, primitive } from '../../formats/cib/build.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Resource } from '../../formats/cib/model/resources.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
-import { addressId } from '../address/address-resource.ts';
 import { assistants, emptyInventory, type Inventory, leaveCommand, type Standalone, type Unit } from '../lifecycle.ts';
 import { type Form, rendered } from '../plain-server.ts';
 import type { Subject } from '../subject.ts';
-import { readyAttribute, serverOf } from '../websites/servers.ts';
 import { commandUsers } from './check-users.ts';
 import { cronLinesKind } from './cron-lines-kind.ts';
 import { followerText, followerUnit, jobUnit, serviceText, timerText, unitsStartedBy } from './job-units.ts';

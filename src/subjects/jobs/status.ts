@@ -16,6 +16,7 @@ export const status: StatusPart = {
   summary: (observed) => ({ jobs: jobStatusOf(observed) }),
   rows: { label: 'jobs', of: ({ jobs = [] }) => jobRows(jobs) },
   findings: { work: [jobFindings] },
+  afterApply: { lasts: ['status/job-failed', 'status/job-cut-off'] },
   meanings: {
     'Jobs and programs': [
       ['status/job-failed', 'a [job](programs.md#jobs) failed', inMessage],

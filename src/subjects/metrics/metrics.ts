@@ -2,11 +2,11 @@
 import type { Check } from '../../checks/check.ts';
 import { command } from '../../command/command.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
+import { pagesOf } from '../../config/pages.ts';
 import { warning } from '../../diagnostic/diagnostic.ts';
 import type { Element } from '../../plan/element.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
-import { pagesOf } from '../websites/pages.ts';
 import { metricsProgram } from './program.ts';
 
 /** The folder of its textfile collector (package prometheus-node-exporter). */

@@ -3,7 +3,7 @@ import { type Diagnostic, type Place, warning } from '../../diagnostic/diagnosti
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
 import type { Observed } from '../../work/status/observed.ts';
-import { engineOf } from '../database/engines.ts';
+import { engineOf } from '../database-engines.ts';
 import { offsiteUnit } from './node-files.ts';
 import type { OffsiteSeen } from './offsite-fact.ts';
 import { briefAge, type OffsiteStatus } from './offsite-status.ts';

@@ -6,10 +6,10 @@ import type { Element } from '../../plan/element.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Planned } from '../compared.ts';
 import { backupsOf } from '../database/backups/wanted-backups.ts';
-import { engineOf } from '../database/engines.ts';
+import { engineOf } from '../database-engines.ts';
 import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
+import type { ControllerContent } from '../service-kind.ts';
 import type { Subject } from '../subject.ts';
-import type { ControllerContent } from '../websites/service-kind.ts';
 import { arbiterPart, makeStoreAccount, storeHome } from './arbiter-store.ts';
 import { storeFarEnough } from './checks.ts';
 import {

@@ -1,7 +1,7 @@
 /** The admin's small files that relais.yaml names, as they were written. They may burn with the admin's machine, so the backups have them. */
 import { secret } from '../../command/secret.ts';
 import type { Input } from '../inputs.ts';
-import type { ControllerContent } from '../websites/service-kind.ts';
+import type { ControllerContent } from '../service-kind.ts';
 import { type NodeFile, offsiteFolder } from './node-files.ts';
 
 export const ownFilesOnNode = `${offsiteFolder}/own-files.json`;

@@ -1,10 +1,10 @@
 /** The subject `program:`: web programs that come as Debian packages, set up once for all nodes. */
 import { script } from '../../command/command.ts';
 import type { ServiceConfig } from '../../config/cluster-config.ts';
+import { schemeOf } from '../../config/servers.ts';
 import type { Element } from '../../plan/element.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
-import { schemeOf } from '../websites/servers.ts';
 import { cacheElements, cacheUnits } from './cache-at-boot.ts';
 import { programsNotInUse } from './checks.ts';
 import { passwordFile } from './packaged-program.ts';

@@ -3,8 +3,8 @@
 import { script, withTimeout } from '../../command/command.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { BeforeMove } from '../lifecycle.ts';
+import { providerKind } from '../provider-kinds.ts';
 import { providerProgram, routedAddresses } from './provider-elements.ts';
-import { providerKind } from './provider-kinds.ts';
 
 export const beforeMove: BeforeMove = {
   until: 'the provider accepts changes',

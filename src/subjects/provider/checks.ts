@@ -2,9 +2,9 @@
 import type { Check } from '../../checks/check.ts';
 import { addressesOf } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, note, warning } from '../../diagnostic/diagnostic.ts';
+import { providerKind, providerNames } from '../provider-kinds.ts';
 import { usesProvider } from './provider-elements.ts';
 import { hardwareVendor } from './provider-fact.ts';
-import { providerKind, providerNames } from './provider-kinds.ts';
 import { providerLines } from './rules.ts';
 
 /** Other providers, by the vendor of their machines (ds-identify of cloud-init): ARP moves no address there either. */

@@ -6,8 +6,8 @@ import { visible } from '../../diagnostic/text-width.ts';
 import type { RoutedAddress, ServiceStatus } from '../../work/status/cluster-status.ts';
 import type { Find } from '../../work/status/judged.ts';
 import type { NodeAnswers } from '../../work/status/observed.ts';
+import { providerKind } from '../provider-kinds.ts';
 import { providerProgram } from './provider-elements.ts';
-import { providerKind } from './provider-kinds.ts';
 
 /** Returns the newest answer about each address of the service, from any node. */
 export const routedOf = (

@@ -1,7 +1,7 @@
 /** Warns before the login for a provider expires: from then on, no node could take over, and nobody would notice before a failure. */
 import { warning } from '../../diagnostic/diagnostic.ts';
 import type { Find } from '../../work/status/judged.ts';
-import { providerKind } from './provider-kinds.ts';
+import { providerKind } from '../provider-kinds.ts';
 
 const dayMs = 86_400_000;
 

@@ -2,7 +2,7 @@
 import type { ServiceAddress, ServiceConfig } from '../../config/cluster-config.ts';
 import { addressesOf } from '../../config/cluster-config.ts';
 import { parseIp } from '../../net/ip.ts';
-import { providerKind } from './provider-kinds.ts';
+import { providerKind } from '../provider-kinds.ts';
 
 /** Returns the time until the slowest address of these services has moved, in ms. The addresses of a service move one after the other. */
 export const slowestMoveMs = (services: readonly ServiceConfig[]): number => {

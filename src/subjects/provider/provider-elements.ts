@@ -4,7 +4,7 @@ import { secret } from '../../command/secret.ts';
 import type { ClusterConfig, NodeConfig, ProviderConfig, ServiceAddress } from '../../config/cluster-config.ts';
 import { addressesOf } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
-import { providerKind } from './provider-kinds.ts';
+import { providerKind } from '../provider-kinds.ts';
 
 const folder = '/usr/local/lib/relais';
 export const providerProgram = `${folder}/provider`;

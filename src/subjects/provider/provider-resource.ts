@@ -1,6 +1,6 @@
 /** The part of an address resource that differs at a provider of rented servers: see src/subjects/address/address-resource.ts. */
 import type { ServiceConfig } from '../../config/cluster-config.ts';
-import { providerKind } from './provider-kinds.ts';
+import { providerKind } from '../provider-kinds.ts';
 
 export const providerAddressAgent = 'ocf:relais:provider-address';
 

@@ -5,7 +5,7 @@ import { described, path } from '../../config/schema/fields.ts';
 import { parseIp } from '../../net/ip.ts';
 import { word } from '../../pacemaker/word.ts';
 import { type PasswordSource, variable } from '../fencing/fencing-schema.ts';
-import { type ProviderName, providerKind, providerNames } from './provider-kinds.ts';
+import { type ProviderName, providerKind, providerNames } from '../provider-kinds.ts';
 
 /** The fields of one provider in the file. */
 type ProviderValue = Readonly<Record<string, PasswordSource | string>> & { readonly url?: string };

@@ -5,8 +5,8 @@
 import { script, withTimeout } from '../../command/command.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Planned } from '../compared.ts';
+import { providerKind } from '../provider-kinds.ts';
 import { providerProgram, routedAddresses, secretsFile } from './provider-elements.ts';
-import { providerKind } from './provider-kinds.ts';
 
 export const providerProofs = ({ config, steps }: Pick<Planned, 'config' | 'steps'>): readonly Step[] => {
   const { providers = [] } = config;

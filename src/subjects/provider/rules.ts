@@ -2,7 +2,7 @@
 import type { Rule } from '../../config/draft.ts';
 import { valueAt } from '../../config/yaml-path.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
-import { type ProviderName, providerKind, providerNames } from './provider-kinds.ts';
+import { type ProviderName, providerKind, providerNames } from '../provider-kinds.ts';
 
 /** The lines that a provider needs, for a remedy. */
 export const providerLines = (name: ProviderName): string => {

@@ -3,6 +3,7 @@ import { inMessage, type StatusPart } from '../status-part.ts';
 
 export const status: StatusPart = {
   findings: {},
+  afterApply: { lasts: ['status/entries-kept'] },
   meanings: {
     'Files that programs write': [
       ['status/entries-kept', 'an SQLite database lacks rows that only one node had', inMessage],

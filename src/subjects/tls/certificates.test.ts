@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { secret } from '../../command/secret.ts';
 import { readConfig } from '../../config/read-config.ts';
 import type { Element } from '../../plan/element.ts';
+import { withoutContent } from '../service-kind.ts';
 import { configuredKinds } from '../service-kinds.ts';
-import { withoutContent } from '../websites/service-kind.ts';
 import { tlsElements } from './certificates.ts';
 
 const elementsOf = (tls: string, ...names: readonly string[]): readonly Element[] => {

@@ -3,7 +3,7 @@ import { script } from '../../command/command.ts';
 import { secret } from '../../command/secret.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig, TlsConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement, ServerCertificateElement, SharedElement } from '../../plan/element.ts';
-import type { ConfiguredKind, ControllerContent } from '../websites/service-kind.ts';
+import type { ConfiguredKind, ControllerContent } from '../service-kind.ts';
 import { pemFile } from '../websites/sites.ts';
 import { permittedNames } from './permitted-names.ts';
 import {

@@ -1,10 +1,10 @@
 /** Findings about certificates that visitors see: expired, expiring soon, or not from a trusted authority. */
 import { quote } from '../../command/quote.ts';
 import type { ClusterConfig, ServiceConfig, SshConfig } from '../../config/cluster-config.ts';
+import { serverOf } from '../../config/servers.ts';
 import { type Diagnostic, fault, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
 import type { Find } from '../../work/status/judged.ts';
-import { serverOf } from '../websites/servers.ts';
 import type { ServedCertificate } from './certificates-fact.ts';
 
 /** With less than a quarter of its lifetime left, a certificate should have been renewed: authorities advise a third. */

@@ -8,7 +8,7 @@
 import { scratchFolder } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { Form } from '../plain-server.ts';
-import type { ConfiguredKind } from '../websites/service-kind.ts';
+import type { ConfiguredKind } from '../service-kind.ts';
 
 export const tlsPaths = (form: Form) => ({
   authority: `/var/lib/${form}/authority`,

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { addressesOf, type ClusterConfig, type ServiceConfig, type TlsConfig } from '../../config/cluster-config.ts';
 import { adapted, type Form, type PlainFile, plainHead, plainText } from '../plain-server.ts';
-import type { ConfiguredKind } from '../websites/service-kind.ts';
+import type { ConfiguredKind } from '../service-kind.ts';
 import { pemFile, withPlainPaths } from '../websites/sites.ts';
 import { permittedNames } from './permitted-names.ts';
 import { acmeHookText, bindAccountProgram, certificatesProgram, tlsPaths } from './program.ts';

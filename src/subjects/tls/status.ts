@@ -13,6 +13,8 @@ declare module '../../work/status/observed.ts' {
 export const status: StatusPart = {
   slowFacts,
   findings: { takeover: [certificates] },
+  // A new certificate is requested only after the sites answer.
+  afterApply: { harmless: ['status/certificate-ended'], lasts: ['status/certificate-own', 'status/certificate-ends'] },
   meanings: {
     Certificates: [
       ['status/certificate-own', 'the authority has not signed a certificate yet', 'check DNS and TCP port 80'],

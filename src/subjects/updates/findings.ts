@@ -1,14 +1,10 @@
 /** Names the states between two releases of Debian, and the commands that continue or go back. */
+
 import type { Check } from '../../checks/check.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
+import { type ReleaseState, releasesDiffer, releaseUnfinished, stepTo } from '../../facts/releases.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 import type { Find } from '../../work/status/judged.ts';
-import { type ReleaseState, stepTo } from './releases.ts';
-
-export const releaseUnfinished = 'status/release-unfinished';
-
-/** An old node that could not rejoin the cluster after a restart. */
-export const releasesDiffer = 'status/releases-differ';
 
 export const betweenReleases: Find = ({ config, answers }, judged) => {
   const states = new Map(

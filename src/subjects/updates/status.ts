@@ -1,8 +1,9 @@
 /** The part of `relais status` about upgrades to the next Debian. */
+
 import type { FactValues } from '../../facts/fact.ts';
+import { releaseState } from '../../facts/releases.ts';
 import { inMessage, type StatusPart } from '../status-part.ts';
-import { betweenReleases } from './findings.ts';
-import { releaseState } from './releases.ts';
+import { betweenReleases, isExplainedByRelease } from './findings.ts';
 
 const facts = { release: releaseState };
 
@@ -13,6 +14,7 @@ declare module '../../work/status/observed.ts' {
 export const status: StatusPart = {
   facts,
   findings: { address: [betweenReleases] },
+  explains: isExplainedByRelease,
   meanings: {
     Nodes: [
       [

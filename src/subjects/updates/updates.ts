@@ -2,13 +2,15 @@
  * An upgrade of the cluster's packages restarts the cluster, so `relais upgrade` upgrades one node after the other. By default,
  * unattended-upgrades(8) and needrestart(1) would do it on all nodes, perhaps in the same minute.
  */
+
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
+import { serversOf } from '../../config/servers.ts';
+import { daemonUnits } from '../../facts/cluster-units.ts';
 import type { Element } from '../../plan/element.ts';
-import { engineOf } from '../database/engines.ts';
+import { engineOf } from '../database-engines.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
-import { serversOf } from '../websites/servers.ts';
 import { noReleaseUnderWay } from './findings.ts';
 import { status } from './status.ts';
 
@@ -56,8 +58,6 @@ Persistent=true
 [Install]
 WantedBy=timers.target
 `;
-
-export const daemonUnits = ['corosync.service', 'corosync-qdevice.service', 'pacemaker.service', 'sbd.service'];
 
 /** Returns the cluster's units, and the servers that Pacemaker starts and stops. */
 export const unitsInCluster = (config: ClusterConfig): readonly string[] => [

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
-import { withoutContent } from '../websites/service-kind.ts';
+import { withoutContent } from '../service-kind.ts';
 import { copiedFolders } from './copied-folder.ts';
 
 const foldersOf = (service: string, unitFile = '') => {

@@ -1,7 +1,7 @@
 /** Returns the folders of `sync:`, and the paths that relais and Syncthing use for them on a node. */
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { stackUser } from '../compose/compose-schema.ts';
-import { type ControllerContent, withoutContent } from '../websites/service-kind.ts';
+import { type ControllerContent, withoutContent } from '../service-kind.ts';
 import type { CopiedFolder, CopyPeer } from './copied-folders-element.ts';
 
 export const copiedFolders = (

@@ -3,7 +3,7 @@
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { Element, Opening } from '../../plan/element.ts';
-import { type ControllerContent, withoutContent } from '../websites/service-kind.ts';
+import { type ControllerContent, withoutContent } from '../service-kind.ts';
 import {
   addressesOf,
   configurationFolder,

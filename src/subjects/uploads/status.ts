@@ -14,6 +14,7 @@ export const status: StatusPart = {
   facts,
   required: { copies: 'whether files are copied' },
   findings: { copies: [copiedFolders] },
+  afterApply: { lasts: ['status/set-aside'] },
   meanings: {
     'Files that programs write': [
       ['status/not-copied', 'a folder or a file is not copied', inMessage],

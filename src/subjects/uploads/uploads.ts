@@ -15,6 +15,7 @@ import { copiedFolders } from './copied-folder.ts';
 import { copiedFoldersKind } from './copied-folders-kind.ts';
 import { copyChanges } from './copy-changes.ts';
 import { copyElements, copyOpenings, copyPackages } from './copy-unit.ts';
+import { handDeviceIds } from './hand-device-ids.ts';
 import { handOverElements, handOverPackages } from './hand-over.ts';
 import { doubtfulFiles } from './kept-files.ts';
 import { newKeys } from './new-keys.ts';
@@ -71,6 +72,7 @@ export const uploads: Subject = {
   name: 'uploads',
   title: '[`sync:`](uploads.md)',
   kinds: [copiedFoldersKind],
+  runners: { 'device-ids': handDeviceIds },
   rules: [syncedOnce],
   kept: [doubtfulFiles],
   packages: (config) => [...copyPackages(config), ...handOverPackages(config)],

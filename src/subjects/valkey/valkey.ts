@@ -4,6 +4,7 @@
  */
 
 import { programText } from '../../command/program-text.ts';
+import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import type { Rule } from '../../config/draft.ts';
 import { isYes } from '../../config/schema/fields.ts';
@@ -11,7 +12,7 @@ import { valueAt } from '../../config/yaml-path.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
-import { addressId, ruledLocation } from '../address/address-resource.ts';
+import { ruledLocation } from '../address/address-resource.ts';
 import { visitorsWaitProgram } from '../address/hold-visitors.ts';
 import { waitProgram } from '../database/postgresql/configuration.ts';
 import { assistants, emptyInventory, type Inventory, type Standalone, type Unit } from '../lifecycle.ts';

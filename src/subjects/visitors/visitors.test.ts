@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
 import { desiredState } from '../../plan/desired.ts';
-import { withoutContent } from '../websites/service-kind.ts';
+import { withoutContent } from '../service-kind.ts';
 
 const read = (busy: string) =>
   readConfig(

@@ -1,7 +1,7 @@
 /** The web servers of a file whose visitors are counted, and the queues behind them. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { serversOf } from '../../config/servers.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
-import { serversOf } from '../websites/servers.ts';
 import { countedServers, portOfProxy } from './servers.ts';
 
 export const visitorsUnit = 'relais-visitors.service';

@@ -1,9 +1,10 @@
 /** HAProxy runs and accepts connections also where it has nobody to lead visitors to. */
+
+import { serversOf } from '../../config/servers.ts';
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
 import type { Find } from '../../work/status/judged.ts';
-import { serversOf } from './servers.ts';
 
 export const backendsWithoutServer: Find = ({ config, answers }, { services, nodes }) =>
   serversOf(config).flatMap(({ kind, services: served }): readonly Diagnostic[] => {

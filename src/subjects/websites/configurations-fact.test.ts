@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { describeConfigurationFault } from '../service-kind.ts';
 import { configurationFaults } from './configurations-fact.ts';
-import { describeConfigurationFault } from './service-kind.ts';
 
 const failed = "Action 'configtest' failed.\nThe Apache error log may have more information.\n";
 const apacheSaying = (words: string, exitCode = 1) =>

@@ -2,8 +2,8 @@
 import { command } from '../../command/command.ts';
 import { defineFact } from '../../facts/fact.ts';
 import { packageSub } from '../../facts/packages.ts';
+import type { ConfigurationFault } from '../service-kind.ts';
 import { configuredKinds } from '../service-kinds.ts';
-import type { ConfigurationFault } from './service-kind.ts';
 
 /**
  * Parameters, three for each server: its kind, its package, and the command that tests its configuration. While dpkg installs a server,

@@ -1,9 +1,10 @@
 /** Sites that could not serve on a node to which their visitors may move. */
+
+import { pageOf, serversOf } from '../../config/servers.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
 import type { Find } from '../../work/status/judged.ts';
 import type { AnswerOnNode } from './answers-fact.ts';
-import { pageOf, serversOf } from './servers.ts';
 
 /**
  * Pages that are there for visitors, and missing, forbidden or grossly different on another node. The cluster itself treats such answers as healthy,

@@ -1,11 +1,11 @@
 /** The servers of a file: their units, the admin's files for them, and their logs. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { errorLogOf } from '../../config/error-log.ts';
+import type { Served } from '../../config/served.ts';
+import { serverOf, serversOf } from '../../config/servers.ts';
 import { inputsOf } from '../inputs.ts';
 import { assistants, emptyInventory, type Inventory, type Log, type Unit } from '../lifecycle.ts';
 import { usedBackends } from './backends.ts';
-import { errorLogOf } from './error-log.ts';
-import type { Served } from './served.ts';
-import { serverOf, serversOf } from './servers.ts';
 import { phpUnits } from './sites.ts';
 
 export const inventory = (config: ClusterConfig): Inventory => {

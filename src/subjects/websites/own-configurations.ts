@@ -2,8 +2,8 @@
 import type { ClusterConfig, ServerConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
+import type { ConfiguredKind } from '../service-kind.ts';
 import { configuredKinds } from '../service-kinds.ts';
-import type { ConfiguredKind } from './service-kind.ts';
 import { pemFile } from './sites.ts';
 import { deletedVolumes } from './unit/deleted-volumes.ts';
 

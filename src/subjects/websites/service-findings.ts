@@ -1,13 +1,14 @@
 /** Services as their visitors find them: who answers, and with what. */
+
+import { errorLogOf, errorLogsOf } from '../../config/error-log.ts';
+import { readyAttribute, serverClone, serverId, serverOf, serversOf } from '../../config/servers.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import { awaitedToStart } from '../../work/status/findings/membership.ts';
 import type { Find } from '../../work/status/judged.ts';
 import { othersFirst } from '../../work/status/judged.ts';
 import { viewOf as viewIn } from '../../work/status/observed.ts';
+import { describeConfigurationFault } from '../service-kind.ts';
 import { crowdedSites } from '../visitors/findings.ts';
-import { errorLogOf, errorLogsOf } from './error-log.ts';
-import { readyAttribute, serverClone, serverId, serverOf, serversOf } from './servers.ts';
-import { describeConfigurationFault } from './service-kind.ts';
 
 /** Nodes that are online and could not take the visitors: their part of the clone does not run, or its sites do not answer there. */
 export const missingInstances: Find = (observed, judged) => {

@@ -1,16 +1,12 @@
-/** Web sites of any server: the paths of their content and certificates, and the headers with the name of the node. */
+/** Web sites of any server: their content and certificates on the nodes. */
+
 import type { ServiceConfig } from '../../config/cluster-config.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
+import { documentRoot } from '../../config/site-names.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { Element, FileElement, LinkElement, TreeElement } from '../../plan/element.ts';
 import { adapted, type Form, type PlainFile, plainHead, rendered } from '../plain-server.ts';
-import type { ConfiguredKind, ControllerContent, ElementContext, ServerContext } from './service-kind.ts';
-
-/** The folder that holds every version of a site on a node. */
-const siteFolder = (serverName: string): string => `/srv/relais/${serverName}`;
-
-/** The link to the version that is served. */
-export const documentRoot = (serverName: string): string => `${siteFolder(serverName)}/current`;
+import type { ConfiguredKind, ControllerContent, ElementContext, ServerContext } from '../service-kind.ts';
 
 /** The folder whose files visitors get. */
 export const servedFolder = ({ serverName, public: shown }: Pick<SiteConfig, 'serverName' | 'public'>): string =>
@@ -30,12 +26,6 @@ export const headOf = (form: Form): string =>
   form === 'site'
     ? plainHead
     : '# Made by relais from relais.yaml: changes made here are replaced by the next apply.\n';
-
-/** The response header with the name of the node. */
-export const servedByHeader = 'Relais-Node';
-
-/** The response header with the name of the site. For unknown names, a server answers with its first site. */
-export const servedSiteHeader = 'Relais-Site';
 
 /** The logs of the sites leave out health checks by this user agent and the address. */
 export const healthUserAgent = 'relais';

@@ -24,6 +24,7 @@ export const status: StatusPart = {
     pages: [pages, poorPages, backendsWithoutServer],
     takeover: [missingInstances, silentInstances, missingElsewhere, serverConfigurations],
   },
+  afterApply: { lasts: ['status/server-configuration', 'status/late-page', 'status/empty-page'] },
   meanings: {
     Services: [
       ['status/no-page status/error-page', 'a site does not answer, or with an error', 'read the log in the message'],

@@ -1,8 +1,10 @@
 /** Web sites and other programs behind an address: their servers, in the cluster and on every node. */
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
+import { portsOf, type Server, serversOf } from '../../config/servers.ts';
 import type { Element } from '../../plan/element.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
 import type { Standalone } from '../lifecycle.ts';
+import type { ControllerContent, ServerContext } from '../service-kind.ts';
 import type { Subject } from '../subject.ts';
 import { unitAccounts } from './checks/accounts.ts';
 import { apacheAgent } from './checks/apache-agent.ts';
@@ -16,8 +18,7 @@ import {
   startedPrograms,
 } from './checks/servers.ts';
 import { inventory } from './inventory.ts';
-import { portsOf, type Server, serverResource, serversOf } from './servers.ts';
-import type { ControllerContent, ServerContext } from './service-kind.ts';
+import { serverResource } from './server-resource.ts';
 import { status } from './status.ts';
 
 const standalone: Standalone = {

@@ -1,7 +1,7 @@
 /** ocf:relais:worker says where a worker runs. Its unit and an apply call it, too: see worker.sh. */
 import { programText } from '../../command/program-text.ts';
 import type { ServiceConfig } from '../../config/cluster-config.ts';
-import { readyAttribute, serverOf } from '../websites/servers.ts';
+import { readyAttribute, serverOf } from '../../config/servers.ts';
 import type { WorkerConfig } from './worker-config.ts';
 
 export const workerAgentFile = '/usr/lib/ocf/resource.d/relais/worker';

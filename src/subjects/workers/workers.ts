@@ -2,12 +2,13 @@
  * `workers:` of a service: programs without a port, on the node with its address or on every node. A resource of Pacemaker says where each one runs, and
  * systemd keeps it running there: see worker.sh.
  */
+
+import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { clone, colocation, order, primitive } from '../../formats/cib/build.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Resource } from '../../formats/cib/model/resources.ts';
 import type { Element } from '../../plan/element.ts';
-import { addressId } from '../address/address-resource.ts';
 import { commandRules } from '../jobs/rules.ts';
 import { emptyInventory, type Inventory, type Standalone } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';

@@ -1,7 +1,7 @@
 /** Compares the cluster's health, as Pacemaker reports it, before and after a change. */
 import type { CommandResult } from '../../command/command.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
-import { isFenceDevice } from '../../subjects/fencing/findings.ts';
+import { isFenceDevice } from '../status/cluster-status.ts';
 import { type ClusterView, clusterView } from '../status/queries/cluster-view.ts';
 
 export interface Health {

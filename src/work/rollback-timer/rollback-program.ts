@@ -3,11 +3,11 @@ import { programText } from '../../command/program-text.ts';
 import { quote } from '../../command/quote.ts';
 import { saveToDiskInShell } from '../../command/save-to-disk.ts';
 import { cibFile } from '../../facts/cib.ts';
+import { sbdSettings, sbdUnit } from '../../facts/cluster-units.ts';
 import { historyFolder, lockFile } from '../../facts/last-apply.ts';
 import { maintenanceModeId } from '../../plan/maintenance-mode.ts';
+import { restartProgram } from '../../plan/servers/restart-program.ts';
 import type { Step } from '../../plan/step.ts';
-import { sbdSettings, sbdUnit } from '../../subjects/fencing/watchdog.ts';
-import { restartProgram } from '../../subjects/websites/restart/restart-program.ts';
 import { withoutStatus } from '../complaints.ts';
 import { forgetKeys } from '../history/begin-history.ts';
 

@@ -1,9 +1,9 @@
 /** Compares a node's current state with the backup of an apply. */
 import { type Command, scratchFolder, script, withStdin, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
+import { sbdUnit } from '../../facts/cluster-units.ts';
 import { historyFolder } from '../../facts/last-apply.ts';
 import { printable } from '../../hosts/printable.ts';
-import { sbdUnit } from '../../subjects/fencing/watchdog.ts';
 import { entryLines, type KeptEntry, ranThen } from './kept-entry.ts';
 import { keptEntries } from './restore-program.ts';
 

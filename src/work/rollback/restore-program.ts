@@ -2,9 +2,9 @@
 
 import { programText } from '../../command/program-text.ts';
 import { quote } from '../../command/quote.ts';
+import { sbdUnit } from '../../facts/cluster-units.ts';
+import { siteContentProgram } from '../../plan/elements/site-content.ts';
 import { configurationFile } from '../../subjects/database/mariadb/configuration.ts';
-import { sbdUnit } from '../../subjects/fencing/watchdog.ts';
-import { siteContentProgram } from '../../subjects/program-data/site-content.ts';
 import { configuredKinds } from '../../subjects/service-kinds.ts';
 
 const serverLines = configuredKinds

@@ -1,6 +1,8 @@
 /** Makes a plan that undoes applies. It has normal steps, so it is shown, locked, recorded and can be undone like any other plan. */
 import { type Command, script, withStdin, withTimeout } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { type Server, serversOf } from '../../config/servers.ts';
+import { sbdSettings, sbdUnit } from '../../facts/cluster-units.ts';
 import { corosyncConfFile } from '../../facts/corosync.ts';
 import { appliedFile, historyFolder } from '../../facts/last-apply.ts';
 import type { CibChange } from '../../formats/cib/diff/diff-configuration.ts';
@@ -17,13 +19,11 @@ import type { LiveCib } from '../../plan/live-cib.ts';
 import { maintenanceOnce } from '../../plan/maintenance-mode.ts';
 import type { Observed } from '../../plan/observed.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { kindsReading, reloadStep as reloadServer, testStep } from '../../plan/servers/server-reload.ts';
 import { settleStep } from '../../plan/settle-step.ts';
 import type { State } from '../../plan/state.ts';
 import { type ServiceImpact, type Step, type Wave, waves } from '../../plan/step.ts';
 import { elementsFor, inTurn } from '../../plan/unit-restart.ts';
-import { sbdSettings, sbdUnit } from '../../subjects/fencing/watchdog.ts';
-import { kindsReading, reloadStep as reloadServer, testStep } from '../../subjects/websites/restart/server-reload.ts';
-import { type Server, serversOf } from '../../subjects/websites/servers.ts';
 import { isToStop, type RestoreChange, stoppingNodes } from './compare-with-backup.ts';
 import { backupTargetOf, entryLines, type KeptEntry, ranThen } from './kept-entry.ts';
 import { type RestorePhase, restoreProgram } from './restore-program.ts';

@@ -1,11 +1,11 @@
 /** Type of `relais status --output json`: the state of a cluster, as its nodes and a visitor see it. */
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
+import type { FencingGrade } from '../../plan/impact/fencing-grade.ts';
 import type { BackupsStatus } from '../../subjects/database/backups/backups-status.ts';
 import type { DatabaseStatus } from '../../subjects/database/database-status.ts';
-import type { FencingGrade } from '../../subjects/fencing/fencing-grade.ts';
 import type { JobStatus } from '../../subjects/jobs/job-status.ts';
 import type { OffsiteStatus } from '../../subjects/offsite/offsite-status.ts';
-import type { ProviderName } from '../../subjects/provider/provider-kinds.ts';
+import type { ProviderName } from '../../subjects/provider-kinds.ts';
 import type { VisitorsStatus } from '../../subjects/visitors/visitors-status.ts';
 import type { WorkUnderWay } from '../lock/lock-holder.ts';
 
@@ -206,3 +206,5 @@ export type PageAnswer =
       readonly heard?: 'something';
       readonly askedFrom: string;
     };
+
+export const isFenceDevice = ({ agent }: Pick<ResourceStatus, 'agent'>): boolean => agent.startsWith('stonith:');

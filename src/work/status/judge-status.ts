@@ -1,17 +1,16 @@
 /** Turns the answers of the nodes into a status. A pure function, so that every situation can be tested from a recording. */
 
 import { nameFile } from '../../command/name-file.ts';
+import { addressId } from '../../config/address-id.ts';
 import type { ServiceAddress } from '../../config/cluster-config.ts';
 import { addressesOf } from '../../config/cluster-config.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { parseCib } from '../../formats/cib/cib-xml.ts';
 import type { Member } from '../../plan/corosync-members.ts';
-import { addressId } from '../../subjects/address/address-resource.ts';
 import { fencingOf } from '../../subjects/fencing/findings.ts';
 import { routedOf } from '../../subjects/provider/findings.ts';
 import { statusParts } from '../../subjects/subject-list.ts';
 import { daysLeft } from '../../subjects/tls/findings.ts';
-import { isExplainedByRelease } from '../../subjects/updates/findings.ts';
 import type { WorkUnderWay } from '../lock/lock-holder.ts';
 import type {
   ArbiterStatus,
@@ -76,7 +75,7 @@ export const judgeStatus = (observed: Observed): ClusterStatus => {
   const judged: Judged = { ...shown, unapplied: unapplied(observed, known), view: chosen?.view, live };
   const found = findingList.flatMap((find) => find(observed, judged));
   const findings = found
-    .filter((finding) => !isExplainedByRelease(finding, found))
+    .filter((finding) => !statusParts.some(({ explains }) => explains?.(finding, found)))
     .map((finding) => withoutOthers(finding, found))
     .map((finding) => ({ ...finding, remedy: nameFile(finding.remedy, config.file) }))
     .toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));

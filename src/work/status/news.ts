@@ -1,8 +1,8 @@
 /** Reports that something may have changed on a node. A single command waits there, which costs almost nothing. */
 import { type Command, command, withTimeout } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { serversOf } from '../../config/servers.ts';
 import { lockFile } from '../../facts/last-apply.ts';
-import { serversOf } from '../../subjects/websites/servers.ts';
 
 /**
  * Waits for messages from the cluster's daemons, from systemd about the servers, and from the kernel about addresses. Checks the lock file

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { recordedHost } from '../../../test/support/recorded-host.ts';
 import type { CommandResult } from '../../command/command.ts';
+import { pagesOf } from '../../config/pages.ts';
 import { readConfig } from '../../config/read-config.ts';
 import type { Host } from '../../hosts/host.ts';
-import { pagesOf } from '../../subjects/websites/pages.ts';
 import type { PageAnswer } from './cluster-status.ts';
 import { type AskPage, askAsVisitor } from './observe-status.ts';
 import type { NodeAnswers } from './observed.ts';

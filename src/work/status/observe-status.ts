@@ -3,12 +3,12 @@
 import { asLogin, command, withTimeout } from '../../command/command.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { addressesOf } from '../../config/cluster-config.ts';
+import { type PageQuery, pagesOf } from '../../config/pages.ts';
+import { servedByHeader, servedSiteHeader } from '../../config/site-names.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { sameNetwork } from '../../net/ip.ts';
-import { type PageQuery, pagesOf } from '../../subjects/websites/pages.ts';
-import { servedByHeader, servedSiteHeader } from '../../subjects/websites/sites.ts';
 import { type AskLimits, askNode } from './ask-node.ts';
 import type { ClusterStatus, PageAnswer, PageStatus } from './cluster-status.ts';
 import { judgeStatus } from './judge-status.ts';

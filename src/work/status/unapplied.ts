@@ -1,10 +1,11 @@
 /** Finds services and sites that were added to the file or removed from it since the last apply. */
 
+import { addressId } from '../../config/address-id.ts';
 import { paramOf } from '../../config/configuration-rules/configuration-rule.ts';
 import type { Primitive } from '../../formats/cib/model/resources.ts';
 import { primitivesOf } from '../../plan/impact/parts.ts';
 import { appliedConfiguration } from '../../plan/record/applied.ts';
-import { addressId, addressResource } from '../../subjects/address/address-resource.ts';
+import { addressResource } from '../../subjects/address/address-resource.ts';
 import type { Observed } from './observed.ts';
 
 export interface Unapplied {

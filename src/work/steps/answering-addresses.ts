@@ -1,7 +1,8 @@
 /** Finds addresses that had a page before an apply, and have none after it. */
+
+import type { PageQuery } from '../../config/pages.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { Step } from '../../plan/step.ts';
-import type { PageQuery } from '../../subjects/websites/pages.ts';
 import type { PageAnswer } from '../status/cluster-status.ts';
 
 type AskPage = (query: PageQuery) => Promise<PageAnswer>;

@@ -1,9 +1,9 @@
 /** Reads the last lines of a server's log, so that an apply can show why a page is an error. */
 import { command, withTimeout } from '../../command/command.ts';
+import { errorLogOf } from '../../config/error-log.ts';
+import { serverOf } from '../../config/servers.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { HostError } from '../../hosts/host.ts';
-import { errorLogOf } from '../../subjects/websites/error-log.ts';
-import { serverOf } from '../../subjects/websites/servers.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import type { StepContext } from './step-context.ts';
 

@@ -1,9 +1,10 @@
 /** Judges one look at the cluster after an apply: it is as it should be, waiting may help, or it will not. */
+
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, isFault } from '../../diagnostic/diagnostic.ts';
 import type { SettleAction } from '../../plan/step.ts';
-import { keptFromServing } from '../../subjects/address/findings.ts';
-import { deviceFailed, trialFailed } from '../../subjects/fencing/findings.ts';
+import type { AfterApply } from '../../subjects/status-part.ts';
+import { statusParts } from '../../subjects/subject-list.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { failedForGood } from '../status/findings/resources.ts';
 
@@ -88,7 +89,7 @@ const faultsIn = (look: Look, { quorum }: Expected): readonly Diagnostic[] =>
   findingsOf(look).filter(
     (each) =>
       isFault(each) &&
-      ![certificateEnded, deviceFailed].includes(each.code) &&
+      !codesOf('harmless').includes(each.code) &&
       !(quorum === 'lost' && each.code === 'status/no-quorum'),
   );
 
@@ -105,21 +106,16 @@ const patienceMs = 15_000;
 const absentMs = 30_000;
 const noWrites = 'status/database-no-writes';
 
-/** A new certificate is requested only after the sites answer, so the apply must not wait for it. */
-const certificateEnded = 'status/certificate-ended';
+const codesOf = (kind: AfterApply): readonly string[] =>
+  statusParts.flatMap(({ afterApply }) => afterApply?.[kind] ?? []);
 
 /** Waiting does not change these: failures that Pacemaker remembers, and decisions of an admin. */
 const lasting = new Set([
   ...['status/failed-action', 'status/unmanaged', 'status/disabled', 'status/unknown-node', 'status/unknown-member'],
-  'status/left-over-move',
-  'status/arbiter-not-set-up',
-  ...['status/server-configuration', deviceFailed, trialFailed],
-  ...['status/certificate-own', 'status/certificate-ends', certificateEnded],
-  ...['status/maintenance', 'status/node-maintenance', 'status/node-standby'],
-  ...['apply/unconfirmed', 'apply/was-rolled-back'],
-  ...['status/late', 'status/set-aside', 'status/database-kept', 'status/entries-kept'],
-  ...['status/job-failed', 'status/job-cut-off'],
-  ...['status/late-page', 'status/empty-page', 'status/disk-scarce', 'status/inodes-scarce'],
+  ...['status/left-over-move', 'status/maintenance', 'status/node-maintenance', 'status/node-standby'],
+  ...['apply/unconfirmed', 'apply/was-rolled-back', 'status/disk-scarce', 'status/inodes-scarce'],
+  ...codesOf('lasts'),
+  ...codesOf('harmless'),
 ]);
 
 /** Only Pacemaker changes these, and it can be asked whether it has finished. */
@@ -129,7 +125,7 @@ const placement = new Set(['status/away-from-home', 'status/instance-missing']);
 const hopelessIn = (faults: readonly Diagnostic[], { idle, findings }: UnderWay): Diagnostic | undefined =>
   idle === 'unknown' || findings.some(isFault)
     ? undefined
-    : faults.find(({ code }) => code === failedForGood || code === keptFromServing);
+    : faults.find(({ code }) => code === failedForGood || codesOf('hopeless').includes(code));
 
 export const errorPage = 'status/error-page';
 

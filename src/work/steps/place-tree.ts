@@ -3,8 +3,8 @@
 import { withTimeout } from '../../command/command.ts';
 import { type Diagnostic, fault, note } from '../../diagnostic/diagnostic.ts';
 import { FolderChanged } from '../../hosts/folder-content.ts';
+import { placeContent } from '../../plan/elements/site-content.ts';
 import type { Step, TreeAction } from '../../plan/step.ts';
-import { placeContent } from '../../subjects/program-data/site-content.ts';
 import { hostOf, type StepContext, stepFailed } from './step-context.ts';
 
 /** Enough for a large site on a slow connection. */

@@ -1,4 +1,5 @@
 /** Executes one step of a plan. A new kind is a type in src/plan/step.ts and a case here. */
+
 import { posix } from 'node:path';
 import { type CommandResult, script } from '../../command/command.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
@@ -19,15 +20,14 @@ import type {
   VerifyAction,
   WriteAction,
 } from '../../plan/step.ts';
-import { bringImages } from '../../subjects/compose/bring-images.ts';
-import { handDeviceIds } from '../../subjects/uploads/hand-device-ids.ts';
-import { restartServers } from '../../subjects/websites/restart/restart-servers.ts';
+import type { Runner } from '../../subjects/subject.ts';
+import { subjects } from '../../subjects/subject-list.ts';
 import { isSound, refusedByPacemaker, traceComplaints, verifyCommand } from '../complaints.ts';
 import type { ResourceStatus } from '../status/cluster-status.ts';
 import { clusterView } from '../status/queries/cluster-view.ts';
 import { commit } from './commit.ts';
-import { handCertificate } from './hand-certificate.ts';
 import { placeTree } from './place-tree.ts';
+import { restartServers } from './restart-servers.ts';
 import { settle } from './settle.ts';
 import { hostOf, refusedBeforehand, type StepContext, stepFailed } from './step-context.ts';
 
@@ -43,14 +43,8 @@ export const runStep = async (step: Step, context: StepContext): Promise<Diagnos
       return await writeFile(step, action, context);
     case 'authkey':
       return await handAuthkey(step, action, context);
-    case 'certificate':
-      return await handCertificate(step, action, context);
     case 'share':
       return await share(step, action, context);
-    case 'device-ids':
-      return await handDeviceIds(step, action, context);
-    case 'images':
-      return await bringImages(step, action, context);
     case 'tree':
       return await placeTree(step, action, context);
     case 'commit':
@@ -61,7 +55,15 @@ export const runStep = async (step: Step, context: StepContext): Promise<Diagnos
       return await awaitStopped(step, action, context);
     case 'settle':
       return await settle(step, action, context);
+    default:
+      return await runnerOf(action)(step, action, context);
   }
+};
+
+const runnerOf = <A extends Step['action']>({ kind }: A): Runner<A> => {
+  const [runner] = subjects.flatMap(({ runners }) => runners?.[kind] ?? []);
+  if (runner === undefined) throw new Error(`No subject runs steps of the kind ${kind}.`);
+  return runner as Runner<A>;
 };
 
 /** Lets the node's Pacemaker check a CIB before it is used. */

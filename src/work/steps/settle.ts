@@ -1,13 +1,13 @@
 /** Waits until `relais status` finds nothing wrong with the cluster and its pages, or reports what prevents this. */
 import { command, script, withTimeout } from '../../command/command.ts';
 import { arbiterHost } from '../../config/cluster-config.ts';
+import { serverId, serversOf } from '../../config/servers.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import { parseTransition } from '../../formats/transition/parse-transition.ts';
 import type { TransitionOperation } from '../../formats/transition/transition.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
+import { lastWords } from '../../plan/servers/unit-agent.ts';
 import type { SettleAction, Step } from '../../plan/step.ts';
-import { lastWords } from '../../subjects/websites/agent/unit-agent.ts';
-import { serverId, serversOf } from '../../subjects/websites/servers.ts';
 import { failuresToForget, forgetFailures } from '../forget-failures.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isFailedAction } from '../status/findings/resources.ts';

@@ -1,12 +1,12 @@
 /** Gives a step its hosts and files, and reports a failed command. */
 import type { CommandResult } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import type { PageQuery } from '../../config/pages.ts';
 import { type Diagnostic, fault, type Place } from '../../diagnostic/diagnostic.ts';
 import type { Host, HostError } from '../../hosts/host.ts';
+import { remedyForRefusal } from '../../plan/servers/refused-configuration.ts';
 import type { Step } from '../../plan/step.ts';
 import { configuredKinds } from '../../subjects/service-kinds.ts';
-import type { PageQuery } from '../../subjects/websites/pages.ts';
-import { remedyForRefusal } from '../../subjects/websites/refused-configuration.ts';
 import type { PageAnswer } from '../status/cluster-status.ts';
 
 const lastLines = (text: string, count: number): string => text.trimEnd().split('\n').slice(-count).join('\n');

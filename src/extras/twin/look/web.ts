@@ -1,6 +1,6 @@
 /** Web servers, their sites, and PHP. */
 import { programText } from '../../../command/program-text.ts';
-import { readVirtualHost, type VirtualHost } from '../../../subjects/websites/virtual-hosts.ts';
+import { readVirtualHost, type VirtualHost } from '../../../formats/virtual-hosts.ts';
 import { lookBy } from './rows.ts';
 import { hideSecrets } from './secrets.ts';
 

@@ -1,8 +1,8 @@
 /** Shows the nodes with their services, links and buttons, and the arbiter. */
 import type { WorkWish } from '../../../actions/planned-work/check-work.ts';
+import { gradeText } from '../../../plan/impact/fencing-grade.ts';
 import { backupsRows } from '../../../subjects/database/backups/backups-status.ts';
 import { databaseRows } from '../../../subjects/database/database-status.ts';
-import { gradeText } from '../../../subjects/fencing/fencing-grade.ts';
 import { jobRows } from '../../../subjects/jobs/job-status.ts';
 import type { ArbiterStatus, ClusterStatus, NodeStatus } from '../../../work/status/cluster-status.ts';
 import { type OnWish, WorkButton } from './work-dialog.tsx';

@@ -3,37 +3,35 @@ import * as z from 'zod';
 import type { NodeConfig, ServerConfig } from '../../../config/cluster-config.ts';
 import { textOf } from '../../../config/grammar/grammar.ts';
 import { described } from '../../../config/schema/fields.ts';
+import type { Served } from '../../../config/served.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
+import { documentRoot, servedByHeader, servedSiteHeader } from '../../../config/site-names.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
+import { readVirtualHost } from '../../../formats/virtual-hosts.ts';
 import type { Element, LinkElement } from '../../../plan/element.ts';
 import { programNamed } from '../../packaged/program-list.ts';
 import { type Form, inCluster, type PlainFile, rendered } from '../../plain-server.ts';
-import { apacheLimit, portOfProxy } from '../../visitors/servers.ts';
-import { linesOf, toBinding } from '../binding.ts';
-import type { Served } from '../served.ts';
 import type {
   ConfigurationFault,
   ConfiguredKind,
   ControllerContent,
   ElementContext,
   ServerContext,
-} from '../service-kind.ts';
+} from '../../service-kind.ts';
+import { apacheLimit, portOfProxy } from '../../visitors/servers.ts';
+import { linesOf, toBinding } from '../binding.ts';
 import {
   configurationOn,
-  documentRoot,
   headOf,
   healthUserAgent,
   pemFile,
   plainSites,
-  servedByHeader,
   servedFolder,
-  servedSiteHeader,
   siteElements,
   slowestAnswerS,
   withSlash,
 } from '../sites.ts';
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
-import { readVirtualHost } from '../virtual-hosts.ts';
 import { moduleFiles, modulesFor } from './modules.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
 import { programLines } from './program-site.ts';

@@ -1,6 +1,7 @@
 /** Finds mistakes in the admin's own virtual host that Apache reports late, or not at all. */
+
+import type { OwnSite, OwnSiteFault } from '../../service-kind.ts';
 import { linesOf } from '../binding.ts';
-import type { OwnSite, OwnSiteFault } from '../service-kind.ts';
 
 export const ownSiteFaults = (text: string, site: OwnSite): readonly OwnSiteFault[] => {
   const lines = linesOf(text).filter(({ words }) => words[0] !== '');

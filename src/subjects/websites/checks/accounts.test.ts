@@ -4,7 +4,7 @@ import { valuesOf } from '../../../facts/fact.ts';
 import { hostFacts } from '../../../facts/fact-list.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { desiredState } from '../../../plan/desired.ts';
-import { withoutContent } from '../service-kind.ts';
+import { withoutContent } from '../../service-kind.ts';
 import { accountsIn, unitAccounts } from './accounts.ts';
 
 it('reads the accounts of a unit file', () => {

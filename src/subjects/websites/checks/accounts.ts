@@ -2,9 +2,9 @@
 
 import type { Check } from '../../../checks/check.ts';
 import { command } from '../../../command/command.ts';
+import { serversOf } from '../../../config/servers.ts';
 import { type Diagnostic, fault } from '../../../diagnostic/diagnostic.ts';
 import { textOf } from '../../../plan/element.ts';
-import { serversOf } from '../servers.ts';
 import { hasPackages, packagesOf } from './servers.ts';
 
 export const unitAccounts: Check = {

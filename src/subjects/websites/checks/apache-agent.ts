@@ -2,10 +2,10 @@
 
 import type { Check, CheckedNode } from '../../../checks/check.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
+import { serversOf } from '../../../config/servers.ts';
 import { type Diagnostic, fault, warning } from '../../../diagnostic/diagnostic.ts';
 import { isRunning } from '../../../facts/units.ts';
 import { type AgentUse, agentUses } from '../../../formats/agent-metadata/agent-use.ts';
-import { serversOf } from '../servers.ts';
 
 export const apacheAgent: Check = {
   id: 'apache-agent',

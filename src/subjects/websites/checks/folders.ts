@@ -8,9 +8,9 @@ import type { SiteConfig } from '../../../config/site-config.ts';
 import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import { textOf } from '../../../plan/element.ts';
+import { createFolder } from '../../../plan/servers/refused-configuration.ts';
+import type { ConfiguredKind } from '../../service-kind.ts';
 import { configuredKinds } from '../../service-kinds.ts';
-import { createFolder } from '../refused-configuration.ts';
-import type { ConfiguredKind } from '../service-kind.ts';
 import { hasPackages, packagesOf } from './servers.ts';
 
 export const siteFolders: Check = {

@@ -1,10 +1,10 @@
 /** Checks the units that an admin's own unit file requires. Without them, systemd does not start the unit, and writes no journal for it. */
 
 import type { Check } from '../../../checks/check.ts';
+import { serversOf } from '../../../config/servers.ts';
 import { type Diagnostic, fault } from '../../../diagnostic/diagnostic.ts';
 import { missingUnits } from '../../../facts/units.ts';
 import { textOf } from '../../../plan/element.ts';
-import { serversOf } from '../servers.ts';
 import { hasPackages, packagesOf } from './servers.ts';
 
 export const requiredUnits: Check = {

@@ -3,6 +3,7 @@
 import type { Check, CheckedNode, CheckInput } from '../../../checks/check.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import { addressesOf } from '../../../config/cluster-config.ts';
+import { portsOf, type Server, serverId, serversOf } from '../../../config/servers.ts';
 import { type Diagnostic, fault, note } from '../../../diagnostic/diagnostic.ts';
 import { packageStates } from '../../../facts/packages.ts';
 import { missingUnits } from '../../../facts/units.ts';
@@ -10,14 +11,13 @@ import { printableLine } from '../../../hosts/printable.ts';
 import { sameIp } from '../../../net/ip.ts';
 import { type Element, textOf } from '../../../plan/element.ts';
 import { primitivesOf } from '../../../plan/impact/parts.ts';
+import { remedyForRefusal } from '../../../plan/servers/refused-configuration.ts';
+import { readerOf } from '../../../plan/servers/server-reload.ts';
+import { findProgram, packagesField, startedProgram } from '../../../plan/servers/started-program.ts';
 import { sourcesOf, testAsPlanned } from '../../../plan/staged-steps.ts';
 import type { State } from '../../../plan/state.ts';
+import { type ConfigurationFault, type ConfiguredKind, describeConfigurationFault } from '../../service-kind.ts';
 import { configuredKinds, serviceKinds } from '../../service-kinds.ts';
-import { remedyForRefusal } from '../refused-configuration.ts';
-import { readerOf } from '../restart/server-reload.ts';
-import { portsOf, type Server, serverId, serversOf } from '../servers.ts';
-import { type ConfigurationFault, type ConfiguredKind, describeConfigurationFault } from '../service-kind.ts';
-import { findProgram, packagesField, startedProgram } from '../unit/started-program.ts';
 
 /** Units that the file only names exist on every node, or a package in the file may install them. */
 export const serverUnits: Check = {

@@ -4,8 +4,8 @@ import { described, path } from '../../../config/schema/fields.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Element, FileElement } from '../../../plan/element.ts';
 import { adapted } from '../../plain-server.ts';
+import type { ConfigurationFault, ConfiguredKind, ElementContext } from '../../service-kind.ts';
 import { linesOf, toBinding } from '../binding.ts';
-import type { ConfigurationFault, ConfiguredKind, ElementContext } from '../service-kind.ts';
 import { withPlainPaths } from '../sites.ts';
 import { packagesSchema } from '../sites-schema.ts';
 

@@ -2,29 +2,28 @@
 import * as z from 'zod';
 import { addressesOf } from '../../../config/cluster-config.ts';
 import { described } from '../../../config/schema/fields.ts';
+import type { Served } from '../../../config/served.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
+import { servedByHeader, servedSiteHeader } from '../../../config/site-names.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
+import { readVirtualHost } from '../../../formats/virtual-hosts.ts';
 import type { Element } from '../../../plan/element.ts';
 import { programNamed } from '../../packaged/program-list.ts';
 import { type Form, inCluster, type PlainFile, rendered } from '../../plain-server.ts';
+import type { ConfigurationFault, ConfiguredKind, ElementContext, ServerContext } from '../../service-kind.ts';
 import { nginxBusyLocation, nginxCount, nginxLimit, portOfProxy } from '../../visitors/servers.ts';
 import { toBinding } from '../binding.ts';
-import type { Served } from '../served.ts';
-import type { ConfigurationFault, ConfiguredKind, ElementContext, ServerContext } from '../service-kind.ts';
 import {
   configurationOn,
   headOf,
   healthUserAgent,
   pemFile,
   plainSites,
-  servedByHeader,
   servedFolder,
-  servedSiteHeader,
   siteElements,
   slowestAnswerS,
 } from '../sites.ts';
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
-import { readVirtualHost } from '../virtual-hosts.ts';
 import { blocksNamed, readBlocks } from './blocks.ts';
 import { asBrought, headerFile, hiddenPath, largestBody, ownSiteConf, refuseHidden, serverFile } from './own-site.ts';
 import { ownSiteFaults } from './own-site-faults.ts';

@@ -1,5 +1,5 @@
 /** Finds mistakes in the admin's own nginx configuration of a site that nginx -t reports late, or not at all. */
-import type { OwnSite, OwnSiteFault } from '../service-kind.ts';
+import type { OwnSite, OwnSiteFault } from '../../service-kind.ts';
 import { type Block, blocksNamed, isBlock, readBlocks, type Statement } from './blocks.ts';
 
 export const ownSiteFaults = (text: string, site: OwnSite): readonly OwnSiteFault[] => {

@@ -3,10 +3,10 @@ import { posix } from 'node:path';
 import * as z from 'zod';
 import { textOf } from '../../../config/grammar/grammar.ts';
 import { described, path } from '../../../config/schema/fields.ts';
+import { documentRoot } from '../../../config/site-names.ts';
 import type { Element, FileElement } from '../../../plan/element.ts';
 import type { PlainFile } from '../../plain-server.ts';
-import type { ElementContext, ServerContext, ServiceKind } from '../service-kind.ts';
-import { documentRoot } from '../sites.ts';
+import type { ElementContext, ServerContext, ServiceKind } from '../../service-kind.ts';
 import { packagesSchema } from '../sites-schema.ts';
 import { unitRules } from './rules.ts';
 

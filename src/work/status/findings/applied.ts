@@ -1,10 +1,10 @@
 /** Findings about the last apply: whether it finished, and what is not applied yet. */
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
+import { documentRoot } from '../../../config/site-names.ts';
 import { type Diagnostic, warning } from '../../../diagnostic/diagnostic.ts';
 import type { LastApply } from '../../../facts/last-apply.ts';
 import { elementDigest } from '../../../plan/record/made.ts';
-import { documentRoot } from '../../../subjects/websites/sites.ts';
 import { parseOutcome } from '../../history/about.ts';
 import { lastApplyNotices } from '../../history/last-apply-notices.ts';
 import type { Find } from '../judged.ts';

@@ -1,15 +1,15 @@
 /** Findings about Pacemaker's resources: failed, stopped, stuck, moved by hand, or in maintenance mode. */
 import { fileWord } from '../../../command/quote.ts';
+import { addressId } from '../../../config/address-id.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
+import { serverId, serversOf } from '../../../config/servers.ts';
 import { type Diagnostic, fault, note, warning } from '../../../diagnostic/diagnostic.ts';
 import { originsInFile, wantedConfiguration } from '../../../plan/desired.ts';
 import { endMaintenanceMode } from '../../../plan/maintenance-mode.ts';
-import { addressId } from '../../../subjects/address/address-resource.ts';
 import { expand } from '../../../subjects/expand.ts';
-import { isFenceDevice } from '../../../subjects/fencing/findings.ts';
 import { configuredKinds } from '../../../subjects/service-kinds.ts';
-import { serverId, serversOf } from '../../../subjects/websites/servers.ts';
 import { forgetFailure } from '../../forget-failure.ts';
+import { isFenceDevice } from '../cluster-status.ts';
 import type { Find, Judged } from '../judged.ts';
 import { viewOf } from '../observed.ts';
 import type { LeftOverMove } from '../queries/cib.ts';

@@ -1,6 +1,7 @@
 /** Queries to a node about its daemons, Corosync links, addresses, site content, upgrades and changed files. */
 import * as z from 'zod';
 import { command, look, withTimeout } from '../../../command/command.ts';
+import { documentRoot } from '../../../config/site-names.ts';
 import { corosyncConfFile } from '../../../facts/corosync.ts';
 import { defineFact } from '../../../facts/fact.ts';
 import { appliedFile } from '../../../facts/last-apply.ts';
@@ -8,7 +9,6 @@ import { isReleased } from '../../../facts/network.ts';
 import { installMarker, upgradeMarker } from '../../../facts/packages.ts';
 import { unitStates } from '../../../facts/units.ts';
 import type { FileElement } from '../../../plan/element.ts';
-import { documentRoot } from '../../../subjects/websites/sites.ts';
 import type { UnitState } from '../cluster-status.ts';
 
 /** Whether the cluster's daemons run on a host, and whether they start when it boots. */

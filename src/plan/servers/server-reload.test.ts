@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { readCase } from '../../../../test/plans/read-case.ts';
-import type { ClusterConfig } from '../../../config/cluster-config.ts';
-import { readConfig } from '../../../config/read-config.ts';
-import { desiredState } from '../../../plan/desired.ts';
-import { makePlan } from '../../../plan/make-plan.ts';
-import { withoutContent } from '../service-kind.ts';
+import { readCase } from '../../../test/plans/read-case.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { readConfig } from '../../config/read-config.ts';
+import { withoutContent } from '../../subjects/service-kind.ts';
+import { desiredState } from '../desired.ts';
+import { makePlan } from '../make-plan.ts';
 
 const configWith = (server: string): ClusterConfig =>
   readConfig(

@@ -1,14 +1,22 @@
-/** `fencing: watchdog`: the watchdog of a node resets it when it has lost the others, because sbd(8) then stops feeding the watchdog. */
-import type { ClusterConfig, FailoverConfig } from '../../config/cluster-config.ts';
-import { deviceTimings } from '../arbiter/corosync-device.ts';
+/** How long the arbiter and the watchdogs wait for a lost node. Both follow from the timings of Corosync. */
+import type { ClusterConfig, FailoverConfig } from './cluster-config.ts';
 
-/** It starts and stops with Corosync. systemd does not start or stop it alone. */
-export const sbdUnit = 'sbd.service';
+interface DeviceTimings {
+  /** The nodes send a heartbeat every 0.8 × this time. corosync-qnetd counts a node as lost after 1.5 × that interval. */
+  readonly timeoutMs: number;
+  /** How long Corosync waits for the arbiter's vote when a node is lost. */
+  readonly syncTimeoutMs: number;
+}
 
-export const sbdPackage = 'sbd';
-
-/** The settings of sbd and Pacemaker. If a setting appears twice, the last one counts. */
-export const sbdSettings = '/etc/default/sbd';
+/**
+ * The timeout equals the token, so that the arbiter and the other nodes detect a lost node at the same time. The minimum is 1250 ms, because
+ * corosync-qnetd accepts no heartbeat below 1000 ms. The maximum is 3000 ms, so that the arbiter has detected a dead node (1.2 × timeout) before
+ * Corosync stops waiting for its vote after 4000 ms. sbd does not trust a device whose sync_timeout is not below the 5 s of its watchdog.
+ */
+export const deviceTimings = ({ tokenMs }: Pick<FailoverConfig, 'tokenMs'>): DeviceTimings => ({
+  timeoutMs: Math.min(3000, Math.max(1250, tokenMs)),
+  syncTimeoutMs: 4000,
+});
 
 export interface WatchdogTimings {
   /** SBD_WATCHDOG_TIMEOUT: how long the watchdog waits for a signal of sbd before it resets the machine. */

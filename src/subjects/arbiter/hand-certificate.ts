@@ -14,8 +14,8 @@ import { arbiterHost } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { CertificateAction, Step } from '../../plan/step.ts';
-import { authorityFile, nodeCertificates } from '../../subjects/arbiter/arbiter-names.ts';
-import { hostOf, type StepContext, stepFailed } from './step-context.ts';
+import { hostOf, type StepContext, stepFailed } from '../../work/steps/step-context.ts';
+import { authorityFile, nodeCertificates } from './arbiter-names.ts';
 
 /** @throws HostError if a connection is lost. The next apply starts again. */
 export const handCertificate = async (

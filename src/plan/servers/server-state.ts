@@ -1,16 +1,17 @@
 /** The state of a server on a node, according to the cluster. */
-import type { ClusterConfig } from '../../../config/cluster-config.ts';
-import type { Primitive } from '../../../formats/cib/model/resources.ts';
-import { attributeOf, elementOf, elementsOf, type XmlElement } from '../../../formats/xml/element.ts';
-import { parseXml } from '../../../formats/xml/parse-xml.ts';
-import { isTrue, valueIn } from '../../../plan/check-cib-change.ts';
-import { primitivesOf } from '../../../plan/impact/parts.ts';
-import type { LiveCib } from '../../../plan/live-cib.ts';
-import type { Observed } from '../../../plan/observed.ts';
-import type { RestartedServer } from '../../../plan/step.ts';
-import { addressId } from '../../address/address-resource.ts';
-import { expectationText, type UnitExpectation } from '../agent/unit-agent.ts';
-import { expectationOf, readyAttribute, runsOnce, type Server, serverId } from '../servers.ts';
+
+import { addressId } from '../../config/address-id.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { readyAttribute, runsOnce, type Server, serverId } from '../../config/servers.ts';
+import type { Primitive } from '../../formats/cib/model/resources.ts';
+import { attributeOf, elementOf, elementsOf, type XmlElement } from '../../formats/xml/element.ts';
+import { parseXml } from '../../formats/xml/parse-xml.ts';
+import { isTrue, valueIn } from '../check-cib-change.ts';
+import { primitivesOf } from '../impact/parts.ts';
+import type { LiveCib } from '../live-cib.ts';
+import type { Observed } from '../observed.ts';
+import type { RestartedServer } from '../step.ts';
+import { expectationOf, expectationText, type UnitExpectation } from './unit-agent.ts';
 
 interface Seen {
   readonly observed: Observed;

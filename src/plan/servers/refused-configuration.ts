@@ -1,7 +1,7 @@
 /** Finds a remedy for a configuration that a server rejects, from the server's error message. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
-import type { ConfigurationFault, ConfiguredKind } from './service-kind.ts';
-import { pemFile } from './sites.ts';
+import type { ConfigurationFault, ConfiguredKind } from '../../subjects/service-kind.ts';
+import { pemFile } from '../../subjects/websites/sites.ts';
 
 export const remedyForRefusal = (
   { said }: ConfigurationFault,

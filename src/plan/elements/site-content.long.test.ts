@@ -16,7 +16,7 @@ import { askHere } from '../../../test/ask-here.ts';
 import { contentHere, type Files, filesIn, writeFiles } from '../../../test/content-here.ts';
 import { putProgram } from '../../../test/support/put-program.ts';
 import { answerIn } from '../../facts/answer.ts';
-import { treeKind } from '../../plan/elements/tree.ts';
+import { treeKind } from './tree.ts';
 
 const { folder, site, link, run, place, archiveOf, clear, remove } = contentHere();
 beforeEach(clear);

@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { restartProgram } from './restart-program.ts';
+import { restartProgram } from '../../plan/servers/restart-program.ts';
 
 let folder = '';
 const put = (name: string, text: string): void => {

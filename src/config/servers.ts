@@ -1,15 +1,13 @@
 /**
- * Server programs as clones. They run on every node, so that only the address moves. One program serves all services of its kind, so there is one
- * clone for all of them. It runs in its normal systemd unit, so that logrotate, certificate hooks and `systemctl reload` work.
+ * The server programs of a file, of any kind, and their names in the cluster. They run on every node, so that only the address moves. One program
+ * serves all services of its kind.
  */
-import type { ClusterConfig, FailoverConfig } from '../../config/cluster-config.ts';
-import type { ExpectedUrl, SiteConfig } from '../../config/site-config.ts';
-import { clone, primitive } from '../../formats/cib/build.ts';
-import type { Resource } from '../../formats/cib/model/resources.ts';
-import { serviceKinds } from '../service-kinds.ts';
-import type { UnitExpectation } from './agent/unit-agent.ts';
+
+import type { ServiceKind } from '../subjects/service-kind.ts';
+import { serviceKinds } from '../subjects/service-kinds.ts';
+import type { ClusterConfig } from './cluster-config.ts';
 import type { Served } from './served.ts';
-import type { ServiceKind } from './service-kind.ts';
+import type { SiteConfig } from './site-config.ts';
 
 /** One program that runs on every node, or only on the node with the address, and the services that use it. */
 export interface Server {
@@ -67,51 +65,3 @@ export const schemeOf = ({ tls }: Pick<Served, 'tls'>, { conf }: SiteConfig): 'h
 /** The URL by which the health of a site is checked. */
 export const pageOf = (service: Served, site: SiteConfig): string =>
   `${schemeOf(service, site)}://${site.serverName}${site.expect?.path ?? '/'}`;
-
-const siteCheck = (service: Served, site: SiteConfig): ExpectedUrl => ({ ...site.expect, url: pageOf(service, site) });
-
-const checksOf = (service: Served): readonly ExpectedUrl[] => [
-  ...(service.server?.sites ?? []).map((site) => siteCheck(service, site)),
-  ...(service.server?.expect === undefined ? [] : [service.server.expect]),
-];
-
-/** Returns how a healthy server answers, for the unit agent: see agent/unit-agent.ts. */
-export const expectationOf = (server: Server): UnitExpectation => {
-  const checks = server.services.flatMap(checksOf);
-  const expected = checks.flatMap(({ url, status, text }) =>
-    status === undefined && text === undefined ? [] : [`${status ?? 'any'} ${url} ${text ?? ''}`.trimEnd()],
-  );
-  return {
-    ...(checks.length === 0
-      ? { listens: portsOf(server).join(' ') }
-      : {
-          pages: checks
-            .map(({ url }) => url)
-            .toSorted()
-            .join(' '),
-        }),
-    ...(expected.length === 0 ? {} : { expected: expected.toSorted().join(';') }),
-  };
-};
-
-export const serverResource = (server: Server, { monitorMs }: FailoverConfig): Resource => {
-  const member = primitive({
-    id: serverId(server),
-    agent: 'ocf:relais:unit',
-    params: {
-      unit: server.unit,
-      ...expectationOf(server),
-      ready: readyAttribute(server),
-      timeout: String(Math.min(3, Math.ceil(monitorMs / 1000))),
-    },
-    // After a failed start, the node is not used until this time is over. Visitors are already on another node. A program that runs only with
-    // the address moves with it to another node after its third failure.
-    meta: { ...(runsOnce(server) ? { 'migration-threshold': '3' } : {}), 'failure-timeout': '60s' },
-    operations: [
-      { name: 'monitor', interval: `${monitorMs / 1000}s`, timeout: '20s' },
-      { name: 'start', interval: '0s', timeout: '40s' },
-      { name: 'stop', interval: '0s', timeout: '60s' },
-    ],
-  });
-  return runsOnce(server) ? member : clone({ id: serverClone(server), meta: { interleave: 'true' }, member });
-};

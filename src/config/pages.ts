@@ -1,6 +1,6 @@
 /** The pages that show whether a service answers, as visitors request them. */
-import type { ServiceConfig } from '../../config/cluster-config.ts';
-import { addressesOf } from '../../config/cluster-config.ts';
+import type { ServiceConfig } from './cluster-config.ts';
+import { addressesOf } from './cluster-config.ts';
 import { portsOf, schemeOf, serverOf } from './servers.ts';
 
 /** The first page of a site, or the page in its `expect:`. */

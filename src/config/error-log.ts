@@ -1,7 +1,8 @@
 /** Finds the log in which a web server reports the errors of a site. */
-import type { ClusterConfig } from '../../config/cluster-config.ts';
-import type { SiteConfig } from '../../config/site-config.ts';
-import type { ServiceKind } from './service-kind.ts';
+
+import type { ServiceKind } from '../subjects/service-kind.ts';
+import type { ClusterConfig } from './cluster-config.ts';
+import type { SiteConfig } from './site-config.ts';
 
 /** Without a site, and for the admin's own configuration that names no log: the server's own log. */
 export const errorLogOf = (kind: ServiceKind, site: SiteConfig | undefined): string =>

@@ -1,10 +1,10 @@
 /** Compares the pages before and after a web server reads a new configuration. If a page is lost, the node gets its old configuration back. */
-import { script } from '../../../command/command.ts';
-import { programText } from '../../../command/program-text.ts';
-import type { ClusterConfig } from '../../../config/cluster-config.ts';
-import type { Step } from '../../../plan/step.ts';
-import { errorLogOf } from '../error-log.ts';
-import { type Server, schemeOf, serversOf } from '../servers.ts';
+import { script } from '../../command/command.ts';
+import { programText } from '../../command/program-text.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { errorLogOf } from '../../config/error-log.ts';
+import { type Server, schemeOf, serversOf } from '../../config/servers.ts';
+import type { Step } from '../step.ts';
 
 export const comparePages = programText(import.meta.url, './server-pages.sh');
 

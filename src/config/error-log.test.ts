@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { readConfig } from '../../config/read-config.ts';
-import { apache } from './apache/apache.ts';
+import { apache } from '../subjects/websites/apache/apache.ts';
 import { errorLogIn, errorLogOf, errorLogsOf, withOwnLogs } from './error-log.ts';
+import { readConfig } from './read-config.ts';
 
 describe('the error log of a site', () => {
   it.each([

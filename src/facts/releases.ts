@@ -1,6 +1,6 @@
 /** The steps from one release of Debian to the next, and how far a machine is: `relais upgrade --release`. */
-import { look } from '../../command/command.ts';
-import { defineFact } from '../../facts/fact.ts';
+import { look } from '../command/command.ts';
+import { defineFact } from './fact.ts';
 
 type Pair = readonly [from: string, to: string];
 
@@ -80,3 +80,8 @@ export const releaseState = defineFact<ReleaseState | undefined>({
     };
   },
 });
+
+export const releaseUnfinished = 'status/release-unfinished';
+
+/** An old node that could not rejoin the cluster after a restart. */
+export const releasesDiffer = 'status/releases-differ';

@@ -1,8 +1,8 @@
 /** All database engines. */
-import type { ClusterConfig } from '../../config/cluster-config.ts';
-import type { Engine } from './engine.ts';
-import { mariadb } from './mariadb/mariadb.ts';
-import { postgresql } from './postgresql/postgresql.ts';
+import type { ClusterConfig } from '../config/cluster-config.ts';
+import type { Engine } from './database/engine.ts';
+import { mariadb } from './database/mariadb/mariadb.ts';
+import { postgresql } from './database/postgresql/postgresql.ts';
 
 export const engines: readonly Engine[] = [mariadb, postgresql];
 

@@ -1,6 +1,6 @@
 /** Finds the program that a unit file starts, to check that it exists before the file is written. */
-import { type Command, script } from '../../../command/command.ts';
-import { packageOfProgram } from '../../../config/runtime-packages.ts';
+import { type Command, script } from '../../command/command.ts';
+import { packageOfProgram } from '../../config/runtime-packages.ts';
 
 /** Returns the first word of ExecStart=. Undefined if only systemd can resolve it (a specifier or variable), or if relais copies the program. */
 export const startedProgram = (unitFile: string): string | undefined => {

@@ -5,9 +5,9 @@ import type { AttributeSet } from '../../formats/cib/model/attributes.ts';
 import type { Configuration } from '../../formats/cib/model/cib.ts';
 import type { Primitive } from '../../formats/cib/model/resources.ts';
 import { isFalse, propertyOf } from '../../pacemaker/settings.ts';
-import { primitivesOf } from '../../plan/impact/parts.ts';
-import type { DeviceQuery } from './device-fact.ts';
+import type { DeviceQuery } from '../../subjects/fencing/device-fact.ts';
 import { type FencingGrade, gradeOf } from './fencing-grade.ts';
+import { primitivesOf } from './parts.ts';
 
 export interface FenceDeviceInCib {
   readonly id: string;

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
-import { configuredKinds } from '../service-kinds.ts';
+import type { ConfiguredKind } from '../../subjects/service-kind.ts';
+import { configuredKinds } from '../../subjects/service-kinds.ts';
 import { remedyForRefusal } from './refused-configuration.ts';
-import type { ConfiguredKind } from './service-kind.ts';
 
 const site = 'sites: { a.test: { conf: ./a.conf } }';
 

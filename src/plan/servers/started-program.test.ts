@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { askHere } from '../../../../test/ask-here.ts';
+import { askHere } from '../../../test/ask-here.ts';
 import { findProgram, startedProgram } from './started-program.ts';
 
 it.each([

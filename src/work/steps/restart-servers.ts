@@ -3,16 +3,16 @@
  * the node gets the old version back.
  */
 
-import { type Command, type CommandResult, script, withTimeout } from '../../../command/command.ts';
-import { type Diagnostic, fault } from '../../../diagnostic/diagnostic.ts';
-import { visible } from '../../../diagnostic/text-width.ts';
-import type { Host } from '../../../hosts/host.ts';
-import type { RestartAction, Step } from '../../../plan/step.ts';
-import type { Report } from '../../../progress/progress.ts';
-import { type OnLine, runStep } from '../../../progress/run-step.ts';
-import { restoreUnread } from '../../../work/rollback-timer/timer-commands.ts';
-import { hostOf, type StepContext } from '../../../work/steps/step-context.ts';
-import { restartProgram } from './restart-program.ts';
+import { type Command, type CommandResult, script, withTimeout } from '../../command/command.ts';
+import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
+import { visible } from '../../diagnostic/text-width.ts';
+import type { Host } from '../../hosts/host.ts';
+import { restartProgram } from '../../plan/servers/restart-program.ts';
+import type { RestartAction, Step } from '../../plan/step.ts';
+import type { Report } from '../../progress/progress.ts';
+import { type OnLine, runStep } from '../../progress/run-step.ts';
+import { restoreUnread } from '../rollback-timer/timer-commands.ts';
+import { hostOf, type StepContext } from './step-context.ts';
 
 /** Exit code of restart-servers.sh if it changed nothing. */
 const leftAsItIs = 3;

@@ -1,14 +1,14 @@
 /** Steps that reload the configuration of servers: it is tested first, and then the running servers are reloaded. */
-import { type Command, command, script } from '../../../command/command.ts';
-import type { ClusterConfig } from '../../../config/cluster-config.ts';
-import type { Element } from '../../../plan/element.ts';
-import type { Change } from '../../../plan/element-kind.ts';
-import type { Observed } from '../../../plan/observed.ts';
-import type { State } from '../../../plan/state.ts';
-import type { ServiceImpact, Step } from '../../../plan/step.ts';
-import { configuredKinds } from '../../service-kinds.ts';
-import { kindNamed, serversOf } from '../servers.ts';
-import type { ConfiguredKind } from '../service-kind.ts';
+import { type Command, command, script } from '../../command/command.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { kindNamed, serversOf } from '../../config/servers.ts';
+import type { ConfiguredKind } from '../../subjects/service-kind.ts';
+import { configuredKinds } from '../../subjects/service-kinds.ts';
+import type { Element } from '../element.ts';
+import type { Change } from '../element-kind.ts';
+import type { Observed } from '../observed.ts';
+import type { State } from '../state.ts';
+import type { ServiceImpact, Step } from '../step.ts';
 
 export const testCommand = ({ configuration }: ConfiguredKind): Command => script(`exec 2>&1; ${configuration.test}`);
 

@@ -1,17 +1,17 @@
 /**
  * A kind of service: everything that checks, plans, applies, `status` and drills need to know about a server program. Each kind has a folder
- * here and a line in ../service-kinds.ts.
+ * such as websites/nginx/, and a line in service-kinds.ts.
  */
 import type * as z from 'zod';
-import { type Secret, secret } from '../../command/secret.ts';
-import type { NodeConfig, ServerConfig } from '../../config/cluster-config.ts';
-import type { Rule } from '../../config/draft.ts';
-import type { SiteConfig } from '../../config/site-config.ts';
-import type { Element } from '../../plan/element.ts';
-import type { Form, PlainFile } from '../plain-server.ts';
-import type { Binding } from './binding.ts';
-import type { Served } from './served.ts';
-import type { VirtualHost } from './virtual-hosts.ts';
+import { type Secret, secret } from '../command/secret.ts';
+import type { NodeConfig, ServerConfig } from '../config/cluster-config.ts';
+import type { Rule } from '../config/draft.ts';
+import type { Served } from '../config/served.ts';
+import type { SiteConfig } from '../config/site-config.ts';
+import type { VirtualHost } from '../formats/virtual-hosts.ts';
+import type { Element } from '../plan/element.ts';
+import type { Form, PlainFile } from './plain-server.ts';
+import type { Binding } from './websites/binding.ts';
 
 export interface ServiceKind {
   /** Its field in relais.yaml, also used in plans and records: `haproxy`. */

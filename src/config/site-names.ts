@@ -1,0 +1,16 @@
+/** Names that a site has with any server: its folders on the nodes, and the headers of its answers. */
+
+/** The folder that holds every version of a site on a node. */
+const siteFolder = (serverName: string): string => `/srv/relais/${serverName}`;
+
+/** The link to the version that is served. */
+export const documentRoot = (serverName: string): string => `${siteFolder(serverName)}/current`;
+
+/** The response header with the name of the node. */
+export const servedByHeader = 'Relais-Node';
+
+/** The response header with the name of the site. For unknown names, a server answers with its first site. */
+export const servedSiteHeader = 'Relais-Site';
+
+/** The folder on each node into which a site's program writes. It has the same path after every apply. */
+export const writtenFolder = (serverName: string): string => `${siteFolder(serverName)}/live`;

@@ -1,0 +1,101 @@
+/** The packages, files and commands with which a server that is in no cluster sends backups. */
+import { type Command, command, script, withTimeout } from '../../../command/command.ts';
+import { programText } from '../../../command/program-text.ts';
+import type { OffsiteConfig } from '../../../config/cluster-config.ts';
+import type { Host } from '../../../hosts/host.ts';
+import { backupFiles } from '../../database/backups/backups.ts';
+import { usual } from '../../database/backups/backups-schema.ts';
+import type { Engine } from '../../database/engine.ts';
+import { logSettings } from '../../database/mariadb/configuration.ts';
+import {
+  accessFiles,
+  type NodeFile,
+  offsiteFolder,
+  offsitePackages,
+  offsiteProgram,
+  offsiteUnit,
+  type SentFolder,
+  senderFiles,
+  siteFolder,
+  walUnit,
+} from '../node-files.ts';
+import { makeSiteId } from '../offsite.ts';
+import { sendNow } from '../offsite-commands.ts';
+
+export type Wishes = Omit<OffsiteConfig, 'place'>;
+
+export interface Sender {
+  readonly packages: readonly string[];
+  readonly files: readonly NodeFile[];
+}
+
+/** @param name of the machine */
+export const senderOf = (
+  name: string,
+  wishes: Wishes,
+  folders: readonly SentFolder[],
+  engine: Engine | undefined,
+): Sender => ({
+  packages: [
+    ...offsitePackages(wishes),
+    ...(engine === undefined ? [] : ['perl', ...engine.backups.packages]),
+    ...(engine?.name === 'mariadb' ? ['mariadb-backup'] : []),
+  ],
+  files: [
+    ...accessFiles(wishes),
+    ...senderFiles({
+      ...{ cluster: name, node: name, nodes: [name], addresses: [], servicesWithFiles: [], folders },
+      ...{ keepDays: wishes.keepDays, engine: engine?.name, backupsFolder: engine && usual.folder },
+    }),
+    // The store has the earlier ones.
+    ...(engine === undefined ? [] : backupFiles(engine, { ...usual, keep: 2 }, 'a single server')),
+  ],
+});
+
+interface StartCommand {
+  readonly title: string;
+  readonly command: Command;
+  readonly whenLost?: 'finish';
+}
+
+/** For a server that has the files. Each can be repeated. The database is touched only after the store has accepted the server. @throws HostError */
+export const startCommands = async (host: Host, engine: Engine | undefined): Promise<readonly StartCommand[]> => {
+  const hasName = (await host.read(`${siteFolder}/id`)) !== undefined;
+  const first = [...(engine ? ['relais-backup.timer'] : []), ...(engine?.name === 'postgresql' ? [walUnit] : [])];
+  return [
+    ...(hasName ? [] : [{ title: 'name this server for the store', command: makeSiteId }]),
+    {
+      title: 'check that the store accepts backups',
+      command: withTimeout(command(offsiteProgram, 'connect', 'first'), 20 * minutesMs),
+    },
+    ...(engine === undefined ? [] : [keepLog(engine)]),
+    { title: 'start the timer', command: script(enable, ...first) },
+    { title: 'send the first backup', command: sendNow },
+    { title: 'send changes from now on', command: script(enable, offsiteUnit) },
+  ];
+};
+
+const keepLog = ({ name, title }: Engine): StartCommand => ({
+  title: `let ${title} keep its log`,
+  command: withTimeout(script(prepareDatabase, name, mariadbSettings), 30 * minutesMs),
+  whenLost: 'finish',
+});
+
+const minutesMs = 60_000;
+
+/** Triggers and functions have to work as they did without a log. */
+const mariadbSettings = `# Made by relais backup start.
+[mariadbd]
+binlog_format=ROW
+log_bin_trust_function_creators=1
+${logSettings}`;
+
+const prepareDatabase = programText(import.meta.url, './prepare-database.sh');
+
+const enable =
+  'systemctl daemon-reload && for unit; do systemctl --quiet enable --now "$unit" || exit; done && sync -f /etc';
+
+export const stopBackups = withTimeout(
+  script(programText(import.meta.url, './stop-backups.sh'), offsiteFolder),
+  10 * minutesMs,
+);
