@@ -71,7 +71,7 @@ describe.skipIf(impossible !== undefined)('the example', () => {
   it.each(withPages)('$name gives its page, and lives through its drills', async ({ name, always, ask }) => {
     const { at, tookS } = await apply(name);
     process.stderr.write(`${name}: applied in ${tookS} s\n`);
-    expect(await ask()).toMatchObject({ kind: 'answered', status: 200, node: expect.stringMatching(/^lan-/) });
+    expect(await ask()).toMatchObject({ kind: 'answered', status: 200, node: expect.stringMatching(/^web[12]$/) });
     expect((await runRelais(at, ['plan', '--detailed-exitcode'])).exitCode).toBe(0);
     for (const drill of drills.filter((each) => isAll || each === always)) {
       const { stdout, stderr } = await runRelais(at, ['drill', drill, '--yes', '--output', 'json']);
