@@ -145,6 +145,15 @@ fencing:
     address: 192.168.78.139/24
     compose: { file: ./compose.yaml, volumes: { media: sync, cache: no } }`,
   },
+  'sites.NAME.compose': {
+    page: 'containers.md#several-programs-at-one-address-with-https',
+    example: `services:
+  web:
+    address: 192.168.78.139/24
+    nginx:
+      sites:
+        read.example.org: { compose: { file: ./reader/compose.yaml, name: reader, port: app:8080 } }`,
+  },
   'services.NAME.jobs.NAME': {
     page: 'programs.md#jobs',
     example: `services:

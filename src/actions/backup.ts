@@ -1,7 +1,9 @@
 /** Backups of the database: lists them, and makes one. */
+
 import { type CommandResult, withTimeout } from '../command/command.ts';
 import { type Diagnostic, fault, isFault, warning } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
+import { appliedFile } from '../facts/last-apply.ts';
 import type { Host } from '../hosts/host.ts';
 import { askRole, makeBackup } from '../subjects/database/backups/backup-commands.ts';
 import { type Backup, backups as backupsFact, backupsProgram } from '../subjects/database/backups/backups-fact.ts';
@@ -29,6 +31,11 @@ export const listBackups = async (config: BackedUp, context: ActionEnvironment):
   if ((config.database ?? config.store) === undefined) return { backups: [], diagnostics: [noDatabase(config)] };
   await using open = await openHosts(config, context);
   const { seen, unread } = await askBackups(open.hosts, context);
+  if (seen.length === 0 && config.place !== undefined && (await haveNoCluster(open.hosts)))
+    return {
+      backups: [],
+      diagnostics: [...open.failures.map((error) => hostFault(error, config.nodes)), noCluster(config)],
+    };
   const away = newestAway(seen);
   const stored = config.store === undefined ? undefined : await askMoments(open.hosts, context);
   return {
@@ -43,6 +50,26 @@ export const listBackups = async (config: BackedUp, context: ActionEnvironment):
     ],
   };
 };
+
+const haveNoCluster = async (hosts: ReadonlyMap<string, Host>): Promise<boolean> => {
+  const records = await Promise.all([...hosts.values()].map((host) => host.read(appliedFile)));
+  return records.length > 0 && records.every((record) => record === undefined);
+};
+
+export const withoutCluster = 'backup/no-cluster';
+
+const noCluster = ({ title, place, database, store }: BackedUp): Diagnostic =>
+  warning(withoutCluster, {
+    place,
+    message: `The machines of ${title} are not a cluster of relais, so it makes no backups there.`,
+    remedy: [
+      'For a new cluster: relais apply',
+      ...(database === undefined
+        ? []
+        : [`After relais leave, the node that was kept has its dumps in ${database.folder}.`]),
+      ...(store === undefined ? [] : [`The store keeps what it has got: relais restore --from ${store} root@NEW`]),
+    ].join('\n'),
+  });
 
 export const askBackups = async (
   hosts: ReadonlyMap<string, Host>,

@@ -100,6 +100,7 @@ const contentOnOneNode = ({ services }: ClusterConfig): readonly Diagnostic[] =>
   const [site] = services
     .filter(({ sync }) => sync === undefined)
     .flatMap(({ server }) => server?.sites ?? [])
+    .filter(({ stack }) => stack === undefined)
     .filter(({ php, proxy }) => php === true || /^https?:\/\/(localhost|127\.|\[::1\])/.test(proxy ?? ''));
   if (site === undefined) return [];
   return [

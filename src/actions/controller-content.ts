@@ -1,4 +1,5 @@
 /** Reads the folders and files on this machine that a relais.yaml names: sites, programs, certificates and own configurations. */
+
 import { readFile, realpath } from 'node:fs/promises';
 import path from 'node:path';
 import { secret } from '../command/secret.ts';
@@ -15,6 +16,7 @@ import { serviceKinds } from '../subjects/service-kinds.ts';
 import { ownConfigurations } from '../subjects/websites/own-configurations.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { checkOwnCertificate } from './own-certificate.ts';
+import { unknownContainers } from './stacks-of-service.ts';
 
 export interface ReadContent {
   /** The key is the path in the configuration. */
@@ -112,7 +114,8 @@ const faultsIn = (
   const found = [...folders.values(), ...texts.values()].flatMap(({ diagnostics }) => diagnostics);
   return [
     ...found,
-    ...config.services.flatMap(({ server }) => server?.compose?.stack?.diagnostics ?? []),
+    ...[...config.services, ...config.backends].flatMap(({ server }) => server?.compose?.stack?.diagnostics ?? []),
+    ...unknownContainers(config),
     ...unfitContent(config, folders, content),
     ...boundAddresses(config, content.textOf),
     ...ownConfigurations(config, content.textOf),

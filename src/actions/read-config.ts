@@ -50,7 +50,7 @@ export const specOfText = async (
 };
 
 const addStacks = async (config: ClusterConfig, { cwd }: ActionEnvironment): Promise<ClusterConfig> =>
-  config.services.some(({ server }) => server?.compose !== undefined)
+  [...config.services, ...config.backends].some(({ server }) => server?.compose !== undefined)
     ? (await import('./read-stacks.ts')).withStacks(config, cwd)
     : config;
 

@@ -1,7 +1,7 @@
 /** Reads the compose files that a relais.yaml names. Their faults wait in each stack for the commands that need it: `status` does not. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import type { ClusterConfig, ServiceConfig } from '../config/cluster-config.ts';
+import { addressesOf, type ClusterConfig, type ServerConfig, type ServiceConfig } from '../config/cluster-config.ts';
 import { portsOf, serversOf } from '../config/servers.ts';
 import type { Claimant } from '../subjects/compose/clashes.ts';
 import type { Disk } from '../subjects/compose/disk.ts';
@@ -39,12 +39,29 @@ export const disk: Disk = {
 };
 
 export const withStacks = (config: ClusterConfig, cwd: string): ClusterConfig => {
-  const earlier: Claimant[] = [];
+  const around: Around = { cwd, taken: portsOfSites(config), earlier: [] };
   return {
     ...config,
-    services: config.services.map((service) => withStack(service, portsOfSites(config), cwd, earlier)),
+    services: config.services.map((service) =>
+      service.server?.compose === undefined
+        ? service
+        : { ...service, server: withStack(service.name, service.server, service, around) },
+    ),
+    backends: config.backends.map((backend) => {
+      const service = config.services.find(({ name }) => name === backend.server.compose?.front?.service);
+      return service === undefined
+        ? backend
+        : { ...backend, server: withStack(backend.name, backend.server, service, around) };
+    }),
   };
 };
+
+interface Around {
+  readonly cwd: string;
+  readonly taken: ReadonlyMap<string, string>;
+  /** Each stack adds itself. */
+  readonly earlier: Claimant[];
+}
 
 const portsOfSites = (config: ClusterConfig): ReadonlyMap<string, string> =>
   new Map(
@@ -53,28 +70,29 @@ const portsOfSites = (config: ClusterConfig): ReadonlyMap<string, string> =>
       .flatMap((server) => portsOf(server).map((port) => [port, server.kind.title] as const)),
   );
 
-/** @param earlier gets this stack, too */
+/** @param service the one whose address, database and Valkey the stack uses */
 const withStack = (
+  name: string,
+  server: ServerConfig,
   service: ServiceConfig,
-  taken: ReadonlyMap<string, string>,
-  cwd: string,
-  earlier: Claimant[],
-): ServiceConfig => {
-  const { name, server, database, valkey, address, moreAddresses } = service;
-  if (server?.compose === undefined) return service;
+  { cwd, taken, earlier }: Around,
+): ServerConfig => {
   const { compose: wishes, place, expect, ports } = server;
+  if (wishes === undefined) return server;
+  const { front } = wishes;
+  const site = service.server?.sites.find(({ stack }) => stack === name);
+  const page = site === undefined ? expect?.url : `${site.proxy}${site.expect?.path ?? '/'}`;
   const stack = makeStack(
     {
-      ...{ name, wishes, place, shown: path.relative(cwd, wishes.file), page: expect?.url, opened: ports },
-      ...{ database: database?.engine, hasValkey: valkey !== undefined, taken, earlier },
-      addresses: [address, ...moreAddresses].map(({ ip }) => ip),
+      ...{ name, wishes, place, shown: path.relative(cwd, wishes.file), page, opened: ports },
+      ...{ database: service.database?.engine, hasValkey: service.valkey !== undefined, taken, earlier },
+      addresses: addressesOf(service).map(({ ip }) => ip),
     },
     disk,
   );
   earlier.push({ name, claims: stack.claims });
-  const page = expect ?? (stack.page === undefined ? undefined : { url: stack.page });
-  return {
-    ...service,
-    server: { ...server, compose: { ...wishes, stack }, expect: page, ports: ports.length > 0 ? ports : stack.ports },
-  };
+  const withIt = { ...server, compose: { ...wishes, stack } };
+  if (front !== undefined) return withIt;
+  const checked = expect ?? (stack.page === undefined ? undefined : { url: stack.page });
+  return { ...withIt, expect: checked, ports: ports.length > 0 ? ports : stack.ports };
 };

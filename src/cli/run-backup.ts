@@ -1,6 +1,7 @@
 /** Prints the backups of the database, has one made, and asks before something comes back from one. */
+
 import { type BackedUp, backedUpIn } from '../actions/backed-up.ts';
-import { backUpNow, type FoundBackup, failed, listBackups } from '../actions/backup.ts';
+import { backUpNow, type FoundBackup, failed, listBackups, withoutCluster } from '../actions/backup.ts';
 import { describeNumbers } from '../actions/backup-gaps.ts';
 import { restoreBackup, type Trial } from '../actions/restore-backup.ts';
 import { fault } from '../diagnostic/diagnostic.ts';
@@ -55,7 +56,8 @@ export const runBackupList = async (file: string, flags: BackupFlags, cliContext
   if (failed(found) || (flags.server !== undefined && config.notes.length > 0)) cliContext.exit(1);
   if (flags.output === 'json')
     return cliContext.out(printJson({ backups: found.backups.map(asJson), offsite: found.moments }));
-  if (found.backups.length === 0 && !failed(found) && found.moments === undefined)
+  const isExplained = failed(found) || found.diagnostics.some(({ code }) => code === withoutCluster);
+  if (found.backups.length === 0 && !isExplained && found.moments === undefined)
     cliContext.err('There is no backup yet: relais backup now\n');
   cliContext.out(found.backups.map((backup) => `${lineOf(backup)}\n`).join(''));
   if (found.moments !== undefined) cliContext.out(momentsText(found.moments));

@@ -14,7 +14,7 @@ import {
   programUnit,
 } from '../config/new-file.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
-import { firstLines } from '../subjects/compose/first-lines.ts';
+import { type FirstLines, firstLines } from '../subjects/compose/first-lines.ts';
 import type { Answers, TakeOver } from './ask-answers.ts';
 import type { CliContext } from './cli-context.ts';
 import { printDiagnostics } from './print-diagnostics.ts';
@@ -57,28 +57,52 @@ export const runInit = async (flags: InitFlags, cliContext: CliContext): Promise
   if (served !== undefined && 'code' in served) return stop(1, [served], cliContext);
   const answers = await completed({ ...known, ...served }, takeOver, cliContext);
   if (answers === undefined) return;
-  const left = faultsOfParts(answers);
+  const whole = withSiteStacks(answers, flags, cliContext);
+  if ('code' in whole) return stop(1, [whole], cliContext);
+  const left = faultsOfParts(whole).map(withOption);
   if (left.length > 0) return stop(2, left, cliContext);
-  await write(answers, taken, flags, cliContext);
+  await write(whole, taken, flags, cliContext);
 };
 
 const initStack = async (compose: string, known: Answers, flags: InitFlags, cliContext: CliContext): Promise<void> => {
-  const file = path.resolve(cliContext.cwd, compose);
-  const shown = path.relative(path.dirname(path.resolve(cliContext.cwd, flags.output)), file);
-  const composeLines = firstLines(file, shown.startsWith('..') ? shown : `./${shown}`, disk);
-  if ('code' in composeLines) return stop(1, [composeLines], cliContext);
+  const lines = readFirstLines(compose, flags, cliContext);
+  if ('code' in lines) return stop(1, [lines], cliContext);
+  const composeLines = [...lines.ofService, ...lines.own];
   const faults = faultsOfParts(known);
   if (faults.length > 0) return stop(2, faults, cliContext);
   const answers = await completed({ ...known, sites: [] }, (node) => takeOverSites(node, cliContext), cliContext);
   if (answers === undefined) return;
-  const left = faultsOfParts({ ...answers, composeLines }).map((each) =>
-    each.code === 'config/database-without-arbiter'
-      ? { ...each, remedy: 'Name any third Debian machine: --arbiter ADDRESS' }
-      : each,
-  );
+  const left = faultsOfParts({ ...answers, composeLines }).map(withOption);
   if (left.length > 0) return stop(2, left, cliContext);
   await write({ ...answers, composeLines }, undefined, flags, cliContext);
 };
+
+const readFirstLines = (compose: string, { output }: InitFlags, { cwd }: CliContext): FirstLines | Diagnostic => {
+  const file = path.resolve(cwd, compose);
+  const shown = path.relative(path.dirname(path.resolve(cwd, output)), file);
+  return firstLines(file, shown.startsWith('..') ? shown : `./${shown}`, disk);
+};
+
+/** The first stack with a database decides its kind. `relais check` names a stack that needs the other one. */
+const withSiteStacks = (answers: NewFile, flags: InitFlags, cliContext: CliContext): NewFile | Diagnostic => {
+  const sites: NewSite[] = [];
+  const byField = new Map<string, string>();
+  for (const site of answers.sites) {
+    const lines = 'compose' in site ? readFirstLines(site.compose, flags, cliContext) : undefined;
+    if (lines !== undefined && 'code' in lines) return lines;
+    sites.push(lines === undefined ? site : { ...site, composeLines: lines.own });
+    for (const line of lines?.ofService ?? []) {
+      const [field = ''] = line.split(':');
+      if (!byField.has(field)) byField.set(field, line);
+    }
+  }
+  return { ...answers, sites, composeLines: [...byField.values()] };
+};
+
+const withOption = (found: Diagnostic): Diagnostic =>
+  found.code === 'config/database-without-arbiter'
+    ? { ...found, remedy: 'Name any third Debian machine: --arbiter ADDRESS' }
+    : found;
 
 const stop = (code: number, diagnostics: readonly Diagnostic[], cliContext: CliContext): void => {
   printDiagnostics(diagnostics, cliContext);
@@ -100,7 +124,7 @@ const answersOf = ({ cluster, node, arbiter, fencing, address, site, unit, prefe
   ...(fencing !== undefined && { fencing }),
   ...(address !== undefined && { address }),
   ...(site !== undefined && { sites: site.map((pair) => siteOf(...named(pair))) }),
-  ...(site?.some((pair) => pair.includes('=http')) === true && { server: 'nginx' as const }),
+  ...(site?.some((pair) => /=http|\.ya?ml$/.test(pair)) === true && { server: 'nginx' as const }),
   ...(unit !== undefined && { unit }),
   ...(prefer !== undefined && { prefer }),
   ...(failover !== undefined && { failover }),
@@ -111,8 +135,10 @@ const named = (pair: string): [string, string] => {
   return at === -1 ? [pair, ''] : [pair.slice(0, at), pair.slice(at + 1)];
 };
 
-const siteOf = (name: string, what: string): NewSite =>
-  /^https?:/.test(what) ? { name, proxy: what } : { name, root: what };
+const siteOf = (name: string, what: string): NewSite => {
+  if (/^https?:/.test(what)) return { name, proxy: what };
+  return /\.ya?ml$/.test(what) ? { name, compose: what } : { name, root: what };
+};
 
 /** Nodes and an address are required. Without a terminal, everything else has a default. */
 const completed = async (known: Answers, takeOver: TakeOver, cliContext: CliContext): Promise<NewFile | undefined> => {

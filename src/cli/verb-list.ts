@@ -2,12 +2,14 @@
  * Every verb, in the order of the help. A new one is a file in verbs/, what it does in src/actions/, and a line here, tested in test/command-line.long.test.ts.
  * Verb files import heavy modules only inside their action, to start quickly.
  */
+
 import type { Verb } from './verb.ts';
 import { apply } from './verbs/apply.ts';
 import { backup } from './verbs/backup.ts';
 import { ca } from './verbs/ca.ts';
 import { check } from './verbs/check.ts';
 import { completion } from './verbs/completion.ts';
+import { exec, restart } from './verbs/containers.ts';
 import { convert } from './verbs/convert.ts';
 import { drill } from './verbs/drill.ts';
 import { files } from './verbs/files.ts';
@@ -45,6 +47,8 @@ export const verbs: readonly Verb[] = [
   status,
   why,
   logs,
+  exec,
+  restart,
   report,
   move,
   standby,

@@ -161,6 +161,7 @@ const files: readonly File[] = [
               expect: { path: '/', status: 200, text: 'Welcome' },
             },
             'old.test': { redirect: 'https://www.example.org' },
+            'stack.test': { compose: { file: './reader/compose.yaml', name: 'reader', port: 'app:8080' } },
             'own.test': { conf: './own.conf' },
             'notes.test': { program: 'dokuwiki' },
           },
@@ -185,6 +186,7 @@ const files: readonly File[] = [
       },
       stack: {
         address: '192.0.2.32/24',
+        jobs: { clean: { at: '03:00', run: 'clean', container: 'stack-web' } },
         compose: {
           ...{ file: './compose.yaml', volumes: { media: 'sync' }, 'writes-as': { web: '33' } },
           ...{ without: ['watchtower'], keep: ['cache'], pulled: '2027-01-31' },

@@ -23,7 +23,7 @@ import type {
 } from './cluster-config.ts';
 import { readFailover } from './failover.ts';
 import { watchdogTimings } from './lost-node-timings.ts';
-import { besideFile, makeServer, makeService } from './make-service.ts';
+import { besideFile, makeServer, makeService, siteStacksOf } from './make-service.ts';
 import type { FileContent } from './schema/file-schema.ts';
 import type { YamlText } from './yaml-text.ts';
 
@@ -39,7 +39,7 @@ export const makeConfig = (
   const backends = written.flatMap(([name, service]): readonly BackendConfig[] => {
     const server = makeServer(service, nodes, yaml, file, ['services', name]);
     return service.address !== undefined || server === undefined
-      ? []
+      ? [...siteStacksOf(name, service, yaml, file).values()].map(({ backend }) => backend)
       : [{ name, server, place: yaml.keyPlace(['services', name]) }];
   });
   const services = written.flatMap(

@@ -3,7 +3,8 @@
 import path from 'node:path';
 import type { Place } from '../diagnostic/diagnostic.ts';
 import { familyOf, parseIp, printIp } from '../net/ip.ts';
-import { type ComposeContent, composeConfigOf, stackUnit, volumesFolder } from '../subjects/compose/compose-schema.ts';
+import type { ComposeContent } from '../subjects/compose/compose-schema.ts';
+import { makeSiteStack, makeStackServer, type SiteStack, syncedOf } from '../subjects/compose/stack-config.ts';
 import { makeDataAndWork } from '../subjects/field-list.ts';
 import { programNamed } from '../subjects/packaged/program-list.ts';
 import { withPrograms } from '../subjects/packaged/program-sites.ts';
@@ -41,6 +42,9 @@ export const makeService = (
     : [makeAddress(service.address, yaml.valuePlace([...at, 'address']))];
   if (address === undefined) return undefined;
   const server = makeServer(service, nodes, yaml, file, at);
+  const folders = copiedFolders(service.sync?.map(pathOf), server);
+  const stacks = [...siteStacksOf(name, service, yaml, file).values()].map(({ backend }) => backend);
+  const volumes = [{ name, server }, ...stacks].flatMap((each) => syncedOf(each.name, each.server?.compose));
   return withPrograms({
     name,
     address,
@@ -48,13 +52,31 @@ export const makeService = (
     prefer: service.prefer,
     server,
     tls: makeTls(service.tls, file, yaml.keyPlace([...at, 'tls'])),
-    sync: withVolumes(name, copiedFolders(service.sync?.map(pathOf), server), server),
+    sync: volumes.length === 0 ? folders : [...new Set([...(folders ?? []), ...volumes])],
     syncOptions: syncOptionsOf(optionsOf(service.sync), server),
     ...makeDataAndWork(service, { name, server, backends }, (...below) => yaml.keyPlace([...at, ...below])),
     replaces: service.replaces,
     place: yaml.keyPlace(at),
   });
 };
+
+/** Returns the stacks of a service's sites, by the names of these. */
+export const siteStacksOf = (
+  name: string,
+  service: ServiceContent,
+  yaml: YamlText,
+  file: string,
+): ReadonlyMap<string, SiteStack> =>
+  new Map(
+    serviceKinds.flatMap(({ name: kind }) => {
+      const { sites = {} } = (service as Readonly<Record<string, ServerContent | undefined>>)[kind] ?? {};
+      return Object.entries(sites).flatMap(([site, { compose }]) => {
+        if (compose === undefined) return [];
+        const place = yaml.keyPlace(['services', name, kind, 'sites', site, 'compose']);
+        return [[site, makeSiteStack(compose, { service: name, site, place }, (to) => besideFile(file, to))] as const];
+      });
+    }),
+  );
 
 /** Returns the folders in the file, and those of sites with `writable: yes`. */
 const copiedFolders = (named: readonly string[] | undefined, server: ServerConfig | undefined) => {
@@ -63,11 +85,6 @@ const copiedFolders = (named: readonly string[] | undefined, server: ServerConfi
     ? undefined
     : [...new Set([...(named ?? []), ...written.map(({ serverName }) => writtenFolder(serverName))])];
 };
-
-const withVolumes = (name: string, folders: readonly string[] | undefined, server: ServerConfig | undefined) =>
-  Object.values(server?.compose?.volumes ?? {}).includes('sync')
-    ? [...new Set([...(folders ?? []), volumesFolder(name)])]
-    : folders;
 
 /** Symfony and Laravel write these on every node, also for health checks. Copies of them would be in conflict. */
 const ownOfEachNode = ['/var/cache', '/var/log', '/storage/logs/*.log'];
@@ -132,17 +149,22 @@ export const makeServer = (
   const fields = service as Readonly<Record<string, unknown>>;
   const kind = serviceKinds.find(({ name }) => fields[name] !== undefined)?.name;
   if (kind === undefined) return undefined;
-  const compose =
-    kind === 'compose' ? composeConfigOf(fields[kind] as ComposeContent, (name) => besideFile(file, name)) : undefined;
-  const written = compose === undefined ? (fields[kind] as ServerContent | string) : stackUnit(at.at(-1) ?? '');
+  const { unit, compose } =
+    kind === 'compose'
+      ? makeStackServer(at.at(-1) ?? '', fields[kind] as ComposeContent, (name) => besideFile(file, name))
+      : {};
+  const written = unit ?? (fields[kind] as ServerContent | string);
   const content = typeof written === 'string' ? { name: written } : written;
   const { expect, ports = [] } = service;
+  const stacks = siteStacksOf(at.at(-1) ?? '', service, yaml, file);
   const beside = (name: string | undefined): string | undefined => name && besideFile(file, name);
   return {
     kind,
-    sites: Object.entries(content.sites ?? {}).map(([serverName, site]) =>
-      makeSite(serverName, site, nodes, file, yaml.keyPlace([...at, kind, 'sites', serverName])),
-    ),
+    sites: Object.entries(content.sites ?? {}).map(([serverName, written]) => {
+      const site = makeSite(serverName, written, nodes, file, yaml.keyPlace([...at, kind, 'sites', serverName]));
+      const stack = stacks.get(serverName);
+      return stack === undefined ? site : { ...site, proxy: stack.proxy, stack: stack.backend.name };
+    }),
     packages: content.packages ?? [],
     modules: content.modules ?? [],
     unit: content.name?.replace(/(\.service)?$/, '.service'),

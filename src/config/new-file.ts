@@ -31,7 +31,7 @@ export interface NewFile {
   readonly packages?: readonly string[];
   /** Default: `by name`. Private names get certificates of the cluster's own authority, others those of Let's Encrypt. */
   readonly tls?: 'by name' | 'none';
-  /** Instead of sites: the lines for a compose.yaml. */
+  /** The lines of the service for compose files. */
   readonly composeLines?: readonly string[];
   /** The systemd unit of the program behind a site. */
   readonly unit?: string;
@@ -39,7 +39,7 @@ export interface NewFile {
   readonly program?: { readonly folder: string; readonly command: string };
 }
 
-/** A web site: a folder, a program behind the server, or an existing virtual host. */
+/** A web site: a folder, a program behind the server, an existing virtual host, or containers. */
 export type NewSite = {
   readonly name: string;
   readonly aliases?: readonly string[];
@@ -49,6 +49,7 @@ export type NewSite = {
   | { readonly root: string; readonly public?: string; readonly php?: 'yes' }
   | { readonly proxy: string }
   | { readonly conf: string }
+  | { readonly compose: string; readonly composeLines?: readonly string[] }
 );
 
 export const printNewFile = (file: NewFile): string => {
@@ -124,7 +125,9 @@ const privateRanges = new Set(['private', 'uniqueLocal', 'linkLocal', 'loopback'
 
 const siteLines = ({ name, aliases = [], replaces = [], ...site }: NewSite): readonly string[] => [
   `        ${plain(name)}:`,
-  ...Object.entries(site).map(([way, value]) => `          ${way}: ${plain(value)}`),
+  ...('composeLines' in site && site.composeLines !== undefined
+    ? site.composeLines.map((line) => `          ${line}`)
+    : Object.entries(site).map(([way, value]) => `          ${way}: ${plain(String(value))}`)),
   ...(aliases.length === 0 ? [] : [`          aliases: [${aliases.map(plain).join(', ')}]`]),
   ...(replaces.length === 0
     ? []

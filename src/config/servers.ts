@@ -49,6 +49,17 @@ export const readyAttribute = (server: Pick<Server, 'unit'>): string => `${serve
 /** It runs only on the node with the address, because it must not run twice. */
 export const runsOnce = ({ services }: Server): boolean => services.some(({ server }) => server?.once === true);
 
+/** Its unit runs on every node, but its containers only on the node with the address of their site. */
+export const followsSite = ({ services }: Server): boolean =>
+  services.some(({ server }) => server?.compose?.front !== undefined);
+
+/** The sites that every node can answer, also without the address. */
+export const sitesOnEveryNode = ({ server }: Pick<Served, 'server'>): readonly SiteConfig[] =>
+  (server?.sites ?? []).filter(({ stack }) => stack === undefined);
+
+export const hasSiteStacks = ({ server }: Pick<Served, 'server'>): boolean =>
+  server?.sites.some(({ stack }) => stack !== undefined) === true;
+
 /** Ports that visitors use: `80`, or `53/udp`. */
 export const portsOf = ({ kind, services }: Server): readonly string[] => [
   ...new Set([

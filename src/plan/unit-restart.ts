@@ -3,8 +3,9 @@
  * does not answer. If it fails on a node, the apply ends, and the other nodes keep the old version. A web server in front of such a program reads its own
  * configuration at the same time, because the port may have changed.
  */
+
 import type { ClusterConfig } from '../config/cluster-config.ts';
-import { readyAttribute, runsOnce, type Server, serverId, serversOf } from '../config/servers.ts';
+import { followsSite, readyAttribute, runsOnce, type Server, serverId, serversOf } from '../config/servers.ts';
 import { documentRoot } from '../config/site-names.ts';
 import type { FileElement, LinkElement, TreeElement } from './element.ts';
 import { kindOf } from './elements/element-kind-list.ts';
@@ -116,7 +117,7 @@ const turnsOf = (server: Server, seen: Seen): readonly Turn[] => {
   if (taking.length === 0) return [];
   const answering = all.filter(({ answers }) => answers === 'yes');
   const isAlone = taking.length === 1 && answering.length === 1 && taking[0] === answering[0];
-  const effect = isAlone || runsOnce(server) ? 'interrupted' : 'unnoticed';
+  const effect = isAlone || runsOnce(server) || followsSite(server) ? 'interrupted' : 'unnoticed';
   return [...taking, ...all.filter(({ how, files }) => how === undefined && files.length > 0)].map((turn) => ({
     ...turn,
     effect,
@@ -225,7 +226,7 @@ const stepsOf = (
       serviceImpact: {
         of: isBackend ? { resource: serverId(server) } : { server: kind.name },
         effect,
-        says: isBackend ? backendSays[effect] : `${unit} restarts`,
+        says: isBackend ? (followsSite(server) ? stackSays : backendSays[effect]) : `${unit} restarts`,
       },
       origin: services[0]?.server?.place ?? config.place,
     },
@@ -236,3 +237,5 @@ const backendSays = {
   interrupted: 'restarts, and does not answer on any node meanwhile',
   unnoticed: 'restarts on one node after the other',
 } as const;
+
+const stackSays = 'restarts, and the visitors of its site wait for it';

@@ -101,9 +101,10 @@ describe.skipIf(impossible !== undefined).each(sites)(
     // What is deleted while the programs that copy restart may come back: docs/daily-work.md.
     it('takes the new version, and loses nothing that was stored', () =>
       expectAllWellAfter(async () => {
-        const before = await serving();
+        const sinceMs = Date.now();
+        // The address may move: MariaDB restarts on one node after the other, for its sizes.
         await relais('apply', '--yes', '--output', 'plain');
-        expect(await serving(), 'the address stays').toBe(before);
+        expect(probes.flatMap((probe) => visitors.failures(probe, sinceMs))).toEqual([]);
       }, /^(uploads|logins): \d back from the dead/));
 
     it('survives a power cut of the serving node', () => expectAllWellAfter(async () => cutPower([await serving()])));

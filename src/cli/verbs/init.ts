@@ -26,7 +26,7 @@ export const init: Verb = (program, cliContext) => {
     .option('--address <address/prefix>', 'the service address, which moves between the nodes')
     .option(
       '--site <name=folder|URL>',
-      'a web site with the folder of its pages, or with the URL of a program on the node; may be repeated',
+      'a web site with the folder of its pages, its compose.yaml, or the URL of a program on the node; may be repeated',
       append,
     )
     .option('--unit <name>', 'systemd unit of that program; the cluster runs it on every node')
@@ -48,6 +48,7 @@ Examples:
   relais init --node web1=192.0.2.11 --node web2=192.0.2.12 \\
               --address 192.0.2.10/24 --site www.example.org=./site
   relais init … --site app.example.org=http://127.0.0.1:3000 --unit myapp
+  relais init … --site read.example.org=./reader/compose.yaml
   relais init ./compose.yaml`,
     )
     .action(async (compose: string | undefined, flags: InitFlags) => {

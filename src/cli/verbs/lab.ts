@@ -87,7 +87,8 @@ const labRun: Verb = (group, cliContext) => {
     .passThroughOptions()
     .action(async (host: string, words: readonly string[], options: { readonly name?: string }) => {
       const { name, command } = afterHost(words, options.name);
-      const { attach, wordsOn } = await import('../../extras/lab/log-in.ts');
+      const { wordsOn } = await import('../../extras/lab/log-in.ts');
+      const { attach } = await import('../../hosts/ssh-attached.ts');
       const streams = cliContext.interactive && process.stdout.isTTY ? 'terminal' : 'pipes';
       cliContext.exit(
         await attach(await wordsOn(await meantLab(name, cliContext), host, asShellLine(command), streams)),
@@ -120,7 +121,8 @@ const labSsh: Verb = (group, cliContext) => {
     .passThroughOptions()
     .action(async (host: string, words: readonly string[], options: { readonly name?: string }) => {
       const { name, command } = afterHost(words, options.name);
-      const { attach, hostOfLab, sshWords } = await import('../../extras/lab/log-in.ts');
+      const { hostOfLab, sshWords } = await import('../../extras/lab/log-in.ts');
+      const { attach } = await import('../../hosts/ssh-attached.ts');
       const lab = await meantLab(name, cliContext);
       cliContext.exit(await attach(['ssh', ...sshWords(lab, hostOfLab(lab, host)), ...command]));
     });

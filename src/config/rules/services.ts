@@ -83,7 +83,10 @@ export const oneServer: Rule = ({ services, isSound }, yaml) =>
       fault('config/two-servers', {
         place: yaml.keyPlace([...path, second.name]),
         message: `${name} has ${first.title} and ${second.title}, but an address can only have one of them.`,
-        remedy: `Make a separate service with its own address for each.${kinds.some((kind) => kind.name === 'unit') ? ' A unit without a port is a worker: workers: { NAME: { unit: UNIT } }' : ''}`,
+        remedy:
+          kinds.some((kind) => kind.name === 'compose') && kinds.some((kind) => valueAt(service, [kind.name, 'sites']))
+            ? 'Move compose with its fields to a site: app.example.org: { compose: ./compose.yaml }'
+            : `Make a separate service with its own address for each.${kinds.some((kind) => kind.name === 'unit') ? ' A unit without a port is a worker: workers: { NAME: { unit: UNIT } }' : ''}`,
       }),
     ];
   });

@@ -1,6 +1,5 @@
 /** Logs in to lab hosts, and adds their logins to a config. */
 
-import { spawn } from 'node:child_process';
 import { connect } from 'node:net';
 import type { CommandResult } from '../../command/command.ts';
 import { quote } from '../../command/quote.ts';
@@ -95,15 +94,6 @@ export const wordsOn = async (
   const engine = await openEngine(lab.engine);
   return engine.execWords(hostOfLab(lab, hostName).container, argv, streams);
 };
-
-/** Runs a command with the terminal of this process. @returns its exit code, as in a shell */
-export const attach = (argv: readonly string[]): Promise<number> =>
-  new Promise((resolve, reject) => {
-    const [program = '', ...words] = argv;
-    const child = spawn(program, words, { stdio: 'inherit' });
-    child.once('error', reject);
-    child.once('exit', (code, signal) => resolve(code ?? (signal === 'SIGINT' ? 130 : 128)));
-  });
 
 /**
  * Adds the lab's login to its nodes, unless the file has another one. For missing hosts, adds a diagnostic. Lab hosts always use the lab's own

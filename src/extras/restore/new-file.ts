@@ -237,7 +237,8 @@ const setArbiterAndStore = (file: Document, { store, arbiter: wished, findHere }
 
 // ---- Paths on the admin's machine ----
 const pathPatterns: readonly Path[] = [
-  ...['root', 'conf'].flatMap(sitePaths),
+  ...['root', 'conf', 'compose'].flatMap(sitePaths),
+  ...sitePaths('compose').map((above) => [...above, 'file']),
   ...serviceKinds.flatMap(({ name }) =>
     ['conf', 'file', 'environment', 'folder'].map((field) => ['services', '*', name, field]),
   ),
@@ -255,7 +256,8 @@ const keepPathsInside = (file: Document): void => {
     const text = path.posix.normalize(textAt(file, at) ?? '.').replace(/(?<=.)\/$/, '');
     if (!isOutside(text)) continue;
     // Each stack has its own .env next to its file.
-    const plain = `./restored/${at[2] === 'compose' ? `${at[1]}/` : ''}${path.posix.basename(text).replace(/^\.*$/, 'folder')}`;
+    const stack = at[2] === 'compose' ? at[1] : at[5] === 'compose' ? at[4] : undefined;
+    const plain = `./restored/${stack === undefined ? '' : `${stack}/`}${path.posix.basename(text).replace(/^\.*$/, 'folder')}`;
     const isTaken = [...names.values()].includes(plain);
     const name = names.get(text) ?? (isTaken ? plain.replace('restored', `restored-${names.size + 1}`) : plain);
     names.set(text, name);

@@ -1,9 +1,10 @@
 /** Compares the pages before and after a web server reads a new configuration. If a page is lost, the node gets its old configuration back. */
+
 import { script } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { errorLogOf } from '../../config/error-log.ts';
-import { type Server, schemeOf, serversOf } from '../../config/servers.ts';
+import { type Server, schemeOf, serversOf, sitesOnEveryNode } from '../../config/servers.ts';
 import type { Step } from '../step.ts';
 
 export const comparePages = programText(import.meta.url, './server-pages.sh');
@@ -47,7 +48,7 @@ export const withPagesCompared = (config: ClusterConfig, steps: readonly Step[])
 /** Returns pairs of page and log. Pages with a required status are left out, because the cluster itself checks them. */
 const pagesOf = ({ kind, services }: Server): readonly string[] =>
   services.flatMap((service) =>
-    (service.server?.sites ?? []).flatMap((site) =>
+    sitesOnEveryNode(service).flatMap((site) =>
       site.expect?.status === undefined
         ? [`${schemeOf(service, site)}://${site.serverName}${site.expect?.path ?? '/'}`, errorLogOf(kind, site)]
         : [],

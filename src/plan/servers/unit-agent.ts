@@ -1,7 +1,7 @@
 /** Defines what an apply shares with the agent `ocf:relais:unit` (src/subjects/websites/agent/unit.sh). */
 
 import type { Served } from '../../config/served.ts';
-import { pageOf, portsOf, type Server } from '../../config/servers.ts';
+import { pageOf, portsOf, type Server, sitesOnEveryNode } from '../../config/servers.ts';
 import type { ExpectedUrl, SiteConfig } from '../../config/site-config.ts';
 
 /** Prints the end of the journal of the unit $1: only since its last start, if systemd still knows that. It shows what the program printed and how it ended. */
@@ -51,7 +51,7 @@ export const expectationOf = (server: Server): UnitExpectation => {
 };
 
 const checksOf = (service: Served): readonly ExpectedUrl[] => [
-  ...(service.server?.sites ?? []).map((site) => siteCheck(service, site)),
+  ...sitesOnEveryNode(service).map((site) => siteCheck(service, site)),
   ...(service.server?.expect === undefined ? [] : [service.server.expect]),
 ];
 

@@ -1,13 +1,22 @@
 /** The resource of a service address. It runs on a node where the server answers, if possible on the preferred one. */
+
 import { addressId } from '../../config/address-id.ts';
 import type { BackendConfig, ServiceConfig } from '../../config/cluster-config.ts';
-import { readyAttribute, runsOnce, type Server, serverClone, serverId, serverOf } from '../../config/servers.ts';
+import {
+  hasSiteStacks,
+  readyAttribute,
+  runsOnce,
+  type Server,
+  serverClone,
+  serverId,
+  serverOf,
+} from '../../config/servers.ts';
 import { colocation, location, order, primitive, xmlId } from '../../formats/cib/build.ts';
 import type { Expression } from '../../formats/cib/model/attributes.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Resource } from '../../formats/cib/model/resources.ts';
 import { routedPart } from '../provider/provider-resource.ts';
-import { serversOfEach, usedBackends } from '../websites/backends.ts';
+import { serversOfEach, stacksBehind, usedBackends } from '../websites/backends.ts';
 
 /** Higher than the stickiness of 1, so that the address moves back when its preferred node works again. */
 const preferScore = '100';
@@ -56,7 +65,9 @@ const ownPart = (service: ServiceConfig): ReturnType<typeof routedPart> => {
     },
     operations: [
       { name: 'monitor', interval: '2s', timeout: '20s' },
-      ...(hasFiles(service) || service.valkey !== undefined ? handOverOperations : ownOperations),
+      ...(hasFiles(service) || hasSiteStacks(service) || service.valkey !== undefined
+        ? handOverOperations
+        : ownOperations),
     ],
   };
 };
@@ -121,7 +132,7 @@ export const addressConstraints = (
     ),
     colocation({ id: `${name}-ip-with-${serverId(server)}`, rsc: id, withRsc: serverClone(server), score: 'INFINITY' }),
     ...stopsLast(id, server, { left: `${name}-ip-leaves-first`, arrived: `${name}-ip-arrives-first` }),
-    ...[...used, ...perhapsUsed].flatMap((each) =>
+    ...[...used, ...perhapsUsed, ...stacksBehind(service, backends)].flatMap((each) =>
       stopsLast(id, each, {
         left: `${name}-ip-leaves-before-${serverId(each)}`,
         arrived: `${name}-ip-arrives-before-${serverId(each)}`,

@@ -137,7 +137,7 @@ const checkFixedAddresses = (services: readonly ServiceRead[], { compose, refuse
 export const checkWhole = (
   containers: readonly Container[],
   taken: ReadonlyMap<string, string>,
-  { refuse }: Reading,
+  { wishes, refuse }: Reading,
 ): void => {
   const ports = containers.flatMap((each) => each.ports);
   for (const { name, ports: own } of containers)
@@ -147,7 +147,7 @@ export const checkWhole = (
         `${name} publishes port ${portText(port)}, on which ${taken.get(portText(port))} listens on every node.`,
         `Publish another one in compose.yaml: ports: ["${8000 + (port.published % 1000)}:${port.target}"]`,
       );
-  if (!ports.some(({ ip }) => ip === ''))
+  if (wishes.front === undefined && !ports.some(({ ip }) => ip === ''))
     refuse(
       'no-port',
       `No service of compose.yaml publishes a port for visitors${ports.length > 0 ? ', only for 127.0.0.1' : ''}.`,

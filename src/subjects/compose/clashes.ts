@@ -13,6 +13,14 @@ const words: Readonly<Record<Claim['kind'], { readonly effect: string; readonly 
     effect: 'They could not run on one node, as after a failure.',
     remedy: 'Publish another port in one compose.yaml.',
   },
+  'inner port': {
+    effect: 'It follows from their names.',
+    remedy: 'Give the one that is new another name. Write under compose: name: NAME',
+  },
+  server: {
+    effect: 'They would use the same keys, and take each other’s tasks.',
+    remedy: 'If the Redis of one may lose its data at a takeover, write its service under compose: keep: [NAME]',
+  },
   database: {
     effect: 'They would write into the same tables.',
     remedy:

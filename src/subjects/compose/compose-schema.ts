@@ -72,6 +72,35 @@ export const composeSchema = described(
   './compose.yaml',
 );
 
+const longFormOfSite = longForm.extend({
+  name: described(
+    word(
+      '^[a-z0-9][a-z0-9-]{0,23}$',
+      'a name of up to 24 small letters, digits and hyphens',
+      'Write a short one: reader',
+    ),
+    'The name of the stack in its containers, folders and logs. Default: the first word of the site’s name, after www.',
+    'reader',
+  ).optional(),
+  port: described(
+    word(
+      '^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}:[1-9][0-9]{0,3}[0-9]?$',
+      'a service of Compose with its port',
+      'Write both: app:8080',
+    ),
+    'The service that gets the visitors, and the port on which it speaks http inside its container. Default: the port for the web that compose.yaml publishes.',
+    'app:8080',
+  ).optional(),
+});
+
+export const composeOfSiteSchema = described(
+  z.union([file, longFormOfSite]),
+  'Instead of a folder: the containers of a compose.yaml, on the node with the address. Visitors reach them only through the web server.',
+  './reader/compose.yaml',
+);
+
+export type ComposeOfSiteContent = z.output<typeof composeOfSiteSchema>;
+
 export type ComposeContent = z.output<typeof composeSchema>;
 
 export interface ComposeConfig {
@@ -82,8 +111,20 @@ export interface ComposeConfig {
   readonly without: readonly string[];
   readonly keep: readonly string[];
   readonly pulled: string;
+  /** Absent if visitors come to the ports of the containers themselves. */
+  readonly front?: Front;
   /** Known only if the file was read from a disk. */
   readonly stack?: Stack;
+}
+
+/** The site whose web server sends visitors to the containers. */
+export interface Front {
+  readonly service: string;
+  readonly site: string;
+  /** The web server finds the containers there, at 127.0.0.1. */
+  readonly port: number;
+  /** `port:` in the file. */
+  readonly target: string | undefined;
 }
 
 export const composeConfigOf = (content: ComposeContent, absolute: (file: string) => string): ComposeConfig => {

@@ -1,7 +1,10 @@
 /** `compose:`: the containers of a compose.yaml, as one unit on the node with the address. See docs/decisions/containers.md */
+
 import { command, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
+import { holdVisitors } from '../address/hold-visitors.ts';
 import { inputsFolder } from '../inputs.ts';
 import type { ElementContext, ServiceKind } from '../service-kind.ts';
 import { composeSchema, stackProgram, stackUnit } from './compose-schema.ts';
@@ -22,7 +25,22 @@ export const programOfNodes = [
   programText(import.meta.url, './node/trial.py'),
 ].join('\n\n');
 
-export const tryStack = (service: string) => withTimeout(command(stackProgram, 'try', service), 12 * 3_600_000);
+/** @param all the names of all stacks of the file */
+export const tryStack = (service: string, all: readonly string[]) =>
+  withTimeout(command(stackProgram, 'try', service, ...all), 12 * 3_600_000);
+
+const modules = '/usr/local/lib/relais/relais_stacks';
+
+/** For the address agents. */
+const handOverProgram = '/usr/local/lib/relais/hand-over-stacks';
+
+export const handOverText = `${programText(import.meta.url, './hand-over-stacks.pl')}\n${holdVisitors}`;
+
+/** Returns the stacks of services and those of sites. */
+export const stacksOf = ({ services, backends }: ClusterConfig) =>
+  [...services, ...backends].flatMap(({ name, server }) =>
+    server?.compose === undefined ? [] : [{ ...server.compose, name, place: server.place }],
+  );
 
 /** podman's monitors of the containers are in this unit, so they must not be killed before the containers have stopped. */
 const unitText = (
@@ -62,7 +80,7 @@ WantedBy=multi-user.target
 `;
 
 const elements = ({ service: { name: service }, server, node: { name: node } }: ElementContext): readonly Element[] => {
-  const { stack } = server.compose ?? {};
+  const { stack, front } = server.compose ?? {};
   const [origin, restarts, gate] = [server.place, stackUnit(service), `relais-gate-${service}.service`];
   const file = (path: string, content: FileElement['content'], mode: number): FileElement => {
     return { kind: 'file', node, path, content, mode, owner: 'root:root', of: 'systemd', origin };
@@ -70,6 +88,13 @@ const elements = ({ service: { name: service }, server, node: { name: node } }: 
   return [
     file(stackProgram, programOfNodes, 0o755),
     file(saveImagesProgram, programText(import.meta.url, './save-images.sh'), 0o755),
+    ...(front === undefined
+      ? []
+      : [
+          file(handOverProgram, handOverText, 0o755),
+          file(`${modules}/__init__.py`, programText(import.meta.url, './node/relais_stacks/__init__.py'), 0o644),
+          file(`${modules}/follow.py`, programText(import.meta.url, './node/relais_stacks/follow.py'), 0o644),
+        ]),
     { ...file(`/etc/systemd/system/${restarts}`, unitText(service), 0o644), restarts },
     file(`/etc/systemd/system/${gate}`, gateText(service), 0o644),
     { kind: 'unit', node, unit: gate, enabled: true, active: true, origin },

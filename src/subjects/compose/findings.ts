@@ -1,10 +1,12 @@
 /** Findings of `relais status` about containers. */
+
 import { warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
+import { stacksOf } from './compose.ts';
 
 export const stackFindings: Find = ({ config, answers }) =>
-  config.services.flatMap(({ name, place }) =>
+  stacksOf(config).flatMap(({ name, place }) =>
     [...answers].flatMap(([host, answer]) => {
       const { missing = [], failing = {} } = (answer.kind === 'reached' && answer.stacks?.[name]) || {};
       return [

@@ -18,8 +18,15 @@ const meanings = {
 
 const plain = (text: string): string => stringify(text, { lineWidth: 0 }).trimEnd();
 
+export interface FirstLines {
+  /** `database:` and `valkey:`, next to the address. */
+  readonly ofService: readonly string[];
+  /** `compose:` with its fields. */
+  readonly own: readonly string[];
+}
+
 /** @param file absolute. @param shown as relais.yaml names it */
-export const firstLines = (file: string, shown: string, disk: Disk): readonly string[] | Diagnostic => {
+export const firstLines = (file: string, shown: string, disk: Disk): FirstLines | Diagnostic => {
   const compose = readCompose(file, shown, undefined, disk);
   if ('code' in compose) return compose;
   const empty: ComposeConfig = { file, volumes: {}, writesAs: {}, without: [], keep: [], pulled: '' };
@@ -43,11 +50,13 @@ export const firstLines = (file: string, shown: string, disk: Disk): readonly st
   const kinds = services.map(({ role }) => role?.kind);
   const database = kinds.find((kind) => kind === 'postgresql' || kind === 'mariadb');
   const unknown = programs.filter((each) => writes(each, wishes) && writerOf(each, wishes) === undefined);
-  return [
+  const ofService = [
     ...(database === undefined
       ? []
       : [`database: ${database} # instead of the one in ${path.basename(file)}: the same data on every node`]),
     ...(kinds.includes('valkey') ? ['valkey: yes # instead of its Redis'] : []),
+  ];
+  const own = [
     'compose:',
     `  file: ${plain(shown)}`,
     ...(open.length === 0 ? [] : ['  volumes:']),
@@ -55,4 +64,5 @@ export const firstLines = (file: string, shown: string, disk: Disk): readonly st
     ...(unknown.length === 0 ? [] : ['  writes-as: # root, or the number of the user of the image']),
     ...unknown.map(({ name }) => `    ${plain(name)}: root`),
   ];
+  return { ofService, own };
 };

@@ -193,7 +193,9 @@ it('gives an image another pin only for another tag, or when it is to be pulled 
 it('proposes a line for each volume', () => {
   const text = `services:\n${app('volumes: [media:/media, tmp:/var/cache, ./conf:/etc/shop]')}${db('volumes: [data:/data]')}`;
   const lines = firstLines('/a/compose.yaml', './compose.yaml', diskWith({ 'compose.yaml': text, 'conf/a': '' }));
-  expect('code' in lines ? lines : lines.map((line) => line.replace(/ #.*/, '').trim())).toEqual([
+  expect(
+    'code' in lines ? lines : [...lines.ofService, ...lines.own].map((line) => line.replace(/ #.*/, '').trim()),
+  ).toEqual([
     ...[
       'database: postgresql',
       'compose:',

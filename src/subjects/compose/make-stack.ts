@@ -1,4 +1,5 @@
 /** Makes the stack that runs on the nodes from a compose.yaml and the lines of relais.yaml about it, or finds why there is none. */
+
 import path from 'node:path';
 import { secret } from '../../command/secret.ts';
 import { type Diagnostic, eachOnce, fault, type Place } from '../../diagnostic/diagnostic.ts';
@@ -15,8 +16,9 @@ import { type Reading, type ServiceRead, within } from './reading.ts';
 import { accountOf, type ServerKind, serverOf } from './replaced-servers.ts';
 import { checkServices, isReplaced, type Offered, readServices, titles } from './sort-services.ts';
 import { notingSources } from './sources.ts';
-import type { Claim, Container, Mount, Port, Stack, StackDefinition } from './stack.ts';
+import type { Claim, Container, Mount, Stack, StackDefinition } from './stack.ts';
 import { findRisks } from './stack-risks.ts';
+import { behindFront, pageOf } from './visited-port.ts';
 import { ownerOf, writerOf, writes } from './volume-owner.ts';
 
 export interface StackWishes extends Offered {
@@ -44,6 +46,7 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
     return {
       definition: secret(''),
       sources: sources(),
+      containers: [],
       images: [],
       ports: [],
       claims: [],
@@ -67,10 +70,16 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
   const made = programs.flatMap((each) =>
     within(reading, each.name, () => containerOf(each, programs, owner, texts, reading)),
   );
-  const containers = made.map((each) => ({
+  const { front } = wishes;
+  const opened = made.map((each) => ({
     ...each,
     ports: each.ports.map((port) => (asked.opened.includes(portText(port)) ? { ...port, ip: '' } : port)),
   }));
+  // After a fault, the container with the port may be missing.
+  const { containers, lines } =
+    front === undefined || diagnostics.length > 0
+      ? { containers: opened, lines: [] }
+      : behindFront(opened, front, reading);
   const servers = replaced.map((each) => ({ ...each, kind: each.role?.kind as ServerKind }));
   const [account] = servers.flatMap(({ kind, ...each }) =>
     kind === 'valkey' ? [] : within(reading, each.name, () => accountOf(each, kind, reading)),
@@ -78,7 +87,10 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
   const ports = containers.flatMap((each) => each.ports);
   if (diagnostics.length === 0) checkWhole(containers, asked.taken, reading);
   const claims = [
-    ...[...new Set(ports.map(portText))].map((port): Claim => ({ kind: 'port', name: port })),
+    ...(front === undefined
+      ? [...new Set(ports.map(portText))].map((port): Claim => ({ kind: 'port', name: port }))
+      : [{ kind: 'inner port', name: String(front.port) } as const]),
+    ...(servers.some(({ kind }) => kind === 'valkey') ? [{ kind: 'server', name: 'Valkey' } as const] : []),
     ...(account
       ? ([
           { kind: 'database', name: account.database },
@@ -90,17 +102,20 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
   const page = asked.page ?? pageOf(ports);
   const definition: StackDefinition = {
     ...{ format: 1, addresses, owner, page, account, containers, files: Object.fromEntries(texts) },
+    ...(front && { site: front.site }),
     servers: servers.flatMap((each) => within(reading, each.name, () => serverOf(each, each.kind, reading))),
   };
   return {
     ...{ definition: secret(`${JSON.stringify(definition, undefined, 1)}\n`), owner, page },
     sources: sources(),
+    containers: containers.map((each) => `${name}-${each.name}`),
     images: [...new Map(containers.map(({ pin, reference }) => [pin, { pin, reference }])).values()],
     ports: ports.filter(({ ip }) => ip === '').map(portText),
     claims,
     lines: [
       ...servers.map((each) => `${each.name}: ${titles[each.kind]} of the nodes takes its place`),
       ...containers.map((each) => `${each.name}: ${each.reference}, on the node with the address`),
+      ...lines,
       ...Object.entries(wishes.volumes).map(([key, answer]) =>
         answer === 'sync'
           ? `${key}: copied between the nodes, as ${volumesFolder(name)}/${folderOf(key)}`
@@ -166,18 +181,4 @@ const restartsAlways = ({ restart, deploy }: Fields): boolean => {
   return policy === undefined
     ? ['always', 'unless-stopped'].includes(scalar(restart).toLowerCase())
     : ['any', 'always', 'unless-stopped'].includes(scalar(fieldsOf(policy).condition ?? 'any'));
-};
-
-/** ssh, mail, DNS, and databases. */
-const withoutPage = [22, 2222, 25, 1025, 53, 110, 143, 465, 587, 993, 3306, 5432, 6379];
-
-/** Prefers a port that visitors reach, then the usual ones of the web, then one without TLS. */
-const pageOf = (ports: readonly Port[]): string | undefined => {
-  const isSecured = ({ target }: Port): boolean => target % 1000 === 443;
-  const rankOf = (port: Port): number =>
-    4 * Number(port.ip !== '') + 2 * Number(![80, 443].includes(port.published)) + Number(isSecured(port));
-  const [port] = ports
-    .filter(({ protocol, target }) => protocol === 'tcp' && !withoutPage.includes(target))
-    .toSorted((a, b) => rankOf(a) - rankOf(b));
-  return port && `${isSecured(port) ? 'https' : 'http'}://127.0.0.1:${port.published}/`;
 };

@@ -110,7 +110,7 @@ export const checkServices = (services: readonly ServiceRead[], offered: Offered
         refuse(
           'needs-database',
           `The service ${name} of compose.yaml would lose its data at a takeover.`,
-          `Let ${titles[role.kind as 'valkey']} of the nodes take its place. Write next to compose: ${field}`,
+          `Let ${titles[role.kind as 'valkey']} of the nodes take its place. Write next to ${wishes.front === undefined ? 'compose' : 'address'}: ${field}`,
         );
       else if (role.kind === 'valkey' && within(reading, name, () => hasRedisPassword(service, reading))[0])
         refuse(

@@ -1,8 +1,10 @@
 /** The images and the user that a stack needs on a node, and the steps that copy them to all nodes. */
+
 import { script, withTimeout } from '../../command/command.ts';
 import { Unclear } from '../../facts/answer.ts';
 import type { Change, ElementKind } from '../../plan/element-kind.ts';
 import type { Compared } from '../compared.ts';
+import { stacksOf } from './compose.ts';
 import { stackUser } from './compose-schema.ts';
 import { pinsOf } from './images.ts';
 import type { StackElement } from './stack.ts';
@@ -76,7 +78,7 @@ export const stackChanges = ({ config, desired, actual }: Compared): readonly Ch
     const names = lacking.map(({ reference }) => reference).join(', ');
     const isNew = nodes.every(({ node }) => Object.keys(seenOn(node).ids ?? {}).length === 0);
     const lines = isNew
-      ? (config.services.find(({ name }) => name === service)?.server?.compose?.stack?.lines ?? [])
+      ? (stacksOf(config).find(({ name }) => name === service)?.stack?.lines ?? [])
       : [`images of ${service}: ${names}`];
     const action = { kind: 'images', service, images: first.images, nodes: nodes.map(({ node }) => node) } as const;
     const step = {

@@ -7,6 +7,8 @@ export interface Stack {
   readonly definition: Secret;
   /** compose.yaml and all files that it names, as JSON for `inputsFolder`. */
   readonly sources: Secret;
+  /** Their names for podman: `web-app`. */
+  readonly containers: readonly string[];
   readonly images: readonly PinnedImage[];
   /** The number of the user who owns the copied volumes; absent without any. */
   readonly owner?: number | undefined;
@@ -23,7 +25,7 @@ export interface Stack {
 }
 
 export interface Claim {
-  readonly kind: 'port' | 'database' | 'account';
+  readonly kind: 'port' | 'inner port' | 'server' | 'database' | 'account';
   readonly name: string;
 }
 
@@ -37,6 +39,8 @@ export interface PinnedImage {
 export interface StackDefinition {
   readonly format: 1;
   readonly addresses: readonly string[];
+  /** Its web server is in front of the containers. These then run only where the first of the addresses is. */
+  readonly site?: string;
   readonly owner: number | undefined;
   readonly page: string | undefined;
   readonly account: Account | undefined;

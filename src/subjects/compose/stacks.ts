@@ -7,32 +7,40 @@ import type { Planned } from '../compared.ts';
 import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { bringImages } from './bring-images.ts';
-import { definitionFile, imagesFolder, saveImagesProgram, tryStack } from './compose.ts';
+import { definitionFile, imagesFolder, saveImagesProgram, stacksOf, tryStack } from './compose.ts';
 import { stackUnit } from './compose-schema.ts';
 import { positionOf } from './sources.ts';
+import { stackNamesOnce } from './stack-config.ts';
 import { stackChanges, stackKind } from './stack-kind.ts';
 import { standalone } from './standalone.ts';
 import { status } from './status.ts';
 
 /** The new version starts on the node that runs the old one, since the database accepts writes there. */
 const trials = ({ config, steps, actual }: Planned): readonly Step[] =>
-  config.services.flatMap(({ name, server }): readonly Step[] => {
+  stacksOf(config).flatMap(({ name, place, front }, _, all): readonly Step[] => {
     const changed = steps.filter(({ action }) => action.kind === 'write' && action.path === definitionFile(name));
     const runs = ({ node }: Step): boolean => {
       const unit = actual.get(node)?.get(`unit ${stackUnit(name)}`);
       return unit?.kind === 'unit' && unit.runs === true;
     };
+    const trial = `make a backup, and try the new containers of ${name} without visitors`;
     return changed.map((step) => ({
-      ...{ id: `${step.node}/trial of ${name}`, node: step.node, wave: 'proof', origin: server?.place },
-      title: runs(step)
-        ? `make a backup, and try the new containers of ${name} without visitors`
-        : `check the images of ${name}`,
-      action: { kind: 'run', commands: [tryStack(name)] },
+      ...{ id: `${step.node}/trial of ${name}`, node: step.node, wave: 'proof', origin: place },
+      title: runs(step) ? `${front ? 'where its site is served, ' : ''}${trial}` : `check the images of ${name}`,
+      action: {
+        kind: 'run',
+        commands: [
+          tryStack(
+            name,
+            all.map((each) => each.name),
+          ),
+        ],
+      },
     }));
   });
 
-const inventory = ({ services }: ClusterConfig): Inventory => {
-  const all = services.flatMap(({ name, server }) => (server?.compose ? [{ name, file: server.compose.file }] : []));
+const inventory = (config: ClusterConfig): Inventory => {
+  const all = stacksOf(config);
   if (all.length === 0) return emptyInventory;
   const afterRestore = { title: 'load the images', command: withTimeout(script(loadImages, imagesFolder), 3_600_000) };
   return {
@@ -54,6 +62,7 @@ const loadImages = 'for file in "$1"/*.tar; do [ ! -e "$file" ] || podman load -
 export const stacks: Subject = {
   name: 'stacks',
   title: '[`compose:`](containers.md)',
+  rules: [stackNamesOnce],
   kinds: [stackKind],
   runners: { images: bringImages },
   changes: stackChanges,

@@ -1,16 +1,16 @@
 /** After `relais leave`, systemd starts the containers at boot, with the same program and the definition that ran last. They do not restart for that. */
+
 import { script } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { leaveCommand, type Standalone } from '../lifecycle.ts';
 import { plainHead, plainText } from '../plain-server.ts';
-import { definitionFile, programOfNodes } from './compose.ts';
+import { definitionFile, programOfNodes, stacksOf } from './compose.ts';
 import { stackUnit } from './compose-schema.ts';
 
 const program = '/usr/local/lib/site/stack';
 const folder = '/etc/site/stacks';
 
-const stacksOf = ({ services }: ClusterConfig): readonly string[] =>
-  services.flatMap(({ name, server }) => (server?.compose === undefined ? [] : [name]));
+const namesOf = (config: ClusterConfig): readonly string[] => stacksOf(config).map(({ name }) => name);
 
 /** The rule that lets visitors wait goes with the containers, or it would block whatever gets their port next. */
 const unitText = (service: string): string => `${plainHead}[Unit]
@@ -37,15 +37,15 @@ WantedBy=multi-user.target
 
 export const standalone: Standalone = {
   summary: 'systemd starts them at boot, [as they ran last](containers.md#back-to-one-machine)',
-  parts: (config) => stacksOf(config).map((name) => `the containers of ${name}`),
-  stays: (config) => stacksOf(config).map((name) => `the images and settings of ${name}, in ${folder}/${name}.json`),
+  parts: (config) => namesOf(config).map((name) => `the containers of ${name}`),
+  stays: (config) => namesOf(config).map((name) => `the images and settings of ${name}, in ${folder}/${name}.json`),
   step: (config) =>
-    stacksOf(config).length === 0
+    namesOf(config).length === 0
       ? undefined
       : {
           id: 'stacks',
           title: 'keep the definitions of the containers',
-          commands: stacksOf(config).map((name) =>
+          commands: namesOf(config).map((name) =>
             leaveCommand(
               `stack ${name}`,
               script('mkdir -p "$2" && install -m 600 "$1" "$2"', definitionFile(name), folder),
@@ -53,7 +53,7 @@ export const standalone: Standalone = {
           ),
         },
   files: (config) =>
-    stacksOf(config).flatMap((name) => [
+    namesOf(config).flatMap((name) => [
       plainText(program, programOfNodes, 0o755),
       plainText(`/etc/systemd/system/${stackUnit(name)}`, unitText(name)),
     ]),

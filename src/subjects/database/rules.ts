@@ -90,6 +90,8 @@ const phpWithoutDriver: Rule = ({ services }, yaml) =>
           (site) => ![undefined, false, 'no'].some((no) => no === valueAt(yaml.value, [...at, 'sites', site, field])),
         );
       const hasPackages = valueAt(yaml.value, [...at, 'packages']) !== undefined || has('program');
+      // The database may be for the containers alone.
+      if (has('compose')) return [];
       if (needed === undefined || hasPackages || !has('php')) return [];
       return [
         warning('config/php-without-driver', {

@@ -18,6 +18,8 @@ export interface JobConfig extends CommandLine {
   readonly when: string;
   /** The same as a calendar event of systemd.time(7). */
   readonly calendar: string;
+  /** `run` has the command that enters it. */
+  readonly container?: string;
   /** It may run again if a failure cut it off. */
   readonly repeat: boolean;
   readonly place: Place;

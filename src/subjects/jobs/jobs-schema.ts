@@ -25,6 +25,13 @@ const every = textOf({
     'Write 1, 2, 3, 4, 5, 6, 10, 12, 15, 20 or 30 minutes, or 1, 2, 3, 4, 6, 8 or 12 hours: every: 5 minutes. For once a day: at: "07:00".',
 });
 
+const container = textOf({
+  code: 'config/bad-job-container',
+  why: (text) => (/^[A-Za-z0-9][\w.-]{0,120}$/.test(text) ? undefined : 'is not the name of a container'),
+  pattern: '^[A-Za-z0-9][\\w.-]*$',
+  remedy: 'Write the name of its stack, a hyphen, and its service in compose.yaml: container: web-app.',
+});
+
 const job = z
   .strictObject({
     at: described(
@@ -40,6 +47,11 @@ const job = z
       yesOrNo(),
       'Runs it again if a failure cut it off. Only for jobs that do no harm when they do their work twice. Default: no, and relais status reports it.',
       'yes',
+    ).optional(),
+    container: described(
+      container,
+      'The container in which it runs, with that container’s sh. user and folder are then those inside of it. Default: on the node itself.',
+      'web-app',
     ).optional(),
     ...runAsShape,
   })

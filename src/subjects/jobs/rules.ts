@@ -25,6 +25,13 @@ export const commandRules =
           valueAt(yaml.value, [...at, key]),
         );
         if (run === undefined) return [];
+        if (valueAt(yaml.value, [...at, 'container']) !== undefined) {
+          const message = `${name} runs in a container, which does not have the folder of a site.`;
+          const remedy = 'Remove site. For a folder in the container, write folder: and its path there.';
+          return site === undefined
+            ? []
+            : [fault('config/job-site', { place: yaml.keyPlace([...at, 'site']), message, remedy })];
+        }
         if (site !== undefined && !names.includes(String(site))) {
           return [
             fault('config/job-site', {

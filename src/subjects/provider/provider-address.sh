@@ -114,10 +114,10 @@ check_holder() {
 }
 
 # Before the address moves, other nodes get what programs have written: Valkey's data (src/subjects/valkey/),
-# then files and SQLite databases (src/subjects/uploads/).
+# then files and SQLite databases (src/subjects/uploads/). Containers behind its sites stop (src/subjects/compose/).
 # Each program has a time limit, and never fails.
 hand_over() {
-  for program in valkey hand-over; do
+  for program in valkey hand-over hand-over-stacks; do
     [ ! -x "/usr/local/lib/relais/$program" ] || "/usr/local/lib/relais/$program" "$1" >&2 || true
   done
 }

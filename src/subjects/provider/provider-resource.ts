@@ -1,5 +1,7 @@
 /** The part of an address resource that differs at a provider of rented servers: see src/subjects/address/address-resource.ts. */
+
 import type { ServiceConfig } from '../../config/cluster-config.ts';
+import { hasSiteStacks } from '../../config/servers.ts';
 import { providerKind } from '../provider-kinds.ts';
 
 export const providerAddressAgent = 'ocf:relais:provider-address';
@@ -11,11 +13,11 @@ interface RoutedPart {
 }
 
 /** A busy interface is asked again until shortly before the action ends. The longest time of hand-over.pl comes on top. */
-export const routedPart = ({ address, moreAddresses, sync = [], valkey }: ServiceConfig): RoutedPart => {
+export const routedPart = ({ address, moreAddresses, sync = [], valkey, server }: ServiceConfig): RoutedPart => {
   const { ip } = address;
   const nic = [address, ...moreAddresses].find((one) => one.nic !== undefined)?.nic;
   const { limitS = 120 } = address.provider === undefined ? {} : providerKind(address.provider);
-  const most = limitS + (sync.length > 0 || valkey !== undefined ? 300 : 0);
+  const most = limitS + (sync.length > 0 || valkey !== undefined || hasSiteStacks({ server }) ? 300 : 0);
   return {
     agent: providerAddressAgent,
     params: {

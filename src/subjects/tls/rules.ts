@@ -28,10 +28,15 @@ const namesKnown: Rule = ({ services, isSound }, yaml) =>
         message: `The host names of ${name} are not in the file, so there can be no certificate for them.`,
         remedy: isConfigured
           ? `Use your own certificate: tls: { cert: ./site.pem, key: ./site.key }. Both are then in ${kind.configuration?.folder}/relais/${name}.pem.`
-          : 'Add a web server in front of it: nginx: { sites: { app.example.org: { proxy: "http://127.0.0.1:3000" } } }.',
+          : frontOf(kind.name),
       }),
     ];
   });
+
+const frontOf = (kind: string): string =>
+  kind === 'compose'
+    ? 'Move compose with its fields to a site of a web server: nginx: { sites: { app.example.org: { compose: ./compose.yaml } } }.'
+    : 'Add a web server in front of it: nginx: { sites: { app.example.org: { proxy: "http://127.0.0.1:3000" } } }.';
 
 /** Names that are private (RFC 6761, RFC 6762, RFC 8375), so no public authority signs certificates for them. */
 const privateName = /^[^.]+$|\.(test|example|invalid|localhost|local|lan|home|internal|intranet|corp|home\.arpa)$/i;

@@ -1,6 +1,7 @@
 /** Returns the folders of `sync:`, and the paths that relais and Syncthing use for them on a node. */
+
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
-import { stackUser } from '../compose/compose-schema.ts';
+import { stackUser, volumesFolder } from '../compose/compose-schema.ts';
 import { type ControllerContent, withoutContent } from '../service-kind.ts';
 import type { CopiedFolder, CopyPeer } from './copied-folders-element.ts';
 
@@ -13,7 +14,7 @@ export const copiedFolders = (
       const { except = [], keepDays } = service.syncOptions?.find(({ folder }) => folder === path) ?? {};
       return {
         path,
-        program: programOf(service, content),
+        program: programOf(service, path, content),
         ...(except.length === 0 ? {} : { except }),
         ...(keepDays === undefined ? {} : { keepDays }),
       };
@@ -21,8 +22,14 @@ export const copiedFolders = (
   );
 
 /** Debian's web servers and php-fpm run as www-data. A unit without User= runs as root (systemd.exec(5)). */
-const programOf = ({ name, server }: ServiceConfig, { textOf }: ControllerContent): CopiedFolder['program'] => {
+const programOf = (
+  { name, server }: ServiceConfig,
+  path: string,
+  { textOf }: ControllerContent,
+): CopiedFolder['program'] => {
   if (server?.compose !== undefined) return { user: stackUser(name), isOwner: true };
+  const stack = server?.sites.find((site) => site.stack !== undefined && volumesFolder(site.stack) === path)?.stack;
+  if (stack !== undefined) return { user: stackUser(stack), isOwner: true };
   if (server?.unit === undefined) return { user: 'www-data' };
   const unitFile = server.files?.unit;
   if (unitFile === undefined) return { unit: server.unit };

@@ -27,6 +27,7 @@ use Time::Local ();
 
 my $list = '/etc/relais/hand-over';
 my $databases = '/usr/local/lib/relais/databases';
+my $stacks = '/usr/local/lib/relais/hand-over-stacks';
 my $snapshots = 'relais-databases';
 
 # ---- The services, and Syncthing ----
@@ -46,8 +47,8 @@ sub services {
         my ($name, $ip, $folder) = /^(\S+) (\S+) (.+)$/ or next;
         my $uid = (stat $folder)[4] // next;
         # The user of containers may have the number of another account.
-        my $own = 'compose-' . lc substr $name, 0, 24;
-        my $user = $folder =~ m{^/srv/volumes/} && (getpwnam($own) // -1) == $uid ? $own : getpwuid($uid) // next;
+        my $own = $folder =~ m{^/srv/volumes/([^/]{1,24})} ? 'compose-' . lc $1 : '';
+        my $user = (getpwnam($own) // -1) == $uid ? $own : getpwuid($uid) // next;
         next if !$is_wanted->($name, $ip);
         $services{$name} ||= { name => $name, ip => $ip, folders => {} };
         push @{ $services{$name}{folders}{$user} }, $folder;
@@ -197,6 +198,7 @@ sub leave {
     hand_over('take', 30, @services);
     hold(@ips);
     finish_requests(@ips);
+    system $stacks, 'rest' if -x $stacks;
     hand_over('last', 60, @services);
     open my $mark, '>', mark_file();
     return;

@@ -16,6 +16,12 @@ export const usedBackends = (
   );
 };
 
+/** Returns the stacks of its sites. They follow the address, and never decide where it is. */
+export const stacksBehind = (
+  { name }: Pick<ServiceConfig, 'name'>,
+  backends: readonly BackendConfig[],
+): readonly Server[] => serversOfEach(backends.filter(({ server }) => server.compose?.front?.service === name));
+
 /**
  * Returns the systemd unit whose user the program of a service runs as. Undefined if the web server or php-fpm runs it, both as www-data:
  * so does that of a service with a PHP site, whatever other sites lead to.

@@ -1,11 +1,12 @@
 /** The servers of a file: their units, the admin's files for them, and their logs. */
+
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { errorLogOf } from '../../config/error-log.ts';
 import type { Served } from '../../config/served.ts';
 import { serverOf, serversOf } from '../../config/servers.ts';
 import { inputsOf } from '../inputs.ts';
 import { assistants, emptyInventory, type Inventory, type Log, type Unit } from '../lifecycle.ts';
-import { usedBackends } from './backends.ts';
+import { stacksBehind, usedBackends } from './backends.ts';
 import { phpUnits } from './sites.ts';
 
 export const inventory = (config: ClusterConfig): Inventory => {
@@ -35,7 +36,8 @@ export const inventory = (config: ClusterConfig): Inventory => {
       ...services.flatMap((service) => {
         // The admin's own configuration of a site may point to any program.
         const hasOwnSite = service.server?.sites.some(({ conf }) => conf !== undefined) === true;
-        const programs = hasOwnSite ? backends : usedBackends(service, backends).flatMap((each) => each.services);
+        const used = [...usedBackends(service, backends), ...stacksBehind(service, backends)];
+        const programs = hasOwnSite ? backends : used.flatMap((each) => each.services);
         return [service, ...programs].flatMap((each) => logOf(service.name, each));
       }),
       ...backends.flatMap((backend) => logOf(backend.name, backend)),

@@ -2,11 +2,13 @@
 
 import { errorLogOf, errorLogsOf } from '../../config/error-log.ts';
 import { readyAttribute, serverClone, serverId, serverOf, serversOf } from '../../config/servers.ts';
+import type { SiteConfig } from '../../config/site-config.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import { awaitedToStart } from '../../work/status/findings/membership.ts';
 import type { Find } from '../../work/status/judged.ts';
 import { othersFirst } from '../../work/status/judged.ts';
 import { viewOf as viewIn } from '../../work/status/observed.ts';
+import type { ServiceKind } from '../service-kind.ts';
 import { describeConfigurationFault } from '../service-kind.ts';
 import { crowdedSites } from '../visitors/findings.ts';
 
@@ -76,7 +78,7 @@ export const pages: Find = ({ config, answers }, { services, nodes, viewOf, unap
       const kind = service && serverOf(service)?.kind;
       const ofFile = sites.find(({ serverName }) => serverName === site);
       const place = (ofFile ?? service)?.place;
-      const log = kind === undefined ? 'its log' : errorLogOf(kind, ofFile);
+      const log = logOf(kind, ofFile);
       if (answer.kind === 'failed') {
         // That nobody has the address, or one that is lost and not switched off yet, is said already; no page is no news then.
         const isLost = (name: string): boolean => nodes.find((node) => node.name === name)?.state === 'unclean';
@@ -112,6 +114,11 @@ export const pages: Find = ({ config, answers }, { services, nodes, viewOf, unap
     }),
   );
 
+const logOf = (kind: ServiceKind | undefined, site: SiteConfig | undefined): string => {
+  if (site?.stack !== undefined) return `the log of its containers (relais logs ${site.stack})`;
+  return kind === undefined ? 'its log' : errorLogOf(kind, site);
+};
+
 /** @param node who answered, as far as anybody knows. */
 const whereToLook = (log: string, node: string | undefined): string =>
   node === undefined
@@ -128,7 +135,7 @@ export const poorPages: Find = ({ config, answers }, { services, unapplied }) =>
       const ofFile = service?.server?.sites.find(({ serverName }) => serverName === site);
       const place = (ofFile ?? service)?.place;
       const kind = service && serverOf(service)?.kind;
-      const log = kind === undefined ? 'its log' : errorLogOf(kind, ofFile);
+      const log = logOf(kind, ofFile);
       const node = answer.node ?? carriers[0] ?? 'its node';
       const late = warning('status/late-page', {
         place,

@@ -2,9 +2,11 @@
  * The schema of web sites, for every kind of service that has them. A new field is a line in `siteFields`, with those that make it useless. It also needs a value in
  * `SiteConfig` (makeSite), and the `siteConf` of each server, or `sitesSchema({ FIELD: 'why' })` in a server that cannot offer it. Otherwise as in file-schema.ts.
  */
+
 import * as z from 'zod';
 import { nameOf, textOf } from '../../config/grammar/grammar.ts';
 import { described, filled, hostName, isNo, lackingFields, path, yesOrNo } from '../../config/schema/fields.ts';
+import { composeOfSiteSchema } from '../compose/compose-schema.ts';
 import { packagedPrograms } from '../packaged/program-list.ts';
 
 const folder = () => path('Write the path of a folder, relative to relais.yaml: ./site.');
@@ -91,7 +93,7 @@ const replacedFile = textOf({
 });
 
 /** The fields that define what visitors get. A site has exactly one of them. */
-const answers = ['root', 'program', 'proxy', 'redirect', 'conf'] as const;
+const answers = ['root', 'program', 'compose', 'proxy', 'redirect', 'conf'] as const;
 
 /** A field that has no effect together with one of these is registered here, with the reason. */
 const uselessBeside = z.registry<Partial<Readonly<Record<(typeof answers)[number], string>>>>();
@@ -121,6 +123,7 @@ const siteFields = {
     .optional()
     .register(uselessBeside, {
       program: 'relais knows the folders of the program',
+      compose: 'The containers have their own folders',
       proxy: 'The program behind proxy has its own folder',
       redirect: 'Visitors are redirected to another site',
       conf: 'Your own configuration sets its folder',
@@ -129,6 +132,7 @@ const siteFields = {
     .optional()
     // With conf, it installs php-fpm for the admin's own configuration.
     .register(uselessBeside, {
+      compose: 'The containers run their PHP themselves',
       proxy: 'The program behind proxy runs its PHP itself',
       redirect: 'Visitors are redirected to another site',
     }),
@@ -140,10 +144,12 @@ const siteFields = {
     .optional()
     .register(uselessBeside, {
       program: 'relais knows the folders of the program',
+      compose: 'The containers have their own folders',
       proxy: 'The program behind proxy has its own folder',
       redirect: 'Visitors are redirected to another site',
       conf: 'Your own configuration sets its folder',
     }),
+  compose: composeOfSiteSchema.optional(),
   proxy: described(
     url('config/bad-proxy', ['http', 'https'], 'Write the URL of the program on the node: http://127.0.0.1:3000.'),
     'Instead of a folder: the URL of a program on the same node. The web server sends all requests to it.',
@@ -203,7 +209,7 @@ const answersOnce = ({ value, issues }: SitePayload): void => {
       ? 'does not define what visitors get.'
       : `has ${given.join(' and ')}, but a site can have only one of them.`;
   const remedy =
-    'Write one of root (a folder), program (a package of Debian), proxy (a program on the node), redirect, or conf (your own virtual host).';
+    'Write one of root (a folder), program (a package of Debian), compose (containers), proxy (a program on the node), redirect, or conf (your own virtual host).';
   issues.push({ code: 'custom', input: value, message, params: { code: 'config/site-of-one-kind', remedy } });
 };
 

@@ -162,6 +162,10 @@ services:
     expect(await on(name, 'systemctl --failed --plain --no-legend')).toBe('');
   });
 
+  it('and says where the backups are now', async () => {
+    expect(await readAll('backup', 'list')).toContain('has its dumps in /var/backups/relais');
+  });
+
   it('so that the site, its data and its certificate are there after a boot', async () => {
     await powerOff(lab(), 'one');
     await powerOn(lab(), 'one');

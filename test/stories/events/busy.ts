@@ -15,9 +15,8 @@ export const busyPages = (folder: string): Readonly<Record<string, string>> => (
     "<?php for ($turn = 0; $turn < 100 && file_exists('/run/stuck'); $turn++) { usleep(200000); clearstatcache(); }",
 });
 
-/** The PHP site is at the last address. */
 const crowdAt = ({ addresses }: Scene, path: string, perS: number) =>
-  startCrowd({ ip: addresses.at(-1) ?? '', site: siteName, path, perS });
+  startCrowd({ ip: addresses[0] ?? '', site: siteName, path, perS });
 
 const untilNamed = ({ admin }: Scene, code: string, words: string): Promise<string> =>
   vi.waitFor(async () => {

@@ -1,8 +1,8 @@
 /** From bare machines to a site. */
 import { expect } from 'vitest';
 import { raisePebble } from '../../real/pebble.ts';
+import { makeImage } from '../../support/php-image.ts';
 import { writeFiles } from '../scene.ts';
-import { makeImage } from '../sites/site-b.ts';
 import type { StoryEvent } from '../story.ts';
 import { apply, writeVersion } from './planned.ts';
 

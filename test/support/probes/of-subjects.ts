@@ -2,11 +2,19 @@
 import type { SubjectName } from '../../../src/subjects/subject-list.ts';
 import { logins } from './logins.ts';
 import type { Probe } from './probe.ts';
-import { stackProbes } from './stack.ts';
+import { stackProbes, uploadsAtPort } from './stack.ts';
 import { rowsIn, sqlite } from './tables.ts';
 import { uploads } from './uploads.ts';
 import { jobs, notices, worker } from './work/reported.ts';
-import { certificate, containers, oneHolder, pages, wordpress } from './work/served.ts';
+import {
+  certificate,
+  containers,
+  containersOfSite,
+  containersOnce,
+  oneHolder,
+  pages,
+  wordpress,
+} from './work/served.ts';
 import { settings } from './work/settings.ts';
 import type { WorkProbe } from './work/work-probe.ts';
 
@@ -38,7 +46,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   due: 'no data',
   jobs: [jobs],
   workers: [worker],
-  stacks: [containers, stackProbes.rows, stackProbes.uploads],
+  stacks: [containers, containersOfSite, containersOnce, stackProbes.rows, stackProbes.uploads, uploadsAtPort],
   visitors: 'no data',
   websites: [pages],
   updates: 'no data',

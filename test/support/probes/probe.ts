@@ -12,6 +12,8 @@ export interface Probe extends Promised {
   readonly name: string;
   /** Of its page. Default: 80. */
   readonly port?: number;
+  /** Of its page, if that is not the site of the other probes. */
+  readonly site?: string;
   /** Files of the site, by name. */
   readonly pages: Readonly<Record<string, string>>;
   /** Debian packages that the page needs. */

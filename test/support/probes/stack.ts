@@ -4,10 +4,13 @@ import { databaseName, probeOfTable } from './tables.ts';
 import { uploadsIn } from './uploads.ts';
 import { valkeyAt } from './valkey.ts';
 
-/** A web server on the same nodes has port 80. */
+/** Of the stack that has an address of its own. A web server on the same nodes has port 80. */
 export const stackPort = 8080;
 
-const inStack = (probe: Probe): Probe => ({ ...probe, port: stackPort });
+/** The site of the stack that is behind the web server. */
+export const stackSite = 'app.test';
+
+const inStack = (probe: Probe): Probe => ({ ...probe, site: stackSite });
 
 export const stackProbes = {
   rows: inStack(
@@ -20,6 +23,8 @@ export const stackProbes = {
       ask: `cd /; runuser -u postgres -- psql -XAt ${databaseName} -c "$1"`,
     }),
   ),
-  uploads: inStack(uploadsIn('/uploads', '/srv/volumes/web/uploads')),
+  uploads: inStack(uploadsIn('/uploads', '/srv/volumes/app/uploads')),
   valkey: inStack(valkeyAt('cache')),
 } as const;
+
+export const uploadsAtPort: Probe = { ...uploadsIn('/uploads', '/srv/volumes/album/uploads'), port: stackPort };

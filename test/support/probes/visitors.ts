@@ -193,11 +193,11 @@ type Answer =
   | { readonly kind: 'not sent' | 'absent' | 'unknown'; readonly error: string };
 
 /** A visitor gives up after a second without a connection, so that no crowd waits for the site's return. */
-const ask = ({ ip, site }: ProbedSite, { name, port }: Probe, query: string, sent?: Sent): Promise<Answer> =>
+const ask = ({ ip, site }: ProbedSite, { name, port, site: own }: Probe, query: string, sent?: Sent): Promise<Answer> =>
   new Promise((resolve) => {
     let isConnected = false;
     const headers = {
-      host: site,
+      host: own ?? site,
       'content-length': sent?.body.length ?? 0,
       ...(sent && { 'content-type': sent.type }),
     };

@@ -67,6 +67,21 @@ stack.has_files, stack.is_stopped = given["filled"].__contains__, lambda _: Fals
     expect(result).toEqual(remedy && expect.stringContaining(remedy));
   });
 
+  it.each([
+    ['takes the place of a stack with files', ['new'], ['/srv/volumes/old/media'], 'name: old'],
+    ['comes next to it', ['old', 'new'], ['/srv/volumes/old/media'], null],
+    ['takes the place of an empty one', ['new'], [], null],
+    ['has got its files', ['new'], ['/srv/volumes/old/media', '/srv/volumes/new/media'], null],
+  ])('of a new stack is refused only if it may be a renamed one: it %s', async (_, inFile, filled, remedy) => {
+    const result = await attempt(
+      'check_renamed(Stack("new", is_trial=True), given["inFile"])',
+      { inFile, filled, mounts: [media] },
+      `stack.read_json = lambda _: {"site": "new.test", "containers": [{"name": "app", "mounts": given["mounts"]}]}
+stack.has_files, stack.glob.glob = given["filled"].__contains__, lambda _: ["/old.json", "/old.next.json", "/new.next.json"]`,
+    );
+    expect(result).toEqual(remedy && expect.stringContaining(remedy));
+  });
+
   it('is refused if it would get an empty database', async () => {
     const accounts = ['shop', 'store'].map((database) => ({ engine: 'postgresql', database }));
     const check = (names: string) =>

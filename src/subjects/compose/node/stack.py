@@ -4,10 +4,13 @@
 #   stack run SERVICE     for its unit: starts them in their order, and starts again those that end
 #   stack down SERVICE    removes what a run has left
 #   stack hold SERVICE    visitors wait until a run answers
-#   stack try SERVICE     for relais apply: checks the next version, and starts it next to the running one
+#   stack try SERVICE     for relais apply: checks the next version, and starts it next to the running one.
+#                         The names of all stacks in relais.yaml follow
+#   stack await SERVICE   for relais restart: waits until its page answers
 #   stack state           for relais status, as JSON
 #
 # /etc/relais/stacks/SERVICE.json describes them. A container is called SERVICE-NAME: podman exec -it web-app sh
+# Behind a site, SERVICE is the name of the stack, and a run has containers only while the address is on this node.
 import ctypes, glob, http.client, ipaddress, json, os, re, select, shutil, signal, socket, ssl, subprocess, sys
 import resource, threading, time, urllib.parse
 from contextlib import suppress
@@ -83,8 +86,9 @@ class Stack:
         for name in names:
             self.containers[name].make_folders()
         # They are created while the database still starts.
-        for name in names:
-            threading.Thread(target=self.containers[name].keep_running, daemon=True).start()
+        self.threads = [threading.Thread(target=self.containers[name].keep_running, daemon=True) for name in names]
+        for each in self.threads:
+            each.start()
         self.prepare_database()
         self.may_start.set()
 
@@ -123,12 +127,14 @@ class Stack:
         """A browser tries a new connection again for half a minute. This comes before podman's own rules."""
         ports = {port["published"] for each in self.facts.get("containers", []) for port in each["ports"]}
         addresses = [each for each in self.facts.get("addresses", []) if ":" not in each]
+        # Behind a site, its web server waits in the same way. The other sites have the same address and port.
+        hook, addresses = ("output", ["127.0.0.1"]) if "site" in self.facts else ("prerouting", addresses)
         table = f"table ip relais_stack_{self.service}"
         text = f"{table}\ndelete {table}\n"
         if is_held and ports and addresses:
             text += f"""{table} {{
   chain visitors {{
-    type filter hook prerouting priority -400;
+    type filter hook {hook} priority -400;
     ip daddr {{ {", ".join(addresses)} }} tcp dport {{ {", ".join(map(str, ports))} }} tcp flags syn drop
   }}
 }}
@@ -211,9 +217,12 @@ def make_in_mariadb(engine, user, password, database):
 
 # ---- The commands run, down and hold ----
 def keep_running(service):
-    stack = Stack(service)
-    signal.signal(signal.SIGTERM, lambda *_: stack.ending.set())
+    stack, is_stopping = Stack(service), threading.Event()
+    signal.signal(signal.SIGTERM, lambda *_: (is_stopping.set(), stack.ending.set()))
     stack.hold(True)
+    follower = follower_of(stack)
+    if follower and not follower.await_address():
+        return
     stack.start(stack.containers)
     # After that time, visitors get the program's own error.
     until = time.monotonic() + 60
@@ -222,6 +231,10 @@ def keep_running(service):
     stack.hold(stack.ending.is_set())
     stack.ending.wait()
     stack.hold(True)
+    if follower and follower.has_left:
+        stack.stop()
+        begin_again(stack, is_stopping)
+        return
     # A connection that has just been accepted has no request yet.
     time.sleep(0.5)
     until = time.monotonic() + REQUESTS_S
@@ -230,10 +243,37 @@ def keep_running(service):
     stack.stop()
 
 
+def follower_of(stack: Stack) -> "Follower | None":
+    """A server that relais has left runs all its stacks, and does not have that module."""
+    if "site" not in stack.facts or "STACKS" in os.environ:
+        return None
+    sys.dont_write_bytecode = True
+    from relais_stacks.follow import Follower
+
+    return Follower(RUN, stack.service, stack.facts["addresses"][0], stack.ending)
+
+
+def begin_again(stack: Stack, is_stopping: threading.Event) -> None:
+    """The unit keeps its process, so Pacemaker notices nothing. Returns only if the unit stops."""
+    for each in stack.threads:
+        each.join(10)
+    down(stack.service)
+    signal.signal(signal.SIGTERM, signal.SIG_DFL)
+    if not is_stopping.is_set():
+        os.execv(sys.argv[0], sys.argv)
+
+
 def down(service):
     stack = Stack(service)
     stack.hold(True)
     stack.remove()
+    for mark in glob.glob(f"{RUN}/.at/*/{service}"):
+        with suppress(FileNotFoundError):
+            os.unlink(mark)
+
+
+def has_containers(stack: Stack) -> bool:
+    return not is_stopped(stack.service) and ("site" not in stack.facts or os.path.exists(stack.folder))
 
 
 def is_stopped(service):

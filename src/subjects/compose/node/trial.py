@@ -3,13 +3,15 @@
 TRIAL_S = 180
 
 
-def try_next(service):
+def try_next(service, *in_file):
     stack = Stack(service, is_trial=True)
     for each in stack.containers.values():
         check_image(each)
     old = Stack(service)
     check_volumes(old, stack)
-    if is_stopped(service):
+    if in_file and is_stopped(service):
+        check_renamed(stack, in_file)
+    if not has_containers(old):
         # It may publish other ports.
         stack.hold(True)
         return
@@ -40,7 +42,7 @@ def check_volumes(old: Stack, new: Stack) -> None:
     """The name of a volume and its answer are in its path. A program must not begin with an empty folder by mistake."""
     before, copied = folders_of(old, "copied"), folders_of(new, "copied")
     # The cache of a node without visitors is old.
-    caches = {} if is_stopped(old.service) else folders_of(old, "cache")
+    caches = folders_of(old, "cache") if has_containers(old) else {}
     for path, inner in {**before, **caches}.items():
         following = [each for each in copied if copied[each] == inner and each not in before]
         if path in copied or not has_files(path) or any(map(has_files, following)):
@@ -57,6 +59,22 @@ def check_volumes(old: Stack, new: Stack) -> None:
             f"To {'keep them' if following else 'go without'}, "
             f"type on the node with the address, and apply again: {remedy}"
         )
+
+
+def check_renamed(new: Stack, in_file: tuple[str, ...]) -> None:
+    """A stack goes, and a new one has a volume at the same place: it may be the same program, without its files."""
+    wanted = {inner for path, inner in folders_of(new, "copied").items() if not has_files(path)}
+    for path in sorted(glob.glob(f"{DEFINITIONS}/*.json")):
+        name = os.path.basename(path).removesuffix(".json")
+        if name in in_file or name.endswith(".next"):
+            continue
+        for folder, inner in folders_of(Stack(name), "copied").items():
+            if inner in wanted and has_files(folder):
+                keep = f"write under its compose: name: {name}" if "site" in new.facts else f"call the service {name}"
+                raise Failed(
+                    f"{folder} has files of the stack {name}, and {new.service} would begin without them. "
+                    f"If it is the same program, {keep}\nOtherwise remove {name} first, with an apply of its own."
+                )
 
 
 def folders_of(stack: Stack, kind: str) -> dict[str, str]:
@@ -156,6 +174,17 @@ def check_image(container):
         raise Failed(f"The image of {name} runs as {user}. Write under compose: writes-as: {{ {name}: {user} }}")
 
 
+# ---- For relais restart ----
+def await_page(service: str) -> None:
+    """Asks as a visitor does, who waits while the containers start."""
+    page, until = urllib.parse.urlsplit(Stack(service).facts.get("page") or ""), time.monotonic() + TRIAL_S
+    port = page.port or (443 if page.scheme == "https" else 80)
+    while page.scheme and not 0 < (status := ask_page(page, "127.0.0.1", port)) < 500:
+        if time.monotonic() > until:
+            raise Failed(f"After {TRIAL_S} s, {page.path} {f'answers with {status}' if status else 'gives no answer'}.")
+        time.sleep(0.5)
+
+
 # ---- For relais status ----
 def state():
     """podman itself would take a second of a busy machine."""
@@ -179,7 +208,7 @@ def state():
     print(json.dumps(found))
 
 
-VERBS = {"run": keep_running, "down": down, "hold": hold, "try": try_next, "state": state}
+VERBS = {"run": keep_running, "down": down, "hold": hold, "try": try_next, "await": await_page, "state": state}
 
 if __name__ == "__main__":
     if len(sys.argv) < 2 or sys.argv[1] not in VERBS:

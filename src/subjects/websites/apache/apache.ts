@@ -162,19 +162,28 @@ const virtualHost = (
   return `<VirtualHost *:${port}>\n${lines.map((line) => `    ${line}\n`).join('')}</VirtualHost>\n`;
 };
 
+/** Programs in containers believe the proxy in front of them, so these headers must not be the visitor's own. mod_proxy adds the true ones. */
+const visitorAlone = [
+  ...['X-Forwarded-For', 'X-Forwarded-Host', 'Forwarded'].map((name) => `RequestHeader unset ${name}`),
+  'RequestHeader set X-Real-IP expr=%{REMOTE_ADDR}',
+];
+
 const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig, form: Form): readonly string[] => {
   if (redirect !== undefined) return [`Redirect permanent / ${withSlash(redirect)}`];
   if (proxy !== undefined) {
     const to = withSlash(proxy);
     const most = site.waitsWhenBusy === true ? '' : 'max=16 acquire=1000 ';
+    // Only a new connection waits while the containers restart.
+    const fresh = site.stack === undefined ? '' : 'disablereuse=On ';
     return [
       'ProxyPreserveHost On',
       'RequestHeader set X-Forwarded-Proto expr=%{REQUEST_SCHEME}',
+      ...(site.stack === undefined ? [] : visitorAlone),
       // The program gets a path as the visitor sent it: /a%2Fb.
       'AllowEncodedSlashes NoDecode',
       // Without retry=0, mod_proxy would not use a restarted program for a minute.
       // `max` counts in each process. Without it, a program that hangs could block all 25 threads, and with them the other sites.
-      `ProxyPass / ${to} retry=0 ${most}upgrade=websocket timeout=${slowestAnswerS} responsefieldsize=65536 nocanon`,
+      `ProxyPass / ${to} retry=0 ${most}${fresh}upgrade=websocket timeout=${slowestAnswerS} responsefieldsize=65536 nocanon`,
       `ProxyPassReverse / ${to}`,
       ...inCluster(form, ...apacheLimit(site, portOfProxy(proxy))),
     ];

@@ -161,7 +161,8 @@ const answerOf = (site: SiteConfig, form: Form): readonly string[] => {
   const { proxy, redirect, php } = site;
   const limitOf = (queue: string | undefined): readonly string[] => inCluster(form, ...nginxLimit(site, queue));
   if (redirect !== undefined) return [`location / { return 301 ${redirect.replace(/\/$/, '')}$request_uri; }`];
-  if (proxy !== undefined) return proxyTo(proxy, limitOf(portOfProxy(proxy)), form);
+  if (proxy !== undefined)
+    return proxyTo(proxy, limitOf(portOfProxy(proxy)), site.stack === undefined ? visitorAdded : visitorAlone, form);
   const program = programNamed(site.program);
   if (program !== undefined) return programLines(program, limitOf('php'), form);
   return [
@@ -179,13 +180,13 @@ const answerOf = (site: SiteConfig, form: Form): readonly string[] => {
  * The program gets a path as the visitor sent it. Slow answers, silent WebSockets and long cookies are no errors. If the URL has its own path, nginx
  * can only add the decoded path to it.
  */
-const proxyTo = (url: string, limit: readonly string[], form: Form): readonly string[] => [
+const proxyTo = (url: string, limit: readonly string[], visitor: readonly string[], form: Form): readonly string[] => [
   'location / {',
   ...limit.map((line) => `    ${line}`),
   `    proxy_pass ${isBare(url) ? url.replace(/\/$/, '') : `${url.replace(/\/$/, '')}/`};`,
   '    proxy_http_version 1.1;',
   '    proxy_set_header Host $host;',
-  '    proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;',
+  ...visitor.map((header) => `    proxy_set_header ${header};`),
   '    proxy_set_header X-Forwarded-Proto $scheme;',
   '    proxy_set_header Upgrade $http_upgrade;',
   `    proxy_set_header Connection $${form}_connection;`,
@@ -195,6 +196,16 @@ const proxyTo = (url: string, limit: readonly string[], form: Form): readonly st
   '    proxy_buffer_size 64k;',
   '    proxy_buffers 8 64k;',
   '}',
+];
+
+const visitorAdded = ['X-Forwarded-For $proxy_add_x_forwarded_for'];
+
+/** Programs in containers believe the proxy in front of them, so these headers must not be the visitor's own. */
+const visitorAlone = [
+  'X-Forwarded-For $remote_addr',
+  'X-Real-IP $remote_addr',
+  'X-Forwarded-Host $host',
+  'Forwarded ""',
 ];
 
 const isBare = (url: string): boolean => /^https?:\/\/[^/?#]+\/?$/.test(url);

@@ -6,7 +6,7 @@ import { openBrowser } from '../../../real/packaged/browser.ts';
 import { debianPrograms } from '../../../real/packaged/debian-programs.ts';
 import { rootOfPebble } from '../../../real/pebble.ts';
 import { linesOn } from '../probe.ts';
-import { stackPort } from '../stack.ts';
+import { stackPort, stackSite } from '../stack.ts';
 import { siteName, type WatchedSite, type WorkProbe } from './work-probe.ts';
 
 /** The nodes that have the address on an interface. */
@@ -34,11 +34,15 @@ export const pageOfVersion = (version: string): string =>
     ? "<?php error_log('this version is broken'); throw new Exception('this version is broken');\n"
     : `<?php echo 'version ${version}';\n`;
 
-const versionAt = (name: string, addressesOf: (site: WatchedSite) => readonly string[], port?: number): WorkProbe => ({
+const versionAt = (
+  name: string,
+  addressesOf: (site: WatchedSite) => readonly string[],
+  { port, host = siteName }: { readonly port?: number; readonly host?: string } = {},
+): WorkProbe => ({
   name,
   watch: (site) => async () => {
     const addresses = addressesOf(site);
-    const pages = await Promise.all(addresses.map((address) => openBrowser(address, siteName, 'http', port)('/')));
+    const pages = await Promise.all(addresses.map((address) => openBrowser(address, host, 'http', port)('/')));
     return pages.flatMap(({ status, text }, at) =>
       text === `version ${site.version}` ? [] : [`${addresses[at]} answers with HTTP ${status}: ${text.slice(0, 200)}`],
     );
@@ -49,10 +53,30 @@ const ownAddresses = ({ lab, nodes }: WatchedSite): readonly string[] =>
   nodes.map((node) => hostOfLab(lab, node).address);
 
 /** A web server runs on each node. */
-export const pages = versionAt('pages', (site) => [...site.addresses.slice(-1), ...ownAddresses(site)]);
+export const pages = versionAt('pages', (site) => [...site.addresses.slice(0, 1), ...ownAddresses(site)]);
 
 /** Containers run only on the node with the address. */
-export const containers = versionAt('containers', ({ addresses }) => addresses.slice(0, 1), stackPort);
+export const containers = versionAt('containers', ({ addresses }) => addresses.slice(-1), { port: stackPort });
+
+export const containersOfSite = versionAt('containers of a site', ({ addresses }) => addresses.slice(0, 1), {
+  host: stackSite,
+});
+
+/** Pacemaker does not see where these run. */
+export const containersOnce: WorkProbe = {
+  name: 'containers on one node',
+  watch: (site) => async () => {
+    const holders = await holdersOf(site, site.addresses[0] ?? '');
+    const found = await Promise.all(
+      site.nodes.map((node) => linesOn(site.lab, node, 'podman ps -q --filter label=relais.stack=app')),
+    );
+    return site.nodes.flatMap((node, at) =>
+      holders.includes(node) === (found[at]?.length !== 0)
+        ? []
+        : [`${node} has ${found[at]?.length} containers, and ${holders.join()} has the address`],
+    );
+  },
+};
 
 /** Each node shows a certificate of the lab's ACME authority. */
 export const certificate: WorkProbe = {

@@ -1,0 +1,72 @@
+/** `relais exec` and `relais restart`: daily work with the containers of a stack. */
+import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
+import type { CliContext } from '../cli-context.ts';
+import type { Verb } from '../verb.ts';
+
+const siteHelp = 'a site with compose:, or the name of a stack';
+
+export const exec: Verb = (program, cliContext) => {
+  program
+    .command('exec')
+    .summary('run a command in a container, on the node that has it')
+    .description(
+      'Runs a command in a container of a stack, and ends with its exit code. Without a container: the one that gets the visitors. Without a command: sh.',
+    )
+    .usage('[options] <site> [container] [-- command...]')
+    .argument('<site>', siteHelp)
+    .argument('[words...]', 'a service of its compose.yaml; then, after --, the command')
+    .option('-u, --user <user>', 'the user in the container; default: that of its program')
+    .option('--file <file>', 'the relais.yaml', 'relais.yaml')
+    .passThroughOptions()
+    .action(async (named: string, given: readonly string[], { user, file }: { user?: string; file: string }) => {
+      const at = given.includes('--') ? given.indexOf('--') : given.length;
+      const [[container, ...more], words] = [given.slice(0, at), given.slice(at + 1)];
+      if (more.length > 0 || container?.startsWith('-')) {
+        cliContext.err(
+          'error: options come before the site, and the command after --\nExample: relais exec -u root read app -- ls -l\n',
+        );
+        return cliContext.exit(2);
+      }
+      const config = await (await import('../load-config.ts')).loadConfig(file, cliContext);
+      if (config === undefined) return;
+      const { wordsOfExec } = await import('../../actions/containers.ts');
+      const streams = process.stdin.isTTY && process.stdout.isTTY ? 'terminal' : 'pipes';
+      const found = await wordsOfExec(
+        config,
+        { named, container, user, streams, words: words.length === 0 ? ['sh'] : words },
+        cliContext,
+      );
+      if (!('argv' in found)) return await fail(found, cliContext);
+      cliContext.exit(await (await import('../../hosts/ssh-attached.ts')).attach(found.argv));
+    });
+};
+
+export const restart: Verb = (program, cliContext) => {
+  program
+    .command('restart')
+    .summary('restart the containers of a stack; its visitors wait')
+    .description(
+      'Lets open requests end, and starts all containers of a stack again, on the same node. Other sites are not touched.',
+    )
+    .argument('<site>', siteHelp)
+    .argument('[file]', 'the file; - is standard input', 'relais.yaml')
+    .action(async (named: string, file: string) => {
+      const config = await (await import('../load-config.ts')).loadConfig(file, cliContext);
+      if (config === undefined) return;
+      const { restartStack } = await import('../../actions/containers.ts');
+      const begin = (stack: string, node: string): void =>
+        cliContext.err(`Restarting the containers of ${stack} on ${node} …\n`);
+      const faults = await restartStack(config, named, cliContext, begin);
+      if (faults.length > 0) return await fail(faults, cliContext);
+      cliContext.err('They answer again.\n');
+    });
+};
+
+const fail = async (faults: readonly Diagnostic[], cliContext: CliContext): Promise<void> => {
+  const [{ printDiagnostics }, { usageCodes }] = await Promise.all([
+    import('../print-diagnostics.ts'),
+    import('../../actions/containers.ts'),
+  ]);
+  printDiagnostics(faults, cliContext);
+  cliContext.exit(faults.some(({ code }) => usageCodes.includes(code)) ? 2 : 1);
+};

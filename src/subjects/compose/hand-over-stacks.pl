@@ -1,0 +1,42 @@
+#!/usr/bin/perl
+# Made by relais: stops the containers behind the sites of an address before another node starts them.
+#
+#   hand-over-stacks leave     before a live move: new visitors wait, requests end, then the containers
+#   hand-over-stacks rest      for hand-over, which lets visitors wait itself: only the containers
+#   hand-over-stacks left      after the address has left, for any reason: waits until they have stopped
+#   hand-over-stacks arrive    before the address comes to this node
+#
+# The address agent has the address in OCF_RESKEY_ip. The program stack starts the containers when the address is here.
+use strict;
+use warnings;
+use Time::HiRes qw(sleep time);
+
+my $run  = '/run/relais-stacks';
+my @ips  = map { m{^([^/]+)} ? $1 : () } $ENV{OCF_RESKEY_ip} // '', split ' ', $ENV{OCF_RESKEY_more} // '';
+die "OCF_RESKEY_ip is not set\n" if !@ips;
+my $mark = "$run/.leaving-$ips[0]";
+my $verb = $ARGV[0] // '';
+
+# A stack has its file there from before its first container starts until its last one is gone.
+sub running { return map { s{.*/}{}r } glob "$run/.at/$ips[0]/*" }
+
+# Containers get 35 s at most to stop, as from systemd. The rest are killed, because none may run on two nodes.
+sub rest {
+    mkdir $run, 0700;
+    open my $out, '>', $mark or return;
+    my $until = time + 35;
+    sleep 0.05 while running() && time < $until;
+    system 'timeout', 30, '/usr/local/lib/relais/stack', 'down', $_ for running();
+    return;
+}
+
+if ($verb eq 'leave' && $ENV{OCF_RESKEY_CRM_meta_migrate_target}) {
+    if (running()) {
+        end_connections(@ips);
+        hold(@ips);
+        finish_requests(@ips);
+    }
+    rest();
+}
+rest() if $verb eq 'rest' || $verb eq 'left' && running();
+release($ips[0]) if ($verb eq 'left' || $verb eq 'arrive') && unlink $mark;

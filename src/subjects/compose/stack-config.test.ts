@@ -1,0 +1,121 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { withStacks } from '../../actions/read-stacks.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { readConfig } from '../../config/read-config.ts';
+import { serversOf } from '../../config/servers.ts';
+import { isFault } from '../../diagnostic/diagnostic.ts';
+import { expectationOf } from '../../plan/servers/unit-agent.ts';
+import { addressConstraints } from '../address/address-resource.ts';
+import { copiedFolders } from '../uploads/copied-folder.ts';
+import { stacksOf } from './compose.ts';
+import type { StackDefinition } from './stack.ts';
+
+const folder = mkdtempSync(path.join(tmpdir(), 'relais-site-stack-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const fileWith = (sites: readonly string[]): string => `cluster: shop
+nodes: { web1: 192.0.2.1, web2: 192.0.2.2 }
+arbiter: 192.0.2.3
+fencing: none
+services:
+  web:
+    address: 192.0.2.10/24
+    valkey: yes
+    nginx:
+      sites:
+${sites.map((site) => `        ${site}\n`).join('')}`;
+
+const read = (sites: readonly string[]) => {
+  const { config, diagnostics } = readConfig(fileWith(sites), path.join(folder, 'relais.yaml'));
+  return { config, diagnostics: diagnostics.filter(isFault) };
+};
+
+/** @param projects the services of each compose.yaml, by its folder */
+const configOf = (sites: readonly string[], projects: Readonly<Record<string, string>>): ClusterConfig => {
+  for (const [name, services] of Object.entries(projects)) {
+    mkdirSync(path.join(folder, name), { recursive: true });
+    writeFileSync(path.join(folder, name, 'compose.yaml'), `services:\n${services}\nvolumes: { media: }\n`);
+  }
+  const { config, diagnostics } = read(sites);
+  if (config === undefined) throw new Error(JSON.stringify(diagnostics));
+  return withStacks(config, folder);
+};
+
+const faultsOf = (config: ClusterConfig): readonly string[] =>
+  stacksOf(config).flatMap(({ stack }) => stack?.diagnostics.map(({ code, remedy }) => `${code}: ${remedy}`) ?? []);
+
+const portsOf = (config: ClusterConfig) =>
+  stacksOf(config).flatMap(({ name, stack }) => {
+    const { containers } = JSON.parse(stack?.definition.reveal() ?? '') as StackDefinition;
+    return containers.flatMap((each) => each.ports.map((port) => ({ ...port, of: `${name}-${each.name}` })));
+  });
+
+const forge = '  app: { image: forge, user: "1000", ports: ["80:3000", "2222:22"], volumes: [media:/media] }';
+const git = 'git.test: { compose: { file: ./git/compose.yaml, volumes: { media: sync } } }';
+
+it('publishes one port of each stack, for the web server alone, and says what becomes of the others', () => {
+  const config = configOf([git, 'www.wiki.test: { compose: ./wiki/compose.yaml }'], {
+    git: forge,
+    wiki: '  front: { image: wiki, ports: ["80:80", "443:443"] }',
+  });
+  expect(faultsOf(config)).toEqual([]);
+  const ports = portsOf(config);
+  expect(ports).toMatchObject([
+    { of: 'git-app', ip: '127.0.0.1', target: 3000 },
+    { of: 'wiki-front', ip: '127.0.0.1', target: 80 },
+  ]);
+  const proxies = config.services[0]?.server?.sites.map(({ proxy }) => proxy);
+  expect(proxies).toEqual(ports.map(({ published }) => `http://127.0.0.1:${published}`));
+  expect(stacksOf(config)[0]?.stack?.lines).toContain('app: port 2222 is not published');
+});
+
+it('copies the volumes as the user of their stack', () => {
+  expect(copiedFolders(configOf([git], { git: forge }))).toEqual([
+    { path: '/srv/volumes/git', program: { user: 'compose-git', isOwner: true } },
+  ]);
+});
+
+it('lets no stack decide where the address is', () => {
+  const config = configOf([git, 'shop.test: { root: ./shop }'], { git: forge });
+  expect(serversOf(config).map(expectationOf)).toEqual([{ pages: 'http://shop.test/' }, { listens: '' }]);
+  const constraints = config.services.flatMap((service) => addressConstraints(service, config.backends));
+  const withStack = constraints.filter((each) => JSON.stringify(each).includes('compose-git'));
+  expect(withStack.map(({ kind }) => kind)).toEqual(['order', 'order']);
+});
+
+const two = '  app: { image: shop, ports: ["80:3000"] }\n  admin: { image: adminer, ports: ["8080:8080"] }';
+
+it.each([
+  ['several pages', two, '', 'compose/several-ports', 'app:3000'],
+  ['no published port', '  app: { image: shop, expose: [3000] }', '', 'compose/no-port', 'app:8080'],
+  ['a wrong name', two, 'ap:3000', 'compose/no-such-port', 'app:3000'],
+  ['a port that can not be', two, 'app:70000', 'compose/no-such-port', 'app:8080'],
+])('does not guess the port with %s, and takes the one of its remedy', (_, services, given, code, port) => {
+  const withPort = (port: string): ClusterConfig =>
+    configOf([`a.test: { compose: { file: ./a/compose.yaml, ${port && `port: ${port}`} } }`], { a: services });
+  expect(faultsOf(withPort(given))).toEqual([expect.stringMatching(`^${code}: .* port: ${port}$`)]);
+  expect(faultsOf(withPort(port))).toEqual([]);
+  expect(portsOf(withPort(port)).map(({ of, target }) => `${of}:${target}`)).toEqual([`a-${port}`]);
+});
+
+it('refuses two stacks that would share the keys of Valkey', () => {
+  const services = '  app: { image: shop, ports: ["80:3000"] }\n  cache: { image: redis }';
+  const withSecond = (more: string): ClusterConfig =>
+    configOf(['a.test: { compose: ./a/compose.yaml }', `b.test: { compose: { file: ./a/compose.yaml, ${more} } }`], {
+      a: services,
+    });
+  expect(faultsOf(withSecond(''))).toEqual([expect.stringMatching(/^compose\/clash: .*keep:/)]);
+  expect(faultsOf(withSecond('keep: [cache]')).filter((each) => each.startsWith('compose/clash'))).toEqual([]);
+});
+
+it.each([
+  ['another stack', ['app.one.test: { compose: ./a.yaml }'], 'app.two.test'],
+  ['a service', [], 'web.test'],
+])('refuses a stack with the name of %s, and takes its remedy', (_, others, site) => {
+  const [found, ...more] = read([...others, `${site}: { compose: ./b.yaml }`]).diagnostics;
+  expect([found?.code, more]).toEqual(['compose/name-twice', []]);
+  expect(read([...others, `${site}: { ${found?.remedy.split('for example: ')[1]} }`]).diagnostics).toEqual([]);
+});
