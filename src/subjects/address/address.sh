@@ -155,7 +155,8 @@ hush() {
   quiet_announcer
   # The lifetime shows relais that this node is releasing the address.
   # It also removes the address if this agent is killed.
-  held && ip "$family" address change "$ip/$prefix" dev "$nic" valid_lft 20 preferred_lft 0
+  # shellcheck disable=SC2046
+  held && ip "$family" address change "$ip/$prefix" dev "$nic" valid_lft 20 preferred_lft 0 $(route_stays)
   case $family in
     -4) nft "table arp $table {
       chain in { type filter hook input priority 0; arp daddr ip $ip drop; }
@@ -168,6 +169,10 @@ hush() {
       }
     }" ;;
   esac
+}
+# With IPv6, the route to the network would get that lifetime, too, although the node's own address needs it.
+route_stays() {
+  [ "$family" = -4 ] || [ "$(ip -o -6 address show dev "$nic" to "$ip/$prefix" | wc -l)" -lt 2 ] || echo noprefixroute
 }
 forget_rules() { name_table; for kind in netdev arp ip6; do nft delete table "$kind" "$table"; done 2>/dev/null; true; }
 quiet_announcer() {
@@ -288,10 +293,10 @@ has_link() {
 }
 
 # Before the address moves, other nodes get what programs have written: Valkey's data (src/subjects/valkey/),
-# then files and SQLite databases (src/subjects/uploads/).
+# then files and SQLite databases (src/subjects/uploads/). Containers behind its sites stop (src/subjects/compose/).
 # Each program has a time limit, and never fails.
 hand_over() {
-  for program in valkey hand-over; do
+  for program in valkey hand-over hand-over-stacks; do
     [ ! -x "/usr/local/lib/relais/$program" ] || "/usr/local/lib/relais/$program" "$1" >&2 || true
   done
 }

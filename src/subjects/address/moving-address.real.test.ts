@@ -144,6 +144,9 @@ describe.skipIf(impossible !== undefined)('an address that moves live', () => {
     expect(Object.keys(heard).toSorted()).toEqual(['o', 't']);
     const rules = execFileSync('ip', ['netns', 'exec', space('two'), 'nft', 'list', 'ruleset'], { encoding: 'utf8' });
     expect(rules).toBe('');
+    expect(ip('-n', space('one'), '-6', 'route', 'show', '2001:db8::/64'), 'its own network').toMatch(
+      / metric 256 pref medium\n$/,
+    );
     await Promise.all(servers.map(async ({ end: stop }) => stop()));
   });
 
