@@ -1,5 +1,7 @@
 /** Drill: the server runs, but every page is an error, as after a broken deployment or a lost database. */
+
 import { command, script } from '../../command/command.ts';
+import { hasSiteStacks, sitesOnEveryNode } from '../../config/servers.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { faultBudgets } from '../../plan/impact/fault-budget.ts';
 import { reloadCommand } from '../../plan/servers/server-reload.ts';
@@ -18,7 +20,10 @@ export const errorPage: Drill = {
   cleanupHint: `The node that had the address may still answer with errors. This ends ${undoneWithin}.`,
   check: async (context) => {
     const kind = configuredKinds.find(({ name }) => name === context.service.server?.kind);
-    if (context.service.server === undefined || kind?.errorPages !== undefined) return await withServer(context);
+    // The errors of containers behind a site move nothing, on purpose.
+    const isWatched = !hasSiteStacks(context.service) || sitesOnEveryNode(context.service).length > 0;
+    if (context.service.server === undefined || (kind?.errorPages !== undefined && isWatched))
+      return await withServer(context);
     return [
       fault('drill/no-error-page', {
         place: context.service.place,
