@@ -1,9 +1,10 @@
 # A part of programs that interrupt a service for some seconds: its visitors wait meanwhile, and get no error.
-# Needs Time::HiRes.
+# Needs Time::HiRes, and a function `holder` that returns a word for that program.
 # Visitors are known by what they come to: addresses of this node, or ports.
 
-# Several services may be interrupted at once.
-sub table { my ($first) = @_; return 'relais_hold_' . $first =~ s/\W/_/gr }
+# Several services may be interrupted at once. In a move, the database and the address agent hold the same visitors,
+# and neither may release those of the other.
+sub table { my ($first) = @_; return 'relais_hold_' . holder() . '_' . $first =~ s/\W/_/gr }
 sub nft { my ($text) = @_; open my $nft, '|-', 'nft -f - 2>/dev/null' or return; print {$nft} $text; return close $nft }
 sub filter_of { return '( ' . join(' or ', map { /:/ ? "src [$_]" : /\./ ? "src $_" : "sport = :$_" } @_) . ' )' }
 sub connections { my $filter = filter_of(@_); return split /\n(?=\S)/, `ss -HtnOi state established '$filter'` }
@@ -35,7 +36,8 @@ sub hold {
     my (@visited) = @_;
     my $table = table(@visited);
     # A request has PSH set (RFC 9293, 3.9.1.2). A packet that only acknowledges a download has not.
-    nft(<<~"END") or return;
+    # One transaction, because the table may hold visitors already.
+    return nft(<<~"END" . additions($table, 'held', @visited));
         table inet $table
         delete table inet $table
         table inet $table {
@@ -58,13 +60,12 @@ sub hold {
           }
         }
         END
-    return add($table, 'held', @visited);
 }
 
-sub add {
+sub additions {
     my ($table, $set, @elements) = @_;
-    return nft(join '',
-        map { "add element inet $table ${set}_" . (/:/ ? 'ip6' : /\./ ? 'ip' : 'port') . " { $_ }\n" } @elements);
+    return join '',
+        map { "add element inet $table ${set}_" . (/:/ ? 'ip6' : /\./ ? 'ip' : 'port') . " { $_ }\n" } @elements;
 }
 
 # Requests under way come to their end, for 5 s at most, and downloads go on.
@@ -100,7 +101,7 @@ sub finish_requests {
                 push @closing, 'dst ' . ($ip =~ /:/ ? "[$ip]" : $ip) . ":$port";
             }
         }
-        add(table(@visited), 'ended', @ending) if @ending;
+        nft(additions(table(@visited), 'ended', @ending)) if @ending;
         while (my @some = splice @closing, 0, 100) {
             system "ss -K state established '$filter and ( " . join(' or ', @some) . " )' >/dev/null 2>&1";
         }

@@ -2,7 +2,7 @@
 import type { Command } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 
-/** Perl functions `end_connections`, `hold`, `finish_requests` and `release`, for programs that come after them in one file. */
+/** Perl functions `end_connections`, `hold`, `finish_requests` and `release`, for a program in the same file. */
 export const holdVisitors = programText(import.meta.url, './hold-visitors.pl');
 
 const program = `${holdVisitors}\n${programText(import.meta.url, './while-visitors-wait.pl')}`;

@@ -7,6 +7,8 @@ use warnings;
 use POSIX ();
 use Time::HiRes qw(sleep time);
 
+sub holder { return 'restart' }
+
 my ($visited, $uses, @program) = @ARGV;
 my @visited = split /,/, $visited;
 $SIG{$_} = sub { release(@visited); exit 143 }

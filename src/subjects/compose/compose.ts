@@ -34,7 +34,7 @@ const modules = '/usr/local/lib/relais/relais_stacks';
 /** For the address agents. */
 const handOverProgram = '/usr/local/lib/relais/hand-over-stacks';
 
-export const handOverText = `${programText(import.meta.url, './hand-over-stacks.pl')}\n${holdVisitors}`;
+const handOverText = `${programText(import.meta.url, './hand-over-stacks.pl')}\n${holdVisitors}`;
 
 /** Returns the stacks of services and those of sites. */
 export const stacksOf = ({ services, backends }: ClusterConfig) =>

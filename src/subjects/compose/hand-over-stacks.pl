@@ -17,6 +17,8 @@ die "OCF_RESKEY_ip is not set\n" if !@ips;
 my $mark = "$run/.leaving-$ips[0]";
 my $verb = $ARGV[0] // '';
 
+sub holder { return 'stacks' }
+
 # A stack has its file there from before its first container starts until its last one is gone.
 sub running { return map { s{.*/}{}r } glob "$run/.at/$ips[0]/*" }
 

@@ -228,6 +228,8 @@ sub own_services {
     return services(sub { $_[1] eq ($ips[0] // '') });
 }
 
+sub holder { return 'files' }
+
 sub mark_file { return '/run/' . table($ips[0]) }
 
 sub arrive {
