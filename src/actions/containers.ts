@@ -47,12 +47,21 @@ export const wordsOfExec = async (
     return [
       fault('containers/no-container', {
         message: `${container === undefined ? 'It is not clear which container is meant' : `No container ${visible(container)} runs`}. ${stack.name} has ${names.join(', ')} on ${node.name}.`,
-        remedy: `Name one of them: relais exec ${stack.name} ${first?.name ?? names[0]} -- COMMAND`,
+        remedy: `Name one of them: relais exec ${stack.name} ${first?.name ?? names[0]} -- COMMAND${config.services.some(({ database }) => database) ? `\nThe database is no container. Type on ${node.name}: runuser -u postgres -- psql NAME, or mariadb NAME` : ''}`,
       }),
     ];
   }
   const options = [streams === 'terminal' ? '-it' : '-i', ...(user === undefined ? [] : [`--user=${user}`])];
-  const argv = ['podman', '--events-backend=none', 'exec', ...options, `${stack.name}-${first.name}`, ...words];
+  const argv = [
+    'env',
+    'PODMAN_IGNORE_CGROUPSV1_WARNING=1',
+    'podman',
+    '--events-backend=none',
+    'exec',
+    ...options,
+    `${stack.name}-${first.name}`,
+    ...words,
+  ];
   return { argv: asRootBySsh(node.name, node.ssh, argv, streams) };
 };
 

@@ -17,11 +17,16 @@ export const unknownContainers = (config: ClusterConfig): readonly Diagnostic[] 
     const known = stacks.flatMap((stack) => stack?.containers ?? []);
     return (service.jobs ?? []).flatMap(({ name, container, place }) => {
       if (container === undefined || known.includes(container)) return [];
-      const meant = known.find((each) => each.endsWith(`-${container}`)) ?? nearest(container, known) ?? known[0];
+      const meant =
+        known.find((each) => each.endsWith(`-${container}`) || each.startsWith(`${container}-`)) ??
+        nearest(container, known);
       return fault('config/job-container', {
         place,
         message: `${name} is to run in the container ${container}, but ${service.name} has ${known.join(', ') || 'none'}.`,
-        remedy: meant === undefined ? 'Write the job at the service that has compose:' : `Write: container: ${meant}`,
+        remedy:
+          known.length === 0
+            ? 'Write the job at the service that has compose:'
+            : `Write ${meant === undefined ? 'one of them' : `it so: container: ${meant}`}`,
       });
     });
   });

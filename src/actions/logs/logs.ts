@@ -33,7 +33,7 @@ export const readLogs = async (
 ): Promise<void> => {
   const all = logSourcesOf(config);
   const ofServices = [...all].flatMap(([name, each]) => (name.includes(':') ? [] : [each]));
-  const sources = wishes.named === undefined ? joinSources(ofServices) : all.get(wishes.named);
+  const sources = wishes.named === undefined ? joinSources(ofServices) : all.get(withStackName(wishes.named, config));
   if (sources === undefined || all.size === 0)
     return show({ entries: [], diagnostics: [unknownName(wishes.named, [...all.keys()], config)] });
   await using open = hostsOnDemand(config, context);
@@ -53,6 +53,13 @@ export const readLogs = async (
     readers.map((read, at) => follow(read, first[at]?.isLost ? wishes : undefined, show, context.signal)),
   );
 };
+
+/** A stack may be named by its site. */
+const withStackName = (named: string, { backends }: ClusterConfig): string =>
+  named.replace(
+    /^[^:]+/,
+    (first) => backends.find(({ server }) => server.compose?.front?.site === first)?.name ?? first,
+  );
 
 const unknownName = (named: string | undefined, names: readonly string[], { place }: ClusterConfig): Diagnostic =>
   fault(noSuchLog, {

@@ -49,8 +49,8 @@ export const restart: Verb = (program, cliContext) => {
       'Lets open requests end, and starts all containers of a stack again, on the same node. Other sites are not touched.',
     )
     .argument('<site>', siteHelp)
-    .argument('[file]', 'the file; - is standard input', 'relais.yaml')
-    .action(async (named: string, file: string) => {
+    .option('--file <file>', 'the relais.yaml', 'relais.yaml')
+    .action(async (named: string, { file }: { readonly file: string }) => {
       const config = await (await import('../load-config.ts')).loadConfig(file, cliContext);
       if (config === undefined) return;
       const { restartStack } = await import('../../actions/containers.ts');

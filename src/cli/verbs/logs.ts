@@ -26,7 +26,10 @@ export const logs: Verb = (program, cliContext) => {
     .description(
       'Shows the newest entries of all nodes, the oldest first: the journal of the service’s programs, jobs and workers, and the error logs of its web server. Times are in UTC, from the nodes’ clocks.',
     )
-    .argument('[service]', 'name of the service, or SERVICE:NAME for one job or worker; default: all')
+    .argument(
+      '[service]',
+      'name of a service or a stack, or SERVICE:NAME for one job, worker or container; default: all',
+    )
     .argument('[file]', 'the file; - is standard input', 'relais.yaml')
     .option('-n, --lines <number>', `how many entries, at most ${mostLines}`, readLines, 100)
     .option('--since <time>', 'only newer entries: 10m, 2h, 3d, 07:00, "2026-12-24 07:00"', (text) =>

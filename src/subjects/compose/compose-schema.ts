@@ -86,7 +86,7 @@ const longFormOfSite = longForm.extend({
     word(
       '^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}:[1-9][0-9]{0,3}[0-9]?$',
       'a service of Compose with its port',
-      'Write both: app:8080',
+      'Write the service of compose.yaml and the port inside its container, such as app:8080',
     ),
     'The service that gets the visitors, and the port on which it speaks http inside its container. Default: the port for the web that compose.yaml publishes.',
     'app:8080',

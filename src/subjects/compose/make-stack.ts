@@ -76,9 +76,9 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
     ports: each.ports.map((port) => (asked.opened.includes(portText(port)) ? { ...port, ip: '' } : port)),
   }));
   // After a fault, the container with the port may be missing.
-  const { containers, lines } =
+  const { containers, lines, notes } =
     front === undefined || diagnostics.length > 0
-      ? { containers: opened, lines: [] }
+      ? { containers: opened, lines: [], notes: [] }
       : behindFront(opened, front, reading);
   const servers = replaced.map((each) => ({ ...each, kind: each.role?.kind as ServerKind }));
   const [account] = servers.flatMap(({ kind, ...each }) =>
@@ -122,7 +122,7 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
           : `${key}: ${answer === 'no' ? 'not copied' : 'copied by each apply'}`,
       ),
     ],
-    diagnostics: eachOnce([...diagnostics, ...findRisks({ programs, replaced, account, place }, reading)]),
+    diagnostics: eachOnce([...diagnostics, ...notes, ...findRisks({ programs, replaced, account, place }, reading)]),
   };
 };
 

@@ -33,6 +33,8 @@ export const readCompose = (
   const loader = loaderOf(path.dirname(file), path.dirname(shown), disk);
   try {
     loader.reads(file);
+    if (disk.textOf(file) === undefined && disk.hasContent(file))
+      throw new BadText('is a folder, and not the compose.yaml in it');
     if (disk.textOf(file) === undefined) throw new BadText("is not there, or can't be read");
     return readProject(file, loader);
   } catch (error) {

@@ -2,13 +2,16 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { logSourcesOf } from '../../actions/logs/log-sources.ts';
 import { withStacks } from '../../actions/read-stacks.ts';
+import { unknownContainers } from '../../actions/stacks-of-service.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { serversOf } from '../../config/servers.ts';
 import { isFault } from '../../diagnostic/diagnostic.ts';
 import { expectationOf } from '../../plan/servers/unit-agent.ts';
 import { addressConstraints } from '../address/address-resource.ts';
+import { jobConfigsOf } from '../jobs/make-jobs.ts';
 import { copiedFolders } from '../uploads/copied-folder.ts';
 import { stacksOf } from './compose.ts';
 import type { StackDefinition } from './stack.ts';
@@ -45,7 +48,9 @@ const configOf = (sites: readonly string[], projects: Readonly<Record<string, st
 };
 
 const faultsOf = (config: ClusterConfig): readonly string[] =>
-  stacksOf(config).flatMap(({ stack }) => stack?.diagnostics.map(({ code, remedy }) => `${code}: ${remedy}`) ?? []);
+  stacksOf(config).flatMap(
+    ({ stack }) => stack?.diagnostics.filter(isFault).map(({ code, remedy }) => `${code}: ${remedy}`) ?? [],
+  );
 
 const portsOf = (config: ClusterConfig) =>
   stacksOf(config).flatMap(({ name, stack }) => {
@@ -69,7 +74,8 @@ it('publishes one port of each stack, for the web server alone, and says what be
   ]);
   const proxies = config.services[0]?.server?.sites.map(({ proxy }) => proxy);
   expect(proxies).toEqual(ports.map(({ published }) => `http://127.0.0.1:${published}`));
-  expect(stacksOf(config)[0]?.stack?.lines).toContain('app: port 2222 is not published');
+  const notes = stacksOf(config).flatMap(({ stack }) => stack?.diagnostics.map(({ message }) => message));
+  expect(notes).toEqual(['Port 2222 of app is not published: visitors reach only git.test.']);
 });
 
 it('copies the volumes as the user of their stack', () => {
@@ -92,13 +98,39 @@ it.each([
   ['several pages', two, '', 'compose/several-ports', 'app:3000'],
   ['no published port', '  app: { image: shop, expose: [3000] }', '', 'compose/no-port', 'app:8080'],
   ['a wrong name', two, 'ap:3000', 'compose/no-such-port', 'app:3000'],
-  ['a port that can not be', two, 'app:70000', 'compose/no-such-port', 'app:8080'],
+  ['a port that can not be', two, 'app:70000', 'compose/no-such-port', 'app:3000'],
+  ['the published port', two, 'app:80', 'compose/no-such-port', 'app:3000'],
+  ['a wrong name and the published port', two, 'x:80', 'compose/no-such-port', 'app:3000'],
 ])('does not guess the port with %s, and takes the one of its remedy', (_, services, given, code, port) => {
   const withPort = (port: string): ClusterConfig =>
     configOf([`a.test: { compose: { file: ./a/compose.yaml, ${port && `port: ${port}`} } }`], { a: services });
   expect(faultsOf(withPort(given))).toEqual([expect.stringMatching(`^${code}: .* port: ${port}$`)]);
   expect(faultsOf(withPort(port))).toEqual([]);
   expect(portsOf(withPort(port)).map(({ of, target }) => `${of}:${target}`)).toEqual([`a-${port}`]);
+});
+
+it('finds the logs of one container, and the container that a job means', () => {
+  const config = configOf([git, 'wiki.test: { compose: ./wiki/compose.yaml }'], {
+    git: forge,
+    wiki: '  front: { image: wiki, ports: ["80:80"] }',
+  });
+  expect(logSourcesOf(config).get('wiki:front')?.matches).toEqual(['SYSLOG_IDENTIFIER=wiki-front']);
+  const remediesFor = (container: string): readonly string[] => {
+    const jobs = jobConfigsOf(
+      { clean: { at: '03:00', run: 'clean', container } },
+      { name: 'web', server: undefined, backends: [] },
+      () => config.place,
+    );
+    return unknownContainers({ ...config, services: config.services.map((each) => ({ ...each, jobs })) }).map(
+      ({ remedy }) => remedy,
+    );
+  };
+  expect(['wiki-front', 'wiki', 'front', 'other'].map(remediesFor)).toEqual([
+    [],
+    ['Write it so: container: wiki-front'],
+    ['Write it so: container: wiki-front'],
+    ['Write one of them'],
+  ]);
 });
 
 it('refuses two stacks that would share the keys of Valkey', () => {

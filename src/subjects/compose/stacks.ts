@@ -26,7 +26,7 @@ const trials = ({ config, steps, actual }: Planned): readonly Step[] =>
     const trial = `make a backup, and try the new containers of ${name} without visitors`;
     return changed.map((step) => ({
       ...{ id: `${step.node}/trial of ${name}`, node: step.node, wave: 'proof', origin: place },
-      title: runs(step) ? `${front ? 'where its site is served, ' : ''}${trial}` : `check the images of ${name}`,
+      title: runs(step) ? `${trial}${front ? ', if they run there' : ''}` : `check the images and volumes of ${name}`,
       action: {
         kind: 'run',
         commands: [
@@ -47,6 +47,11 @@ const inventory = (config: ClusterConfig): Inventory => {
     ...emptyInventory,
     data: [{ what: 'the images', path: imagesFolder, kind: 'if there', filledBy: saveImagesProgram, afterRestore }],
     units: assistants(...all.map(({ name }) => `relais-gate-${name}.service`)),
+    logs: all.flatMap(({ name, stack }) =>
+      (stack?.containers ?? []).map((container) => ({
+        ...{ of: `${name}:${container.slice(name.length + 1)}`, units: [], identifiers: [container], files: [] },
+      })),
+    ),
     inputs: all.map(({ name, file }) => ({
       what: 'compose.yaml and the files that it reads',
       position: positionOf(name),

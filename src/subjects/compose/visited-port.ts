@@ -1,4 +1,5 @@
 /** Chooses the port of a stack at which visitors get pages. */
+import { type Diagnostic, note } from '../../diagnostic/diagnostic.ts';
 import { nearest } from '../../diagnostic/nearest.ts';
 import type { Front } from './compose-schema.ts';
 import { portText } from './container-options.ts';
@@ -23,56 +24,76 @@ export const pageOf = (ports: readonly Port[]): string | undefined => {
 export interface Fronted {
   /** They publish one port, which only the web server reaches. */
   readonly containers: readonly Container[];
-  /** Say what becomes of each port of compose.yaml. */
+  /** For the plan. */
   readonly lines: readonly string[];
+  /** Name the ports of compose.yaml that are no longer published. */
+  readonly notes: readonly Diagnostic[];
 }
 
 export const behindFront = (containers: readonly Container[], front: Front, reading: Reading): Fronted => {
-  const [name, target] = chooseTarget(containers, front, reading) ?? [];
-  const visited = (port: number): Port => ({ ip: '127.0.0.1', published: front.port, target: port, protocol: 'tcp' });
-  const closed = containers.flatMap((each) =>
-    each.ports
-      .filter((port) => each.name !== name || port.target !== target || port.protocol !== 'tcp')
-      .map((port) => `${each.name}: port ${portText(port)} is not published`),
-  );
+  const chosen = chooseTarget(containers, front, reading);
+  if (chosen === undefined) return { containers, lines: [], notes: [] };
+  const { name, target } = chosen;
+  const visited: Port = { ip: '127.0.0.1', published: front.port, target, protocol: 'tcp' };
+  const notes = containers.flatMap((each) => {
+    const closed = each.ports.filter(
+      (port) => each.name !== name || !(isSecured(port) || (port.target === target && port.protocol === 'tcp')),
+    );
+    if (closed.length === 0) return [];
+    return note('compose/port-closed', {
+      place: reading.compose.placeOf('services', each.name, 'ports'),
+      message: `Port ${closed.map(portText).join(', ')} of ${each.name} is not published: visitors reach only ${front.site}.`,
+      remedy: 'If they need it, give the stack a separate service and address. Otherwise you may remove it from ports:',
+    });
+  });
   return {
-    containers: containers.map((each) => ({ ...each, ports: each.name === name && target ? [visited(target)] : [] })),
-    lines: [`${front.site}: visitors get port ${target} of ${name}`, ...closed],
+    containers: containers.map((each) => ({ ...each, ports: each.name === name ? [visited] : [] })),
+    lines: [`${front.site}: visitors get port ${target} of ${name}`],
+    notes,
   };
 };
+
+interface Target {
+  readonly name: string;
+  /** The port inside of that container. */
+  readonly target: number;
+}
 
 /** It never guesses among several: the wrong one could be a page for the admin of the database. */
 const chooseTarget = (
   containers: readonly Container[],
   { site, target }: Front,
   { refuse }: Reading,
-): readonly [name: string, port: number] | undefined => {
-  const names = containers.map(({ name }) => name);
-  const published = containers.flatMap(({ name, ports }) =>
-    ports.filter((port) => mayHavePage(port) && !isSecured(port)).map((port) => `${name}:${port.target}`),
+): Target | undefined => {
+  const found = containers.flatMap(({ name, ports }) =>
+    ports.filter((port) => mayHavePage(port) && !isSecured(port)).map((port) => ({ ...port, name })),
   );
-  const choices = target === undefined ? [...new Set(published)] : [target];
-  const [name = '', port = ''] = (choices[0] ?? '').split(':');
-  if (choices.length === 1 && names.includes(name) && Number(port) < 65_536) return [name, Number(port)];
-  if (target !== undefined)
+  const choices = [...new Set(found.map((each) => `${each.name}:${each.target}`))];
+  const names = containers.map(({ name }) => name);
+  if (target === undefined) {
+    if (choices.length === 1) return found[0];
+    const [code, what] = choices.length === 0 ? ['no-port', 'no port for http'] : ['several-ports', choices.join(', ')];
     refuse(
-      'no-such-port',
-      names.includes(name)
-        ? `There is no port ${port}.`
-        : `port: names ${name}, which is not a container of compose.yaml.`,
-      `Write a container and its port, such as: port: ${nearest(name, names) ?? names[0] ?? 'app'}:${Number(port) < 65_536 ? port : 8080}`,
+      code,
+      `compose.yaml publishes ${what}, so relais does not know which one is for ${site}.`,
+      `Write under compose the service and the port on which its program listens, such as: port: ${choices[0] ?? `${names[0] ?? 'app'}:8080`}`,
     );
-  else if (choices.length === 0)
-    refuse(
-      'no-port',
-      `No service of compose.yaml publishes a port for http, so relais does not know which one is for ${site}.`,
-      `Write under compose the service and its own port, such as: port: ${names[0] ?? 'app'}:8080`,
-    );
-  else
-    refuse(
-      'several-ports',
-      `compose.yaml publishes ${choices.join(', ')}, so relais does not know which one is for ${site}.`,
-      `Write one of them under compose, such as: port: ${choices[0]}`,
-    );
+    return undefined;
+  }
+  const [name = '', port] = target.split(':');
+  const meant = names.includes(name) ? name : (nearest(name, names) ?? found[0]?.name ?? names[0] ?? 'app');
+  const own = found.filter((each) => each.name === meant);
+  const asWritten =
+    own.find((each) => each.target === Number(port)) ?? own.find((each) => each.published === Number(port));
+  const isPossible = Number(port) < 65_536;
+  const right = `${meant}:${asWritten?.target ?? (isPossible && name === meant ? port : (own[0]?.target ?? (isPossible ? port : 8080)))}`;
+  if (right === target) return { name, target: Number(port) };
+  const why =
+    name !== meant
+      ? `compose.yaml has no container ${name}`
+      : isPossible
+        ? `${port} is the port that ${name} publishes, not the one inside of it`
+        : `there is no port ${port}`;
+  refuse('no-such-port', `${site} can't get its pages from ${target}: ${why}.`, `Write, for example: port: ${right}`);
   return undefined;
 };

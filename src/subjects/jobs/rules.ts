@@ -19,6 +19,9 @@ export const commandRules =
         ];
       }
       const names = sites.flatMap((site) => (valueAt(yaml.value, [...site.path, 'root']) ? [site.name] : []));
+      const isStack = (named: unknown): boolean =>
+        section === 'jobs' &&
+        sites.some((site) => site.name === named && valueAt(yaml.value, [...site.path, 'compose']));
       return Object.keys(commands).flatMap((name): readonly Diagnostic[] => {
         const at = [...path, section, name];
         const [run, site, folder, user] = ['run', 'site', 'folder', 'user'].map((key) =>
@@ -37,7 +40,11 @@ export const commandRules =
             fault('config/job-site', {
               place: yaml.valuePlace([...at, 'site']),
               message: `${service} has no site ${String(site)} with a folder.`,
-              remedy: names.length === 0 ? 'Write folder: and the path on the nodes.' : `Use ${names.join(' or ')}.`,
+              remedy: isStack(site)
+                ? 'Remove site, and name the container by its stack and its service in compose.yaml: container: STACK-SERVICE'
+                : names.length === 0
+                  ? 'Remove site, and write folder: with the path on the nodes.'
+                  : `Use ${names.join(' or ')}.`,
             }),
           ];
         }

@@ -230,6 +230,7 @@ services:
         expect(await remedyFor('notes.test at')).toContain('relais logs notes');
         await on(node, 'for turn in 1 2 3; do podman kill notes-app || :; sleep 5; done');
         expect(await relais('logs', 'notes')).toContain('app has ended');
+        expect(await relais('logs', 'notes.test:app')).toContain('Development Server');
         await on(node, 'rm /srv/volumes/notes/files/broken');
         await untilGreen();
       });

@@ -150,7 +150,9 @@ def watch_trial(stack, tried):
         if time.monotonic() > until and good == 0:
             said = "\n".join(each.last_lines(4) for each in tried if each.facts["ports"])
             how = f"answers with {status}" if status else "gives no answer"
-            raise Failed(f"{said}\nAfter {TRIAL_S} s, the new version still {how}.")
+            ports = [f"{each.name}:{port['target']}" for each in tried for port in each.facts["ports"]]
+            where = f" at {ports[0]}" if len(ports) == 1 else ""
+            raise Failed(f"{said}\nAfter {TRIAL_S} s, the new version still {how}{where}.")
 
 
 def check_image(container):
