@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -97,6 +97,28 @@ describe('the command line', { timeout: 60_000 }, () => {
     expect((await relais('check', '--offline')).code).toBe(0);
     const text = readFileSync(path.join(cwd, 'relais.yaml'), 'utf8');
     for (const said of ['tls: own', 'proxy: http://127.0.0.1:3000', 'unit: myapp']) expect(text).toContain(said);
+  });
+
+  it('writes two stacks at one address that pass check, and knows no other one', async () => {
+    const compose = (name: string): string => `services:
+  app: { image: localhost/${name}:1, user: "1000", ports: ["80:3000"], volumes: [media:/media] }
+  db: { image: postgres:17, environment: { POSTGRES_USER: ${name}, POSTGRES_PASSWORD: x } }
+volumes: { media: }
+`;
+    for (const name of ['read', 'docs']) writeFileSync(path.join(cwd, `${name}.yaml`), compose(name));
+    const sites = ['--site', 'read.test=./read.yaml', '--site', 'docs.test=docs.yaml', '--arbiter', '192.0.2.13'];
+    expect((await relais(...firstFile.slice(0, 7), ...sites)).code).toBe(0);
+    expect((await relais('check', '--offline')).code).toBe(0);
+    expect(readFileSync(path.join(cwd, 'relais.yaml'), 'utf8')).toContain('tls: own');
+    // Both end before they log in.
+    expect(await relais('exec', 'wiki.test', '--', 'ls')).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('read.test, docs.test'),
+    });
+    expect(await relais('exec', 'read.test', 'ls', '-l')).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('the command after --'),
+    });
   });
 
   it('overwrites no file unless it is told to', async () => {
