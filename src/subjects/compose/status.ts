@@ -12,6 +12,7 @@ declare module '../../work/status/observed.ts' {
 
 export const status: StatusPart = {
   facts,
+  preventsTakeover: ['status/image-missing'],
   findings: { work: [stackFindings] },
   meanings: {
     'Jobs and programs': [

@@ -59,41 +59,52 @@ interface Target {
   readonly target: number;
 }
 
+type Published = Port & Target;
+
+const textOf = ({ name, target }: Target): string => `${name}:${target}`;
+
 /** It never guesses among several: the wrong one could be a page for the admin of the database. */
 const chooseTarget = (
   containers: readonly Container[],
   { site, target }: Front,
   { refuse }: Reading,
 ): Target | undefined => {
+  const names = containers.map(({ name }) => name);
   const found = containers.flatMap(({ name, ports }) =>
     ports.filter((port) => mayHavePage(port) && !isSecured(port)).map((port) => ({ ...port, name })),
   );
-  const choices = [...new Set(found.map((each) => `${each.name}:${each.target}`))];
-  const names = containers.map(({ name }) => name);
-  if (target === undefined) {
-    if (choices.length === 1) return found[0];
-    const [code, what] = choices.length === 0 ? ['no-port', 'no port for http'] : ['several-ports', choices.join(', ')];
-    refuse(
-      code,
-      `compose.yaml publishes ${what}, so relais does not know which one is for ${site}.`,
-      `Write under compose the service and the port on which its program listens, such as: port: ${choices[0] ?? `${names[0] ?? 'app'}:8080`}`,
-    );
+  if (target !== undefined) {
+    const [name = '', port] = target.split(':');
+    const written = { name, target: Number(port) };
+    const mistake = mistakeIn(written, names, found);
+    if (mistake === undefined) return written;
+    const message = `${site} can't get its pages from ${target}: ${mistake.why}.`;
+    refuse('no-such-port', message, `Write, for example: port: ${textOf(mistake.meant)}`);
     return undefined;
   }
-  const [name = '', port] = target.split(':');
-  const meant = names.includes(name) ? name : (nearest(name, names) ?? found[0]?.name ?? names[0] ?? 'app');
-  const own = found.filter((each) => each.name === meant);
-  const asWritten =
-    own.find((each) => each.target === Number(port)) ?? own.find((each) => each.published === Number(port));
-  const isPossible = Number(port) < 65_536;
-  const right = `${meant}:${asWritten?.target ?? (isPossible && name === meant ? port : (own[0]?.target ?? (isPossible ? port : 8080)))}`;
-  if (right === target) return { name, target: Number(port) };
-  const why =
-    name !== meant
-      ? `compose.yaml has no container ${name}`
-      : isPossible
-        ? `${port} is the port that ${name} publishes, not the one inside of it`
-        : `there is no port ${port}`;
-  refuse('no-such-port', `${site} can't get its pages from ${target}: ${why}.`, `Write, for example: port: ${right}`);
+  const choices = [...new Set(found.map(textOf))];
+  if (choices.length === 1) return found[0];
+  refuse(
+    choices.length === 0 ? 'no-port' : 'several-ports',
+    `compose.yaml publishes ${choices.join(', ') || 'no port for http'}, so relais does not know which one is for ${site}.`,
+    `Write under compose the service and the port on which its program listens, such as: port: ${choices[0] ?? `${names[0] ?? 'app'}:8080`}`,
+  );
   return undefined;
+};
+
+/** A port that compose.yaml does not name may be right: the program may listen there without publishing it. */
+const mistakeIn = (
+  { name, target }: Target,
+  names: readonly string[],
+  found: readonly Published[],
+): { readonly why: string; readonly meant: Target } | undefined => {
+  const isKnown = names.includes(name);
+  const container = isKnown ? name : (nearest(name, names) ?? found[0]?.name ?? names[0] ?? 'app');
+  const own = found.filter((each) => each.name === container);
+  const inner = own.find((each) => each.target === target) ?? own.find((each) => each.published === target);
+  const meant = inner ?? own[0] ?? { name: container, target: 8080 };
+  if (!isKnown) return { why: `compose.yaml has no container ${name}`, meant };
+  if (target > 65_535) return { why: `there is no port ${target}`, meant };
+  if (inner === undefined || inner.target === target) return undefined;
+  return { why: `${target} is the port that ${name} publishes, not the one inside of it`, meant };
 };
