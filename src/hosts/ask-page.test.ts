@@ -27,3 +27,13 @@ it('keeps its connection where it is asked to, and notices when that is cut off'
   server.closeAllConnections();
   server.close();
 });
+
+it('does not blame the site for a time in which this process was stopped', async () => {
+  const server = createServer((_, response) => response.end('here')).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const page = { ip: '127.0.0.1', port: (server.address() as AddressInfo).port, site: 'a.test', path: '/' };
+  const asking = askPage({ ...page, timeoutMs: 2000, nodeHeader: 'relais-node' });
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2100);
+  expect(await asking).toMatchObject({ kind: 'answered', elapsedMs: expect.toSatisfy((ms: number) => ms < 2000) });
+  server.close();
+});

@@ -2,6 +2,7 @@
 
 import type { Agent } from 'node:http';
 import { isIP } from 'node:net';
+import { startOwnTime } from './own-time.ts';
 
 // Importing node:http as a module would also load undici, which costs 20 ms.
 const askHttp = process.getBuiltinModule('node:http').request;
@@ -74,17 +75,17 @@ export const askPage = ({
   siteHeader,
 }: AskedPage): Promise<PageOutcome> =>
   new Promise((resolve) => {
-    const startMs = performance.now();
+    const time = startOwnTime();
     const request = scheme === undefined ? askHttp : process.getBuiltinModule('node:https').request;
     const secured = scheme === undefined ? {} : { servername: isIP(site) ? '' : site, rejectUnauthorized: false };
     const agent = connection === 'kept' ? keeperOf(scheme ?? 'http') : false;
     const headers = { host: site, 'user-agent': 'relais' };
     const asking = request({ host: ip, port, path, agent, headers, ...secured });
-    const giveUpAfter = (ms: number): NodeJS.Timeout =>
-      setTimeout(() => asking.destroy(new Error(`no answer within ${ms / 1000} s`)), startMs + ms - performance.now());
-    let limit = giveUpAfter(timeoutMs);
+    const giveUpAfter = (ms: number): void =>
+      time.limit(ms, () => asking.destroy(new Error(`no answer within ${ms / 1000} s`)));
+    giveUpAfter(timeoutMs);
     const finish = (outcome: PageOutcome): void => {
-      clearTimeout(limit);
+      time.end();
       resolve(outcome);
       if (agent === false || outcome.kind === 'failed') asking.destroy();
     };
@@ -96,8 +97,7 @@ export const askPage = ({
     let isConnected = false;
     const connected = (): void => {
       isConnected = true;
-      clearTimeout(limit);
-      limit = giveUpAfter(answerMs);
+      giveUpAfter(answerMs);
     };
     asking.on('socket', (socket) => (socket.connecting ? socket.once('connect', connected) : connected()));
     asking.on('error', fail);
@@ -122,7 +122,7 @@ export const askPage = ({
           servedSite,
           ...(response.headers.location !== undefined && { location: response.headers.location }),
           bytes,
-          elapsedMs: performance.now() - startMs,
+          elapsedMs: time.elapsedMs(),
           askedFrom: 'this machine',
         }),
       );
