@@ -2,8 +2,8 @@
 # Needs Time::HiRes, and a function `holder` that returns a word for that program.
 # Visitors are known by what they come to: addresses of this node, or ports.
 
-# Several services may be interrupted at once. In a move, the database and the address agent hold the same visitors,
-# and neither may release those of the other.
+# Several services may be interrupted at once. In a move, the database, Valkey and the address agent hold the same
+# visitors, and none may release those of another.
 sub table { my ($first) = @_; return 'relais_hold_' . holder() . '_' . $first =~ s/\W/_/gr }
 sub nft { my ($text) = @_; open my $nft, '|-', 'nft -f - 2>/dev/null' or return; print {$nft} $text; return close $nft }
 sub filter_of { return '( ' . join(' or ', map { /:/ ? "src [$_]" : /\./ ? "src $_" : "sport = :$_" } @_) . ' )' }

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Fared } from '../../../test/support/visitors-of-a-restart.ts';
 import { realHostsImpossible } from '../../extras/lab/choose-engine.ts';
 import { askTool } from '../../extras/lab/tool.ts';
-import { holdVisitors, visitorsWaitProgram } from './hold-visitors.ts';
+import { visitorsWaitProgram } from './hold-visitors.ts';
 
 const impossible = await realHostsImpossible();
 
@@ -54,9 +54,8 @@ describe.skipIf(impossible !== undefined)('visitors of a site whose database sta
   });
 
   it('stay held while another program holds and releases them, too', async () => {
-    const other = `use Time::HiRes; sub holder { 'other' } ${holdVisitors}; hold('192.0.2.20') or die; release('192.0.2.20')`;
-    const both = `perl -e "$1" 192.0.2.20 '' sh -ec 'perl -e "$1"; nft list ruleset' sh "$2"`;
-    const { stdout } = await askTool(['unshare', '--net', 'sh', '-c', both, 'sh', visitorsWaitProgram, other]);
+    const both = `perl -e "$1" 192.0.2.20 '' sh -ec 'perl -e "$1" 192.0.2.20 "" true; nft list ruleset' sh "$1"`;
+    const { stdout } = await askTool(['unshare', '--net', 'sh', '-c', both, 'sh', visitorsWaitProgram]);
     expect(stdout.match(/elements = \{ 192\.0\.2\.20 /g)).toHaveLength(1);
   });
 

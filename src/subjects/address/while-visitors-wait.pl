@@ -7,7 +7,9 @@ use warnings;
 use POSIX ();
 use Time::HiRes qw(sleep time);
 
-sub holder { return 'restart' }
+# Also for the child below, which has another pid.
+my $holder = "process$$";
+sub holder { return $holder }
 
 my ($visited, $uses, @program) = @ARGV;
 my @visited = split /,/, $visited;
