@@ -1,5 +1,6 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -7,6 +8,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
@@ -96,6 +98,35 @@ describe.skipIf(!hasSqlite)('SQLite databases on two nodes', () => {
     move('one', 'two');
     expect(entries('two')).toBe('a,b,c');
     expect([...kept('one'), ...kept('two')]).toEqual([]);
+  });
+
+  /** Runs the shell text around each `copy-database place` of a node. */
+  const aroundPlacing = (node: string, text: string): (() => void) => {
+    const program = path.join(root, node, 'copy-database');
+    renameSync(program, `${program}.real`);
+    writeFileSync(program, `#!/bin/sh\n[ "$1" = place ] || exec "$0.real" "$@"\n${text}\n`, { mode: 0o755 });
+    return () => renameSync(`${program}.real`, program);
+  };
+
+  it('get their rights on a new node, also if the snapshot goes while it is placed', () => {
+    write('one', 'a');
+    on('one', () => chmodSync(path.join(live(), 'book.db'), 0o660));
+    run('one', 'take');
+    aroundPlacing('two', '"$0.real" "$@" && rm "$2"');
+    run('two', 'first', elsewhere);
+    expect(statSync(path.join(root, 'two', 'www', 'book.db')).mode & 0o777).toBe(0o660);
+  });
+
+  it('are named for status while a snapshot can not be placed', () => {
+    const notes = (): string => readFileSync(path.join(root, 'two', 'state', 'databases.json'), 'utf8');
+    write('one', 'a');
+    run('one', 'take');
+    const repair = aroundPlacing('two', 'echo No space left; exit 1');
+    run('two', 'first', elsewhere);
+    expect(notes()).toMatch(/"failing".*No space left/s);
+    repair();
+    run('two', 'first', elsewhere);
+    expect([notes().includes('failing'), entries('two')]).toEqual([false, 'a']);
   });
 
   it.each([

@@ -55,7 +55,7 @@ my $etc = '/etc/relais';
 #   checked             the boot and the disk with which repair() has looked at it
 #   served, served_in   1: the programs of visitors write here, so nothing may get lost; the boot in which they did
 #   gone                1: deleted
-#   failing             since when there is no snapshot, and why
+#   failing             since when no snapshot can be taken or placed, and why
 #   placing             1: its content is just being replaced
 my $known = {};
 
@@ -139,6 +139,8 @@ sub is_database {
     return ($head // '') eq "SQLite format 3\0";
 }
 
+sub rights_of { my ($file) = @_; return ((stat $file)[2] // 0600) & 0777 }
+
 # Whether there is no such file. No answer, such as that of a disk with errors, is not a no.
 sub is_absent { my ($path) = @_; return !lstat $path && ($!{ENOENT} || $!{ENOTDIR}) }
 
@@ -154,6 +156,12 @@ sub is_mounted { my ($path) = @_; return defined marker_of($path) }
 sub note_seen {
     my ($entry, $seen) = @_;
     @$entry{qw(seen written)} = ($seen, written_at($seen));
+    return;
+}
+
+sub note_failing {
+    my ($entry, $why) = @_;
+    $entry->{failing} = { since => int($entry->{failing} ? $entry->{failing}{since} : time), said => $why };
     return;
 }
 
@@ -204,7 +212,7 @@ sub take {
     my ($base, $part) = $entry->{needs_whole} ? () : own_snapshot($path);
     my $what = run(1800, 'copy-database', 'take', $path, $base // '', $draft);
     if (!defined $what) {
-        $entry->{failing} = { since => int($entry->{failing} ? $entry->{failing}{since} : time), said => $@ };
+        note_failing($entry, $@);
         warn "$path: no snapshot: $@\n";
         return 0;
     }
@@ -215,7 +223,7 @@ sub take {
     # A power cut must not take the live file back behind its snapshot. SQLite does not sync the end of its journal.
     sync_path($_) for "$path-wal", $path, File::Basename::dirname($path);
     if ($is_new) {
-        chmod +(stat $path)[2] & 0777, $draft;
+        chmod rights_of($path), $draft;
         publish($path, $draft, $what eq 'part' ? ($base =~ m{([^/]+)\.db$}, 'part') : ('', 'db'));
     }
     else { unlink $draft }
@@ -309,15 +317,20 @@ sub replace_content {
     my ($path, $entry, $snapshot, $seen) = @_;
     my $is_new = is_absent($path);
     make_folders($path) if $is_new;
+    # Syncthing may delete the snapshot at any moment.
+    my $rights = rights_of($snapshot->{file});
+    # An earlier version could leave a new database without any.
+    chmod $rights, $path if !$is_new && !(((stat $path)[2] // 1) & 0777);
     my $was_cut_off = $entry->{placing};
     $entry->{placing} = 1;
     write_known();
     if (!defined run(1800, 'copy-database', 'place', @{ $snapshot->{content} }, $path, $seen)) {
+        note_failing($entry, $@) if $? >> 8 != 3;
         # Nothing was changed: a program writes it, or the snapshot is gone. The next attempt looks at it again.
         delete $entry->{placing} if $? >> 8 == 3 && (!$was_cut_off || look($path) ne $seen);
         return 0;
     }
-    chmod +(stat $snapshot->{file})[2] & 0777, $path if $is_new;
+    chmod $rights, $path if $is_new;
     sync_path($_) for "$path-wal", $path, File::Basename::dirname($path);
     return 1;
 }
