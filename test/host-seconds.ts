@@ -4,6 +4,7 @@
  */
 export const hostSeconds: Readonly<Record<string, number>> = {
   'test/real/killed-apply.real.test.ts': 1458,
+  'test/real/compose/sites.real.test.ts': 1200,
   'test/real/jobs-and-moves/jobs-and-moves.real.test.ts': 1090,
   'test/real/packaged.real.test.ts': 964,
   'src/subjects/database/postgresql/postgresql.real.test.ts': 957,
@@ -11,7 +12,6 @@ export const hostSeconds: Readonly<Record<string, number>> = {
   'test/real/running-cluster.real.test.ts': 757,
   'test/real/leave/leave.real.test.ts': 637,
   'test/real/fencing.real.test.ts': 596,
-  'test/real/compose/sites.real.test.ts': 618,
   'test/real/twin/twin.real.test.ts': 585,
   'src/subjects/offsite/offsite.real.test.ts': 553,
   'src/extras/single-server/single-server.real.test.ts': 500,

@@ -22,7 +22,7 @@ const subjects = 'subjects';
 const intoSubject = /^import (?!type )[^;]* from '[./]+\/subjects\/[\w-]+\/[^']+';/gm;
 
 /** It only falls. */
-const mostImportsIntoSubjects = 98;
+const mostImportsIntoSubjects = 93;
 
 const src = path.join(import.meta.dirname, '../src');
 

@@ -6,8 +6,9 @@ import { visible } from '../diagnostic/text-width.ts';
 import { appliedFile } from '../facts/last-apply.ts';
 import type { Host } from '../hosts/host.ts';
 import { askRole, makeBackup } from '../subjects/database/backups/backup-commands.ts';
-import { type Backup, backups as backupsFact, backupsProgram } from '../subjects/database/backups/backups-fact.ts';
+import { type Backup, backupsFactOf, backupsProgram } from '../subjects/database/backups/backups-fact.ts';
 import { type Away, newestAway, newestFirst, type OnNode } from '../subjects/database/backups/judge-backups.ts';
+import type { UsedEngine } from '../subjects/database-engines.ts';
 import type { Moments } from '../subjects/offsite/offsite-commands.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import type { BackedUp } from './backed-up.ts';
@@ -28,22 +29,24 @@ interface FoundBackups {
 }
 
 export const listBackups = async (config: BackedUp, context: ActionEnvironment): Promise<FoundBackups> => {
-  if ((config.database ?? config.store) === undefined) return { backups: [], diagnostics: [noDatabase(config)] };
+  if (config.databases.length === 0 && config.store === undefined)
+    return { backups: [], diagnostics: [noDatabase(config)] };
   await using open = await openHosts(config, context);
-  const { seen, unread } = await askBackups(open.hosts, context);
+  const asked = await Promise.all(config.databases.map(({ engine }) => askBackups(engine, open.hosts, context)));
+  const seen = asked.flatMap((each) => each.seen);
   if (seen.length === 0 && config.place !== undefined && (await haveNoCluster(open.hosts)))
     return {
       backups: [],
       diagnostics: [...open.failures.map((error) => hostFault(error, config.nodes)), noCluster(config)],
     };
-  const away = newestAway(seen);
+  const away = asked.flatMap((each) => newestAway(each.seen) ?? [])[0];
   const stored = config.store === undefined ? undefined : await askMoments(open.hosts, context);
   return {
     backups: backupsIn(seen),
     moments: stored?.found,
     diagnostics: [
       ...open.failures.map((error) => hostFault(error, config.nodes)),
-      ...unread,
+      ...asked.flatMap(({ unread }) => unread),
       ...(away === undefined ? [] : [warning('backup/newest-away', onNodeAway(away))]),
       ...(stored?.diagnostics ?? []),
       ...config.notes,
@@ -58,7 +61,7 @@ const haveNoCluster = async (hosts: ReadonlyMap<string, Host>): Promise<boolean>
 
 export const withoutCluster = 'backup/no-cluster';
 
-const noCluster = ({ title, place, database, store }: BackedUp): Diagnostic =>
+const noCluster = ({ title, place, databases: [database], store }: BackedUp): Diagnostic =>
   warning(withoutCluster, {
     place,
     message: `The machines of ${title} are not a cluster of relais, so it makes no backups there.`,
@@ -72,27 +75,29 @@ const noCluster = ({ title, place, database, store }: BackedUp): Diagnostic =>
   });
 
 export const askBackups = async (
+  engine: UsedEngine,
   hosts: ReadonlyMap<string, Host>,
   { signal }: ActionEnvironment,
 ): Promise<{ readonly seen: readonly OnNode[]; readonly unread: readonly Diagnostic[] }> => {
   const unread: Diagnostic[] = [];
+  const backupsFact = backupsFactOf(engine);
   const answers = await Promise.all(
     [...hosts].map(async ([name, host]) => {
       // `status` waits less, and may leave them out.
       const answer = await host.run(withTimeout(backupsFact.ask, 120_000), { signal });
       const seen = backupsFact.read(answer);
-      if (seen === undefined && answer.exitCode !== 0) unread.push(notListed(name, answer));
+      if (seen === undefined && answer.exitCode !== 0) unread.push(notListed(name, engine, answer));
       return seen === undefined ? [] : [{ host: name, ...seen }];
     }),
   );
   return { seen: answers.flat(), unread };
 };
 
-const notListed = (host: string, { stderr }: CommandResult): Diagnostic =>
+const notListed = (host: string, engine: UsedEngine, { stderr }: CommandResult): Diagnostic =>
   fault('backup/not-listed', {
     host,
     message: `${host} did not list its backups.`,
-    remedy: `See why on ${host}: ${backupsProgram} state`,
+    remedy: `See why on ${host}: ${backupsProgram(engine)} state`,
     detail: stderr.trim().slice(-500),
   });
 
@@ -107,8 +112,8 @@ export const onNodeAway = ({ node, at }: Away): Parameters<typeof warning>[1] =>
 });
 
 interface Made {
-  /** Absent where none was made. */
-  readonly made?: { readonly node: string; readonly backup: Backup };
+  /** One of each database, as far as they were made. */
+  readonly made: readonly FoundBackup[];
   /** The store off the site that has got everything. */
   readonly sentTo?: string | undefined;
   readonly diagnostics: readonly Diagnostic[];
@@ -120,36 +125,51 @@ export const backUpNow = async (
   context: ActionEnvironment,
   begin: (node: string) => void,
 ): Promise<Made> => {
-  if ((config.database ?? config.store) === undefined) return { diagnostics: [noDatabase(config)] };
+  if (config.databases.length === 0 && config.store === undefined)
+    return { made: [], diagnostics: [noDatabase(config)] };
   await using open = await openHosts(config, context);
   const failures = open.failures.map((error) => hostFault(error, config.nodes));
-  // Nodes that are away do not keep the others from their backup.
-  const send = async (from?: Host): Promise<Made> => {
-    const faults = config.store === undefined ? [] : await sendToStore(open.hosts, context, from);
-    const sentTo = faults.length === 0 ? config.store : undefined;
-    return {
-      sentTo,
-      diagnostics: [...asWarnings(failures), ...faults, ...(config.store === undefined ? config.notes : [])],
-    };
+  const [made, faults]: [FoundBackup[], Diagnostic[]] = [[], []];
+  for (const { engine } of config.databases) {
+    const result = await backUpOne(engine, open.hosts, context, begin);
+    if ('code' in result) faults.push(result);
+    else made.push(result);
+  }
+  if (faults.length > 0) return { made, diagnostics: [...failures, ...faults] };
+  // Each node that has made one sends it. Nodes that are away do not keep the others from that.
+  const senders = [...new Set(made.map(({ node }) => open.hosts.get(node)))];
+  if (config.store !== undefined)
+    for (const from of senders.length === 0 ? [undefined] : senders)
+      faults.push(...(await sendToStore(open.hosts, context, from)));
+  return {
+    made,
+    sentTo: faults.length === 0 ? config.store : undefined,
+    diagnostics: [...asWarnings(failures), ...faults, ...(config.store === undefined ? config.notes : [])],
   };
-  if (config.database === undefined) return await send();
+};
+
+const backUpOne = async (
+  engine: UsedEngine,
+  hosts: ReadonlyMap<string, Host>,
+  { signal }: ActionEnvironment,
+  begin: (node: string) => void,
+): Promise<FoundBackup | Diagnostic> => {
   const roles = new Map(
     await Promise.all(
-      [...open.hosts].map(
-        async ([node, host]) => [node, (await host.run(askRole, { signal: context.signal })).stdout.trim()] as const,
+      [...hosts].map(
+        async ([node, host]) => [node, (await host.run(askRole(engine), { signal })).stdout.trim()] as const,
       ),
     ),
   );
   const node = ['standby', 'serving'].flatMap((wanted) =>
     [...roles].flatMap(([name, role]) => (role === wanted ? [name] : [])),
   )[0];
-  const host = open.hosts.get(node ?? '');
-  if (node === undefined || host === undefined) return { diagnostics: [...failures, noneReady(roles)] };
+  const host = hosts.get(node ?? '');
+  if (node === undefined || host === undefined) return noneReady(roles);
   begin(node);
-  const answer = await host.run(makeBackup, { signal: context.signal, whenLost: 'finish' });
-  if (answer.exitCode !== 0) return { diagnostics: [...failures, notMade(node, answer)] };
-  const backup = { ...(JSON.parse(answer.stdout) as Backup), isGood: true };
-  return { made: { node, backup }, ...(await send(host)) };
+  const answer = await host.run(makeBackup(engine), { signal, whenLost: 'finish' });
+  if (answer.exitCode !== 0) return notMade(node, answer);
+  return { ...(JSON.parse(answer.stdout) as Backup), isGood: true, node, folder: '' };
 };
 
 export const asWarnings = (faults: readonly Diagnostic[]): readonly Diagnostic[] =>

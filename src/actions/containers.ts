@@ -8,7 +8,8 @@ import { visible } from '../diagnostic/text-width.ts';
 import type { Host } from '../hosts/host.ts';
 import { asRootBySsh } from '../hosts/ssh-attached.ts';
 import { restartProgram } from '../plan/servers/restart-program.ts';
-import type { ActionEnvironment } from './action-context.ts';
+import type { ActionContext, ActionEnvironment } from './action-context.ts';
+import { lockReached } from './lock-nodes.ts';
 import { hostFault, type OpenHosts, openHosts } from './open-hosts.ts';
 import { stacksOfService } from './stacks-of-service.ts';
 
@@ -47,7 +48,7 @@ export const wordsOfExec = async (
     return [
       fault('containers/no-container', {
         message: `${container === undefined ? 'It is not clear which container is meant' : `No container ${visible(container)} runs`}. ${stack.name} has ${names.join(', ')} on ${node.name}.`,
-        remedy: `Name one of them: relais exec ${stack.name} ${first?.name ?? names[0]} -- COMMAND${config.services.some(({ database }) => database) ? `\nThe database is no container. Type on ${node.name}: runuser -u postgres -- psql NAME, or mariadb NAME` : ''}`,
+        remedy: `Name one of them: relais exec ${stack.name} ${first?.name ?? names[0]} -- COMMAND${config.services.some(({ databases }) => databases) ? `\nThe database is no container. Type on ${node.name}: runuser -u postgres -- psql NAME, or mariadb NAME` : ''}`,
       }),
     ];
   }
@@ -69,12 +70,15 @@ export const wordsOfExec = async (
 export const restartStack = async (
   config: ClusterConfig,
   named: string,
-  context: ActionEnvironment,
+  context: ActionContext,
   begin: (stack: string, node: string) => void,
 ): Promise<readonly Diagnostic[]> => {
   const stack = stackNamed(config, named);
   if ('code' in stack) return [stack];
   await using open = await openHosts(config, context);
+  const lock = await lockReached(open.hosts, config, { doing: 'restart', waitMs: 0 }, context);
+  if (!('release' in lock)) return [lock];
+  await using _ = { [Symbol.asyncDispose]: lock.release };
   const found = await findRunning(stack.name, config, open);
   if (!('node' in found)) return found;
   begin(stack.name, found.node.name);

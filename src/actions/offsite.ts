@@ -27,7 +27,7 @@ export const sendersOf = async (hosts: Hosts, { signal }: Context): Promise<read
     })),
   );
   const rank = ({ role, troubles = {} }: (typeof seen)[number]): number =>
-    2 * Number('log' in troubles || 'files' in troubles) + Number(role !== 'sends');
+    2 * Number(Object.keys(troubles).some((job) => /^(log|files)/.test(job))) + Number(role !== 'sends');
   return seen
     .filter(({ troubles }) => troubles !== undefined)
     .toSorted((a, b) => rank(a) - rank(b))

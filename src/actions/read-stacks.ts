@@ -3,10 +3,15 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { addressesOf, type ClusterConfig, type ServerConfig, type ServiceConfig } from '../config/cluster-config.ts';
 import { portsOf, serversOf } from '../config/servers.ts';
-import type { Claimant } from '../subjects/compose/clashes.ts';
-import type { Disk } from '../subjects/compose/disk.ts';
-import { makeStack } from '../subjects/compose/make-stack.ts';
-import { BadText } from '../subjects/compose/variables.ts';
+import {
+  BadText,
+  type Claimant,
+  type Disk,
+  makeStack,
+  type Stack,
+  type StackWishes,
+} from '../subjects/stack-reading.ts';
+import { readBuildFolder } from './read-build-folder.ts';
 
 const mostBytes = 1 << 20;
 
@@ -82,17 +87,29 @@ const withStack = (
   const { front } = wishes;
   const site = service.server?.sites.find(({ stack }) => stack === name);
   const page = site === undefined ? expect?.url : `${site.proxy}${site.expect?.path ?? '/'}`;
-  const stack = makeStack(
-    {
-      ...{ name, wishes, place, shown: path.relative(cwd, wishes.file), page, opened: ports },
-      ...{ database: service.database?.engine, hasValkey: service.valkey !== undefined, taken, earlier },
-      addresses: addressesOf(service).map(({ ip }) => ip),
+  const stack = readStack({
+    ...{ name, wishes, place, shown: path.relative(cwd, wishes.file), page, opened: ports },
+    ...{
+      engines: (service.databases ?? []).map(({ engine }) => engine),
+      hasValkey: service.valkey !== undefined,
+      taken,
     },
-    disk,
-  );
+    earlier: [...earlier],
+    addresses: addressesOf(service).map(({ ip }) => ip),
+  });
   earlier.push({ name, claims: stack.claims });
   const withIt = { ...server, compose: { ...wishes, stack } };
   if (front !== undefined) return withIt;
   const checked = expect ?? (stack.page === undefined ? undefined : { url: stack.page });
   return { ...withIt, expect: checked, ports: ports.length > 0 ? ports : stack.ports };
+};
+
+/** The folders of `build:` may be large, so they are read only by commands that need the images. */
+const readStack = (asked: StackWishes): Stack => {
+  const quick = makeStack(asked, disk);
+  if (quick.builds.size === 0) return quick;
+  let read: Stack | undefined;
+  const whole = (): Stack => (read ??= makeStack(asked, { ...disk, buildFolder: readBuildFolder }));
+  const parts = ['definition', 'sources', 'images', 'builds', 'diagnostics'] as const;
+  return Object.defineProperties(quick, Object.fromEntries(parts.map((part) => [part, { get: () => whole()[part] }])));
 };

@@ -5,8 +5,7 @@ import type { ClusterConfig } from '../config/cluster-config.ts';
 import { arbiterHost } from '../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../hosts/host.ts';
-import { databaseProgram } from '../subjects/database/database-fact.ts';
-import { engineOf } from '../subjects/database-engines.ts';
+import { databasesIn, enginesOf, type UsedEngine } from '../subjects/database-engines.ts';
 import type { ClusterStatus } from '../work/status/cluster-status.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { openHost, openHosts } from './open-hosts.ts';
@@ -16,13 +15,20 @@ const limitMs = 600_000;
 /** Undefined where the arbiter has it, or is not asked. `unprepared`: an apply has to set the arbiter up first. */
 export type LostVote = 'lost' | 'unprepared' | undefined;
 
+const withVote = (config: ClusterConfig): UsedEngine | undefined =>
+  enginesOf(config).find(({ lostVote }) => lostVote !== undefined);
+
 /** Only asked while no node accepts writes. */
 export const askForLostVote = async (
-  { database }: Pick<ClusterStatus, 'database'>,
+  status: Pick<ClusterStatus, 'database' | 'secondDatabase'>,
   config: ClusterConfig,
   context: ActionEnvironment,
 ): Promise<LostVote> => {
-  const ask = engineOf(config)?.lostVote?.ask(config);
+  const engine = withVote(config);
+  const [ask, database] = [
+    engine?.lostVote?.ask(config),
+    databasesIn(status).find((each) => each.engine === engine?.name),
+  ];
   if (ask === undefined || database === undefined || database.writesOn !== undefined) return undefined;
   return await onArbiter(config, context, async (arbiter) => {
     const said = (await arbiter.run(ask, { signal: context.signal })).stdout.trim();
@@ -52,26 +58,27 @@ const onArbiter = async <T>(
 
 /** The remaining node begins a new history. A lost node that comes back after all gets a copy of it, and its own data are kept beside. */
 export const goOnWithData = async (
+  engine: UsedEngine,
   host: Host,
   config: ClusterConfig,
   context: ActionEnvironment,
 ): Promise<readonly Diagnostic[]> => {
-  const forget = engineOf(config)?.forgetGroup?.(config);
+  const forget = engine.forgetGroup?.(config);
   // The node continues without the arbiter's vote, too.
   if (forget !== undefined) await onArbiter(config, context, (arbiter) => arbiter.run(withTimeout(forget, 30_000)));
-  return await beginAlone(host, config);
+  return await beginAlone(host, engine);
 };
 
-const beginAlone = async (host: Host, config: ClusterConfig): Promise<readonly Diagnostic[]> => {
-  const { exitCode, stderr } = await host.run(withTimeout(command(databaseProgram, 'alone'), limitMs));
-  return exitCode === 0 ? [] : [notStarted(host.name, config, stderr)];
+const beginAlone = async (host: Host, engine: UsedEngine): Promise<readonly Diagnostic[]> => {
+  const { exitCode, stderr } = await host.run(withTimeout(command(engine.program, 'alone'), limitMs));
+  return exitCode === 0 ? [] : [notStarted(host.name, engine, stderr)];
 };
 
-const notStarted = (host: string, config: ClusterConfig, said: string): Diagnostic =>
+const notStarted = (host: string, { units }: UsedEngine, said: string): Diagnostic =>
   fault('recover/database', {
     host,
     message: `The database on ${host} did not start alone.`,
-    remedy: `See why on ${host}: journalctl -u ${engineOf(config)?.units[0]} -n 30`,
+    remedy: `See why on ${host}: journalctl -u ${units[0]} -n 30`,
     detail: said.trim().slice(-500),
   });
 
@@ -91,10 +98,11 @@ export const beginVoteAgain = async (
   context: ActionEnvironment,
   onNewest: (node: string) => void,
 ): Promise<readonly Diagnostic[]> => {
-  const begin = engineOf(config)?.lostVote?.begin(config);
-  if (begin === undefined) return [];
+  const engine = withVote(config);
+  const begin = engine?.lostVote?.begin(config);
+  if (engine === undefined || begin === undefined) return [];
   await using open = await openHosts(config, context);
-  const run = (host: Host, verb: string) => host.run(withTimeout(command(databaseProgram, verb), limitMs));
+  const run = (host: Host, verb: string) => host.run(withTimeout(command(engine.program, verb), limitMs));
   const positions: Position[] = [];
   for (const [node, host] of open.hosts) {
     const { exitCode, stdout, stderr } = await run(host, 'position');
@@ -108,7 +116,7 @@ export const beginVoteAgain = async (
   const others = [...open.hosts.values()].filter((host) => host !== first);
   await Promise.all(others.map((host) => run(host, 'stand-aside')));
   const begun = await onArbiter(config, context, (arbiter) => arbiter.run(begin));
-  const faults = begun?.exitCode === 0 ? await beginAlone(first, config) : [notBegun(begun?.stderr ?? '')];
+  const faults = begun?.exitCode === 0 ? await beginAlone(first, engine) : [notBegun(begun?.stderr ?? '')];
   await Promise.all(others.map((host) => run(host, 'follow')));
   return faults;
 };

@@ -1,8 +1,10 @@
 /** Recovers a cluster that waits for an admin: confirms that a lost node is off, or clears failures whose cause is fixed. */
+
 import { type Command, command, script, withTimeout } from '../command/command.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../hosts/host.ts';
+import { databasesIn, enginesOf } from '../subjects/database-engines.ts';
 import type { Failure } from '../work/forget-failure.ts';
 import { awaitPacemaker, forgetFailures, isStillTried } from '../work/forget-failures.ts';
 import type { ClusterStatus, QuorumStatus } from '../work/status/cluster-status.ts';
@@ -47,8 +49,8 @@ export const lostNodes = (
     quorum,
     arbiter,
     viewOf,
-    database,
-  }: Pick<ClusterStatus, 'nodes' | 'quorum' | 'arbiter' | 'viewOf' | 'database'>,
+    ...shown
+  }: Pick<ClusterStatus, 'nodes' | 'quorum' | 'arbiter' | 'viewOf' | 'database' | 'secondDatabase'>,
   vote?: LostVote,
 ): readonly LostNode[] => {
   // Corosync needs the arbiter's vote as long as its configuration names one, so only an apply can help.
@@ -58,15 +60,17 @@ export const lostNodes = (
     if (state === 'unclean') return [{ node, why: short ?? 'unclean' }];
     const isGone = (state === 'offline' || state === 'unknown') && ssh !== 'reached';
     if (isGone && short !== undefined) return [{ node, why: short }];
-    return isGone && (isWaiting(database) || vote !== undefined) ? [{ node, why: 'database' }] : [];
+    return isGone && (waitingEngines(shown).length > 0 || vote !== undefined) ? [{ node, why: 'database' }] : [];
   });
 };
 
 /** No node accepts writes, and not for want of room. The last node may have damaged data, which `alone` tries to repair. */
-export const isWaiting = (database: ClusterStatus['database']): boolean =>
-  database !== undefined &&
-  database.writesOn === undefined &&
-  database.nodes.some(({ state }) => state === 'waiting' || state === 'damaged');
+export const waitingEngines = (status: Pick<ClusterStatus, 'database' | 'secondDatabase'>): readonly string[] =>
+  databasesIn(status)
+    .filter(
+      ({ writesOn, nodes }) => writesOn === undefined && nodes.some(({ state }) => /^(waiting|damaged)$/.test(state)),
+    )
+    .map(({ engine }) => engine);
 
 /**
  * Confirms to the cluster that these nodes are off. Refuses when one still answers a ping: then two nodes would have the address.
@@ -97,8 +101,12 @@ export const confirmOff = async (
     const { exitCode, stdout, stderr } = await host.run(withTimeout(each, 60_000));
     if (exitCode !== 0) return [notTaken(lost.map(({ node }) => node).join(' and '), on, `${stdout}\n${stderr}`)];
   }
-  // The caller has the arbiter begin again then.
-  return vote === undefined && isWaiting(status.database) ? await goOnWithData(host, config, context) : [];
+  const faults: Diagnostic[] = [];
+  // With a lost vote, the caller has the arbiter begin again.
+  for (const engine of enginesOf(config).filter(({ name }) => waitingEngines(status).includes(name)))
+    if (vote === undefined || engine.lostVote === undefined)
+      faults.push(...(await goOnWithData(engine, host, config, context)));
+  return faults;
 };
 
 /**

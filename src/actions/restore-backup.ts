@@ -1,4 +1,5 @@
 /** Restores a table or a database from a nightly backup, or as it was at a moment. */
+
 import type { CommandResult } from '../command/command.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
@@ -11,12 +12,13 @@ import {
   type TriedTable,
 } from '../subjects/database/backups/backup-commands.ts';
 import { type Away, newestAway } from '../subjects/database/backups/judge-backups.ts';
-import type { Engine } from '../subjects/database/engine.ts';
+import type { UsedEngine } from '../subjects/database-engines.ts';
 import { type Moment, momentSchema, startMoment, stopTest } from '../subjects/offsite/offsite-commands.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import type { BackedUp } from './backed-up.ts';
 import { askBackups, asWarnings, backupsIn, type FoundBackup, noDatabase, onNodeAway } from './backup.ts';
 import { describeGaps } from './backup-gaps.ts';
+import { chooseEngine } from './choose-engine.ts';
 import { lastSentence, noStore, notSetUp, sendersOf } from './offsite.ts';
 import { hostFault, openHosts } from './open-hosts.ts';
 
@@ -29,6 +31,8 @@ export interface RestoreWishes {
   readonly when?: string | undefined;
   /** A new database next to the others; what is there is replaced when absent. */
   readonly into?: string | undefined;
+  /** Needed only if there are two, and the name does not tell. */
+  readonly engine?: string | undefined;
 }
 
 export interface Trial {
@@ -64,8 +68,7 @@ export const restoreBackup = async (
   { begin, decide }: Steering,
 ): Promise<RestoreEnd> => {
   const { what, when, into } = wishes;
-  if (config.database === undefined) return { diagnostics: [noDatabase(config)] };
-  const { engine, folder } = config.database;
+  if (config.databases.length === 0) return { diagnostics: [noDatabase(config)] };
   if (when !== undefined && config.store === undefined)
     return { diagnostics: [noStore(config, 'Going back to a moment')] };
   const odd = [what, into ?? ''].find((name) => !isName(name));
@@ -73,6 +76,9 @@ export const restoreBackup = async (
   if (what === 'all' && into !== undefined) return { diagnostics: [allInto()] };
   await using open = await openHosts(config, context);
   const failures = open.failures.map((error) => hostFault(error, config.nodes));
+  const chosen = await chooseEngine(wishes, config, open.hosts, context);
+  if ('code' in chosen) return { diagnostics: [...asWarnings(failures), chosen] };
+  const { engine, folder } = chosen;
   const started =
     when === undefined
       ? await startNightly(wishes, engine, open.hosts, context, begin)
@@ -101,12 +107,12 @@ type Started = { readonly host: Host; readonly trial: Trial } | Diagnostic;
 
 const startNightly = async (
   { what, from }: RestoreWishes,
-  engine: Engine,
+  engine: UsedEngine,
   hosts: ReadonlyMap<string, Host>,
   context: ActionEnvironment,
   begin: Steering['begin'],
 ): Promise<Started> => {
-  const { seen, unread } = await askBackups(hosts, context);
+  const { seen, unread } = await askBackups(engine, hosts, context);
   // The nodes may have had another database server before.
   const all = backupsIn(seen).filter((each) => (each.engine ?? 'mariadb') === engine.name);
   const away = newestAway(seen);
@@ -124,7 +130,7 @@ const startNightly = async (
 
 const startAt = async (
   { what, when, folder }: { readonly what: string; readonly when: string; readonly folder: string },
-  engine: Engine,
+  engine: UsedEngine,
   hosts: ReadonlyMap<string, Host>,
   context: ActionEnvironment,
   begin: Steering['begin'],
@@ -134,7 +140,7 @@ const startAt = async (
   const { signal } = context;
   begin(host.name);
   await host.run(stopTest, { signal });
-  const started = await host.run(startMoment(what, when), { signal });
+  const started = await host.run(startMoment(what, when, engine), { signal });
   if (started.exitCode !== 0) return noMoment(host.name, started);
   const moment = momentSchema.parse(JSON.parse(started.stdout));
   const { showTried, endTrial } = restoreCommands(engine.backups, folder);

@@ -31,8 +31,10 @@ export const runBackupStart = async (destination: string, flags: StartFlags, cli
     });
     if ('code' in wishes) return stop([wishes], cliContext);
     const plan = planBackups(await askServer(host, cliContext.signal), wishes);
-    const before = (await readSettings(host))?.engine;
-    if (before !== undefined && plan.engine === undefined) return stop([losesDatabase(destination)], cliContext);
+    const before = await readSettings(host);
+    const isLost = (engine: string | undefined): boolean =>
+      engine !== undefined && !plan.engines.some(({ name }) => name === engine);
+    if (isLost(before?.engine) || isLost(before?.secondEngine)) return stop([losesDatabase(destination)], cliContext);
     printDiagnostics(plan.warnings, cliContext);
     cliContext.err(planText(host.name, plan, wishes));
     if (!(await isWanted('Begin?', flags, cliContext))) return;
@@ -114,7 +116,7 @@ const losesDatabase = (destination: string): Diagnostic =>
     remedy: `Start it, and run the same command again. If it is gone for good, first type: relais backup stop ${destination}`,
   });
 
-const planText = (name: string, { engine, folders, bytes }: BackupsPlan, { store, keepDays }: Wishes): string =>
+const planText = (name: string, { engines, folders, bytes }: BackupsPlan, { store, keepDays }: Wishes): string =>
   `${name} sends to ${store.name}, which keeps every moment of ${keepDays} days:
   ${printableLine([...folders.map((each) => each.path), '/etc'].join(', '), 2000)} (${sizeText(bytes)})
-${engine === undefined ? '' : `  ${engine.title} with its log${engine.name === 'mariadb' ? '. It restarts once for that, and its writes get slower: docs/backups.md' : ''}\n`}`;
+${engines.map((engine) => `  ${engine.title} with its log${engine.name === 'mariadb' ? '. It restarts once for that, and its writes get slower: docs/backups.md' : ''}\n`).join('')}`;

@@ -24,6 +24,7 @@ export interface RestoreFlags extends BackupFlags {
   readonly to?: string;
   readonly beforeDrop?: true;
   readonly as?: string;
+  readonly engine?: string;
   readonly yes?: true;
 }
 
@@ -59,22 +60,23 @@ export const runBackupList = async (file: string, flags: BackupFlags, cliContext
   const isExplained = failed(found) || found.diagnostics.some(({ code }) => code === withoutCluster);
   if (found.backups.length === 0 && !isExplained && found.moments === undefined)
     cliContext.err('There is no backup yet: relais backup now\n');
-  cliContext.out(found.backups.map((backup) => `${lineOf(backup)}\n`).join(''));
-  if (found.moments !== undefined) cliContext.out(momentsText(found.moments));
+  cliContext.out(found.backups.map((backup) => `${lineOf(backup, config)}\n`).join(''));
+  if (found.moments !== undefined) cliContext.out(momentsText(found.moments, config));
 };
 
 export const runBackupNow = async (file: string, flags: BackupFlags, cliContext: CliContext): Promise<void> => {
   const config = await loadBackedUp(file, flags, cliContext);
   if (config === undefined) return;
-  const { made, sentTo, ...rest } = await backUpNow(config, cliContext, (node) =>
-    cliContext.err(`Making a backup on ${node} …\n`),
-  );
+  const {
+    made: backups,
+    sentTo,
+    ...rest
+  } = await backUpNow(config, cliContext, (node) => cliContext.err(`Making a backup on ${node} …\n`));
   printDiagnostics(rest.diagnostics, cliContext);
   if (failed(rest)) cliContext.exit(1);
-  if (made === undefined && sentTo === undefined) return;
-  const backups = made === undefined ? [] : [{ ...made.backup, node: made.node, folder: '' }];
+  if (backups.length === 0 && sentTo === undefined) return;
   if (flags.output === 'json') return cliContext.out(printJson({ backups: backups.map(asJson), sentTo }));
-  cliContext.out(backups.map((backup) => `${lineOf(backup)}\n`).join(''));
+  cliContext.out(backups.map((backup) => `${lineOf(backup, config)}\n`).join(''));
   if (sentTo !== undefined) cliContext.err(`${sentTo} has everything.\n`);
 };
 
@@ -86,7 +88,7 @@ export const runBackupRestore = async (
 ): Promise<void> => {
   const config = await loadBackedUp(file, flags, cliContext);
   if (config === undefined) return;
-  const { from, to, beforeDrop, as: into, yes } = flags;
+  const { from, to, beforeDrop, as: into, engine, yes } = flags;
   const when = beforeDrop ? 'before-drop' : to;
   const begin = (node: string, backup?: FoundBackup): void =>
     cliContext.err(
@@ -106,7 +108,7 @@ export const runBackupRestore = async (
     cliContext.exit(cliContext.signal.aborted ? 130 : 1);
     return false;
   };
-  const end = await restoreBackup({ what, from, when, into }, config, cliContext, { begin, decide });
+  const end = await restoreBackup({ what, from, when, into, engine }, config, cliContext, { begin, decide });
   printDiagnostics(end.diagnostics, cliContext);
   if (failed(end)) cliContext.exit(1);
   const { trial, kept } = end;
@@ -146,25 +148,24 @@ export const runBackupRestore = async (
   for (const each of kept.numbers) cliContext.err(`${describeNumbers(each)}\n`);
 };
 
-const momentsText = ({ store, database, stored, files }: Moments): string => {
-  const [newest] = stored?.slice(-1) ?? [];
+const momentsText = (moments: Moments, { databases }: BackedUp): string => {
+  const { store, database, stored, secondDatabase, secondStored, files } = moments;
+  const [first, second] = databases.length > 1 ? databases.map(({ engine }) => `${engine.title}: `) : [];
   const lines = [
     `In ${store}:`,
-    ...(database === null ? [] : databaseLines(database)),
-    ...(stored === null
-      ? []
-      : [`            ${newest ? `the store has it until ${newest.toText}` : 'none of it is in the store yet'}`]),
+    ...(database === null ? [] : databaseLines(database, stored ?? [], first)),
+    ...(secondDatabase === undefined ? [] : databaseLines(secondDatabase, secondStored ?? [], second)),
     `  files     ${files === null ? 'none yet' : `${files.count} ${files.count === 1 ? 'state' : 'states'} from ${files.fromText} to ${files.toText}`}`,
   ];
   return lines.map((line) => `${visible(line)}\n`).join('');
 };
 
-const databaseLines = (spans: readonly Span[]): readonly string[] => {
-  const [first, last] = [spans[0], spans.at(-1)];
-  if (first === undefined || last === undefined) return ['  database  no moment yet'];
+const databaseLines = (spans: readonly Span[], stored: readonly Span[], title = ''): readonly string[] => {
+  const [first, last, newest] = [spans[0], spans.at(-1), stored.at(-1)];
   return [
-    `  database  every moment from ${first.fromText} to ${last.toText}`,
+    `  database  ${title}${first && last ? `every moment from ${first.fromText} to ${last.toText}` : 'no moment yet'}`,
     ...spans.slice(1).map((after, at) => `            except from ${spans[at]?.toText} to ${after.fromText}`),
+    `            ${newest ? `the store has it until ${newest.toText}` : 'none of it is in the store yet'}`,
   ];
 };
 
@@ -204,10 +205,10 @@ const momentJson = ({ moment }: Trial): object | undefined =>
 const timeOf = ({ at }: Pick<FoundBackup, 'at'>): string =>
   new Date(at * 1000).toISOString().slice(0, 16).replace('T', ' ').concat(' UTC');
 
-const lineOf = (backup: FoundBackup): string => {
-  const { name, node, bytes = 0, dataBytes = 0, isGood } = backup;
+const lineOf = (backup: FoundBackup, { databases }: BackedUp): string => {
+  const { name, node, engine = '', bytes = 0, dataBytes = 0, isGood } = backup;
   const size = isGood ? `${sizeText(bytes)} of ${sizeText(dataBytes)}` : 'damaged';
-  return `${visible(name).padEnd(18)}  ${timeOf(backup)}  ${node}  ${size}`;
+  return `${visible(name).padEnd(18)}  ${timeOf(backup)}  ${node}  ${databases.length > 1 ? `${visible(engine).padEnd(10)}  ` : ''}${size}`;
 };
 
 const asJson = ({ at, ...rest }: FoundBackup): object => ({ ...rest, at: new Date(at * 1000).toISOString() });

@@ -15,6 +15,7 @@ import {
 } from '../config/new-file.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { type FirstLines, firstLines } from '../subjects/compose/first-lines.ts';
+import { databaseLine } from '../subjects/database-engines.ts';
 import type { Answers, TakeOver } from './ask-answers.ts';
 import type { CliContext } from './cli-context.ts';
 import { printDiagnostics } from './print-diagnostics.ts';
@@ -83,20 +84,17 @@ const readFirstLines = (compose: string, { output }: InitFlags, { cwd }: CliCont
   return firstLines(file, shown.startsWith('..') ? shown : `./${shown}`, disk);
 };
 
-/** The first stack with a database decides its kind. `relais check` names a stack that needs the other one. */
 const withSiteStacks = (answers: NewFile, flags: InitFlags, cliContext: CliContext): NewFile | Diagnostic => {
   const sites: NewSite[] = [];
-  const byField = new Map<string, string>();
+  const engines = new Set<string>();
   for (const site of answers.sites) {
     const lines = 'compose' in site ? readFirstLines(site.compose, flags, cliContext) : undefined;
     if (lines !== undefined && 'code' in lines) return lines;
     sites.push(lines === undefined ? site : { ...site, composeLines: lines.own });
-    for (const line of lines?.ofService ?? []) {
-      const [field = ''] = line.split(':');
-      if (!byField.has(field)) byField.set(field, line);
-    }
+    if (lines?.engine !== undefined) engines.add(lines.engine);
   }
-  return { ...answers, sites, composeLines: [...byField.values()] };
+  const database = `${databaseLine([...engines])} # instead of those in the compose files: the same data on every node`;
+  return { ...answers, sites, composeLines: engines.size === 0 ? [] : [database] };
 };
 
 const withOption = (found: Diagnostic): Diagnostic =>

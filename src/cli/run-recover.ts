@@ -1,6 +1,13 @@
 /** Runs `relais recover`: confirms to the cluster that a lost node is off, or clears failures. */
 import { setTimeout as pass } from 'node:timers/promises';
-import { confirmOff, findLostNodes, isWaiting, type LostNode, type Recovery, tryAgain } from '../actions/recover.ts';
+import {
+  confirmOff,
+  findLostNodes,
+  type LostNode,
+  type Recovery,
+  tryAgain,
+  waitingEngines,
+} from '../actions/recover.ts';
 import { beginVoteAgain } from '../actions/recover-database.ts';
 import { readStatus } from '../actions/status.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
@@ -79,10 +86,10 @@ const sayNewest = (node: string, cliContext: CliContext): void =>
 
 /** With --off, too: nobody gives up data without knowing it. */
 const sayWhatIsLost = ({ lost, status, vote }: Recovery, cliContext: CliContext): void => {
-  const waits = status.findings.find(({ code }) => code === 'status/database-no-writes');
-  if (lost.length === 0 || waits === undefined || (vote === undefined && !isWaiting(status.database))) return;
+  const waits = status.findings.flatMap(({ code, message }) => (code === 'status/database-no-writes' ? message : []));
+  if (lost.length === 0 || waits.length === 0 || (vote === undefined && waitingEngines(status).length === 0)) return;
   const names = lost.map(({ node }) => node).join(' and ');
-  cliContext.err(`${waits.message} Data that was entered only on ${names} will be missing on the site.\n`);
+  cliContext.err(`${waits.join(' ')} Data that was entered only on ${names} will be missing on the site.\n`);
 };
 
 const why = {

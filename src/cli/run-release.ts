@@ -6,7 +6,7 @@ import { fault, isFault } from '../diagnostic/diagnostic.ts';
 import { predictRelease, type ReleasePlan, type ReleaseWishes } from '../extras/release/predict-release.ts';
 import { carryOutRelease, type ReleaseResult } from '../extras/release/upgrade-release.ts';
 import { type ReleaseStep, releaseSteps, stepTo } from '../facts/releases.ts';
-import { engineOf } from '../subjects/database-engines.ts';
+import { usedEngine } from '../subjects/database-engines.ts';
 import { askYes } from './ask-yes.ts';
 import type { CliContext } from './cli-context.ts';
 import { loadConfig } from './load-config.ts';
@@ -108,7 +108,7 @@ const planText = ({ machines, hasDatabaseStep }: ReleasePlan, config: ClusterCon
           'Visitors wait for some seconds when their site moves. While one of two nodes is away, the other has no spare.',
         ]
       : []),
-    ...(hasNodes && engineOf(config)?.name === 'mariadb'
+    ...(hasNodes && usedEngine(config, 'mariadb') !== undefined
       ? [`MariaDB ${mariadb[0]} and ${mariadb[1]} share the data for some minutes: change no tables until the end.`]
       : []),
     ...(hasDatabaseStep

@@ -137,8 +137,8 @@ export interface ServiceConfig {
   readonly sync?: readonly string[];
   /** Options of these folders. */
   readonly syncOptions?: readonly SyncOptions[];
-  /** The database of its program, with the same data on every node. */
-  readonly database?: DatabaseConfig;
+  /** The database servers of its programs, with the same data on every node. Absent without any. */
+  readonly databases?: readonly DatabaseConfig[];
   /** Commands that run at their times on the node with the address. */
   readonly jobs?: readonly JobConfig[];
   /** Programs without a port, on the node with the address or on every node. */

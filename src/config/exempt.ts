@@ -12,6 +12,9 @@ export const exemptOf = ({ mayDiffer = [], services }: ClusterConfig): Exempt =>
   mayDiffer,
   skipped: [
     ...['/srv/programs', '/srv/volumes'],
-    ...services.flatMap(({ sync = [], database }) => [...sync, ...[database?.backups?.folder ?? []].flat()]),
+    ...services.flatMap(({ sync = [], databases = [] }) => [
+      ...sync,
+      ...databases.flatMap(({ backups }) => backups?.folder ?? []),
+    ]),
   ],
 });

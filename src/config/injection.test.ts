@@ -189,7 +189,7 @@ const files: readonly File[] = [
         jobs: { clean: { at: '03:00', run: 'clean', container: 'stack-web' } },
         compose: {
           ...{ file: './compose.yaml', volumes: { media: 'sync' }, 'writes-as': { web: '33' } },
-          ...{ without: ['watchtower'], keep: ['cache'], pulled: '2027-01-31' },
+          ...{ without: ['watchtower'], keep: ['cache'], extensions: ['hstore'], pulled: '2027-01-31' },
         },
       },
       app: {

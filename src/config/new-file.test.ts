@@ -68,7 +68,7 @@ describe('printNewFile', () => {
     const { config, diagnostics } = readConfig(text, 'relais.yaml');
     expect(diagnostics.filter(isFault)).toEqual([]);
     expect(config?.services[0]).toMatchObject({
-      database: { engine },
+      databases: [{ engine }],
       server: { sites: [{ serverName: 'shop.test' }] },
     });
   });
@@ -83,10 +83,10 @@ describe('printNewFile', () => {
     const read = (parts: NewFile) => readConfig(printNewFile(parts), 'relais.yaml');
     const whole = read({ ...two, ...site, arbiter, database: { engine: 'mariadb' } });
     expect(whole.diagnostics.filter(isFault)).toEqual([]);
-    expect(whole.config?.services[0]).toMatchObject({ database: { engine: 'mariadb' }, sync: ['/var/www/blog'] });
+    expect(whole.config?.services[0]).toMatchObject({ databases: [{ engine: 'mariadb' }], sync: ['/var/www/blog'] });
     const without = read({ ...two, ...site, database: { engine: 'mariadb' } });
     expect(without.diagnostics.filter(isFault)).toEqual([]);
-    expect(without.config?.services[0]?.database).toBeUndefined();
+    expect(without.config?.services[0]?.databases).toBeUndefined();
   });
 
   it('has machines reset themselves where that was answered', () => {

@@ -12,6 +12,8 @@ interface TarEntry {
   readonly uid?: number;
   /** Default: now. */
   readonly mtimeMs?: number;
+  /** Makes it a symbolic link. */
+  readonly linkTo?: string;
 }
 
 /** The end of an archive. */
@@ -19,11 +21,17 @@ export const endOfTar: Uint8Array = new Uint8Array(1024);
 
 /** The header before the content of a file. */
 export const tarHeader = (entry: TarEntry): Uint8Array => {
-  const length = Buffer.byteLength(entry.path);
-  if (length <= 100) return header(entry, '0');
-  const record = paxRecord('path', entry.path);
-  const pax = { ...entry, path: 'pax', sizeBytes: record.length };
-  return Buffer.concat([header(pax, 'x'), record, tarPadding(record.length), header({ ...entry, path: 'long' }, '0')]);
+  const { path, linkTo } = entry;
+  const type = linkTo === undefined ? '0' : '2';
+  const isLong = (text = ''): boolean => Buffer.byteLength(text) > 100;
+  if (!isLong(path) && !isLong(linkTo)) return header(entry, type);
+  const record = Buffer.concat([
+    paxRecord('path', path),
+    ...(linkTo === undefined ? [] : [paxRecord('linkpath', linkTo)]),
+  ]);
+  const pax = { ...entry, path: 'pax', sizeBytes: record.length, linkTo: '' };
+  const short = { ...entry, path: path.endsWith('/') ? 'long/' : 'long' };
+  return Buffer.concat([header(pax, 'x'), record, tarPadding(record.length), header(short, type)]);
 };
 
 /** The padding after the content: an archive consists of blocks of 512 bytes. */
@@ -43,7 +51,10 @@ export const packTar = (entries: readonly SmallFile[]): Uint8Array =>
     endOfTar,
   ]);
 
-const header = ({ path, mode, sizeBytes = 0, uid = 0, mtimeMs = Date.now() }: TarEntry, type: '0' | 'x'): Buffer => {
+const header = (
+  { path, mode, sizeBytes = 0, uid = 0, mtimeMs = Date.now(), linkTo = '' }: TarEntry,
+  type: '0' | '2' | 'x',
+): Buffer => {
   const block = Buffer.alloc(512);
   const octal = (value: number, length: number): string => `${value.toString(8).padStart(length - 1, '0')}\0`;
   block.write(path, 0, 100);
@@ -54,6 +65,7 @@ const header = ({ path, mode, sizeBytes = 0, uid = 0, mtimeMs = Date.now() }: Ta
   block.write(octal(Math.max(0, Math.floor(mtimeMs / 1000)), 12), 136);
   block.write(' '.repeat(8), 148);
   block.write(path.endsWith('/') ? '5' : type, 156);
+  block.write(linkTo, 157, 100);
   block.write('ustar\0' + '00', 257);
   const sum = block.reduce((total, byte) => total + byte, 0);
   block.write(`${sum.toString(8).padStart(6, '0')}\0 `, 148);

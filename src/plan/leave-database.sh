@@ -7,11 +7,13 @@ patroni=/etc/patroni/config.yml environment=/etc/relais/database/patroni.env
 case $1 in
   hand-over)
     # Each node of MariaDB has all data already.
-    [ ! -e $patroni ] || ! systemctl --quiet is-active patroni.service || /usr/local/lib/relais/database hand-over
+    program=/usr/local/lib/relais/database-postgresql
+    [ -x $program ] || program=/usr/local/lib/relais/database
+    [ ! -e $patroni ] || ! systemctl --quiet is-active patroni.service || $program hand-over
     ;;
   end)
     # The program that looks after it first: it would start it again.
-    systemctl --quiet disable --now relais-database.service
+    for unit in /etc/systemd/system/relais-database*.service; do systemctl --quiet disable --now "${unit##*/}"; done
     for unit in patroni mariadb; do
       [ -n "$(systemctl list-unit-files --no-legend "$unit.service")" ] || continue
       systemctl --quiet disable "$unit.service"

@@ -9,7 +9,7 @@ import { authkeyPath, corosyncConfFile } from '../facts/corosync.ts';
 import { appliedFile, historyFolder, leftMark } from '../facts/last-apply.ts';
 import { attributeOf, elementOf, elementsOf } from '../formats/xml/element.ts';
 import { parseXml } from '../formats/xml/parse-xml.ts';
-import { engineOf } from '../subjects/database-engines.ts';
+import { enginesOf } from '../subjects/database-engines.ts';
 import { inventoryOf } from '../subjects/subject-list.ts';
 import type { Comparison, FoundCluster } from './compare.ts';
 import { corosyncMembers, type Member, ownership } from './corosync-members.ts';
@@ -125,7 +125,7 @@ const unreached = `it cannot be reached. Before you start its cluster again, typ
 
 /** They can't be withdrawn one by one: with MariaDB all machines have the same, and with PostgreSQL each has the key that signs them. */
 const keptKeys = (config: ClusterConfig): readonly string[] =>
-  engineOf(config) === undefined
+  enginesOf(config).length === 0
     ? []
     : [
         `it keeps keys with which a machine can read and change the database. To delete them, type there: rm -r /etc/relais/database`,
@@ -241,7 +241,13 @@ const endDatabase = (config: ClusterConfig, name: string): Change => ({
         title: 'stop the database for good, and keep its data',
       },
       action: { kind: 'run', commands: [withTimeout(script(leaveDatabase, 'end'), 600_000)] },
-      backupTargets: ['relais-database.service', 'patroni.service', 'mariadb.service'].map(unit),
+      backupTargets: [
+        'relais-database.service',
+        ...enginesOf(config)
+          .slice(1)
+          .map(({ watchUnit }) => watchUnit),
+        ...['patroni.service', 'mariadb.service'],
+      ].map(unit),
       origin: config.place,
     },
   ],

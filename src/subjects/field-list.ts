@@ -4,7 +4,7 @@ import type { ServiceConfig } from '../config/cluster-config.ts';
 import { described, isYes, yesOrNo } from '../config/schema/fields.ts';
 import type { Place } from '../diagnostic/diagnostic.ts';
 import { arbiterSchema } from './arbiter/arbiter-schema.ts';
-import { databaseConfigOf } from './database/database-config.ts';
+import { databaseConfigsOf } from './database/database-config.ts';
 import { databaseSchema } from './database/database-schema.ts';
 import { fencingSchema } from './fencing/fencing-schema.ts';
 import { jobsSchema } from './jobs/jobs-schema.ts';
@@ -56,8 +56,8 @@ export const makeDataAndWork = (
   { database, jobs, workers, valkey }: z.output<z.ZodObject<typeof dataAndWorkFields>>,
   service: Parameters<typeof jobConfigsOf>[1],
   placeOf: (...path: readonly string[]) => Place,
-): Pick<ServiceConfig, Exclude<keyof typeof dataAndWorkFields, 'sync'>> => ({
-  database: databaseConfigOf(database, () => placeOf('database')),
+): Pick<ServiceConfig, Exclude<keyof typeof dataAndWorkFields, 'sync' | 'database'> | 'databases'> => ({
+  databases: databaseConfigsOf(database, () => placeOf('database')),
   jobs: jobConfigsOf(jobs, service, (job) => placeOf('jobs', job)),
   workers: workerConfigsOf(workers, service, (worker) => placeOf('workers', worker)),
   valkey: isYes(valkey) ? placeOf('valkey') : undefined,

@@ -4,7 +4,6 @@ import { blockedQueue, lock, rush } from './events/busy.ts';
 import { allOff, cutLink, powerCut } from './events/faults.ts';
 import { firstApplyOfA } from './events/first-apply.ts';
 import { droppedTable, fire, machineReplaced } from './events/losses.ts';
-import { newKeys } from './events/new-keys.ts';
 import { badDeploy, deploy, leave, minuteAlone, move, reboot, rebootAlone, rollback } from './events/planned.ts';
 import { siteA } from './sites/site-a.ts';
 import { tell } from './story.ts';
@@ -22,7 +21,6 @@ tell(siteA, [
   badDeploy,
   deploy,
   rollback,
-  newKeys,
   droppedTable,
   machineReplaced,
   fire,

@@ -8,7 +8,8 @@ export interface Site {
   /** Of its cluster and its lab. */
   readonly name: string;
   readonly debian: DebianRelease;
-  readonly engine: Engine;
+  /** In the order of its file. Each has the table of a probe. */
+  readonly engines: readonly [Engine, ...Engine[]];
   /** The probes of each address for visitors. The first service is called `web`. */
   readonly services: readonly (readonly Probe[])[];
   readonly work: readonly WorkProbe[];

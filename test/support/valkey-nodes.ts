@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { execa } from 'execa';
 import { needPackage } from '../../src/extras/lab/choose-engine.ts';
-import { copyOptions } from '../../src/subjects/valkey/valkey.ts';
+import { copyOptions } from '../../src/subjects/valkey/link.ts';
 import { putProgram } from './put-program.ts';
 
 const subjects = path.join(import.meta.dirname, '../../src/subjects');

@@ -121,7 +121,7 @@ export const lookAndPredict = async (
 const predictWorkImpact = async (
   work: PlannedWork,
   config: ClusterConfig,
-  { viewOf: node = '', database }: ClusterStatus,
+  { viewOf: node = '', database, secondDatabase }: ClusterStatus,
   hosts: ReadonlyMap<string, Host>,
   { signal, env }: ActionContext,
 ): Promise<{ readonly impact: Impact; readonly diagnostics: readonly Diagnostic[] }> => {
@@ -135,7 +135,7 @@ const predictWorkImpact = async (
     drilledGaps(config, env),
   ]);
   const impact = impactOfWork({ config, before, after, predicted, drilled });
-  return { impact: withDatabaseMove(impact, work, config, database?.writesOn), diagnostics };
+  return { impact: withDatabaseMove(impact, work, config, { database, secondDatabase }), diagnostics };
 };
 
 /** Refuses work that would stop a service permanently: for that, the admin removes it from the file. */

@@ -5,7 +5,7 @@ import { addressId } from '../../config/address-id.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { PlannedWork } from '../../plan/impact/planned-work.ts';
 import { runStep } from '../../progress/run-step.ts';
-import { databaseProgram } from '../../subjects/database/database-fact.ts';
+import { enginesOf } from '../../subjects/database-engines.ts';
 import type { ClusterStatus, Verdict } from '../../work/status/cluster-status.ts';
 import type { ActionContext } from '../action-context.ts';
 import { inDowntime } from './downtime.ts';
@@ -97,10 +97,11 @@ const carryOut = async (work: PlannedWork, on: WorkContext, context: ActionConte
 
 /** One that has its own idea of who leads must not act either while Pacemaker does not. */
 const pauseDatabases = async (mode: 'on' | 'off', { config, hosts }: WorkContext): Promise<void> => {
-  if (config.services.every(({ database }) => database === undefined)) return;
   const verb = mode === 'on' ? 'pause' : 'resume';
-  const tell = script('[ ! -x "$1" ] || exec "$@"', databaseProgram, verb);
-  await Promise.all([...hosts.values()].map((host) => host.run(tell)));
+  for (const { program } of enginesOf(config)) {
+    const tell = script('[ ! -x "$1" ] || exec "$@"', program, verb);
+    await Promise.all([...hosts.values()].map((host) => host.run(tell)));
+  }
 };
 
 /** Upper limit: services that first wait for their files take longer, see hand-over.pl. */

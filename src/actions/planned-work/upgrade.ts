@@ -7,7 +7,7 @@ import { HostError } from '../../hosts/host.ts';
 import type { Effect } from '../../plan/impact/impact.ts';
 import { onceItLasts, stream } from '../../progress/progress.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
-import { engineOf } from '../../subjects/database-engines.ts';
+import { enginesOf } from '../../subjects/database-engines.ts';
 import { unitsInCluster } from '../../subjects/updates/updates.ts';
 import type { ClusterStatus, Verdict } from '../../work/status/cluster-status.ts';
 import { obstaclesTo } from '../../work/status/take-away.ts';
@@ -109,7 +109,7 @@ const upgradables = async (
   { services }: ClusterStatus,
   { signal }: ActionContext,
 ): Promise<readonly Upgradable[]> => {
-  const units = [...unitsInCluster(config), ...databaseUnit(config)];
+  const units = [...unitsInCluster(config), ...databaseUnits(config)];
   const found = await Promise.all(
     config.nodes.map(({ name }) => lookForUpgrades(hostOf({ hosts }, name), units, signal)),
   );
@@ -125,8 +125,9 @@ const upgradables = async (
     );
 };
 
-/** The unit that runs the database server. */
-const databaseUnit = (config: ClusterConfig): readonly string[] => engineOf(config)?.units.slice(0, 1) ?? [];
+/** The units that run the database servers. */
+const databaseUnits = (config: ClusterConfig): readonly string[] =>
+  enginesOf(config).flatMap(({ units }) => units.slice(0, 1));
 
 /** Requires all nodes to be online, except one that an earlier upgrade left in standby. */
 const checkCluster = (
@@ -257,7 +258,7 @@ const upgradeNode = async (
   if (found.packages.length > 0) await upgradePackages(host, found, on);
   context.signal.throwIfAborted();
   // Before the next question: the libraries that it still uses would ask for a reboot.
-  for (const unit of databaseUnit(on.config)) await mustRun(host, restartOutdated(unit));
+  for (const unit of databaseUnits(on.config)) await mustRun(host, restartOutdated(unit));
   const isRebooted = await askReboot(host);
   if (isRebooted) await rebootNode(node, on, context);
   else {

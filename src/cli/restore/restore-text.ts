@@ -5,11 +5,11 @@ import { visible } from '../../diagnostic/text-width.ts';
 import { variablesFor } from '../../extras/restore/admin-folder.ts';
 import type { Prepared } from '../../extras/restore/prepare-restore.ts';
 import { isRehearsal } from '../../extras/restore/rehearsal.ts';
-import { type Found, restoreHome } from '../../extras/restore/restore-program.ts';
+import { type Found, restoreHome, sizeOfDatabases } from '../../extras/restore/restore-program.ts';
 import type { PreparedServer } from '../../extras/restore/single-server.ts';
 import { sizeText } from '../../extras/twin/describe-server.ts';
 import { sameIp } from '../../net/ip.ts';
-import { engines } from '../../subjects/database-engines.ts';
+import { enginesNamed } from '../../subjects/database-engines.ts';
 import { elapsed } from '../phrases.ts';
 
 export const whatComesBack = (prepared: Prepared): string => {
@@ -78,12 +78,17 @@ const momentRows = (
   { store }: Prepared['access'],
   { begun }: Prepared['machines'][0],
 ): readonly string[] => {
-  const { files, database, about } = found;
-  const engine = engines.find(({ name }) => name === about.settings.engine)?.title;
+  const { files, database, secondDatabase, about } = found;
+  const databases = enginesNamed([about.settings.engine, about.settings.secondEngine]).map(({ title }, at) => {
+    const each = [database, secondDatabase][at];
+    return each
+      ? `as of ${each.time}: ${title}, ${sizeText(each.bytes)}`
+      : `${title} begins EMPTY: the store never got a backup of it`;
+  });
   return [
     '',
     `${about.settings.cluster}, from ${store.name}${begun === undefined ? '' : ' (continues an earlier run)'}`,
-    ...(database === null ? [] : [row('database', `as of ${database.time}: ${engine}, ${sizeText(database.bytes)}`)]),
+    ...databases.map((text) => row('database', text)),
     row('files', `as of ${files.time}: ${about.count.toLocaleString('en')} files, ${sizeText(about.bytes)}`),
     ...Object.keys(about.emptied).map((folder) => row('', `${folder} was empty then: its last files come back`)),
     row('missing', whatIsMissing(found)),
@@ -98,18 +103,18 @@ const lastRows = (found: Found): readonly string[] => [
 
 const lines = (texts: readonly string[]): string => texts.map((text) => `${visible(text)}\n`).join('');
 
-const whatIsMissing = ({ database, files, passed }: Found): string => {
+const whatIsMissing = ({ database, secondDatabase, files, passed }: Found): string => {
   if (typeof database?.to === 'number') return 'all that was entered later; without --to, the newest state comes back';
   if (passed.length > 0) return 'all that was entered later';
   // Each is sent at least every 10 minutes.
-  if (database !== null && Math.abs(database.at - files.at) > 900)
-    return `all that was entered later; the ${database.at < files.at ? 'database was' : 'files were'} not sent for a long time`;
+  const apart = [database, secondDatabase].find((each) => each && Math.abs(each.at - files.at) > 900);
+  if (apart)
+    return `all that was entered later; the ${apart.at < files.at ? 'database was' : 'files were'} not sent for a long time`;
   return 'all that was entered later; changes were sent every 20 seconds';
 };
 
 /** Packages and the first apply, and the way of the data to both nodes: see docs/measured.md. */
-const minutesFor = ({ database, about }: Found): number =>
-  4 + Math.round(((database?.bytes ?? 0) + about.bytes) / 1.5e9);
+const minutesFor = (found: Found): number => 4 + Math.round((sizeOfDatabases(found) + found.about.bytes) / 1.5e9);
 
 export const whatIsLeft = (prepared: Prepared, elapsedMs: number): string => {
   const { config, found, file, access } = prepared;

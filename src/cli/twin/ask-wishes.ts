@@ -4,7 +4,7 @@ import { faultsOfParts } from '../../config/new-file.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { whyKeepsAddress } from '../../extras/twin/exchange-address.ts';
 import type { Machines } from '../../extras/twin/open-machines.ts';
-import { databaseOf } from '../../extras/twin/twin-file.ts';
+import { databasesOf } from '../../extras/twin/twin-file.ts';
 import type { CliContext } from '../cli-context.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 
@@ -94,7 +94,7 @@ export const askWishes = async (
   const addresses = way === 'present' ? { address: withPrefix(present), own: chosen } : { address: withPrefix(chosen) };
   if (arbiter !== undefined || !cliContext.interactive) return { ...addresses, arbiter };
   const why =
-    databaseOf(first.server) === undefined
+    databasesOf(first.server).length === 0
       ? 'It decides which machine continues when the two lose their connection. Leave empty if there is none'
       : 'The database needs its vote. Any small one will do, and it keeps no data';
   const third = await ask(`Address of a third Debian machine. ${why}`, (given) =>

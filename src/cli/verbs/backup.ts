@@ -58,6 +58,12 @@ export const backup: Verb = (program, cliContext) => {
     )
     .addOption(new Option('--before-drop', 'as it was just before its last DROP or TRUNCATE').conflicts(['from', 'to']))
     .option('--as <database>', 'restore into a new database of this name, and replace nothing')
+    .addOption(
+      new Option(
+        '--engine <name>',
+        'with both servers: the one that is meant; default: the one that has the database',
+      ).choices(['mariadb', 'postgresql']),
+    )
     .option('-y, --yes', 'do not ask')
     .option(...server)
     .addOption(output())

@@ -53,10 +53,11 @@ export const restart: Verb = (program, cliContext) => {
     .action(async (named: string, { file }: { readonly file: string }) => {
       const config = await (await import('../load-config.ts')).loadConfig(file, cliContext);
       if (config === undefined) return;
+      const { actionContext } = await import('../prepare-plan.ts');
       const { restartStack } = await import('../../actions/containers.ts');
       const begin = (stack: string, node: string): void =>
         cliContext.err(`Restarting the containers of ${stack} on ${node} …\n`);
-      const faults = await restartStack(config, named, cliContext, begin);
+      const faults = await restartStack(config, named, actionContext(cliContext, 'auto'), begin);
       if (faults.length > 0) return await fail(faults, cliContext);
       cliContext.err('They answer again.\n');
     });

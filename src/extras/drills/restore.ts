@@ -5,6 +5,7 @@ import { addressId } from '../../config/address-id.ts';
 import { serverId, serverOf } from '../../config/servers.ts';
 import { HostError } from '../../hosts/host.ts';
 import { StepFailed } from '../../progress/run-step.ts';
+import { databasesIn } from '../../subjects/database-engines.ts';
 import type { Restored } from '../../work/drill-result.ts';
 import { forgetFailure } from '../../work/forget-failure.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
@@ -117,8 +118,10 @@ export const notAsBefore = (before: ClusterStatus, now: ClusterStatus): readonly
 /** A node is online long before its database has caught up, and can't take over until then. */
 const databasesBehind = (before: ClusterStatus, now: ClusterStatus): readonly string[] => {
   const isCurrent = (state = 'unknown'): boolean => state === 'ready' || state === 'standby';
-  return (before.database?.nodes ?? []).flatMap(({ node, state: was }) => {
-    const state = now.database?.nodes.find((one) => one.node === node)?.state;
-    return isCurrent(was) && !isCurrent(state) ? [`the database on ${node} is ${state ?? 'unknown'}`] : [];
-  });
+  return databasesIn(before).flatMap(({ nodes }, at) =>
+    nodes.flatMap(({ node, state: was }) => {
+      const state = databasesIn(now)[at]?.nodes.find((one) => one.node === node)?.state;
+      return isCurrent(was) && !isCurrent(state) ? [`the database on ${node} is ${state ?? 'unknown'}`] : [];
+    }),
+  );
 };

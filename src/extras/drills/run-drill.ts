@@ -49,7 +49,8 @@ export type DrillOutcome =
 
 const shortestWaitMs = 60_000;
 /** A database may need a full copy after the fault. */
-const restoreLimitOf = ({ database }: DrillContext['service']): number => (database === undefined ? 180_000 : 600_000);
+const restoreLimitOf = ({ databases }: DrillContext['service']): number =>
+  databases === undefined ? 180_000 : 600_000;
 const everyMs = 10;
 
 export const runDrill = (options: DrillOptions): AsyncGenerator<Progress, DrillOutcome, void> =>

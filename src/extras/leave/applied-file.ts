@@ -10,7 +10,10 @@ import { standaloneParts } from '../../subjects/subject-list.ts';
 export const readApplied = (config: ClusterConfig, text = ''): ClusterConfig => {
   if (text === '') return config;
   const read = readConfig(text, config.file);
-  return read.config ?? read.faulty ?? config;
+  const applied = read.config ?? read.faulty ?? config;
+  // The text does not have the compose files of its sites.
+  const backends = applied.backends.map((each) => config.backends.find(({ name }) => name === each.name) ?? each);
+  return { ...applied, backends };
 };
 
 export const checkApplied = (config: ClusterConfig, applied: ClusterConfig): readonly Diagnostic[] => {

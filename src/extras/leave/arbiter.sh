@@ -7,7 +7,7 @@ for unit in "relais-garbd-$cluster.service" "relais-etcd-$cluster.service"; do
   systemctl stop "$unit"
   rm -f "/etc/systemd/system/$unit"
 done
-rm -rf "/etc/relais/database/$cluster" "/var/lib/relais-garbd/$cluster" \
+rm -rf "/etc/relais/database/$cluster" "/etc/relais/database/$cluster"+* "/var/lib/relais-garbd/$cluster" \
   "/var/lib/private/relais-garbd/$cluster" "/var/lib/relais-etcd/$cluster" \
   "/etc/corosync/qnetd/nssdb/cluster-$cluster.crt"
 systemctl daemon-reload

@@ -2,7 +2,7 @@
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { arbiterHost } from '../../config/cluster-config.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
-import { engineOf } from '../../subjects/database-engines.ts';
+import { enginesOf } from '../../subjects/database-engines.ts';
 import { standaloneParts } from '../../subjects/subject-list.ts';
 import type { LeavePlan } from './plan-leave.ts';
 
@@ -55,8 +55,8 @@ const endLines = ({ others, unmanaged, packages, copies }: LeavePlan, config: Cl
 };
 
 const moveText = (config: ClusterConfig): string => {
-  const engine = engineOf(config);
-  return engine?.handOverMs === undefined
+  const engine = enginesOf(config).find(({ handOverMs }) => handOverMs !== undefined);
+  return engine === undefined
     ? 'some hundredths of a second if the address has to move'
     : `a wait of some seconds if ${engine.title} has to move`;
 };

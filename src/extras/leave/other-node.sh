@@ -4,7 +4,9 @@ for unit; do
   rm -f "/etc/systemd/system/$unit.d"/relais*.conf
 done
 systemctl daemon-reload
-systemctl --quiet disable --now relais-database.service 2>/dev/null
+for unit in /etc/systemd/system/relais-database*.service; do
+  systemctl --quiet disable --now "${unit##*/}" 2>/dev/null
+done
 for unit; do
   [ -n "$(systemctl list-unit-files --no-legend "$unit")" ] || continue
   systemctl --quiet disable "$unit"

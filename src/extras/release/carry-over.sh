@@ -8,11 +8,13 @@ save_settings() {
   # systemd of the next release does not read this file.
   ! grep -qsE '^[[:space:]]*[^#;[:space:]]' /etc/sysctl.conf || cp /etc/sysctl.conf /etc/sysctl.d/99-sysctl-kept.conf
   [ "$role" = node ] || return 0
-  case $engine in
-    mariadb) keep_collation; close_mariadb ;;
-    # The package would make an empty server next to the one with the data.
-    postgresql) mkdir -p "${no_main_cluster%/*}"; echo 'create_main_cluster = false' >"$no_main_cluster" ;;
-  esac
+  for engine in $engines; do
+    case $engine in
+      mariadb) keep_collation; close_mariadb ;;
+      # The package would make an empty server next to the one with the data.
+      postgresql) mkdir -p "${no_main_cluster%/*}"; echo 'create_main_cluster = false' >"$no_main_cluster" ;;
+    esac
+  done
 }
 
 save_php() {

@@ -8,7 +8,7 @@ import { fault } from '../../diagnostic/diagnostic.ts';
 import type { ReleaseStep } from '../../facts/releases.ts';
 import type { Host } from '../../hosts/host.ts';
 import { StepFailed } from '../../progress/run-step.ts';
-import { engineOf } from '../../subjects/database-engines.ts';
+import { usedEngine } from '../../subjects/database-engines.ts';
 import { fencingPackages } from '../../subjects/fencing/fencing-elements.ts';
 import { type NextSources, nextSources } from './apt-sources.ts';
 
@@ -73,7 +73,7 @@ export const packageChanges = (lines: Lines, config: ClusterConfig | undefined, 
   const php = installed.filter((name) =>
     `${name}-`.replace(/^libapache2-mod-|^lib/, '').startsWith(`php${step.php[0]}-`),
   );
-  const hasPatroni = config !== undefined && engineOf(config)?.name === 'postgresql';
+  const hasPatroni = config !== undefined && usedEngine(config, 'postgresql') !== undefined;
   const kept = installed.filter(
     (name) => hasPatroni && /^postgresql-/.test(name) && name.split('-').includes(step.postgresql[0]),
   );

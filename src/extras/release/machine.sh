@@ -6,7 +6,7 @@
 #   join       the cluster may start again
 #   end        removes what was only needed for the upgrade, and prints the new versions of changed configuration files
 #
-# Above this text are the versions, such as $debian and $new_debian, $engine, $role (node or arbiter),
+# Above this text are the versions, such as $debian and $new_debian, $engines, $role (node or arbiter),
 # $held (units that must not run half upgraded), and the functions of own-settings.sh and carry-over.sh.
 home=/var/lib/relais/release
 next=/var/cache/relais-release

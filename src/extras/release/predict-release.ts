@@ -14,7 +14,7 @@ import { type Host, HostError } from '../../hosts/host.ts';
 import { isEmpty } from '../../plan/plan.ts';
 import { onceItLasts, stream } from '../../progress/progress.ts';
 import { StepFailed } from '../../progress/run-step.ts';
-import { engineOf } from '../../subjects/database-engines.ts';
+import { usedEngine } from '../../subjects/database-engines.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 import { whyUnhealthy } from '../../work/status/take-away.ts';
 import { judgeMachine } from './judge-machine.ts';
@@ -125,7 +125,7 @@ const lookAtAll = async (
   return {
     machines: [...begun, ...looked],
     hasDatabaseStep:
-      engineOf(config)?.name === 'postgresql' &&
+      usedEngine(config, 'postgresql') !== undefined &&
       nodes.some(({ postgresql, isDatabaseUnderWay }) => isDatabaseUnderWay || postgresql === release.postgresql[0]),
     isFirstRun,
     diagnostics: [

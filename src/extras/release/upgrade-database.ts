@@ -8,13 +8,13 @@ import { hostOf } from '../../actions/planned-work/work-step.ts';
 import { command, withTimeout } from '../../command/command.ts';
 import { isFault } from '../../diagnostic/diagnostic.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
-import { databaseProgram } from '../../subjects/database/database-fact.ts';
+import { databasesIn, usedEngine } from '../../subjects/database-engines.ts';
 import { notSound, runStepOfStage, type Stage, stateOf, untilSound } from './release-work.ts';
 
 /** Does nothing where the file has `backups: no`. @throws StepFailed when it fails */
 export const backUp = async ({ config, context, report }: Stage): Promise<void> => {
   const backedUp = backedUpIn(config);
-  if (backedUp.database === undefined) return;
+  if (backedUp.databases.length === 0) return;
   await runStep(report, { id: 'backup', title: 'make a backup of the database' }, async () => {
     const made = await backUpNow(backedUp, context, () => {});
     const [first] = made.diagnostics.filter(isFault);
@@ -56,7 +56,8 @@ export const upgradeDatabase = (stage: Stage): Promise<void> =>
   });
 
 const run = (stage: Stage, node: string, verb: string, title: string, message: string): Promise<string> => {
-  const asked = withTimeout(command(databaseProgram, verb, stage.release.postgresql[1]), 48 * 3_600_000);
+  const program = usedEngine(stage.config, 'postgresql')?.program ?? 'false';
+  const asked = withTimeout(command(program, verb, stage.release.postgresql[1]), 48 * 3_600_000);
   return runStepOfStage(stage, hostOf(stage, node), title, asked, { code: 'release/database-failed', message });
 };
 
@@ -66,7 +67,7 @@ const switchLeader = async (begun: string | undefined, stage: Stage): Promise<st
   const [old, version] = release.postgresql;
   // An earlier run may have stopped the other nodes. They catch up first, so that each is a way back.
   if (begun !== undefined) await goBack(begun, stage);
-  const leader = (await untilSound(stage)).database?.writesOn;
+  const leader = databasesIn(await untilSound(stage)).find(({ engine }) => engine === 'postgresql')?.writesOn;
   if (leader === undefined) throw new StepFailed(notSound('No node accepts writes.', again));
   const others = config.nodes.map(({ name }) => name).filter((name) => name !== leader);
   const stays = `PostgreSQL ${old} keeps running, with all data.`;

@@ -13,8 +13,8 @@ import { fault, note } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
-import { databaseState } from '../../subjects/database/database-fact.ts';
-import { engineOf } from '../../subjects/database-engines.ts';
+import { databaseState, secondDatabaseState } from '../../subjects/database/database-fact.ts';
+import { databasesIn, enginesOf, type UsedEngine } from '../../subjects/database-engines.ts';
 import { unitsOf } from '../../subjects/subject-list.ts';
 import { ownSettings } from './look-at-machine.ts';
 import { notSound, runStepOfStage, type Stage, stateOf, untilSound } from './release-work.ts';
@@ -27,19 +27,20 @@ const body = [
 ].join('\n');
 
 const onMachine = ({ config, release }: Stage, { name }: Host, verb: 'begin' | 'follow' | 'join' | 'end'): Command => {
-  const engine = engineOf(config);
+  const used = enginesOf(config);
   const role = name === arbiterHost ? 'arbiter' : 'node';
   // The arbiter's own units keep voting. Those of the packages must not start next to them.
   const held =
     role === 'arbiter'
-      ? (engine?.units.slice(1) ?? [])
-      : [
-          ...unitsOf(config, 'serves'),
-          ...(engine === undefined ? [] : ['relais-database.service', ...engine.units.slice(0, 1)]),
-        ];
+      ? used.flatMap(({ units }) => units.slice(1))
+      : [...unitsOf(config, 'serves'), ...used.flatMap(({ watchUnit, units }) => [watchUnit, ...units.slice(0, 1)])];
   const values = [
     ...Object.entries(release).flatMap(([key, [from, to]]) => [`${key}=${from}`, `new_${key}=${to}`]),
-    ...[`engine=${engine?.name ?? ''}`, `role=${role}`, `held=${quote(held.join(' '))}`],
+    ...[
+      `engines=${quote(used.map((engine) => engine.name).join(' '))}`,
+      `role=${role}`,
+      `held=${quote(held.join(' '))}`,
+    ],
   ];
   const text = `${values.join('\n')}\n${body}`;
   return withTimeout(script(text, verb, ...(verb === 'begin' ? [text] : [])), 6 * 3_600_000);
@@ -108,7 +109,7 @@ export const upgradeNode = (node: string, stage: Stage): Promise<void> =>
     }
     await installAndBoot(host, config.nodes.find(({ name }) => name === node)?.address ?? '', stage);
     if ((await stateOf(host)).underWay?.phase === 'trial') {
-      await untilDatabaseIsThere(host, stage);
+      for (const engine of enginesOf(config)) await untilDatabaseIsThere(engine, host, stage);
       await tryPages(node, stage);
     }
     await run(stage, host, 'join', `start the cluster on ${node}`);
@@ -119,8 +120,9 @@ export const upgradeNode = (node: string, stage: Stage): Promise<void> =>
 
 /** The last look before a node is stopped: all others are healthy, and have all services. */
 const mustBeSpare = async (node: string, stage: Stage): Promise<void> => {
-  const { services, database } = await untilSound(stage, [node]);
-  if (services.some(({ carriers }) => carriers.includes(node)) || database?.writesOn === node)
+  const status = await untilSound(stage, [node]);
+  const writes = databasesIn(status).some(({ writesOn }) => writesOn === node);
+  if (status.services.some(({ carriers }) => carriers.includes(node)) || writes)
     throw new StepFailed(notSound(`${node} still has visitors.`, stage.again));
 };
 
@@ -138,13 +140,12 @@ const acceptNewDonor = script(
 /** After a start, without a copy under way. */
 const patienceMs = 300_000;
 
-const untilDatabaseIsThere = async (host: Host, stage: Stage): Promise<void> => {
-  const engine = engineOf(stage.config);
-  if (engine === undefined) return;
-  const id = `${host.name}/database`;
+const untilDatabaseIsThere = async (engine: UsedEngine, host: Host, stage: Stage): Promise<void> => {
+  const id = `${host.name}/database${engine.suffix ?? ''}`;
+  const fact = engine.suffix === undefined ? databaseState : secondDatabaseState;
   await runStep(stage.report, { id, title: `wait until ${engine.title} on ${host.name} has all data` }, async () => {
     for (let sinceMs = performance.now(); ; await pause(2000, undefined, { signal: stage.context.signal })) {
-      const { state = 'starting' } = databaseState.read(await host.run(databaseState.ask)) ?? {};
+      const { state = 'starting' } = fact.read(await host.run(fact.ask)) ?? {};
       if (state === 'ready' || state === 'standby') return;
       stage.report({ kind: 'line', id, text: `it is ${state}` });
       if (state === 'copying' || state === 'behind') sinceMs = performance.now();

@@ -29,7 +29,7 @@ for unit in "relais-garbd-$cluster.service" "relais-etcd-$cluster.service"; do
   systemctl reset-failed "$unit" 2>/dev/null || :
   mv "/etc/systemd/system/$unit" "$kept/"
 done
-for path in "/etc/relais/database/$cluster" "/var/lib/relais-garbd/$cluster" \
+for path in "/etc/relais/database/$cluster" "/etc/relais/database/$cluster"+* "/var/lib/relais-garbd/$cluster" \
   "/var/lib/private/relais-garbd/$cluster" "/var/lib/relais-etcd/$cluster"; do
   [ -e "$path" ] || [ -L "$path" ] || continue
   mkdir -p "$kept${path%/*}"

@@ -69,6 +69,7 @@ const fill = async (
   const chosen = {
     files: found.files,
     database: found.database,
+    secondDatabase: found.secondDatabase,
     run: prepared.run,
     machines: machines.map((each) => each.name),
   };
@@ -98,7 +99,7 @@ const fill = async (
 /** It gets the database, and the address follows that. */
 const servingFirst = ({ machines, config }: Prepared): string =>
   machines.find(({ begun }) => begun?.done.includes('database'))?.name ??
-  config.services.find(({ database }) => database !== undefined)?.prefer ??
+  config.services.find(({ databases }) => databases !== undefined)?.prefer ??
   machines[0].name;
 
 const packagesIn = (elements: readonly Element[]): readonly string[] =>

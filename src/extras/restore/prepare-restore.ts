@@ -15,7 +15,15 @@ import type { NewFile } from './new-file.ts';
 import { addressesOf, lookAtMachines, type NewMachine, type Opened, whyNotNew } from './new-machines.ts';
 import { answersHere, askArbiter, placesToAsk, stillAnswers, stillWorks } from './old-machines.ts';
 import { rehearsalPrefix, whyOtherRun } from './rehearsal.ts';
-import { type Access, type Found, type Inspected, inspectedSchema, lastLineOf, order } from './restore-program.ts';
+import {
+  type Access,
+  type Found,
+  type Inspected,
+  inspectedSchema,
+  lastLineOf,
+  order,
+  sizeOfDatabases,
+} from './restore-program.ts';
 import { isSingleServer, type PreparedServer } from './single-server.ts';
 import { runStep, together, type Watched } from './steps.ts';
 
@@ -140,17 +148,17 @@ const whyUnfit = (machines: readonly NewMachine[], { about }: Found): readonly D
 type Seen = Inspected & Pick<NewMachine, 'name' | 'begun'>;
 
 const inspect = async (machine: NewMachine, found: Found, old: readonly unknown[], watched: Watched): Promise<Seen> => {
-  const { folders, engine } = found.about.settings;
+  const { folders, engine, secondEngine } = found.about.settings;
   const places = ['/var/lib/mysql', '/var/lib/postgresql'];
-  const asked = order('inspect', { folders, engine, old, places });
+  const asked = order('inspect', { folders, engine, secondEngine, old, places });
   const printed = await runStep(machine.host, 'look for data, and for the old machines', [asked], watched);
   return { ...inspectedSchema.parse(lastLineOf(printed)), name: machine.name, begun: machine.begun };
 };
 
-const whyNoRoom = ({ name, begun, filled, databases, free }: Seen, { about, database }: Found): Diagnostic[] => {
+const whyNoRoom = ({ name, begun, filled, databases, free }: Seen, found: Found): Diagnostic[] => {
   const data = [...databases, ...filled];
   // With room for the packages, and for the first nightly backup.
-  const needed = about.bytes + 1.3 * (database?.bytes ?? 0) + 2e9;
+  const needed = found.about.bytes + 1.3 * sizeOfDatabases(found) + 2e9;
   if (data.length > 0)
     return [
       fault('restore/has-data', {

@@ -36,7 +36,7 @@ export const sendProgram = (access: Access): readonly Command[] => [
 export const removeProgram: Command = command('rm', '-rf', folder);
 
 /** Afterwards the machine is a node like any other, on which no restore continues. */
-export const endRestore: Command = script('cd "$1" && rm -rf state.json opened.json log', restoreHome);
+export const endRestore: Command = script('cd "$1" && rm -rf state.json opened*.json log log-*', restoreHome);
 
 export const installPackages = (names: readonly string[]): Command =>
   withTimeout(script(installScript, ...names), installTimeoutMs);
@@ -80,9 +80,13 @@ export const packContent = (link: string) => ({
 /** Seconds since 1970, and the same as the new machine shows it. */
 const moment = { id: z.string(), at: z.number(), time: z.string() };
 
+const database = z.looseObject({ ...moment, to: z.number().nullable(), bytes: z.number() }).nullable();
+
 export const foundSchema = z.object({
   files: z.looseObject({ ...moment, site: z.string() }),
-  database: z.looseObject({ ...moment, to: z.number().nullable(), bytes: z.number() }).nullable(),
+  database,
+  /** Null if the old machines had one, and never sent a backup of it. */
+  secondDatabase: database.optional(),
   /** Newer snapshots that can't be used. */
   passed: z.array(z.object({ kind: z.string(), time: z.string(), why: z.string() })),
   about: z.object({
@@ -94,6 +98,7 @@ export const foundSchema = z.object({
       addresses: z.array(z.string()),
       folders: z.array(z.object({ path: z.string(), kind: z.string() })),
       engine: z.string().optional(),
+      secondEngine: z.string().optional(),
       keepDays: z.number(),
     }),
     /** Those of the machine itself. */
@@ -115,6 +120,10 @@ export const foundSchema = z.object({
 });
 
 export type Found = z.output<typeof foundSchema>;
+
+/** Bytes. */
+export const sizeOfDatabases = ({ database, secondDatabase }: Found): number =>
+  (database?.bytes ?? 0) + (secondDatabase?.bytes ?? 0);
 
 export const inspectedSchema = z.object({
   /** Folders of the backup that have files here. */

@@ -37,9 +37,12 @@ export const bringServerBack = async (
   watched: Watched,
 ): Promise<readonly Diagnostic[]> => {
   const { host, name } = machine;
-  const { files, database, about } = found;
+  const { files, database, secondDatabase, about } = found;
   const step = (title: string, ...commands: Parameters<typeof runStep>[2]) => runStep(host, title, commands, watched);
-  await step('fetch the settings of the old machine', order('begin', { files, database, run, machines: [name] }));
+  await step(
+    'fetch the settings of the old machine',
+    order('begin', { files, database, secondDatabase, run, machines: [name] }),
+  );
   const rehearses = isRehearsal(run);
   if (rehearses) await step('switch cron off', stopCron);
   const wanted = await bringPackages(

@@ -1,10 +1,10 @@
 /** Reads how a single server is backed up, so that `relais backup` can work on it without a relais.yaml. */
 
 import type { ActionEnvironment } from '../../actions/action-context.ts';
-import type { BackedUp } from '../../actions/backed-up.ts';
+import { type BackedUp, databasesWith } from '../../actions/backed-up.ts';
 import { hostFault, loginTo, type Machine, openHosts } from '../../actions/open-hosts.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
-import { engines } from '../../subjects/database-engines.ts';
+import { enginesNamed } from '../../subjects/database-engines.ts';
 import { judgeSender, readSettings } from '../../subjects/offsite/single-server/settings.ts';
 
 export const nodeAt = async (destination: string, context: ActionEnvironment): Promise<Machine> => ({
@@ -22,11 +22,11 @@ export const backedUpOn = async (destination: string, context: ActionEnvironment
   if (host === undefined || settings === undefined) return notStarted(destination);
   if (settings.addresses.length > 0) return isNode(destination);
   const { store, backupsFolder: folder } = settings;
-  const engine = engines.find(({ name }) => name === settings.engine);
-  const found = await judgeSender(host, store, engine);
+  const engines = enginesNamed([settings.engine, settings.secondEngine]);
+  const found = await judgeSender(host, store, engines);
   return {
     ...{ title: destination, nodes, store },
-    database: engine === undefined || folder === undefined ? undefined : { engine, folder },
+    databases: databasesWith(engines, folder),
     notes: found.map((each) => ({
       ...each,
       remedy: each.remedy.replaceAll(/relais backup \w+/g, `$& --server ${destination}`),

@@ -2,16 +2,15 @@
 
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
 import { printableLine } from '../../hosts/printable.ts';
-import type { Engine } from '../../subjects/database/engine.ts';
-import { engines } from '../../subjects/database-engines.ts';
+import { engines, enginesNamed, type UsedEngine } from '../../subjects/database-engines.ts';
 import type { SentFolder } from '../../subjects/offsite/node-files.ts';
 import { type Sender, senderOf, type Wishes } from '../../subjects/offsite/single-server/sender.ts';
 import { movedFolders } from '../twin/moved-folders.ts';
 import type { RunningServer } from '../twin/server.ts';
-import { databaseOf } from '../twin/twin-file.ts';
+import { databasesOf } from '../twin/twin-file.ts';
 
 export interface BackupsPlan extends Sender {
-  readonly engine: Engine | undefined;
+  readonly engines: readonly UsedEngine[];
   readonly folders: readonly SentFolder[];
   /** The size of the folders that were looked at. */
   readonly bytes: number;
@@ -23,8 +22,8 @@ export interface BackupsPlan extends Sender {
 const usualFolders = ['/opt', '/srv', '/usr/local', '/var/lib/php/sessions', '/var/www'];
 
 export const planBackups = (server: RunningServer, wishes: Wishes): BackupsPlan => {
-  const database = databaseOf(server);
-  const engine = engines.find(({ name }) => name === database?.engine);
+  const servers = databasesOf(server);
+  const used = enginesNamed(servers.map(({ engine }) => engine));
   const { synced, copied } = movedFolders(server);
   const found = [...synced, ...copied];
   const all = [...new Set([...usualFolders, ...found.map(({ path }) => path)])].toSorted();
@@ -34,9 +33,9 @@ export const planBackups = (server: RunningServer, wishes: Wishes): BackupsPlan 
     ...wishes.also.filter((path) => !outermost.includes(path)).map((path): SentFolder => ({ path, kind: 'also' })),
   ];
   return {
-    ...{ engine, folders, bytes: found.reduce((sum, { bytes }) => sum + bytes, 0) },
-    ...senderOf(server.machine.name, wishes, folders, engine),
-    warnings: server.databases.filter((each) => each !== database).flatMap(leftOut),
+    ...{ engines: used, folders, bytes: found.reduce((sum, { bytes }) => sum + bytes, 0) },
+    ...senderOf(server.machine.name, wishes, folders, used),
+    warnings: server.databases.filter((each) => !servers.includes(each)).flatMap(leftOut),
   };
 };
 
@@ -49,5 +48,5 @@ const leftOut = ({ engine, version, isRunning, databases }: RunningServer['datab
   if (isKnown && databases.length === 0)
     return say('it has no database yet', 'Run this command again when it has one.');
   const dump = 'If they are more than a cache, let a cron job write a dump into /srv.';
-  return isRunning ? say('relais takes one MariaDB or PostgreSQL', dump) : [];
+  return isRunning ? say('relais takes one MariaDB and one PostgreSQL', dump) : [];
 };

@@ -19,7 +19,7 @@ export const startBackups = (
 /** Each step can be repeated. */
 export const runStart = (
   host: Host,
-  { engine, packages, files }: BackupsPlan,
+  { engines, packages, files }: BackupsPlan,
   { report, signal }: { readonly report: Report; readonly signal: AbortSignal },
 ): Promise<readonly Diagnostic[]> =>
   untilFailure(async () => {
@@ -32,7 +32,7 @@ export const runStart = (
         if (typeof content === 'string' || content.kind === 'secret')
           await host.write(path, content, { mode, owner: 'root:root' });
     });
-    for (const { title, command, ...options } of await startCommands(host, engine)) await run(title, command, options);
+    for (const { title, command, ...options } of await startCommands(host, engines)) await run(title, command, options);
     return [];
   }).then((faults) => faults.map((each) => (each.code === 'twin/step-failed' ? { ...each, ...ofBackups } : each)));
 

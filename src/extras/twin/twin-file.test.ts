@@ -156,7 +156,7 @@ it('writes a sound file with what was found beside each line', () => {
   `);
   const { config, diagnostics } = readConfig(text, 'relais.yaml');
   expect(diagnostics.map(({ code }) => code)).toEqual(['config/no-fencing']);
-  expect(config?.services[0]).toMatchObject({ database: { engine: 'mariadb' }, tls: { issuer: 'auto' } });
+  expect(config?.services[0]).toMatchObject({ databases: [{ engine: 'mariadb' }], tls: { issuer: 'auto' } });
 });
 
 it('has the login that the admin used, and leaves to each machine what Python writes', () => {

@@ -1,8 +1,10 @@
 /** Writes a relais.yaml for a running server and its second machine. Each line has a comment that names what was found. */
+
 import { stringify } from 'yaml';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { ofSites } from '../../facts/setup/of-machine.ts';
 import { printableLine } from '../../hosts/printable.ts';
+import { databaseLine } from '../../subjects/database-engines.ts';
 import { whyNotBackedUp } from '../../subjects/offsite/offsite-schema.ts';
 import { sizeText, titles } from './describe-server.ts';
 import type { DatabaseServer } from './look/data.ts';
@@ -51,7 +53,7 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
   const isNew = serviceAddress === 'a new one';
   const [first, second] = nodes;
   const sites = movedSites(server, webService);
-  const database = databaseOf(server);
+  const databases = databasesOf(server);
   const confs = new Map((sites?.sites ?? []).map((site) => [site, `${site.name}.conf`]));
   const text = [
     '# yaml-language-server: $schema=./relais.schema.json',
@@ -78,9 +80,9 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
         ? `new, beside ${first?.address}: visitors come here once the DNS names it`
         : `until now that of ${first?.name}: visitors come here as before, also when a machine fails`,
     ),
-    ...(isNew ? preferLines(first, database) : []),
+    ...(isNew ? preferLines(first, databases) : []),
     ...tlsLines(sites?.tls ?? { kind: 'none' }),
-    ...databaseLines(database, arbiter),
+    ...databaseLines(databases, arbiter),
     ...syncLines(movedFolders(server)),
     ...movedJobLines(movedJobs(server)),
     ...(sites === undefined ? [] : siteLines(sites, server, confs)),
@@ -106,8 +108,8 @@ const backupsLines = (server: RunningServer): readonly string[] => {
 };
 
 /** PostgreSQL stays where it accepts writes, and the address with it. */
-const preferLines = (first: TwinNode | undefined, database: DatabaseServer | undefined): readonly string[] =>
-  first === undefined || database?.engine === 'postgresql'
+const preferLines = (first: TwinNode | undefined, databases: readonly DatabaseServer[]): readonly string[] =>
+  first === undefined || databases.some(({ engine }) => engine === 'postgresql')
     ? []
     : [
         line(
@@ -160,23 +162,29 @@ const tlsLines = (tls: MovedTls): readonly string[] => {
   ];
 };
 
-/** The largest one of those that relais can keep the same on both machines. */
-export const databaseOf = ({ databases }: RunningServer): DatabaseServer | undefined =>
-  databases
+/** Returns the largest server of each engine that relais can keep the same on both machines. The backups of the server have an order already. */
+export const databasesOf = ({ databases, backups }: RunningServer): readonly DatabaseServer[] => {
+  const isFirst = ({ engine }: DatabaseServer): number => Number(engine === backups?.engine);
+  return databases
     .filter(
       ({ engine, isRunning, databases: all }) => /^(mariadb|postgresql)$/.test(engine) && isRunning && all.length > 0,
     )
-    .toSorted((a, b) => bytesOf(b) - bytesOf(a))[0];
+    .toSorted((a, b) => isFirst(b) - isFirst(a) || bytesOf(b) - bytesOf(a))
+    .filter(({ engine }, at, all) => all.findIndex((each) => each.engine === engine) === at);
+};
 
 const bytesOf = ({ databases }: DatabaseServer): number => databases.reduce((sum, { bytes }) => sum + bytes, 0);
 
-const databaseLines = (database: DatabaseServer | undefined, arbiter: string | undefined): readonly string[] => {
-  if (database === undefined) return [];
-  const { engine, version, databases } = database;
-  const found = `${titles[engine]} ${version}: ${databases.map(({ name, bytes }) => `${name} (${sizeText(bytes)})`).join(', ')}`;
-  return arbiter === undefined
-    ? [`    # database: ${engine} # needs an arbiter. ${comment(found)}`]
-    : [line(4, `database: ${engine}`, found)];
+const databaseLines = (servers: readonly DatabaseServer[], arbiter: string | undefined): readonly string[] => {
+  if (servers.length === 0) return [];
+  const found = servers
+    .map(
+      ({ engine, version, databases }) =>
+        `${titles[engine]} ${version}: ${databases.map(({ name, bytes }) => `${name} (${sizeText(bytes)})`).join(', ')}`,
+    )
+    .join('; ');
+  const field = databaseLine(servers.map(({ engine }) => engine));
+  return arbiter === undefined ? [`    # ${field} # needs an arbiter. ${comment(found)}`] : [line(4, field, found)];
 };
 
 const syncLines = ({ synced }: MovedFolders): readonly string[] =>

@@ -28,7 +28,10 @@ const unnoticed: Impact = {
 };
 
 const linesFor = (work: PlannedWork, engine = 'postgresql', writesOn = 'one'): string =>
-  impactLines(withDatabaseMove(unnoticed, work, configFor(engine), writesOn), (_, text) => text).join('\n');
+  impactLines(
+    withDatabaseMove(unnoticed, work, configFor(engine), { database: { engine, writesOn, nodes: [] } }),
+    (_, text) => text,
+  ).join('\n');
 
 it('names the pause while PostgreSQL moves along', () => {
   expect(linesFor({ kind: 'move', service: 'shop', node: 'two' })).toContain(

@@ -1,23 +1,25 @@
 /** The database as a part of planned work: with some engines no node accepts entries while another one takes over. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
-import { engineOf } from '../../subjects/database-engines.ts';
+import { databasesIn, enginesOf } from '../../subjects/database-engines.ts';
 import { longestGap } from './expected-gap.ts';
 import type { Effect, Impact } from './impact.ts';
 import type { PlannedWork } from './planned-work.ts';
 
-/** @param writesOn the node that accepts writes now; undefined if there is none */
 export const withDatabaseMove = (
   impact: Impact,
   work: PlannedWork,
   config: Pick<ClusterConfig, 'services'>,
-  writesOn: string | undefined,
+  status: Parameters<typeof databasesIn>[0],
 ): Impact => {
-  const engine = engineOf(config);
-  if (engine?.handOverMs === undefined || writesOn === undefined || !leaves(work, config, writesOn)) return impact;
+  const engine = enginesOf(config).find(({ handOverMs }) => handOverMs !== undefined);
+  const writesOn = databasesIn(status).find((each) => each.engine === engine?.name)?.writesOn;
+  const using = config.services
+    .filter(({ databases = [] }) => databases.some((each) => each.engine === engine?.name))
+    .map(({ name }) => name);
+  if (engine?.handOverMs === undefined || writesOn === undefined || !leaves(work, using, writesOn)) return impact;
   const gap = { ms: engine.handOverMs, source: 'lab' } as const;
   const to = work.kind === 'move' ? work.node : 'another node';
   const says = `nothing can be entered until ${engine.title} has moved from ${writesOn} to ${to}`;
-  const using = config.services.filter(({ database }) => database !== undefined).map(({ name }) => name);
   const isUsing = ({ of, name }: Effect): boolean => of === 'service' && using.includes(name);
   const known = impact.effects.filter(isUsing);
   return {
@@ -37,9 +39,8 @@ export const withDatabaseMove = (
   };
 };
 
-const leaves = (work: PlannedWork, { services }: Pick<ClusterConfig, 'services'>, writesOn: string): boolean => {
+/** @param using the names of the services with that database */
+const leaves = (work: PlannedWork, using: readonly string[], writesOn: string): boolean => {
   if (work.kind === 'standby' || work.kind === 'reboot') return work.node === writesOn;
-  const isMoved = ({ name, database }: ClusterConfig['services'][number]): boolean =>
-    work.kind === 'move' && name === work.service && database !== undefined;
-  return work.kind === 'move' && work.node !== writesOn && services.some(isMoved);
+  return work.kind === 'move' && work.node !== writesOn && using.includes(work.service);
 };

@@ -1,6 +1,6 @@
 /** The longest allowed interruption for each kind of fault, computed from `failover` in the file, and from what the service's programs write. */
 import type { ClusterConfig, FailoverConfig, ServiceConfig } from '../../config/cluster-config.ts';
-import { engineOf } from '../../subjects/database-engines.ts';
+import { enginesOf } from '../../subjects/database-engines.ts';
 
 export interface Budget {
   /** The longest time without a page, in ms. */
@@ -15,10 +15,10 @@ const filesMs = 3000;
 /** The figures of the file, with the time in which files and databases are handed over before the address. */
 export const limitsOf = (
   config: Pick<ClusterConfig, 'failover' | 'services'>,
-  { sync = [], database }: Pick<ServiceConfig, 'sync' | 'database'>,
+  { sync = [], databases = [] }: Pick<ServiceConfig, 'sync' | 'databases'>,
 ): FailoverConfig => {
-  const engine = database === undefined ? undefined : engineOf(config);
-  const handOverMs = engine?.handOverMs ?? engine?.regroupMs ?? 0;
+  const used = enginesOf(config).filter(({ name }) => databases.some(({ engine }) => engine === name));
+  const handOverMs = Math.max(0, ...used.map((engine) => engine.handOverMs ?? engine.regroupMs ?? 0));
   const { failover } = config;
   return {
     ...failover,

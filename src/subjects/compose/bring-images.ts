@@ -1,17 +1,18 @@
-/** Gives all nodes the same images, before a container needs them. One node asks the registry, and the others get what it has. */
+/** Gives all nodes the same images, before a container needs them. One node asks the registry or builds it, and the others get what it has. */
 
 import { posix } from 'node:path';
 import { command, script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
-import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault, type Place } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
 import { readOutput } from '../../hosts/read-output.ts';
 import type { ImagesAction, Step } from '../../plan/step.ts';
 import type { StepContext } from '../../work/steps/step-context.ts';
-import { definitionFile, imagesFolder } from './compose.ts';
+import { definitionFile, imagesFolder, stacksOf } from './compose.ts';
 import { pinsOf } from './images.ts';
-import type { PinnedImage } from './stack.ts';
+import type { Build, PinnedImage } from './stack.ts';
 import { listPins, readPins } from './stack-kind.ts';
+import { BadText } from './variables.ts';
 
 const program = programText(import.meta.url, './images.sh');
 const longestMs = 3 * 3_600_000;
@@ -43,13 +44,23 @@ export const bringImages = async (
     if (ids.some((each) => each === undefined || each !== ids[0]))
       for (const host of hosts) await host.run(command('rm', '-f', `${imagesFolder}/${posix.basename(pin)}.tar`));
     let [source, complaint] = [hosts[ids.findIndex(Boolean)], ''];
+    const build = stacksOf(config)
+      .find(({ name }) => name === service)
+      ?.stack?.builds.get(pin);
     // The registry comes first, because a tag that a node has may be old.
-    for (const [verb, host] of ['pull', 'find'].flatMap((each) => hosts.map((one) => [each, one] as const))) {
+    for (const [verb, host] of (build?.when === 'always' ? [] : ['pull', 'find']).flatMap((each) =>
+      hosts.map((one) => [each, one] as const),
+    )) {
       if (source !== undefined) break;
       onLine(`${host.name} ${verb === 'pull' ? 'pulls' : 'looks for'} ${reference}`);
       const { exitCode, stderr } = await run(host, verb, reference, pin);
       if (exitCode === 0) source = host;
       complaint ||= stderr;
+    }
+    if (source === undefined && build !== undefined) {
+      const built = await buildOnOne(hosts, image, build, { ...context, place: step.origin });
+      if ('code' in built) return built;
+      source = built;
     }
     if (source === undefined) return hosts[0] && failed(hosts[0], image, complaint);
     const id = await idOn(source, pin);
@@ -79,4 +90,44 @@ export const bringImages = async (
     }
   }
   return undefined;
+};
+
+/** Only one node may have the image that it begins with, so each gets its turn. @returns the node that has built it */
+const buildOnOne = async (
+  hosts: readonly Host[],
+  { pin, reference }: PinnedImage,
+  { archive }: Build,
+  { signal, onLine, place }: Pick<StepContext, 'signal' | 'onLine'> & { readonly place: Place | undefined },
+): Promise<Host | Diagnostic> => {
+  const said: string[] = [];
+  try {
+    for (const host of hosts) {
+      onLine(`${host.name} builds ${reference}`);
+      const input = archive();
+      const { exitCode, stdout, stderr } = await host.run(withTimeout(script(program, 'build', pin), longestMs), {
+        signal,
+        input,
+        onLine,
+      });
+      if (exitCode === 0) return host;
+      said.push(
+        ...[stdout, stderr].flatMap((text) =>
+          text
+            .trim()
+            .split('\n')
+            .slice(-6)
+            .map((line) => `${host.name}: ${line}`),
+        ),
+      );
+      if (!/creating build container/.test(stderr)) break;
+    }
+  } catch (error) {
+    if (!(error instanceof BadText)) throw error;
+    said.push(`It ${error.message}.`);
+  }
+  return fault('apply/not-built', {
+    ...{ place, detail: said.join('\n') },
+    message: `The image ${reference} could not be built. The containers were not changed.`,
+    remedy: 'Correct its Dockerfile. To try that on this machine: docker compose build',
+  });
 };

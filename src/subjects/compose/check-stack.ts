@@ -1,8 +1,10 @@
 /** Refuses a stack that would not work, or would lose data. */
+
 import { nearest } from '../../diagnostic/nearest.ts';
 import type { ComposeConfig } from './compose-schema.ts';
 import { portText } from './container-options.ts';
 import { fieldsOf } from './fields.ts';
+import { scriptsFolder } from './first-start.ts';
 import { unknownAtTop } from './known-keys.ts';
 import { folderOf, isEngineSocket, needsAnswer } from './mounts.ts';
 import { type Reading, type ServiceRead, within } from './reading.ts';
@@ -11,8 +13,9 @@ import { leaveOut } from './sort-services.ts';
 import type { Container } from './stack.ts';
 
 const addVolumes = ({ volumes }: ComposeConfig, answers: Iterable<readonly [string, string]>): string => {
-  const pairs = [...answers].map(([key, answer]) => `${key}: ${answer}`).join(', ');
-  return Object.keys(volumes).length > 0 ? `Add to volumes: ${pairs}` : `Write under compose: volumes: { ${pairs} }`;
+  const pairs = [...answers].map(([key, answer]) => `${key}: ${answer}`);
+  if (Object.keys(volumes).length === 0) return `Write under compose: volumes: { ${pairs.join(', ')} }`;
+  return pairs.map((pair) => `Add to volumes: ${pair}`).join('\n');
 };
 
 /** Each volume has an answer, and each line of relais.yaml names something. */
@@ -37,24 +40,26 @@ export const checkAnswers = (
     refuse(
       'volume-without-answer',
       `relais does not know whether visitors need what is in ${keys.join(', ')}.`,
-      `${addVolumes(wishes, answers)}\nsync copies it to the other node. Write no for a cache.`,
+      `${addVolumes(wishes, answers)}\n${[...answers.values()].includes('sync') ? 'sync copies it to the other node. Write no for a cache.' : 'The files of a running database can’t be copied.'}`,
     );
   for (const { name, volumes } of programs)
     for (const { key } of volumes.filter((each) => isEngineSocket(each) && wishes.volumes[each.key] !== 'no'))
       refuse(
         'docker-socket',
         `The service ${name} controls Docker by ${key}, but the cluster starts and stops the containers.`,
-        `It may work without that. ${addVolumes(wishes, [[key, 'no']])}\n${leaveOut(name)}`,
+        `${leaveOut(name)}\nIf it has other work, it may do that without Docker. ${addVolumes(wishes, [[key, 'no']])}`,
         compose.placeOf('services', name, 'volumes'),
       );
-  for (const { name, volumes } of replaced)
-    for (const { key } of volumes.filter((each) => each.to.startsWith('/docker-entrypoint-initdb.d') && isOpen(each)))
+  for (const { name, volumes } of replaced.filter(({ role }) => role?.kind === 'mariadb'))
+    for (const { key } of volumes.filter((each) => each.to.startsWith(scriptsFolder) && isOpen(each)))
       refuse(
         'database-script',
         `The service ${name} runs ${key} at its first start, and relais does not.`,
         `Do by hand what it does: docs/containers.md\n${addVolumes(wishes, [[key, 'no']])}`,
         compose.placeOf('services', name, 'volumes'),
       );
+  if (wishes.extensions.length > 0 && !replaced.some(({ role }) => role?.kind === 'postgresql'))
+    refuse('no-such-service', 'extensions: is for PostgreSQL, and compose.yaml has none.', 'Remove that line.');
   const named = [...wishes.without, ...wishes.keep, ...Object.keys(wishes.writesAs)];
   for (const name of named.filter((each) => !compose.services.has(each)))
     refuse(

@@ -19,7 +19,8 @@ const words: Readonly<Record<Claim['kind'], { readonly effect: string; readonly 
   },
   server: {
     effect: 'They would use the same keys, and take each other’s tasks.',
-    remedy: 'If the Redis of one may lose its data at a takeover, write its service under compose: keep: [NAME]',
+    remedy:
+      'Behind a site of nginx or Apache, each stack gets its own. Or, if the Redis of one may lose its data at a takeover, write its service under compose: keep: [NAME]',
   },
   database: {
     effect: 'They would write into the same tables.',
@@ -38,8 +39,10 @@ export const clashesWith = (
   { name, claims }: Claimant,
   place: Place | undefined,
 ): readonly Diagnostic[] =>
-  claims.flatMap(({ kind, name: claimed }) => {
-    const other = earlier.find((each) => each.claims.some((claim) => claim.kind === kind && claim.name === claimed));
+  claims.flatMap(({ kind, name: claimed, engine }) => {
+    const other = earlier.find((each) =>
+      each.claims.some((claim) => claim.kind === kind && claim.name === claimed && claim.engine === engine),
+    );
     if (other === undefined) return [];
     const { effect, remedy } = words[kind];
     const message = `The containers of ${other.name} and of ${name} both have the ${kind} ${claimed}. ${effect}`;

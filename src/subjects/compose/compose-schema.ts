@@ -59,9 +59,16 @@ const longForm = z.strictObject({
     'Databases of the file that stay containers, such as a cache. Their data are lost at a takeover.',
     ['redis'],
   ).optional(),
+  extensions: described(
+    z
+      .array(word('^[a-z][a-z0-9_-]{0,62}$', 'the name of an extension', 'Write it as for CREATE EXTENSION: vector'))
+      .min(1),
+    'Extensions of PostgreSQL that only a superuser can create. relais creates them in the database of the stack.',
+    ['pg_stat_statements'],
+  ).optional(),
   pulled: described(
     word('^[A-Za-z0-9][A-Za-z0-9 .:_-]{0,39}$', 'a date or a word', 'Write a date: 2027-01-31'),
-    'Any date or word. When you change it, the next apply asks the registry again for tags that move, such as latest.',
+    'Any date or word. When you change it, the next apply asks the registry again for tags that move, such as latest, and builds images again.',
     '2027-01-31',
   ).optional(),
 });
@@ -110,6 +117,7 @@ export interface ComposeConfig {
   readonly writesAs: Readonly<Record<string, string>>;
   readonly without: readonly string[];
   readonly keep: readonly string[];
+  readonly extensions: readonly string[];
   readonly pulled: string;
   /** Absent if visitors come to the ports of the containers themselves. */
   readonly front?: Front;
@@ -129,9 +137,9 @@ export interface Front {
 
 export const composeConfigOf = (content: ComposeContent, absolute: (file: string) => string): ComposeConfig => {
   const written = typeof content === 'string' ? { file: content } : content;
-  const { volumes = {}, 'writes-as': writesAs = {}, without = [], keep = [], pulled = '' } = written;
+  const { volumes = {}, 'writes-as': writesAs = {}, without = [], keep = [], extensions = [], pulled = '' } = written;
   const users = Object.fromEntries(Object.entries(writesAs).map(([name, user]) => [name, String(user)]));
-  return { file: absolute(written.file), volumes, writesAs: users, without, keep, pulled };
+  return { file: absolute(written.file), volumes, writesAs: users, without, keep, extensions, pulled };
 };
 
 export const stackProgram = '/usr/local/lib/relais/stack';

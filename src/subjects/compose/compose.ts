@@ -29,7 +29,12 @@ export const programOfNodes = [
 export const tryStack = (service: string, all: readonly string[]) =>
   withTimeout(command(stackProgram, 'try', service, ...all), 12 * 3_600_000);
 
-const modules = '/usr/local/lib/relais/relais_stacks';
+const modules = {
+  '__init__.py': programText(import.meta.url, './node/relais_stacks/__init__.py'),
+  'follow.py': programText(import.meta.url, './node/relais_stacks/follow.py'),
+  'postgresql.py': programText(import.meta.url, './node/relais_stacks/postgresql.py'),
+  'valkey.py': programText(import.meta.url, './node/relais_stacks/valkey.py'),
+};
 
 /** For the address agents. */
 const handOverProgram = '/usr/local/lib/relais/hand-over-stacks';
@@ -88,13 +93,8 @@ const elements = ({ service: { name: service }, server, node: { name: node } }: 
   return [
     file(stackProgram, programOfNodes, 0o755),
     file(saveImagesProgram, programText(import.meta.url, './save-images.sh'), 0o755),
-    ...(front === undefined
-      ? []
-      : [
-          file(handOverProgram, handOverText, 0o755),
-          file(`${modules}/__init__.py`, programText(import.meta.url, './node/relais_stacks/__init__.py'), 0o644),
-          file(`${modules}/follow.py`, programText(import.meta.url, './node/relais_stacks/follow.py'), 0o644),
-        ]),
+    ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/relais_stacks/${name}`, text, 0o644)),
+    ...(front === undefined ? [] : [file(handOverProgram, handOverText, 0o755)]),
     { ...file(`/etc/systemd/system/${restarts}`, unitText(service), 0o644), restarts },
     file(`/etc/systemd/system/${gate}`, gateText(service), 0o644),
     { kind: 'unit', node, unit: gate, enabled: true, active: true, origin },

@@ -6,4 +6,14 @@ export interface Disk {
   readonly filesIn: (folder: string) => readonly string[] | undefined;
   /** Whether it is a folder that is not empty. */
   readonly hasContent: (folder: string) => boolean;
+  /** Reads a whole folder for `build:`. Absent for commands that need no images. @throws BadText */
+  readonly buildFolder?: (folder: string, ignored: string) => BuildFolder;
+}
+
+/** A folder without the files that its .dockerignore names. */
+export interface BuildFolder {
+  /** It covers names, contents and links. Times do not count, so each checkout has the same one. */
+  readonly digest: string;
+  /** A tar archive with the folder as `context/`, and these texts next to it. */
+  readonly archive: (texts: Readonly<Record<string, string>>) => AsyncIterable<Uint8Array>;
 }

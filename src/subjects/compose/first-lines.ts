@@ -19,7 +19,8 @@ const meanings = {
 const plain = (text: string): string => stringify(text, { lineWidth: 0 }).trimEnd();
 
 export interface FirstLines {
-  /** `database:` and `valkey:`, next to the address. */
+  readonly engine: 'mariadb' | 'postgresql' | undefined;
+  /** `database:` and `valkey:`, next to the address, if the stack is not behind a site. */
   readonly ofService: readonly string[];
   /** `compose:` with its fields. */
   readonly own: readonly string[];
@@ -29,7 +30,7 @@ export interface FirstLines {
 export const firstLines = (file: string, shown: string, disk: Disk): FirstLines | Diagnostic => {
   const compose = readCompose(file, shown, undefined, disk);
   if ('code' in compose) return compose;
-  const empty: ComposeConfig = { file, volumes: {}, writesAs: {}, without: [], keep: [], pulled: '' };
+  const empty: ComposeConfig = { file, volumes: {}, writesAs: {}, without: [], keep: [], extensions: [], pulled: '' };
   const reading: Reading = { name: 'web', wishes: empty, compose, disk, refuse: () => {} };
   const services = readServices(reading);
   const programs = services.filter(({ role }) => role === undefined);
@@ -64,5 +65,5 @@ export const firstLines = (file: string, shown: string, disk: Disk): FirstLines 
     ...(unknown.length === 0 ? [] : ['  writes-as: # root, or the number of the user of the image']),
     ...unknown.map(({ name }) => `    ${plain(name)}: root`),
   ];
-  return { ofService, own };
+  return { engine: database, ofService, own };
 };

@@ -41,4 +41,8 @@ if ($verb eq 'leave' && $ENV{OCF_RESKEY_CRM_meta_migrate_target}) {
     rest();
 }
 rest() if $verb eq 'rest' || $verb eq 'left' && running();
+# Their Valkeys follow when nothing writes any more.
+my $valkey = '/usr/local/lib/relais/valkey';
+my $follows = $verb eq 'leave' ? $ENV{OCF_RESKEY_CRM_meta_migrate_target} : $verb ne 'rest';
+system $valkey, 'stacks', $verb if $follows && -x $valkey && (() = glob '/etc/relais/valkeys/*.json');
 release($ips[0]) if ($verb eq 'left' || $verb eq 'arrive') && unlink $mark;

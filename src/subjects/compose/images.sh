@@ -1,6 +1,7 @@
 # Looks after the pinned images of a node.
 #   pull REFERENCE PIN             from its registry
 #   find REFERENCE PIN             among the images that podman or Docker has here
+#   build PIN                      from an archive on standard input: see build.ts
 #   forget NAME DEFINITION PIN…    removes the pins of NAME, except these and those that the running version uses
 verb=$1
 shift
@@ -25,6 +26,25 @@ case $verb in
       exit
     done
     exit 1
+    ;;
+  build)
+    pin=$1 top=$(mktemp -d /var/tmp/relais-build.XXXXXX) || exit
+    trap 'rm -rf "$top"' EXIT
+    trap 'exit 1' HUP INT TERM
+    cd "$top" && tar -xp --no-same-owner && : >ignored || exit
+    # Docker takes a name without a registry from Docker Hub.
+    grep -qs '^unqualified-search' /etc/containers/registries.conf ||
+      echo 'unqualified-search-registries = ["docker.io"]' >registries.conf
+    cat /etc/containers/registries.conf >>registries.conf 2>/dev/null
+    # A machine that is a container itself allows less than podman asks for.
+    files=$(awk '/^Max open files/ { print $5 }' /proc/self/limits)
+    processes=$(awk '/^Max processes/ { print $4 == "unlimited" ? -1 : $4 }' /proc/self/limits)
+    set -- --format=docker --layers=false --force-rm --ignorefile=ignored --file=Dockerfile --tag="$pin" \
+      --pull="$(cat pull)" --target="$(cat target)" --ulimit="nofile=$files:$files" \
+      --ulimit="nproc=$processes:$processes"
+    for each in args/*; do [ ! -f "$each" ] || set -- "$@" --build-arg="${each#args/}=$(cat "$each")"; done
+    export PODMAN_IGNORE_CGROUPSV1_WARNING=1
+    CONTAINERS_REGISTRIES_CONF=$top/registries.conf nice podman --runtime=runc --events-backend=none build "$@" context
     ;;
   forget)
     name=$1 definition=$2

@@ -34,10 +34,10 @@ const otherDatabase = (title: string): Role => ({
 
 const roles: readonly (readonly [RegExp, Role])[] = [
   [
-    /immich-app\/postgres|pgvecto|postgis|timescale|paradedb|supabase\/postgres|vchord/,
+    /immich-app\/postgres|pgvecto[-.]?rs|timescale|paradedb|supabase\/postgres|vchord/,
     otherDatabase('a PostgreSQL with extensions of its image'),
   ],
-  [/(^|\/)postgres(ql)?$/, { kind: 'postgresql' }],
+  [/(^|\/)(postgres(ql)?|pgvector|postgis)$/, { kind: 'postgresql' }],
   [/(^|\/)(mariadb|mysql|mysql-server)$/, { kind: 'mariadb' }],
   [/(^|\/)(redis|valkey)$/, { kind: 'valkey' }],
   [/(^|\/)mongo(db)?(-community-server)?$/, otherDatabase('MongoDB')],
@@ -66,6 +66,7 @@ interface Signs {
 
 /** The image of a database also runs its clients, and a database may have any image. */
 export const roleOf = ({ reference, command, environment, folders }: Signs): Role | undefined => {
+  if (/[-_]exporter$/.test(repositoryOf(reference))) return undefined;
   const named = roles.find(([name]) => name.test(repositoryOf(reference)))?.[1];
   if (named !== undefined) return clients.test(command) && !servers.test(command) ? undefined : named;
   const [, kind, password] = dataFolders.find(([folder]) => folders.some((each) => folder.test(each))) ?? [];

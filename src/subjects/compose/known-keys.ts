@@ -12,6 +12,10 @@ const keys = (words: string): Shape => Object.fromEntries(words.split(' ').map((
 const file = keys('source target uid gid mode');
 
 const belowService: Shape = {
+  // Those from `tags` on change only names, or how long it takes.
+  build: keys(
+    'context dockerfile dockerfile_inline args target tags labels cache_from cache_to no_cache pull platforms provenance sbom',
+  ),
   volumes: {
     ...keys('type source target read_only consistency'),
     bind: keys('propagation create_host_path selinux'),

@@ -30,8 +30,17 @@ const stackOf = (services: string, wishes: Partial<ComposeConfig> = {}, files = 
         opened: [],
         place: undefined,
       },
-      ...{ database: 'postgresql', hasValkey: true, taken: new Map(), earlier: [], ...asked },
-      wishes: { file: '/a/compose.yaml', volumes: {}, writesAs: {}, without: [], keep: [], pulled: '', ...wishes },
+      ...{ engines: ['postgresql'], hasValkey: true, taken: new Map(), earlier: [], ...asked },
+      wishes: {
+        file: '/a/compose.yaml',
+        volumes: {},
+        writesAs: {},
+        without: [],
+        keep: [],
+        extensions: [],
+        pulled: '',
+        ...wishes,
+      },
     },
     diskWith({ 'compose.yaml': `services:\n${services}`, ...files }),
   );
@@ -60,7 +69,7 @@ secrets: { password: { file: ./password } }`,
     { '.env': 'TAG=2', 'app.env': 'PIN=1\nKEY=007', 'site.conf': 'x', password: 'hidden\n' },
   );
   expect(stack).toMatchObject({
-    diagnostics: [],
+    diagnostics: [{ code: 'compose/not-as-root', severity: 'note' }],
     owner: 33,
     ports: ['2222', '5353/udp'],
     page: 'http://127.0.0.1:8080/',
@@ -97,20 +106,35 @@ it.each<[string, string, Partial<ComposeConfig>?, Partial<StackWishes>?]>([
     `${app('user: "5", volumes: [m:/m]')}  b: { image: nextcloud, volumes: [m:/m] }`,
     { volumes: { m: 'sync' } },
   ],
-  ['needs-database', app() + db(), {}, { database: 'mariadb' }],
+  ['needs-database', app() + db(), {}, { engines: ['mariadb'] }],
   ['needs-database', `${app()}  r: { image: redis }`, {}, { hasValkey: false }],
   ['second-database', `${app()}${db()}${db().replace('db', 'other')}`],
   ['redis-password', `${app()}  r: { image: redis, command: --requirepass x }`],
   ['not-twice', `${app()}  m: { image: mongo:7 }`],
-  ['not-twice', `${app()}  m: { image: pgvector/pgvector:pg16 }`],
+  ['not-twice', `${app()}  m: { image: timescale/timescaledb }`],
   [
     'database-copied',
-    app() + db('volumes: [data:/var/lib/postgresql/data], user: "70"'),
-    { keep: ['db'], volumes: { data: 'sync' } },
+    `${app()}  r: { image: redis, volumes: [data:/data], user: "70" }`,
+    { keep: ['r'], volumes: { data: 'sync' } },
   ],
-  ['database-script', app() + db('volumes: [./init.sql:/docker-entrypoint-initdb.d/init.sql]')],
+  ['data-not-kept', `${app()}  m: { image: mongo:7 }\n  e: { image: percona/mongodb_exporter }`, { keep: ['m'] }],
+  [
+    'root-login',
+    `${app('command: new-site --db-root-username=root')}  db: { image: mariadb, environment: [MARIADB_USER=a, MARIADB_PASSWORD=b, MARIADB_DATABASE=c] }`,
+    {},
+    { engines: ['mariadb'] },
+  ],
+  ['bad-value', app() + db('volumes: [./gone.sql:/docker-entrypoint-initdb.d/init.sql]')],
+  [
+    'database-script',
+    `${app()}  db: { image: mariadb, environment: [MARIADB_USER=a, MARIADB_PASSWORD=b, MARIADB_DATABASE=c], volumes: [./a.sql:/docker-entrypoint-initdb.d/a.sql] }`,
+    {},
+    { engines: ['mariadb'] },
+  ],
   ['docker-socket', app('volumes: [/var/run/docker.sock:/var/run/docker.sock]')],
-  ['no-image', `${app()}  b: { build: . }`],
+  ['bad-value', `${app()}  b: { build: . }`],
+  ['bad-value', `${app()}  b: { build: "https://example.org/b.git" }`],
+  ['bad-value', `${app()}  b: { command: x }`],
   ['unknown-key', app('network_mode: host')],
   ['unknown-key', app('constructor: x')],
   ['no-such-service', app(), { without: ['ap'] }],
@@ -151,15 +175,20 @@ it.each<[string, string, Partial<ComposeConfig>?, Partial<StackWishes>?]>([
     'root-login',
     `${app('environment: [DB_USER=root]')}  db: { image: mariadb, environment: [MARIADB_USER=a, MARIADB_PASSWORD=b, MARIADB_DATABASE=c] }`,
     {},
-    { database: 'mariadb' },
+    { engines: ['mariadb'] },
   ],
   ['clash', app(), {}, { earlier: [{ name: 'blog', claims: [{ kind: 'port', name: '80' }] }] }],
-  ['clash', app() + db(), {}, { earlier: [{ name: 'blog', claims: [{ kind: 'account', name: 'shop' }] }] }],
+  [
+    'clash',
+    app() + db(),
+    {},
+    { earlier: [{ name: 'blog', claims: [{ kind: 'account', name: 'shop', engine: 'postgresql' }] }] },
+  ],
   ['unreadable', app('extends: app')],
   ['unreadable', `${app()}include: [compose.yaml]`],
   ['unreadable', app('image: other')],
   ['unset', app('environment: [KEY=$SECRET]')],
-  ['database-locale', app() + db().replace('POSTGRES_USER', 'POSTGRES_INITDB_ARGS: --lc-collate=C, POSTGRES_USER')],
+  ['database-locale', app() + db().replace('POSTGRES_USER', 'POSTGRES_INITDB_ARGS: --wal-segsize=64, POSTGRES_USER')],
   ['bad-value', app().replace('shop', '--privileged')],
   ['unreadable', app('environment: { A: "${A:?}" }')],
   ['unreadable', '  app: [\n'],
@@ -293,4 +322,38 @@ it('gives podman the options in the forms that it accepts', () => {
 it('refuses a .env that doubles its values', () => {
   const [refusal] = stackOf(app(), {}, { '.env': `A=x\n${'A=$A$A\n'.repeat(60)}` }).diagnostics;
   expect(refusal?.message).toBe('.env has a variable of more than 128 KiB.');
+});
+
+it('asks of PostgreSQL what its image would do at the first start', () => {
+  const environment =
+    '{ POSTGRES_USER: shop, POSTGRES_PASSWORD: x, TZ: Asia/Tokyo, LANG: de_DE.utf8, POSTGRES_INITDB_ARGS: -k -E UTF8 --lc-collate=C }';
+  const services = `${app()}  db: { image: postgis/postgis:17-3.5, environment: ${environment}, volumes: [./first:/docker-entrypoint-initdb.d] }`;
+  const files = { 'first/2.sh': 'b', 'first/10.sql': 'a', 'first/README': '', 'first/old/1.sql': '' };
+  expect(definitionOf(services, { extensions: ['hstore'] }, files).database).toMatchObject({
+    options: { ENCODING: 'UTF8', LC_COLLATE: 'C', LC_CTYPE: 'de_DE.utf8' },
+    ...{ timeZone: 'Asia/Tokyo', extensions: ['postgis', 'hstore'] },
+    scripts: [
+      { name: '10.sql', text: 'a' },
+      { name: '2.sh', text: 'b' },
+    ],
+  });
+  expect(definitionOf(app() + db())).not.toHaveProperty('database');
+});
+
+it('builds again after a change of what it builds from, and not where a backup has the image', () => {
+  const built = (build: string, files = {}, wishes = {}) =>
+    stackOf(app().replace('image: shop', `build: ${build}`), wishes, { Dockerfile: 'FROM a', ...files });
+  const stacks = [
+    ...[built('.'), built('{ context: ., args: [A=1] }'), built('{ target: b }'), built('.', { Dockerfile: 'FROM b' })],
+    ...[built('.', {}, { pulled: '2027' }), built('{ dockerfile_inline: FROM a }')],
+  ];
+  expect(stacks.flatMap(({ diagnostics }) => diagnostics)).toEqual([]);
+  const pins = stacks.flatMap(({ builds }) => [...builds.keys()]);
+  expect([pins.length, new Set(pins).size]).toEqual([6, 5]);
+  const restored = built('./gone', { '.relais-built-app': 'a'.repeat(64) });
+  expect(restored).toMatchObject({
+    diagnostics: [{ code: 'compose/not-built', severity: 'warning' }],
+    images: [{ reference: 'localhost/web-app:aaaaaaaaaaaa' }],
+  });
+  expect(restored.builds.size).toBe(0);
 });

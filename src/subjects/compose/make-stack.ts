@@ -4,17 +4,19 @@ import path from 'node:path';
 import { secret } from '../../command/secret.ts';
 import { type Diagnostic, eachOnce, fault, type Place } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
+import { builtMark } from './build.ts';
 import { checkAnswers, checkProject, checkWhole } from './check-stack.ts';
 import { type Claimant, clashesWith } from './clashes.ts';
 import { type ComposeConfig, volumesFolder } from './compose-schema.ts';
 import { optionsOf, portsOf, portText, wordsOf } from './container-options.ts';
 import type { Disk } from './disk.ts';
 import { type Fields, fieldsOf, listOf, scalar } from './fields.ts';
+import { packagesFor } from './first-start.ts';
 import { filesOf, folderOf, mountOf } from './mounts.ts';
 import { readCompose } from './read-compose.ts';
 import { type Reading, type ServiceRead, within } from './reading.ts';
-import { accountOf, type ServerKind, serverOf } from './replaced-servers.ts';
-import { checkServices, isReplaced, type Offered, readServices, titles } from './sort-services.ts';
+import { replaceServers } from './replace-servers.ts';
+import { checkServices, isReplaced, type Offered, readServices } from './sort-services.ts';
 import { notingSources } from './sources.ts';
 import type { Claim, Container, Mount, Stack, StackDefinition } from './stack.ts';
 import { findRisks } from './stack-risks.ts';
@@ -48,6 +50,8 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
       sources: sources(),
       containers: [],
       images: [],
+      builds: new Map(),
+      packages: [],
       ports: [],
       claims: [],
       lines: [],
@@ -80,40 +84,39 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
     front === undefined || diagnostics.length > 0
       ? { containers: opened, lines: [], notes: [] }
       : behindFront(opened, front, reading);
-  const servers = replaced.map((each) => ({ ...each, kind: each.role?.kind as ServerKind }));
-  const [account] = servers.flatMap(({ kind, ...each }) =>
-    kind === 'valkey' ? [] : within(reading, each.name, () => accountOf(each, kind, reading)),
-  );
+  const { account, database, valkey, servers, ...ofServers } = replaceServers(replaced, reading);
   const ports = containers.flatMap((each) => each.ports);
   if (diagnostics.length === 0) checkWhole(containers, asked.taken, reading);
   const claims = [
     ...(front === undefined
       ? [...new Set(ports.map(portText))].map((port): Claim => ({ kind: 'port', name: port }))
       : [{ kind: 'inner port', name: String(front.port) } as const]),
-    ...(servers.some(({ kind }) => kind === 'valkey') ? [{ kind: 'server', name: 'Valkey' } as const] : []),
-    ...(account
-      ? ([
-          { kind: 'database', name: account.database },
-          { kind: 'account', name: account.user },
-        ] as const)
-      : []),
+    ...ofServers.claims,
   ];
   diagnostics.push(...clashesWith(asked.earlier, { name, claims }, place));
   const page = asked.page ?? pageOf(ports);
   const definition: StackDefinition = {
-    ...{ format: 1, addresses, owner, page, account, containers, files: Object.fromEntries(texts) },
+    ...{ format: 1, addresses, owner, page, account, database, containers, files: Object.fromEntries(texts) },
     ...(front && { site: front.site }),
-    servers: servers.flatMap((each) => within(reading, each.name, () => serverOf(each, each.kind, reading))),
+    servers,
   };
   return {
-    ...{ definition: secret(`${JSON.stringify(definition, undefined, 1)}\n`), owner, page },
-    sources: sources(),
+    ...{ definition: secret(`${JSON.stringify(definition, undefined, 1)}\n`), owner, page, valkey },
+    sources: sources(
+      Object.fromEntries(
+        programs.flatMap((each) =>
+          each.builtFrom === undefined ? [] : [[builtMark(each.name), `${each.builtFrom}\n`]],
+        ),
+      ),
+    ),
+    builds: new Map(programs.flatMap(({ pin, build }) => (build === undefined ? [] : [[pin, build]]))),
+    packages: packagesFor(database),
     containers: containers.map((each) => `${name}-${each.name}`),
     images: [...new Map(containers.map(({ pin, reference }) => [pin, { pin, reference }])).values()],
     ports: ports.filter(({ ip }) => ip === '').map(portText),
     claims,
     lines: [
-      ...servers.map((each) => `${each.name}: ${titles[each.kind]} of the nodes takes its place`),
+      ...ofServers.lines,
       ...containers.map((each) => `${each.name}: ${each.reference}, on the node with the address`),
       ...lines,
       ...Object.entries(wishes.volumes).map(([key, answer]) =>

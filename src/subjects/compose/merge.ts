@@ -19,6 +19,11 @@ export const inLongForm = (service: Fields, lookUp: Lookup): Fields => {
   const forms: Readonly<Record<string, (value: unknown) => unknown>> = {
     environment: (value) => mapFields(pairs(value), (set, name) => set ?? lookUp(name) ?? null),
     env_file: (value) => listOf(value).map((each) => (isFields(each) ? each : { path: each })),
+    build: (value) => {
+      if (value === null) return value;
+      const long = isFields(value) ? value : { context: value };
+      return mapFields(long, (inner, key) => (key === 'args' ? pairs(inner) : inner));
+    },
     extra_hosts: (value) => pairsOf(value, /[=:]/).map(([name, ip]) => `${name}=${ip}`),
     ...{ sysctls: pairs, labels: pairs, depends_on: namesOf, networks: namesOf },
     ...{ dns: listOf, dns_search: listOf, dns_opt: listOf, tmpfs: listOf },
@@ -45,6 +50,8 @@ export const withPathsFrom = (folder: string, service: Fields): Fields => {
   const envFile = (entry: unknown): unknown => ({ ...fieldsOf(entry), path: rebase(fieldsOf(entry).path, folder) });
   return mapFields(service, (value, key) => {
     if (withoutTag(key) === 'volumes') return listOf(value).map(volume);
+    if (withoutTag(key) === 'build' && isFields(value) && folder !== '' && !/:\/\/|^git@/.test(scalar(value.context)))
+      return { ...value, context: rebase(value.context ?? '.', folder) };
     return withoutTag(key) === 'env_file' ? listOf(value).map(envFile) : value;
   });
 };

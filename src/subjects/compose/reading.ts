@@ -6,7 +6,7 @@ import type { Fields } from './fields.ts';
 import type { Role } from './images.ts';
 import type { Volume } from './mounts.ts';
 import type { ComposeFile } from './read-compose.ts';
-import type { PinnedImage } from './stack.ts';
+import type { ImageRead } from './stack.ts';
 import { BadText } from './variables.ts';
 
 export interface Reading {
@@ -19,7 +19,7 @@ export interface Reading {
   readonly refuse: (code: string, message: string, remedy: string, place?: Place) => void;
 }
 
-export interface ServiceRead extends PinnedImage {
+export interface ServiceRead extends ImageRead {
   readonly name: string;
   readonly fields: Fields;
   /** All names by which the others know it. */

@@ -1,9 +1,12 @@
 /** The database and the Redis of a compose.yaml, whose place the servers of the nodes take. */
+
 import path from 'node:path';
+import { secret } from '../../command/secret.ts';
+import type { Front } from './compose-schema.ts';
 import { wordsOf } from './container-options.ts';
 import { filesOf } from './mounts.ts';
 import type { Reading, ServiceRead } from './reading.ts';
-import type { Account, Server } from './stack.ts';
+import type { Account, OwnValkey, Server } from './stack.ts';
 import { BadText } from './variables.ts';
 
 export const serverPorts = { postgresql: 5432, mariadb: 3306, valkey: 6379 } as const;
@@ -39,12 +42,68 @@ export const hasRedisPassword = (service: ServiceRead, reading: Reading): boolea
   (service.reference.includes('bitnami') &&
     Boolean(service.environment.REDIS_PASSWORD ?? service.environment.VALKEY_PASSWORD));
 
-/** Returns the variable by which a program logs in as MariaDB's root. */
-export const rootLoginOf = ({ environment }: ServiceRead): string | undefined =>
+/** Those that mean the same for a server whose data are copied. */
+const valkeySettings = ['requirepass', 'maxmemory', 'maxmemory-policy', 'notify-keyspace-events'];
+
+/** The Valkey of a stack behind a site. Its addresses follow from the port of that stack, which no other one has. @throws BadText */
+export const ownValkeyOf = (
+  service: ServiceRead,
+  { port }: Front,
+  reading: Reading,
+): { readonly valkey: OwnValkey; readonly server: Server } => {
+  const { environment, reference } = service;
+  const [text, number] = [settingsOf(service, reading), port - 61_000];
+  if (/aclfile|(^|--)user /m.test(text))
+    throw new BadText('has accounts, and a Valkey of relais has only a password. Use requirepass');
+  const found = valkeySettings.flatMap((name) => {
+    const [, ...forms] =
+      new RegExp(`(?:^[ \\t]*|--)${name}[ \\t]+(?:"([^"]*)"|'([^']*)'|(?!--)(\\S+))`, 'm').exec(text) ?? [];
+    // A shell in the container would put in the variable.
+    const value = forms
+      .find((each) => each !== undefined)
+      ?.replace(/^\$\{?(\w+)\}?$/, (whole, variable: string) => environment[variable] ?? whole);
+    if (value?.startsWith('$('))
+      throw new BadText(`gets ${name} from a command, which relais does not run. Write the value, or a variable`);
+    return value ? [[name, value] as const] : [];
+  });
+  const ofBitnami = reference.includes('bitnami')
+    ? environment.REDIS_PASSWORD || environment.VALKEY_PASSWORD
+    : undefined;
+  const settings = new Map([...(ofBitnami ? [['requirepass', ofBitnami] as const] : []), ...found]);
+  const quoted = (value: string): string => `"${Buffer.from(value).toString('hex').replaceAll(/../g, '\\x$&')}"`;
+  const host = `127.3.${Math.floor(number / 250)}.${1 + (number % 250)}`;
+  const password = settings.get('requirepass');
+  return {
+    valkey: {
+      ...{ host, linkPort: 26_000 + number },
+      settings: secret(
+        [...settings].map(([name, value]) => `${name} ${/^[\w-]+$/.test(value) ? value : quoted(value)}\n`).join(''),
+      ),
+    },
+    server: {
+      ...{
+        names: service.names,
+        host,
+        port: stackValkeyPort,
+        inside: serverOf(service, 'valkey', reading).inside ?? serverPorts.valkey,
+      },
+      ...(password && { password }),
+    },
+  };
+};
+
+/** Not 6379, because the rules for the Valkey of the nodes hold up that port. */
+export const stackValkeyPort = 6378;
+
+/** Returns the variable or the option by which a program logs in as MariaDB's root. */
+export const rootLoginOf = ({ environment, fields }: ServiceRead): string | undefined =>
   Object.entries(environment).find(
     ([name, value]) =>
       (/(DB|DATABASE|MYSQL|MARIADB)\w*USER(NAME)?$/i.test(name) && !/ROOT|ADMIN/i.test(name) && value === 'root') ||
       /(mysql|mariadb)[\w+]*:\/\/root[:@]/.test(value),
+  )?.[0] ??
+  /--(db|database|mysql|mariadb)[\w-]*-user(name)?[= ]root\b/.exec(
+    JSON.stringify([fields.entrypoint, fields.command]),
   )?.[0];
 
 /** The account that the image would have made at its first start. @throws BadText */
@@ -61,7 +120,9 @@ export const accountOf = (
       .find(Boolean);
   const user = setting('USER', 'USERNAME') ?? (engine === 'postgresql' ? 'postgres' : '');
   const [password, database = engine === 'postgresql' ? user : ''] = [setting('PASSWORD'), setting('DB', 'DATABASE')];
-  const needed = engine === 'postgresql' ? 'POSTGRES_PASSWORD' : 'MARIADB_USER, MARIADB_PASSWORD and MARIADB_DATABASE';
+  const prefix = Object.keys(environment).some((name) => name.startsWith('MYSQL_')) ? 'MYSQL' : 'MARIADB';
+  const needed =
+    engine === 'postgresql' ? 'POSTGRES_PASSWORD' : `${prefix}_USER, ${prefix}_PASSWORD and ${prefix}_DATABASE`;
   if (password === undefined || user === '' || database === '' || (engine === 'mariadb' && /^(root|mysql)$/.test(user)))
     throw new BadText(`names no account with a password. Give it ${needed}, and the programs the same`);
   if (

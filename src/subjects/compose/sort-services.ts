@@ -1,10 +1,13 @@
 /** Sorts the services of a compose.yaml: containers, servers that relais replaces, and what can't be kept twice. */
+
 import { nearest } from '../../diagnostic/nearest.ts';
+import { databaseLine } from '../database-engines.ts';
+import { imageOf } from './build.ts';
 import type { ComposeConfig } from './compose-schema.ts';
 import { wordsOf } from './container-options.ts';
 import { environmentOf } from './environment.ts';
 import { fieldsOf, listOf, pairsOf, scalar } from './fields.ts';
-import { pinnedImage, roleOf } from './images.ts';
+import { roleOf } from './images.ts';
 import { unknownInService } from './known-keys.ts';
 import { volumesOf, withinOuter } from './mounts.ts';
 import { type Reading, type ServiceRead, within } from './reading.ts';
@@ -15,25 +18,15 @@ import { BadText } from './variables.ts';
 export const leaveOut = (service: string): string => `To run without it, write under compose: without: [${service}]`;
 
 export const readServices = (reading: Reading): readonly ServiceRead[] => {
-  const { wishes, compose, disk, refuse } = reading;
+  const { wishes, compose, disk } = reading;
   const links = [...compose.services.values()].flatMap((fields) =>
     listOf(fields.links).filter((each) => typeof each === 'string'),
   );
   const services = [...compose.services]
     .filter(([name]) => !wishes.without.includes(name))
-    .flatMap(([name, fields]) => {
-      if (fields.image === undefined) {
-        const remedy = `Build the image on one node, with podman build or docker build, and name it there: image: localhost/${name.toLowerCase()}:1`;
-        refuse(
-          'no-image',
-          `The service ${name} has no image. relais does not build one.`,
-          remedy,
-          compose.placeOf('services', name),
-        );
-        return [];
-      }
-      return within(reading, name, (): ServiceRead => {
-        const image = pinnedImage(reading.name, scalar(fields.image), wishes.pulled);
+    .flatMap(([name, fields]) =>
+      within(reading, name, (): ServiceRead => {
+        const image = imageOf(name, fields, reading);
         const names = [
           ...[name, fields.container_name, fields.hostname].map(scalar),
           ...Object.values(fieldsOf(fields.networks)).flatMap((each) => listOf(fieldsOf(each).aliases).map(scalar)),
@@ -55,8 +48,8 @@ export const readServices = (reading: Reading): readonly ServiceRead[] => {
           volumes,
           role: roleOf({ reference: image.reference, command, environment, folders }),
         };
-      });
-    });
+      }),
+    );
   const ofPrograms = services.flatMap(({ role, volumes }) => (role === undefined ? volumes : []));
   return services.flatMap((each) =>
     each.role !== undefined
@@ -74,7 +67,7 @@ export const isReplaced = ({ name, role }: ServiceRead, { keep }: ComposeConfig)
 export const titles = { postgresql: 'PostgreSQL', mariadb: 'MariaDB', valkey: 'Valkey' } as const;
 
 export interface Offered {
-  readonly database: Account['engine'] | undefined;
+  readonly engines: readonly Account['engine'][];
   readonly hasValkey: boolean;
 }
 
@@ -101,18 +94,27 @@ export const checkServices = (services: readonly ServiceRead[], offered: Offered
     else if (role !== undefined) {
       const [field, isThere] =
         role.kind === 'valkey'
-          ? ['valkey: yes', offered.hasValkey]
-          : [`database: ${role.kind}`, offered.database === role.kind];
+          ? ['valkey: yes', offered.hasValkey || wishes.front !== undefined]
+          : [databaseLine([...offered.engines, role.kind]), offered.engines.some((each) => each === role.kind)];
       const kind = role.kind === 'valkey' ? 'Redis' : 'database';
       if (seen.has(kind))
-        refuse('second-database', `The service ${name} is a second ${kind}, and relais has only one.`, asCache, place);
+        refuse(
+          'second-database',
+          `The service ${name} is a second ${kind}, and a stack gets only one.`,
+          asCache,
+          place,
+        );
       else if (!isThere)
         refuse(
           'needs-database',
           `The service ${name} of compose.yaml would lose its data at a takeover.`,
           `Let ${titles[role.kind as 'valkey']} of the nodes take its place. Write next to ${wishes.front === undefined ? 'compose' : 'address'}: ${field}`,
         );
-      else if (role.kind === 'valkey' && within(reading, name, () => hasRedisPassword(service, reading))[0])
+      else if (
+        role.kind === 'valkey' &&
+        wishes.front === undefined &&
+        within(reading, name, () => hasRedisPassword(service, reading))[0]
+      )
         refuse(
           'redis-password',
           `The service ${name} has a password, and Valkey of the nodes has none.`,
@@ -122,7 +124,8 @@ export const checkServices = (services: readonly ServiceRead[], offered: Offered
       seen.add(kind);
     }
     if (isReplaced(service, wishes)) continue;
-    for (const { keys, known } of unknownInService(fields)) {
+    // An image that is there needs nothing of build.
+    for (const { keys, known } of unknownInService(fields.image === undefined ? fields : { ...fields, build: null })) {
       const meant = nearest(keys.at(-1) ?? '', known);
       refuse(
         'unknown-key',

@@ -6,12 +6,12 @@ import type { Disk } from './disk.ts';
 /** The position of compose.yaml: see `Input`. */
 export const positionOf = (service: string): string => `${service}/compose`;
 
-/** @returns the same disk, and the texts that were read from it so far */
+/** @returns the same disk, and the texts that were read from it so far, with more files next to compose.yaml */
 export const notingSources = (
   disk: Disk,
   service: string,
   composeFile: string,
-): { readonly disk: Disk; readonly sources: () => Secret } => {
+): { readonly disk: Disk; readonly sources: (more?: Readonly<Record<string, string>>) => Secret } => {
   const texts = new Map<string, string>();
   const textOf = (file: string): string | undefined => {
     const text = disk.textOf(file);
@@ -19,7 +19,12 @@ export const notingSources = (
     if (text !== undefined) texts.set(`${positionOf(service)}${below}`, text);
     return text;
   };
-  const sources = (): Secret =>
-    secret(`${JSON.stringify(Object.fromEntries([...texts].toSorted(([a], [b]) => (a < b ? -1 : 1))))}\n`);
+  const sources = (more = {}): Secret => {
+    const all = [
+      ...texts,
+      ...Object.entries(more).map(([name, text]) => [`${positionOf(service)}/${name}`, text] as const),
+    ];
+    return secret(`${JSON.stringify(Object.fromEntries(all.toSorted(([a], [b]) => (a < b ? -1 : 1))))}\n`);
+  };
   return { disk: { ...disk, textOf }, sources };
 };

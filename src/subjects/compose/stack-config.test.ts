@@ -13,6 +13,7 @@ import { expectationOf } from '../../plan/servers/unit-agent.ts';
 import { addressConstraints } from '../address/address-resource.ts';
 import { jobConfigsOf } from '../jobs/make-jobs.ts';
 import { copiedFolders } from '../uploads/copied-folder.ts';
+import { stackValkeysOf } from '../valkey/of-stacks.ts';
 import { stacksOf } from './compose.ts';
 import type { StackDefinition } from './stack.ts';
 
@@ -26,7 +27,6 @@ fencing: none
 services:
   web:
     address: 192.0.2.10/24
-    valkey: yes
     nginx:
       sites:
 ${sites.map((site) => `        ${site}\n`).join('')}`;
@@ -96,7 +96,8 @@ const two = '  app: { image: shop, ports: ["80:3000"] }\n  admin: { image: admin
 
 it.each([
   ['several pages', two, '', 'compose/several-ports', 'app:3000'],
-  ['no published port', '  app: { image: shop, expose: [3000] }', '', 'compose/no-port', 'app:8080'],
+  ['no published port', '  app: { image: shop, expose: [3000] }', '', 'compose/no-port', 'app:3000'],
+  ['a page for the admin first', two.split('\n').toReversed().join('\n'), '', 'compose/several-ports', 'app:3000'],
   ['a wrong name', two, 'ap:3000', 'compose/no-such-port', 'app:3000'],
   ['a port that can not be', two, 'app:70000', 'compose/no-such-port', 'app:3000'],
   ['the published port', two, 'app:80', 'compose/no-such-port', 'app:3000'],
@@ -133,14 +134,20 @@ it('finds the logs of one container, and the container that a job means', () => 
   ]);
 });
 
-it('refuses two stacks that would share the keys of Valkey', () => {
-  const services = '  app: { image: shop, ports: ["80:3000"] }\n  cache: { image: redis }';
-  const withSecond = (more: string): ClusterConfig =>
-    configOf(['a.test: { compose: ./a/compose.yaml }', `b.test: { compose: { file: ./a/compose.yaml, ${more} } }`], {
-      a: services,
-    });
-  expect(faultsOf(withSecond(''))).toEqual([expect.stringMatching(/^compose\/clash: .*keep:/)]);
-  expect(faultsOf(withSecond('keep: [cache]')).filter((each) => each.startsWith('compose/clash'))).toEqual([]);
+it('gives each stack its own Valkey, with the settings of its file as text', () => {
+  const services = (command: string): string =>
+    `  app: { image: shop, ports: ["80:3000"] }\n  cache: { image: redis, command: ${command} }`;
+  const config = configOf(['a.test: { compose: ./a/compose.yaml }', 'b.test: { compose: ./b/compose.yaml }'], {
+    a: services('redis-server'),
+    b: services(`[redis-server, --requirepass, 'a"b', --maxmemory, 64mb, --dir, /etc]`),
+  });
+  expect(faultsOf(config)).toEqual([]);
+  const all = stackValkeysOf(config);
+  expect(all.map(({ name, settings }) => [name, settings.reveal()])).toEqual([
+    ['a', ''],
+    ['b', 'requirepass "\\x61\\x22\\x62"\nmaxmemory 64mb\n'],
+  ]);
+  expect(new Set(all.flatMap(({ host, linkPort }) => [host, linkPort])).size).toBe(4);
 });
 
 it.each([
@@ -150,4 +157,14 @@ it.each([
   const [found, ...more] = read([...others, `${site}: { compose: ./b.yaml }`]).diagnostics;
   expect([found?.code, more]).toEqual(['compose/name-twice', []]);
   expect(read([...others, `${site}: { ${found?.remedy.split('for example: ')[1]} }`]).diagnostics).toEqual([]);
+});
+
+it('warns of a proxy in the stack that may redirect to HTTPS, unless visitors go past it', () => {
+  const services = '  app: { image: shop }\n  edge: { image: traefik, ports: ["80:80", "443:443"] }';
+  const codesWith = (more: string) =>
+    stacksOf(configOf([`a.test: { compose: { file: ./a/compose.yaml, ${more} } }`], { a: services })).flatMap(
+      ({ stack }) => stack?.diagnostics.map(({ code }) => code),
+    );
+  expect(codesWith('')).toEqual(['compose/own-proxy']);
+  expect(codesWith('without: [edge], port: app:3000')).toEqual([]);
 });

@@ -1,12 +1,17 @@
 /** Warns where a stack runs otherwise than with Docker, and may still be right. */
+
 import path from 'node:path';
+import { quote } from '../../command/quote.ts';
 import { type Diagnostic, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
+import { builtMark } from './build.ts';
 import { volumesFolder } from './compose-schema.ts';
 import { fieldsOf } from './fields.ts';
+import { readInitdb } from './first-start.ts';
 import { folderOf, needsAnswer, outerOf } from './mounts.ts';
 import { type Reading, type ServiceRead, within } from './reading.ts';
 import type { Account } from './stack.ts';
+import { writerOf, writes } from './volume-owner.ts';
 
 interface Sorted {
   readonly programs: readonly ServiceRead[];
@@ -21,7 +26,16 @@ export const findRisks = (sorted: Sorted, reading: Reading): readonly Diagnostic
   return [
     ...notCopied(reading, place),
     ...(account?.user === 'postgres' ? [asSuperuser(place)] : []),
-    ...[overrides, unsetVariables, volumeRisks, databaseSettings].flatMap((find) => find(sorted, reading)),
+    ...[
+      overrides,
+      unsetVariables,
+      volumeRisks,
+      databaseSettings,
+      restoredImages,
+      keptDatabases,
+      demoted,
+      ownProxies,
+    ].flatMap((find) => find(sorted, reading)),
   ].map((each) => ({ ...each, message: visible(each.message) }));
 };
 
@@ -91,14 +105,71 @@ const volumeRisks: Find = ({ programs }, reading) => {
   );
 };
 
-const databaseSettings: Find = ({ replaced }, { compose }) =>
-  replaced
-    .filter(({ environment }) => /locale|lc-/.test(environment.POSTGRES_INITDB_ARGS ?? ''))
+const databaseSettings: Find = ({ replaced }, reading) =>
+  replaced.flatMap(({ name, environment }) => {
+    const others = within(reading, name, () => readInitdb(environment).others).flat();
+    if (others.length === 0) return [];
+    return warning('compose/database-locale', {
+      place: reading.compose.placeOf('services', name, 'environment'),
+      message: `${others.join(' ')} in POSTGRES_INITDB_ARGS of ${name} does not count: the server of the nodes is there already.`,
+      remedy: 'If the program needs it, set it for its database: ALTER DATABASE … SET',
+    });
+  });
+
+/** A search index and a Redis can usually be filled again. */
+const keptDatabases: Find = ({ programs, place }) =>
+  programs
+    .filter(
+      ({ role }) => role !== undefined && role.kind !== 'valkey' && !('why' in role && /search index/.test(role.why)),
+    )
     .map(({ name }) =>
-      warning('compose/database-locale', {
-        place: compose.placeOf('services', name, 'environment'),
-        message: `POSTGRES_INITDB_ARGS of ${name} does not count: a new database gets the locale of the nodes.`,
-        remedy: 'If the program needs another one, create its database yourself: docs/containers.md',
+      warning('compose/data-not-kept', {
+        place,
+        message: `The data of ${name} are neither copied nor in the backups. After each move or takeover, it has other data, or none.`,
+        remedy: 'If visitors store anything in it, run this program on one machine instead, with its own backups.',
+      }),
+    );
+
+const demoted: Find = ({ programs, place }, { wishes }) => {
+  const names = programs
+    .filter((each) => writes(each, wishes) && writerOf(each, wishes) === 'root')
+    .map(({ name }) => name);
+  if (names.length === 0) return [];
+  return [
+    note('compose/not-as-root', {
+      place,
+      message: `${names.join(', ')} will run as an ordinary user, because root can't own copied volumes. An image that needs root at its start fails then.`,
+      remedy: `If the image changes to another user by itself, write that number under compose: writes-as: { ${names[0]}: 33 }`,
+    }),
+  ];
+};
+
+const ownProxies: Find = ({ programs }, { wishes, compose }) =>
+  programs
+    .filter(({ reference, name }) => /traefik|caddy|swag|proxy/.test(`${reference} ${name}`))
+    .filter(
+      ({ name, fields }) =>
+        /\b443\b/.test(JSON.stringify(fields.ports ?? '')) &&
+        (wishes.front?.target ?? `${name}:`).startsWith(`${name}:`),
+    )
+    .flatMap(({ name }) =>
+      wishes.front === undefined
+        ? []
+        : warning('compose/own-proxy', {
+            place: compose.placeOf('services', name, 'ports'),
+            message: `${name} gets the visitors of ${wishes.front.site} by http. If it redirects them to HTTPS, they never get a page.`,
+            remedy: `Switch that off in its settings. Or write under compose: without: [${name}], and the port of the program behind it: port: SERVICE:PORT`,
+          }),
+    );
+
+const restoredImages: Find = ({ programs, place }, { compose }) =>
+  programs
+    .filter(({ builtFrom, build }) => builtFrom !== undefined && build === undefined)
+    .map(({ name }) =>
+      warning('compose/not-built', {
+        place,
+        message: `The image of ${name} is the one from the backups, and changes of its files do not count.`,
+        remedy: `Put the files back from which it is built. Then: rm ${quote(path.join(compose.folder, builtMark(name)))}`,
       }),
     );
 
@@ -112,7 +183,7 @@ const notCopied = ({ name, wishes, compose, disk }: Reading, place: Place | unde
       warning('compose/not-copied', {
         place,
         message: `${key} has files on this machine, and relais does not copy them to the nodes.`,
-        remedy: `If they are settings, write ${key}: copy. If they are data, put them into ${volumesFolder(name)}/${folderOf(key)} on the node with the address, and rename the folder here.`,
+        remedy: `If they are settings that no container changes, write ${key}: copy. If they are data, put them into ${volumesFolder(name)}/${folderOf(key)} on the node with the address, and rename the folder here.`,
       }),
     );
 

@@ -10,6 +10,12 @@ export interface Stack {
   /** Their names for podman: `web-app`. */
   readonly containers: readonly string[];
   readonly images: readonly PinnedImage[];
+  /** The keys are the pins of their images. */
+  readonly builds: ReadonlyMap<string, Build>;
+  /** Debian packages that its database needs. */
+  readonly packages: readonly string[];
+  /** Behind a site, a stack has its own. */
+  readonly valkey?: OwnValkey | undefined;
   /** The number of the user who owns the copied volumes; absent without any. */
   readonly owner?: number | undefined;
   /** As under `ports:`. */
@@ -24,9 +30,26 @@ export interface Stack {
   readonly diagnostics: readonly Diagnostic[];
 }
 
+export interface Build {
+  readonly when: 'always' | 'if missing';
+  /** For `build` of images.sh. @throws BadText */
+  readonly archive: () => AsyncIterable<Uint8Array>;
+}
+
+export interface OwnValkey {
+  /** Its address on each node, in 127.0.0.0/8. */
+  readonly host: string;
+  /** There it accepts the links of the other nodes. */
+  readonly linkPort: number;
+  /** Lines for its configuration. They may have a password. */
+  readonly settings: Secret;
+}
+
 export interface Claim {
   readonly kind: 'port' | 'inner port' | 'server' | 'database' | 'account';
   readonly name: string;
+  /** Each server has its own databases and accounts. */
+  readonly engine?: string;
 }
 
 export interface PinnedImage {
@@ -44,6 +67,8 @@ export interface StackDefinition {
   readonly owner: number | undefined;
   readonly page: string | undefined;
   readonly account: Account | undefined;
+  /** Absent if a plain database is enough. */
+  readonly database?: DatabaseSetUp | undefined;
   readonly servers: readonly Server[];
   /** Texts by their path below the folder of `file` mounts. */
   readonly files: Readonly<Record<string, string>>;
@@ -57,6 +82,21 @@ export interface Server {
   readonly names: readonly string[];
   /** Its port for the containers, if that is another one. */
   readonly inside?: number;
+  /** For a Valkey of the stack. Default: 127.0.0.1. */
+  readonly host?: string;
+  readonly password?: string;
+}
+
+/** The first start of PostgreSQL's image, for node/relais_stacks/postgresql.py. */
+export interface DatabaseSetUp {
+  /** For CREATE DATABASE, by their names: `LC_COLLATE`. */
+  readonly options: Readonly<Record<string, string>>;
+  readonly timeZone: string | undefined;
+  readonly extensions: readonly string[];
+  /** In their order. */
+  readonly scripts: readonly { readonly name: string; readonly text: string }[];
+  /** For the scripts. */
+  readonly environment: Readonly<Record<string, string>>;
 }
 
 export interface Account {
@@ -113,4 +153,10 @@ export interface StackElement {
   readonly owner?: number | undefined;
   /** Observed only: the ids of the images that the node has, by their pins. */
   readonly ids?: Readonly<Record<string, string>>;
+}
+
+export interface ImageRead extends PinnedImage {
+  readonly build?: Build | undefined;
+  /** For an image that is known only by what it is built from. */
+  readonly builtFrom?: string;
 }

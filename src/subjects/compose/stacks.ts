@@ -68,6 +68,7 @@ export const stacks: Subject = {
   name: 'stacks',
   title: '[`compose:`](containers.md)',
   rules: [stackNamesOnce],
+  packages: (config) => stacksOf(config).flatMap(({ stack }) => stack?.packages ?? []),
   kinds: [stackKind],
   runners: { images: bringImages },
   changes: stackChanges,

@@ -3,6 +3,7 @@ import { type Diagnostic, note } from '../../diagnostic/diagnostic.ts';
 import { nearest } from '../../diagnostic/nearest.ts';
 import type { Front } from './compose-schema.ts';
 import { portText } from './container-options.ts';
+import { listOf, scalar } from './fields.ts';
 import type { Reading } from './reading.ts';
 import type { Container, Port } from './stack.ts';
 
@@ -63,11 +64,13 @@ type Published = Port & Target;
 
 const textOf = ({ name, target }: Target): string => `${name}:${target}`;
 
+const forAdmins = /adminer|phpmyadmin|pgadmin|pgweb|mongo-express|mail(pit|hog|catcher)|flower|portainer/;
+
 /** It never guesses among several: the wrong one could be a page for the admin of the database. */
 const chooseTarget = (
   containers: readonly Container[],
   { site, target }: Front,
-  { refuse }: Reading,
+  { refuse, compose }: Reading,
 ): Target | undefined => {
   const names = containers.map(({ name }) => name);
   const found = containers.flatMap(({ name, ports }) =>
@@ -83,11 +86,19 @@ const chooseTarget = (
     return undefined;
   }
   const choices = [...new Set(found.map(textOf))];
-  if (choices.length === 1) return found[0];
+  const exposed = names.flatMap((name) =>
+    listOf(compose.services.get(name)?.expose).map((port) => `${name}:${Number.parseInt(scalar(port), 10)}`),
+  );
+  const isForAdmin = (choice: string): boolean =>
+    forAdmins.test(containers.find(({ name }) => choice.startsWith(`${name}:`))?.reference ?? '');
+  if (choices.length === 1 && (names.length === 1 || !choices.some(isForAdmin))) return found[0];
+  const example = [...choices, ...exposed].find((choice) => !isForAdmin(choice));
   refuse(
     choices.length === 0 ? 'no-port' : 'several-ports',
     `compose.yaml publishes ${choices.join(', ') || 'no port for http'}, so relais does not know which one is for ${site}.`,
-    `Write under compose the service and the port on which its program listens, such as: port: ${choices[0] ?? `${names[0] ?? 'app'}:8080`}`,
+    example === undefined
+      ? `Find in the manual of the program on which port it listens. Then write under compose: port: ${names[0] ?? 'app'}:PORT`
+      : `Write under compose the service and the port on which its program listens, such as: port: ${example}`,
   );
   return undefined;
 };

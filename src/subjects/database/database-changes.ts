@@ -5,7 +5,7 @@ import { arbiterHost } from '../../config/cluster-config.ts';
 import type { Element } from '../../plan/element.ts';
 import type { Change } from '../../plan/element-kind.ts';
 import type { ObservedNode } from '../../plan/observed.ts';
-import { engineOf } from '../database-engines.ts';
+import { enginesOf } from '../database-engines.ts';
 import { machineSeenIn } from './database-kind.ts';
 
 export interface MachinesSeen {
@@ -17,12 +17,14 @@ export interface MachinesSeen {
   readonly arbiter?: ObservedNode | undefined;
 }
 
-export const databaseChanges = ({ config, desired, actual, arbiter }: MachinesSeen): readonly Change[] => {
-  const elements = [...desired.values()].flatMap((each) => {
-    const element = each.get('database');
-    return element?.kind === 'database' ? [element] : [];
+export const databaseChanges = ({ config, desired, actual, arbiter }: MachinesSeen): readonly Change[] =>
+  enginesOf(config).flatMap(({ suffix = '', changes }) => {
+    const id = `database${suffix}`;
+    const elements = [...desired.values()].flatMap((each) => {
+      const element = each.get(id);
+      return element?.kind === 'database' ? [element] : [];
+    });
+    const seenOn = (machine: string): unknown =>
+      machineSeenIn((machine === arbiterHost ? arbiter?.elements : actual.get(machine))?.get(id));
+    return changes(config, elements, seenOn, arbiter === undefined ? 'away' : 'reached');
   });
-  const seenOn = (machine: string): unknown =>
-    machineSeenIn((machine === arbiterHost ? arbiter?.elements : actual.get(machine))?.get('database'));
-  return engineOf(config)?.changes(config, elements, seenOn, arbiter === undefined ? 'away' : 'reached') ?? [];
-};

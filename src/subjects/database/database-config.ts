@@ -1,10 +1,13 @@
 /** `database:` of a service, completed. */
+import { valueAt, type YamlPath } from '../../config/yaml-path.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import { type BackupSettings, backupSettings } from './backups/backups-schema.ts';
 import type { DatabaseContent } from './database-schema.ts';
 
+export type EngineName = 'mariadb' | 'postgresql';
+
 export interface DatabaseConfig {
-  readonly engine: 'mariadb' | 'postgresql';
+  readonly engine: EngineName;
   /** Databases that its program needs. */
   readonly names?: readonly string[] | undefined;
   /** Absent: none are made. */
@@ -12,15 +15,28 @@ export interface DatabaseConfig {
   readonly place: Place;
 }
 
-export const databaseConfigOf = (
+export const databaseConfigsOf = (
   content: DatabaseContent | undefined,
   place: () => Place,
-): DatabaseConfig | undefined =>
+): readonly DatabaseConfig[] | undefined =>
   content === undefined
     ? undefined
-    : {
-        engine: typeof content === 'string' ? content : content.engine,
-        names: typeof content === 'string' ? undefined : content.names,
-        backups: backupSettings(typeof content === 'string' ? undefined : content.backups),
-        place: place(),
-      };
+    : [content].flat().map((each) => {
+        const { engine, names, backups } = typeof each === 'string' ? { engine: each } : each;
+        return { engine, names, backups: backupSettings(backups), place: place() };
+      });
+
+export interface WrittenDatabase {
+  readonly at: YamlPath;
+  readonly engine: string;
+}
+
+/** For rules, which read a file that may have faults. @param service its path in `file` */
+export const writtenDatabases = (file: unknown, service: YamlPath): readonly WrittenDatabase[] => {
+  const field = [...service, 'database'];
+  const value = valueAt(file, field);
+  return (Array.isArray(value) ? value.map((_, index) => [...field, index]) : [field]).flatMap((at) => {
+    const engine = valueAt(file, [...at, 'engine']) ?? valueAt(file, at);
+    return typeof engine === 'string' ? { at, engine } : [];
+  });
+};

@@ -1,7 +1,8 @@
 /** The database as one thing that is to be so on a node, or on the arbiter, which has a vote on it. */
 import type { Place } from '../../diagnostic/diagnostic.ts';
+import type { Named } from './names.ts';
 
-export interface DatabaseElement {
+export interface DatabaseElement extends Named {
   readonly kind: 'database';
   readonly node: string;
   readonly origin: Place;

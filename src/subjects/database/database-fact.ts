@@ -2,9 +2,7 @@
 import * as z from 'zod';
 import { script, withTimeout } from '../../command/command.ts';
 import { defineFact } from '../../facts/fact.ts';
-
-/** `state` prints it as JSON; absent on a node without a database of relais's. */
-export const databaseProgram = '/usr/local/lib/relais/database';
+import { programOf } from './names.ts';
 
 /** An engine reports more, which its own findings read. */
 const stateSchema = z.looseObject({
@@ -26,11 +24,20 @@ const stateSchema = z.looseObject({
 
 export type DatabaseSeen = z.output<typeof stateSchema>;
 
-export const databaseState = defineFact<DatabaseSeen | undefined>({
-  name: 'database',
-  ask: withTimeout(script('[ ! -x "$1" ] || exec "$1" state', databaseProgram), 6000),
-  read: ({ stdout }) => stateSchema.safeParse(parse(stdout)).data,
-});
+const stateFact = (name: string, ...programs: readonly string[]) =>
+  defineFact<DatabaseSeen | undefined>({
+    name,
+    ask: withTimeout(script('for each; do [ ! -x "$each" ] || exec "$each" state; done', ...programs), 6000),
+    read: ({ stdout }) => stateSchema.safeParse(parse(stdout)).data,
+  });
+
+/** Undefined on a node without a database of relais. */
+export const databaseState = stateFact('database', programOf({}));
+
+export const secondDatabaseState = stateFact(
+  'second-database',
+  ...['-mariadb', '-postgresql'].map((suffix) => programOf({ suffix })),
+);
 
 const parse = (text: string): unknown => {
   try {

@@ -15,7 +15,7 @@ const engineOf = ({ engine }: DatabaseElement) => engines.find(({ name }) => nam
 export const databaseKind: ElementKind<DatabaseElement> = {
   kind: 'database',
   question: () => 'which databases it has',
-  id: () => 'database',
+  id: ({ suffix = '' }) => `database${suffix}`,
   query: (element) => engineOf(element)?.ask(element) ?? command('false'),
   /** A machine without a database has an answer, too. Every other end leaves open which data are there. */
   read: (answer, desired): SeenDatabase => {

@@ -1,4 +1,4 @@
-/** `database:` of a service: the engine by its name alone, or with its settings. */
+/** `database:` of a service: an engine by its name alone or with its settings, or a list of such. */
 import * as z from 'zod';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described } from '../../config/schema/fields.ts';
@@ -29,9 +29,18 @@ const names = described(
   ['wordpress'],
 );
 
+const withSettings = z.strictObject({ engine, names: names.optional(), backups: backupsSchema.optional() });
+
 export const databaseSchema = described(
-  z.union([engine, z.strictObject({ engine, names: names.optional(), backups: backupsSchema.optional() })]),
-  'A database server on every node with the same data. The address goes only to a node that accepts writes. Two nodes also need an arbiter.',
+  z.union([
+    engine,
+    withSettings,
+    z
+      .array(z.union([engine, withSettings]))
+      .min(1)
+      .max(2),
+  ]),
+  'A database server on every node with the same data, or a list of both. The address goes only to a node that accepts writes. Two nodes also need an arbiter.',
   'mariadb',
 );
 

@@ -1,24 +1,23 @@
 /** The database of a service, the same on every node: `database:`. */
 
 import { addressId } from '../../config/address-id.ts';
-import type { ClusterConfig } from '../../config/cluster-config.ts';
+import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { location, xmlId } from '../../formats/cib/build.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
-import { engineOf } from '../database-engines.ts';
-import { assistants, emptyInventory, type Inventory, type NewKeys } from '../lifecycle.ts';
+import { engines, enginesOf } from '../database-engines.ts';
+import { assistants, emptyInventory, type Inventory, type NewKeys, type Unit } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { databaseChanges } from './database-changes.ts';
 import { databaseKind } from './database-kind.ts';
+import type { UsedEngine } from './engine.ts';
 import { keptDatabases } from './kept-data.ts';
 import { existingDataChecks } from './mariadb/checks/checks.ts';
+import { databaseOf, keysFolderOf, type Named, readyAttributeOf } from './names.ts';
 import { postgresqlCheck } from './postgresql/checks.ts';
 import { databaseRules } from './rules.ts';
 import { standalone } from './standalone.ts';
 import { status } from './status.ts';
-
-/** The node attribute that is 1 where the database accepts writes. */
-const readyAttribute = 'database-ready';
 
 /**
  * Stronger than all else that speaks for a node; not a must, since pages that only read go on where no node accepts writes. A server that does not run
@@ -27,31 +26,43 @@ const readyAttribute = 'database-ready';
 const readyScore = '2000';
 
 const inventory = (config: ClusterConfig): Inventory => {
-  const [server] = engineOf(config)?.units ?? [];
-  const secrets = [config.cluster, 'patroni.env'].map((name) => ({
+  const used = enginesOf(config);
+  const keys = [{}, ...engines.map(({ name }) => ({ suffix: `-${name}` }))].map((named) =>
+    keysFolderOf({ cluster: config.cluster, ...named }),
+  );
+  const secrets = [...keys, '/etc/relais/database/patroni.env'].map((path) => ({
     what: 'the keys with which a machine can join it',
-    path: `/etc/relais/database/${name}`,
+    path,
   }));
-  if (server === undefined) return { ...emptyInventory, secrets };
-  const units = [{ name: server, role: 'stores' } as const, ...assistants('relais-database.service')];
-  const log = { units: units.map(({ name }) => name), identifiers: [], files: [], isVerbose: true };
-  const users = config.services.filter((service) => service.database !== undefined);
+  if (used.length === 0) return { ...emptyInventory, secrets };
+  const unitsOf = ({ units: [server = ''], watchUnit }: UsedEngine): readonly Unit[] => [
+    { name: server, role: 'stores' },
+    ...assistants(watchUnit),
+  ];
   return {
     ...emptyInventory,
     data: [{ what: 'all rows and accounts, up to any second', kind: 'rows' }],
-    units,
+    units: used.flatMap(unitsOf),
     secrets,
-    logs: users.map(({ name }) => ({ ...log, of: `${name}:database` })),
+    logs: config.services.flatMap((service) => {
+      const units = enginesOfService(config, service).flatMap((engine) => unitsOf(engine).map(({ name }) => name));
+      return units.length === 0
+        ? []
+        : { of: `${service.name}:database`, units, identifiers: [], files: [], isVerbose: true };
+    }),
   };
 };
 
+const enginesOfService = (config: ClusterConfig, service: ServiceConfig): readonly UsedEngine[] =>
+  enginesOf(config).filter(({ name }) => databaseOf(service, name) !== undefined);
+
 const newKeys: NewKeys = {
   what: 'the keys of its machines',
-  changes: ({ config }) => {
-    const engine = engineOf(config);
-    return engine === undefined ? [] : [engine.newKeys(config)];
-  },
+  changes: ({ config }) => enginesOf(config).map((engine) => engine.newKeys(config)),
 };
+
+const ofAll = <T>(config: ClusterConfig, part: (engine: UsedEngine) => readonly T[] | undefined): readonly T[] =>
+  enginesOf(config).flatMap((engine) => part(engine) ?? []);
 
 export const database: Subject = {
   name: 'database',
@@ -61,15 +72,19 @@ export const database: Subject = {
   kept: keptDatabases,
   checks: [...existingDataChecks, postgresqlCheck],
   changes: databaseChanges,
-  packages: (config) => engineOf(config)?.packages?.(config) ?? [],
-  elements: (config, ...more) => engineOf(config)?.elements?.(config, ...more) ?? [],
-  openings: (config, node) => engineOf(config)?.openings?.(config, node) ?? [],
-  constraints: ({ services }) =>
-    services.filter((service) => service.database !== undefined).map((service) => besideWrites(addressId(service))),
+  packages: (config) => ofAll(config, (engine) => engine.packages?.(config)),
+  elements: (config, ...more) => ofAll(config, (engine) => engine.elements?.(config, ...more)),
+  openings: (config, node) => ofAll(config, (engine) => engine.openings?.(config, node)),
+  constraints: (config) =>
+    config.services.flatMap((service) =>
+      enginesOfService(config, service).map((engine, _, all) =>
+        besideWrites(addressId(service), engine, all.length > 1 ? engine.scoreNextToOther : readyScore),
+      ),
+    ),
   arbiter: {
-    packages: (config) => engineOf(config)?.arbiter?.packages(config) ?? [],
-    openings: (config) => engineOf(config)?.arbiter?.openings(config) ?? [],
-    elements: (config) => engineOf(config)?.arbiter?.elements(config) ?? [],
+    packages: (config) => ofAll(config, (engine) => engine.arbiter?.packages(config)),
+    openings: (config) => ofAll(config, (engine) => engine.arbiter?.openings(config)),
+    elements: (config) => ofAll(config, (engine) => engine.arbiter?.elements(config)),
   },
   inventory,
   beforeMove,
@@ -78,16 +93,16 @@ export const database: Subject = {
   status,
 };
 
-const besideWrites = (address: string): Constraint => {
-  const id = `${address}-where-database-accepts-writes`;
+const besideWrites = (address: string, named: Named, score: string): Constraint => {
+  const id = `${address}-where-database${named.suffix ?? ''}-accepts-writes`;
   const rule = xmlId(id, 'rule');
   const expression = { kind: 'expression', id: xmlId(rule, 'expression') } as const;
   return location({
     ...{ id, rsc: address },
     rules: [
       {
-        ...{ kind: 'rule', id: rule, score: readyScore, booleanOp: 'and' },
-        conditions: [{ ...expression, attribute: readyAttribute, operation: 'eq', value: '1' }],
+        ...{ kind: 'rule', id: rule, score, booleanOp: 'and' },
+        conditions: [{ ...expression, attribute: readyAttributeOf(named), operation: 'eq', value: '1' }],
       },
     ],
   });

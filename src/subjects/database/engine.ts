@@ -1,13 +1,15 @@
-/** The parts that one database engine brings. The files beside this one ask the engine that the file names; a new one is a folder and a line in engines.ts. */
+/** The parts that one database engine brings. The files beside this one ask the engines that the file names; a new one is a folder and a line in database-engines.ts. */
 import type { Command, CommandResult } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Change } from '../../plan/element-kind.ts';
 import type { Installation } from '../subject.ts';
+import type { EngineName } from './database-config.ts';
 import type { DatabaseElement } from './database-element.ts';
+import type { Named } from './names.ts';
 
 export interface Engine extends Omit<Installation, 'constraints' | 'resources' | 'changes' | 'alerts'> {
   /** As the field `database:` has it. */
-  readonly name: string;
+  readonly name: EngineName;
   /** For people: `PostgreSQL`. */
   readonly title: string;
   /** Debian's units that must not start before their configuration is there. */
@@ -25,7 +27,9 @@ export interface Engine extends Omit<Installation, 'constraints' | 'resources' |
   /** For `rotate-key`. */
   readonly newKeys: (config: ClusterConfig) => Change;
   /** Shell command on a node: prints something as long as requests of visitors use it, which a restart would cut off. */
-  readonly uses: string;
+  readonly uses: (named: Named) => string;
+  /** How strongly the address goes to a node on which it accepts writes, if the service has another engine, too. */
+  readonly scoreNextToOther: string;
   /** For how long no node accepts writes while another one begins to; absent where all nodes always do. */
   readonly handOverMs?: number;
   /** For how long queries wait on all nodes when one joins or leaves the group in order. */
@@ -36,8 +40,14 @@ export interface Engine extends Omit<Installation, 'constraints' | 'resources' |
   readonly forgetGroup?: (config: ClusterConfig) => Command;
   readonly lostVote?: LostVote;
   readonly backups: EngineBackups;
-  /** The program that makes it a single server, with the verbs `prepare`, `restart` and `tidy`. `stop` ends it on another node. */
+  /** The program that makes it a single server, with the verbs `prepare`, `restart` and `tidy`. `stop` ends it on another node. The unit of its watcher follows the verb. */
   readonly single: { readonly program: readonly string[]; readonly hasStop: boolean };
+}
+
+/** An engine of a file, or of a single server. */
+export interface UsedEngine extends Engine, Named {
+  readonly program: string;
+  readonly watchUnit: string;
 }
 
 /**
@@ -55,6 +65,8 @@ export interface EngineBackups {
   readonly packages: readonly string[];
   /** Program on each node, which backups.pl starts with `sql TEXT`, `size` and `copy FOLDER LOG`. */
   readonly copyProgram: string;
+  /** SQL that prints the name of each database. */
+  readonly listDatabases: string;
   /**
    * Sent to the node with the backup. Further words are the folder of the backups, and `try NAME WHAT`, `show NAME WHAT`, `restore WHAT [AS]` or `end`:
    * `try` starts the backup in a second server and prints its tables, see backup-commands.ts.

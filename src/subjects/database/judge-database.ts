@@ -1,5 +1,6 @@
-/** From what the nodes answered to what `relais status` shows of the database. */
+/** From what the nodes answered to what `relais status` shows of a database. */
 import type { Observed } from '../../work/status/observed.ts';
+import type { EngineName } from './database-config.ts';
 import type { DatabaseSeen } from './database-fact.ts';
 import type { DatabaseStatus } from './database-status.ts';
 
@@ -7,21 +8,20 @@ export interface SeenOnNode extends DatabaseSeen {
   readonly node: string;
 }
 
-/** Returns each node that answered for its database, in the file's order. */
-export const databasesOn = ({ answers }: Pick<Observed, 'answers'>): readonly SeenOnNode[] =>
-  [...answers].flatMap(([node, answer]) =>
-    answer.kind === 'reached' && answer.database !== undefined ? [{ ...answer.database, node }] : [],
-  );
+/** Returns each node that answered for this engine, in the file's order. */
+export const databasesOn = ({ answers }: Pick<Observed, 'answers'>, engine: EngineName): readonly SeenOnNode[] =>
+  [...answers].flatMap(([node, answer]) => {
+    const all = answer.kind === 'reached' ? [answer.database, answer.secondDatabase] : [];
+    const seen = all.find((each) => each?.engine === engine);
+    return seen === undefined ? [] : { ...seen, node };
+  });
 
-/** Undefined where the file asks for no database. */
-export const databaseStatusOf = (observed: Observed): DatabaseStatus | undefined => {
-  const [wanted] = observed.config.services.flatMap(({ database }) => database ?? []);
-  if (wanted === undefined) return undefined;
-  const seen = databasesOn(observed);
+export const databaseStatusOf = (observed: Observed, engine: EngineName): DatabaseStatus => {
+  const seen = databasesOn(observed, engine);
   const ready = seen.filter(({ state }) => state === 'ready');
   const writesOn = (ready.find(({ serving }) => serving) ?? ready[0])?.node;
   return {
-    engine: wanted.engine,
+    engine,
     ...(writesOn === undefined ? {} : { writesOn }),
     nodes: seen.map(({ node, state, since }) => ({
       ...{ node, state },

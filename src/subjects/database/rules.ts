@@ -1,9 +1,10 @@
 /** Rules that a service's `database:` has to keep together with other fields. */
 import type { Rule } from '../../config/draft.ts';
-import { valueAt } from '../../config/yaml-path.ts';
+import { valueAt, type YamlPath } from '../../config/yaml-path.ts';
 import { fault, warning } from '../../diagnostic/diagnostic.ts';
 import { serviceKinds } from '../service-kinds.ts';
 import { backupRules } from './backups/rules.ts';
+import { writtenDatabases } from './database-config.ts';
 
 /** With two votes the loss of either machine would stop all writes. */
 const thirdVote: Rule = ({ nodes, arbiter, services, isSound }, yaml) => {
@@ -14,7 +15,7 @@ const thirdVote: Rule = ({ nodes, arbiter, services, isSound }, yaml) => {
   const isOthers = valueAt(yaml.value, ['arbiter', 'ssh']) === 'none';
   if (path === undefined || !isSound(['arbiter'])) return [];
   // Patroni's store is on the arbiter, however many nodes there are.
-  const needsStore = (valueAt(yaml.value, [...path, 'engine']) ?? valueAt(yaml.value, path)) === 'postgresql';
+  const needsStore = services.some((service) => enginesAt(yaml, service.path).includes('postgresql'));
   if (nodes.length > 2 && !needsStore) return [];
   if (arbiter !== undefined && !isOthers) return [];
   return [
@@ -41,14 +42,29 @@ const phpPackages: Readonly<Record<string, string>> = { mariadb: 'php-mysql', po
 /** Programs of Debian for one of them alone. */
 const madeForMariadb: readonly string[] = ['wordpress', 'phpmyadmin'];
 
-const engineAt = (yaml: Parameters<Rule>[1], service: Parameters<typeof valueAt>[1]): unknown => {
-  const database = valueAt(yaml.value, [...service, 'database']);
-  return typeof database === 'string' ? database : valueAt(yaml.value, [...service, 'database', 'engine']);
+const enginesAt = (yaml: Parameters<Rule>[1], service: YamlPath): readonly string[] =>
+  writtenDatabases(yaml.value, service).map(({ engine }) => engine);
+
+/** With both engines, nobody knows which one PHP uses. */
+const onlyEngineAt = (yaml: Parameters<Rule>[1], service: YamlPath): string | undefined => {
+  const [engine, other] = enginesAt(yaml, service);
+  return other === undefined ? engine : undefined;
 };
+
+const eachOnce: Rule = ({ services }, yaml) =>
+  services.flatMap(({ path }) => {
+    const [first, second] = writtenDatabases(yaml.value, path);
+    if (second === undefined || second.engine !== first?.engine) return [];
+    return fault('config/database-twice', {
+      place: yaml.valuePlace(second.at),
+      message: `${second.engine} is in this list twice. The nodes have one server of each kind.`,
+      remedy: `Write it once. For several databases in it: database: { engine: ${second.engine}, names: [shop, blog] }`,
+    });
+  });
 
 const phpForEngine: Rule = ({ services }, yaml) =>
   services.flatMap(({ path }) => {
-    const engine = engineAt(yaml, path);
+    const engine = onlyEngineAt(yaml, path);
     const needed = phpPackages[String(engine)];
     return serviceKinds.flatMap(({ name }) => {
       const at = [...path, name, 'packages'];
@@ -60,7 +76,7 @@ const phpForEngine: Rule = ({ services }, yaml) =>
           fault('config/php-for-another-database', {
             place: yaml.valuePlace(at),
             message: `${program} needs MariaDB, and the service has ${String(engine)}.`,
-            remedy: 'Write database: mariadb.',
+            remedy: 'Write database: mariadb, or for both: database: [postgresql, mariadb]',
           }),
         ];
       if (packages.includes(needed)) return [];
@@ -80,7 +96,7 @@ const phpForEngine: Rule = ({ services }, yaml) =>
 /** A file that names packages may name one that depends on the driver. */
 const phpWithoutDriver: Rule = ({ services }, yaml) =>
   services.flatMap(({ path }) => {
-    const engine = engineAt(yaml, path);
+    const engine = onlyEngineAt(yaml, path);
     const needed = phpPackages[String(engine)];
     return serviceKinds.flatMap(({ name }) => {
       const at = [...path, name];
@@ -103,4 +119,4 @@ const phpWithoutDriver: Rule = ({ services }, yaml) =>
     });
   });
 
-export const databaseRules: readonly Rule[] = [thirdVote, phpForEngine, phpWithoutDriver, ...backupRules];
+export const databaseRules: readonly Rule[] = [thirdVote, eachOnce, phpForEngine, phpWithoutDriver, ...backupRules];

@@ -110,7 +110,7 @@ const setUp = ({ files, commands }: Engine, left: number): string => {
 /** @returns whether all three came to their end */
 const run = ({ words }: Engine, folder: string): boolean =>
   ['prepare', 'restart', 'tidy'].every((verb) => {
-    const { status, stderr } = spawnSync('setsid', ['--wait', ...words(folder), verb], {
+    const { status, stderr } = spawnSync('setsid', ['--wait', ...words(folder), verb, 'relais-database.service'], {
       encoding: 'utf8',
       env: { PATH: `${folder}/bin:${process.env.PATH ?? ''}` },
     });

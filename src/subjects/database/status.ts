@@ -1,13 +1,15 @@
 /** The part of `relais status` about MariaDB and PostgreSQL. */
 import type { FactValues } from '../../facts/fact.ts';
+import { databasesIn } from '../database-engines.ts';
 import { inMessage, type StatusPart } from '../status-part.ts';
-import { databaseState } from './database-fact.ts';
+import { databaseState, secondDatabaseState } from './database-fact.ts';
 import { databaseRows } from './database-status.ts';
 import { databaseStatusOf } from './judge-database.ts';
 import { mariadbFindings } from './mariadb/findings.ts';
+import { engineNamesOf } from './names.ts';
 import { postgresqlFindings } from './postgresql/findings.ts';
 
-const facts = { database: databaseState };
+const facts = { database: databaseState, secondDatabase: secondDatabaseState };
 
 declare module '../../work/status/observed.ts' {
   interface SubjectAnswers extends FactValues<typeof facts> {}
@@ -15,8 +17,11 @@ declare module '../../work/status/observed.ts' {
 
 export const status: StatusPart = {
   facts,
-  summary: (observed) => ({ database: databaseStatusOf(observed) }),
-  rows: { label: 'database', of: ({ database }) => (database === undefined ? [] : databaseRows(database)) },
+  summary: (observed) => {
+    const [database, secondDatabase] = engineNamesOf(observed.config).map((name) => databaseStatusOf(observed, name));
+    return { database, secondDatabase };
+  },
+  rows: { label: 'database', of: (shown) => databasesIn(shown).flatMap(databaseRows) },
   preventsTakeover: ['status/database-disk-full', 'status/database-silent', 'status/database-stopped'],
   preventsFailover: ['status/database-vote-missing'],
   findings: { database: [mariadbFindings, postgresqlFindings] },

@@ -13,7 +13,7 @@ export const late: Find = ({ config, answers }) =>
     return (
       jobs
         // Findings of backups name the reason.
-        .filter(({ name }) => name !== 'relais-backup.timer' || backupsOf(config) === undefined)
+        .filter(({ name }) => !/^relais-backup(-\w+)?\.timer$/.test(name) || backupsOf(config) === undefined)
         .filter(({ name }) => !name.startsWith(offsiteUnit) || config.backups === undefined)
         .map(({ what, since, allowedSeconds, remedy }) =>
           warning('status/late', {

@@ -44,8 +44,8 @@ export const sameJobs: Check = {
 
 const hasSharedData = ({ services }: ClusterConfig): boolean =>
   services.some(
-    ({ sync, database, server }) =>
-      sync !== undefined || database !== undefined || server?.sites.some(({ php }) => php === true) === true,
+    ({ sync, databases, server }) =>
+      sync !== undefined || databases !== undefined || server?.sites.some(({ php }) => php === true) === true,
   );
 
 /** @param taken names of jobs. It adds the one that it proposes. */

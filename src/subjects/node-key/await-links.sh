@@ -1,11 +1,15 @@
 # Waits until this node's copier of PHP's sessions has read the key and reaches all others,
-# and its Valkey either accepts writes or gets all of them.
+# and each Valkey either accepts writes or gets all of them.
 sessions=/run/relais-sessions/state valkey=/usr/local/lib/relais/valkey
 is_linked() {
   if systemctl --quiet is-active relais-sessions.service; then
     cmp -s $sessions.pem /etc/relais/node-key/node.pem && ! grep -q '"why": "[^"]' $sessions || return
   fi
-  ! systemctl --quiet is-active relais-valkey.service || $valkey state | grep -Eq '"role": "writes"|"copied": true'
+  linked='"role": "writes"|"copied": true'
+  for file in /etc/relais/valkeys/*.json; do
+    [ ! -e "$file" ] || $valkey of "$(basename "$file" .json)" state | grep -Eq "$linked" || return
+  done
+  ! systemctl --quiet is-active relais-valkey.service || $valkey state | grep -Eq "$linked"
 }
 turn=0
 until is_linked; do

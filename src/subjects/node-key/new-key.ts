@@ -1,15 +1,20 @@
 /** The part of the nodes' key in `relais rotate-key`. */
-import { script, withTimeout } from '../../command/command.ts';
+
+import { type Command, script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { replaceKeys } from '../../plan/replace-keys.ts';
 import type { NewKeys } from '../lifecycle.ts';
+import { stackValkeysOf, unitsOfStack } from '../valkey/of-stacks.ts';
 import { keyFiles, keyFolder, makeKey, placeOf } from './key-files.ts';
 
 /** stunnel can't read the key again after it has given up root. The copier of sessions reads it by itself. */
-const restartLink = script(
-  '! systemctl --quiet is-active "$1" || systemctl restart "$1"',
-  'relais-valkey-link.service',
-);
+const restartLinks = (config: ClusterConfig): Command =>
+  script(
+    'for unit; do ! systemctl --quiet is-active "$unit" || systemctl restart "$unit" || exit; done',
+    'relais-valkey-link.service',
+    ...stackValkeysOf(config).map(({ name }) => unitsOfStack(name).link),
+  );
 
 const awaitLinks = withTimeout(script(programText(import.meta.url, './await-links.sh')), 300_000);
 
@@ -25,7 +30,7 @@ export const newKeys: NewKeys = {
         folder: keyFolder,
         trusted: 'node.pem',
         make: makeKey,
-        machines: config.nodes.map(({ name }) => ({ node: name, files: keyFiles, reload: [restartLink] })),
+        machines: config.nodes.map(({ name }) => ({ node: name, files: keyFiles, reload: [restartLinks(config)] })),
         awaitLinks,
         effect: 'the copies of sessions and Valkey change their key',
       }),

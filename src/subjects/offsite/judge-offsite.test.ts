@@ -10,7 +10,7 @@ const test = { ...ago(86_400), seconds: 190, rows: 1200, missing: 0, files: 300 
 const trouble = (seconds: number, why: string) => ({ since: nowS - seconds, why });
 
 const seen = (two: Partial<OffsiteSeen>, one: Partial<OffsiteSeen> = {}): Seen => ({
-  ...{ store: 'arbiter://192.0.2.13/shop', hasDatabase: true, nowS },
+  ...{ store: 'arbiter://192.0.2.13/shop', engines: [{ name: 'mariadb' }], nowS },
   nodes: [
     { host: 'one', beganAt: nowS - 864_000, role: 'waits', troubles: {}, ...one },
     { host: 'two', beganAt: nowS - 864_000, role: 'sends', troubles: {}, files: ago(9), log: ago(15), test, ...two },

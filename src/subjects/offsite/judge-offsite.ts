@@ -1,16 +1,19 @@
 /** From what the nodes answered to what `relais status` shows and reports of backups off the site. */
+
 import { type Diagnostic, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
 import type { Observed } from '../../work/status/observed.ts';
-import { engineOf } from '../database-engines.ts';
+import type { UsedEngine } from '../database/engine.ts';
+import { enginesOf } from '../database-engines.ts';
 import { offsiteUnit } from './node-files.ts';
 import type { OffsiteSeen } from './offsite-fact.ts';
 import { briefAge, type OffsiteStatus } from './offsite-status.ts';
 
 export interface Seen {
   readonly store: string;
-  readonly hasDatabase: boolean;
+  /** The databases whose log is sent. */
+  readonly engines: readonly Pick<UsedEngine, 'name' | 'suffix'>[];
   readonly nodes: readonly (OffsiteSeen & { readonly host: string })[];
   readonly nowS: number;
 }
@@ -22,7 +25,7 @@ const seenIn = ({ config, answers }: Pick<Observed, 'config' | 'answers'>): Seen
   if (config.backups === undefined || nodes.length === 0) return undefined;
   return {
     store: config.backups.store.name,
-    hasDatabase: engineOf(config) !== undefined,
+    engines: enginesOf(config),
     nodes,
     nowS: Date.now() / 1000,
   };
@@ -41,7 +44,7 @@ export const offsiteFindings: Find = (observed) => {
 /** Clocks of machines differ by less than that. */
 const clockSlackS = 300;
 
-export const statusOf = ({ store, hasDatabase, nodes, nowS }: Seen): OffsiteStatus => {
+export const statusOf = ({ store, engines, nodes, nowS }: Seen): OffsiteStatus => {
   const dated = (at: number) => ({ at: new Date(at * 1000).toISOString(), ageSeconds: Math.round(nowS - at) });
   // A node that sent while its clock was ahead must not hide that nothing is sent now.
   const newest = <T extends { readonly at: number }>(pick: (node: OffsiteSeen) => T | undefined) =>
@@ -49,7 +52,10 @@ export const statusOf = ({ store, hasDatabase, nodes, nowS }: Seen): OffsiteStat
       .flatMap((node) => [pick(node) ?? []].flat().map((found) => ({ ...(found as T), node: node.host })))
       .filter(({ at }) => at <= nowS + clockSlackS)
       .toSorted((a, b) => b.at - a.at)[0];
-  const parts = [newest(({ files }) => files), ...(hasDatabase ? [newest(({ log }) => log)] : [])];
+  const parts = [
+    newest(({ files }) => files),
+    ...engines.map(({ name, suffix }) => newest((node) => (suffix === undefined ? node.log : node[`log-${name}`]))),
+  ];
   const [oldest] = parts.toSorted((a, b) => (a?.at ?? 0) - (b?.at ?? 0));
   const test = newest((node) => node.test);
   const room = nodes.toSorted((a, b) => Number(b.role === 'sends') - Number(a.role === 'sends'))[0]?.room;
@@ -69,7 +75,7 @@ export const judgeOffsite = (seen: Seen, place: Place | undefined): readonly Dia
 
 const sentence = (text: string): string => visible(text).replace(/\.?$/, '.');
 
-const sendingJobs = ['base', 'log', 'files'];
+const sendingJobs = [...['base', 'log'].flatMap((job) => [job, `${job}-mariadb`, `${job}-postgresql`]), 'files'];
 
 const findLate = ({ store, nodes, nowS }: Seen, { whole }: OffsiteStatus, place: Place | undefined): Diagnostic[] => {
   const reasons = nodes.flatMap(({ host, troubles }) => {
@@ -137,7 +143,7 @@ const findTroubles = ({ nodes, nowS }: Seen, isLate: boolean, place: Place | und
     const aheadS = role === 'sends' ? (files?.at ?? 0) - nowS : 0;
     const ahead = { since: 0, why: `Its backups have a date that is ${briefAge(aheadS)} in the future.` };
     return Object.entries({ ...(aheadS > clockSlackS && { clock: ahead }), ...troubles }).flatMap(([job, trouble]) => {
-      const [patienceS, remedy] = troubleKinds[job] ?? [];
+      const [patienceS, remedy] = troubleKinds[job.replace(/-.*/, '')] ?? [];
       const isNamed = remedy === undefined || (isLate && sendingJobs.includes(job));
       if (isNamed || (patienceS !== 0 && nowS - trouble.since < (patienceS ?? 0))) return [];
       const message = `Backups off the site, on ${host}: ${sentence(trouble.why)}`;

@@ -66,6 +66,7 @@ export interface OffsiteSettings {
   readonly folders: readonly SentFolder[];
   readonly keepDays: number;
   readonly engine?: string | undefined;
+  readonly secondEngine?: string | undefined;
   /** Where the nightly backups of the database are. */
   readonly backupsFolder?: string | undefined;
 }
@@ -108,6 +109,9 @@ const s3Text = ({ id, key, region }: NonNullable<OffsiteConfig['s3']>): Secret |
   key.kind === 'secret' &&
   secret(asJson({ AWS_ACCESS_KEY_ID: id.reveal(), AWS_SECRET_ACCESS_KEY: key.reveal(), AWS_DEFAULT_REGION: region }));
 
+export const hasWal = ({ engine, secondEngine }: OffsiteSettings): boolean =>
+  [engine, secondEngine].includes('postgresql');
+
 export const senderFiles = (settings: OffsiteSettings): readonly NodeFile[] => {
   const unit = (name: string, content: string): NodeFile => ({
     path: `/etc/systemd/system/${name}`,
@@ -119,7 +123,7 @@ export const senderFiles = (settings: OffsiteSettings): readonly NodeFile[] => {
     { path: `${offsiteProgram}-sqlite`, content: copyDatabaseText, mode: 0o755 },
     unit(offsiteUnit, senderText),
     unit(testUnit, testText),
-    ...(settings.engine === 'postgresql' ? [unit(walUnit, walText)] : []),
+    ...(hasWal(settings) ? [unit(walUnit, walText)] : []),
   ];
 };
 

@@ -1,6 +1,8 @@
 /** Commands for the program `offsite` on a node, and what it prints: see node/head.py. */
+
 import * as z from 'zod';
 import { type Command, command, script, withTimeout } from '../../command/command.ts';
+import type { UsedEngine } from '../database/engine.ts';
 import { offsiteProgram, testUnit } from './node-files.ts';
 
 const hourMs = 3_600_000;
@@ -13,7 +15,11 @@ export const testNow: Command = offsite(24, 'test');
 export const listMoments: Command = offsite(0.5, 'list');
 
 /** @param when a time as date(1) reads it, an age such as `2h`, or `before-drop` */
-export const startMoment = (what: string, when: string): Command => offsite(6, 'start', what, when);
+export const startMoment = (
+  what: string,
+  when: string,
+  { name, suffix }: Pick<UsedEngine, 'name' | 'suffix'>,
+): Command => offsite(6, 'start', what, when, ...(suffix === undefined ? [] : [name]));
 
 /** The weekly test uses the same second server, and can wait. */
 export const stopTest: Command = withTimeout(script('systemctl stop "$1" 2>/dev/null || :', testUnit), 120_000);
@@ -29,6 +35,9 @@ export const momentsSchema = z.object({
   database: z.array(span).nullable(),
   /** The same from the store alone. */
   stored: z.array(span).nullable(),
+  /** Both for a second database, if there is one. */
+  secondDatabase: z.array(span).optional(),
+  secondStored: z.array(span).optional(),
   files: span.extend({ count: z.number() }).nullable(),
 });
 

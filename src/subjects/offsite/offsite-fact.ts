@@ -30,7 +30,10 @@ const stateSchema = z.object({
   role: z.enum(['sends', 'waits']).optional(),
   files: sent.optional(),
   log: sent.optional(),
-  /** The key is the job: files, log, base, store, room, clock, sqlite, clean, behind. */
+  /** That of a second database. */
+  'log-mariadb': sent.optional(),
+  'log-postgresql': sent.optional(),
+  /** The key is the job: files, log, base, store, room, clock, sqlite, clean, behind. Those of a second database end as above. */
   troubles: z.record(z.string(), z.object({ since: z.number(), why: z.string() })).default({}),
   /** Bytes. */
   room: z.object({ free: z.number(), used: z.number().optional() }).nullish(),

@@ -6,7 +6,7 @@ import type { Element } from '../../plan/element.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Planned } from '../compared.ts';
 import { backupsOf } from '../database/backups/wanted-backups.ts';
-import { engineOf } from '../database-engines.ts';
+import { enginesOf } from '../database-engines.ts';
 import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
 import type { ControllerContent } from '../service-kind.ts';
 import type { Subject } from '../subject.ts';
@@ -14,6 +14,7 @@ import { arbiterPart, makeStoreAccount, storeHome } from './arbiter-store.ts';
 import { storeFarEnough } from './checks.ts';
 import {
   accessFiles,
+  hasWal,
   type OffsiteSettings,
   offsiteModules,
   offsitePackages,
@@ -77,7 +78,7 @@ const nodeElements = (
 ): Element[] => {
   const about = { node, origin: backups.place };
   const settings = settingsOf(config, backups, node, data);
-  const units = [offsiteUnit, ...(settings.engine === 'postgresql' ? [walUnit] : [])];
+  const units = [offsiteUnit, ...(hasWal(settings) ? [walUnit] : [])];
   return [
     {
       ...{ kind: 'shared', ...about, folder: siteFolder, sha256: '', make: makeSiteId },
@@ -108,7 +109,8 @@ const settingsOf = (
         each.kind === wanted ? [{ path: each.path, kind: wanted, except: each.except, filledBy: each.filledBy }] : [],
       ),
     ),
-    engine: engineOf(config)?.name,
+    engine: enginesOf(config)[0]?.name,
+    secondEngine: enginesOf(config)[1]?.name,
     backupsFolder: backupsOf(config)?.settings.folder,
   };
 };

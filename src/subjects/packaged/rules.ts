@@ -3,6 +3,7 @@ import type { Draft, Rule } from '../../config/draft.ts';
 import { valueAt } from '../../config/yaml-path.ts';
 import type { YamlText } from '../../config/yaml-text.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
+import { writtenDatabases } from '../database/database-config.ts';
 import { programNamed } from './program-list.ts';
 import { foldersOf } from './program-sites.ts';
 
@@ -32,13 +33,13 @@ const programOnce: Rule = (draft, yaml) =>
 const databaseForProgram: Rule = (draft, yaml) =>
   programsIn(draft, yaml).flatMap(({ service, program, place }) => {
     const path = [...service.path, 'database'];
-    const engine = valueAt(yaml.value, [...path, 'engine']) ?? valueAt(yaml.value, path);
-    if (program.database === undefined || engine === program.database || !draft.isSound(path)) return [];
+    const engines = writtenDatabases(yaml.value, service.path).map(({ engine }) => engine);
+    if (program.database === undefined || engines.includes(program.database) || !draft.isSound(path)) return [];
     return [
       fault('config/program-without-database', {
         place,
-        message: `${program.title} needs MariaDB, and ${service.name} has ${engine === undefined ? 'no database' : String(engine)}.`,
-        remedy: `Write next to the address of ${service.name}: database: mariadb`,
+        message: `${program.title} needs MariaDB, and ${service.name} has ${engines[0] ?? 'no database'}.`,
+        remedy: `Write next to the address of ${service.name}: database: ${engines.length === 0 ? 'mariadb' : `[${engines[0]}, mariadb]`}`,
       }),
     ];
   });

@@ -4,10 +4,11 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Change } from '../../plan/element-kind.ts';
 import type { Compared } from '../compared.ts';
+import { engineNamesOf } from '../database/names.ts';
 import { fitSizes, type Machine, smallestOf } from './fit.ts';
 import { sizesProgram, writtenFiles } from './program.ts';
 import type { SizesSeen } from './sizes-element.ts';
-import { engineOf, usesPhp } from './users.ts';
+import { usesPhp } from './users.ts';
 
 export const sizesChanges = ({ config, actual }: Pick<Compared, 'config' | 'actual'>): readonly Change[] => {
   const nodes = config.nodes.flatMap(({ name }) => {
@@ -55,7 +56,7 @@ const chooseMachine = (nodes: readonly SizesSeen[], nodesInFile: number): Machin
 
 /** PHP always gets a number, because php-fpm may be installed by hand. */
 const sizesOf = (config: ClusterConfig, machine: Machine) =>
-  fitSizes(machine, { hasPhp: true, engine: engineOf(config) });
+  fitSizes(machine, { hasPhp: true, engines: engineNamesOf(config) });
 
 /** The line `php` makes a change when a site gets PHP: the new php-fpm has started without these settings. */
 const linesFor = (config: ClusterConfig, machine: Machine): readonly string[] => {
@@ -65,8 +66,8 @@ const linesFor = (config: ClusterConfig, machine: Machine): readonly string[] =>
     `processors ${machine.processors}`,
     `php ${usesPhp(config)}`,
     `workers ${phpWorkers}`,
-    ...(engineOf(config) === 'mariadb' ? [`database ${databaseMb}`, `connections ${connections}`] : []),
-    ...(engineOf(config) === 'postgresql' ? [`buffers ${databaseMb}`] : []),
+    ...(engineNamesOf(config).includes('mariadb') ? [`database ${databaseMb}`, `connections ${connections}`] : []),
+    ...(engineNamesOf(config).includes('postgresql') ? [`buffers ${databaseMb}`] : []),
   ];
 };
 
@@ -80,10 +81,10 @@ const describe = (config: ClusterConfig, machine: Machine, { pool, own }: SizesS
   const hasPool = pool === 'there' || (pool === 'unknown' && usesPhp(config) === 'yes');
   const parts = [
     ...(hasPool ? [part('pm.max_children', `${phpWorkers} PHP workers`)] : []),
-    ...(engineOf(config) === 'postgresql'
+    ...(engineNamesOf(config).includes('postgresql')
       ? [part('shared_buffers', `${databaseMb} MB for PostgreSQL from its next start`)]
       : []),
-    ...(engineOf(config) === 'mariadb'
+    ...(engineNamesOf(config).includes('mariadb')
       ? [
           part('innodb_buffer_pool_size', `${databaseMb} MB for MariaDB`),
           part('max_connections', `${connections} connections`),

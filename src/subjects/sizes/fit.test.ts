@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { fitSizes, smallestOf } from './fit.ts';
 
-const both = { hasPhp: true, engine: 'mariadb' } as const;
+const both = { hasPhp: true, engines: ['mariadb'] } as const;
 
 describe('sizes that fit a machine', () => {
   it.each([
@@ -26,20 +26,29 @@ describe('sizes that fit a machine', () => {
 
   it('give nothing to a program that is not used', () => {
     const machine = { memoryMb: 1930, processors: 2 };
-    expect(fitSizes(machine, { hasPhp: true, engine: undefined })).toEqual({
+    expect(fitSizes(machine, { hasPhp: true, engines: [] })).toEqual({
       phpWorkers: 11,
       databaseMb: 0,
       connections: 0,
     });
-    expect(fitSizes(machine, { hasPhp: false, engine: 'postgresql' })).toEqual({
+    expect(fitSizes(machine, { hasPhp: false, engines: ['postgresql'] })).toEqual({
       phpWorkers: 0,
       databaseMb: 256,
       connections: 100,
     });
   });
 
+  it('share the memory of one database server between two', () => {
+    const machine = { memoryMb: 7750, processors: 4 };
+    expect(fitSizes(machine, { hasPhp: true, engines: ['postgresql', 'mariadb'] })).toEqual({
+      phpWorkers: 32,
+      databaseMb: 896,
+      connections: 151,
+    });
+  });
+
   it("leave some of PostgreSQL's connections for jobs, on any machine", () => {
-    const sizes = fitSizes({ memoryMb: 257_000, processors: 64 }, { hasPhp: true, engine: 'postgresql' });
+    const sizes = fitSizes({ memoryMb: 257_000, processors: 64 }, { hasPhp: true, engines: ['postgresql'] });
     expect(sizes).toEqual({ phpWorkers: 72, databaseMb: 8192, connections: 100 });
   });
 

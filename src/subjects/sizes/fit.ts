@@ -8,16 +8,16 @@ export interface Machine {
 
 export interface Programs {
   readonly hasPhp: boolean;
-  readonly engine: 'mariadb' | 'postgresql' | undefined;
+  readonly engines: readonly ('mariadb' | 'postgresql')[];
 }
 
 /** None is below Debian's default. A size is 0 if its program is not used. */
 export interface Sizes {
   /** pm.max_children */
   readonly phpWorkers: number;
-  /** innodb_buffer_pool_size or shared_buffers, a multiple of 128. */
+  /** innodb_buffer_pool_size or shared_buffers, a multiple of 128. With both engines, each gets that. */
   readonly databaseMb: number;
-  /** max_connections */
+  /** max_connections; with both engines, that of MariaDB. */
   readonly connections: number;
 }
 
@@ -34,17 +34,19 @@ const workerMb = 96;
 /** Further workers only wait for a processor, and make each page slower. */
 const workersPerProcessor = 8;
 /** PostgreSQL keeps its 100 connections: more would need a restart of all nodes, in a certain order. */
-const maxWorkers = (engine: Programs['engine']): number => (engine === 'postgresql' ? 72 : 128);
+const maxWorkers = (engines: Programs['engines']): number => (engines.includes('postgresql') ? 72 : 128);
 /** Jobs, backups, relais and the admin. */
 const spareConnections = 40;
 
-export const fitSizes = (machine: Machine, { hasPhp, engine }: Programs): Sizes => {
+export const fitSizes = (machine: Machine, { hasPhp, engines }: Programs): Sizes => {
+  const engine = engines.includes('mariadb') ? 'mariadb' : engines[0];
   const freeMb = nominalMemoryMb(machine.memoryMb) - systemMb;
   // A quarter leaves room for the kernel's cache, and for programs that relais does not know.
   const shareMb = Math.min(freeMb / 4, machine.processors * 512, 8192);
-  const databaseMb = engine === undefined ? 0 : Math.max(debianDefaults.databaseMb, Math.floor(shareMb / 128) * 128);
-  const fitting = Math.floor(((freeMb - databaseMb) * 0.75) / workerMb);
-  const workers = Math.min(fitting, machine.processors * workersPerProcessor, maxWorkers(engine));
+  const databaseMb =
+    engine === undefined ? 0 : Math.max(debianDefaults.databaseMb, Math.floor(shareMb / engines.length / 128) * 128);
+  const fitting = Math.floor(((freeMb - engines.length * databaseMb) * 0.75) / workerMb);
+  const workers = Math.min(fitting, machine.processors * workersPerProcessor, maxWorkers(engines));
   const phpWorkers = hasPhp ? Math.max(debianDefaults.phpWorkers, workers) : 0;
   // During a move, the workers of two nodes are connected to MariaDB.
   const needed = engine === 'mariadb' ? 2 * phpWorkers + spareConnections : 0;

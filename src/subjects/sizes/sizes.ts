@@ -1,10 +1,11 @@
 /** PHP's workers, and the database's memory and connections, fit the smaller node. The admin's own values win. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
+import { engineNamesOf } from '../database/names.ts';
 import type { Subject } from '../subject.ts';
 import { sizesChanges } from './changes.ts';
 import { phpVersions, sizesKind, sizesProgram, sizesText } from './program.ts';
-import { engineOf, usesPhp } from './users.ts';
+import { usesPhp } from './users.ts';
 
 const heading = '# Made by relais: the server gets sizes that fit the smaller node. See docs/databases.md\n[Service]';
 
@@ -16,17 +17,14 @@ ExecReload=-+${sizesProgram} write
 ExecReload=/bin/kill -USR2 $MAINPID
 `;
 
-const isUsed = (config: ClusterConfig): boolean => engineOf(config) !== undefined || usesPhp(config) !== 'no';
+const isUsed = (config: ClusterConfig): boolean => engineNamesOf(config).length > 0 || usesPhp(config) !== 'no';
 
 const databases = {
   mariadb: { unit: 'mariadb', stays: 'MariaDB’s sizes, in /etc/mysql/conf.d/relais-sizes.cnf' },
   postgresql: { unit: 'patroni', stays: 'PostgreSQL’s sizes, in /etc/postgresql/*/*/conf.d/relais-sizes.conf' },
 } as const;
 
-const databaseOf = (config: ClusterConfig) => {
-  const engine = engineOf(config);
-  return engine === undefined ? [] : [databases[engine]];
-};
+const databasesOf = (config: ClusterConfig) => engineNamesOf(config).map((engine) => databases[engine]);
 
 export const sizes: Subject = {
   name: 'sizes',
@@ -43,7 +41,7 @@ export const sizes: Subject = {
     return [
       file(sizesProgram, sizesText, 0o755),
       ...phpVersions.map((version) => dropIn(`php${version}-fpm`, phpDropIn(version))),
-      ...databaseOf(config).map(({ unit }) => dropIn(unit, `${heading}\nExecStartPre=-+${sizesProgram} write\n`)),
+      ...databasesOf(config).map(({ unit }) => dropIn(unit, `${heading}\nExecStartPre=-+${sizesProgram} write\n`)),
       { kind: 'sizes', node, origin },
     ];
   },
@@ -56,7 +54,7 @@ export const sizes: Subject = {
     parts: () => [],
     stays: (config) => [
       ...(usesPhp(config) === 'yes' ? ['PHP’s workers, in /etc/php/*/fpm/pool.d/zz-relais.conf'] : []),
-      ...databaseOf(config).map(({ stays }) => stays),
+      ...databasesOf(config).map(({ stays }) => stays),
     ],
   },
   status: 'nothing',

@@ -1,8 +1,5 @@
-/** The servers of a file that get sizes. */
+/** Whether a file has PHP, which gets sizes. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
-
-export const engineOf = ({ services }: ClusterConfig): 'mariadb' | 'postgresql' | undefined =>
-  services.find(({ database }) => database !== undefined)?.database?.engine;
 
 /** Whether the nodes run php-fpm. `maybe`: a site has the admin's own configuration, as after `relais twin`. */
 export const usesPhp = ({ services }: ClusterConfig): 'yes' | 'maybe' | 'no' => {

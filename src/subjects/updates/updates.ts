@@ -8,7 +8,7 @@ import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { serversOf } from '../../config/servers.ts';
 import { daemonUnits } from '../../facts/cluster-units.ts';
 import type { Element } from '../../plan/element.ts';
-import { engineOf } from '../database-engines.ts';
+import { enginesOf } from '../database-engines.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { noReleaseUnderWay } from './findings.ts';
@@ -73,7 +73,7 @@ ${units.map((unit) => `$nrconf{override_rc}{qr(^${unit.replaceAll(/[^\w-]/g, '\\
 export const updatesElements = (config: ClusterConfig, { name: node }: NodeConfig): readonly Element[] => {
   if (config.updates === 'unattended') return [];
   const about = { kind: 'file', node, mode: 0o644, owner: 'root:root', of: 'systemd', origin: config.place } as const;
-  const held = [...heldPackages, ...(engineOf(config)?.heldPackages ?? [])];
+  const held = [...heldPackages, ...enginesOf(config).flatMap((engine) => engine.heldPackages ?? [])];
   return [
     {
       ...{ ...about, path: remindProgram, mode: 0o755 },
@@ -86,7 +86,7 @@ export const updatesElements = (config: ClusterConfig, { name: node }: NodeConfi
     {
       ...about,
       path: '/etc/needrestart/conf.d/relais.conf',
-      content: needrestartText([...unitsInCluster(config), ...(engineOf(config)?.units ?? [])]),
+      content: needrestartText([...unitsInCluster(config), ...enginesOf(config).flatMap(({ units }) => units)]),
     },
   ];
 };

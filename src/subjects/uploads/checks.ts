@@ -1,7 +1,9 @@
 /** Checks whether the nodes can copy the folders of `sync:`, and warns if the data of a database would be lost. */
+
 import type { Check, CheckInput } from '../../checks/check.ts';
 import { quote } from '../../command/quote.ts';
 import { type Diagnostic, fault, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
+import { stackValkeysOf } from '../valkey/of-stacks.ts';
 import { copiedFolders } from './copied-folder.ts';
 import type { CopiedFolder } from './copied-folders-element.ts';
 import { ownerOf, type SeenByNode } from './folder-owner.ts';
@@ -132,10 +134,10 @@ const databaseServers: ReadonlyMap<string, string> = new Map([
   ['valkey-server', 'Valkey'],
 ]);
 
-const isReplicated = (server: string, services: CheckInput['config']['services']): boolean =>
-  services.some(({ database, valkey }) =>
-    server === 'Valkey' || server === 'Redis' ? valkey !== undefined : database?.engine === server.toLowerCase(),
-  );
+const isReplicated = (server: string, config: CheckInput['config']): boolean =>
+  server === 'Valkey' || server === 'Redis'
+    ? config.services.some(({ valkey }) => valkey !== undefined) || stackValkeysOf(config).length > 0
+    : config.services.some(({ databases = [] }) => databases.some(({ engine }) => engine === server.toLowerCase()));
 
 /** A database on one node has data that the other nodes do not have. */
 export const databasesNotCopied: Check = {
@@ -150,7 +152,7 @@ export const databasesNotCopied: Check = {
           (server) => ({ server, node: node.name }),
         ),
       )
-      .filter(({ server }) => !isReplicated(server, config.services));
+      .filter(({ server }) => !isReplicated(server, config));
     return [...Map.groupBy(running, ({ server }) => server)].map(([server, on]) => {
       const names = on.map(({ node }) => node);
       return warning('check/database-not-copied', {

@@ -3,19 +3,22 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Diagnostic, fault, type Place } from '../../diagnostic/diagnostic.ts';
 import type { BeforeMove, Move } from '../lifecycle.ts';
-import { valkeyState } from './valkey-fact.ts';
+import { stackValkeysOf } from './of-stacks.ts';
+import { stackValkeyStates, valkeyState } from './valkey-fact.ts';
 
 export const beforeMove: BeforeMove = {
   until: 'another node copies its data',
   stage: 'asks',
   waitOf: (move) => {
     const { config, services, targets } = move;
+    const ofStacks = stackValkeysOf(config).filter(({ service }) => services.includes(service.name));
     const place = config.services.find(({ name, valkey }) => valkey !== undefined && services.includes(name))?.valkey;
-    if (place === undefined || targets.length === 0) return undefined;
+    const all = [...(place === undefined ? [] : [{ place }]), ...ofStacks];
+    if (all.length === 0 || targets.length === 0) return undefined;
     return {
       id: 'valkey',
       title: 'wait until another node has all data of Valkey',
-      run: () => untilCopied(move, place),
+      run: async () => (await Promise.all(all.map((each) => untilCopied(move, each)))).find(Boolean),
     };
   },
 };
@@ -23,8 +26,14 @@ export const beforeMove: BeforeMove = {
 /** A node that has just started needs some seconds for its copy. */
 const tries = 15;
 
-const untilCopied = async ({ from, targets, hostOf, signal }: Move, place: Place): Promise<Diagnostic | undefined> => {
-  const stateOn = async (name: string) => valkeyState.read(await hostOf(name).run(valkeyState.ask, { signal }));
+const untilCopied = async (
+  { from, targets, hostOf, signal }: Move,
+  { place, name: stack }: { readonly place: Place; readonly name?: string },
+): Promise<Diagnostic | undefined> => {
+  const stateOn = async (name: string) =>
+    stack === undefined
+      ? valkeyState.read(await hostOf(name).run(valkeyState.ask, { signal }))
+      : stackValkeyStates.read(await hostOf(name).run(stackValkeyStates.ask, { signal }))?.[stack];
   for (let tried = 0; tried < tries; tried++) {
     const [here, ...there] = await Promise.all([from, ...targets].map(stateOn));
     // If it accepts no writes here, the move is the cure.
@@ -34,7 +43,7 @@ const untilCopied = async ({ from, targets, hostOf, signal }: Move, place: Place
   return fault('work/valkey-not-there', {
     host: from,
     place,
-    message: `Valkey can't follow: ${targets.join(' or ')} does not get what programs write to it.`,
+    message: `Valkey${stack === undefined ? '' : ` of ${stack}`} can't follow: ${targets.join(' or ')} does not get what programs write to it.`,
     remedy: 'The services stay where they are, so that nothing is lost. To see the reason: relais status',
   });
 };

@@ -6,6 +6,9 @@ export const linkFile = '/etc/relais/valkey-link.conf';
 /** The port at which a node lets the others in. The next ones, on each node, are those of the first, second, … node. */
 export const valkeyPort = 21_991;
 
+export const copyOptions =
+  '--repl-diskless-sync-delay 0 --repl-timeout 10 --repl-ping-replica-period 2 --repl-backlog-size 16mb';
+
 export const addressesOf = ({ address, links }: Pick<NodeConfig, 'address' | 'links'>): readonly string[] => [
   ...new Set([address, ...links]),
 ];
@@ -13,8 +16,19 @@ export const addressesOf = ({ address, links }: Pick<NodeConfig, 'address' | 'li
 export const portOf = ({ nodes }: Pick<ClusterConfig, 'nodes'>, node: NodeConfig): number =>
   valkeyPort + 1 + nodes.findIndex(({ name }) => name === node.name);
 
+interface Ends {
+  /** At which it lets the other nodes in. */
+  readonly port: number;
+  /** Address and port of the node's server. */
+  readonly server: string;
+  /** The address at which the servers of the other nodes appear. */
+  readonly host: string;
+}
+
+const ofNodes: Ends = { port: valkeyPort, server: '127.0.0.2:6379', host: '127.0.0.1' };
+
 /** stunnel(8): encrypted, and only for who has the key of the nodes. */
-export const linkText = (config: ClusterConfig, node: NodeConfig): string => {
+export const linkText = (config: ClusterConfig, node: NodeConfig, { port, server, host } = ofNodes): string => {
   const others = config.nodes.filter(({ name }) => name !== node.name);
   return `; Made by relais: connects to Valkey on the other nodes.
 foreground = yes
@@ -34,23 +48,23 @@ socket = l:TCP_NODELAY=1
 socket = r:TCP_NODELAY=1
 
 [in]
-accept = ${node.address.includes(':') ? '::' : '0.0.0.0'}:${valkeyPort}
-connect = 127.0.0.2:6379
+accept = ${node.address.includes(':') ? '::' : '0.0.0.0'}:${port}
+connect = ${server}
 ${others
   .map(
     (other) => `
 [${other.name}]
 client = yes
-accept = 127.0.0.1:${portOf(config, other)}
+accept = ${host}:${portOf(config, other)}
 failover = prio
 ${addressesOf(other)
-  .map((address) => `connect = ${address}:${valkeyPort}\n`)
+  .map((address) => `connect = ${address}:${port}\n`)
   .join('')}`,
   )
   .join('')}`;
 };
 
-export const linkUnit = (config: ClusterConfig): string => `# Made by relais: see docs/sessions.md
+export const linkUnit = (config: ClusterConfig, file = linkFile): string => `# Made by relais: see docs/sessions.md
 [Unit]
 Description=Connects to Valkey on the other nodes
 After=network-online.target
@@ -59,7 +73,7 @@ Before=pacemaker.service
 StartLimitIntervalSec=0
 
 [Service]
-ExecStart=/usr/bin/stunnel4 ${linkFile}
+ExecStart=/usr/bin/stunnel4 ${file}
 Restart=always
 RestartSec=1
 NoNewPrivileges=yes

@@ -2,9 +2,9 @@
 import type { FactValues } from '../../facts/fact.ts';
 import { inMessage, type StatusPart } from '../status-part.ts';
 import { valkeyFindings } from './findings.ts';
-import { valkeyState } from './valkey-fact.ts';
+import { stackValkeyStates, valkeyState } from './valkey-fact.ts';
 
-const facts = { valkey: valkeyState };
+const facts = { valkey: valkeyState, stackValkeys: stackValkeyStates };
 
 declare module '../../work/status/observed.ts' {
   interface SubjectAnswers extends FactValues<typeof facts> {}
@@ -12,7 +12,7 @@ declare module '../../work/status/observed.ts' {
 
 export const status: StatusPart = {
   facts,
-  required: { valkey: 'whether Valkey runs' },
+  required: { valkey: 'whether Valkey runs', stackValkeys: 'whether the Valkeys of its stacks run' },
   findings: { writes: [valkeyFindings] },
   meanings: {
     'Files that programs write': [

@@ -20,10 +20,10 @@ import { plainText } from '../plain-server.ts';
 import type { Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { valkeyCommands, valkeyInUse } from './checks.ts';
-import { addressesOf, linkFile, linkText, linkUnit, portOf, valkeyPort } from './link.ts';
+import { addressesOf, copyOptions, linkFile, linkText, linkUnit, portOf, valkeyPort } from './link.ts';
+import { plainFilesOfStack, stackElements, stackInventory, stacksData, stackValkeysOf } from './of-stacks.ts';
 import { status } from './status.ts';
-
-const valkeyProgram = '/usr/local/lib/relais/valkey';
+import { valkeyProgram } from './valkey-fact.ts';
 
 /** They differ between releases of Debian. Only one of them is installed. */
 const servers = [
@@ -45,9 +45,6 @@ const onlyOne: Rule = ({ services }, yaml) => {
     }),
   );
 };
-
-export const copyOptions =
-  '--repl-diskless-sync-delay 0 --repl-timeout 10 --repl-ping-replica-period 2 --repl-backlog-size 16mb';
 
 /**
  * The options follow those of the file, so they win. It starts as a copy of nobody: roles.py compares the data of all nodes before it accepts writes. Otherwise a
@@ -95,6 +92,7 @@ const modules = {
   'commands.py': programText(import.meta.url, './node/relais_valkey/commands.py'),
   'history.py': programText(import.meta.url, './node/relais_valkey/history.py'),
   'machine.py': programText(import.meta.url, './node/relais_valkey/machine.py'),
+  'of_stack.py': programText(import.meta.url, './node/relais_valkey/of_stack.py'),
   'protocol.py': programText(import.meta.url, './node/relais_valkey/protocol.py'),
   'repair.py': programText(import.meta.url, './node/relais_valkey/repair.py'),
   'roles.py': programText(import.meta.url, './node/relais_valkey/roles.py'),
@@ -105,22 +103,28 @@ const modules = {
 
 const elements = (config: ClusterConfig, node: NodeConfig): readonly Element[] => {
   const service = valkeyService(config);
-  const origin = service?.valkey;
-  if (service === undefined || origin === undefined) return [];
+  const ofStacks = stackValkeysOf(config);
+  const origin = service?.valkey ?? ofStacks[0]?.place;
+  if (origin === undefined) return [];
   const file = (path: string, content: string, mode = 0o644): FileElement => {
     return { kind: 'file', node: node.name, path, content, mode, owner: 'root:root', of: 'systemd', origin };
   };
   const unit = (name: string): Element => {
     return { kind: 'unit', node: node.name, unit: name, enabled: true, active: true, origin };
   };
+  const common = [
+    ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/relais_valkey/${name}`, text)),
+    file(valkeyProgram, programText(import.meta.url, './node/valkey.py'), 0o755),
+    ...ofStacks.flatMap((each) => stackElements(each, config, node)),
+  ];
+  if (service === undefined) return common;
   const settings = {
     own: node.name,
     address: service.address.ip,
     ports: Object.fromEntries(config.nodes.map((each) => [each.name, portOf(config, each)])),
   };
   return [
-    ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/relais_valkey/${name}`, text)),
-    file(valkeyProgram, programText(import.meta.url, './node/valkey.py'), 0o755),
+    ...common,
     file(waitProgram, visitorsWaitProgram, 0o755),
     file('/etc/relais/valkey.json', `${JSON.stringify(settings, undefined, 2)}\n`),
     file(linkFile, linkText(config, node)),
@@ -149,7 +153,11 @@ const constraints = (config: ClusterConfig): readonly Constraint[] => {
   return [ruledLocation(`${address}-where-valkey-has-the-data`, address, readyScore, { 'valkey-ready': '1' })];
 };
 
-const keptIn = (name: string): readonly string[] => [`/var/lib/valkey/${name}`, `/var/lib/redis/${name}`];
+const keptIn = (name: string): readonly string[] => [
+  `/var/lib/valkey/${name}`,
+  `/var/lib/redis/${name}`,
+  `${stacksData}/*/${name}`,
+];
 const openKept = (path: string): string => `${valkeyProgram} kept ${path} keys "*"`;
 
 /** relais.conf comes later in the alphabet, so it counts until it is deleted. Debian's own settings would save the data only once an hour. */
@@ -160,28 +168,40 @@ ExecStart=
 ExecStart=${program} ${file} --supervised systemd --daemonize no --bind 127.0.0.1 127.0.0.2 -::1 --port 6379 --appendonly yes
 `;
 
+const titlesOf = (config: ClusterConfig): readonly string[] => [
+  ...(valkeyService(config) === undefined ? [] : ['Valkey']),
+  ...stackValkeysOf(config).map(({ name }) => `the Valkey of ${name}`),
+];
+
 const standalone: Standalone = {
   summary: 'a single server with all its data',
-  parts: (config) => (valkeyService(config) === undefined ? [] : ['Valkey']),
-  stays: (config) => (valkeyService(config) === undefined ? [] : ['Valkey with all its data, as a single server']),
-  files: (config) =>
-    (valkeyService(config) === undefined ? [] : servers).map((server) =>
+  parts: titlesOf,
+  stays: (config) => titlesOf(config).map((title) => `${title} with all its data, as a single server`),
+  files: (config) => [
+    ...(valkeyService(config) === undefined ? [] : servers).map((server) =>
       plainText(`/etc/systemd/system/${server.unit}.d/append-only.conf`, plainDropIn(server)),
     ),
+    ...stackValkeysOf(config).flatMap(plainFilesOfStack),
+  ],
 };
 
 const inventory = (config: ClusterConfig): Inventory => {
   const service = valkeyService(config);
-  if (service === undefined) return emptyInventory;
+  const ofStacks = stackInventory(stackValkeysOf(config));
+  if (service === undefined) return { ...emptyInventory, ...ofStacks };
   const units = [
     ...servers.map(({ unit }): Unit => ({ name: unit, role: 'stores' })),
     ...assistants('relais-valkey.service', 'relais-valkey-link.service'),
   ];
+  const data = ['/var/lib/valkey', '/var/lib/redis'].map(
+    (path) => ({ what: 'its data', path, kind: 'if there' }) as const,
+  );
+  const log = { of: `${service.name}:valkey`, units: units.map(({ name }) => name), identifiers: [], files: [] };
   return {
     ...emptyInventory,
-    data: ['/var/lib/valkey', '/var/lib/redis'].map((path) => ({ what: 'its data', path, kind: 'if there' })),
-    units,
-    logs: [{ of: `${service.name}:valkey`, units: units.map(({ name }) => name), identifiers: [], files: [] }],
+    data: [...data, ...ofStacks.data],
+    units: [...units, ...ofStacks.units],
+    logs: [log, ...ofStacks.logs],
   };
 };
 
@@ -189,20 +209,18 @@ export const valkey: Subject = {
   name: 'valkey',
   title: '[`valkey:`](sessions.md)',
   rules: [onlyOne],
-  packages: (config) =>
-    valkeyService(config) === undefined ? [] : ['valkey-server|redis-server', 'stunnel4', 'python3'],
+  packages: (config) => (titlesOf(config).length === 0 ? [] : ['valkey-server|redis-server', 'stunnel4', 'python3']),
   elements,
   constraints,
   openings: (config, node) =>
-    valkeyService(config) === undefined
-      ? []
-      : [
-          {
-            protocol: 'tcp',
-            ports: String(valkeyPort),
-            from: config.nodes.filter(({ name }) => name !== node.name).flatMap(addressesOf),
-          },
-        ],
+    [
+      ...(valkeyService(config) === undefined ? [] : [valkeyPort]),
+      ...stackValkeysOf(config).map(({ linkPort }) => linkPort),
+    ].map((port) => ({
+      protocol: 'tcp',
+      ports: String(port),
+      from: config.nodes.filter(({ name }) => name !== node.name).flatMap(addressesOf),
+    })),
   checks: [valkeyInUse, valkeyCommands],
   kept: [
     // A power cut may cost these, so they are only a note.

@@ -8,6 +8,7 @@ import { awaitedToStart } from '../../work/status/findings/membership.ts';
 import type { Find } from '../../work/status/judged.ts';
 import { othersFirst } from '../../work/status/judged.ts';
 import { viewOf as viewIn } from '../../work/status/observed.ts';
+import { databasesIn } from '../database-engines.ts';
 import type { ServiceKind } from '../service-kind.ts';
 import { describeConfigurationFault } from '../service-kind.ts';
 import { crowdedSites } from '../visitors/findings.ts';
@@ -37,7 +38,8 @@ export const missingInstances: Find = (observed, judged) => {
 };
 
 /** The unit agent says so in a node attribute, and Pacemaker takes all for well. */
-export const silentInstances: Find = ({ config, answers }, { viewOf: node, resources, database }) => {
+export const silentInstances: Find = ({ config, answers }, judged) => {
+  const { viewOf: node, resources } = judged;
   const nodes = (node === undefined ? undefined : viewIn(answers.get(node)))?.nodes ?? [];
   return serversOf(config).flatMap((server) => {
     const { kind, unit, services } = server;
@@ -46,8 +48,10 @@ export const silentInstances: Find = ({ config, answers }, { viewOf: node, resou
     const sites = services.flatMap(({ server }) => server?.sites ?? []);
     // Its pages need the database, whose own finding names the cause.
     const waitsForDatabase = (name: string): boolean =>
-      config.services.some((one) => one.database !== undefined && services.some(({ name }) => name === one.name)) &&
-      (database?.nodes.some((each) => each.node === name && each.state !== 'ready') ?? false);
+      config.services.some((one) => one.databases !== undefined && services.some(({ name }) => name === one.name)) &&
+      databasesIn(judged).some((database) =>
+        database.nodes.some((each) => each.node === name && each.state !== 'ready'),
+      );
     return nodes
       .filter(
         ({ name, attributes }) =>

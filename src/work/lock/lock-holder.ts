@@ -16,6 +16,7 @@ const works = [
   'maintenance',
   'leave',
   'level',
+  'restart',
 ] as const;
 
 /** The holder of the lock on a cluster's nodes. */

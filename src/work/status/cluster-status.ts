@@ -31,6 +31,9 @@ export interface ClusterStatus {
   /** Absent when the file has no database. */
   readonly database?: DatabaseStatus;
   readonly backups?: BackupsStatus;
+  /** The same for the second engine of the file. */
+  readonly secondDatabase?: DatabaseStatus;
+  readonly secondBackups?: BackupsStatus;
   /** Absent when the file has no store for backups. */
   readonly offsite?: OffsiteStatus;
   /** Absent when the file has no jobs. */

@@ -19,6 +19,8 @@ export type Shown = Pick<
   | 'services'
   | 'database'
   | 'backups'
+  | 'secondDatabase'
+  | 'secondBackups'
   | 'offsite'
   | 'jobs'
   | 'visitors'

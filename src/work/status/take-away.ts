@@ -2,10 +2,12 @@
  * Answers whether the cluster can do without a node, for every command that needs this: move, standby, reboot, upgrade and the drills. Each subject names its findings
  * that forbid it: see `preventsTakeover` and `preventsFailover` in status-part.ts.
  */
+
 import { fileWord } from '../../command/quote.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
+import { databasesIn } from '../../subjects/database-engines.ts';
 import { statusParts } from '../../subjects/subject-list.ts';
 import type { ClusterStatus, NodeStatus } from './cluster-status.ts';
 
@@ -68,9 +70,10 @@ const checkData = (node: string, { file }: ClusterConfig, status: ClusterStatus)
   );
 };
 
-const hasAllRows = (name: string, { database }: ClusterStatus): boolean =>
-  database === undefined ||
-  database.nodes.some(({ node, state }) => node === name && ['ready', 'standby'].includes(state));
+const hasAllRows = (name: string, status: ClusterStatus): boolean =>
+  databasesIn(status).every(({ nodes }) =>
+    nodes.some(({ node, state }) => node === name && ['ready', 'standby'].includes(state)),
+  );
 
 const withoutFailover = new Set(statusParts.flatMap(({ preventsFailover = [] }) => preventsFailover));
 

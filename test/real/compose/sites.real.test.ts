@@ -1,4 +1,5 @@
 /** Two stacks and a folder behind one Apache with HTTPS. Story B has a stack behind nginx, through its whole life. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -13,6 +14,7 @@ import { makeImage } from '../../support/php-image.ts';
 import { adminOf, patiently } from '../admin.ts';
 import { isAll } from '../extent.ts';
 import { openBrowser } from '../packaged/browser.ts';
+import { counterFiles, searchFiles } from './two-more-stacks.ts';
 
 const impossible = await realHostsImpossible();
 const nodes = ['web1', 'web2'] as const;
@@ -67,7 +69,7 @@ describe.skipIf(impossible !== undefined).each(isAll ? (['13', '12'] as const) :
     const apply = ['apply', '--yes', '--output', 'plain'];
     const withNotes = (site: string, more = ''): string =>
       `${site}: { compose: { file: ./notes/compose.yaml, volumes: { files: sync, ./pages: copy }${more} } }`;
-    const writeFile = (notesSite: string): void =>
+    const writeFile = (notesSite: string, database = 'mariadb'): void =>
       writeFiles(folder, {
         'relais.yaml': `cluster: stack-sites
 nodes: { web1: ${addressOf('web1')}, web2: ${addressOf('web2')} }
@@ -78,7 +80,7 @@ services:
   web:
     address: [${ip()}/24, "fd00:52::100/64"]
     tls: own
-    database: mariadb
+    database: ${database}
     jobs:
       tick: { every: 1 minute, container: chat-server, folder: /tmp, run: echo "it's 100%" >job }
     apache:
@@ -253,6 +255,98 @@ services:
       for (const node of nodes) expect(await on(node, 'ls /srv/volumes/notes/files | wc -l')).toBe(String(stored));
       await untilGreen();
       expect(await visitedWhile(['www.test', 'chat.test'], move)).toEqual([]);
+    });
+
+    // Debian 12 has no pgvector.
+    describe.skipIf(debian === '12')('with PostgreSQL next to MariaDB', () => {
+      const more = ['search.test', 'counter.test'];
+      const sites = `search.test: { compose: ./search/compose.yaml }
+        counter.test: { compose: { file: ./counter/compose.yaml, volumes: { ./pages: copy } } }
+        ${withNotes('notes.test')}`;
+      const visits = (): Promise<readonly string[]> =>
+        Promise.all(more.map(async (site) => (await ask(site, '/visit.php')).text));
+      const words = 'été,zèbre 5 Europe/Paris off';
+
+      it('adds it while MariaDB has visitors, and refuses another order', { timeout: 1_800_000 }, async () => {
+        writeFile(withNotes('notes.test'));
+        await relais(...apply);
+        writeFiles(folder, { ...searchFiles('1'), ...counterFiles });
+        writeFile(sites, '[postgresql, mariadb]');
+        expect(await run('plan')).toMatchObject({
+          exitCode: 1,
+          stderr: expect.stringContaining('[mariadb, postgresql]'),
+        });
+        writeFile(sites, '[mariadb, postgresql]');
+        expect(await visitedWhile(all, () => relais(...apply))).toEqual([]);
+        await untilGreen();
+        await relais('plan', '--detailed-exitcode');
+      });
+
+      it('has given the database its extension, locale, time zone and scripts', async () => {
+        expect((await ask('search.test', '/words.php')).text).toBe(words);
+      });
+
+      it('gives each stack a Valkey, with its password', async () => {
+        await ask('search.test', '/visit.php');
+        expect(await visits()).toEqual(['2', '1']);
+        const talk = '$s = fsockopen("cache", 6379); fwrite($s, "GET visits\\r\\n"); echo fgets($s);';
+        expect(await relais('exec', 'search', '--', 'php', '-r', talk)).toContain('NOAUTH');
+      });
+
+      it('builds one image for both nodes, and again after a change', async () => {
+        writeFiles(folder, searchFiles('2'));
+        expect(await visitedWhile([...all, ...more], () => relais(...apply))).toEqual([]);
+        expect((await ask('search.test')).text).toBe('2\n');
+        expect((await ask('search.test', '/left-out.html')).text).not.toBe('not in the image');
+        const idOfPin = `podman image inspect -f {{.Id}} "$(grep -o 'localhost/relais-[^"]*' /etc/relais/stacks/search.json)"`;
+        const images = await Promise.all(nodes.map((node) => on(node, idOfPin)));
+        expect(images).toEqual([expect.stringMatching(/^[0-9a-f]{64}$/), images[0]]);
+      });
+
+      it('keeps the containers when a build fails, and shows why', async () => {
+        writeFiles(folder, { 'search/Dockerfile': 'FROM localhost/php:1\nRUN echo no such library >&2; exit 3\n' });
+        expect(await run(...apply)).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('no such library') });
+        writeFiles(folder, searchFiles('2'));
+        expect((await ask('search.test')).text).toBe('2\n');
+      });
+
+      it('moves both databases and each Valkey without a failed request, there and back', async () => {
+        for (const counts of [
+          ['3', '2'],
+          ['4', '3'],
+        ]) {
+          await untilGreen();
+          expect(await visitedWhile([...all, ...more], move)).toEqual([]);
+          expect([await visits(), (await ask('search.test', '/words.php')).text]).toEqual([counts, words]);
+        }
+        expect((await ask('notes.test', '/count.php')).text).toBe(`${stored} ${stored}`);
+      });
+
+      it.each(['mariadbd', 'postgres'])(
+        'stores rows in both after %s has crashed on the serving node',
+        async (server) => {
+          await untilGreen();
+          const fromMs = performance.now();
+          await on(await serving(), 'kill -KILL $(pidof "$1")', server);
+          const storedIn = async (site: string): Promise<number> =>
+            (await ask(site, '/store.php', { body: 'note' })).status;
+          await vi.waitFor(
+            async () => expect([await storedIn('notes.test'), await storedIn('search.test')]).toEqual([200, 200]),
+            patiently(120_000),
+          );
+          process.stderr.write(
+            `${server}: both store rows after ${Math.round((performance.now() - fromMs) / 1000)} s\n`,
+          );
+          await untilGreen();
+          expect([await storedIn('notes.test'), await storedIn('search.test')]).toEqual([200, 200]);
+        },
+      );
+
+      it('makes a backup of both', async () => {
+        await untilGreen();
+        await relais('backup', 'now');
+        expect(await relais('backup', 'list')).toMatch(/notes.*search/s);
+      });
     });
   },
 );

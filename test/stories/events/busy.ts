@@ -90,7 +90,7 @@ export const lock: StoryEvent = {
   happen: (scene) =>
     withoutMoves(scene, async () => {
       const { active } = await scene.roles();
-      await scene.admin.on(active, 'systemd-run --quiet --unit lunch sh -c "$1"', holdLock[scene.site.engine]);
+      await scene.admin.on(active, 'systemd-run --quiet --unit lunch sh -c "$1"', holdLock[scene.site.engines[0]]);
       const remedy = await untilNamed(scene, 'status/database-lock', 'entries');
       await scene.admin.on(active, `cd /; ${remedy.split(`type on ${active}: `)[1]}`);
       await scene.untilStored(2);

@@ -19,7 +19,7 @@ export const firstApplyOfB: StoryEvent = {
   name: 'apply',
   happen: async (scene) => {
     writeVersion(scene, '1');
-    await scene.admin.on('web1', makeImage);
+    await scene.admin.on('web1', makeImage, 'miniflux');
     await scene.admin.relais(...apply);
   },
 };

@@ -19,9 +19,13 @@ export const droppedTable: StoryEvent = {
   name: 'dropped table',
   happen: async (scene) => {
     const { on, relais } = scene.admin;
-    await scene.untilStored(4);
-    await on((await scene.roles()).active, sql[scene.site.engine], 'DROP TABLE entries');
-    await relais('backup', 'restore', `${databaseName}.entries`, '--before-drop', '--yes');
+    const { engines } = scene.site;
+    for (const engine of engines) {
+      await scene.untilStored(4);
+      await on((await scene.roles()).active, sql[engine], 'DROP TABLE entries');
+      const which = engines.length > 1 ? ['--engine', engine] : [];
+      await relais('backup', 'restore', `${databaseName}.entries`, '--before-drop', '--yes', ...which);
+    }
   },
 };
 

@@ -14,22 +14,21 @@ grep -rl 'PRIVATE KEY' /etc/relais/node-key /etc/relais/database | xargs sha256s
 const tryKey = `if timeout 10 openssl s_client -tls1_2 -connect "$1" -cert "$2" -key "$3" </dev/null >/dev/null 2>&1
 then echo accepted; else echo refused; fi`;
 
+const listValkeyPorts = `ss -Hltn '( sport = :21991 or ( sport >= :26000 and sport < :31000 ) )' | awk '{ print $4 }' | sed 's/.*://' | sort -u`;
+
 /** The ports at which other machines accept a key of web1, with its files under /etc/relais. */
-const doorsOf = ({ site, network: { web1, web2, arbiter } }: Scene) => {
+const doorsOf = ({ site, network: { web1, web2, arbiter } }: Scene, valkeyPorts: readonly string[]) => {
   const pair = (folder: string) => ({ certificate: `${folder}/node.pem`, key: `${folder}/node.key` });
-  const database = `database/${site.name}`;
-  const own = { certificate: `${database}/${web1}.pem`, key: `${database}/${web1}.pem` };
-  return site.engine === 'mariadb'
-    ? [
-        { at: `${web2}:21990`, ...pair('node-key') },
-        { at: `${web2}:4567`, ...pair(database) },
-      ]
-    : [
-        { at: `${web2}:21990`, ...pair('node-key') },
-        { at: `${web2}:21991`, ...pair('node-key') },
-        { at: `${web2}:8008`, ...own },
-        { at: `${arbiter}:${storePort({ cluster: site.name })}`, ...own },
-      ];
+  const ofEngines = site.engines.flatMap((engine, at) => {
+    const database = `database/${site.name}${at === 0 ? '' : `+${engine}`}`;
+    if (engine === 'mariadb') return [{ at: `${web2}:4567`, ...pair(database) }];
+    const own = { certificate: `${database}/${web1}.pem`, key: `${database}/${web1}.pem` };
+    return [
+      { at: `${web2}:8008`, ...own },
+      { at: `${arbiter}:${storePort({ cluster: site.name, services: [] })}`, ...own },
+    ];
+  });
+  return [...['21990', ...valkeyPorts].map((port) => ({ at: `${web2}:${port}`, ...pair('node-key') })), ...ofEngines];
 };
 
 export const newKeys: StoryEvent = {
@@ -44,7 +43,8 @@ export const newKeys: StoryEvent = {
     const after = await keys();
     expect(after).toHaveLength(before.length);
     expect(after.filter((line) => before.includes(line))).toEqual([]);
-    for (const { at, certificate, key } of doorsOf(scene)) {
+    const valkeyPorts = (await on('web2', listValkeyPorts)).match(/\d+/g) ?? [];
+    for (const { at, certificate, key } of doorsOf(scene, valkeyPorts)) {
       const tryWith = (top: string) => on('web1', tryKey, at, `${top}/${certificate}`, `${top}/${key}`);
       expect([await tryWith(stolen), await tryWith('/etc/relais')], at).toEqual(['refused', 'accepted']);
     }

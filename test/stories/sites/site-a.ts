@@ -15,7 +15,7 @@ const probes = [rowsIn.mariadb, uploads, sqlite, logins];
 export const siteA: Site = {
   name: 'story-a',
   debian: '13',
-  engine: 'mariadb',
+  engines: ['mariadb'],
   services: [probes],
   work: [oneHolder, pages, certificate, jobs, worker, notices, wordpress],
   files: ({ web1, web2, arbiter, addresses, gateway, client }, version) => ({

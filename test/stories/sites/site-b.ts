@@ -1,8 +1,10 @@
-/** nginx with a PHP site and a stack with PostgreSQL and Valkey, a second stack at an address of its own, and a BMC for each node. */
+/** A small company: nginx with WordPress, a PHP site and two stacks, both databases, a third stack at an address of its own, and a BMC for each node. */
 import { logins } from '../../support/probes/logins.ts';
 import { stackPort, stackProbes, stackSite, uploadsAtPort } from '../../support/probes/stack.ts';
-import { databaseName } from '../../support/probes/tables.ts';
+import { databaseName, rowsIn } from '../../support/probes/tables.ts';
+import { valkey } from '../../support/probes/valkey.ts';
 import { noticesUrl } from '../../support/probes/work/listener.ts';
+import { miniflux, minifluxFiles, minifluxSite } from '../../support/probes/work/miniflux.ts';
 import { notices } from '../../support/probes/work/reported.ts';
 import {
   containers,
@@ -11,12 +13,14 @@ import {
   oneHolder,
   pageOfVersion,
   pages,
+  wordpress,
 } from '../../support/probes/work/served.ts';
 import { siteName } from '../../support/probes/work/work-probe.ts';
 import { busyPages } from '../events/busy.ts';
 import { pagesIn, type Site } from '../site.ts';
 
 const inStack = Object.values(stackProbes);
+const ofMembers = [logins, rowsIn.mariadb, valkey];
 
 /** A program that can't show its first page ends at once. */
 const start = `php /pages/index.php >/dev/null && exec php -d extension=pdo -d extension=pdo_pgsql -d upload_max_filesize=32M -d post_max_size=32M -q -S 0.0.0.0:8080 -t /pages`;
@@ -49,9 +53,9 @@ const volumes = '{ uploads: sync, ./pages: copy, /etc/hostname: no }';
 export const siteB: Site = {
   name: 'story-b',
   debian: '13',
-  engine: 'postgresql',
-  services: [[...inStack, logins], [uploadsAtPort]],
-  work: [oneHolder, pages, containers, containersOfSite, containersOnce, notices],
+  engines: ['postgresql', 'mariadb'],
+  services: [[...inStack, ...ofMembers], [uploadsAtPort]],
+  work: [oneHolder, pages, containers, containersOfSite, containersOnce, notices, wordpress, miniflux],
   files: ({ web1, web2, arbiter, bmcs, addresses, gateway }, version) => ({
     'relais.yaml': `cluster: story-b
 nodes: { web1: ${web1}, web2: ${web2} }
@@ -65,12 +69,16 @@ notify: [{ webhook: "${noticesUrl(gateway)}" }]
 services:
   web:
     address: ${addresses[0]}/24
-    database: postgresql
+    tls: { issuer: own, redirect: no }
+    database: [postgresql, { engine: mariadb, names: [${databaseName}] }]
     valkey: yes
     nginx:
+      packages: [php-mysql]
       sites:
         ${siteName}: { root: ./members, php: yes, busy: ./busy.html }
         ${stackSite}: { compose: { file: ./compose.yaml, volumes: ${volumes} } }
+        blog.test: { program: wordpress }
+        ${minifluxSite}: { compose: ./reader/compose.yaml }
   album:
     address: ${addresses[1]}/24
     compose: { file: ./album.yaml, volumes: ${volumes} }
@@ -81,7 +89,8 @@ services:
     '.env': 'PASSWORD=of-a-story\n',
     ...pagesIn('pages', inStack),
     'pages/index.php': pageOfVersion(version),
-    ...pagesIn('members', [logins]),
+    ...pagesIn('members', ofMembers),
+    ...minifluxFiles('reader'),
     ...busyPages('members'),
     'members/index.php': pageOfVersion(version),
   }),

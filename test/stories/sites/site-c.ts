@@ -20,7 +20,7 @@ export const townPages: Readonly<Record<string, string>> = {
 export const siteC: Site = {
   name: 'story-c',
   debian: '12',
-  engine: 'mariadb',
+  engines: ['mariadb'],
   services: [probes],
   work: [oneHolder, pages, settings, cronJob, mailingCronJob],
   files: ({ web1, web2, arbiter, addresses }) => ({

@@ -1,10 +1,13 @@
 /** The probes of each subject. A new subject does not compile without a line here, and test/stories/sites.test.ts finds its probes in a story. */
+
 import type { SubjectName } from '../../../src/subjects/subject-list.ts';
 import { logins } from './logins.ts';
 import type { Probe } from './probe.ts';
 import { stackProbes, uploadsAtPort } from './stack.ts';
 import { rowsIn, sqlite } from './tables.ts';
 import { uploads } from './uploads.ts';
+import { valkey } from './valkey.ts';
+import { miniflux } from './work/miniflux.ts';
 import { jobs, notices, worker } from './work/reported.ts';
 import {
   certificate,
@@ -34,7 +37,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   sqlite: [sqlite],
   nodeKey: 'no data',
   sessions: [logins],
-  valkey: [stackProbes.valkey],
+  valkey: [valkey, stackProbes.valkey],
   database: [rowsIn.mariadb, stackProbes.rows],
   sizes: 'no data',
   // Their data come back from a backup, after a dropped table and after a fire.
@@ -46,7 +49,15 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   due: 'no data',
   jobs: [jobs],
   workers: [worker],
-  stacks: [containers, containersOfSite, containersOnce, stackProbes.rows, stackProbes.uploads, uploadsAtPort],
+  stacks: [
+    miniflux,
+    containers,
+    containersOfSite,
+    containersOnce,
+    stackProbes.rows,
+    stackProbes.uploads,
+    uploadsAtPort,
+  ],
   visitors: 'no data',
   websites: [pages],
   updates: 'no data',

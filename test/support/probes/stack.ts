@@ -10,6 +10,9 @@ export const stackPort = 8080;
 /** The site of the stack that is behind the web server. */
 export const stackSite = 'app.test';
 
+/** In a cluster, and after it was left. */
+const valkeyFiles = '/etc/relais/valkeys/app.conf /etc/site/stacks/app.valkey.conf';
+
 const inStack = (probe: Probe): Probe => ({ ...probe, site: stackSite });
 
 export const stackProbes = {
@@ -24,7 +27,7 @@ export const stackProbes = {
     }),
   ),
   uploads: inStack(uploadsIn('/uploads', '/srv/volumes/app/uploads')),
-  valkey: inStack(valkeyAt('cache')),
+  valkey: inStack(valkeyAt('cache', `-h "$(sed -n 's/^bind //p' ${valkeyFiles} 2>/dev/null | head -n 1)" -p 6378`)),
 } as const;
 
 export const uploadsAtPort: Probe = { ...uploadsIn('/uploads', '/srv/volumes/album/uploads'), port: stackPort };

@@ -1,8 +1,4 @@
 # ---- The command find ----
-# The log of the chosen snapshot, as open_source has fetched it.
-OPENED = f"{HOME}/opened.json"
-
-
 def find(order):
     everything, log = all_snapshots()
     files = offsite.sent_files(everything)
@@ -19,12 +15,13 @@ def find(order):
     if begun["done"] and (not is_rehearsal() or any(each["id"] == begun["files"]["id"] for each in files)):
         wanted = [begun["files"]]
     chosen = first_usable(wanted, open_files, passed)
-    choose_engine()
-    logs = [each for each in newest_first(of_kind("log", log)) if each["site"] == site]
-    is_back = order["hasDatabase"] and begun["done"]
-    database = begun["database"] if is_back else find_database(logs, at, everything, passed)
+    databases = {"database": None}
+    for engine in old_engines():
+        logs = [each for each in newest_first(of_kind(engine.log, log)) if each["site"] == site]
+        is_back, key = order["hasDatabase"] and begun["done"], key_of(engine)
+        databases[key] = begun[key] if is_back else find_database(engine, logs, at, everything, passed)
     return {
-        **{"files": {**chosen, "time": time_text(chosen["at"])}, "database": database, "passed": passed},
+        **{"files": {**chosen, "time": time_text(chosen["at"])}, **databases, "passed": passed},
         **{"about": about(), "file": offsite.file_in_force(OLD), "ownFiles": own_files(order["ownFiles"])},
         "newest": last_of([everything, log]),
     }
@@ -42,13 +39,18 @@ def open_files(snapshot):
     return snapshot
 
 
-def choose_engine():
-    offsite.ENGINE = ENGINES.get(about()["settings"].get("engine"), offsite.NoDatabase)()
-    return offsite.ENGINE
+def old_engines() -> list[offsite.Engine]:
+    return offsite.engines_of(about()["settings"], ENGINES)
 
 
-def find_database(logs, at, everything, passed):
-    if offsite.ENGINE.name is None:
+def key_of(engine: offsite.Engine) -> str:
+    """That of its snapshot in the answer of find, and in the state."""
+    return "secondDatabase" if engine.suffix else "database"
+
+
+def find_database(engine, logs, at, everything, passed):
+    # A second database may be younger than its own first backup. That must not prevent the restore of all else.
+    if engine.suffix and not logs:
         return None
     if not logs:
         raise Refused("The store has no backup of the database: its machines never finished their first one.")
@@ -58,12 +60,12 @@ def find_database(logs, at, everything, passed):
         raise Refused(f"The store does not have the database of {time_text(at)}. It has every moment {near}.")
     there = [each["id"] for each in everything]
     # Where a base is lost, all logs that follow it are useless.
-    bases = {each.get("base") for each in everything}
+    bases = {each["base"] for each in of_kind(engine.base, everything)}
     if wanted[0]["base"] not in bases:
         passed.append({"kind": "log", "time": time_text(wanted[0]["at"]), "why": "Its nightly backup is not there."})
 
     def open_log(snapshot):
-        chain = opened_log(snapshot)[0]
+        chain = opened_log(engine, snapshot)[0]
         if not all(any(each.startswith(part) for each in there) for part in chain["parts"].values()):
             raise Refused("A part of its nightly backup is not there.")
         moment = {"to": at, "at": at or snapshot["at"], "time": time_text(at or snapshot["at"])}
@@ -72,14 +74,16 @@ def find_database(logs, at, everything, passed):
     return first_usable([each for each in wanted if each["base"] in bases] or wanted[:1], open_log, passed)
 
 
-def opened_log(snapshot):
-    known = read_json(OPENED, {})
+def opened_log(engine, snapshot):
+    """The log of the chosen snapshot, as open_source has fetched it."""
+    offsite.FETCHED, note = f"{HOME}/{engine.log}", f"{HOME}/opened{engine.suffix}.json"
+    known = read_json(note, {})
     if known.get("id") != snapshot["id"] or not all(map(os.path.exists, known["opened"][1])):
-        write_json(OPENED, {})
-        opened = offsite.open_source(snapshot)
+        write_json(note, {})
+        opened = offsite.open_source(engine, snapshot)
         save_to_disk(offsite.FETCHED)
-        write_json(OPENED, {"id": snapshot["id"], "opened": opened})
-    return read_json(OPENED)["opened"]
+        write_json(note, {"id": snapshot["id"], "opened": opened})
+    return read_json(note)["opened"]
 
 
 def newest(_):
@@ -104,13 +108,13 @@ def unlock(_):
 # ---- The command inspect ----
 def inspect(order):
     folders = [each["path"] for each in order["folders"] if not is_done(f"room {each['path']}") and is_own(each)]
-    engine = ENGINES.get(order.get("engine"))
+    engines = [] if is_done("settings") else offsite.engines_of(order, ENGINES)
     with ThreadPoolExecutor(32) as pool:
         answering = [each[0] for each, does in zip(order["old"], pool.map(answers, order["old"])) if does]
     return {
         "filled": [path for path in folders if has_files(path, live_folders())],
         # Later they are those of the backup, or a copy of them.
-        "databases": engine().places_with_data() if engine and not is_done("settings") else [],
+        "databases": [place for engine in engines for place in engine.places_with_data()],
         "answering": sorted(set(answering)),
         # The largest: the data may have a disk of their own.
         "free": max(offsite.free_bytes(path) for path in ["/", *order["places"], *folders] if os.path.exists(path)),

@@ -45,18 +45,37 @@ describe.skipIf(!hasPython)('the choice of the snapshots', () => {
         raise Refused(given["errors"][id])
     return [{"parts": {"data": "part"}, "about": {"dataBytes": 1}}]
 restore.all_snapshots, restore.state = lambda: given["snapshots"], lambda: given["state"]
-restore.fetch_old, restore.opened_log = fetch, lambda snapshot: fetch(snapshot["id"])
-restore.about = lambda: {"format": 1, "settings": {"engine": "mariadb"}}
+restore.fetch_old, restore.opened_log = fetch, lambda _, snapshot: fetch(snapshot["id"])
+restore.about = lambda: {"format": 1, "settings": {"engine": "mariadb", **given["settings"]}}
 try:
     found = find({"ownFiles": [], "hasDatabase": False, **given["order"]})
-    print(json.dumps([found["files"]["id"], found["database"]["id"], *(each["why"] for each in found["passed"])]))
+    second = [found["secondDatabase"] and found["secondDatabase"]["id"]] if "secondDatabase" in found else []
+    print(json.dumps([found["files"]["id"], found["database"]["id"], *second, *(each["why"] for each in found["passed"])]))
 except Refused as why:
     print(json.dumps(str(why)))`,
-      { snapshots: [all, log], errors: {}, state: { done: [] }, order: {}, ...given },
+      { snapshots: [all, log], errors: {}, state: { done: [] }, order: {}, settings: {}, ...given },
     );
 
   it('takes the last ones of the last sender, whatever the clocks say', async () => {
     expect(await find({})).toEqual(['f3', 'l3']);
+  });
+
+  it('takes for each of two databases its own log and base, and names one that has none', async () => {
+    const settings = { secondEngine: 'postgresql' };
+    const [ownBase, ownLog] = [
+      snapshot('base-postgresql', 'part2', 0, 95, { base: 'one/7' }),
+      snapshot('log-postgresql', 'p3', 2, 320, { base: 'one/7' }),
+    ];
+    expect(
+      await find({
+        settings,
+        snapshots: [
+          [...all, ownBase],
+          [...log, ownLog],
+        ],
+      }),
+    ).toEqual(['f3', 'l3', 'p3']);
+    expect(await find({ settings })).toEqual(['f3', 'l3', null]);
   });
 
   it('takes those of a sender that has not noticed that another one sent for a moment', async () => {

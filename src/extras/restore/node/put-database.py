@@ -2,38 +2,44 @@
 # The backup is recovered in a second server next to the place of the data, and then moved there.
 # The result is a plain server of Debian with its data, which the apply copies to the other nodes.
 def database(_):
-    engine, chosen = choose_engine(), state()["database"]
-    if is_done("database started"):
+    for engine in old_engines():
+        if chosen := state().get(key_of(engine)):
+            put_database(engine, chosen)
+
+
+def put_database(engine, chosen):
+    name = f"database{engine.suffix}"
+    if is_done(f"{name} started"):
         return
     place = engine.place()
     make_folder(place)
     offsite.TRIAL = f"{place}/.relais-restore" if os.path.ismount(place) else f"{place}.relais-restore"
-    if not is_done("database"):
+    if not is_done(name):
         recover(engine, chosen)
-        note_done("database", offsite.TRIAL)
-    if not is_done("room for the database"):
+        note_done(name, offsite.TRIAL)
+    if not is_done(f"room for the {name}"):
         run("systemctl", "stop", *engine.units())
         for each in engine.places_with_data():
             raise Refused(f"{each} has databases, and nothing was replaced.")
-        for name in names_in(place):
+        for each in names_in(place):
             # This file shows Debian's package that the data are of its release.
-            if not re.fullmatch(r"debian-.*\.flag", name):
-                set_aside(f"{place}/{name}")
-        note_done("room for the database", place)
-    if not is_done("database moved"):
+            if not re.fullmatch(r"debian-.*\.flag", each):
+                set_aside(f"{place}/{each}")
+        note_done(f"room for the {name}", place)
+    if not is_done(f"{name} moved"):
         engine.move_to(place)
-        note_done("database moved", place)
-    for folder in (offsite.TRIAL, offsite.FETCHED):
+        note_done(f"{name} moved", place)
+    for folder in (offsite.TRIAL, f"{HOME}/{engine.log}"):
         shutil.rmtree(folder, ignore_errors=True)
     say("starts the server")
     if subprocess.run(["systemctl", "start", engine.units()[0]], capture_output=True).returncode != 0:
         said = run("journalctl", "--quiet", f"--unit={engine.units()[0]}", "--output=cat", "--lines=5")
         raise Refused(f"{said}The database is back, but does not start with the settings of the old machine.")
-    note_done("database started")
+    note_done(f"{name} started")
 
 
 def recover(engine, chosen):
-    chain, log, parts = opened_log(chosen)
+    chain, log, parts = opened_log(engine, chosen)
     stop = engine.stop_at_time(chain["position"], log, chosen["to"]) if chosen["to"] else None
     say(f"fetches {chosen['bytes'] / 1e9:.1f} GB, and applies the log")
     try:
@@ -101,7 +107,7 @@ class MariaDB(offsite.MariaDB):
             file.writelines(f"{each[2:]}\n" for each in self.own_options() if re.match(needed, each))
 
     def recover_all(self, chain, log, parts, stop):
-        offsite.recover(chain, log, parts, stop, ENDS_IN_ORDER)
+        offsite.recover(self, chain, log, parts, stop, ENDS_IN_ORDER)
 
     def skip_numbers(self):
         path = "HEX(CONCAT('`', REPLACE(table_schema, '`', '``'), '`.`', REPLACE(table_name, '`', '``'), '`'))"
@@ -214,7 +220,7 @@ class PostgreSQL(offsite.PostgreSQL):
         while True:
             try:
                 writable = [f'ReadWritePaths="{each}"' for each in folders]
-                return offsite.recover(chain, log, parts, stop, [*ENDS_IN_ORDER, *writable])
+                return offsite.recover(self, chain, log, parts, stop, [*ENDS_IN_ORDER, *writable])
             except Refused as why:
                 found = re.search(r'directory "(/[^"]+)"', str(why))
                 if found is None or found[1] in folders:
@@ -266,7 +272,7 @@ def main(command):
     os.umask(0o077)
     os.makedirs(HOME, 0o700, exist_ok=True)
     offsite.ETC, offsite.STORE = HERE, read_json(f"{HERE}/store.json")
-    offsite.FETCHED, offsite.KNOWN_HOSTS = f"{HOME}/log", f"{HERE}/known_hosts"
+    offsite.KNOWN_HOSTS = f"{HERE}/known_hosts"
     os.environ.update(read_json(f"{HERE}/s3.json", {}))
     for each in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(each, lambda *_: sys.exit(143))

@@ -77,8 +77,8 @@ def settings(order):
         if not is_rehearsal():
             count = 1 + max(each["restores"] for each in offsite.snapshots("all"))
             write_text(offsite.SITE_FILE, f"{offsite.site()}\n{count}\n")
-        if choose_engine().name is not None:
-            offsite.ENGINE.take_settings(order["addresses"])
+        for engine in old_engines():
+            engine.take_settings(order["addresses"])
         run("systemctl", "daemon-reload")
         note_done("settings")
 
@@ -201,11 +201,9 @@ def fetch_last_full(place: str, snapshot: str, stage: str) -> None:
 
 def live_folders() -> list[str]:
     """Where the database server has its data here, once it has its settings."""
-    if not is_done("settings") or choose_engine().name is None:
-        return []
-    place = offsite.ENGINE.place()
-    spaces = glob.glob(f"{glob.escape(place)}/pg_tblspc/*/PG_*")
-    return [place, f"{place}.relais-restore", *map(os.path.realpath, spaces)]
+    places = [engine.place() for engine in old_engines()] if is_done("settings") else []
+    spaces = [each for place in places for each in glob.glob(f"{glob.escape(place)}/pg_tblspc/*/PG_*")]
+    return [*places, *(f"{place}.relais-restore" for place in places), *map(os.path.realpath, spaces)]
 
 
 def waiting_file(path: str) -> str:

@@ -270,5 +270,6 @@ def lead_to_node(pid, server):
     with listener:
         # sd_listen_fds(3)
         start = 'LISTEN_PID=$$ LISTEN_FDS=1 exec "$@" 3<&0 </dev/null'
-        words = ["sh", "-c", start, "sh", PROXY, "--connections-max=4096", f"127.0.0.1:{port}"]
+        host = server.get("host", "127.0.0.1")
+        words = ["sh", "-c", start, "sh", PROXY, "--connections-max=4096", f"{host}:{port}"]
         return subprocess.Popen(words, stdin=listener)

@@ -90,6 +90,7 @@ class Stack:
         for each in self.threads:
             each.start()
         self.prepare_database()
+        self.await_valkey()
         self.may_start.set()
 
     def stop(self):
@@ -159,6 +160,8 @@ class Stack:
         told = time.monotonic()
         while account and not self.ending.is_set():
             try:
+                if "database" in self.facts and has_modules():
+                    self.set_up_database(account)
                 (make_in_postgresql if account["engine"] == "postgresql" else make_in_mariadb)(**account)
                 return
             except Failed as why:
@@ -169,12 +172,46 @@ class Stack:
                     say(f"waits for the database: {why}")
                 self.ending.wait(0.3)
 
+    def set_up_database(self, account: dict) -> None:
+        from relais_stacks.postgresql import Database, NotNow, Wrong
+
+        try:
+            Database(account["database"], account["user"], account["password"], self.facts["database"]).prepare()
+        except NotNow as why:
+            raise Failed(str(why)) from why
+        except Wrong as why:
+            if not self.is_trial:
+                say(f"the database {account['database']} can't be set up: {why}")
+                self.ending.wait(15)
+            raise Failed(str(why)) from why
+
+    def await_valkey(self) -> None:
+        """A Valkey of the stack follows the address, too."""
+        told = time.monotonic()
+        for server in (each for each in self.facts["servers"] if "host" in each and has_modules()):
+            from relais_stacks.valkey import why_no_writes
+
+            while why := why_no_writes(server["host"], server["port"], server.get("password", "")):
+                if time.monotonic() - told > 10:
+                    told = time.monotonic()
+                    if self.is_trial:
+                        raise Failed(f"Valkey accepts no writes: {why}")
+                    say(f"waits for Valkey: {why}")
+                if self.ending.wait(0.1):
+                    return
+
     def note_failures(self):
         failures = {each.name: each.failures for each in self.containers.values() if each.failures}
         new = f"{self.folder}/failures.{threading.get_ident()}"
         with open(new, "w") as file:
             json.dump(failures, file)
         os.replace(new, f"{self.folder}/failures.json")
+
+
+def has_modules() -> bool:
+    """A server that relais has left has only this file. It runs all its stacks, and their databases are there."""
+    sys.dont_write_bytecode = True
+    return "STACKS" not in os.environ
 
 
 def ask_page(page, ip, port):
@@ -244,10 +281,8 @@ def keep_running(service):
 
 
 def follower_of(stack: Stack) -> "Follower | None":
-    """A server that relais has left runs all its stacks, and does not have that module."""
-    if "site" not in stack.facts or "STACKS" in os.environ:
+    if "site" not in stack.facts or not has_modules():
         return None
-    sys.dont_write_bytecode = True
     from relais_stacks.follow import Follower
 
     return Follower(RUN, stack.service, stack.facts["addresses"][0], stack.ending)

@@ -17,10 +17,13 @@ def try_next(service, *in_file):
         return
     check_database(old.facts.get("account"), stack.facts.get("account"))
     keep_password(old.facts.get("account"), stack.facts)
-    has_backup = stack.facts.get("account") and os.path.exists(f"{PROGRAMS}/backups")
+    # The second engine of a file has its name after that of the program.
+    engine = (stack.facts.get("account") or {}).get("engine")
+    backups = glob.glob(f"{PROGRAMS}/backups-{engine}") or [f"{PROGRAMS}/backups"]
+    has_backup = stack.facts.get("account") and os.path.exists(backups[0])
     if has_backup:
         print("makes a backup of the database", flush=True)
-        backup = json.loads(run(f"{PROGRAMS}/backups", "now"))["name"]
+        backup = json.loads(run(backups[0], "now"))["name"]
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     signal.signal(signal.SIGHUP, lambda *_: sys.exit(129))
     try:

@@ -2,8 +2,9 @@
 import * as z from 'zod';
 import { script, withTimeout } from '../../../command/command.ts';
 import { defineFact } from '../../../facts/fact.ts';
+import type { Named } from '../names.ts';
 
-export const backupsProgram = '/usr/local/lib/relais/backups';
+export const backupsProgram = ({ suffix = '' }: Named): string => `/usr/local/lib/relais/backups${suffix}`;
 
 /** Times are seconds since 1970. */
 const backupSchema = z.object({
@@ -47,12 +48,22 @@ export type BackupsSeen = z.output<typeof seenSchema>;
 
 const readBackups = (stdout: string): BackupsSeen | undefined => seenSchema.safeParse(parse(stdout)).data;
 
+const stateFact = (name: string, ...programs: readonly string[]) =>
+  defineFact<BackupsSeen | undefined>({
+    name,
+    ask: withTimeout(script('for each; do [ ! -x "$each" ] || exec "$each" state; done', ...programs), 5000),
+    read: ({ stdout }) => readBackups(stdout),
+  });
+
 /** Undefined on a node where none are made. */
-export const backups = defineFact<BackupsSeen | undefined>({
-  name: 'backups',
-  ask: withTimeout(script('[ ! -x "$1" ] || exec "$1" state', backupsProgram), 5000),
-  read: ({ stdout }) => readBackups(stdout),
-});
+export const backups = stateFact('backups', backupsProgram({}));
+
+export const secondBackups = stateFact(
+  'second-backups',
+  ...['-mariadb', '-postgresql'].map((suffix) => backupsProgram({ suffix })),
+);
+
+export const backupsFactOf = ({ suffix }: Named) => (suffix === undefined ? backups : secondBackups);
 
 const parse = (text: string): unknown => {
   try {

@@ -32,9 +32,9 @@ const write = (name: string, text: string): void => {
 /** Its clock is `$AHEAD` seconds ahead of this machine's. */
 const program = readFileSync(path.join(import.meta.dirname, 'backups.pl'), 'utf8')
   .replace('use strict;', 'BEGIN { *CORE::GLOBAL::time = sub () { CORE::time() + $ENV{AHEAD} } } use strict;')
-  .replaceAll('/usr/local/lib/relais/database state', at('database'))
+  .replaceAll('/usr/local/lib/relais/database$suffix state', at('database'))
   .replaceAll('/etc/relais/backups', at('settings'))
-  .replaceAll('/var/lib/systemd/timers/stamp-relais-backup.timer', at('stamp'))
+  .replaceAll('/var/lib/systemd/timers/stamp-relais-backup$suffix.timer', at('stamp'))
   .replaceAll('/run/relais-backup-failure', at('failure'))
   .replaceAll('/usr/local/lib/relais/due', at('due'));
 

@@ -14,6 +14,7 @@
 # and a backup with a date in the future counts as an old one.
 # /etc/relais/backups has the settings. The program "backup-database" beside this one knows the database server.
 # Restoring: relais backup restore
+# A second database has a copy of this program, such as backups-postgresql. All its names have that ending.
 use strict;
 use warnings;
 use Fcntl ();
@@ -25,12 +26,13 @@ use Sys::Hostname ();
 
 my $json = JSON::PP->new->canonical;
 my %settings = (engine => 'mariadb', keep => 14, at => '04:30', folder => '/var/backups/relais');
-my $settings_file = '/etc/relais/backups';
+my ($suffix) = ($0 =~ /(-(?:mariadb|postgresql))\z/, '');
+my $settings_file = "/etc/relais/backups$suffix";
 if (open my $in, '<', $settings_file) {
     while (<$in>) { $settings{$1} = $2 if /^(engine|keep|at|folder|single) (.+)$/ }
 }
 my $folder = $settings{folder};
-my $engine = $ENV{RELAIS_BACKUP_DATABASE} // '/usr/local/lib/relais/backup-database';
+my $engine = $ENV{RELAIS_BACKUP_DATABASE} // "/usr/local/lib/relais/backup-database$suffix";
 my $node = Sys::Hostname::hostname();
 $node =~ s/[^\w.-]//g;
 
@@ -41,14 +43,14 @@ my ($renew_every_s, $turn_ends_s) = (10, 45);
 # The lock of the folder, while this process has the turn.
 my $lock;
 # systemd.timer(5), Persistent=: the time of this file says when the timer last started a backup.
-my $timer_stamp = '/var/lib/systemd/timers/stamp-relais-backup.timer';
+my $timer_stamp = "/var/lib/systemd/timers/stamp-relais-backup$suffix.timer";
 # Never taken from the disk: a full one stops the database.
 my $spare = 1 << 30;
 # A clock is set back by less than that in daily use.
 my $clock_slack_s = 3600;
 my $backup_name = qr/^\d{4}-\d\d-\d\d-\d{4}(?:-\d\d)?\z/;
 # Where a failure is noted; the second place is for a disk that is full or gone.
-my @failure_files = ("$folder/.failure", '/run/relais-backup-failure');
+my @failure_files = ("$folder/.failure", "/run/relais-backup-failure$suffix");
 
 # Sends a message when no backup was good for that long. The night to winter time has 25 hours.
 my $due = '/usr/local/lib/relais/due';
@@ -109,7 +111,7 @@ sub last_due {
 # A single server waits for nobody, and gets no table of relais.
 sub database_state {
     return { state => defined sql('SELECT 1') ? 'ready' : 'stopped' } if $settings{single};
-    my $answer = eval { JSON::PP::decode_json(scalar qx(/usr/local/lib/relais/database state)) } // {};
+    my $answer = eval { JSON::PP::decode_json(scalar qx(/usr/local/lib/relais/database$suffix state)) } // {};
     return { state => 'absent', %$answer };
 }
 
@@ -202,9 +204,9 @@ sub fail {
 
 sub note_age {
     my ($seconds, @begin) = reverse @_;
-    system($due, @begin, 'relais-backup.timer', $seconds,
+    system($due, @begin, "relais-backup$suffix.timer", $seconds,
         'The backup of the database',
-        'See why: journalctl -u relais-backup -n 20'
+        "See why: journalctl -u relais-backup$suffix -n 20"
     ) if -x $due;
     return;
 }
@@ -438,7 +440,7 @@ sub state {
         failure => $failure,
         isRunning => truth(is_locked()),
         isDue =>
-            truth(qx(systemctl show --property=ActiveState relais-backup.service 2>/dev/null) =~ /=activating/),
+            truth(qx(systemctl show --property=ActiveState relais-backup$suffix.service 2>/dev/null) =~ /=activating/),
     }),
         "\n";
     return 0;

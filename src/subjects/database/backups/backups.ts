@@ -2,60 +2,69 @@
 import { command } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
-import type { FileElement } from '../../../plan/element.ts';
-import { engineOf } from '../../database-engines.ts';
+import type { Element, FileElement } from '../../../plan/element.ts';
+import { enginesOf } from '../../database-engines.ts';
 import { assistants, emptyInventory, leaveCommand, type Standalone } from '../../lifecycle.ts';
 import { plainText } from '../../plain-server.ts';
 import type { Subject } from '../../subject.ts';
-import type { Engine } from '../engine.ts';
+import type { UsedEngine } from '../engine.ts';
+import type { Named } from '../names.ts';
 import { backupsProgram } from './backups-fact.ts';
 import type { BackupSettings } from './backups-schema.ts';
 import { status } from './status.ts';
-import { backupsOf } from './wanted-backups.ts';
+import { backupsOf, folderOf } from './wanted-backups.ts';
 
-const folderOf = (config: ClusterConfig): readonly string[] => [backupsOf(config)?.settings.folder ?? []].flat();
+const foldersOf = (config: ClusterConfig): readonly string[] => [backupsOf(config)?.settings.folder ?? []].flat();
+
+const backedUp = (config: ClusterConfig): readonly UsedEngine[] =>
+  backupsOf(config) === undefined ? [] : enginesOf(config);
 
 const standalone: Standalone = {
   summary: 'they continue, as plain SQL',
-  parts: (config) => folderOf(config).map((folder) => `backups in ${folder}`),
-  stays: (config) => folderOf(config).map((folder) => `nightly backups in ${folder}, as plain SQL`),
+  parts: (config) => foldersOf(config).map((folder) => `backups in ${folder}`),
+  stays: (config) => foldersOf(config).map((folder) => `nightly backups in ${folder}, as plain SQL`),
   files: (config) => {
-    const [wanted, engine] = [backupsOf(config), engineOf(config)];
-    if (wanted === undefined || engine === undefined) return [];
-    const program = '/usr/local/lib/site/backups';
-    return [
-      plainText(program, programText(import.meta.url, './dump-databases.sh'), 0o755),
-      plainText('/etc/site/backups', settingsText(engine, wanted.settings)),
-      plainText('/etc/systemd/system/site-backup.service', serviceText(program, '')),
-      plainText('/etc/systemd/system/site-backup.timer', timerAt([wanted.settings.at])),
-    ];
+    const { settings } = backupsOf(config) ?? {};
+    if (settings === undefined) return [];
+    return enginesOf(config).flatMap((engine) => {
+      const { suffix = '' } = engine;
+      const program = `/usr/local/lib/site/backups${suffix}`;
+      return [
+        plainText(program, programText(import.meta.url, './dump-databases.sh'), 0o755),
+        plainText(`/etc/site/backups${suffix}`, settingsText(engine, settings)),
+        plainText(`/etc/systemd/system/site-backup${suffix}.service`, serviceText(program, '')),
+        plainText(`/etc/systemd/system/site-backup${suffix}.timer`, timerAt([settings.at])),
+      ];
+    });
   },
   // The backups of the cluster have another form, which only relais restores with one command.
   afterFiles: (config) =>
-    folderOf(config).map(() =>
-      leaveCommand('first backup', command('systemctl', 'start', '--no-block', 'site-backup.service')),
+    backedUp(config).map(({ suffix = '' }) =>
+      leaveCommand(
+        `first backup${suffix}`,
+        command('systemctl', 'start', '--no-block', `site-backup${suffix}.service`),
+      ),
     ),
 };
 
 export const backups: Subject = {
   name: 'backups',
   title: '[nightly backups](backups.md)',
-  packages: (config) => (backupsOf(config) === undefined ? [] : (engineOf(config)?.backups.packages ?? [])),
+  packages: (config) => backedUp(config).flatMap((engine) => engine.backups.packages),
   elements: (config, { name: node }) => {
     const wanted = backupsOf(config);
-    const engine = engineOf(config);
-    if (wanted === undefined || engine === undefined) return [];
+    if (wanted === undefined) return [];
     const { settings, origin } = wanted;
-    return [
+    return enginesOf(config).flatMap((engine): readonly Element[] => [
       ...backupFiles(engine, settings, 'a node').map(
         (file): FileElement => ({ kind: 'file', node, ...file, owner: 'root:root', of: 'systemd', origin }),
       ),
-      { kind: 'unit', node, unit: 'relais-backup.timer', enabled: true, active: true, origin },
-    ];
+      { kind: 'unit', node, unit: backupTimer(engine), enabled: true, active: true, origin },
+    ]);
   },
   inventory: (config) => ({
     ...emptyInventory,
-    units: backupsOf(config) === undefined ? [] : assistants('relais-backup.*'),
+    units: assistants(...backedUp(config).map(({ suffix = '' }) => `relais-backup${suffix}.*`)),
   }),
   beforeMove: 'nothing',
   newKeys: 'nothing',
@@ -63,32 +72,37 @@ export const backups: Subject = {
   status,
 };
 
+export const backupTimer = ({ suffix = '' }: Named): string => `relais-backup${suffix}.timer`;
+
 export const backupFiles = (
-  engine: Engine,
+  engine: UsedEngine,
   settings: BackupSettings,
   machine: 'a node' | 'a single server',
-): readonly Pick<FileElement, 'path' | 'content' | 'mode'>[] => [
-  { path: backupsProgram, content: programText(import.meta.url, './backups.pl'), mode: 0o755 },
-  { path: '/usr/local/lib/relais/backup-database', content: engine.backups.copyProgram, mode: 0o755 },
-  {
-    path: '/etc/relais/backups',
-    content: `${settingsText(engine, settings)}${machine === 'a node' ? '' : 'single yes\n'}`,
-    mode: 0o644,
-  },
-  {
-    path: '/etc/systemd/system/relais-backup.service',
-    content: serviceText(backupsProgram, ', when no other node makes one'),
-    mode: 0o644,
-  },
-  {
-    path: '/etc/systemd/system/relais-backup.timer',
-    content: timerAt([settings.at, anHourAfter(settings.at)]),
-    mode: 0o644,
-  },
-];
+): readonly Pick<FileElement, 'path' | 'content' | 'mode'>[] => {
+  const [{ suffix = '' }, program] = [engine, backupsProgram(engine)];
+  return [
+    { path: program, content: programText(import.meta.url, './backups.pl'), mode: 0o755 },
+    { path: `/usr/local/lib/relais/backup-database${suffix}`, content: engine.backups.copyProgram, mode: 0o755 },
+    {
+      path: `/etc/relais/backups${suffix}`,
+      content: `${settingsText(engine, settings)}${machine === 'a node' ? '' : 'single yes\n'}`,
+      mode: 0o644,
+    },
+    {
+      path: `/etc/systemd/system/relais-backup${suffix}.service`,
+      content: serviceText(program, ', when no other node makes one'),
+      mode: 0o644,
+    },
+    {
+      path: `/etc/systemd/system/${backupTimer(engine)}`,
+      content: timerAt([settings.at, anHourAfter(settings.at)]),
+      mode: 0o644,
+    },
+  ];
+};
 
-const settingsText = ({ name }: Engine, { keep, at, folder }: BackupSettings): string =>
-  `engine ${name}\nkeep ${keep}\nat ${at}\nfolder ${folder}\n`;
+const settingsText = (engine: UsedEngine, { keep, at, folder }: BackupSettings): string =>
+  `engine ${engine.name}\nkeep ${keep}\nat ${at}\nfolder ${folderOf(folder, engine)}\n`;
 
 /** One that failed is tried again: the disk may have room by then, or the database be ready. */
 const serviceText = (program: string, when: string): string => `[Unit]

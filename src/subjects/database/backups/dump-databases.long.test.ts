@@ -21,8 +21,8 @@ const { PATH: search } = process.env;
 const canRun = spawnSync('zstd', ['--version']).status === 0;
 
 const program = readFileSync(path.join(import.meta.dirname, 'dump-databases.sh'), 'utf8').replaceAll(
-  '/etc/site/backups',
-  at('settings'),
+  '/etc/site/',
+  `${root}/`,
 );
 
 const write = (name: string, text: string): void => {
@@ -40,7 +40,7 @@ beforeEach(() => {
 });
 
 const run = () => {
-  const { status, stderr } = spawnSync('sh', ['-c', program], {
+  const { status, stderr } = spawnSync('sh', ['-c', program, '/usr/local/lib/site/settings'], {
     encoding: 'utf8',
     env: { ...process.env, PATH: `${root}:${search}` },
   });

@@ -1,11 +1,11 @@
 #!/bin/sh
 # Writes all databases of this server into one file: site-backup.timer starts it every night.
-# /etc/site/backups has its settings.
+# The file of the same name in /etc/site has its settings.
 # To restore all: zstdcat FILE | mariadb --max-allowed-packet=1G, or: zstdcat FILE | runuser -u postgres psql
 engine=mariadb keep=14 folder=/var/backups/site
 while read -r name value; do
   case $name in engine) engine=$value ;; keep) keep=$value ;; folder) folder=$value ;; esac
-done </etc/site/backups
+done <"/etc/site/${0##*/}" || exit
 dump() {
   case $engine in
     mariadb)

@@ -2,6 +2,8 @@
 import { type Diagnostic, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Find } from '../../../work/status/judged.ts';
+import { enginesOf } from '../../database-engines.ts';
+import type { Named } from '../names.ts';
 import { ageText } from './backups-status.ts';
 import { backupsOn, type OnNode } from './judge-backups.ts';
 import { backupsOf } from './wanted-backups.ts';
@@ -11,13 +13,20 @@ const hourS = 3600;
 export const backupFindings: Find = ({ config, answers }) => {
   const place = backupsOf(config)?.origin;
   if (place === undefined) return [];
-  return judgeBackups(backupsOn({ answers }), { place, nowS: Date.now() / 1000 });
+  return enginesOf(config).flatMap(({ suffix, title }, _, all) => {
+    const seen = backupsOn({ answers }, suffix === undefined ? 'backups' : 'secondBackups');
+    return judgeBackups(seen, { place, nowS: Date.now() / 1000, suffix, title: all.length > 1 ? title : undefined });
+  });
 };
 
-export const judgeBackups = (
-  seen: readonly OnNode[],
-  judged: { readonly place: Place; readonly nowS: number },
-): readonly Diagnostic[] => {
+interface Judged extends Named {
+  readonly place: Place;
+  readonly nowS: number;
+  /** The engine's, if there are two. */
+  readonly title?: string | undefined;
+}
+
+export const judgeBackups = (seen: readonly OnNode[], judged: Judged): readonly Diagnostic[] => {
   const found = seen.map((node) => ({ ...findFailure(node, judged), damaged: findOdd(node, judged) }));
   return [
     ...found.flatMap(({ failed }) => failed ?? []),
@@ -28,14 +37,14 @@ export const judgeBackups = (
 
 const findFailure = (
   { host, failure, backups, setUpAt, isDue }: OnNode,
-  { place, nowS }: { readonly place: Place; readonly nowS: number },
+  { place, nowS, suffix = '', title = 'the database' }: Judged,
 ): { readonly failed?: Diagnostic; readonly missing?: Diagnostic } => {
   // The node forgets a failure once a later backup is good.
   if (failure)
     return {
       failed: warning('status/backup-failed', {
         ...{ host, place },
-        message: `The backup of the database failed on ${host} ${ageText(nowS - failure.at)} ago: ${visible(failure.why).replace(/\.?$/, '.')}`,
+        message: `The backup of ${title} failed on ${host} ${ageText(nowS - failure.at)} ago: ${visible(failure.why).replace(/\.?$/, '.')}`,
         remedy: 'Correct that. It is tried again every 15 minutes; to try it at once: relais backup now',
       }),
     };
@@ -48,9 +57,9 @@ const findFailure = (
       ...{ host, place },
       message:
         last === undefined
-          ? `${host} has no backup of the database.`
-          : `The last backup of the database on ${host} is ${ageText(nowS - last.at)} old.`,
-      remedy: `See why there was none: journalctl -u relais-backup -n 20, on ${host}. Make one there: systemctl start relais-backup`,
+          ? `${host} has no backup of ${title}.`
+          : `The last backup of ${title} on ${host} is ${ageText(nowS - last.at)} old.`,
+      remedy: `See why there was none: journalctl -u relais-backup${suffix} -n 20, on ${host}. Make one there: systemctl start relais-backup${suffix}`,
     }),
   };
 };

@@ -8,8 +8,7 @@ export interface OnNode extends BackupsSeen {
 }
 
 /** Undefined where none are made. */
-export const backupsStatusOf = (observed: Observed): BackupsStatus | undefined => {
-  const seen = backupsOn(observed);
+export const backupsStatusOf = (seen: readonly OnNode[]): BackupsStatus | undefined => {
   if (seen.length === 0) return undefined;
   const good = seen
     .flatMap(({ host, backups }) => backups.filter(({ isGood }) => isGood).map((each) => ({ ...each, host })))
@@ -54,7 +53,11 @@ export const newestAway = (seen: readonly OnNode[]): Away | undefined => {
   return newest === undefined || seen.some(({ host }) => host === newest.node) ? undefined : newest;
 };
 
-export const backupsOn = ({ answers }: Pick<Observed, 'answers'>): readonly OnNode[] =>
-  [...answers].flatMap(([host, answer]) =>
-    answer.kind === 'reached' && answer.backups !== undefined ? [{ host, ...answer.backups }] : [],
-  );
+export const backupsOn = (
+  { answers }: Pick<Observed, 'answers'>,
+  fact: 'backups' | 'secondBackups',
+): readonly OnNode[] =>
+  [...answers].flatMap(([host, answer]) => {
+    const seen = answer.kind === 'reached' ? answer[fact] : undefined;
+    return seen === undefined ? [] : { host, ...seen };
+  });

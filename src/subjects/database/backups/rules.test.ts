@@ -25,7 +25,10 @@ const faults = (...databases: readonly string[]): readonly string[] =>
 
 it.each([
   [['mariadb', 'mariadb'], []],
-  [['mariadb', 'postgresql'], ['config/databases-differ']],
+  [['mariadb', 'postgresql'], []],
+  [['[mariadb, postgresql]', 'postgresql'], []],
+  [['[mariadb, { engine: mariadb }]'], ['config/database-twice']],
+  [['[{ engine: mariadb, backups: no }, { engine: postgresql, backups: no }]'], ['config/backups-twice']],
   [['{ engine: mariadb, backups: { keep: 7 } }', '{ engine: mariadb, backups: no }'], ['config/backups-twice']],
   [['{ engine: postgresql, backups: { keep: 7 } }'], []],
   [['{ engine: mariadb, backups: { at: "25:00" } }'], ['config/bad-backup-time']],

@@ -1,12 +1,12 @@
 /** The part of `relais status` about the nightly backups. */
 import type { FactValues } from '../../../facts/fact.ts';
 import type { StatusPart } from '../../status-part.ts';
-import { backups } from './backups-fact.ts';
+import { backups, secondBackups } from './backups-fact.ts';
 import { backupsRows } from './backups-status.ts';
 import { backupFindings } from './findings.ts';
-import { backupsStatusOf } from './judge-backups.ts';
+import { backupsOn, backupsStatusOf } from './judge-backups.ts';
 
-const facts = { backups };
+const facts = { backups, secondBackups };
 
 declare module '../../../work/status/observed.ts' {
   interface SubjectAnswers extends FactValues<typeof facts> {}
@@ -14,8 +14,19 @@ declare module '../../../work/status/observed.ts' {
 
 export const status: StatusPart = {
   facts,
-  summary: (observed) => ({ backups: backupsStatusOf(observed) }),
-  rows: { label: 'backups', of: (shown) => (shown.backups === undefined ? [] : backupsRows(shown.backups)) },
+  summary: (observed) => ({
+    backups: backupsStatusOf(backupsOn(observed, 'backups')),
+    secondBackups: backupsStatusOf(backupsOn(observed, 'secondBackups')),
+  }),
+  rows: {
+    label: 'backups',
+    of: (shown) =>
+      [shown.backups, shown.secondBackups].flatMap((each, at) => {
+        const rows = each === undefined ? [] : backupsRows(each);
+        const engine = shown.secondDatabase && [shown.database, shown.secondDatabase][at]?.engine;
+        return engine === undefined ? rows : rows.map((cells) => [`${engine}: ${cells.join(' ')}`]);
+      }),
+  },
   findings: { database: [backupFindings] },
   meanings: {
     Backups: [

@@ -14,6 +14,7 @@ const restorePrograms = [
 export const backups: EngineBackups = {
   packages: ['zstd'],
   copyProgram: programText(import.meta.url, './backup.sh'),
+  listDatabases: 'SHOW DATABASES',
   // A block each, so that each declares what it shares with the others.
   restoreProgram: ['perl', '-e', restorePrograms.map((text) => `{\n${text}}\n`).join(''), '--'],
 };

@@ -7,7 +7,7 @@ import { duration, holdsLock, lockSchema, wasKilled } from '../causes.ts';
 import type { SeenOnNode } from '../judge-database.ts';
 import { sqlName } from './checks/names.ts';
 import { addKey } from './checks/tables.ts';
-import { databaseProgram } from './configuration.ts';
+import { askSql } from './configuration.ts';
 
 /** A statement of another node. */
 const applyingSchema = z.object({
@@ -35,7 +35,7 @@ export const causeFindings = (seen: readonly SeenOnNode[], place: Place): readon
     const { locks = [], applying, killedForMemory } = causesOf(one);
     const server = { engine: 'MariaDB', node: one.node, place };
     return [
-      ...locks.map((lock) => holdsLock(lock, server, `${databaseProgram} sql 'KILL ${lock.pid}'`)),
+      ...locks.map((lock) => holdsLock(lock, server, `${askSql} 'KILL ${lock.pid}'`)),
       ...(applying === undefined ? [] : [stillApplies(applying, one, place)]),
       ...(killedForMemory === undefined
         ? []
@@ -57,7 +57,7 @@ const stillApplies = (
   const later =
     alter === undefined
       ? 'Next time, change at most 10,000 rows in one transaction.'
-      : `Then add a key, so that it does not happen again. Type on ${node}: ${databaseProgram} sql ${visible(quote(alter))}`;
+      : `Then add a key, so that it does not happen again. Type on ${node}: ${askSql} ${visible(quote(alter))}`;
   return (holdsUp ? fault : warning)('status/database-behind', {
     ...{ host: node, place },
     message: `MariaDB on ${node} has been repeating another node's change of the table ${visible(`${database}.${table}`)} for ${duration(seconds)}.${why} ${effect}`,

@@ -6,8 +6,9 @@ import type { Change } from '../../../plan/element-kind.ts';
 import type { ServiceImpact, Step } from '../../../plan/step.ts';
 import { whileVisitorsWait } from '../../address/hold-visitors.ts';
 import type { DatabaseElement } from '../database-element.ts';
+import { keysFolderOf, type Named, programOf } from '../names.ts';
 import { chooseFirst, type GroupState, isMember, ownersOf, writtenApart } from './choose-first.ts';
-import { databaseProgram, keysFolder, voteUnit } from './configuration.ts';
+import { voteUnit } from './configuration.ts';
 import { describeData } from './describe-data.ts';
 import type { MachineSeen } from './machine-seen.ts';
 
@@ -63,14 +64,14 @@ const keysChange = (machines: readonly Machine[]): Change | undefined => {
     ({ element, seen }) => element.part === 'data' && (lacking.some((each) => each.seen === seen) || !seen.isReadable),
   );
   if (lacking.length === 0 && unreadable.length === 0) return undefined;
-  const { node, origin } = source.element;
-  const folder = keysFolder(source.element);
+  const { node, origin, suffix = '' } = source.element;
+  const folder = keysFolderOf(source.element);
   const title = 'the key by which the members of the database know each other';
   return {
     difference: { node: 'cluster', change: holder === undefined ? 'add' : 'change', title, origin },
     steps: [
       {
-        id: `${node}/database keys`,
+        id: `${node}/database${suffix} keys`,
         node,
         wave: 'shared',
         title: holder === undefined ? `make ${title}` : `hand on ${title}`,
@@ -85,7 +86,7 @@ const keysChange = (machines: readonly Machine[]): Change | undefined => {
       },
       ...unreadable.map(
         ({ element }): Step => ({
-          id: `${element.node}/database keys readable`,
+          id: `${element.node}/database${suffix} keys readable`,
           node: element.node,
           wave: 'certificates',
           title: 'let MariaDB read that key',
@@ -100,10 +101,10 @@ const keysChange = (machines: readonly Machine[]): Change | undefined => {
 /** A copy of a large database takes hours; the program gives up by itself where nothing moves. */
 const longestMs = 24 * 3_600_000;
 
-const run = (verb: 'begin' | 'join' | 'restart', ...words: readonly string[]): Command =>
-  withTimeout(command(databaseProgram, verb, ...words), longestMs);
+const run = (named: Named, verb: 'begin' | 'join' | 'restart', ...words: readonly string[]): Command =>
+  withTimeout(command(programOf(named), verb, ...words), longestMs);
 
-export const restartServer = run('restart');
+export const restartServer = (named: Named): Command => run(named, 'restart');
 
 /** Engine.uses. A connection that rests for longer belongs to a program that keeps it. It logs in as node/log-in.pl does. */
 export const uses = `for log_in in 'setpriv --reuid=mysql --regid=mysql --clear-groups mariadb --no-defaults --user=mysql' 'mariadb --no-defaults'; do
@@ -122,12 +123,12 @@ interface Act {
 }
 
 const changeOf = ({ element }: Machine, { change, says, title, commands, serviceImpact }: Act): Change => {
-  const { node, origin } = element;
+  const { node, origin, suffix = '' } = element;
   return {
     difference: { node, change, title: says, origin },
     steps: [
       {
-        id: `${node}/database`,
+        id: `${node}/database${suffix}`,
         node,
         wave: 'database',
         title,
@@ -146,11 +147,12 @@ const beginChange = (first: Machine, nodes: readonly Machine[]): Change => {
   const isInUse = isRunning && databases.length > 0;
   const others = nodes.filter((node) => node !== first).map(({ element }) => element.node);
   const has = databases.length === 0 ? 'an empty database' : `${describeData(first.seen)}, which it has already`;
+  const begin = run(first.element, 'begin');
   return changeOf(first, {
     change: databases.length === 0 ? 'add' : 'change',
     says: `MariaDB: ${has}; the same on ${others.join(', ')} from now on`,
     title: databases.length === 0 ? 'start MariaDB' : 'start MariaDB again as the first node with these data',
-    commands: [enable, isInUse ? whileVisitorsWait(['80', '443'], run('begin'), uses) : run('begin')],
+    commands: [enable, isInUse ? whileVisitorsWait(['80', '443'], begin, uses) : begin],
     ...(isInUse
       ? {
           serviceImpact: {
@@ -173,7 +175,7 @@ const joinChange = (node: Machine, source: Machine | undefined): Change => {
     change: 'add',
     says: `MariaDB: a copy of what ${from} has${hasOwn ? `; ${describeData(node.seen)}, which it has now, ${databases.length === 1 ? 'is' : 'are'} kept next to it` : ''}`,
     title: `start MariaDB, and wait until it has all data of ${from}`,
-    commands: [enable, run('join', ...known)],
+    commands: [enable, run(node.element, 'join', ...known)],
   });
 };
 
@@ -182,7 +184,7 @@ const restartChange = (node: Machine): Change =>
     change: 'change',
     says: 'MariaDB runs with other settings',
     title: 'start MariaDB again, while visitors are on the other node',
-    commands: [enable, restartServer],
+    commands: [enable, restartServer(node.element)],
     serviceImpact: { of: { node: node.element.node }, effect: 'unnoticed', says: 'MariaDB starts again' },
   });
 

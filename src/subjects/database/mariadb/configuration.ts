@@ -1,13 +1,19 @@
 /** Configuration of MariaDB on each node and of garbd on the arbiter. The three are one group: Galera keeps the data, and decides who may write. */
 import { createHash } from 'node:crypto';
 import type { ArbiterConfig, ClusterConfig, NodeConfig } from '../../../config/cluster-config.ts';
+import { firstVotePort, keysFolderOf, type Named, namedIn, programOf, usersOf } from '../names.ts';
 
 export const configurationFile = '/etc/mysql/mariadb.conf.d/70-relais.cnf';
 
-/** Key and certificate that the nodes and the arbiter have in common; whoever has them may join. */
-export const keysFolder = ({ cluster }: Pick<ClusterConfig, 'cluster'>): string => `/etc/relais/database/${cluster}`;
+type Cluster = Pick<ClusterConfig, 'cluster' | 'services'>;
 
-export const databaseProgram = '/usr/local/lib/relais/database';
+export const named = (config: Pick<ClusterConfig, 'services'>): Named => namedIn(config, 'mariadb');
+
+/** Key and certificate that the nodes and the arbiter have in common; whoever has them may join. */
+export const keysFolder = (config: Cluster): string => keysFolderOf({ cluster: config.cluster, ...named(config) });
+
+/** For remedies. If PostgreSQL has this name, its program passes the verb on. */
+export const askSql = `${programOf({})} sql`;
 
 export const listFile = '/etc/relais/database/members';
 
@@ -44,15 +50,15 @@ const listens = (address: string, port: number): string =>
   `gmcast.listen_addr=ssl://${address.includes(':') ? '[::]' : '0.0.0.0'}:${port}`;
 
 /** The arbiter may serve several clusters: each has a port of its own there, which follows from its name. */
-export const votePort = ({ cluster }: Pick<ClusterConfig, 'cluster'>): number =>
-  24_000 + (createHash('sha256').update(cluster).digest().readUInt32BE() % 1000);
+export const votePort = (config: Cluster): number =>
+  firstVotePort(named(config)) + (createHash('sha256').update(config.cluster).digest().readUInt32BE() % 1000);
 
 /**
  * With Galera's default, numbers go up by the count of all members, so that no two nodes give the same one: a small key is full three times as early. One node
  * alone takes the entries of a single service.
  */
-const numbers = (services: readonly { readonly database?: unknown }[]): string =>
-  services.filter(({ database }) => database !== undefined).length > 1
+const numbers = (config: Cluster): string =>
+  usersOf(config, 'mariadb').length > 1
     ? ''
     : '# One node takes all entries: numbers count as on a single server.\nwsrep_auto_increment_control=OFF\n';
 
@@ -76,11 +82,11 @@ export const configurationText = (
   { name, address }: Pick<NodeConfig, 'name' | 'address'>,
   gcache = '256M',
 ): string => {
-  const { cluster, nodes, arbiter, failover, services } = config;
-  const keys = keysFolder({ cluster });
+  const { cluster, nodes, arbiter, failover } = config;
+  const keys = keysFolder(config);
   const members = [
     ...nodes.map((node) => inUrl(node.address)),
-    ...(arbiter === undefined ? [] : [`${inUrl(arbiter.address)}:${votePort({ cluster })}`]),
+    ...(arbiter === undefined ? [] : [`${inUrl(arbiter.address)}:${votePort(config)}`]),
   ];
   const provider = [
     ...encryption(keys),
@@ -108,7 +114,7 @@ binlog_format=ROW
 # Programs may make triggers and functions, as on one server. Copies get rows, so these can't differ.
 log_bin_trust_function_creators=1
 innodb_autoinc_lock_mode=2
-${numbers(services)}# Events run beside the service's address alone: relais-database.service turns them on there, if you have them on.
+${numbers(config)}# Events run beside the service's address alone: relais-database.service turns them on there, if you have them on.
 loose_event_scheduler=OFF
 # For relais status: who holds a lock on a table.
 plugin_load_add=metadata_lock_info
@@ -125,7 +131,7 @@ tca=${keys}/node.pem
 };
 
 /** Debian's unit stays down after an exit code, waits 15 minutes for a stop, and kills never. One that waits for the others ignores SIGTERM. */
-export const dropInText = `# Made by relais. See docs/databases.md
+export const dropInText = (program: string): string => `# Made by relais. See docs/databases.md
 [Unit]
 StartLimitIntervalSec=0
 
@@ -134,20 +140,20 @@ Restart=always
 RestartSec=2s
 TimeoutStopSec=60s
 SendSIGKILL=yes
-ExecStartPre=+${databaseProgram} keep
-ExecStop=-+${databaseProgram} leave
-ExecStopPost=-+${databaseProgram} stopped
+ExecStartPre=+${program} keep
+ExecStop=-+${program} leave
+ExecStopPost=-+${program} stopped
 `;
 
-export const watchUnit = 'relais-database.service';
-
-export const watchUnitText = `# Made by relais: says on which node MariaDB takes writes, and starts again one that hangs. See docs/databases.md
+export const watchUnitText = (
+  program: string,
+): string => `# Made by relais: says on which node MariaDB takes writes, and starts again one that hangs. See docs/databases.md
 [Unit]
 Description=Looks after MariaDB on this node
 StartLimitIntervalSec=0
 
 [Service]
-ExecStart=${databaseProgram} watch
+ExecStart=${program} watch
 Restart=always
 RestartSec=1
 
@@ -165,7 +171,7 @@ export const voteProgram = '/usr/local/lib/relais/garbd';
  * place. Debian's own unit knows one cluster alone, and runs as a user whose name differs between releases. The folder of the copied keys is closed to all others.
  */
 export const voteUnitText = (
-  config: Pick<ClusterConfig, 'cluster' | 'nodes' | 'failover'>,
+  config: Pick<ClusterConfig, 'cluster' | 'nodes' | 'failover' | 'services'>,
   { address }: Pick<ArbiterConfig, 'address'>,
 ): string => {
   const { cluster, nodes, failover } = config;

@@ -6,19 +6,19 @@ import { arbiterHost } from '../../../config/cluster-config.ts';
 import type { Place } from '../../../diagnostic/diagnostic.ts';
 import type { Element, FileElement, Opening } from '../../../plan/element.ts';
 import type { DatabaseElement } from '../database-element.ts';
+import { databaseOf, namedIn, programOf, usersOf, watchUnitOf } from '../names.ts';
 import {
   configurationFile,
   configurationText,
   copyPorts,
-  databaseProgram,
   dropInText,
   groupPort,
   listFile,
+  named,
   votePort,
   voteProgram,
   voteUnit,
   voteUnitText,
-  watchUnit,
   watchUnitText,
 } from './configuration.ts';
 import { nodeProgram } from './node/program.ts';
@@ -42,33 +42,42 @@ const fileOn =
 export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Place): readonly Element[] => {
   const file = fileOn(node.name, origin);
   const text = configurationText(config, node);
+  const [program, watchUnit] = [programOf(named(config)), watchUnitOf(named(config))];
   return [
-    file(databaseProgram, nodeProgram, 0o755),
+    file(program, nodeProgram, 0o755),
     file(listFile, listText(config, node)),
     file(configurationFile, text),
-    file('/etc/systemd/system/mariadb.service.d/relais.conf', dropInText),
-    file(`/etc/systemd/system/${watchUnit}`, watchUnitText),
+    file('/etc/systemd/system/mariadb.service.d/relais.conf', dropInText(program)),
+    file(`/etc/systemd/system/${watchUnit}`, watchUnitText(program)),
     { kind: 'unit', node: node.name, unit: watchUnit, enabled: true, active: true, origin },
     elementOf(config, node, 'data', digestOf(text), origin),
   ];
 };
 
 /** The cluster as its program has to know it. */
-const listText = ({ nodes, services }: ClusterConfig, { name }: NodeConfig): string =>
-  [
+const listText = (config: ClusterConfig, { name }: NodeConfig): string => {
+  const [users, { suffix }] = [usersOf(config, 'mariadb'), named(config)];
+  const hasBoth = users.some((service) => databaseOf(service, 'postgresql') !== undefined);
+  return [
     `own ${name}`,
-    ...nodes.map((each) => `node ${each.name}`),
-    ...services.flatMap(({ database, address }) => (database === undefined ? [] : [`address ${address.ip}`])),
+    ...config.nodes.map((each) => `node ${each.name}`),
+    ...users.map(({ address }) => `address ${address.ip}`),
+    ...(suffix === undefined ? [] : [`suffix ${suffix}`]),
+    ...(hasBoth ? [`moves-first ${programOf(namedIn(config, 'postgresql'))}`] : []),
     '',
   ].join('\n');
+};
 
 const elementOf = (
-  { cluster }: ClusterConfig,
+  config: ClusterConfig,
   { name: node, address }: Pick<NodeConfig, 'name' | 'address'>,
   part: DatabaseElement['part'],
   configuration: string,
   origin: Place,
-): DatabaseElement => ({ kind: 'database', node, address, part, cluster, configuration, origin, engine: 'mariadb' });
+): DatabaseElement => ({
+  ...{ kind: 'database', node, address, part, cluster: config.cluster, configuration, origin, engine: 'mariadb' },
+  ...named(config),
+});
 
 const voteText = programText(import.meta.url, './garbd.pl');
 
@@ -108,6 +117,6 @@ export const nodeOpenings = ({ nodes, arbiter }: ClusterConfig, { name }: NodeCo
   ];
 };
 
-export const voteOpenings = ({ nodes, cluster }: ClusterConfig): readonly Opening[] => [
-  { protocol: 'tcp', ports: String(votePort({ cluster })), from: [...new Set(nodes.flatMap(addressesOf))] },
+export const voteOpenings = (config: ClusterConfig): readonly Opening[] => [
+  { protocol: 'tcp', ports: String(votePort(config)), from: [...new Set(config.nodes.flatMap(addressesOf))] },
 ];

@@ -3,14 +3,15 @@ import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Find } from '../../../work/status/judged.ts';
 import { databasesOn, type SeenOnNode } from '../judge-database.ts';
+import { databaseOf } from '../names.ts';
 import { causeFindings } from './cause-findings.ts';
 import { voteUnit } from './configuration.ts';
 import { notArriving, refusal } from './refusals.ts';
 
 export const mariadbFindings: Find = ({ config, answers }, { arbiter }) => {
-  const place = config.services.find(({ database }) => database?.engine === 'mariadb')?.database?.place;
+  const place = config.services.flatMap((service) => databaseOf(service, 'mariadb') ?? [])[0]?.place;
   if (place === undefined) return [];
-  return judgeGroup(databasesOn({ answers }), {
+  return judgeGroup(databasesOn({ answers }, 'mariadb'), {
     place,
     away: [...answers].flatMap(([node, { kind }]) => (kind === 'reached' ? [] : [node])),
     arbiter: config.arbiter?.address,

@@ -2,7 +2,8 @@
 import { type Command, type CommandResult, look } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
 import type { DatabaseElement } from '../database-element.ts';
-import { configurationFile, keysFolder } from './configuration.ts';
+import { keysFolderOf } from '../names.ts';
+import { configurationFile } from './configuration.ts';
 import { dataFolder } from './node/program.ts';
 
 export interface MachineSeen {
@@ -40,9 +41,9 @@ export const nothingSeen: MachineSeen = {
 
 const program = `${dataFolder}\n${programText(import.meta.url, './machine-seen.pl')}`;
 
-export const askMachine = ({ part, cluster }: Pick<DatabaseElement, 'part' | 'cluster'>): Command => ({
-  ...look(program, part, cluster, keysFolder({ cluster }), configurationFile),
-  name: 'database-machine',
+export const askMachine = (machine: Pick<DatabaseElement, 'part' | 'cluster' | 'suffix'>): Command => ({
+  ...look(program, machine.part, machine.cluster, keysFolderOf(machine), configurationFile),
+  name: `database-machine${machine.suffix ?? ''}`,
 });
 
 export const readMachine = ({ stdout }: Pick<CommandResult, 'stdout'>): MachineSeen => {

@@ -5,6 +5,7 @@ import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { Place } from '../../../diagnostic/diagnostic.ts';
 import type { DatabaseElement } from '../database-element.ts';
 import type { Engine } from '../engine.ts';
+import { databaseOf } from '../names.ts';
 import { backups } from './backups.ts';
 import { groupChanges, type Machine, uses } from './changes.ts';
 import { voteUnit } from './configuration.ts';
@@ -22,7 +23,7 @@ import { namedDatabases } from './named-databases.ts';
 import { newKeys } from './new-keys.ts';
 
 const placeOf = ({ services, place }: ClusterConfig): Place =>
-  services.flatMap(({ database }) => database ?? [])[0]?.place ?? place;
+  services.flatMap((service) => databaseOf(service, 'mariadb') ?? [])[0]?.place ?? place;
 
 export const mariadb: Engine = {
   name: 'mariadb',
@@ -44,7 +45,9 @@ export const mariadb: Engine = {
     ),
   backups,
   single: { program: ['sh', '-c', programText(import.meta.url, './single-mariadb.sh'), 'relais'], hasStop: false },
-  uses,
+  uses: () => uses,
+  // More than PostgreSQL's, because that one follows the address: see docs/decisions/postgresql.md.
+  scoreNextToOther: '4000',
   ask: askMachine,
   read: readMachine,
   changes: (config, elements, seenOn, arbiter) => {

@@ -3,6 +3,7 @@ import { script, withTimeout } from '../../../command/command.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { Change } from '../../../plan/element-kind.ts';
 import { programUnit } from '../../websites/backends.ts';
+import { databaseOf } from '../names.ts';
 import type { Machine } from './changes.ts';
 
 /** @param nodes those that have the data, in the file's order */
@@ -12,22 +13,23 @@ export const namedDatabases = (
 ): readonly Change[] => {
   const [first] = nodes;
   if (first === undefined) return [];
-  const { node, origin } = first.element;
+  const { node, origin, suffix = '' } = first.element;
   const there = new Set(nodes.flatMap(({ seen }) => seen.databases.map(({ name }) => name)));
   return services.flatMap((service) => {
-    const names = (service.database?.names ?? []).filter((name) => !there.has(name));
+    const database = databaseOf(service, 'mariadb');
+    const names = (database?.names ?? []).filter((name) => !there.has(name));
     if (names.length === 0) return [];
     const title = `the ${names.length === 1 ? 'database' : 'databases'} ${names.join(', ')} for ${service.name}`;
     const change: Change = {
-      difference: { node: 'cluster', change: 'add', title, origin: service.database?.place ?? origin },
+      difference: { node: 'cluster', change: 'add', title, origin: database?.place ?? origin },
       steps: [
         {
-          id: `${node}/databases of ${service.name}`,
+          id: `${node}/databases${suffix} of ${service.name}`,
           node,
           wave: 'start',
           title: `make ${title}`,
           action: { kind: 'run', commands: [makeDatabases(programUnit(service, backends), names)] },
-          origin: service.database?.place ?? origin,
+          origin: database?.place ?? origin,
         },
       ],
     };

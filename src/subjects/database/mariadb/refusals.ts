@@ -4,7 +4,7 @@ import { visible } from '../../../diagnostic/text-width.ts';
 import type { SeenOnNode } from '../judge-database.ts';
 import { causesOf } from './cause-findings.ts';
 import { openAccount } from './checks/servers.ts';
-import { databaseProgram } from './configuration.ts';
+import { askSql } from './configuration.ts';
 
 /** @param severe a fault where no node accepts entries. @returns nothing for a node in another state */
 export const refusal = (
@@ -25,8 +25,7 @@ export const refusal = (
   if (state !== 'refusing') return [];
   const { reason, remedy } = reasons[why] ?? {
     reason: `it answers “${visible(why)}”`,
-    remedy: (on: string) =>
-      `See what is set there, and who holds a lock. On ${on}: ${databaseProgram} sql 'SHOW FULL PROCESSLIST'`,
+    remedy: (on: string) => `See what is set there, and who holds a lock. On ${on}: ${askSql} 'SHOW FULL PROCESSLIST'`,
   };
   const most = why === 'max_connections' ? causesOf(seen).mostConnections : undefined;
   const whose =
@@ -49,16 +48,16 @@ interface Reason {
 const reasons: Readonly<Record<string, Reason>> = {
   read_only: {
     reason: 'read_only is on',
-    remedy: (node) => `On ${node}: ${databaseProgram} sql 'SET GLOBAL read_only=OFF'`,
+    remedy: (node) => `On ${node}: ${askSql} 'SET GLOBAL read_only=OFF'`,
   },
   wsrep_on: {
     reason: 'wsrep_on is off, so they would reach no other node',
-    remedy: (node) => `On ${node}: ${databaseProgram} sql 'SET GLOBAL wsrep_on=ON'`,
+    remedy: (node) => `On ${node}: ${askSql} 'SET GLOBAL wsrep_on=ON'`,
   },
   max_connections: {
     reason: 'all its connections are taken (max_connections)',
     remedy: (node) =>
-      `See which program holds them. On ${node}: ${databaseProgram} sql 'SHOW PROCESSLIST'\nFor more of them at once: ${databaseProgram} sql 'SET GLOBAL max_connections=500'`,
+      `See which program holds them. On ${node}: ${askSql} 'SHOW PROCESSLIST'\nFor more of them at once: ${askSql} 'SET GLOBAL max_connections=500'`,
   },
   'no answer': {
     reason: 'a row waits there for 20 seconds and more, as behind a lock',
@@ -71,7 +70,7 @@ const reasons: Readonly<Record<string, Reason>> = {
 };
 
 const seeWaiting = (node: string): string =>
-  `See who holds it. On ${node}: ${databaseProgram} sql 'SHOW FULL PROCESSLIST'\nTo end that connection, with its Id: ${databaseProgram} sql 'KILL 123'`;
+  `See who holds it. On ${node}: ${askSql} 'SHOW FULL PROCESSLIST'\nTo end that connection, with its Id: ${askSql} 'KILL 123'`;
 
 /** Each node writes a row every 10 seconds. Nodes that both accept entries, and have not seen each other's for a minute, do not have the same data. */
 export const notArriving = (
@@ -87,7 +86,7 @@ export const notArriving = (
         warning('status/database-apart', {
           ...{ host: to.node, place },
           message: `New entries of ${from.node} have not arrived in the database on ${to.node} for ${ago} s.`,
-          remedy: `See what holds it up on ${to.node}: ${databaseProgram} sql "SHOW STATUS LIKE 'wsrep%'"; journalctl -u mariadb -n 30`,
+          remedy: `See what holds it up on ${to.node}: ${askSql} "SHOW STATUS LIKE 'wsrep%'"; journalctl -u mariadb -n 30`,
         }),
       ];
     }),

@@ -3,6 +3,7 @@
 #             and writes to the disk what the stop would have to write
 #   restart   while they wait
 #   tidy      what only Galera needs goes
+# $2 is the unit that looks after it in the cluster.
 data=/var/lib/mysql note=/var/lib/relais/single-mariadb
 galera=/etc/mysql/mariadb.conf.d/70-relais.cnf drop_in=/etc/systemd/system/mariadb.service.d/relais.conf
 # The server's own folder, where links lead.
@@ -14,7 +15,7 @@ case $1 in
   prepare)
     [ -e $galera ] || [ -e $drop_in ] || [ -e $note ] || exit 0
     mkdir -p "${note%/*}" && : >$note || exit
-    systemctl --quiet disable --now relais-database.service 2>/dev/null
+    systemctl --quiet disable --now "$2" 2>/dev/null
     rm -f $galera $drop_in
     systemctl daemon-reload && systemctl --quiet enable mariadb.service || exit
     ask 'SET GLOBAL innodb_max_dirty_pages_pct = 0'

@@ -14,5 +14,6 @@ const restorePrograms = [
 export const backups: EngineBackups = {
   packages: ['zstd'],
   copyProgram: programText(import.meta.url, './backup.sh'),
+  listDatabases: 'SELECT datname FROM pg_database',
   restoreProgram: ['python3', '-c', restorePrograms.join('\n')],
 };

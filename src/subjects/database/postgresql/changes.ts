@@ -5,8 +5,9 @@ import type { Change } from '../../../plan/element-kind.ts';
 import type { BackupTarget, ServiceImpact } from '../../../plan/step.ts';
 import { whileVisitorsWait } from '../../address/hold-visitors.ts';
 import { programUnit } from '../../websites/backends.ts';
+import { databaseOf, type Named, programOf } from '../names.ts';
 import { chooseFirst, type Incomplete } from './choose-first.ts';
-import { databaseProgram, patroniUnit, storeFolder, storeUnit } from './configuration.ts';
+import { patroniUnit, storeFolder, storeUnit } from './configuration.ts';
 import { keyChanges } from './keys.ts';
 import type { Machine, ServerSeen } from './machine-seen.ts';
 
@@ -59,7 +60,7 @@ export const startStore = (cluster: Pick<ClusterConfig, 'cluster'>, empty: 'allo
 const storeChange = (store: Machine, empty: 'allowed' | 'refused'): readonly Change[] => {
   const { element, seen } = store;
   if ((seen.isRunning && isCurrent(store)) || (!seen.hasStore && empty === 'refused')) return [];
-  const { node, origin } = element;
+  const { node, origin, suffix = '' } = element;
   return [
     {
       difference: {
@@ -71,7 +72,7 @@ const storeChange = (store: Machine, empty: 'allowed' | 'refused'): readonly Cha
       steps: [
         {
           ...{
-            id: `${node}/database`,
+            id: `${node}/database${suffix}`,
             node,
             wave: 'database',
             title: "start the arbiter's vote on the database",
@@ -90,11 +91,11 @@ const storeChange = (store: Machine, empty: 'allowed' | 'refused'): readonly Cha
 /** A copy of a large database takes hours; the program gives up by itself where nothing moves. */
 const longestMs = 24 * 3_600_000;
 
-const run = (verb: 'begin' | 'begin-restart' | 'join' | 'settle'): Command =>
-  withTimeout(command(databaseProgram, verb), longestMs);
+const run = (named: Named, verb: 'begin' | 'begin-restart' | 'join' | 'settle'): Command =>
+  withTimeout(command(programOf(named), verb), longestMs);
 
 /** PostgreSQL keeps running, unless a setting needs its restart. */
-export const restartPatroni = run('settle');
+export const restartPatroni = (named: Named): Command => run(named, 'settle');
 
 interface Act {
   readonly commands: readonly Command[];
@@ -109,12 +110,12 @@ const changeOf = (
   { element }: Machine,
   { commands, change, says, title, serviceImpact, backupTargets = [] }: Act,
 ): Change => {
-  const { node, origin } = element;
+  const { node, origin, suffix = '' } = element;
   return {
     difference: { node, change, title: says, origin },
     steps: [
       {
-        ...{ id: `${node}/database`, node, wave: 'database', title, origin },
+        ...{ id: `${node}/database${suffix}`, node, wave: 'database', title, origin },
         action: { kind: 'run', commands },
         backupTargets: [{ kind: 'unit', unit: patroniUnit }, ...backupTargets],
         ...(serviceImpact === undefined ? {} : { serviceImpact }),
@@ -123,18 +124,17 @@ const changeOf = (
   };
 };
 
-export const uses = `${databaseProgram} uses`;
+export const uses = (named: Named): string => `${programOf(named)} uses`;
 
 const beginChange = (first: Machine, nodes: readonly Machine[]): Change => {
   const others = nodes.filter((node) => node !== first).map(({ element }) => element.node);
   const owned = first.seen.servers.filter(({ databases }) => databases > 0);
   const isUsed = owned.some(({ isRunning }) => isRunning);
   const has = owned[0] === undefined ? 'an empty database' : `${describeServer(owned[0])}, which it has already`;
+  const { element } = first;
+  const restart = run(element, 'begin-restart');
   return changeOf(first, {
-    commands: [
-      run('begin'),
-      isUsed ? whileVisitorsWait(['80', '443'], run('begin-restart'), uses) : run('begin-restart'),
-    ],
+    commands: [run(element, 'begin'), isUsed ? whileVisitorsWait(['80', '443'], restart, uses(element)) : restart],
     change: owned.length === 0 ? 'add' : 'change',
     says: `PostgreSQL: ${has}; the same on ${others.join(', ')} from now on`,
     title: owned.length === 0 ? 'start PostgreSQL' : 'let Patroni look after PostgreSQL',
@@ -165,7 +165,7 @@ const debiansOwn = ({ version, name }: ServerSeen): readonly BackupTarget[] => [
 const joinChange = (node: Machine, source: string | undefined): Change => {
   const from = source ?? 'the other nodes';
   return changeOf(node, {
-    commands: [run('join')],
+    commands: [run(node.element, 'join')],
     change: 'add',
     says: `PostgreSQL: a copy of what ${from} has`,
     title: `start PostgreSQL, and wait until it has all data of ${from}`,
@@ -174,7 +174,7 @@ const joinChange = (node: Machine, source: string | undefined): Change => {
 
 const settleChange = (node: Machine): Change =>
   changeOf(node, {
-    commands: [restartPatroni],
+    commands: [restartPatroni(node.element)],
     change: 'change',
     says:
       node.seen.lacks.length === 0
@@ -195,22 +195,23 @@ exec "$program" make "\${user:-root}" "$@"`;
 
 /** On every node: the one that accepts writes makes them, and all remember it. */
 const namedChange = (
-  { name: service, database }: ServiceConfig,
+  { name: service, databases }: ServiceConfig,
   unit: string | undefined,
   { element, seen }: Machine,
 ): readonly Change[] => {
+  const database = databaseOf({ databases }, 'postgresql');
   const names = (database?.names ?? []).filter((name) => !seen.made.includes(name));
   if (names.length === 0) return [];
-  const { node } = element;
+  const { node, suffix = '' } = element;
   const origin = database?.place ?? element.origin;
   const title = `the ${names.length === 1 ? 'database' : 'databases'} ${names.join(', ')} for ${service}`;
-  const make = withTimeout(script(makeNamed, databaseProgram, unit ?? '', ...names), 120_000);
+  const make = withTimeout(script(makeNamed, programOf(element), unit ?? '', ...names), 120_000);
   return [
     {
       difference: { node, change: 'add', title, origin },
       steps: [
         {
-          ...{ id: `${node}/databases of ${service}`, node, wave: 'start', title: `make ${title}`, origin },
+          ...{ id: `${node}/databases${suffix} of ${service}`, node, wave: 'start', title: `make ${title}`, origin },
           action: { kind: 'run', commands: [make] },
         },
       ],

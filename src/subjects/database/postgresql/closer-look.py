@@ -133,7 +133,7 @@ def note_archive(config, waiting):
         return
     NOTED[0] = time.monotonic()
     words = (
-        "relais-database.service:archive",
+        f"{WATCH_UNIT}:archive",
         "3600",
         "The archive of PostgreSQL's log",
         "See why: journalctl -u patroni -n 50",

@@ -2,21 +2,21 @@
 import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
 import type { ArbiterConfig, ClusterConfig, NodeConfig, ServiceConfig } from '../../../config/cluster-config.ts';
+import { firstVotePort, keysFolderOf, type Named, namedIn, usersOf } from '../names.ts';
 
 type Cluster = Pick<ClusterConfig, 'cluster' | 'nodes' | 'arbiter' | 'services'>;
 
+export const named = (config: Pick<ClusterConfig, 'services'>): Named => namedIn(config, 'postgresql');
+
 /** The authority of the database's machines, and a key with its certificate for each: `ADDRESS.pem`. See make-keys.sh */
-export const keysFolder = ({ cluster }: Pick<ClusterConfig, 'cluster'>): string => `/etc/relais/database/${cluster}`;
+export const keysFolder = (config: Pick<ClusterConfig, 'cluster' | 'services'>): string =>
+  keysFolderOf({ cluster: config.cluster, ...named(config) });
 
 /** The service that asks for it; undefined where none does. */
-export const serviceOf = ({ services }: Pick<ClusterConfig, 'services'>): ServiceConfig | undefined =>
-  services.find(({ database }) => {
-    const engine: string | undefined = database?.engine;
-    return engine === 'postgresql';
-  });
+export const serviceOf = (config: Pick<ClusterConfig, 'services'>): ServiceConfig | undefined =>
+  usersOf(config, 'postgresql')[0];
 
-export const databaseProgram = '/usr/local/lib/relais/database';
-/** Runs the program above while visitors wait. */
+/** Runs a program while visitors wait. */
 export const waitProgram = '/usr/local/lib/relais/while-visitors-wait';
 export const roleProgram = '/usr/local/lib/relais/database-role-changed';
 /** Lists all that a machine needs to serve the same data. */
@@ -25,7 +25,7 @@ export const needsProgram = '/usr/local/lib/relais/database-needs';
 export const copyProgram = '/usr/local/lib/relais/database-copy';
 export const startProgram = '/usr/local/lib/relais/run-patroni';
 
-/** The program above reads there what it has to know of the cluster. */
+/** The program `database` reads there what it has to know of the cluster. */
 export const settingsFile = '/etc/relais/database/postgresql.json';
 
 /** Written on the node: where its version of PostgreSQL has its data. */
@@ -36,15 +36,14 @@ export const serviceFile = '/etc/relais/database/pg_service.conf';
 
 export const patroniFile = '/etc/patroni/config.yml';
 export const patroniUnit = 'patroni.service';
-export const watchUnit = 'relais-database.service';
 
 export const serverPort = 5432;
 /** Patroni on one node asks the other one there how far it is. */
 export const patroniPort = 8008;
 
 /** An arbiter may serve several clusters: each has an etcd on ports of its own, this one and the next. */
-export const storePort = ({ cluster }: Pick<ClusterConfig, 'cluster'>): number =>
-  24_000 + 2 * (createHash('sha256').update(cluster).digest().readUInt16BE() % 500);
+export const storePort = (config: Pick<ClusterConfig, 'cluster' | 'services'>): number =>
+  firstVotePort(named(config)) + 2 * (createHash('sha256').update(config.cluster).digest().readUInt16BE() % 500);
 
 const inUrl = (address: string): string => (address.includes(':') ? `[${address}]` : address);
 
@@ -177,15 +176,16 @@ export const settingsText = (config: Cluster, { name }: Pick<NodeConfig, 'name'>
       nodes: Object.fromEntries(config.nodes.map((node) => [node.name, node.address])),
       arbiter: { address: config.arbiter?.address, port: storePort(config) },
       keys: keysFolder(config),
-      addresses: config.services.flatMap(({ database, address }) => (database === undefined ? [] : [address.ip])),
+      addresses: usersOf(config, 'postgresql').map(({ address }) => address.ip),
       shared: sharedSettings(config),
+      ...named(config),
     },
     undefined,
     2,
   )}\n`;
 
 /** Patroni stops PostgreSQL itself: the last checkpoint of a large database takes minutes. */
-export const dropInText = `# Made by relais. See docs/databases.md
+export const dropInText = (program: string): string => `# Made by relais. See docs/databases.md
 [Unit]
 After=network-online.target
 Wants=network-online.target
@@ -194,7 +194,7 @@ StartLimitIntervalSec=0
 
 [Service]
 EnvironmentFile=${pathsFile}
-ExecStartPre=+${databaseProgram} keep
+ExecStartPre=+${program} keep
 ExecStartPre=+/bin/sh -c 'cat ${patroniFile} ${settingsFile} | sha256sum >/run/relais-patroni.started'
 ExecStart=
 ExecStart=${startProgram} ${patroniFile}
@@ -204,13 +204,15 @@ RestartSec=2s
 TimeoutSec=300s
 `;
 
-export const watchUnitText = `# Made by relais: reports on which node PostgreSQL accepts writes, and starts again one that hangs. See docs/databases.md
+export const watchUnitText = (
+  program: string,
+): string => `# Made by relais: reports on which node PostgreSQL accepts writes, and starts again one that hangs. See docs/databases.md
 [Unit]
 Description=Looks after PostgreSQL on this node
 StartLimitIntervalSec=0
 
 [Service]
-ExecStart=${databaseProgram} watch
+ExecStart=${program} watch
 Restart=always
 RestartSec=1
 
@@ -227,7 +229,7 @@ export const storeFolder = ({ cluster }: Pick<ClusterConfig, 'cluster'>): string
  * standby that lacks rows would be promoted: so it starts only where its data are, or where an apply has just allowed a new one (the file `new`).
  */
 export const storeUnitText = (
-  config: Pick<ClusterConfig, 'cluster'>,
+  config: Pick<ClusterConfig, 'cluster' | 'services'>,
   { address }: Pick<ArbiterConfig, 'address'>,
 ): string => {
   const keys = keysFolder(config);

@@ -11,4 +11,7 @@ if [ "$1" = uses ]; then
     AND (state <> 'idle' OR state_change > now() - interval '2 s' AND backend_start > now() - interval '15 s')"
   exit 0
 fi
+# The manual has this name for MariaDB's verbs, too.
+other=/usr/local/lib/relais/database-mariadb
+if [ -x $other ] && { [ "$1" = sql ] || { [ "$1" = kept ] && [ -e "$2/ibdata1" ]; }; }; then exec $other "$@"; fi
 exec /usr/bin/python3 -B /usr/local/lib/relais/patroni.py "$@"

@@ -7,10 +7,11 @@ import type { Place } from '../../../diagnostic/diagnostic.ts';
 import type { Element, FileElement, Opening } from '../../../plan/element.ts';
 import { visitorsWaitProgram } from '../../address/hold-visitors.ts';
 import type { DatabaseElement } from '../database-element.ts';
+import { programOf, watchUnitOf } from '../names.ts';
 import {
   copyProgram,
-  databaseProgram,
   dropInText,
+  named,
   needsProgram,
   patroniFile,
   patroniPort,
@@ -27,7 +28,6 @@ import {
   storeUnit,
   storeUnitText,
   waitProgram,
-  watchUnit,
   watchUnitText,
 } from './configuration.ts';
 
@@ -80,6 +80,7 @@ const runPatroni = programText(import.meta.url, './run-patroni.py');
 export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Place): readonly Element[] => {
   const file = fileOn(node.name, origin);
   const [patroni, settings] = [patroniText(config, node), settingsText(config, node)];
+  const [databaseProgram, watchUnit] = [programOf(named(config)), watchUnitOf(named(config))];
   return [
     ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/relais_postgresql/${name}`, text)),
     file(databaseProgram, program, 0o755),
@@ -92,8 +93,8 @@ export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Pl
     file(settingsFile, settings),
     file(serviceFile, serviceText(config, node)),
     file(patroniFile, patroni),
-    file(`/etc/systemd/system/${patroniUnit}.d/relais.conf`, dropInText),
-    file(`/etc/systemd/system/${watchUnit}`, watchUnitText),
+    file(`/etc/systemd/system/${patroniUnit}.d/relais.conf`, dropInText(databaseProgram)),
+    file(`/etc/systemd/system/${watchUnit}`, watchUnitText(databaseProgram)),
     { kind: 'unit', node: node.name, unit: watchUnit, enabled: true, active: true, origin },
     elementOf(config, {
       ...{ node: node.name, address: node.address, origin, part: 'data' },
@@ -103,9 +104,15 @@ export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Pl
 };
 
 const elementOf = (
-  { cluster }: ClusterConfig,
+  config: ClusterConfig,
   element: Omit<DatabaseElement, 'kind' | 'engine' | 'cluster'>,
-): DatabaseElement => ({ kind: 'database', engine: 'postgresql', cluster, ...element });
+): DatabaseElement => ({
+  kind: 'database',
+  engine: 'postgresql',
+  cluster: config.cluster,
+  ...element,
+  ...named(config),
+});
 
 /** Undefined where relais does not log in to the arbiter. */
 export const storeElement = (config: ClusterConfig): DatabaseElement | undefined => {

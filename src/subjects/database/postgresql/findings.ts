@@ -2,6 +2,7 @@
 import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Find } from '../../../work/status/judged.ts';
+import { databasesOn } from '../judge-database.ts';
 import { causeFindings } from './cause-findings.ts';
 import { addedByApply, readNeeds, remedyFor } from './check-needs.ts';
 import { patroniUnit, serviceOf } from './configuration.ts';
@@ -21,9 +22,9 @@ export const postgresqlFindings: Find = ({ config, answers }) => {
   const service = serviceOf(config);
   if (service === undefined) return [];
   const seen = new Map(
-    [...answers].flatMap(([node, answer]) => {
-      const { data } = serverReport.safeParse(answer.kind === 'reached' ? answer.database : undefined);
-      return data === undefined ? [] : [[node, data] as const];
+    databasesOn({ answers }, 'postgresql').flatMap((report) => {
+      const { data } = serverReport.safeParse(report);
+      return data === undefined ? [] : [[report.node, data] as const];
     }),
   );
   return judgePostgresql({ names: config.nodes.map(({ name }) => name), seen, place: service.place, now: Date.now() });

@@ -74,7 +74,7 @@ def switch_over(cluster, leader, to):
     ended = time.monotonic()
     if leader == cluster.own:
         # The watcher would notice it up to a second later.
-        set_attribute("database-ready", 0)
+        set_attribute(READY, 0)
     # Visitors come here until the address has followed.
     while to != cluster.own and serves(cluster) and time.monotonic() - ended < 15:
         time.sleep(0.1)

@@ -23,7 +23,7 @@ export const nodeKeyFiles = (config: Members): readonly string[] => [
 
 /** One authority for all, which signs for a machine that is new. The nodes have all keys, so that each of them can; the arbiter has only its own. */
 export const keyChanges = (
-  config: Pick<ClusterConfig, 'cluster' | 'nodes' | 'arbiter'>,
+  config: Pick<ClusterConfig, 'cluster' | 'nodes' | 'arbiter' | 'services'>,
   machines: readonly Machine[],
 ): readonly Change[] => {
   const nodes = machines.filter(({ element }) => element.part === 'data');
@@ -39,7 +39,7 @@ export const keyChanges = (
   const lacking = machines.filter((machine) => machine !== source && lacks(machine));
   const unreadable = machines.filter((machine) => lacking.includes(machine) || !machine.seen.isReadable);
   if (!isNew && lacking.length === 0 && unreadable.length === 0) return [];
-  const { node, origin } = source.element;
+  const { node, origin, suffix = '' } = source.element;
   const folder = keysFolder(config);
   const title = 'the keys by which the machines of the database know each other';
   const make = isNew ? makeKeysFor(config, folder) : undefined;
@@ -56,13 +56,13 @@ export const keyChanges = (
       steps: [
         ...(make === undefined && others.length === 0
           ? []
-          : [share(`${node}/database keys`, others.length === 0 ? [] : nodeFiles, others, make)]),
+          : [share(`${node}/database${suffix} keys`, others.length === 0 ? [] : nodeFiles, others, make)]),
         ...votes.map((vote) =>
-          share(`${node}/database keys of the arbiter`, ['ca.pem', `${vote.element.address}.pem`], [vote]),
+          share(`${node}/database${suffix} keys of the arbiter`, ['ca.pem', `${vote.element.address}.pem`], [vote]),
         ),
         ...unreadable.map(
           ({ element }): Step => ({
-            id: `${element.node}/database keys readable`,
+            id: `${element.node}/database${suffix} keys readable`,
             node: element.node,
             wave: 'certificates',
             title: 'let the database read its key',

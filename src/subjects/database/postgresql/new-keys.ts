@@ -5,7 +5,7 @@ import type { Place } from '../../../diagnostic/diagnostic.ts';
 import type { Change } from '../../../plan/element-kind.ts';
 import { replaceKeys } from '../../../plan/replace-keys.ts';
 import { restartPatroni, startStore } from './changes.ts';
-import { keysFolder, pathsFile } from './configuration.ts';
+import { keysFolder, named, pathsFile } from './configuration.ts';
 import { makeKeysFor, nodeKeyFiles } from './keys.ts';
 
 /** PostgreSQL reads its certificates again at a SIGHUP ("SSL Server File Usage" in its manual). */
@@ -16,7 +16,7 @@ const reloadServer = script(
 
 export const newKeys = (config: ClusterConfig, origin: Place): Change =>
   replaceKeys({
-    title: 'the key of the database',
+    title: named(config).suffix === undefined ? 'the key of the database' : 'the key of PostgreSQL',
     origin,
     folder: keysFolder(config),
     trusted: 'ca.pem',
@@ -25,7 +25,7 @@ export const newKeys = (config: ClusterConfig, origin: Place): Change =>
       ...config.nodes.map(({ name }) => ({
         node: name,
         files: nodeKeyFiles(config),
-        reload: [reloadServer, restartPatroni],
+        reload: [reloadServer, restartPatroni(named(config))],
       })),
       {
         node: arbiterHost,

@@ -136,7 +136,7 @@ def upgrade(version):
 def upgrade_now(version):
     """Visitors wait. Without the watcher, the node stays the one to which the cluster sends them."""
     cluster, complaints = Cluster(), ""
-    run("systemctl", "stop", "relais-database.service")
+    run("systemctl", "stop", WATCH_UNIT)
     try:
         with lock_upgrade():
             old = own_server()
@@ -154,7 +154,7 @@ def upgrade_now(version):
         until = time.monotonic() + 140
         while not accepts_writes() and time.monotonic() < until:
             time.sleep(0.1)
-        output("systemctl", "--no-block", "start", "relais-database.service")
+        output("systemctl", "--no-block", "start", WATCH_UNIT)
     if complaints:
         give_up(f"{complaints}\nPostgreSQL {old.version} was started again", journal="")
     if not accepts_writes():
@@ -235,7 +235,7 @@ def upgrade_undo(_version):
             give_up("The new version has the data now", journal="")
         if phase is not None:
             give_up_new_version()
-    run("systemctl", "start", "patroni.service", "relais-database.service")
+    run("systemctl", "start", "patroni.service", WATCH_UNIT)
 
 
 # ---- Afterwards: upgrade-follow on the other nodes, upgrade-finish here ----

@@ -32,7 +32,6 @@ from relais_postgresql.move import WAIT, visitors_waiting, wait_for_stop
 # systemd starts it with the machine's own language, in which PostgreSQL's programs would answer.
 os.environ["LC_ALL"] = "C.UTF-8"
 
-PROGRAM = "/usr/local/lib/relais/database"
 SETTINGS = "/etc/relais/database/postgresql.json"
 RUN = "/run/relais-database"
 SOCKET = "/run/postgresql/.s.PGSQL.5432"
@@ -45,6 +44,11 @@ def read_json(path):
             return json.load(file)
     except (OSError, ValueError):
         return {}
+
+
+# Next to MariaDB, the names of this engine may end with "-postgresql".
+NAME = "database" + read_json(SETTINGS).get("suffix", "")
+PROGRAM, READY, WATCH_UNIT = f"/usr/local/lib/relais/{NAME}", f"{NAME}-ready", f"relais-{NAME}.service"
 
 
 def write_text(path: str, text: str) -> None:

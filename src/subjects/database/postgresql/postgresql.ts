@@ -4,9 +4,10 @@ import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { DatabaseElement } from '../database-element.ts';
 import type { Engine } from '../engine.ts';
+import { keysFolderOf } from '../names.ts';
 import { backups } from './backups.ts';
 import { memberChanges, uses } from './changes.ts';
-import { keysFolder, storeUnit } from './configuration.ts';
+import { serviceOf, storeUnit } from './configuration.ts';
 import {
   nodeElements,
   nodeOpenings,
@@ -20,8 +21,7 @@ import { lostStore } from './lost-store.ts';
 import { askMachine, type Machine, type MachineSeen, nothingSeen, readMachine } from './machine-seen.ts';
 import { newKeys } from './new-keys.ts';
 
-const placeOf = ({ services, place }: ClusterConfig) =>
-  services.find(({ database }) => database !== undefined)?.place ?? place;
+const placeOf = (config: ClusterConfig) => serviceOf(config)?.place ?? config.place;
 
 export const postgresql: Engine = {
   name: 'postgresql',
@@ -39,7 +39,11 @@ export const postgresql: Engine = {
   backups,
   single: { program: ['python3', '-c', programText(import.meta.url, './single-postgresql.py')], hasStop: true },
   uses,
-  ask: (element) => askMachine(element.part, keysFolder(element), element.address, storeUnit(element)),
+  scoreNextToOther: '2000',
+  ask: (element) => ({
+    ...askMachine(element.part, keysFolderOf(element), element.address, storeUnit(element)),
+    name: `database-machine${element.suffix ?? ''}`,
+  }),
   read: readMachine,
   changes: (config, elements, seenOn, arbiter) => {
     const machineOf = (element: DatabaseElement): Machine => ({

@@ -91,7 +91,7 @@ def prepare():
             file.flush()
             os.fsync(file.fileno())
         os.replace(f"{NOTE}.new", NOTE)
-    run("systemctl", "--quiet", "disable", "--now", "relais-database.service")
+    run("systemctl", "--quiet", "disable", "--now", sys.argv[2])
     sql(server()[2], "CHECKPOINT")
 
 
@@ -111,7 +111,7 @@ def restart():
 def stop():
     if os.path.exists(PATRONI) and os.path.exists(PATHS):
         # It kills a Patroni that does not answer, also one that is about to end, and PostgreSQL would run on.
-        run("systemctl", "--quiet", "disable", "--now", "relais-database.service")
+        run("systemctl", "--quiet", "disable", "--now", sys.argv[2])
         end_patroni(configuration())
         hand_to_debian(configuration(), "manual")
 

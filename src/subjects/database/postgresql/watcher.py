@@ -103,7 +103,7 @@ class Watcher:
             expected, until = self.expected
             value = expected if time.monotonic() < until else value
             if value != self.told:
-                self.told = value if set_attribute("database-ready", value) else None
+                self.told = value if set_attribute(READY, value) else None
         self.confirm()
 
     def confirm(self) -> None:
@@ -114,10 +114,10 @@ class Watcher:
         if self.told is None or time.monotonic() - self.confirmed < pause_s:
             return
         self.confirmed = time.monotonic()
-        in_cib = output("crm_attribute", "--quiet", "--query", "--lifetime", "reboot", "--name", "database-ready")
+        in_cib = output("crm_attribute", "--quiet", "--query", "--lifetime", "reboot", "--name", READY)
         with self.telling:
             is_right = in_cib.strip() == str(self.told)
-            if self.told is not None and not set_attribute("database-ready", self.told):
+            if self.told is not None and not set_attribute(READY, self.told):
                 self.told = None
         if not is_right:
             output("attrd_updater", "--refresh")
@@ -164,7 +164,7 @@ class Watcher:
         if not serves(self.cluster):
             return
         # Only nodes whose Pacemaker runs have attributes.
-        members = attributes("database-ready")
+        members = attributes(READY)
         outside = [node for node in self.cluster.nodes if self.cluster.own in members and node not in members]
         leader = next((node for node in outside if self.cluster.leads(node)), None)
         if leader is None or self.cluster.ask("/patroni").get("pause"):
@@ -178,7 +178,7 @@ class Watcher:
 
     def fetch_to_visitors(self):
         """Visitors come here although Pacemaker knows where writes are accepted: their server does not run there."""
-        ready = [node for node, value in attributes("database-ready").items() if value == "1"]
+        ready = [node for node, value in attributes(READY).items() if value == "1"]
         leader = next((node for node in ready if node != self.cluster.own and self.cluster.leads(node)), None)
         # With a full disk, this node would hand the writes back.
         if leader is None or not has_room() or self.cluster.ask("/patroni").get("pause") or not is_settled():

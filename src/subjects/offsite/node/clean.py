@@ -1,16 +1,17 @@
 # ---- Cleaning the store up ----
 def needless(log, everything, keep_days):
     """Returns the ids to forget in "log" and in "all". Both lists have the oldest snapshot first."""
-    stays = staying(of_kind("log", log), keep_days)
-    # A base is sent before the first log that names it.
-    newest = {}
-    for each in sorted(of_kind("base", everything), key=lambda each: each["at"]):
-        newest.setdefault(each["node"], {})[each["base"]] = True
-    needed = {each["base"] for each in stays} | {name for names in newest.values() for name in list(names)[-2:]}
-    stays += staying(of_kind("files", everything), keep_days)
+    stays = staying(of_kind("files", everything), keep_days)
     last_full = {name for each in stays for name in each.get("keeps", "").split("+")}
     stays += [each for each in everything if each["id"][:8] in last_full]
-    stays += [each for each in of_kind("base", everything) if each["base"] in needed]
+    for suffix in ("", "-mariadb", "-postgresql"):
+        logs, bases = staying(of_kind(f"log{suffix}", log), keep_days), of_kind(f"base{suffix}", everything)
+        # A base is sent before the first log that names it.
+        newest = {}
+        for each in sorted(bases, key=lambda each: each["at"]):
+            newest.setdefault(each["node"], {})[each["base"]] = True
+        needed = {each["base"] for each in logs} | {name for names in newest.values() for name in list(names)[-2:]}
+        stays += [*logs, *(each for each in bases if each["base"] in needed)]
     ids = {each["id"] for each in stays}
     return [[each["id"] for each in found if each["id"] not in ids] for found in (log, everything)]
 
@@ -94,6 +95,6 @@ def look_at_store():
             room = {"free": 1024 * int(re.search(r"^\s*\d+\s+\d+\s+(\d+)", printed, re.M)[1])}
     note(room=room)
     if room is not None:
-        needed = 2 * SPARE + (own_chain() or {}).get("about", {}).get("bytes", 0)
+        needed = 2 * SPARE + sum((own_chain(each) or {}).get("about", {}).get("bytes", 0) for each in ENGINES)
         why = f"The store is nearly full: it has {room['free'] / 1e9:.1f} GB free."
         note_trouble("room", why if room["free"] < needed else None)

@@ -41,12 +41,12 @@ def look_at_files():
 
 def live_folders() -> list[str]:
     """The data of the database server, wherever they are. Those of a server that has stopped are known from before."""
-    program = {"mariadb": "mariadbd\n", "postgresql": "postgres\n"}.get(SETTINGS.get("engine"))
+    programs = [{"mariadb": "mariadbd\n", "postgresql": "postgres\n"}[each.name] for each in ENGINES]
     folders = set(state().get("live", []))
-    for process in glob.glob("/proc/[0-9]*") if program else []:
+    for process in glob.glob("/proc/[0-9]*") if programs else []:
         with suppress(OSError):
             # Both work in their data folder. That of a container is another one than its name says.
-            if read_text(f"{process}/comm") == program:
+            if read_text(f"{process}/comm") in programs:
                 folder = os.readlink(f"{process}/cwd")
                 folders.update([folder] if os.path.samefile(f"{process}/cwd", folder) else [])
     folders = sorted(each for each in folders if stats(f"{each}/ibdata1") or stats(f"{each}/PG_VERSION"))

@@ -6,7 +6,7 @@
 #   offsite now                  sends the newest backup of the database, its log and the files
 #   offsite list                 prints as JSON which moments can be restored
 #   offsite start WHAT WHEN      starts a second database server with a moment, for relais backup restore.
-#                                WHEN is a time as date(1) reads it, or before-drop
+#                                WHEN is a time as date(1) reads it, or before-drop. The engine may follow
 #   offsite test                 restores everything from the store next to what is in use, and compares it
 #   offsite clean                deletes from the store what is too old, or replaced by newer snapshots
 #   offsite restic all|log ...   runs restic on one of the two repositories, such as: offsite restic all snapshots
@@ -17,6 +17,7 @@
 import datetime, fcntl, glob, hashlib, json, os, pwd, re, shutil, signal, socket, stat, struct, subprocess, sys
 import tempfile, threading, time
 from contextlib import contextmanager, suppress
+from functools import partial
 
 ROOT = os.environ.get("RELAIS_ROOT", "")
 ETC = f"{ROOT}/etc/relais/offsite"

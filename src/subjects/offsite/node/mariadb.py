@@ -1,6 +1,6 @@
 # ---- MariaDB and its binary log ----
 # A place in the log is a file and an offset of this node. Nothing ensures that the GTIDs of nodes agree.
-class MariaDB:
+class MariaDB(Engine):
     name = "mariadb"
     user = "mysql"
     options = ["--no-defaults", "--default-character-set=utf8mb4", "--max-allowed-packet=1G", "--user=mysql"]
@@ -14,9 +14,9 @@ class MariaDB:
         return [line.split("\t") for line in printed.split("\n")[:-1]]
 
     def refuse_unless_logging(self):
-        database_state()
+        database_state(self)
         if self.rows("SELECT @@log_bin", limit=30) != [["1"]]:
-            forget_chains()
+            forget_chains(self)
             raise Refused("MariaDB runs without its binary log. To switch it on: relais apply")
         names = ", ".join(self.not_logged())
         note_trouble("filter", f"MariaDB leaves {names} out of its log." if names else None)
@@ -36,7 +36,7 @@ class MariaDB:
     def forget_if_unlogged(self):
         with suppress(*FAILURES):
             if self.rows("SELECT @@log_bin", limit=30) == [["0"]]:
-                forget_chains()
+                forget_chains(self)
 
     def position(self, folder):
         """backup-database notes it: file, offset, and a digest of the file's first event."""
@@ -48,7 +48,7 @@ class MariaDB:
         return number_of(position["file"]), position["offset"]
 
     def log_folder(self):
-        chain = own_chain()
+        chain = own_chain(self)
         return os.path.dirname(chain["position"]["file"]) if chain else "/var/lib/mysql"
 
     def log_files(self, position):

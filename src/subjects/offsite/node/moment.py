@@ -9,20 +9,20 @@ FOR_A_WHILE = ["RuntimeMaxSec=6h", "Nice=10", f"ExecStopPost=+/bin/rm -rf {TRIAL
 ONE_ACCIDENT = 60
 
 
-def own_sources():
+def own_sources(engine):
     """The chains on this node, which need no store, the newest first."""
     with suppress(*FAILURES):
-        ENGINE.refuse_unless_logging()
-        ENGINE.describe_tables()
-        found = filter(is_continued, bases())
+        engine.refuse_unless_logging()
+        engine.describe_tables()
+        found = (each for each in bases(engine) if is_continued(engine, each))
         return [{"since": begins_at(each), "at": int(time.time()), "own": each} for each in found]
     return []
 
 
-def stored_sources():
+def stored_sources(engine):
     """The longest log of each base in the store, the newest first."""
     of_base = {}
-    for each in of_kind("log", snapshots("log")):
+    for each in of_kind(engine.log, snapshots("log")):
         # A date in the future does not tell how far a log reaches.
         dated = each if each["at"] <= time.time() + 300 else {**each, "at": each["since"]}
         of_base[each["base"]] = [*of_base.pop(each["base"], []), dated]
@@ -30,19 +30,19 @@ def stored_sources():
     return [longest(found) for found in reversed(of_base.values())]
 
 
-def open_source(source):
+def open_source(engine, source):
     """Returns its chain, the files of its log, and for each part of its base the command that prints it."""
     if "own" in source:
         chain = {**source["own"], "node": SETTINGS["node"]}
         paths = glob.glob(f"{glob.escape(chain['folder'])}/*.zst")
         parts = {os.path.basename(path)[: -len(".zst")]: ["zstd", "-q", "-dc", path] for path in paths}
-        return chain, ENGINE.log_files(chain["position"]), parts
+        return chain, engine.log_files(chain["position"]), parts
     shutil.rmtree(FETCHED, ignore_errors=True)
     restic("log", "restore", source["id"], "--target", FETCHED, reads=True)
-    chain = read_json(FETCHED + SENT)
-    if chain["engine"] != ENGINE.name:
+    chain = read_json(FETCHED + engine.sent_file)
+    if chain["engine"] != engine.name:
         raise Refused(f"This backup is of {chain['engine']}.")
-    files = ENGINE.fetched_files(chain)
+    files = engine.fetched_files(chain)
     parts = {name: restic_words("all", "dump", part, f"/{name}", reads=True) for name, part in chain["parts"].items()}
     return chain, files, parts
 
@@ -74,7 +74,7 @@ def end_second_server():
     shutil.rmtree(TRIAL, ignore_errors=True)
 
 
-def recover(chain, files, parts, stop, properties=FOR_A_WHILE):
+def recover(engine, chain, files, parts, stop, properties=FOR_A_WHILE):
     """Unpacks the base, and applies the log before `stop`. None: all of it."""
     end_second_server()
     os.mkdir(TRIAL, 0o700)
@@ -84,8 +84,8 @@ def recover(chain, files, parts, stop, properties=FOR_A_WHILE):
             f"The backup needs {needed / 1e9:.1f} GB, and {TRIAL} has {free_bytes(TRIAL) / 1e9:.1f} GB free. "
             "1 GB stays free for the database."
         )
-    ENGINE.unpack(parts)
-    ENGINE.recover(chain["position"], files, stop, properties)
+    engine.unpack(parts)
+    engine.recover(chain["position"], files, stop, properties)
 
 
 def start_second_server(engine, properties, *words):
@@ -98,12 +98,15 @@ def start_second_server(engine, properties, *words):
 
 
 # ---- The command start ----
-def start(what, when):
+def start(what, when, name=None):
+    engine = next((each for each in ENGINES if name in (None, each.name)), None)
+    if engine is None:
+        raise Refused("This node sends no backups of that database. If it is new in the file: relais apply")
     with second_server():
         at = None if when == "before-drop" else read_time(when)
-        opened, found = find_drop(what) if at is None else find_time(at)
-        recover(*opened, found.pop("stop"))
-        ENGINE.open_for_restore(found["at"])
+        opened, found = find_drop(engine, what) if at is None else find_time(engine, at)
+        recover(engine, *opened, found.pop("stop"))
+        engine.open_for_restore(found["at"])
         if found.get("statements") == 1:
             # No row is lost, so no numbers have to be left out.
             open(f"{TRIAL}/complete", "w").close()
@@ -127,29 +130,29 @@ def read_time(text):
     return at
 
 
-def all_sources():
+def all_sources(engine):
     """The store is asked only if this node does not have what is needed."""
-    yield from own_sources()
-    yield from stored_sources()
+    yield from own_sources(engine)
+    yield from stored_sources(engine)
 
 
-def find_time(at):
+def find_time(engine, at):
     passed = []
-    for source in all_sources():
+    for source in all_sources(engine):
         if source["since"] <= at <= source["at"]:
-            chain, files, _ = opened = open_source(source)
-            return opened, {"at": at, "stop": ENGINE.stop_at_time(chain["position"], files, at)}
+            chain, files, _ = opened = open_source(engine, source)
+            return opened, {"at": at, "stop": engine.stop_at_time(chain["position"], files, at)}
         passed.append(source)
     near = "; ".join(f"from {time_text(first)} to {time_text(last)}" for first, last in spans(passed)[-5:])
     raise Refused(f"No backup has {time_text(at)}. They have {'every moment ' + near if near else 'no moment yet'}.")
 
 
-def find_drop(what):
+def find_drop(engine, what):
     began = []
-    for source in all_sources():
+    for source in all_sources(engine):
         began.append(source["since"])
-        chain, files, _ = opened = open_source(source)
-        accident = last_accident(ENGINE.drops(chain["position"], files), what)
+        chain, files, _ = opened = open_source(engine, source)
+        accident = last_accident(engine.drops(chain["position"], files), what)
         if accident:
             first = accident[0]
             found = {"at": first["at"], "stop": first["stop"], "statement": first["statement"][:300]}
@@ -187,20 +190,21 @@ def spans(sources):
 # ---- The command list ----
 def list_moments():
     found = snapshots("all")
-    files, stored = of_kind("files", found), stored_sources() if ENGINE.name else []
-    there = {each["base"] for each in of_kind("base", found)}
-    stored = [each for each in stored if each["base"] in there]
-    own = own_sources() if ENGINE.name else []
-    # While nothing changes, nothing is sent.
-    if stored and own_chain() and stored[0]["base"] == base_name(own_chain()):
-        stored[0]["at"] = max(stored[0]["at"], min(state().get("log", {}).get("at", 0), int(time.time())))
+    files = of_kind("files", found)
     span = lambda first, last: {"from": first, "to": last, "fromText": time_text(first), "toText": time_text(last)}
     answer = {
-        "store": STORE["name"],
-        "database": [span(*each) for each in spans([*stored, *own])] if ENGINE.name else None,
-        "stored": [span(*each) for each in spans(stored)] if ENGINE.name else None,
+        **{"store": STORE["name"], "database": None, "stored": None},
         "files": {**span(min(each["at"] for each in files), files[-1]["at"]), "count": len(files)} if files else None,
     }
+    for engine in ENGINES:
+        there = {each["base"] for each in of_kind(engine.base, found)}
+        stored, chain = [each for each in stored_sources(engine) if each["base"] in there], own_chain(engine)
+        # While nothing changes, nothing is sent.
+        if stored and chain and stored[0]["base"] == base_name(chain):
+            stored[0]["at"] = max(stored[0]["at"], min(state().get(engine.log, {}).get("at", 0), int(time.time())))
+        every, in_store = ([span(*each) for each in spans(some)] for some in ([*stored, *own_sources(engine)], stored))
+        keys = ("secondDatabase", "secondStored") if engine.suffix else ("database", "stored")
+        answer.update(zip(keys, (every, in_store)))
     print(json.dumps(answer))
 
 
@@ -267,7 +271,11 @@ def test():
     """From the store, and not from what this node has. Its result stays in the state until the next one."""
     began = time.monotonic()
     try:
-        result = {**(test_database_between_restarts() if ENGINE.name else {}), **test_files()}
+        result = {}
+        for engine in ENGINES:
+            found = test_database_between_restarts(engine)
+            result = {name: value + result[name] if result else value for name, value in found.items()}
+        result.update(test_files())
     except FAILURES as why:
         result = {"why": str(why)}
     result = {**result, "at": int(time.time()), "seconds": round(time.monotonic() - began)}
@@ -275,22 +283,22 @@ def test():
     print(json.dumps(result))
 
 
-def test_database_between_restarts() -> dict[str, object]:
+def test_database_between_restarts(engine: Engine) -> dict[str, object]:
     """A restart of the database says nothing about the backups. New keys need three of them."""
     for _ in range(3):
         try:
-            return test_database()
+            return test_database(engine)
         except FAILURES:
-            if not await_restart():
+            if not await_restart(engine):
                 raise
-    return test_database()
+    return test_database(engine)
 
 
-def await_restart() -> bool:
+def await_restart(engine: Engine) -> bool:
     """Returns whether the database was starting, or an apply was under way, and that is over."""
 
     def is_restarting() -> bool:
-        return is_being_changed() or run(f"{PROGRAMS}/backups", "role", limit=30).strip() in ("joining", "copying")
+        return is_being_changed() or run(engine.backups_program, "role", limit=30).strip() in ("joining", "copying")
 
     until = time.monotonic() + 900
     if not is_restarting():
@@ -302,14 +310,14 @@ def await_restart() -> bool:
     return False
 
 
-def test_database():
+def test_database(engine):
     with second_server():
-        send_base(lambda: era_by_hand("log"))
-        with alone("base"):
-            mark = ENGINE.mark()
-            source = {"id": send_log(era_by_hand("log"))}
-        recover(*open_source(source), mark["stop"])
-        wanted, restored = ENGINE.counts_in_use(mark), ENGINE.counts_restored(mark)
+        send_base(engine, lambda: era_by_hand("log"))
+        with alone(engine.base):
+            mark = engine.mark()
+            source = {"id": send_log(engine, era_by_hand("log"))}
+        recover(engine, *open_source(engine, source), mark["stop"])
+        wanted, restored = engine.counts_in_use(mark), engine.counts_restored(mark)
         end_second_server()
     missing = {table: count - restored[table] for table, count in wanted.items() if count > restored[table]}
     return {"rows": sum(restored.values()), "missing": sum(missing.values()), "tables": sorted(missing)[:5]}

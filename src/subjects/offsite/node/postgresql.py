@@ -8,7 +8,7 @@ TABLES = f"{HOME}/sent/tables.json"
 SEGMENT = re.compile(r"([0-9A-F]{8})([0-9A-F]{8})([0-9A-F]{8})(?:\.partial)?")
 
 
-class PostgreSQL:
+class PostgreSQL(Engine):
     name = "postgresql"
     user = "postgres"
     described_at = None
@@ -26,7 +26,7 @@ class PostgreSQL:
         # Two jobs call this at the same time, so neither may reset the time while it waits for the server.
         is_stalled = False
         try:
-            database_state()
+            database_state(self)
             is_stalled = self.received() is None
         finally:
             self.stalled = (self.stalled or time.monotonic()) if is_stalled else 0

@@ -52,7 +52,7 @@ from unittest.mock import Mock, patch
 test = Mock(side_effect=[Refused("failed")] * given[1] + [{"rows": 7}])
 with patch.multiple(offsite, run=Mock(side_effect=given[0]), test_database=test), patch("time.sleep"):
     try:
-        print(json.dumps(test_database_between_restarts()))
+        print(json.dumps(test_database_between_restarts(MariaDB())))
     except Refused as error:
         print(json.dumps(str(error)))`,
       [roles, failures],
@@ -191,8 +191,7 @@ for name in given[0]:
         file.truncate(1 << 24)
 with open(f"{WAL}/00000002.history", "w") as file:
     file.write("1\\t0/5000100\\tno recovery target specified\\n")
-ENGINE = sys.modules["offsite"].ENGINE = PostgreSQL()
-print(json.dumps(is_continued({"position": {"timeline": 1, "end": given[1]}})))`,
+print(json.dumps(is_continued(PostgreSQL(), {"position": {"timeline": 1, "end": given[1]}})))`,
       [names, end],
     );
 
@@ -254,6 +253,17 @@ is_whole = lambda day: not {f"base {day}", f"log {day * 72 + 71}", f"files {day 
 print(json.dumps([[day for day in range(20) if is_whole(day)], len(log) + len(everything) - len(gone)]))`,
       jumpDay,
     );
+
+  it('does not let the snapshots of one database take the place of those of the other', async () => {
+    const gone = await python(
+      `of = lambda kind, at: {"kind": kind, "id": f"{kind} {at}", "node": "two", "era": 1, "at": at, "base": f"{kind[3:]}/1"}
+log = [of("log-mariadb", 1), *(of("log", at) for at in range(2, 14))]
+bases = [{**of("base", 0), "base": "/1"}, {**of("base-mariadb", 0), "base": "-mariadb/1"}]
+print(json.dumps(needless(log, bases, 7)))`,
+      null,
+    );
+    expect(gone).toEqual([['log 2', 'log 3'], []]);
+  });
 
   it.each([99, 19])(
     'keeps the last days whole and one snapshot an hour, with a clock that jumps on day %i',
@@ -356,7 +366,7 @@ it.skipIf(!hasPython).each([
       `program, engine, purged, now = sys.modules["offsite"], PostgreSQL(), [], 1
 engine.received, engine.purge, time.monotonic = lambda: None, purged.append, lambda: now
 for each in given:
-    def database_state():
+    def database_state(_):
         if each != "ready":
             raise Refused(each)
     program.database_state, now = database_state, now + 60
@@ -380,7 +390,7 @@ for now in (1, 31, 61):
     # The second job begins while the first one waits for the server, and ends after it.
     waiting, first_done = threading.Event(), threading.Event()
     second = threading.Thread(target=look)
-    def database_state():
+    def database_state(_):
         if threading.current_thread() is second:
             waiting.set()
             first_done.wait()

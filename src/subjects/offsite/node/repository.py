@@ -168,6 +168,7 @@ def explain_lock(text: str, repository: str) -> str:
 
 # ---- Snapshots ----
 # Tags: kind (files, base or log), site, restores, node, at (seconds since 1970), era, and base (NODE/NAME) with since.
+# A second database has its engine in the kind: base-mariadb, log-mariadb.
 # The era counts up whenever another node begins to send, so that no clock decides which snapshot is the newest.
 def back_up(repository, tags, *words, **options):
     """Returns restic's summary, with the id of the new snapshot."""
@@ -179,7 +180,7 @@ def back_up(repository, tags, *words, **options):
 
 def back_up_changes(repository, tags, *words, **options):
     """Returns the id. It names the snapshot before, so that restic need not read all of them to find that."""
-    key = f"parent of {repository}"
+    key = f"parent of {repository}" + "".join(tags["kind"].partition("-")[1:])
     parent = state().get(key)
     note(**{key: None})
     summary = back_up(repository, tags, *(["--parent", parent] if parent else []), *words, **options)
@@ -224,7 +225,8 @@ def connect(order=""):
         with changed_state() as now:
             now.clear()
             now["store"] = STORE["name"]
-    ENGINE.forget_if_unlogged()
+    for engine in ENGINES:
+        engine.forget_if_unlogged()
 
 
 def prepare_store():

@@ -29,7 +29,9 @@ def run_forever():
     note(beganAt=state().get("beganAt", int(time.time())))
     repair_cache()
     jobs = [(keep_files, "files"), (look_after_store, "store"), (test_weekly, "weekly"), (catch_up, "behind")]
-    for job, name in jobs + ([(keep_log, "log"), (keep_base, "base")] if ENGINE.name else []):
+    for engine in ENGINES:
+        jobs += [(partial(keep_log, engine), engine.log), (partial(keep_base, engine), engine.base)]
+    for job, name in jobs:
         threading.Thread(target=repeat, args=(job, name), daemon=True).start()
     began = changed_at()
     # systemd starts it again, with the new program and settings.
@@ -55,7 +57,7 @@ def repeat(job, name):
             note_trouble(name, None)
         except FAILURES as why:
             pause = EVERY_S
-            if name in ("files", "log"):
+            if name.startswith(("files", "log")):
                 store_in_doubt.set()
             with suppress(OSError):
                 note_trouble(name, str(why))
@@ -125,7 +127,7 @@ def catch_up(memory: dict[str, tuple[int, float]]) -> int:
 
     if SETTINGS["addresses"] and not turn["applied_elsewhere"]:
         raise Refused("No other node says what it has, so this node can't know whether its data are the newest.")
-    has_valkey = any(each["path"] == "/var/lib/valkey" for each in SETTINGS["folders"])
+    has_valkey = any(each["path"] in ("/var/lib/valkey", "/var/lib/relais-valkeys") for each in SETTINGS["folders"])
     copied = {"files": SETTINGS["servicesWithFiles"], "valkey": has_valkey}
     if why := why_behind(turn["applied_elsewhere"], {name for name, is_there in copied.items() if is_there}):
         raise Refused(why)
@@ -135,8 +137,8 @@ def catch_up(memory: dict[str, tuple[int, float]]) -> int:
     # The jobs base and log report what is wrong with the database.
     with suppress(*FAILURES):
         if time.monotonic() - first_seen[1] >= SETTLE_S:
-            if ENGINE.name:
-                refuse_old_log()
+            for engine in ENGINES:
+                refuse_old_log(engine)
             turn["caught_up"] = absences
     return SETTLE_S
 
@@ -156,7 +158,7 @@ def attribute(name):
 def is_sending():
     """Whether the store has all that this node had a moment ago."""
     now = state()
-    jobs = {"files": IDLE_S, **({"log": 120} if ENGINE.name else {})}
+    jobs = {"files": IDLE_S, **{engine.log: 120 for engine in ENGINES}}
     is_recent = lambda job: abs(time.time() - now.get(job, {}).get("at", 0)) < jobs[job]
     return all(is_recent(job) and job not in now.get("troubles", {}) for job in jobs)
 
@@ -205,31 +207,31 @@ def send_if_changed(job, at, digest, memory, send):
     memory.update(sent=time.monotonic(), changes=changes)
 
 
-def keep_log(memory):
+def keep_log(engine, memory):
     at = int(time.time())
-    _, _, digest = look_at_log()
+    _, _, digest = look_at_log(engine)
     # Asking the database costs more than all else where nothing happens.
     if turn["is_own"] and digest != memory.get("digest") or is_due(memory, "asked", 60):
-        ENGINE.refuse_unless_logging()
+        engine.refuse_unless_logging()
         if digest != memory.get("digest"):
-            ENGINE.describe_tables()
+            engine.describe_tables()
         memory.update(digest=digest, asked=time.monotonic())
     if turn["is_own"]:
-        send_if_changed("log", at, digest, memory, lambda: send_log(era_of("log")))
+        send_if_changed(engine.log, at, digest, memory, lambda: send_log(engine, era_of("log")))
     elif is_due(memory, "sent", SPARE_S):
         with suppress(Broken):
-            refuse_old_log()
-            send_log(0)
+            refuse_old_log(engine)
+            send_log(engine, 0)
         memory["sent"] = time.monotonic()
     return EVERY_S
 
 
-def keep_base(memory):
+def keep_base(engine, memory):
     """Each node keeps its own base in the store, so that it can continue at once."""
-    keep_room()
-    chain = own_chain()
-    is_sound = is_continued(chain) and not ENGINE.has_crashed(chain["position"])
-    there = sorted(glob.glob(f"{glob.escape(SETTINGS['backupsFolder'])}/[0-9]*"))
+    keep_room(engine)
+    chain = own_chain(engine)
+    is_sound = is_continued(engine, chain) and not engine.has_crashed(chain["position"])
+    there = sorted(glob.glob(f"{glob.escape(engine.backups_folder)}/[0-9]*"))
     if is_sound and there == memory.get("there"):
         return EVERY_S
     # The node without visitors begins, and none does in the middle of an apply.
@@ -239,10 +241,10 @@ def keep_base(memory):
         return 5
     began = time.monotonic()
     try:
-        send_base(lambda: era_of("log") if turn["is_own"] else 0)
+        send_base(engine, lambda: era_of("log") if turn["is_own"] else 0)
     except FAILURES as why:
         # A large backup that fails at its end must not run all day.
-        note_trouble("base", str(why))
+        note_trouble(engine.base, str(why))
         time.sleep(min(900, 3 * max(0, time.monotonic() - began - 60)))
         raise
     memory.clear()
@@ -261,8 +263,8 @@ def look_after_store(memory):
         store_in_doubt.clear()
         memory.pop("looked", None)
         look_at_store()
-        if ENGINE.name:
-            check_base_in_store()
+        for engine in ENGINES:
+            check_base_in_store(engine)
         memory["looked"] = time.monotonic()
     if not turn["is_own"]:
         # The node that sends reports these.
@@ -315,8 +317,8 @@ def tell_people():
     if not is_due(turn, "told", 60) or not os.path.exists(f"{PROGRAMS}/due"):
         return
     now = state()
-    ages = {job: time.time() - each["since"] for job, each in now.get("troubles", {}).items()}
-    lasts = lambda *jobs: any(job in ages and ages[job] >= PATIENCE_S[job] for job in jobs)
+    ages = [(job.split("-")[0], time.time() - each["since"]) for job, each in now.get("troubles", {}).items()]
+    lasts = lambda *jobs: any(job in jobs and age >= PATIENCE_S[job] for job, age in ages)
     notes = {
         "send": (is_sending() or bool(turn["others"]), "The backup off the site"),
         "test": (not has_failed(now.get("test", {})), "A successful test of the backup off the site"),
@@ -334,23 +336,23 @@ def tell_people():
 # ---- The commands. The head of this program describes them. ----
 def now():
     prepare_store()
-    if ENGINE.name:
+    for engine in ENGINES:
         # The copy of PostgreSQL's log may just have started.
         for _ in range(15):
             with suppress(Refused):
-                ENGINE.refuse_unless_logging()
+                engine.refuse_unless_logging()
                 break
             time.sleep(1)
-        check_base_in_store()
-        send_base(lambda: era_by_hand("log"))
-        send_log(era_by_hand("log"))
+        check_base_in_store(engine)
+        send_base(engine, lambda: era_by_hand("log"))
+        send_log(engine, era_by_hand("log"))
     # The other node sends the files meanwhile.
     if state().get("role") != "waits" or "behind" not in state().get("troubles", {}):
         send_files(era_by_hand("all"))
     print(json.dumps({"store": STORE["name"], **state().get("files", {})}))
 
 
-ENGINE = {"mariadb": MariaDB, "postgresql": PostgreSQL}.get(SETTINGS.get("engine"), NoDatabase)()
+ENGINES = engines_of(SETTINGS, {"mariadb": MariaDB, "postgresql": PostgreSQL})
 COMMANDS = {
     **{"run": run_forever, "connect": connect, "now": now, "list": list_moments},
     **{"start": start, "test": test, "clean": clean, "restic": restic_by_hand},

@@ -3,9 +3,9 @@ import { type Command, command, script, withTimeout } from '../../../command/com
 import { programText } from '../../../command/program-text.ts';
 import type { OffsiteConfig } from '../../../config/cluster-config.ts';
 import type { Host } from '../../../hosts/host.ts';
-import { backupFiles } from '../../database/backups/backups.ts';
+import { backupFiles, backupTimer } from '../../database/backups/backups.ts';
 import { usual } from '../../database/backups/backups-schema.ts';
-import type { Engine } from '../../database/engine.ts';
+import type { UsedEngine } from '../../database/engine.ts';
 import { logSettings } from '../../database/mariadb/configuration.ts';
 import {
   accessFiles,
@@ -34,21 +34,27 @@ export const senderOf = (
   name: string,
   wishes: Wishes,
   folders: readonly SentFolder[],
-  engine: Engine | undefined,
+  engines: readonly UsedEngine[],
 ): Sender => ({
   packages: [
     ...offsitePackages(wishes),
-    ...(engine === undefined ? [] : ['perl', ...engine.backups.packages]),
-    ...(engine?.name === 'mariadb' ? ['mariadb-backup'] : []),
+    ...new Set(
+      engines.flatMap(({ name, backups }) => [
+        'perl',
+        ...backups.packages,
+        ...(name === 'mariadb' ? ['mariadb-backup'] : []),
+      ]),
+    ),
   ],
   files: [
     ...accessFiles(wishes),
     ...senderFiles({
       ...{ cluster: name, node: name, nodes: [name], addresses: [], servicesWithFiles: [], folders },
-      ...{ keepDays: wishes.keepDays, engine: engine?.name, backupsFolder: engine && usual.folder },
+      ...{ keepDays: wishes.keepDays, engine: engines[0]?.name, backupsFolder: engines[0] && usual.folder },
+      secondEngine: engines[1]?.name,
     }),
     // The store has the earlier ones.
-    ...(engine === undefined ? [] : backupFiles(engine, { ...usual, keep: 2 }, 'a single server')),
+    ...engines.flatMap((engine) => backupFiles(engine, { ...usual, keep: 2 }, 'a single server')),
   ],
 });
 
@@ -59,23 +65,23 @@ interface StartCommand {
 }
 
 /** For a server that has the files. Each can be repeated. The database is touched only after the store has accepted the server. @throws HostError */
-export const startCommands = async (host: Host, engine: Engine | undefined): Promise<readonly StartCommand[]> => {
+export const startCommands = async (host: Host, engines: readonly UsedEngine[]): Promise<readonly StartCommand[]> => {
   const hasName = (await host.read(`${siteFolder}/id`)) !== undefined;
-  const first = [...(engine ? ['relais-backup.timer'] : []), ...(engine?.name === 'postgresql' ? [walUnit] : [])];
+  const first = engines.flatMap((engine) => [backupTimer(engine), ...(engine.name === 'postgresql' ? [walUnit] : [])]);
   return [
     ...(hasName ? [] : [{ title: 'name this server for the store', command: makeSiteId }]),
     {
       title: 'check that the store accepts backups',
       command: withTimeout(command(offsiteProgram, 'connect', 'first'), 20 * minutesMs),
     },
-    ...(engine === undefined ? [] : [keepLog(engine)]),
+    ...engines.map(keepLog),
     { title: 'start the timer', command: script(enable, ...first) },
     { title: 'send the first backup', command: sendNow },
     { title: 'send changes from now on', command: script(enable, offsiteUnit) },
   ];
 };
 
-const keepLog = ({ name, title }: Engine): StartCommand => ({
+const keepLog = ({ name, title }: UsedEngine): StartCommand => ({
   title: `let ${title} keep its log`,
   command: withTimeout(script(prepareDatabase, name, mariadbSettings), 30 * minutesMs),
   whenLost: 'finish',

@@ -3,7 +3,7 @@
 import * as z from 'zod';
 import type { Diagnostic } from '../../../diagnostic/diagnostic.ts';
 import type { Host } from '../../../hosts/host.ts';
-import type { Engine } from '../../database/engine.ts';
+import type { UsedEngine } from '../../database/engine.ts';
 import { judgeOffsite } from '../judge-offsite.ts';
 import { offsiteFolder } from '../node-files.ts';
 import { offsiteSeen } from '../offsite-fact.ts';
@@ -13,6 +13,7 @@ const settingsSchema = z.object({
   keepDays: z.number(),
   folders: z.array(z.object({ path: z.string(), kind: z.string() })),
   engine: z.string().optional(),
+  secondEngine: z.string().optional(),
   backupsFolder: z.string().optional(),
 });
 
@@ -32,8 +33,8 @@ export const readSettings = async (host: Host): Promise<Settings | undefined> =>
 export const judgeSender = async (
   host: Host,
   store: string,
-  engine: Engine | undefined,
+  engines: readonly UsedEngine[],
 ): Promise<readonly Diagnostic[]> => {
   const seen = { host: host.name, troubles: {}, ...offsiteSeen.read(await host.run(offsiteSeen.ask)) };
-  return judgeOffsite({ store, hasDatabase: engine !== undefined, nodes: [seen], nowS: Date.now() / 1000 }, undefined);
+  return judgeOffsite({ store, engines, nodes: [seen], nowS: Date.now() / 1000 }, undefined);
 };

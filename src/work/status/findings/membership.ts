@@ -84,7 +84,7 @@ export const noQuorum: Find = ({ answers, config }, judged) => {
   }
   const isArbiterLost = arbiter?.nodes.some(({ state }) => state === 'votes') === false;
   // A database needs a third vote.
-  const withoutArbiter = config.services.some(({ database }) => database !== undefined)
+  const withoutArbiter = config.services.some(({ databases }) => databases !== undefined)
     ? `write another machine under arbiter in ${config.file}`
     : `remove arbiter from ${config.file}`;
   const lost = [...missing, ...(isArbiterLost ? [`the arbiter ${arbiter.host}`] : [])];

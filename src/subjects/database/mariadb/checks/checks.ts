@@ -1,7 +1,9 @@
 /** Checks before databases that exist become one: data that would be lost, and settings that would break. */
+
 import { type Check, type CheckInput, linkWith } from '../../../../checks/check.ts';
 import { type Diagnostic, fault, note, type Place, warning } from '../../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../../diagnostic/text-width.ts';
+import { databaseOf, usersOf } from '../../names.ts';
 import { askExistingData, type ExistingData, readExistingData } from './existing-data.ts';
 import { judgeOwners } from './owners.ts';
 import { judgeServer, roomForCopy, stoppedServers, versionsDiffer } from './servers.ts';
@@ -19,7 +21,7 @@ const existingDatabases: Check = {
         return [node.name, readExistingData(answer ?? { stdout: '' })] as const;
       }),
     );
-    const addresses = config.services.flatMap(({ database, address }) => (database === undefined ? [] : [address.ip]));
+    const addresses = usersOf(config, 'mariadb').map(({ address }) => address.ip);
     const serving = nodes.flatMap(({ node, facts }) =>
       addresses.some((ip) => linkWith(facts.links, ip) !== undefined) ? [node.name] : [],
     );
@@ -56,7 +58,7 @@ const databasePorts: Check = {
 export const existingDataChecks: readonly Check[] = [existingDatabases, databasePorts];
 
 const placeOf = (services: CheckInput['config']['services']): Place | undefined =>
-  services.find(({ database }) => database?.engine === 'mariadb')?.database?.place;
+  services.flatMap((service) => databaseOf(service, 'mariadb') ?? [])[0]?.place;
 
 type SeenByNode = ReadonlyMap<string, ExistingData>;
 

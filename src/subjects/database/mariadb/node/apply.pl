@@ -92,9 +92,10 @@ sub start_again {
         return;
     }
     # Another node may still get its copy from this one, as after an apply that was cut off.
-    my %others = attributes('database-ready');
+    my %others = attributes(ready_attribute());
     delete $others{ own_name() };
     hand_over() if %others;
+    move_other_database() or exit 1;
     send_visitors_away();
     system qw(systemctl restart mariadb.service);
     await(180);

@@ -126,12 +126,15 @@ sub is_busy {
 
 # ---- The cluster ----
 # Returns the values of one kind. The file has lines `own NAME`, `node NAME` and `address IP`.
+# Next to PostgreSQL, it may have `suffix TEXT` for the names of this engine, and `moves-first PROGRAM`.
 sub listed {
     my ($kind) = @_;
     return map { /^\Q$kind\E (\S+)$/ } text_lines('/etc/relais/database/members');
 }
 
 sub own_name { return (listed('own'))[0] // '' }
+
+sub ready_attribute { return join '', 'database', listed('suffix'), '-ready' }
 
 # The programs of the nodes report their state to each other in node attributes.
 sub set_attribute {
@@ -147,7 +150,7 @@ sub attributes {
 
 # Returns the names of the other nodes that take writes.
 sub ready_elsewhere {
-    my %ready = attributes('database-ready');
+    my %ready = attributes(ready_attribute());
     delete $ready{ own_name() };
     return grep { $ready{$_} eq '1' } sort keys %ready;
 }

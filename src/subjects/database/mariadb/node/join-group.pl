@@ -57,7 +57,7 @@ sub await_word_of_others {
     my ($members) = qx(corosync-quorumtool -s 2>/dev/null) =~ /^Nodes:\s+(\d+)/m;
     my $until = now() + (($members // 0) > 1 ? 15 : 0);
     while (now() < $until) {
-        my %ready = attributes('database-ready');
+        my %ready = attributes(ready_attribute());
         return if grep { $_ ne own_name() && $ready{$_} ne '' } keys %ready;
         select undef, undef, undef, 0.3;
     }

@@ -8,6 +8,8 @@ my $kept_unit = 'relais-kept-data';
 
 sub print_missing {
     my ($folder) = @_;
+    my $other = '/usr/local/lib/relais/database-postgresql';
+    exec $other, 'kept', @_ if defined $folder && -e "$folder/PG_VERSION" && -x $other;
     if (!defined $folder || $folder !~ m{^/} || !-e "$folder/ibdata1") {
         print STDERR "Name the folder with the data, as relais status has it: database kept /var/lib/mysql.kept-…\n";
         exit 64;

@@ -12,7 +12,7 @@ my %verbs = (
     },
     keep => \&keep,
     leave => \&leave,
-    stopped => sub { unlink run_file('.leaving'); set_attribute('database-ready', 0); note_stop() },
+    stopped => sub { unlink run_file('.leaving'); set_attribute(ready_attribute(), 0); note_stop() },
     kept => \&print_missing,
     sql => sub {
         my ($is_done, $said) = run_sql($_[0], 600);

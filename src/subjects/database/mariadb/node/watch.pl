@@ -69,7 +69,7 @@ sub watch {
         my $value = ($state eq 'ready' || $is_as_before && $ready_start eq $start) && !is_leaving() ? 1 : 0;
         # Pacemaker gives up a move half-way when its reason is gone. Then no node has the address for a while.
         $value = 0 if $value && $told eq '0' && is_address_leaving() && ready_elsewhere();
-        if ($value ne $told) { $told = set_attribute('database-ready', $value) ? $value : '' }
+        if ($value ne $told) { $told = set_attribute(ready_attribute(), $value) ? $value : '' }
         if ($state eq 'ready' && ($seen->{history} // $told_history) ne $told_history) {
             $told_history = $seen->{history} if set_attribute('database-history', $seen->{history});
         }
@@ -95,8 +95,9 @@ sub is_unsettled {
 # A Pacemaker that was started again has none at all.
 sub confirm {
     my ($value) = @_;
-    my $in_cib = qx(crm_attribute --quiet --query --lifetime reboot --name database-ready 2>/dev/null);
-    return 1 if set_attribute('database-ready', $value) && $in_cib =~ /^$value$/;
+    my $name = ready_attribute();
+    my $in_cib = qx(crm_attribute --quiet --query --lifetime reboot --name $name 2>/dev/null);
+    return 1 if set_attribute(ready_attribute(), $value) && $in_cib =~ /^$value$/;
     system 'attrd_updater --refresh >/dev/null 2>&1';
     return 0;
 }
@@ -155,8 +156,9 @@ sub remembers_too_much {
 # Runs at every stop: an update of the package, a reboot, an admin.
 # It does not wait where no other node could take over.
 sub leave {
+    move_other_database('timeout', 30);
     write_file(run_file('.leaving'), '');
-    set_attribute('database-ready', 0);
+    set_attribute(ready_attribute(), 0);
     my $is_shutdown = qx(systemctl is-system-running 2>/dev/null) =~ /^stopping/;
     my $until = now() + 15;
     while (now() < $until && serves() && ($is_shutdown || ready_elsewhere())) { select undef, undef, undef, 0.1 }
@@ -172,9 +174,17 @@ sub leave {
     return;
 }
 
+# PostgreSQL would only follow the address, and refuse writes until then. If it moves first, visitors wait.
+# Returns whether the visitors may leave. @_: words in front of its program.
+sub move_other_database {
+    my ($program) = listed('moves-first');
+    return 1 if !defined $program || !-x $program || !serves() || !ready_elsewhere();
+    return system(@_, $program, 'hand-over') == 0;
+}
+
 # Other nodes with data that are not about to leave, too. Where nobody knows, they stay.
 sub others_stay {
-    my %ready = attributes('database-ready');
+    my %ready = attributes(ready_attribute());
     my ($is_known, $members) = run_sql('SELECT node_name FROM mysql.wsrep_cluster_members', 3);
     return 1 if !$is_known;
     my %node = map { $_ => 1 } listed('node');

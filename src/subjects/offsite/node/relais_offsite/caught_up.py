@@ -71,25 +71,35 @@ def files_behind() -> str | None:
 
 
 def valkey_behind() -> str | None:
+    """That of the nodes, and those of stacks."""
+    stacks = [path.stem for path in sorted((ROOT / "etc/relais/valkeys").glob("*.json"))]
+    servers = [(["of", name], [f"relais-valkeys/{name}"]) for name in stacks]
+    if not stacks or (ROOT / "etc/relais/valkey.json").exists():
+        servers.append(([], ["valkey", "redis"]))
+    return next(filter(None, (server_behind(words, folders) for words, folders in servers)), None)
+
+
+def server_behind(words: list[str], folders: list[str]) -> str | None:
+    title = " ".join(["Valkey", *words])
     try:
-        state = json.loads(ask("valkey", "state").stdout)
+        state = json.loads(ask("valkey", *words, "state").stdout)
     except ValueError:
-        return "Valkey does not answer on this node."
+        return f"{title} does not answer on this node."
     if state.get("role") == "writes":
         return None
     if not state.get("copied"):
-        return "Valkey does not have the data of the other node yet."
+        return f"{title} does not have the data of the other node yet."
     # After a full copy, Valkey writes to temporary files until it has rewritten all data. The store gets the files.
     ages_s: list[float] = []
-    for name in ("valkey", "redis"):
-        for path in (ROOT / "var/lib" / name / "appendonlydir").glob("*.incr.aof"):
+    for folder in folders:
+        for path in (ROOT / "var/lib" / folder / "appendonlydir").glob("*.incr.aof"):
             with suppress(FileNotFoundError):
                 ages_s.append(abs(time.time() - path.stat().st_mtime))
     if min(ages_s, default=0) > VALKEY_FILE_AGE_S:
-        return "Valkey has not written the data of the other node to its disk yet."
+        return f"{title} has not written the data of the other node to its disk yet."
     return None
 
 
-def ask(program: str, command: str) -> subprocess.CompletedProcess[str]:
-    words = [str(PROGRAMS / program), command]
+def ask(program: str, *command: str) -> subprocess.CompletedProcess[str]:
+    words = [str(PROGRAMS / program), *command]
     return subprocess.run(words, capture_output=True, text=True, errors="replace", timeout=60, check=False)

@@ -12,11 +12,14 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 
+from .cluster import Cluster
 from .protocol import Address, Server
 from .server_settings import read_settings
 
 SETTINGS = "/etc/relais/valkey.json"
 PROGRAM = "/usr/local/lib/relais/valkey"
+# NAME.json and NAME.conf for each stack that has its own server.
+STACKS = "/etc/relais/valkeys"
 # For send_programs_to: they wait while another server takes over, and try again after a second.
 NOWHERE = 0
 
@@ -47,7 +50,7 @@ class Machine:
     name: str
     # The address of the service.
     address: str
-    # For each node, the port at 127.0.0.1 that connects to its server: relais-valkey-link.service.
+    # For each node, the port at `link_host` that connects to its server: relais-valkey-link.service.
     ports: dict[str, int]
     server_file: str
     # Programs use 127.0.0.1, which may be the server of another node. This one is always the node's own.
@@ -55,13 +58,17 @@ class Machine:
     # A server that copies this address accepts no writes, and no other server can copy it.
     nobody: Address = ("127.0.0.1", 1)
     folder: str = "/run/relais-valkey"
+    link_host: str = "127.0.0.1"
+    settings_file: str = SETTINGS
+    # For the journal.
+    title: str = "Valkey"
     set_aside_program: str = "/usr/local/lib/relais/set-aside"
     rules_seen_at: float = field(default=0, init=False)
 
     # ---- Servers ----
 
     def connect(self, node: str, limit_s: float = 2) -> Server:
-        server = Server(self.own if node == self.name else ("127.0.0.1", self.ports[node]), limit_s)
+        server = Server(self.own if node == self.name else (self.link_host, self.ports[node]), limit_s)
         try:
             server.log_in(self.passwords())
             if server.password and server.password not in self.known_passwords():
@@ -128,6 +135,9 @@ class Machine:
         self.rules_seen_at = time.monotonic()
         return succeeds("nft", "list", "table", "inet", "relais_valkey")
 
+    def report(self, cluster: Cluster, *, is_ready: bool) -> None:
+        cluster.report(is_ready=is_ready)
+
     # ---- Files ----
 
     def remember(self, name: str, text: str) -> None:
@@ -164,7 +174,7 @@ class Machine:
 
     def note(self, text: str) -> None:
         syslog.openlog("relais", 0, syslog.LOG_DAEMON)
-        syslog.syslog(syslog.LOG_NOTICE, text)
+        syslog.syslog(syslog.LOG_NOTICE, text.replace("Valkey", self.title, 1))
 
 
 def this_machine() -> Machine:

@@ -99,7 +99,7 @@ def pass_on(machine: Machine, server: Server, to: Seen) -> bool:
     """Has a server give its task to one of its copies. Writes wait during that time, and none is lost."""
     allow_connection(server, to.password)
     try:
-        server.ask("FAILOVER", "TO", "127.0.0.1", machine.ports[to.node], "TIMEOUT", 5000)
+        server.ask("FAILOVER", "TO", machine.link_host, machine.ports[to.node], "TIMEOUT", 5000)
     except Refused as error:
         machine.note(f"Valkey can't pass its task on to {to.node}: {error}")
         return False
@@ -119,7 +119,7 @@ def copy_from(machine: Machine, own: Server, source: Seen) -> None:
     keep_own(machine, own, source)
     allow_connection(own, source.password)
     try:
-        own.ask("REPLICAOF", "127.0.0.1", machine.ports[source.node])
+        own.ask("REPLICAOF", machine.link_host, machine.ports[source.node])
         # The server tries once a second.
         wait_for(lambda: is_copying(own.info()), 2)
     finally:

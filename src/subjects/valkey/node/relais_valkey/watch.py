@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from .cluster import Cluster
 from .history import History, advance, begin_term, is_better
-from .machine import PROGRAM, SETTINGS, Machine
+from .machine import PROGRAM, Machine
 from .protocol import Refused, Server
 from .roles import follow, is_leaving, look_at_others, take_over
 from .servers import NO_PASSWORD, Seen, allow_connection, forbid_connection, look_at, record, stop_writes
@@ -27,13 +27,13 @@ HAND_OVER_S = 20
 def watch(machine: Machine) -> None:
     """Ends when an apply has changed the program. systemd starts it again."""
     cluster, watcher = Cluster(), Watcher(machine)
-    started = program_times()
-    while program_times() == started:
+    started = program_times(machine)
+    while program_times(machine) == started:
         is_cut_off = machine.has_address() and cluster.is_cut_off()
         with machine.alone():
             watcher.look(is_cut_off=is_cut_off)
         if watcher.is_ready is not None:
-            cluster.report(is_ready=watcher.is_ready)
+            machine.report(cluster, is_ready=watcher.is_ready)
         time.sleep(PAUSE_S)
     # An apply that is undone may bring back version 0.1, whose copies connect without help.
     with suppress(OSError), machine.connect(machine.name) as own:
@@ -41,9 +41,10 @@ def watch(machine: Machine) -> None:
             allow_connection(own, own.password)
 
 
-def program_times() -> list[int]:
+def program_times(machine: Machine) -> list[int]:
     try:
-        files = [PROGRAM, SETTINGS, *sorted(glob.glob(f"{os.path.dirname(__file__)}/*.py"))]
+        files = [PROGRAM, machine.settings_file, *sorted(glob.glob(f"{os.path.dirname(__file__)}/*.py"))]
+        files += glob.glob(machine.settings_file.replace(".json", ".conf"))
         return [os.stat(file).st_mtime_ns for file in files]
     except OSError:
         return []

@@ -1,0 +1,58 @@
+"""The server of one stack. Its programs run only on the node with the address, and only while it accepts writes."""
+
+import glob
+import json
+import os
+from contextlib import suppress
+from dataclasses import dataclass
+
+from .cluster import Cluster
+from .machine import STACKS, Machine
+from .roles import hand_over
+from .server_settings import read_settings
+
+# They come from compose.yaml, with the value that a server has without them.
+DEFAULTS = {"maxmemory": "0", "maxmemory-policy": "noeviction", "notify-keyspace-events": "", "requirepass": ""}
+
+
+@dataclass
+class StackMachine(Machine):
+    def restart_with_settings(self) -> None:
+        """Its server has never run without them."""
+
+    def hand_over_while_visitors_wait(self, node: str) -> None:
+        """They wait already, and the containers have stopped."""
+        hand_over(self, node)
+
+    def send_programs_to(self, port: int | None) -> None:
+        """They know only this node's server."""
+
+    def report(self, cluster: Cluster, *, is_ready: bool) -> None:
+        """One stack never moves the others."""
+
+    def follow_settings(self) -> None:
+        """A server that runs gets what an apply has changed."""
+        settings = read_settings(self.server_file)
+        with suppress(OSError), self.connect(self.name) as own:
+            for name, default in DEFAULTS.items():
+                own.ask("CONFIG", "SET", name, settings.get(name, default))
+
+
+def stack_names() -> list[str]:
+    return sorted(os.path.basename(path).removesuffix(".json") for path in glob.glob(f"{STACKS}/*.json"))
+
+
+def machine_of_stack(name: str) -> StackMachine:
+    with open(f"{STACKS}/{name}.json") as file:
+        settings = json.load(file)
+    return StackMachine(
+        name=settings["own"],
+        address=settings["address"],
+        ports=settings["ports"],
+        server_file=f"{STACKS}/{name}.conf",
+        own=(settings["host"], settings["port"]),
+        folder=f"/run/relais-valkeys/{name}",
+        link_host=settings["host"],
+        settings_file=f"{STACKS}/{name}.json",
+        title=f"Valkey of {name}",
+    )
