@@ -345,7 +345,7 @@ services:
       it('makes a backup of both', async () => {
         await untilGreen();
         await relais('backup', 'now');
-        expect(await relais('backup', 'list')).toMatch(/notes.*search/s);
+        expect(await relais('backup', 'list')).toMatch(/^(?=.* mariadb )(?=.* postgresql )/s);
       });
     });
   },
