@@ -37,7 +37,7 @@ describe.skipIf(impossible !== undefined).each(sites)(
     const probes = [rowsIn[engine], uploads, sqlite, logins, ...more];
     let site: ReturnType<typeof siteWithData>;
     let visitors: Visitors;
-    const { run, relais, status, serving } = adminOf(lab, () => site.folder);
+    const { on, run, relais, status, serving } = adminOf(lab, () => site.folder);
 
     const untilStored = async (count: number): Promise<void> => {
       const sinceMs = Date.now();
@@ -101,10 +101,13 @@ describe.skipIf(impossible !== undefined).each(sites)(
     // What is deleted while the programs that copy restart may come back: docs/daily-work.md.
     it('takes the new version, and loses nothing that was stored', () =>
       expectAllWellAfter(async () => {
-        const sinceMs = Date.now();
+        const starts = () =>
+          Promise.all(nodes.map((node) => on(node, 'head -qn 1 /var/lib/postgresql/*/main/postmaster.pid || :')));
+        const [sinceMs, before] = [Date.now(), await starts()];
         // The address may move: MariaDB restarts on one node after the other, for its sizes.
         await relais('apply', '--yes', '--output', 'plain');
         expect(probes.flatMap((probe) => visitors.failures(probe, sinceMs))).toEqual([]);
+        expect(await starts(), 'PostgreSQL keeps running').toEqual(before);
       }, /^(uploads|logins): \d back from the dead/));
 
     it('survives a power cut of the serving node', () => expectAllWellAfter(async () => cutPower([await serving()])));

@@ -162,14 +162,18 @@ def settle():
     if not cluster.leads() and install(what_is_missing(own_version())):
         # The server knows only the locales that were there when it started.
         restart(cluster)
-    restart_pending(cluster)
+    # A new size waits for the next start: visitors would get errors during this one.
+    restart_pending(cluster, may_wait={"shared_buffers"})
     write_text(STARTED, digest())
 
 
-def restart_pending(cluster):
+def restart_pending(cluster, may_wait=frozenset()):
     """Patroni compares its settings with those of PostgreSQL in the next turn of its loop."""
     time.sleep(5)
-    if cluster.ask("/patroni").get("pending_restart"):
+    said = cluster.ask("/patroni")
+    # The Patroni of Debian 12 gives no reasons.
+    reasons = set(said.get("pending_restart_reason") or ["unknown"])
+    if said.get("pending_restart") and reasons - may_wait:
         restart(cluster)
         wait_until(
             lambda: look(cluster)["state"] in ("ready", "standby", "full"), 120, "PostgreSQL did not start again"
