@@ -55,7 +55,12 @@ class Database:
             ask(f"CREATE ROLE {role} LOGIN CREATEDB")
         ask(f"ALTER ROLE {role} PASSWORD {text(self.password)}; COMMENT ON ROLE {role} IS {text(UNFINISHED)}")
         options = "".join(f" {option} {text(value)}" for option, value in self.set_up["options"].items())
-        ask(f"CREATE DATABASE {database} OWNER {role} TEMPLATE template0{options}")
+        try:
+            ask(f"CREATE DATABASE {database} OWNER {role} TEMPLATE template0{options}")
+        except Wrong:
+            # With that comment, a database that is made in another way would be set aside later.
+            self.end_creation()
+            raise
         try:
             if zone := self.set_up.get("timeZone"):
                 ask(f"ALTER DATABASE {database} SET timezone = {text(zone)}")
