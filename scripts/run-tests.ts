@@ -56,6 +56,11 @@ export const prepareHosts = async (): Promise<'ready' | 'impossible'> => {
   return 'ready';
 };
 
+/** For runs that measure no seconds: an fsync in a lab does not wait for this machine's disk. See docs/lab.md. */
+export const useQuickDisks = (): void => {
+  process.env.RELAIS_LAB_FLUSH ??= 'no';
+};
+
 /** Prints the last line, and sets the exit code. */
 export const endWithCounts = (counts: readonly Counts[]): void => {
   const sum = (of: keyof Counts): number => counts.reduce((total, each) => total + each[of], 0);

@@ -1,7 +1,7 @@
 /** `npm run story`: runs the stories of test/stories, or a part of one. */
 import { readdirSync } from 'node:fs';
 import { endWith, invalid, readOptions } from './read-options.ts';
-import { endWithCounts, prepareHosts, runProject } from './run-tests.ts';
+import { endWithCounts, prepareHosts, runProject, useQuickDisks } from './run-tests.ts';
 
 const stories = readdirSync('test/stories').flatMap((file) => /^(\w+)\.story\.test\.ts$/.exec(file)?.[1] ?? []);
 
@@ -32,5 +32,6 @@ Object.assign(process.env, {
   RELAIS_STORY_FROM: from,
   RELAIS_STORY_KEEP: keep ? 'yes' : '',
 });
+useQuickDisks();
 const isReady = (await prepareHosts()) === 'ready';
 endWithCounts(isReady ? [runProject('stories', name === undefined ? [] : [`/${name}.story`])] : []);

@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { hostSeconds } from '../test/host-seconds.ts';
 import { chooseFiles } from './rotation.ts';
-import { type Counts, endWithCounts, prepareHosts, runProject } from './run-tests.ts';
+import { type Counts, endWithCounts, prepareHosts, runProject, useQuickDisks } from './run-tests.ts';
 
 const [which = 'all', ...words] = process.argv.slice(2);
 const isReady = (await prepareHosts()) === 'ready';
@@ -28,11 +28,13 @@ const inRotation = (): readonly Counts[] => {
   return [runProject('hosts', files)];
 };
 
+/** The power cuts of the stories prove nothing unless the lab's disks lose what was not synced. */
+const stories = (): readonly Counts[] => {
+  useQuickDisks();
+  return [...onHosts('heavy', ['own-disk']), ...onHosts('stories')];
+};
+
 if (which === 'hosts') endWithCounts([...onHosts('hosts'), ...onHosts('heavy')]);
 else if (which === 'ci')
-  endWithCounts([
-    ...[...npmTest(), runProject('long'), runProject('exhaustive')],
-    // The power cuts of the stories prove nothing unless the lab's disks lose what was not synced.
-    ...[...onHosts('heavy', ['own-disk']), ...onHosts('stories'), ...inRotation()],
-  ]);
+  endWithCounts([...npmTest(), runProject('long'), runProject('exhaustive'), ...stories(), ...inRotation()]);
 else endWithCounts(npmTest());

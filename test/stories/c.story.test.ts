@@ -9,6 +9,7 @@ import { changedByHand, withSameSetup } from './events/by-hand.ts';
 import { powerCut } from './events/faults.ts';
 import { fire, machineReplaced } from './events/losses.ts';
 import { apply, leave, rebootAlone } from './events/planned.ts';
+import { quickenStore } from './events/quick-store.ts';
 import { siteC, townPages } from './sites/site-c.ts';
 import { type StoryEvent, tell } from './story.ts';
 
@@ -28,7 +29,9 @@ const byHand: StoryEvent = {
 
 const backupStart: StoryEvent = {
   name: 'backup start',
-  happen: async ({ admin: { on, run, relais }, network }) => {
+  happen: async (scene) => {
+    const { on, run, relais } = scene.admin;
+    const { network } = scene;
     await on('arbiter', "useradd --create-home --password '*' keeper");
     const start = ['backup', 'start', network.web1, '--to', `sftp://keeper@${network.arbiter}/town`, '--yes'];
     // The first try prints the command that lets the server into the store.
@@ -37,6 +40,7 @@ const backupStart: StoryEvent = {
     const [, key = '', there = ''] = /echo '(.*)' \| ssh .* '(.*)'/.exec(stderr) ?? [];
     await on('arbiter', 'echo "$1" | runuser -l keeper -c "$2"', key, there);
     await relais(...start);
+    await quickenStore(scene, '/home/keeper/town');
     expect(await relais('backup', 'test', '--server', network.web1)).toMatch(/ 0 rows missing of [1-9]/);
   },
 };

@@ -2,9 +2,12 @@
 import { expect } from 'vitest';
 import { raisePebble } from '../../real/pebble.ts';
 import { makeImage } from '../../support/php-image.ts';
-import { writeFiles } from '../scene.ts';
+import { type Scene, writeFiles } from '../scene.ts';
 import type { StoryEvent } from '../story.ts';
 import { apply, writeVersion } from './planned.ts';
+import { quickenStore } from './quick-store.ts';
+
+const storeOf = ({ site }: Scene): string => `/var/lib/relais-store/clusters/${site.name}`;
 
 export const firstApplyOfA: StoryEvent = {
   name: 'apply',
@@ -12,6 +15,7 @@ export const firstApplyOfA: StoryEvent = {
     writeVersion(scene, '1');
     writeFiles(scene.folder, { 'ca.pem': (await raisePebble(scene.lab, scene.network.addresses[0])).ca });
     expect(await scene.admin.readAll(...apply)).toMatch(/: applied, .*: relais backup check-password\n/s);
+    await quickenStore(scene, storeOf(scene));
   },
 };
 
@@ -21,5 +25,6 @@ export const firstApplyOfB: StoryEvent = {
     writeVersion(scene, '1');
     await scene.admin.on('web1', makeImage, 'miniflux');
     await scene.admin.relais(...apply);
+    await quickenStore(scene, storeOf(scene));
   },
 };

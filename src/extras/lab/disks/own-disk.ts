@@ -50,12 +50,15 @@ export const moveDisk = async (from: string, to: string): Promise<void> => {
 };
 
 /** Relative paths, because the options of an overlay can't have every character. `discard` gives deleted files' space back. */
-const mountBoth = `cd "$1" && mkdir -p mounted && mount -t ext4 -o loop,noinit_itable,discard disk.img mounted &&
+const mountBoth = `cd "$1" && mkdir -p mounted && mount -t ext4 -o "loop,noinit_itable,discard,barrier=$2" disk.img mounted &&
 mount -t overlay -o lowerdir=prepared/usr,upperdir=mounted/usr-changes,workdir=mounted/usr-work overlay mounted/root/usr`;
+
+/** Without barriers, an fsync ends when this machine has the data in its memory, where a power cut of the host can't take them. */
+const barriers = (): string => (process.env.RELAIS_LAB_FLUSH === 'no' ? '0' : '1');
 
 /** Mounts the disk again, which replays its journal after a power cut. @throws LabError */
 export const mountDisk = async (disk: string): Promise<void> => {
-  const mount = ['sh', '-c', mountBoth, 'relais', disk];
+  const mount = ['sh', '-c', mountBoth, 'relais', disk, barriers()];
   for (let tries = 1; ; tries += 1) {
     await unmountDisk(disk);
     if (tries === 3) return void (await runTool(mount));
