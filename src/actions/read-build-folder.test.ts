@@ -4,7 +4,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, expect, it } from 'vitest';
+import { readConfig } from '../config/read-config.ts';
 import { readBuildFolder } from './read-build-folder.ts';
+import { withStacks } from './read-stacks.ts';
 
 const top = mkdtempSync(path.join(tmpdir(), 'relais-build-'));
 afterAll(() => rmSync(top, { recursive: true }));
@@ -52,4 +54,18 @@ it('has another digest for other content or rights, but not for other times, ign
 
 it('names a folder that is not there', () => {
   expect(() => readBuildFolder(path.join(top, 'gone'), '')).toThrow(/gone, which can't be read \(ENOENT\)/);
+});
+
+it('gives a build no file that relais.yaml names as a password', async () => {
+  const folder = folderWith('Dockerfile', 'bmc-secret', 'program');
+  writeFileSync(path.join(folder, 'compose.yaml'), 'services: { app: { build: ., ports: ["80:80"] } }');
+  const device = (ip: string): string => `{ ipmi: ${ip}, username: ha, password: { file: ./bmc-secret } }`;
+  const text = `cluster: shop
+nodes: { web1: 192.0.2.1, web2: 192.0.2.2 }
+fencing: { web1: ${device('192.0.2.11')}, web2: ${device('192.0.2.12')} }
+services: { web: { address: 192.0.2.20/24, compose: ./compose.yaml } }`;
+  const { config } = readConfig(text, path.join(folder, 'relais.yaml'));
+  const [build] = (config && withStacks(config, folder).services[0]?.server?.compose?.stack?.builds.values()) ?? [];
+  const names = build && execFileSync('tar', ['-t'], { input: await buffer(build.archive()), encoding: 'utf8' });
+  expect([names?.includes('context/program'), names?.includes('bmc-secret')]).toEqual([true, false]);
 });

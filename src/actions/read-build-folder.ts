@@ -17,10 +17,10 @@ interface Entry {
   readonly stats: Stats;
 }
 
-/** @param ignored the text of .dockerignore. @throws BadText */
-export const readBuildFolder = (folder: string, ignored: string): BuildFolder => {
+/** @param ignored the text of .dockerignore. @param secrets paths of files that are left out, too. @throws BadText */
+export const readBuildFolder = (folder: string, ignored: string, secrets: readonly string[] = []): BuildFolder => {
   try {
-    const entries = listEntries(folder, ignored);
+    const entries = listEntries(folder, ignored).filter(({ name }) => !secrets.includes(path.join(folder, name)));
     return { digest: digestOf(folder, entries), archive: (texts) => archiveOf(folder, entries, texts) };
   } catch (error) {
     if (!(error instanceof Error && 'path' in error && 'code' in error)) throw error;

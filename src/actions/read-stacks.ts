@@ -43,8 +43,15 @@ export const disk: Disk = {
       : undefined,
 };
 
+/** Finds each password that is read from a file, wherever relais.yaml has it. */
+const secretFilesIn = (part: unknown): readonly string[] => {
+  if (typeof part !== 'object' || part === null) return [];
+  if ('kind' in part && part.kind === 'file' && 'path' in part) return [String(part.path)];
+  return [...(part instanceof Map ? part.values() : Object.values(part))].flatMap(secretFilesIn);
+};
+
 export const withStacks = (config: ClusterConfig, cwd: string): ClusterConfig => {
-  const around: Around = { cwd, taken: portsOfSites(config), earlier: [] };
+  const around: Around = { cwd, taken: portsOfSites(config), secrets: secretFilesIn(config), earlier: [] };
   return {
     ...config,
     services: config.services.map((service) =>
@@ -64,6 +71,8 @@ export const withStacks = (config: ClusterConfig, cwd: string): ClusterConfig =>
 interface Around {
   readonly cwd: string;
   readonly taken: ReadonlyMap<string, string>;
+  /** No image gets these files. */
+  readonly secrets: readonly string[];
   /** Each stack adds itself. */
   readonly earlier: Claimant[];
 }
@@ -80,14 +89,14 @@ const withStack = (
   name: string,
   server: ServerConfig,
   service: ServiceConfig,
-  { cwd, taken, earlier }: Around,
+  { cwd, taken, secrets, earlier }: Around,
 ): ServerConfig => {
   const { compose: wishes, place, expect, ports } = server;
   if (wishes === undefined) return server;
   const { front } = wishes;
   const site = service.server?.sites.find(({ stack }) => stack === name);
   const page = site === undefined ? expect?.url : `${site.proxy}${site.expect?.path ?? '/'}`;
-  const stack = readStack({
+  const stack = readStack(secrets, {
     ...{ name, wishes, place, shown: path.relative(cwd, wishes.file), page, opened: ports },
     ...{
       engines: (service.databases ?? []).map(({ engine }) => engine),
@@ -105,11 +114,12 @@ const withStack = (
 };
 
 /** The folders of `build:` may be large, so they are read only by commands that need the images. */
-const readStack = (asked: StackWishes): Stack => {
+const readStack = (secrets: readonly string[], asked: StackWishes): Stack => {
   const quick = makeStack(asked, disk);
   if (quick.builds.size === 0) return quick;
   let read: Stack | undefined;
-  const whole = (): Stack => (read ??= makeStack(asked, { ...disk, buildFolder: readBuildFolder }));
+  const buildFolder: Disk['buildFolder'] = (folder, ignored) => readBuildFolder(folder, ignored, secrets);
+  const whole = (): Stack => (read ??= makeStack(asked, { ...disk, buildFolder }));
   const parts = ['definition', 'sources', 'images', 'builds', 'diagnostics'] as const;
   return Object.defineProperties(quick, Object.fromEntries(parts.map((part) => [part, { get: () => whole()[part] }])));
 };
