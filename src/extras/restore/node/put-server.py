@@ -69,7 +69,9 @@ def jobs(order: dict) -> dict:
     guarded = [path for path in files if (is_job(path) or is_condition(path)) and "only-beside" in old_text(path)]
     if not is_done("jobs"):
         for path in filter(is_job, files) if order["isFirst"] else []:
-            if path not in guarded and differs(path):
+            if path in about().get("packagedJobs", []) and not os.path.lexists(ROOT + path):
+                say(f"leaves out {path}: its package is not installed")
+            elif path not in guarded and differs(path):
                 copy_old(path)
         for path in guarded:
             copy_old(path, change)

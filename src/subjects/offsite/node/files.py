@@ -237,6 +237,12 @@ def own_addresses():
     return [each[3].split("/")[0] for each in found if each[1] == found[0][1]]
 
 
+def packaged_jobs() -> list[str]:
+    """Files for cron that belong to a package. A restore may not install one that came only as a recommendation."""
+    lists = "".join(map(read_text, glob.glob(f"{ROOT}/var/lib/dpkg/info/*.conffiles")))
+    return sorted(re.findall(r"^/etc/cron\.\w+/.+", lists, re.M))
+
+
 def describe_machine(seen, copies):
     """Accounts and packages are in the snapshot's /etc, or here."""
     before = read_json(ABOUT, {})
@@ -251,6 +257,7 @@ def describe_machine(seen, copies):
         "ownAddresses": own_addresses(),
         "installedAt": installed_at,
         "packages": before["packages"] if is_same else run("apt-mark", "showmanual").split(),
+        "packagedJobs": before["packagedJobs"] if is_same and "packagedJobs" in before else packaged_jobs(),
         "places": {each["path"]: os.path.realpath(each["path"]) for each in SETTINGS["folders"]},
         "owners": sorted(seen["owners"]),
         "sqlite": copies,
