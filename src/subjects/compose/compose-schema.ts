@@ -44,13 +44,13 @@ const longForm = z.strictObject({
       z.union([
         z.int().min(1).max(99_999),
         word(
-          '^(root|[1-9][0-9]{0,4})$',
-          'the number of a user, or root',
+          '^(any|root|[1-9][0-9]{0,4})$',
+          'the number of a user, any or root',
           'Write it as id -u prints it in the container: 1000',
         ),
       ]),
     ),
-    'The user as which a service writes into copied volumes, where compose.yaml does not say. One that would write as root is run as an ordinary user.',
+    'The user as which a service writes into copied volumes. any: each file keeps its owner, root included, as for a service that names no user. That needs Debian 13. root: the service is run as an ordinary user instead.',
     { web: '33' },
   ).optional(),
   without: described(z.array(service).min(1), 'Services of the file that are left out.', ['watchtower']).optional(),

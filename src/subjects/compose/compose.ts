@@ -32,6 +32,7 @@ export const tryStack = (service: string, all: readonly string[]) =>
 const modules = {
   '__init__.py': programText(import.meta.url, './node/relais_stacks/__init__.py'),
   'follow.py': programText(import.meta.url, './node/relais_stacks/follow.py'),
+  'owners.py': programText(import.meta.url, './node/relais_stacks/owners.py'),
   'postgresql.py': programText(import.meta.url, './node/relais_stacks/postgresql.py'),
   'valkey.py': programText(import.meta.url, './node/relais_stacks/valkey.py'),
 };

@@ -8,7 +8,7 @@ import { isEngineSocket, needsAnswer } from './mounts.ts';
 import { readCompose } from './read-compose.ts';
 import { type Reading, within } from './reading.ts';
 import { readServices } from './sort-services.ts';
-import { writerOf, writes } from './volume-owner.ts';
+import { ownersOf } from './volume-owner.ts';
 
 const meanings = {
   sync: 'copied to the other node; no: it may be lost',
@@ -50,7 +50,7 @@ export const firstLines = (file: string, shown: string, disk: Disk): FirstLines 
   const wishes = { ...empty, volumes };
   const kinds = services.map(({ role }) => role?.kind);
   const database = kinds.find((kind) => kind === 'postgresql' || kind === 'mariadb');
-  const unknown = programs.filter((each) => writes(each, wishes) && writerOf(each, wishes) === undefined);
+  const { demoted } = ownersOf(programs, wishes);
   const ofService = [
     ...(database === undefined
       ? []
@@ -62,8 +62,8 @@ export const firstLines = (file: string, shown: string, disk: Disk): FirstLines 
     `  file: ${plain(shown)}`,
     ...(open.length === 0 ? [] : ['  volumes:']),
     ...Object.entries(volumes).map(([key, answer]) => `    ${plain(key)}: ${answer} # ${meanings[answer]}`),
-    ...(unknown.length === 0 ? [] : ['  writes-as: # root, or the number of the user of the image']),
-    ...unknown.map(({ name }) => `    ${plain(name)}: root`),
+    ...(demoted.length === 0 ? [] : ['  writes-as: # any: it may run as root. That needs Debian 13']),
+    ...demoted.map((name) => `    ${plain(name)}: any`),
   ];
   return { engine: database, ofService, own };
 };

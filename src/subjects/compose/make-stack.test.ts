@@ -100,12 +100,6 @@ secrets: { password: { file: ./password } }`,
 
 it.each<[string, string, Partial<ComposeConfig>?, Partial<StackWishes>?]>([
   ['volume-without-answer', app('volumes: [media:/m]')],
-  ['writer-unknown', app('volumes: [media:/m]'), { volumes: { media: 'sync' } }],
-  [
-    'two-writers',
-    `${app('user: "5", volumes: [m:/m]')}  b: { image: nextcloud, volumes: [m:/m] }`,
-    { volumes: { m: 'sync' } },
-  ],
   ['needs-database', app() + db(), {}, { engines: ['mariadb'] }],
   ['needs-database', `${app()}  r: { image: redis }`, {}, { hasValkey: false }],
   ['second-database', `${app()}${db()}${db().replace('db', 'other')}`],
@@ -219,6 +213,29 @@ it('gives an image another pin only for another tag, or when it is to be pulled 
   expect(pinnedImage('web', 'host:5000/a:1@sha256:0f', '').reference).toBe('host:5000/a@sha256:0f');
 });
 
+it.each<[string, string[], Record<string, string>, [number, string[] | undefined, string[]]]>([
+  ['one user', ['user: "5"', 'user: "5:6"'], {}, [5, undefined, []]],
+  ['root and a user', ['user: root', 'user: "5"'], {}, [5, undefined, ['a']]],
+  ['an unknown user', ['init: true', 'user: root'], {}, [60_900, ['a'], []]],
+  ['two users', ['user: "5"', 'user: "6"'], {}, [5, ['a', 'b'], []]],
+  ['root by wish', ['user: root', 'user: "5"'], { a: 'any' }, [5, ['a'], []]],
+  ['a line of an earlier init', ['init: true', 'init: true'], { a: 'root' }, [60_900, ['b'], ['a']]],
+])('keeps the owners of files unless all have a known one: %s', (_, fields, writesAs, wanted) => {
+  const services = ['a', 'b'].map(
+    (name, at) => `  ${name}: { image: shop, ports: ["8${at}:80"], volumes: [m:/m], ${fields[at]} }\n`,
+  );
+  const { owner, keepsOwners, definition } = stackOf(services.join(''), { volumes: { m: 'sync' }, writesAs });
+  const { containers } = JSON.parse(definition.reveal()) as StackDefinition;
+  const demoted = containers.filter(({ options }) => options.at(-1) === `--user=${owner}:${owner}`);
+  expect([owner, keepsOwners, demoted.map(({ name }) => name)]).toEqual(wanted);
+});
+
+it('proposes to let a service run as root that asks for it', () => {
+  const text = `services:\n${app('user: root, volumes: [media:/media]')}`;
+  const lines = firstLines('/a/compose.yaml', './compose.yaml', diskWith({ 'compose.yaml': text }));
+  expect('own' in lines && lines.own.at(-1)).toBe('    app: any');
+});
+
 it('proposes a line for each volume', () => {
   const text = `services:\n${app('volumes: [media:/media, tmp:/var/cache, ./conf:/etc/shop]')}${db('volumes: [data:/data]')}`;
   const lines = firstLines('/a/compose.yaml', './compose.yaml', diskWith({ 'compose.yaml': text, 'conf/a': '' }));
@@ -233,8 +250,6 @@ it('proposes a line for each volume', () => {
       'media: sync',
       'tmp: no',
       './conf: copy',
-      'writes-as:',
-      'app: root',
     ],
   ]);
 });

@@ -21,7 +21,7 @@ import { notingSources } from './sources.ts';
 import type { Claim, Container, Mount, Stack, StackDefinition } from './stack.ts';
 import { findRisks } from './stack-risks.ts';
 import { behindFront, pageOf } from './visited-port.ts';
-import { ownerOf, writerOf, writes } from './volume-owner.ts';
+import { type Owners, ownersOf, writes } from './volume-owner.ts';
 
 export interface StackWishes extends Offered {
   readonly name: string;
@@ -69,10 +69,11 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
   );
   checkAnswers(programs, replaced, reading);
   checkProject(programs, replaced, reading);
-  const owner = ownerOf(programs, reading);
+  const owners = ownersOf(programs, wishes);
+  const { owner, keepsOwners } = owners;
   const texts = new Map<string, string>();
   const made = programs.flatMap((each) =>
-    within(reading, each.name, () => containerOf(each, programs, owner, texts, reading)),
+    within(reading, each.name, () => containerOf(each, programs, owners, texts, reading)),
   );
   const { front } = wishes;
   const opened = made.map((each) => ({
@@ -98,10 +99,11 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
   const definition: StackDefinition = {
     ...{ format: 1, addresses, owner, page, account, database, containers, files: Object.fromEntries(texts) },
     ...(front && { site: front.site }),
+    ...(keepsOwners && { keepsOwners: true }),
     servers,
   };
   return {
-    ...{ definition: secret(`${JSON.stringify(definition, undefined, 1)}\n`), owner, page, valkey },
+    ...{ definition: secret(`${JSON.stringify(definition, undefined, 1)}\n`), owner, keepsOwners, page, valkey },
     sources: sources(
       Object.fromEntries(
         programs.flatMap((each) =>
@@ -121,7 +123,7 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
       ...lines,
       ...Object.entries(wishes.volumes).map(([key, answer]) =>
         answer === 'sync'
-          ? `${key}: copied between the nodes, as ${volumesFolder(name)}/${folderOf(key)}`
+          ? `${key}: copied between the nodes${keepsOwners ? ' with the owners of its files' : ''}, as ${volumesFolder(name)}/${folderOf(key)}`
           : `${key}: ${answer === 'no' ? 'not copied' : 'copied by each apply'}`,
       ),
     ],
@@ -138,7 +140,7 @@ const conditions: Readonly<Record<string, Container['after'][string]>> = {
 const containerOf = (
   service: ServiceRead,
   programs: readonly ServiceRead[],
-  owner: number | undefined,
+  { owner, demoted }: Owners,
   texts: Map<string, string>,
   reading: Reading,
 ): Container => {
@@ -155,13 +157,12 @@ const containerOf = (
   const inMemory = listOf(fields.volumes)
     .map(fieldsOf)
     .filter(({ type }) => type === 'tmpfs');
-  const isDemoted = writes(service, wishes) && writerOf(service, wishes) === 'root';
   return {
     ...{ name, names, pin, reference, environment, command: wordsOf(fields.command), ports: portsOf(fields) },
     options: [
       ...optionsOf(fields),
       ...inMemory.map(({ target, tmpfs }) => `--tmpfs=${scalar(target)}${sizeOf(tmpfs)}`),
-      ...(isDemoted ? [`--user=${owner}:${owner}`] : []),
+      ...(demoted.includes(name) ? [`--user=${owner}:${owner}`] : []),
     ],
     mounts: [...volumes.flatMap((each) => mountOf(each, wishes.volumes[each.key], { ...reading, texts })), ...secrets],
     after: Object.fromEntries(

@@ -11,7 +11,7 @@ import { readInitdb } from './first-start.ts';
 import { folderOf, needsAnswer, outerOf } from './mounts.ts';
 import { type Reading, type ServiceRead, within } from './reading.ts';
 import type { Account } from './stack.ts';
-import { writerOf, writes } from './volume-owner.ts';
+import { ownersOf } from './volume-owner.ts';
 
 interface Sorted {
   readonly programs: readonly ServiceRead[];
@@ -131,15 +131,13 @@ const keptDatabases: Find = ({ programs, place }) =>
     );
 
 const demoted: Find = ({ programs, place }, { wishes }) => {
-  const names = programs
-    .filter((each) => writes(each, wishes) && writerOf(each, wishes) === 'root')
-    .map(({ name }) => name);
+  const names = ownersOf(programs, wishes).demoted;
   if (names.length === 0) return [];
   return [
     note('compose/not-as-root', {
       place,
-      message: `${names.join(', ')} will run as an ordinary user, because root can't own copied volumes. An image that needs root at its start fails then.`,
-      remedy: `If the image changes to another user by itself, write that number under compose: writes-as: { ${names[0]}: 33 }`,
+      message: `${names.join(', ')} will run as an ordinary user. An image that needs root at its start fails then.`,
+      remedy: `To run it as root, on Debian 13, write under compose: writes-as: { ${names[0]}: any }`,
     }),
   ];
 };

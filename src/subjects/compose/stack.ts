@@ -18,6 +18,8 @@ export interface Stack {
   readonly valkey?: OwnValkey | undefined;
   /** The number of the user who owns the copied volumes; absent without any. */
   readonly owner?: number | undefined;
+  /** The services for which the files in these have several owners; absent if they have one. */
+  readonly keepsOwners?: readonly string[] | undefined;
   /** As under `ports:`. */
   readonly ports: readonly string[];
   /** The URL of the health check. */
@@ -65,6 +67,8 @@ export interface StackDefinition {
   /** Its web server is in front of the containers. These then run only where the first of the addresses is. */
   readonly site?: string;
   readonly owner: number | undefined;
+  /** Only the folder above the copied volumes belongs to `owner`. */
+  readonly keepsOwners?: true;
   readonly page: string | undefined;
   readonly account: Account | undefined;
   /** Absent if a plain database is enough. */

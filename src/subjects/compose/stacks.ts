@@ -14,6 +14,7 @@ import { stackNamesOnce } from './stack-config.ts';
 import { stackChanges, stackKind } from './stack-kind.ts';
 import { standalone } from './standalone.ts';
 import { status } from './status.ts';
+import { ownersNeedDebian13 } from './volume-owner.ts';
 
 /** The new version starts on the node that runs the old one, since the database accepts writes there. */
 const trials = ({ config, steps, actual }: Planned): readonly Step[] =>
@@ -69,6 +70,7 @@ export const stacks: Subject = {
   title: '[`compose:`](containers.md)',
   rules: [stackNamesOnce],
   packages: (config) => stacksOf(config).flatMap(({ stack }) => stack?.packages ?? []),
+  checks: [ownersNeedDebian13],
   kinds: [stackKind],
   runners: { images: bringImages },
   changes: stackChanges,

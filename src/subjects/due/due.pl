@@ -46,9 +46,11 @@ sub note {
     $name =~ /\A[\w.@\\-]+\.(?:service|timer|path)(?::[\w.,%+-]+)?\z/ && length $name < 200
         or refuse("$name is not the name of a unit, such as relais-backup.timer");
     $seconds =~ /\A[1-9]\d{0,8}\z/ or refuse("$seconds is not a number of seconds");
-    my $file = $> == 0 ? "$own/$name" : "$others/$>.$name";
+    # Under `as-owner`, a user sees itself as root.
+    my $uid = $> || $ENV{RELAIS_OWNER} || 0;
+    my $file = $uid == 0 ? "$own/$name" : "$others/$uid.$name";
     return if $only_first && -s $file;
-    if ($> == 0) { mkdir $_ for $own =~ s{/[^/]+\z}{}r, $own }
+    if ($uid == 0) { mkdir $_ for $own =~ s{/[^/]+\z}{}r, $own }
     my ($boot, $uptime) = machine_time();
     s/\s+/ /g for @words;
     write_text($file, join '', map { "$_\n" } time, $boot, $uptime, $seconds, @words);

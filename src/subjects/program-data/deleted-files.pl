@@ -15,17 +15,24 @@ use warnings;
 use POSIX ();
 
 my ($what, $folder, $versions, $since) = @ARGV;
-my ($uid, $gid) = (lstat $folder)[4, 5];
-defined $uid && -d _ or die "relais: $folder is not there\n";
-$uid or die "relais: $folder belongs to root, and is not copied\n";
-# The user of containers may have the number of another account.
-my $of_stack = $folder =~ m{/srv/volumes/([^/]{1,24})} ? 'compose-' . lc $1 : '';
-my $user = (getpwnam($of_stack) // -1) == $uid ? $of_stack : getpwuid $uid;
+my $keeps_owners = $ENV{RELAIS_OWNER};
+my $user = $keeps_owners ? $ENV{USER} : become_owner();
 $versions =~ s{/USER/}{/$user/};
-$( = $gid;
-$) = "$gid $gid";
-POSIX::setuid($uid);
-$> == $uid && $< == $uid or die "relais: can't become $user\n";
+
+# Returns the name. Where the files have several owners, `as-owner` has done this already.
+sub become_owner {
+    my ($uid, $gid) = (lstat $folder)[4, 5];
+    defined $uid && -d _ or die "relais: $folder is not there\n";
+    $uid or die "relais: $folder belongs to root, and is not copied\n";
+    # The user of containers may have the number of another account.
+    my $of_stack = $folder =~ m{/srv/volumes/([^/]{1,24})} ? 'compose-' . lc $1 : '';
+    my $name = (getpwnam($of_stack) // -1) == $uid ? $of_stack : getpwuid $uid;
+    $( = $gid;
+    $) = "$gid $gid";
+    POSIX::setuid($uid);
+    $> == $uid && $< == $uid or die "relais: can't become $name\n";
+    return $name;
+}
 umask 022;
 
 # ---- Names of files and of their versions ----
@@ -75,7 +82,19 @@ my ($back, $temp, $former) = (0, map { "$folder/.syncthing.relais-$_-$$.tmp" } q
 sub make_folders {
     my ($file) = @_;
     my $at = '';
-    for my $part (split m{/}, $file =~ s{/[^/]*\z}{}r) { $at .= "$part/"; mkdir $at if $at ne '/' }
+    for my $part (split m{/}, $file =~ s{/[^/]*\z}{}r) {
+        $at .= "$part/";
+        chown((stat "$at..")[4, 5], $at) if $at ne '/' && mkdir($at) && $keeps_owners;
+    }
+}
+
+# Syncthing keeps a version without its owner. It gets that of the file that it replaces, or of its folder.
+sub give_owner {
+    my ($version, $to) = @_;
+    my @like = lstat $to;
+    chmod $like[2] & 0777, $version if @like && -f _ && !-l $version;
+    @like = stat $to =~ s{/[^/]*\z}{}r if !@like;
+    POSIX::lchown(@like[4, 5], $version) if @like;
 }
 
 # If the versions are on another disk, the file is copied, with a name that Syncthing ignores until it is complete.
@@ -93,6 +112,7 @@ while (my $line = <STDIN>) {
     next if $path =~ m{(?:^|/)\.\.?(?:/|\z)|^/|\0};
     my ($from, $to) = (version_of($path, tag($time)), "$folder/$path");
     make_folders($to);
+    give_owner($from, $to) if $keeps_owners;
     my $done;
     if ($kind eq 'replaced' && lstat $to) {
         my $now = version_of($path, tag(time));

@@ -1,7 +1,8 @@
 /** Lists and restores deleted files of a copied folder: deleted-files.pl. */
-import { type Command, command, withStdin, withTimeout } from '../../command/command.ts';
+import { type Command, command, script, withStdin, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { versionsFolder } from '../uploads/configuration-xml.ts';
+import { asOwnerProgram, configurationFolder } from '../uploads/copied-folder.ts';
 
 const program = programText(import.meta.url, './deleted-files.pl');
 
@@ -18,12 +19,19 @@ export interface KeptFile {
 
 const minutesMs = 60_000;
 
+/** $1 the folder, then the command. */
+const asOwner = `file=$(grep -lsxF -- "$1" ${configurationFolder}/*.owners); shift
+[ -z "$file" ] || exec ${asOwnerProgram} "$(basename "$file" .owners)" "$@"
+exec "$@"`;
+
+const perlIn = (folder: string, what: string, ...more: readonly string[]): Command => {
+  const words = ['-e', program, '--', what, folder, versionsFolder('USER', folder), ...more];
+  return folder.startsWith('/srv/volumes/') ? script(asOwner, folder, 'perl', ...words) : command('perl', ...words);
+};
+
 /** @param since in s since the epoch */
 export const listDeleted = (folder: string, since: number): Command =>
-  withTimeout(
-    command('perl', '-e', program, '--', 'list', folder, versionsFolder('USER', folder), String(since)),
-    5 * minutesMs,
-  );
+  withTimeout(perlIn(folder, 'list', String(since)), 5 * minutesMs);
 
 export const readDeleted = (stdout: string): readonly KeptFile[] =>
   stdout.split('\n').flatMap((line) => {
@@ -35,10 +43,7 @@ export const readDeleted = (stdout: string): readonly KeptFile[] =>
 
 export const restoreDeleted = (folder: string, files: readonly KeptFile[]): Command =>
   withTimeout(
-    withStdin(
-      command('perl', '-e', program, '--', 'restore', folder, versionsFolder('USER', folder)),
-      files.map(({ kind, time, path }) => `${kind} ${time} ${path}\n`).join(''),
-    ),
+    withStdin(perlIn(folder, 'restore'), files.map(({ kind, time, path }) => `${kind} ${time} ${path}\n`).join('')),
     30 * minutesMs,
   );
 

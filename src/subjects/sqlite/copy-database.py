@@ -34,6 +34,14 @@ DONE, FAILED, LATE, MUCH = 0, 1, 3, 4
 UNTOUCHED = 3
 
 
+def act_as_owner_of(path: str | None) -> None:
+    """Only in volumes whose files have several owners."""
+    if "RELAIS_OWNER" in os.environ:
+        from relais_files import act_as
+
+        act_as.act_as_owner_of(path)
+
+
 class Image:
     """The content of a database at one moment: a file, and newer pages from elsewhere, as (offset, length,
     file, position).
@@ -110,8 +118,10 @@ def work_on(path, make_image, work, limit):
 
 
 def read(path, work, is_whole=False):
+    act_as_owner_of(path)
     source = sqlite3.connect(os.fsencode(path), timeout=30, isolation_level=None)
     has_log = source.execute("pragma journal_mode").fetchone()[0] == "wal"
+    act_as_owner_of(None)
     for turn in range(4):
         if not has_log and (is_whole or turn > 0):
             # What is read here is worth nothing yet, but then most of it is in memory, and in the copy:
@@ -185,6 +195,7 @@ def take(database, base, copy):
 
 def check(database: str) -> None:
     """A lock, or a part of SQLite that only its program has, is not damage."""
+    act_as_owner_of(database)
     try:
         source = sqlite3.connect(f"file:{urllib.parse.quote(os.fsencode(database))}?mode=rw", uri=True)
         (result,) = source.execute("pragma quick_check(1)").fetchone()
@@ -222,6 +233,7 @@ def hold(mark, *databases):
 
 
 def lock(database, limit, saying):
+    act_as_owner_of(database)
     try:
         source = sqlite3.connect(
             f"file:{urllib.parse.quote(os.fsencode(database))}?mode=rw", uri=True, timeout=limit, isolation_level=None
@@ -251,6 +263,7 @@ def image_with_part(base, part):
 
 
 def place(base, part, database, seen):
+    act_as_owner_of(database if os.path.exists(database) else os.path.dirname(database))
     try:
         image = image_with_part(base, part)
     except FileNotFoundError:

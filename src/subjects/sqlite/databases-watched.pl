@@ -133,6 +133,13 @@ sub mounted {
     return grep { -e "$_/.stfolder" } @_;
 }
 
+# The user of containers may have the number of another account. Under `as-owner`, it sees its files as root's.
+sub is_own {
+    my ($folder) = @_;
+    my $of_stack = $folder =~ m{^/srv/volumes/([^/]{1,24})} ? 'compose-' . lc $1 : '';
+    return $user eq $of_stack || !$ENV{RELAIS_OWNER} && -o $folder && !getpwnam $of_stack;
+}
+
 sub within {
     my ($paths, @folders) = @_;
     return grep {
@@ -349,7 +356,7 @@ sub arrive {
 my ($what, @folders) = @ARGV;
 if ($what eq 'watch') { watch(@folders) }
 elsif ($what eq 'ignore') {
-    survey(grep { -d && -o } map { /^\S+ \S+ (.+)/ ? $1 : () } split /\n/, slurp("$etc/hand-over") // '');
+    survey(grep { -d && is_own($_) } map { /^\S+ \S+ (.+)/ ? $1 : () } split /\n/, slurp("$etc/hand-over") // '');
 }
 elsif ($what eq 'compare') { compare_kept() }
 elsif ($what eq 'first') {

@@ -330,7 +330,7 @@ sub replace_content {
         delete $entry->{placing} if $? >> 8 == 3 && (!$was_cut_off || look($path) ne $seen);
         return 0;
     }
-    chmod $rights, $path if $is_new;
+    chmod $rights, $path;
     sync_path($_) for "$path-wal", $path, File::Basename::dirname($path);
     return 1;
 }
@@ -342,7 +342,9 @@ sub make_folders {
     my $at = '';
     for my $part (split m{/}, File::Basename::dirname($path)) {
         $at .= "$part/";
-        sync_path("$at..") if mkdir $at;
+        mkdir $at or next;
+        chown((stat "$at..")[4, 5], $at) if $ENV{RELAIS_OWNER};
+        sync_path("$at..");
     }
     return;
 }

@@ -134,6 +134,14 @@ def count_references(tables: dict[str, Table], changes: list[Change]) -> int:
     )
 
 
+def act_as_owner_of(path: str) -> None:
+    """Only in volumes whose files have several owners."""
+    if "RELAIS_OWNER" in os.environ:
+        from relais_files import act_as
+
+        act_as.act_as_owner_of(path)
+
+
 def address(path: str, options: str) -> str:
     return f"file:{urllib.parse.quote(os.fsencode(path))}?{options}"
 
@@ -182,6 +190,7 @@ def make_offer(kept: str, before: str) -> Offer:
 
 def enter(offer: Offer, path: str) -> list[str]:
     """Returns what was done. A broken constraint ends it with an error of SQLite, and nothing is changed."""
+    act_as_owner_of(path)
     database = sqlite3.connect(address(path, "mode=rw"), uri=True, timeout=5, isolation_level=None)
     database.execute("begin immediate")
     end = time.monotonic() + LONGEST_ENTERING_S

@@ -9,6 +9,14 @@
 import os, sqlite3, sys, urllib.parse
 
 
+def act_as_owner_of(path: str) -> None:
+    """Only in volumes whose files have several owners."""
+    if "RELAIS_OWNER" in os.environ:
+        from relais_files import act_as
+
+        act_as.act_as_owner_of(path)
+
+
 def address(path, options):
     return f"file:{urllib.parse.quote(os.fsencode(path))}?{options}"
 
@@ -44,6 +52,7 @@ class Table:
 
 
 def print_missing(mode, kept, database, before=None):
+    act_as_owner_of(database)
     # Nobody writes those that were set aside.
     source = sqlite3.connect(address(kept, "immutable=1"), uri=True)
     source.text_factory = lambda text: text.decode(errors="surrogateescape")

@@ -6,17 +6,19 @@ import { type ControllerContent, withoutContent } from '../service-kind.ts';
 import type { CopiedFolder, CopyPeer } from './copied-folders-element.ts';
 
 export const copiedFolders = (
-  { services }: Pick<ClusterConfig, 'services'>,
+  { services, backends }: Pick<ClusterConfig, 'services' | 'backends'>,
   content: ControllerContent = withoutContent,
 ): readonly CopiedFolder[] =>
   services.flatMap((service) =>
     (service.sync ?? []).map((path): CopiedFolder => {
       const { except = [], keepDays } = service.syncOptions?.find(({ folder }) => folder === path) ?? {};
+      const stack = [...services, ...backends].find(({ name }) => volumesFolder(name) === path)?.server?.compose?.stack;
       return {
         path,
         program: programOf(service, path, content),
         ...(except.length === 0 ? {} : { except }),
         ...(keepDays === undefined ? {} : { keepDays }),
+        ...(stack?.keepsOwners && { keepsOwners: true }),
       };
     }),
   );
@@ -69,6 +71,9 @@ export const certificateFile = (user: string): string => `${stateFolder}/${user}
 
 /** The program watch-copies.py, which reports the state of the copies and maintains them. */
 export const copyProgramFile = '/usr/local/lib/relais/files';
+
+/** See as-owner.sh. */
+export const asOwnerProgram = '/usr/local/lib/relais/as-owner';
 
 const runtimeFolder = '/run/relais-files';
 

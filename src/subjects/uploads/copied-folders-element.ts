@@ -19,6 +19,8 @@ export interface CopiedFolder {
   readonly except?: readonly string[];
   /** How long the other nodes keep deleted files. The default is 30. */
   readonly keepDays?: number;
+  /** Its files have several owners, which are copied, too. Its user has no other folder. */
+  readonly keepsOwners?: true;
   /** The owner of a folder that no node has yet: a user, or the User= of a systemd unit. */
   readonly program: // `isOwner`: the folder is that user's, under whatever name a node knows its number.
   { readonly user: string; readonly isOwner?: true } | { readonly unit: string };

@@ -8,6 +8,8 @@ const troubleSchema = z.object({
   kind: z.string(),
   folders: z.array(z.string()),
   user: z.string().optional(),
+  /** The files have several owners. */
+  keepsOwners: z.boolean().optional(),
   /** A node that this one does not reach. */
   peer: z.string().optional(),
   peers: z.array(z.string()).optional(),

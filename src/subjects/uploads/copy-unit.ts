@@ -6,11 +6,14 @@ import type { Element, Opening } from '../../plan/element.ts';
 import { type ControllerContent, withoutContent } from '../service-kind.ts';
 import {
   addressesOf,
+  asOwnerProgram,
   configurationFolder,
   copiedFolders,
   copyPeers,
   copyPorts,
   copyProgramFile,
+  copyUnit,
+  flushUnit,
 } from './copied-folder.ts';
 import type { CopiedFolder } from './copied-folders-element.ts';
 import { filesCommand, filesModules } from './files-package.ts';
@@ -40,6 +43,10 @@ export const copyElements = (
     ...filesModules.map(({ path, text }) => file(path, text)),
     file('/etc/systemd/system/relais-files@.service', unitText(config)),
     file('/etc/systemd/system/relais-files-flush@.service', flushService),
+    ...(folders.some(({ keepsOwners }) => keepsOwners)
+      ? [file(asOwnerProgram, programText(import.meta.url, './as-owner.sh'), 0o755)]
+      : []),
+    ...folders.flatMap(ownersFiles).map(([path, text]) => file(path, text)),
     file('/etc/systemd/system/relais-files-watch.service', watchService),
     file('/etc/systemd/system/relais-files-watch.timer', watchTimer),
     { kind: 'unit', node, unit: 'relais-files-watch.timer', enabled: true, active: true, origin },
@@ -63,6 +70,15 @@ export const copyOpenings = (config: ClusterConfig, node: NodeConfig): readonly 
 const watches = '/proc/sys/fs/inotify/max_user_watches';
 const allowWatches = `-+/bin/sh -c '[ "$$(cat ${watches})" -ge 1048576 ] || echo 1048576 >${watches}'`;
 
+/** @param asUser in front of each command that reads the folders */
+const copyCommands = (asUser: string): string => `ExecStartPre=${allowWatches}
+ExecStartPre=/usr/bin/mkdir -p /var/lib/relais-files/%i/databases
+ExecStartPre=/usr/bin/install -m 600 /etc/relais/files/%i.xml /run/relais-files/%i/started.xml
+ExecStartPre=/usr/bin/install -m 600 /etc/systemd/system/relais-files@.service /run/relais-files/%i/started.service
+ExecStartPre=${asUser}${copyProgramFile} guard
+ExecStartPre=-${asUser}/usr/local/lib/relais/databases ignore
+ExecStart=${asUser}${filesCommand('start')}`;
+
 const unitText = ({
   nodes,
 }: ClusterConfig): string => `# Made by relais: copies the folders that %i owns to the other nodes. See docs/uploads.md
@@ -80,13 +96,7 @@ StateDirectoryMode=0700
 RuntimeDirectory=relais-files/%i
 RuntimeDirectoryMode=0700
 Environment=HOME=/var/lib/relais-files/%i STNOUPGRADE=1 STNODEFAULTFOLDER=1
-ExecStartPre=${allowWatches}
-ExecStartPre=/usr/bin/mkdir -p /var/lib/relais-files/%i/databases
-ExecStartPre=/usr/bin/install -m 600 /etc/relais/files/%i.xml /run/relais-files/%i/started.xml
-ExecStartPre=/usr/bin/install -m 600 /etc/systemd/system/relais-files@.service /run/relais-files/%i/started.service
-ExecStartPre=${copyProgramFile} guard
-ExecStartPre=-/usr/local/lib/relais/databases ignore
-ExecStart=${filesCommand('start')}
+${copyCommands('')}
 Restart=always
 RestartSec=5
 SuccessExitStatus=3 4
@@ -122,6 +132,33 @@ CapabilityBoundingSet=
 ProtectSystem=full
 IPAddressDeny=any
 `;
+
+/** With `!`, systemd leaves the change of the user to the command, and keeps all other limits. */
+const asOwner = `!${asOwnerProgram} %i `;
+
+const ownersDropIn = (
+  commands: string,
+): string => `# Made by relais: the files of this stack have several owners. See docs/containers.md
+[Service]
+CapabilityBoundingSet=CAP_SYS_ADMIN CAP_SETUID CAP_SETGID CAP_SETFCAP CAP_FOWNER CAP_DAC_OVERRIDE
+ExecStart=
+${commands}
+`;
+
+/** Each process sees the folder that was there at its start. So both units restart together, as after a late mount. */
+const ownersFiles = ({ path, program, keepsOwners }: CopiedFolder): readonly (readonly [string, string])[] =>
+  keepsOwners && 'user' in program
+    ? [
+        [`${configurationFolder}/${program.user}.owners`, `${path}\n`],
+        [dropInOf(copyUnit(program.user)), ownersDropIn(`ExecStartPre=\n${copyCommands(asOwner)}`)],
+        [
+          dropInOf(flushUnit(program.user)),
+          ownersDropIn(`ExecStart=${asOwner}${filesCommand('flush')}\n\n[Unit]\nPartOf=${copyUnit('%i')}`),
+        ],
+      ]
+    : [];
+
+const dropInOf = (unit: string): string => `/etc/systemd/system/${unit}.d/relais-owners.conf`;
 
 const watchProgram = programText(import.meta.url, './watch-copies.py');
 

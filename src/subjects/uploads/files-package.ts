@@ -11,6 +11,7 @@ export const filesCommand = (command: 'start' | 'flush'): string =>
 export const filesModules = Object.entries({
   __init__: programText(import.meta.url, './node/relais_files/__init__.py'),
   __main__: programText(import.meta.url, './node/relais_files/__main__.py'),
+  act_as: programText(import.meta.url, './node/relais_files/act_as.py'),
   announce: programText(import.meta.url, './node/relais_files/announce.py'),
   aside: programText(import.meta.url, './node/relais_files/aside.py'),
   boot: programText(import.meta.url, './node/relais_files/boot.py'),
@@ -23,6 +24,8 @@ export const filesModules = Object.entries({
   flush: programText(import.meta.url, './node/relais_files/flush.py'),
   kernel: programText(import.meta.url, './node/relais_files/kernel.py'),
   offline: programText(import.meta.url, './node/relais_files/offline.py'),
+  owner_list: programText(import.meta.url, './node/relais_files/owner_list.py'),
+  owners: programText(import.meta.url, './node/relais_files/owners.py'),
   record: programText(import.meta.url, './node/relais_files/record.py'),
   settings: programText(import.meta.url, './node/relais_files/settings.py'),
   sqlite: programText(import.meta.url, './node/relais_files/sqlite.py'),

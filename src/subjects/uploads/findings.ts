@@ -4,7 +4,7 @@ import { type Diagnostic, fault, note, type Place, warning } from '../../diagnos
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
 import type { NodeAnswers } from '../../work/status/observed.ts';
-import { copyUnit, flushUnit } from './copied-folder.ts';
+import { asOwnerProgram, copyUnit, flushUnit } from './copied-folder.ts';
 import type { CopyTrouble } from './copies-fact.ts';
 
 interface Seen {
@@ -112,6 +112,7 @@ const partsOf = (trouble: CopyTrouble, seen: Seen) => {
     folder: trouble.folders.map(visible).join(', '),
     names: names.map(visible).join(', ') + (count > 3 ? ', …' : ''),
     file: names[0] ?? '',
+    asUser: trouble.keepsOwners ? `${asOwnerProgram} ${user}` : `runuser -u ${user} --`,
   };
 };
 
@@ -168,10 +169,10 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} not copied from ${host}: ${names}.`,
     remedy: `On ${host}, give the files that ${user} may not read to that user.`,
   }),
-  'refused-name': ({ folder, folders, host, user, count, names, rename }) => ({
+  'refused-name': ({ folder, folders, host, asUser, count, names, rename }) => ({
     severity: 'yellow',
     message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} only on ${host}: ${names}. Names in Latin-1, or with separate accents as from a Mac, can't be copied.`,
-    remedy: `Rename ${count === 1 ? 'it' : 'each one'}, and change the name in the program that uses it, too.${rename === undefined ? '' : ` Type on ${host}: ${renameCommand(user, folders, rename)}`}`,
+    remedy: `Rename ${count === 1 ? 'it' : 'each one'}, and change the name in the program that uses it, too.${rename === undefined ? '' : ` Type on ${host}: ${renameCommand(asUser, folders, rename)}`}`,
   }),
   missing: ({ folder, peers = [], count, names, passing }) => {
     const holders = peers.join(', ');
@@ -232,9 +233,9 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     remedy:
       'Find the cron job or script, and write it under jobs: of the service. Then it runs only on the node with the address: docs/programs.md#jobs',
   }),
-  'rows-kept': ({ folder, folders, peer, user, count, file, serving, ip }) => {
+  'rows-kept': ({ folder, folders, peer, asUser, count, file, serving, ip }) => {
     // All or none, so that the command can be typed again without entering a row twice.
-    const all = `${sqliteOn(user, folders)} 'BEGIN IMMEDIATE' '.read /dev/stdin' COMMIT`;
+    const all = `${sqliteOn(asUser, folders)} 'BEGIN IMMEDIATE' '.read /dev/stdin' COMMIT`;
     // On another node, the next snapshot would replace them.
     const isHere = `{ ip -o address show to ${ip} | grep -q . || ! echo 'The address is not here.' >&2; }`;
     const enter = `${isHere} && ${all} <${quote(file)} && rm ${quote(file)}`;
@@ -244,11 +245,11 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
       remedy: `Read them there. Then enter them. Type on ${serving ?? 'the node with the address'}: ${enter}`,
     };
   },
-  'no-snapshot': ({ folder, folders, host, user, said, at }) => ({
+  'no-snapshot': ({ folder, folders, host, asUser, said, at }) => ({
     severity: 'yellow',
     message: `${folder} on ${host} is not copied since ${timeOf(at)}: ${visible(said)}`,
     remedy: /write-ahead log/.test(said)
-      ? `Give it one. Type on ${host}: ${sqliteOn(user, folders)} 'pragma journal_mode = wal'`
+      ? `Give it one. Type on ${host}: ${sqliteOn(asUser, folders)} 'pragma journal_mode = wal'`
       : `See whether its program has locked it, and whether the disk is full: journalctl -u relais-hand-over -n 20`,
   }),
   'rows-away': ({ folder, peer, at }) => ({
@@ -271,16 +272,16 @@ const timeOf = (at = 0, precision: 'minutes' | 'seconds' = 'minutes'): string =>
   new Date(at * 1000).toTimeString().slice(0, precision === 'minutes' ? 5 : 8);
 
 /** The shell of SQLite gives up at once while a visitor writes, unless it is told to wait. */
-const sqliteOn = (user: string, [database = '']: readonly string[]): string =>
-  `runuser -u ${user} -- sqlite3 -bail ${quote(database)} '.timeout 30000'`;
+const sqliteOn = (asUser: string, [database = '']: readonly string[]): string =>
+  `${asUser} sqlite3 -bail ${quote(database)} '.timeout 30000'`;
 
 /** Nobody can type the old name, so it is written as bytes: bash(1), QUOTING. No file is replaced. */
 const renameCommand = (
-  user: string,
+  asUser: string,
   [folder = '']: readonly string[],
   { bytes, to }: NonNullable<CopyTrouble['rename']>,
 ): string => {
   const from = `${quote(`${folder}/`)}$'${bytes.replaceAll(/[^\w%./~-]/g, '').replaceAll('%', '\\x')}'`;
   const readable = to.replaceAll(/\p{C}/gu, '_');
-  return `runuser -u ${user} -- mv -nT ${from} ${quote(`${folder}/${readable}`)} && sync -f ${quote(folder)}`;
+  return `${asUser} mv -nT ${from} ${quote(`${folder}/${readable}`)} && sync -f ${quote(folder)}`;
 };

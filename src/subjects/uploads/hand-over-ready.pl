@@ -163,7 +163,7 @@ sub has_all {
 # A node that misses something for half a minute is no home for the address,
 # but stays one for what was written this second.
 sub watch {
-    my (%children, %marked, %complete_at);
+    my (%children, %views, %marked, %complete_at);
     my $program_at = (stat $0)[9];
     local $SIG{TERM} = sub { kill 'TERM', values %children; exit 0 };
     # systemd starts a newer version of it.
@@ -174,7 +174,11 @@ sub watch {
             for my $user (sort keys %{ $service->{folders} }) {
                 my @folders = @{ $service->{folders}{$user} };
                 my $key = "$name $user @folders";
+                # Under `as-owner`, it sees the folder that was there at its start, and no disk that came later.
+                my $view = keeps_owners($user) ? join ' ', map { (stat)[0, 1] } @folders : '';
+                kill 'TERM', $children{$key} if $children{$key} && $views{$key} ne $view;
                 if (!$children{$key} || waitpid($children{$key}, 1) != 0) {
+                    $views{$key} = $view;
                     defined($children{$key} = fork) or next;
                     if (!$children{$key}) {
                         $ENV{STATE_DIRECTORY} = "/var/lib/relais-files/$user";

@@ -121,8 +121,11 @@ sub scan_changed {
     return $answer;
 }
 
+sub keeps_owners { my ($user) = @_; return -e "/etc/relais/files/$user.owners" }
+
 sub as {
     my ($user, @command) = @_;
+    return ('/usr/local/lib/relais/as-owner', $user, @command) if keeps_owners($user);
     return ('setpriv', '--reuid', $user, '--regid', (getpwnam $user)[3], '--init-groups', '--', @command);
 }
 

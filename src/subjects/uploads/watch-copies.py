@@ -298,7 +298,10 @@ def look_at_user(user, folders, peers, record):
         # Visitors may have come since the last look.
         if written and time.time() - written["at"] < DAY and not holds(folder):
             troubles.append({"kind": "written-here", "folders": [folder], **written})
-    return {"troubles": troubles + after_power_cut(user, folders, away) + databases(user, away), "folders": seen}
+    troubles += after_power_cut(user, folders, away) + databases(user, away)
+    if os.path.exists(f"/etc/relais/files/{user}.owners"):
+        troubles = [{**each, "keepsOwners": True} for each in troubles]
+    return {"troubles": troubles, "folders": seen}
 
 
 def after_power_cut(user: str, folders: list[str], away: list[str]) -> list[dict[str, object]]:

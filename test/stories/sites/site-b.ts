@@ -5,6 +5,7 @@ import { databaseName, rowsIn } from '../../support/probes/tables.ts';
 import { valkey } from '../../support/probes/valkey.ts';
 import { noticesUrl } from '../../support/probes/work/listener.ts';
 import { miniflux, minifluxFiles, minifluxSite } from '../../support/probes/work/miniflux.ts';
+import { owners, startAsRoot } from '../../support/probes/work/owners.ts';
 import { notices } from '../../support/probes/work/reported.ts';
 import {
   containers,
@@ -22,40 +23,41 @@ import { pagesIn, type Site } from '../site.ts';
 const inStack = Object.values(stackProbes);
 const ofMembers = [logins, rowsIn.mariadb, valkey];
 
-/** A program that can't show its first page ends at once. */
-const start = `php /pages/index.php >/dev/null && exec php -d extension=pdo -d extension=pdo_pgsql -d upload_max_filesize=32M -d post_max_size=32M -q -S 0.0.0.0:8080 -t /pages`;
+const serve = `-d extension=pdo -d extension=pdo_pgsql -d upload_max_filesize=32M -d post_max_size=32M -q -S 0.0.0.0:8080 -t /pages`;
 
-const app = `services:
+/** A program that can't show its first page ends at once. */
+const app = (php: string, ...volumes: readonly string[]): string => `services:
   app:
     image: localhost/php:1
-    command: [dash, -c, "${start}"]
-    user: "1000"
+    command: [dash, -c, "php /pages/index.php >/dev/null && exec ${php} ${serve}"]
     init: true
     ports: ["${stackPort}:8080"]
     environment: { PASSWORD: "\${PASSWORD}", PHP_CLI_SERVER_WORKERS: 6 }
-    volumes: [uploads:/uploads, ./pages:/pages, "/etc/hostname:/etc/node:ro"]
+    volumes: [${['uploads:/uploads', './pages:/pages', '"/etc/hostname:/etc/node:ro"', ...volumes].join(', ')}]
 `;
 
-const album = `${app}volumes: { uploads: }\n`;
+const album = `${app('php')}    user: "1000"\nvolumes: { uploads: }\n`;
 
-const compose = `${app}    depends_on: [db, cache]
+const asRoot = 'php -d extension=posix -d extension=pdo -d extension=pdo_sqlite /pages/start.php';
+
+const compose = `${app(asRoot, 'settings:/settings')}    depends_on: [db, cache]
   db:
     image: postgres:17
     environment: { POSTGRES_USER: ${databaseName}, POSTGRES_PASSWORD: "\${PASSWORD}" }
     volumes: [db:/var/lib/postgresql/data]
   cache:
     image: valkey/valkey:8
-volumes: { uploads: , db: }
+volumes: { uploads: , settings: , db: }
 `;
 
-const volumes = '{ uploads: sync, ./pages: copy, /etc/hostname: no }';
+const volumes = 'uploads: sync, ./pages: copy, /etc/hostname: no';
 
 export const siteB: Site = {
   name: 'story-b',
   debian: '13',
   engines: ['postgresql', 'mariadb'],
   services: [[...inStack, ...ofMembers], [uploadsAtPort]],
-  work: [oneHolder, pages, containers, containersOfSite, containersOnce, notices, wordpress, miniflux],
+  work: [oneHolder, pages, containers, containersOfSite, containersOnce, owners, notices, wordpress, miniflux],
   files: ({ web1, web2, arbiter, bmcs, addresses, gateway }, version) => ({
     'relais.yaml': `cluster: story-b
 nodes: { web1: ${web1}, web2: ${web2} }
@@ -76,12 +78,12 @@ services:
       packages: [php-mysql]
       sites:
         ${siteName}: { root: ./members, php: yes, busy: ./busy.html }
-        ${stackSite}: { compose: { file: ./compose.yaml, volumes: ${volumes} } }
+        ${stackSite}: { compose: { file: ./compose.yaml, volumes: { ${volumes}, settings: sync } } }
         blog.test: { program: wordpress }
         ${minifluxSite}: { compose: ./reader/compose.yaml }
   album:
     address: ${addresses[1]}/24
-    compose: { file: ./album.yaml, volumes: ${volumes} }
+    compose: { file: ./album.yaml, volumes: { ${volumes} } }
 `,
     'bmc-password': 'of-a-story',
     'compose.yaml': compose,
@@ -89,6 +91,7 @@ services:
     '.env': 'PASSWORD=of-a-story\n',
     ...pagesIn('pages', inStack),
     'pages/index.php': pageOfVersion(version),
+    'pages/start.php': startAsRoot,
     ...pagesIn('members', ofMembers),
     ...minifluxFiles('reader'),
     ...busyPages('members'),

@@ -8,6 +8,7 @@ import { rowsIn, sqlite } from './tables.ts';
 import { uploads } from './uploads.ts';
 import { valkey } from './valkey.ts';
 import { miniflux } from './work/miniflux.ts';
+import { owners } from './work/owners.ts';
 import { jobs, notices, worker } from './work/reported.ts';
 import {
   certificate,
@@ -51,6 +52,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   workers: [worker],
   stacks: [
     miniflux,
+    owners,
     containers,
     containersOfSite,
     containersOnce,

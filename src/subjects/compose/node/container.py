@@ -178,15 +178,35 @@ class Container:
             shutil.rmtree(draft, ignore_errors=True)
             os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
             os.makedirs(os.path.dirname(draft), mode=0o700, exist_ok=True)
-            if not (mount.get("isFilled") and self.copy_from_image(mount["to"], draft)):
+            is_filled = mount.get("isFilled") and self.copy_from_image(mount["to"], draft)
+            if not is_filled:
                 os.mkdir(draft)
                 os.chmod(draft, 0o755 if mount["kind"] == "copied" else 0o777)
-            if mount["kind"] == "copied" or self.facts.get("writes"):
+            # Files of the image keep their owners, as with Docker, unless compose.yaml asks for another user.
+            if self.stack.facts.get("keepsOwners"):
+                user = self.user_numbers()
+                if not is_filled or self.asked_user() and not user.startswith("0:"):
+                    run("chown", "-hR", user, draft)
+            elif mount["kind"] == "copied" or self.facts.get("writes"):
                 run("chown", "-hR", f"{owner}:{owner}", draft)
             # A folder that is there is never filled again, also if a power cut has emptied its files.
             run("sync", "-f", draft)
             run("mv", "-T", draft, path)
             run("sync", "-f", path)
+
+    def asked_user(self) -> str:
+        users = [each.removeprefix("--user=") for each in self.facts["options"] if each.startswith("--user=")]
+        return users[-1] if users else ""
+
+    def user_numbers(self) -> str:
+        """Returns USER:GROUP of its first process."""
+        pin = self.facts["pin"]
+        user = self.asked_user() or run("podman", "image", "inspect", "--format={{.Config.User}}", pin)
+        top = run("podman", "image", "mount", pin)
+        try:
+            return numbers_of(user, *(accounts_in(top, name) for name in ("passwd", "group")))
+        finally:
+            succeeds("podman", "image", "unmount", pin)
 
     def copy_from_image(self, inner, to):
         top = run("podman", "image", "mount", self.facts["pin"])
@@ -198,6 +218,24 @@ class Container:
             return True
         finally:
             succeeds("podman", "image", "unmount", self.facts["pin"])
+
+
+def accounts_in(top: str, name: str) -> list[list[str]]:
+    """Returns the fields of each line of an image's /etc/passwd or /etc/group."""
+    path = os.path.realpath(f"{top}/etc/{name}")
+    if not path.startswith(f"{os.path.realpath(top)}/") or not os.path.isfile(path):
+        return []
+    with open(path, errors="replace") as file:
+        lines = [line.split(":") for line in file.read(1 << 20).splitlines()]
+    return [each for each in lines if len(each) > 3 and each[2].isdigit()]
+
+
+def numbers_of(written: str, users: list[list[str]], groups: list[list[str]]) -> str:
+    """Reads USER[:GROUP], with names or numbers. podman refuses an unknown name later, so that counts as root."""
+    user, _, group = written.partition(":")
+    found = next((each for each in users if (user or "0") in (each[0], each[2])), ["", "", user, "0"])
+    gid = next((each[2] for each in groups if each[0] == group), group or found[3])
+    return ":".join(each if each.isdigit() else "0" for each in (found[2], gid))
 
 
 def folder_inside(top: str, below: str) -> str:

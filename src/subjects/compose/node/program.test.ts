@@ -34,6 +34,20 @@ describe.skipIf(!hasPython)('a container', () => {
     expect(await attempt('has_own_init(*given, [])', [config, options])).toBe(wanted);
   });
 
+  it.each([
+    ['', '0:0'],
+    ['node', '1000:100'],
+    ['1000', '1000:100'],
+    ['4711', '4711:0'],
+    ['node:staff', '1000:50'],
+    ['5:6', '5:6'],
+  ])('knows the numbers of the user “%s”', async (user, wanted) => {
+    const [users, groups] = [['root:x:0:0', 'node:x:1000:100'], ['staff:x:50:']].map((lines) =>
+      lines.map((line) => line.split(':')),
+    );
+    expect(await attempt('numbers_of(*given)', [user, users, groups])).toBe(wanted);
+  });
+
   it('gets a folder inside its volume, but never one that a link there points to', async () => {
     const volume = path.join(root, 'volume');
     mkdirSync(volume, { mode: 0o750 });
@@ -80,6 +94,18 @@ stack.has_files, stack.is_stopped = given["filled"].__contains__, lambda _: Fals
 stack.has_files, stack.glob.glob = given["filled"].__contains__, lambda _: ["/old.json", "/old.next.json", "/new.next.json"]`,
     );
     expect(result).toEqual(remedy && expect.stringContaining(remedy));
+  });
+
+  it('is refused if files of other users would no longer be copied', async () => {
+    const check = (found: string) =>
+      attempt(
+        'check_owners(Stack("web"), Stack("web", is_trial=True))',
+        found,
+        `stack.read_json = lambda file: {"owner": 33, "keepsOwners": "next" not in file, "containers": [{"name": "app", "writes": True}]}
+stack.run, os.path.isdir = lambda *_: given, lambda _: True`,
+      );
+    expect(await check('/srv/volumes/web/key')).toContain('writes-as: { app: any }');
+    expect(await check('')).toBeNull();
   });
 
   it('is refused if it would get an empty database', async () => {

@@ -83,7 +83,10 @@ class Stack:
             with open(f"{self.folder}/files/{path}", "w") as file:
                 file.write(text)
             os.chmod(file.name, 0o755 if text.startswith("#!") else 0o644)
-        for name in names:
+        self.await_owners(20)
+        # Where files keep their owners, a new volume is for a container that writes it.
+        readers = [each for each in names if "keepsOwners" in self.facts and "writes" not in self.containers[each].facts]
+        for name in sorted(names, key=readers.__contains__):
             self.containers[name].make_folders()
         # They are created while the database still starts.
         self.threads = [threading.Thread(target=self.containers[name].keep_running, daemon=True) for name in names]
@@ -101,6 +104,14 @@ class Stack:
             last = [each for each in left if not any(each.name in other.facts["after"] for other in left)] or left
             succeeds("podman", "stop", "--ignore", *(each.title for each in last))
             left = [each for each in left if each not in last]
+        self.await_owners(3)
+
+    def await_owners(self, limit_s: float) -> None:
+        if self.facts.get("keepsOwners") and not self.is_trial and has_modules():
+            from relais_stacks.owners import await_owners
+
+            if why := await_owners(self.service, limit_s):
+                say(f"the last files may not have their owners on all nodes: {why}")
 
     def remove(self):
         found = run("podman", "ps", "--all", "--quiet", f"--filter=label=relais.stack={self.name}").split()
@@ -228,12 +239,16 @@ def ask_page(page, ip, port):
 
 
 def make_in_postgresql(engine, user, password, database):
-    """A standby refuses the last statement. The password stays out of the server's log."""
+    """A standby refuses the last statement. The password stays out of the server's log.
+    Containers are about to use the database, so it loses the mark of relais_stacks/postgresql.py, if it still has it.
+    """
     text = f"""SET log_min_error_statement = panic;
 SET log_statement = none;
 SELECT 'CREATE ROLE "{user}" LOGIN CREATEDB' WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = '{user}') \\gexec
 SELECT 'CREATE DATABASE "{database}" OWNER "{user}"'
   WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '{database}') \\gexec
+SELECT 'COMMENT ON ROLE "{user}" IS NULL', CASE WHEN oid <> 10 THEN 'ALTER ROLE "{user}" NOSUPERUSER' END FROM pg_roles
+  WHERE rolname = '{user}' AND shobj_description(oid, 'pg_authid') = 'relais: its database is not complete' \\gexec
 SELECT format('ALTER ROLE "{user}" PASSWORD %L', convert_from('\\x{password.encode().hex()}', 'UTF8')) \\gexec
 """
     run("runuser", "-u", "postgres", "--", "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", input=text)

@@ -9,6 +9,7 @@ def try_next(service, *in_file):
         check_image(each)
     old = Stack(service)
     check_volumes(old, stack)
+    check_owners(old, stack)
     if in_file and is_stopped(service):
         check_renamed(stack, in_file)
     if not has_containers(old):
@@ -51,8 +52,9 @@ def check_volumes(old: Stack, new: Stack) -> None:
         if path in copied or not has_files(path) or any(map(has_files, following)):
             continue
         if following:
-            own = f"chown -hR --reference={os.path.dirname(following[0])} {following[0]}"
-            remedy = f"mv -T {path} {following[0]}" if path in before else f"cp -aT {path} {following[0]} && {own}"
+            own = f" && chown -hR --reference={os.path.dirname(following[0])} {following[0]}"
+            copy = f"cp -aT {path} {following[0]}{'' if new.facts.get('keepsOwners') else own}"
+            remedy = f"mv -T {path} {following[0]}" if path in before else copy
         elif path in before:
             remedy = f"mv -T {path} {path}.old"
         else:
@@ -61,6 +63,19 @@ def check_volumes(old: Stack, new: Stack) -> None:
             f"{path} has files, and the new version would not get them. "
             f"To {'keep them' if following else 'go without'}, "
             f"type on the node with the address, and apply again: {remedy}"
+        )
+
+
+def check_owners(old: Stack, new: Stack) -> None:
+    """Syncthing could no longer read or replace the files of other users."""
+    top, owner = f"/srv/volumes/{new.service}", new.facts.get("owner")
+    if not old.facts.get("keepsOwners") or new.facts.get("keepsOwners") or owner is None or not os.path.isdir(top):
+        return
+    if other := run("find", top, "-ignore_readdir_race", "!", "-uid", str(owner), "-print", "-quit"):
+        writer = next((each.name for each in new.containers.values() if each.facts.get("writes")), "SERVICE")
+        raise Failed(
+            f"{other} does not belong to {owner}, and the new version copies only the files of that user. "
+            f"To keep copying all, write under compose: writes-as: {{ {writer}: any }}"
         )
 
 
@@ -174,8 +189,8 @@ def check_image(container):
             f"compose: volumes: {{ {', '.join(f'{name}:{each}: sync' for each in lost)} }}, or no for a cache."
         )
     user, owner = (image["Config"].get("User") or "").split(":")[0], container.stack.facts.get("owner")
-    is_set = any(each.startswith("--user=") for each in facts["options"])
-    if facts.get("writes") and not is_set and user.isdigit() and int(user) not in (0, owner):
+    is_settled = container.asked_user() or container.stack.facts.get("keepsOwners")
+    if facts.get("writes") and not is_settled and user.isdigit() and int(user) not in (0, owner):
         raise Failed(f"The image of {name} runs as {user}. Write under compose: writes-as: {{ {name}: {user} }}")
 
 

@@ -131,7 +131,8 @@ def copy_databases(databases):
     """A file that is copied while a program writes it is corrupt. Returns the copies by path, and what failed."""
     before, copies, failures = read_json(ABOUT, {}).get("sqlite", {}), {}, []
     for path, found in databases.items():
-        folder = f"{SQLITE}/{found.st_uid}"
+        keeper = keeper_of(path)
+        folder = f"{SQLITE}/{keeper.pw_uid if keeper else found.st_uid}"
         copy = f"{folder}/{hashlib.sha256(os.fsencode(path)).hexdigest()[:32]}.db"
         seen = [[each.st_size, each.st_mtime_ns] for each in (found, *stats(f"{path}-wal")) if each.st_size > 0]
         entry = {"copy": copy, "seen": seen, "uid": found.st_uid, "gid": found.st_gid, "mode": found.st_mode & 0o777}
@@ -151,14 +152,24 @@ def stats(path):
     return [os.lstat(path)] if os.path.lexists(path) else []
 
 
+def keeper_of(path: str) -> pwd.struct_passwd | None:
+    """The user who copies a volume whose files have several owners. Only that one reaches them."""
+    for file in glob.glob(f"{ROOT}/etc/relais/files/*.owners"):
+        with suppress(FileNotFoundError, KeyError):
+            if path.startswith(f"{os.path.realpath(read_text(file).strip())}/"):
+                return pwd.getpwnam(os.path.basename(file).removesuffix(".owners"))
+    return None
+
+
 def copy_database(path, found, copy):
+    keeper = keeper_of(path)
     os.makedirs(os.path.dirname(copy), 0o700, exist_ok=True)
     os.chmod(SQLITE, 0o711)
-    os.chown(os.path.dirname(copy), found.st_uid, -1)
+    os.chown(os.path.dirname(copy), *((keeper.pw_uid, keeper.pw_gid) if keeper else (found.st_uid, -1)))
     if free_bytes(SQLITE) < found.st_size + SPARE:
         raise Refused(f"{SQLITE} has no room for a copy.")
     owner = ["setpriv", f"--reuid={found.st_uid}", f"--regid={found.st_gid}", "--clear-groups"]
-    as_owner = owner if os.getuid() == 0 else []
+    as_owner = [f"{PROGRAMS}/as-owner", keeper.pw_name] if keeper else owner if os.getuid() == 0 else []
     run(*as_owner, f"{PROGRAMS}/offsite-sqlite", "take", path, "", f"{copy}.new", limit=3600)
     # about.json says next that this copy is up to date.
     sync(f"{copy}.new")

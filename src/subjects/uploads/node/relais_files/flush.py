@@ -15,6 +15,7 @@ from relais_files.announce import Announcer
 from relais_files.boot import Boot
 from relais_files.checkpoint import MAX_UNFINISHED, Checkpoint, write_checkpoint
 from relais_files.disk import inspect, sync_path, walk
+from relais_files.owners import Owners, Waiting
 from relais_files.settings import Folder, Settings
 
 # Changes within this time are written together.
@@ -25,6 +26,8 @@ CLOCK_STEP_S = 0.02
 MAX_SINGLE_FILES = 500
 # A file that stays open for longer is a log or the like, and has no end to wait for.
 MAX_WRITING_S = 60
+# After an error, or without events, the owners of all files are read this often.
+DOUBT_S = 30
 
 
 def flush_forever(settings: Settings, boot: Boot) -> None:
@@ -35,11 +38,17 @@ def flush_forever(settings: Settings, boot: Boot) -> None:
     version = [path.stat().st_mtime_ns for path in sources]
     watchers = [Watcher(folder) for folder in settings.folders if not folder.has_snapshots]
     announcers = [Announcer(settings, watcher.folder) for watcher in watchers]
+    # Under `as-owner`, the user has one folder.
+    owners = Owners(settings, watchers[0].folder, os.uname().nodename) if "RELAIS_OWNER" in os.environ else None
+    waiting = None if owners is None else Waiting(settings)
+    asking = [] if waiting is None else [waiting.listener.fileno()]
     written, was_busy = Checkpoint(0, (), had_visitors=False), True
     index_sizes: dict[Path, int] = {}
     while True:
         is_last = bool(signals) or version != [path.stat().st_mtime_ns for path in sources]
         began_at = time.time() - CLOCK_STEP_S
+        if waiting is not None:
+            waiting.begin_round()
         is_busy = sum(watcher.flush() for watcher in watchers) > 0
         unfinished = sorted(inode for watcher in watchers for inode in watcher.unfinished())
         checkpoint = Checkpoint(
@@ -53,6 +62,9 @@ def flush_forever(settings: Settings, boot: Boot) -> None:
         if is_busy or was_busy or is_last or checkpoint.unfinished != written.unfinished:
             write_checkpoint(settings.state, boot.name, checkpoint)
             written = checkpoint
+        if owners is not None and waiting is not None:
+            _keep_owners(owners, watchers[0])
+            waiting.end_round()
         if is_last:
             return
         was_busy = is_busy
@@ -60,9 +72,19 @@ def flush_forever(settings: Settings, boot: Boot) -> None:
             announcer.add(watcher.take_finished())
         index_sizes = _sync_index(settings.state, index_sizes)
         if not is_busy:
-            select.select([watcher.inotify for watcher in watchers if watcher.inotify is not None], [], [], 0.5)
+            events = [watcher.inotify for watcher in watchers if watcher.inotify is not None]
+            select.select([*events, *asking], [], [], 0.5)
         if not signals:
-            time.sleep(PAUSE_S)
+            select.select(asking, [], [], PAUSE_S)
+
+
+def _keep_owners(owners: Owners, watcher: "Watcher") -> None:
+    """A full disk must not end the writing of files."""
+    try:
+        owners.keep(*watcher.take_changed())
+    except OSError as error:
+        print(f"relais can't copy the owners of files: {error}", flush=True)
+        watcher.doubt_all()
 
 
 def _sync_index(state: Path, before: dict[Path, int]) -> dict[Path, int]:
@@ -98,18 +120,25 @@ class Watcher:
         self._open_since: dict[str, float] = {}
         # The kernel's limits allow no watch for some folder.
         self._is_blind = False
+        # For `take_changed`.
+        self._flushed: set[str] | None = None
+        self._fetched: set[str] = set()
+        self._doubted_at = -math.inf
+        self._is_fetching = False
 
     def flush(self) -> bool:
         """Writes all changes up to now to the disk. Returns whether there were any."""
-        top = inspect(self.folder.path)
+        top, self._flushed, self._fetched = inspect(self.folder.path), set(), set()
         if top is None:
             return False
         if self._identity != (top.st_dev, top.st_ino) or not self._collect():
             self._identity = (top.st_dev, top.st_ino)
             self._watch_all()
+            self._flushed = None
             kernel.sync_file_system(self.folder.path)
             return True
         names, self._changed = self._changed, set()
+        self._flushed = names
         if self._is_blind or len(names) > MAX_SINGLE_FILES or not self._sync_files(names):
             kernel.sync_file_system(self.folder.path)
         return bool(names) or self._is_blind
@@ -123,6 +152,19 @@ class Watcher:
         """Returns the files that were closed, renamed or deleted since the last call."""
         names, self._finished = self._finished, set()
         return {name for name in names if name not in self._open_since}
+
+    def take_changed(self) -> tuple[set[str] | None, set[str]]:
+        """Returns the names of the last `flush`, or None if they are unknown, and those that came from another node."""
+        if self._is_blind and self._doubted_at == math.inf:
+            self.doubt_all()
+        if time.monotonic() < self._doubted_at + DOUBT_S:
+            return self._flushed, self._fetched
+        self._doubted_at = math.inf
+        return None, self._fetched
+
+    def doubt_all(self) -> None:
+        """After a while, `take_changed` returns None once."""
+        self._doubted_at = min(self._doubted_at, time.monotonic())
 
     def _watch_all(self) -> None:
         if self.inotify is not None:
@@ -162,6 +204,11 @@ class Watcher:
             name = f"{parent}/{base}" if parent else base
             if parent is not None and base and self.folder.is_copied(name):
                 self._note(parent, name, mask)
+                if mask & kernel.MOVED_TO and self._is_fetching:
+                    self._fetched.add(name)
+            # Syncthing and `copy-database` rename a file when it is whole.
+            is_draft = base.startswith(".syncthing.") or base.endswith(".relais-new")
+            self._is_fetching = bool(mask & kernel.MOVED_FROM) and is_draft
         return True
 
     def _note(self, parent: str, name: str, mask: int) -> None:
