@@ -5,6 +5,7 @@ import { afterAll, expect, it } from 'vitest';
 import { logSourcesOf } from '../../actions/logs/log-sources.ts';
 import { withStacks } from '../../actions/read-stacks.ts';
 import { unknownContainers } from '../../actions/stacks-of-service.ts';
+import type { CheckInput } from '../../checks/check.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { serversOf } from '../../config/servers.ts';
@@ -16,6 +17,7 @@ import { copiedFolders } from '../uploads/copied-folder.ts';
 import { stackValkeysOf } from '../valkey/of-stacks.ts';
 import { stacksOf } from './compose.ts';
 import type { StackDefinition } from './stack.ts';
+import { ownersNeedDebian13 } from './volume-owner.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-site-stack-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -167,4 +169,19 @@ it('warns of a proxy in the stack that may redirect to HTTPS, unless visitors go
     );
   expect(codesWith('')).toEqual(['compose/own-proxy']);
   expect(codesWith('without: [edge], port: app:3000')).toEqual([]);
+});
+
+it('keeps the owners of files only on Debian 13, and names the line for Debian 12', async () => {
+  const configWith = (more: string): ClusterConfig =>
+    configOf([`docs.test: { compose: { file: ./docs/compose.yaml, volumes: { media: sync }${more} } }`], {
+      docs: '  app: { image: docs, ports: ["80:80"], volumes: [media:/media] }\n',
+    });
+  const remediesOn = async (versionId: string, config: ClusterConfig) => {
+    const nodes = [{ node: config.nodes[0], facts: { osRelease: { versionId } } }];
+    return (await ownersNeedDebian13.run({ config, nodes } as unknown as CheckInput)).map(({ remedy }) => remedy);
+  };
+  const [unknown, named] = [configWith(''), configWith(', writes-as: { app: 1000 }')];
+  expect([unknown, named].map((config) => copiedFolders(config)[0]?.keepsOwners)).toEqual([true, undefined]);
+  expect(await remediesOn('12', unknown)).toEqual([expect.stringContaining('writes-as: { app: 1000 }')]);
+  expect([await remediesOn('13', unknown), await remediesOn('12', named)]).toEqual([[], []]);
 });
