@@ -85,8 +85,8 @@ class Stack:
             os.chmod(file.name, 0o755 if text.startswith("#!") else 0o644)
         self.await_owners(20)
         # Where files keep their owners, a new volume is for a container that writes it.
-        readers = [each for each in names if "keepsOwners" in self.facts and "writes" not in self.containers[each].facts]
-        for name in sorted(names, key=readers.__contains__):
+        readers = [each for each in names if "writes" not in self.containers[each].facts]
+        for name in sorted(names, key=readers.__contains__) if "keepsOwners" in self.facts else names:
             self.containers[name].make_folders()
         # They are created while the database still starts.
         self.threads = [threading.Thread(target=self.containers[name].keep_running, daemon=True) for name in names]
