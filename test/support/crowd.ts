@@ -7,6 +7,8 @@ export interface CrowdPlan {
   readonly path: string;
   readonly perS: number;
   readonly method?: 'POST';
+  /** If this process had no processor for a while, only so many of the visitors of that time come. Default: all, at once. */
+  readonly mostAtOnce?: number;
 }
 
 export interface Visit {
@@ -31,8 +33,10 @@ export const startCrowd = (plan: CrowdPlan): Crowd => {
   const visits: Visit[] = [];
   const all: Promise<unknown>[] = [];
   const fromMs = performance.now();
+  let sent = 0;
   const timer = setInterval(() => {
-    while (all.length < ((performance.now() - fromMs) * plan.perS) / 1000)
+    const due = Math.ceil(((performance.now() - fromMs) * plan.perS) / 1000);
+    for (sent = Math.max(sent, due - (plan.mostAtOnce ?? due)); sent < due; sent += 1)
       all.push(visit(plan).then((each) => visits.push(each)));
   }, 10);
   return {

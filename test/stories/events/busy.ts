@@ -15,8 +15,9 @@ export const busyPages = (folder: string): Readonly<Record<string, string>> => (
     "<?php for ($turn = 0; $turn < 100 && file_exists('/run/stuck'); $turn++) { usleep(200000); clearstatcache(); }",
 });
 
+/** Busy hosts leave this process little time. Hundreds of visitors in one moment would all pass before a queue counts as full. */
 const crowdAt = ({ addresses }: Scene, path: string, perS: number) =>
-  startCrowd({ ip: addresses[0] ?? '', site: siteName, path, perS });
+  startCrowd({ ip: addresses[0] ?? '', site: siteName, path, perS, mostAtOnce: 16 });
 
 const untilNamed = ({ admin }: Scene, code: string, words: string): Promise<string> =>
   vi.waitFor(async () => {
@@ -45,6 +46,13 @@ const withoutMoves = async (scene: Scene, work: () => Promise<void>): Promise<vo
 const count = (visits: readonly Visit[], wanted: number): number =>
   visits.filter(({ status }) => status === wanted).length;
 
+/** For each second of their arrival: how many were served, refused, and got no answer. */
+const bySecond = (visits: readonly Visit[]): string =>
+  [...Map.groupBy(visits, ({ sentMs }) => Math.floor(sentMs / 1000))]
+    .toSorted(([one], [other]) => one - other)
+    .map(([, some]) => [200, 503, 0].map((status) => count(some, status)).join('/'))
+    .join(' ');
+
 export const rush: StoryEvent = {
   name: 'rush',
   happen: (scene) =>
@@ -60,7 +68,9 @@ export const rush: StoryEvent = {
         '10',
         expect.stringContaining('Trop de visiteurs à la fois'),
       ]);
-      expect(count(crowd.visits, 200), 'visitors who were served').toBeGreaterThan(10 * count(crowd.visits, 0));
+      expect(count(crowd.visits, 200), `visitors who were served, of these: ${bySecond(crowd.visits)}`).toBeGreaterThan(
+        10 * count(crowd.visits, 0),
+      );
     }),
 };
 
