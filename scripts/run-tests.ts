@@ -1,6 +1,6 @@
 /** Runs a project of vitest, and counts. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { chooseEngine, realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
@@ -55,6 +55,8 @@ export const prepareHosts = async (): Promise<'ready' | 'impossible'> => {
   await chooseEngine((event) => event.kind === 'started' && console.log(`${event.title} …`)).catch(console.error);
   return 'ready';
 };
+
+export const stories = readdirSync('test/stories').flatMap((file) => /^(\w+)\.story\.test\.ts$/.exec(file)?.[1] ?? []);
 
 /** For runs that measure no seconds: an fsync in a lab does not wait for this machine's disk. See docs/lab.md. */
 export const useQuickDisks = (): void => {

@@ -1,9 +1,6 @@
 /** `npm run story`: runs the stories of test/stories, or a part of one. */
-import { readdirSync } from 'node:fs';
 import { endWith, invalid, readOptions } from './read-options.ts';
-import { endWithCounts, prepareHosts, runProject, useQuickDisks } from './run-tests.ts';
-
-const stories = readdirSync('test/stories').flatMap((file) => /^(\w+)\.story\.test\.ts$/.exec(file)?.[1] ?? []);
+import { endWithCounts, prepareHosts, runProject, stories, useQuickDisks } from './run-tests.ts';
 
 const usage = `npm run story -- [${stories.join('|')}] [--until EVENT] [--keep] [--from EVENT]
 

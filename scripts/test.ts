@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { hostSeconds } from '../test/host-seconds.ts';
 import { chooseFiles } from './rotation.ts';
-import { type Counts, endWithCounts, prepareHosts, runProject, useQuickDisks } from './run-tests.ts';
+import { type Counts, endWithCounts, prepareHosts, runProject, stories, useQuickDisks } from './run-tests.ts';
 
 const [which = 'all', ...words] = process.argv.slice(2);
 const isReady = (await prepareHosts()) === 'ready';
@@ -13,13 +13,16 @@ const isReady = (await prepareHosts()) === 'ready';
 const onHosts = (project: string, only = words): readonly Counts[] => (isReady ? [runProject(project, only)] : []);
 const npmTest = (): readonly Counts[] => [runProject('quick'), ...onHosts('journey')];
 
-/** CI is stopped after 90 minutes. The rest is for images that have to be built, and for a slow machine. */
-const ciEndsAfterS = 80 * 60;
+/** CI is stopped after 90 minutes, and then says nothing. The times of the files in rotation are only estimates. */
+const [storiesEndAfterS, ciEndsAfterS] = [88 * 60, 80 * 60];
+const beganAtS = Number(process.env.RELAIS_CI_BEGAN);
+
+const turnOfCommit = (): number =>
+  Number.parseInt(execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], { encoding: 'utf8' }), 16);
 
 const inRotation = (): readonly Counts[] => {
-  const leftS = Number(process.env.RELAIS_CI_BEGAN) + ciEndsAfterS - Date.now() / 1000;
-  const commit = execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], { encoding: 'utf8' });
-  const files = isReady ? chooseFiles(hostSeconds, Number.parseInt(commit, 16), leftS) : [];
+  const leftS = beganAtS + ciEndsAfterS - Date.now() / 1000;
+  const files = isReady ? chooseFiles(hostSeconds, turnOfCommit(), leftS) : [];
   if (files.length === 0) {
     console.log('\nNo other file on real hosts fits into the time that is left.');
     return [];
@@ -28,13 +31,19 @@ const inRotation = (): readonly Counts[] => {
   return [runProject('hosts', files)];
 };
 
-/** The power cuts of the stories prove nothing unless the lab's disks lose what was not synced. */
-const stories = (): readonly Counts[] => {
+/** A slow machine may have no time for the end of the last story. The commit decides which one that is. */
+const allStories = (): readonly Counts[] => {
   useQuickDisks();
-  return [...onHosts('heavy', ['own-disk']), ...onHosts('stories')];
+  process.env.RELAIS_STORY_ENDS_AT = String(beganAtS + storiesEndAfterS);
+  const first = turnOfCommit() % stories.length;
+  return [
+    // Their power cuts prove nothing unless the lab's disks lose what was not synced.
+    ...onHosts('heavy', ['own-disk']),
+    ...[...stories.slice(first), ...stories.slice(0, first)].flatMap((name) => onHosts('stories', [`/${name}.story`])),
+  ];
 };
 
 if (which === 'hosts') endWithCounts([...onHosts('hosts'), ...onHosts('heavy')]);
 else if (which === 'ci')
-  endWithCounts([...npmTest(), runProject('long'), runProject('exhaustive'), ...stories(), ...inRotation()]);
+  endWithCounts([...npmTest(), runProject('long'), runProject('exhaustive'), ...allStories(), ...inRotation()]);
 else endWithCounts(npmTest());

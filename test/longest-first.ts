@@ -20,7 +20,6 @@ const longest: readonly string[] = [
 const rankOf = ({ moduleId }: TestSpecification): number => {
   const seconds = Object.entries(hostSeconds).find(([file]) => moduleId.endsWith(`/${file}`))?.[1];
   if (seconds !== undefined) return -seconds;
-  if (moduleId.endsWith('/b.story.test.ts')) return 0;
   const rank = longest.findIndex((end) => moduleId.endsWith(`/${end}.long.test.ts`));
   return rank === -1 ? longest.length : rank;
 };

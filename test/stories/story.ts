@@ -1,6 +1,6 @@
 /**
  * Runs the events of a story on one lab of bare hosts, and checks everything after each. It stops at the first failure, and keeps the logs.
- * scripts/story.ts sets the variables.
+ * scripts/story.ts and scripts/test.ts set the variables.
  */
 import { rmSync } from 'node:fs';
 import { loadavg } from 'node:os';
@@ -16,10 +16,15 @@ import { networkOf, type Site } from './site.ts';
 
 export interface StoryEvent {
   readonly name: string;
+  /** With its checks, on a slow day. CI begins it only if so much time is left. Default: 150. */
+  readonly longestS?: number;
   readonly happen: (scene: Scene) => Promise<void>;
 }
 
 const { RELAIS_STORY_FROM: from, RELAIS_STORY_UNTIL: until, RELAIS_STORY_KEEP: keep } = process.env;
+
+/** In seconds since 1970. */
+const endsAtS = Number(process.env.RELAIS_STORY_ENDS_AT ?? Number.POSITIVE_INFINITY);
 
 const impossible = await realHostsImpossible();
 
@@ -33,7 +38,7 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
 
   describe.skipIf(impossible !== undefined)(site.name, () => {
     let scene: Scene | undefined;
-    let failed: string | undefined;
+    let stoppedAt: string | undefined;
     const say = (text: string): boolean => process.stdout.write(`${site.name}: ${text}\n`);
     const takeDown = async (): Promise<void> => {
       await runRelais('/', ['lab', 'down', '--name', site.name]);
@@ -53,9 +58,13 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
     });
 
     it.for(events)('$name', { timeout: 3_000_000 }, async (event, { skip }) => {
-      if (scene === undefined || failed !== undefined) return skip(`the story has stopped at "${failed}"`);
+      if (scene === undefined || stoppedAt !== undefined) return skip(`the story has stopped at "${stoppedAt}"`);
       const fromMs = Date.now();
-      failed = event.name;
+      stoppedAt = event.name;
+      if (fromMs / 1000 + (event.longestS ?? 150) > endsAtS) {
+        say(`${event.name}: NOT TRIED, nor the later events, because CI has no time left.`);
+        return skip('CI has no time left');
+      }
       try {
         await event.happen(scene);
         const happened = secondsSince(fromMs);
@@ -73,7 +82,7 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
         say(`${event.name}: FAILED. The logs are in ${logs}`);
         throw error;
       }
-      failed = undefined;
+      stoppedAt = undefined;
     });
   });
 };

@@ -44,12 +44,12 @@ date +%Z
 ufw status | grep -v '# relais'`;
 
 /** After the event, each node has the pages, packages, settings, jobs and firewall that the site had before it. */
-export const withSameSetup = ({ name, happen }: StoryEvent): StoryEvent => ({
-  name,
+export const withSameSetup = (event: StoryEvent): StoryEvent => ({
+  ...event,
   happen: async (scene) => {
     const before = await scene.admin.on((await scene.roles()).active, describe);
     expect(before).toMatch(/memory_limit ?= ?256M.*Status: active/s);
-    await happen(scene);
+    await event.happen(scene);
     for (const node of scene.nodes) expect(await scene.admin.on(node, describe), node).toBe(before);
   },
 });

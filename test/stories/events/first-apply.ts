@@ -11,6 +11,7 @@ const storeOf = ({ site }: Scene): string => `/var/lib/relais-store/clusters/${s
 
 export const firstApplyOfA: StoryEvent = {
   name: 'apply',
+  longestS: 400,
   happen: async (scene) => {
     writeVersion(scene, '1');
     writeFiles(scene.folder, { 'ca.pem': (await raisePebble(scene.lab, scene.network.addresses[0])).ca });
@@ -21,6 +22,7 @@ export const firstApplyOfA: StoryEvent = {
 
 export const firstApplyOfB: StoryEvent = {
   name: 'apply',
+  longestS: 400,
   happen: async (scene) => {
     writeVersion(scene, '1');
     await scene.admin.on('web1', makeImage, 'miniflux');
