@@ -50,7 +50,7 @@ export const ownersNeedDebian13: Check = {
         : fault('compose/writer-unknown', {
             ...{ host: old.node.name, place },
             message: `The volumes of ${name} may have files of several users. Copying these needs Debian 13, which ${old.node.name} does not have.`,
-            remedy: `Name the one user who writes there, by the number that id -u prints in the container. Write under compose: writes-as: { ${stack.keepsOwners.map((each) => `${each}: 1000`).join(', ')} }`,
+            remedy: `Name the one user who writes there, by the number that id -u prints in the container. Write under compose: writes-as: { ${stack.keepsOwners.map((each) => `${each}: 1000`).join(', ')} }\nFor 0, write root. That container then runs as an ordinary user.`,
           }),
     );
   },
