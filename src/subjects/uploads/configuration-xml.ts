@@ -47,7 +47,7 @@ ${own.map((address) => `    <listenAddress>${listenUrl(address, port)}</listenAd
  * pullerPauseS: a file that could not be fetched, for example while the other node restarted, would wait for a minute.
  */
 const folderXml = (
-  { path, keepDays = 30, keepsOwners }: CopiedFolder,
+  { path, keepDays = 30 }: CopiedFolder,
   user: string,
   devices: readonly { readonly id: string }[],
 ): string =>
@@ -57,13 +57,10 @@ const folderXml = (
     <minDiskFree unit="%">5</minDiskFree>
     <versioning type="simple"><param key="keep" val="${mostVersions}"/><param key="cleanoutDays" val="0"/><param key="keepDays" val="${keepDays}"/><fsPath>${escapeValue(versionsFolder(user, path))}</fsPath><fsType>basic</fsType></versioning>
     <caseSensitiveFS>true</caseSensitiveFS>
-    <maxConflicts>-1</maxConflicts>${keepsOwners ? ownerOfParent : ''}
+    <maxConflicts>-1</maxConflicts>
     <pullerPauseS>5</pullerPauseS>
   </folder>
 `;
-
-/** Right for most files at once. node/relais_files/owners.py corrects the others. */
-const ownerOfParent = '\n    <copyOwnershipFromParent>true</copyOwnershipFromParent>';
 
 /** The limit for one file. Without it, a file that is written all the time would fill the disk. */
 const mostVersions = 50;

@@ -47,9 +47,13 @@ class Node:
             if name not in own or (self.top / name).is_dir() != (to.top / name).is_dir():
                 shutil.rmtree(to.top / name) if (to.top / name).is_dir() else (to.top / name).unlink()
         for name in sorted(own.keys() - to.found().keys()):
-            draft = (to.top / name).with_name(".syncthing.x.tmp")
-            (to.top / name).mkdir() if (self.top / name).is_dir() else (draft.touch(), draft.rename(to.top / name))
+            to.fetch(name, (self.top / name).is_dir())
         to.round()
+    def fetch(self, name, is_folder=False):
+        draft = (self.top / name).with_name(".syncthing.x.tmp")
+        os.setegid(owner_list.FETCHED)
+        (self.top / name).mkdir() if is_folder else (draft.touch(), draft.rename(self.top / name))
+        os.setegid(0)
     def send_list(self, to, of=None):
         file = f"databases/{of or self.name}/owners"
         disk.make_folders((to.home / file).parent)
@@ -150,9 +154,20 @@ b.send_list(a); a.send(b)`;
     expect(await afterSteps(steps)).toEqual([{ key: '7:7' }, { key: '7:7' }]);
   });
 
-  it('stay when another node replaces a file on the one with the containers', async () => {
-    const steps =
-      'a.make("d/key", 7); a.send(b); a.make("d/.syncthing.key.tmp", 0); os.rename(a.top / "d/.syncthing.key.tmp", a.top / "d/key"); a.send(b)';
-    expect((await afterSteps(steps)).map((each) => each['d/key'])).toEqual(['7:7', '7:7']);
+  it.each([
+    ['runs', ''],
+    ['restarts', 'a.start()'],
+  ])('are not learnt from what the node with the containers fetches while the program %s', async (_, restart) => {
+    const steps = `a.make("d/key", 7); a.make("d/x", 33); os.chown(a.top / "d", 33, 33); a.send(b)
+a.fetch("d/key"); a.fetch("d/late", True); a.fetch("d/late/y")\n${restart}\na.send(b)`;
+    const wanted = { d: '33:33', 'd/key': '7:7', 'd/x': '33:33', 'd/late': '33:33', 'd/late/y': '33:33' };
+    expect(await afterSteps(steps)).toEqual([wanted, wanted]);
+  });
+
+  it('are those of the restored files where there is no list yet', async () => {
+    const steps = `a = Node("a"); a.make("d/x", 33); os.chown(a.top / "d", 33, 33); a.round(); a.fetch("d/late", True); a.round()
+a.has_containers(True); a.send(b)`;
+    const wanted = { d: '33:33', 'd/x': '33:33', 'd/late': '33:33' };
+    expect(await afterSteps(steps)).toEqual([wanted, wanted]);
   });
 });

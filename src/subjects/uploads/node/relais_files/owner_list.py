@@ -18,6 +18,8 @@ Owner = str
 _OF_DATABASE = re.compile(r"(?<=[^/])(?:-wal|-shm|-journal|\.relais-new)\Z")
 # With more exceptions than these, most files of a folder may have another owner by now.
 MANY = 64
+# Syncthing runs with this group, the last one of `as-owner`. A name that has it still waits for its owner.
+FETCHED = 99_999_999
 
 
 @dataclass
@@ -52,15 +54,20 @@ class OwnerList:
     # ---- From the disk to the list ----
     def read_all(self) -> None:
         """Replaces all rules."""
-        self.rules, self.is_changed = {}, True
-        self._read_folder("", is_first=True)
+        former, self.rules, self.is_changed = OwnerList(self._folder, self.rules), {}, True
+        fetched = self._read_folder("", is_first=True)
+        for name in fetched:
+            (former if former.rules else self).give(name)
+        self.read(set(fetched))
 
     def read(self, names: set[str]) -> None:
         """Notes the owners of names that may have changed or gone."""
         states = {name: inspect(self._folder.path / name) for name in names if name and not self._is_log(name)}
         self._forget({name for name, found in states.items() if found is None})
         for name, found in sorted(states.items()):
-            if found is not None and owner_in(found) != self.owner_of(name):
+            if found is not None and found.st_gid == FETCHED:
+                self.give(name)
+            elif found is not None and owner_in(found) != self.owner_of(name):
                 self._set(name, owner_in(found))
                 if stat.S_ISDIR(found.st_mode):
                     self._read_folder(name)
@@ -87,21 +94,30 @@ class OwnerList:
         if len(rule.others) > self._read_again_at.get(parent, MANY):
             self._read_folder(parent)
 
-    def _read_folder(self, first: str, *, is_first: bool = False) -> None:
-        """A folder in it that has got another owner is read, too: its files may not have."""
-        waiting = [first]
+    def _read_folder(self, first: str, *, is_first: bool = False) -> list[str]:
+        """A folder in it that has got another owner is read, too: its files may not have. Returns the fetched names."""
+        waiting, fetched = [first], []
         while waiting:
             top, owners = waiting.pop(), {}
-            with suppress(FileNotFoundError, NotADirectoryError), os.scandir(self._folder.path / top) as entries:
-                for entry in entries:
-                    name = f"{top}/{entry.name}" if top else entry.name
-                    if not self._folder.is_copied(name) or self._is_log(name):
-                        continue
-                    with suppress(FileNotFoundError):
-                        owner = owners[entry.name] = owner_in(entry.stat(follow_symlinks=False))
-                        if entry.is_dir(follow_symlinks=False) and (is_first or owner != self.owner_of(name)):
-                            waiting.append(name)
+            for name, found in self._entries(top):
+                is_fetched, listed = found.st_gid == FETCHED, self.owner_of(name)
+                owner = listed if is_fetched else owner_in(found)
+                if is_fetched:
+                    fetched.append(name)
+                if not (is_fetched and is_first):
+                    owners[name.rpartition("/")[2]] = owner
+                if stat.S_ISDIR(found.st_mode) and (is_first or owner != listed):
+                    waiting.append(name)
             self._note_folder(top, owners)
+        return fetched
+
+    def _entries(self, top: str) -> Iterator[tuple[str, os.stat_result]]:
+        with suppress(FileNotFoundError, NotADirectoryError), os.scandir(self._folder.path / top) as entries:
+            for entry in entries:
+                name = f"{top}/{entry.name}" if top else entry.name
+                if self._folder.is_copied(name) and not self._is_log(name):
+                    with suppress(FileNotFoundError):
+                        yield name, entry.stat(follow_symlinks=False)
 
     def _note_folder(self, top: str, owners: dict[str, Owner]) -> None:
         own = self.owner_of(top)

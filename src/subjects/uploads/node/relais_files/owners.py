@@ -2,7 +2,7 @@
 
 The node that ran the containers last lists the owners, and Syncthing copies that list with the snapshots.
 The others give their files these owners. Syncthing's own `syncOwnership` would take each new ctime of a folder for a
-change, and so undo the deletion of folders.
+change, and so undo the deletion of folders. Its `copyOwnershipFromParent` would also change files that are there.
 """
 
 import json
@@ -63,7 +63,7 @@ class Owners:
             # The nodes were apart. The files of the running containers count.
             self._lead()
         elif is_own:
-            self._list, self._is_leading = OwnerList(self._folder, {}), True
+            self._list, self._is_leading = OwnerList(self._folder, newest[1]), True
             self._list.read_all()
         else:
             self._list, self._is_leading = OwnerList(self._folder, newest[1]), False

@@ -13,6 +13,7 @@ from relais_files.checkpoint import checkpoints_folder
 from relais_files.disk import make_folders
 from relais_files.examine import examine, remove_empty_suspects
 from relais_files.offline import MISSING_MARKER, read_indexes, serve_command
+from relais_files.owner_list import FETCHED
 from relais_files.record import FolderRecord, read_records, write_held, write_records
 from relais_files.settings import Folder, Settings
 
@@ -43,6 +44,8 @@ def start_syncthing(settings: Settings, boot: Boot) -> None:
         command.append(_whole_index_option())
         _catch_up_in_background(settings, records, folders)
     examining.unlink()
+    if "RELAIS_OWNER" in os.environ:
+        os.setgid(FETCHED)
     os.execvp(command[0], command)
 
 
