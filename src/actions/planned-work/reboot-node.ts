@@ -5,6 +5,7 @@ import { fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
 import { observeStatus } from '../../work/status/observe-status.ts';
+import { clusterView } from '../../work/status/queries/cluster-view.ts';
 import type { ActionContext } from '../action-context.ts';
 import { inTime } from './downtime.ts';
 import { hostOf, type WorkContext } from './work-step.ts';
@@ -48,10 +49,23 @@ export const rebootMachine = (
 export const awaitMember = (node: string, on: WorkContext, context: ActionContext): Promise<void> =>
   runStep(on.report, { id: 'join', title: `wait until ${node} is back in the cluster` }, () =>
     until(longestJoinMs, context.signal, notBack(node, 'runs, but has not rejoined the cluster'), async () => {
+      if (!(await seesItself(hostOf(on, node), context.signal))) return false;
       const { nodes } = await observeStatus(on.config, on.hosts, { signal: context.signal });
       return nodes.some(({ name, state }) => name === node && (state === 'online' || state === 'standby'));
     }),
   );
+
+/** One query. A whole status would take the processors from the node that starts. */
+const seesItself = async (host: Host, signal: AbortSignal): Promise<boolean> => {
+  try {
+    const limit = AbortSignal.any([signal, AbortSignal.timeout(15_000)]);
+    const view = clusterView.read(await host.run(clusterView.ask, { signal: limit }));
+    return view?.nodes.some(({ name, flags }) => name === host.name && flags.has('online')) === true;
+  } catch (error) {
+    ignoreLoss(error);
+    return false;
+  }
+};
 
 const notBack = (node: string, what: string) =>
   fault('work/not-back', {

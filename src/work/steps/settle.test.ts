@@ -133,6 +133,31 @@ const settledWith = async (status: number, site: Partial<SiteConfig> = {}) => {
   return { diagnostic, seconds: (performance.now() - began) / 1000 };
 };
 
+it('asks mostly Pacemaker while that works, and ends soon after it', async () => {
+  const config = recordedConfig();
+  const asked = 'crm_simulate --live-check --simulate --output-as=xml';
+  const began = performance.now();
+  const starting = `<rsc_action resource="web-ip" op="start" node="lan-master"/>`;
+  const pacemaker = {
+    asked,
+    get stdout() {
+      return simulated(performance.now() - began < 20_000 ? starting : '');
+    },
+  };
+  const looksAtMs = new Set<number>();
+  const context = {
+    ...{ config, signal: new AbortController().signal, onLine: () => {}, onNotice: () => {} },
+    hosts: new Map(Object.entries(healthy).map(([name, all]) => [name, recordedHost(name, [...all, pacemaker])])),
+    askPage: async (): Promise<PageAnswer> => {
+      looksAtMs.add(performance.now());
+      await new Promise((resolve) => setTimeout(resolve, 2000));
+      return { ...page(200), node: 'lan-master' } as PageAnswer;
+    },
+  } as unknown as StepContext;
+  expect(await settle({ ...settling, origin: config.place }, { kind: 'settle' }, context)).toBeUndefined();
+  expect([looksAtMs.size, performance.now() - began]).toEqual([3, 22_000]);
+});
+
 it('ends soon where a PHP page is an error that stays, and says which', async () => {
   const { seconds, diagnostic } = await settledWith(500);
   expect(seconds).toBeLessThan(6);

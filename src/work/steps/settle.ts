@@ -123,8 +123,15 @@ export const settle = async (
     }
     const tookMs = performance.now() - lookedAt;
     lookMs = nextLookMs(lookMs, tookMs);
-    await pause(tookMs);
+    await (look.pending.idle === 'no' ? whilePacemakerWorks(context, tookMs) : pause(tookMs));
   }
+};
+
+/** Until the next look, it asks only Pacemaker: a look at a large site needs seconds of the processors that start it. */
+const whilePacemakerWorks = async (context: StepContext, lookTookMs: number): Promise<void> => {
+  const untilMs = performance.now() + Math.min(4 * lookTookMs, longestLookMs / 2);
+  do await pause(lookTookMs / 4);
+  while (performance.now() < untilMs && !context.signal.aborted && (await underWay(context)).idle === 'no');
 };
 
 /** @param limitMs for the login to each host, and for its answer */
