@@ -7,7 +7,7 @@ shift
 
 # Everything with a unit stops first: a timer would start again what is taken away.
 systemctl list-units --all --plain --no-legend 'relais-*' | awk '{ print $1 }' | xargs -r systemctl stop 2>/dev/null
-rm -rf /etc/systemd/system/relais-* /etc/systemd/system/*.wants/relais-*
+for file in /etc/systemd/system/relais-* /etc/systemd/system/*.wants/relais-*; do [ -d "$file" ] || rm -f "$file"; done
 for file in /etc/systemd/system/*.d/relais*.conf; do
   [ -e "$file" ] || continue
   rm -f "$file"
