@@ -29,7 +29,6 @@ export const hostSeconds: Readonly<Record<string, number>> = {
   'test/real/upgrade-relais.real.test.ts': 320,
   'src/subjects/uploads/uploads.real.test.ts': 313,
   'test/real/wordpress-taken-over.real.test.ts': 312,
-  'test/real/interrupted-apply.real.test.ts': 311,
   'test/real/twin/own-address.real.test.ts': 303,
   'test/real/examples.real.test.ts': 302,
   'test/real/quorum-device.real.test.ts': 291,

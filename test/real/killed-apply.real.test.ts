@@ -49,6 +49,22 @@ const willing = ['--yes', '--allow', 'stop:other.test', '--allow', 'stop:dummy']
 const started = (title: string) => (stdout: string) =>
   stdout.split('\n').some((line) => line.includes('"kind":"started"') && line.includes(title));
 
+/** The event that a tool has printed a line. */
+const printed = (words: string) => (stdout: string) =>
+  stdout.split('\n').some((line) => line.includes('"kind":"line"') && line.includes(words));
+
+/** Each run continues where the one before it was cut off. */
+const interruptions = [
+  { where: 'while dpkg unpacks', when: printed('Unpacking'), signal: 'SIGINT', says: 'still being installed' },
+  { where: 'while it waits for that installation', when: printed('under way'), signal: 'SIGKILL', says: '' },
+  {
+    where: 'when its packages are installed',
+    when: started('let Pacemaker check the CIB'),
+    signal: 'SIGKILL',
+    says: '',
+  },
+] as const;
+
 describe.skipIf(impossible !== undefined).each(releases)('an apply cut off on Debian %s', (debian) => {
   const { lab } = labForTests({ name: `killed-${debian}`, debian, nodes: ['one', 'two'] });
   let project: Project;
@@ -98,10 +114,10 @@ describe.skipIf(impossible !== undefined).each(releases)('an apply cut off on De
     rmSync(project.folder, { recursive: true });
   });
 
-  it('can be cut off when its packages are installed', async () => {
-    const when = started('let Pacemaker check the CIB');
-    const ended = await runRelais(project.folder, ['apply', '--output', 'ndjson'], { when, signal: 'SIGKILL' });
-    expect(ended.exitCode, `${ended.stdout}\n${ended.stderr}`).toBe(137);
+  it.each(interruptions)('can be cut off $where', async ({ when, signal, says }) => {
+    const ended = await runRelais(project.folder, ['apply', '--output', 'ndjson'], { when, signal });
+    expect(ended.exitCode, `${ended.stdout}\n${ended.stderr}`).toBe(signal === 'SIGKILL' ? 137 : 130);
+    expect(ended.stderr).toContain(says);
   });
 
   it('ends well when it is run again', async () => {
