@@ -13,11 +13,11 @@ export interface Site {
   /** The probes of each address for visitors. The first service is called `web`. */
   readonly services: readonly (readonly Probe[])[];
   readonly work: readonly WorkProbe[];
-  /** The admin's folder, by file name. The version `broken` gives no page. */
+  /** The admin's folder, by file name. The version `broken` gives no page, and in `half` the worker fails. */
   readonly files: (network: Network, version: Version) => Readonly<Record<string, string>>;
 }
 
-export type Version = '1' | '2' | 'broken';
+export type Version = '1' | '2' | 'broken' | 'half';
 
 export const nodes = ['web1', 'web2'] as const;
 

@@ -1,20 +1,20 @@
 /** Faults from which the cluster recovers without the admin. */
-import { expect, vi } from 'vitest';
-import { patiently } from '../../real/admin.ts';
+import { expect } from 'vitest';
+import { lookUntil } from '../look-until.ts';
 import { limitMs, type Scene } from '../scene.ts';
 import type { StoryEvent } from '../story.ts';
 
 /** The other node takes over, and `status` names the lost one. */
 export const untilTakenOver = async (scene: Scene, lost: string): Promise<void> => {
   await scene.untilStored(3);
-  await vi.waitFor(async () => {
+  await lookUntil(async () => {
     const { verdict, headline, nodes, services } = await scene.admin.status();
     for (const { holders } of services) expect(holders).toEqual(scene.nodes.filter((node) => node !== lost));
     const missing = nodes.filter(({ state }) => state !== 'online').map(({ name }) => name);
     // The cluster switches a node on again after it has fenced it, and it may be back by now.
     if (scene.lab.bmcs?.length && missing.length === 0) return;
     expect([verdict, missing], headline).toEqual(['yellow', [lost]]);
-  }, patiently(limitMs));
+  }, limitMs);
 };
 
 export const powerCut: StoryEvent = {
@@ -43,18 +43,15 @@ export const cutLink: StoryEvent = {
  * as `status` says. The probes look only at the keys in use.
  */
 const deleteKeysSetAside = ({ admin }: Scene, node: string): Promise<void> =>
-  vi.waitFor(
-    async () => {
-      const { verdict, headline, findings } = await admin.status();
-      const kept = findings.find(
-        ({ code, host, severity }) => code === 'status/valkey-kept' && host === node && severity === 'warning',
-      );
-      const [deletion] = /rm -r \S+\/dump\.rdb\.kept-\S+$/.exec(kept?.remedy ?? '') ?? [];
-      if (deletion !== undefined) await admin.on(node, deletion);
-      expect(verdict, headline).toBe('green');
-    },
-    { timeout: limitMs, interval: 5000 },
-  );
+  lookUntil(async () => {
+    const { verdict, headline, findings } = await admin.status();
+    const kept = findings.find(
+      ({ code, host, severity }) => code === 'status/valkey-kept' && host === node && severity === 'warning',
+    );
+    const [deletion] = /rm -r \S+\/dump\.rdb\.kept-\S+$/.exec(kept?.remedy ?? '') ?? [];
+    if (deletion !== undefined) await admin.on(node, deletion);
+    expect(verdict, headline).toBe('green');
+  }, limitMs);
 
 export const allOff: StoryEvent = {
   name: 'all machines off',

@@ -1,10 +1,10 @@
 /** Losses after which the admin types one command of the manual. */
 import { copyFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { expect, vi } from 'vitest';
-import { patiently } from '../../real/admin.ts';
+import { expect } from 'vitest';
 import { runRelais } from '../../real/run-relais.ts';
 import { databaseName } from '../../support/probes/tables.ts';
+import { lookUntil } from '../look-until.ts';
 import { folderOf, limitMs, type Scene } from '../scene.ts';
 import type { StoryEvent } from '../story.ts';
 import { untilTakenOver } from './faults.ts';
@@ -50,13 +50,13 @@ export const machineReplaced: StoryEvent = {
 /** @returns the store, and a moment up to which `status` says that it has everything */
 const untilSaved = async ({ admin }: Scene): Promise<{ readonly store: string; readonly savedMs: number }> => {
   const fromMs = Date.now();
-  return await vi.waitFor(async () => {
+  return await lookUntil(async () => {
     const { store = '', whole } = (await admin.status()).offsite ?? {};
     const savedMs = Date.parse(whole?.at ?? '');
     expect(savedMs, 'the last complete backup').toBeGreaterThan(fromMs + 5000);
     // What visitors wrote in the last two seconds may not have reached the node that sends.
     return { store, savedMs: savedMs - 2000 };
-  }, patiently(limitMs));
+  }, limitMs);
 };
 
 /** Both nodes and the admin's folder are lost. The store and its password are all that is left. */

@@ -45,6 +45,19 @@ export const badDeploy: StoryEvent = {
   },
 };
 
+/** Unlike a broken page, this shows only when the nodes serve the new version. So the apply has to bring the former one back. */
+export const undoneDeploy: StoryEvent = {
+  name: 'undone deploy',
+  happen: async (scene) => {
+    writeVersion(scene, 'half');
+    await scene.unnoticed(async () => {
+      const { exitCode, stderr } = await scene.admin.run(...apply);
+      expect([exitCode, stderr]).toEqual([1, expect.stringContaining('this worker is broken')]);
+    });
+    writeVersion(scene, '1');
+  },
+};
+
 export const deploy: StoryEvent = {
   name: 'deploy',
   happen: async (scene) => {

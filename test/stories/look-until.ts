@@ -1,0 +1,18 @@
+import { setTimeout as pass } from 'node:timers/promises';
+
+/**
+ * Repeats a look until it does not throw. Unlike `vi.waitFor`, it pauses as long as the last look took: a status of a large site needs all processors for
+ * seconds, and the cluster that it waits for needs them, too.
+ */
+export const lookUntil = async <T>(look: () => Promise<T>, limitMs: number): Promise<T> => {
+  const endMs = Date.now() + limitMs;
+  for (;;) {
+    const beganMs = Date.now();
+    try {
+      return await look();
+    } catch (error) {
+      if (Date.now() > endMs) throw error;
+      await pass(Math.max(2000, Date.now() - beganMs));
+    }
+  }
+};
