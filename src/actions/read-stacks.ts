@@ -1,8 +1,10 @@
 /** Reads the compose files that a relais.yaml names. Their faults wait in each stack for the commands that need it: `status` does not. */
+import { isUtf8 } from 'node:buffer';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { addressesOf, type ClusterConfig, type ServerConfig, type ServiceConfig } from '../config/cluster-config.ts';
 import { portsOf, serversOf } from '../config/servers.ts';
+import { escapeBytes } from '../formats/bytes-as-text.ts';
 import {
   BadText,
   type Claimant,
@@ -24,14 +26,16 @@ const statOf = (file: string) => {
 };
 
 export const disk: Disk = {
-  textOf: (file) => {
+  textOf: (file, or) => {
     const stats = statOf(file);
     if (stats?.isFile() !== true) return undefined;
     if (stats.size > mostBytes) throw new BadText(`needs ${file}, which is larger than 1 MiB`);
     try {
-      return new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(file));
+      const bytes = readFileSync(file);
+      if (or === 'bytes' && !isUtf8(bytes)) return escapeBytes(bytes);
+      return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
     } catch {
-      throw new BadText(`needs ${file}, which can't be read as a text in UTF-8`);
+      throw new BadText(`needs ${file}, which can't be read${or === 'bytes' ? '' : ' as a text in UTF-8'}`);
     }
   },
   hasContent: (folder) => statOf(folder)?.isDirectory() === true && readdirSync(folder).length > 0,

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, vi } from 'vitest';
 import type { Lab } from '../../src/extras/lab/lab.ts';
+import { bytesOf } from '../../src/formats/bytes-as-text.ts';
 import { adminOf, patiently } from '../real/admin.ts';
 import type { Probe } from '../support/probes/probe.ts';
 import { startVisitors, type Visitors } from '../support/probes/visitors.ts';
@@ -11,6 +12,7 @@ import type { Outage, Report } from '../support/probes/work/judge-work.ts';
 import { listen } from '../support/probes/work/listener.ts';
 import { holdersOf } from '../support/probes/work/served.ts';
 import { type Look, siteName, type WatchedSite } from '../support/probes/work/work-probe.ts';
+import { lookUntil } from './look-until.ts';
 import { type Network, nodes, type Site, type Version } from './site.ts';
 
 /** These only end a wait for something that will not come. */
@@ -141,7 +143,7 @@ export class Scene implements WatchedSite {
   /** After each event: visitors are served, `status` is GREEN and true, `plan` is empty, and no probe misses anything. */
   async expectAllWell(): Promise<void> {
     await this.untilStored(1);
-    if (this.isCluster) await vi.waitFor(() => this.#expectGreen(), { timeout: limitMs, interval: 5000 });
+    if (this.isCluster) await lookUntil(() => this.#expectGreen(), limitMs);
     const checks = await Promise.allSettled([
       this.#expectAllData(),
       this.#expectAllWork(),
@@ -175,6 +177,6 @@ export class Scene implements WatchedSite {
 export const writeFiles = (folder: string, files: Readonly<Record<string, string>>): void => {
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
-    writeFileSync(path.join(folder, name), text);
+    writeFileSync(path.join(folder, name), bytesOf(text));
   }
 };

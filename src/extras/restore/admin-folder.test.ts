@@ -90,6 +90,7 @@ services: { web: { address: 192.0.2.20/24, compose: { file: ${file}, volumes: { 
     const { config } = readConfig(yaml('./app/compose.yaml'), path.join(folder, 'relais.yaml'));
     return { config: config!, stack: withStacks(config!, folder).services[0]?.server?.compose?.stack };
   };
+  const picture = Buffer.from('89504e470d0a1a0a00c3a9ff', 'hex');
   /** @returns what the backup has of a stack that reads this file */
   const burnt = (envFile: string) => {
     const old = path.join(top, 'old/shop');
@@ -103,6 +104,7 @@ secrets: { key: { file: ./keys/api } }
       'keys/api': 'key',
       'pages/a/index.html': 'shop',
     });
+    writeFileSync(path.join(old, 'app/pages/logo.png'), picture);
     const { stack } = stackIn(old);
     expect(stack?.diagnostics).toEqual([]);
     rmSync(path.join(top, 'old'), { recursive: true });
@@ -117,6 +119,7 @@ secrets: { key: { file: ./keys/api } }
     await writeOwnFiles(folder, config, texts, access);
     expect(stackIn(folder).stack?.definition.reveal()).toBe(definition);
     expect(statSync(path.join(folder, 'app/.env')).mode).toBe(0o100600);
+    expect(readFileSync(path.join(folder, 'app/pages/logo.png'))).toEqual(picture);
   });
 
   it('are not written outside of the folder, and the remedy for that works', async () => {

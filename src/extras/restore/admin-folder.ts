@@ -8,6 +8,7 @@ import type { Secret } from '../../command/secret.ts';
 import type { ClusterConfig, OffsiteConfig, PasswordConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
+import { bytesOf } from '../../formats/bytes-as-text.ts';
 import { inventoryOf } from '../../subjects/subject-list.ts';
 import type { Access } from './restore-program.ts';
 
@@ -40,7 +41,7 @@ export const writeOwnFiles = async (
   texts: Readonly<Record<string, string>>,
   access: Access,
 ): Promise<void> => {
-  for (const { file, text, mode } of ownFilesOf(config, texts)) await writeNew(folder, file, [text], mode);
+  for (const { file, text, mode } of ownFilesOf(config, texts)) await writeNew(folder, file, [bytesOf(text)], mode);
   for (const [source, value] of secretsOf(config.backups, access))
     if (source.kind === 'file') await writeNew(folder, source.path, [`${value.reveal().trim()}\n`], 0o600);
 };
@@ -76,7 +77,7 @@ export const findMissingFiles = async (
     );
   const outside = ownFilesOf(config, texts).filter(({ file }) => !isInside(folder, file) && !existsSync(file));
   const copyOf = (file: string): string => path.join(folder, 'restored', file);
-  for (const { file, text, mode } of outside) await writeNew(folder, copyOf(file), [text], mode);
+  for (const { file, text, mode } of outside) await writeNew(folder, copyOf(file), [bytesOf(text)], mode);
   return [
     ...lost,
     ...outside.map(({ file }) =>
@@ -149,7 +150,7 @@ export const isInside = (folder: string, file: string): boolean =>
 const writeNew = async (
   folder: string,
   file: string,
-  parts: Iterable<string> | AsyncIterable<Buffer>,
+  parts: Iterable<string | Buffer> | AsyncIterable<Buffer>,
   mode: number,
 ): Promise<boolean> => {
   if (!isInside(folder, file) || existsSync(file)) return false;

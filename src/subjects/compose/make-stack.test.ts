@@ -372,3 +372,18 @@ it('builds again after a change of what it builds from, and not where a backup h
   });
   expect(restored.builds.size).toBe(0);
 });
+
+it('copies files that are no texts, but no single one that a container may write, and not too many', () => {
+  const files = {
+    'a.db': '\udc89',
+    ...Object.fromEntries([1, 2, 3, 4, 5].map((n) => [`big/${n}`, '\udcff'.repeat(1e6)])),
+  };
+  const faultsWith = (volume: string, volumes: ComposeConfig['volumes'] = {}): string =>
+    stackOf(app(`volumes: ["${volume}"]`), { volumes }, files)
+      .diagnostics.map(({ message }) => message)
+      .join();
+  expect(faultsWith('./a.db:/a.db:ro')).toBe('');
+  expect(faultsWith('./a.db:/a.db')).toContain('add to volumes in relais.yaml: ./a.db: copy.');
+  expect(faultsWith('./a.db:/a.db', { './a.db': 'copy' })).toBe('');
+  expect(faultsWith('./big:/big', { './big': 'copy' })).toContain('/a/big/5. With it, the files that are no texts');
+});

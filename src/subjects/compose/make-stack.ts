@@ -146,13 +146,14 @@ const containerOf = (
 ): Container => {
   const { name, names, fields, pin, reference, environment, volumes } = service;
   const { wishes } = reading;
-  const secrets = [...filesOf('secrets', fields, reading), ...filesOf('configs', fields, reading)].map(
-    ([to, text], at): Mount => {
-      const from = path.join('secrets', `${name}-${at}`);
-      texts.set(from, text);
-      return { kind: 'file', from, to, isReadOnly: true };
-    },
-  );
+  const secrets = [
+    ...filesOf('secrets', fields, reading, 'bytes'),
+    ...filesOf('configs', fields, reading, 'bytes'),
+  ].map(([to, text], at): Mount => {
+    const from = path.join('secrets', `${name}-${at}`);
+    texts.set(from, text);
+    return { kind: 'file', from, to, isReadOnly: true };
+  });
   const needs = Object.entries(fieldsOf(fields.depends_on));
   const inMemory = listOf(fields.volumes)
     .map(fieldsOf)

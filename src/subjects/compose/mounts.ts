@@ -112,7 +112,7 @@ export interface Files {
 /** A file next to compose.yaml needs no answer: an apply copies it. @throws BadText */
 export const needsAnswer = (volume: Volume, { compose, disk }: Omit<Files, 'texts'>): boolean =>
   !isOfNode(volume) &&
-  !(volume.key.startsWith('.') && disk.textOf(path.resolve(compose.folder, volume.key)) !== undefined);
+  !(volume.key.startsWith('.') && disk.textOf(path.resolve(compose.folder, volume.key), 'bytes') !== undefined);
 
 export const folderOf = (key: string): string => key.replaceAll(/[^\w-]+/g, '-').replaceAll(/^-|-$/g, '') || 'top';
 
@@ -140,12 +140,18 @@ export const mountOf = (
         ...(below ? { below } : !isPath(key) && !staysEmpty && { isFilled: true }),
       },
     ];
-  const inside = disk.filesIn(source) ?? (disk.textOf(source) === undefined ? undefined : ['']);
+  const single = disk.textOf(source, 'bytes');
+  // It may be a database.
+  if (single?.isWellFormed() === false && !isReadOnly && answer !== 'copy')
+    throw new BadText(
+      `may write ${key}, but a single file is read-only on the nodes. If it only reads it, add to volumes in relais.yaml: ${key}: copy. Otherwise give it a folder`,
+    );
+  const inside = disk.filesIn(source) ?? (single === undefined ? undefined : ['']);
   if (!isPath(key) || inside === undefined || inside.length === 0 || inside.length > mostFiles)
     throw new BadText(
       `has the volume ${key}, which can't be “copy”: that is for a folder with 1 to ${mostFiles} files on this machine`,
     );
-  for (const file of inside) texts.set(path.join(from, file), disk.textOf(path.join(source, file)) ?? '');
+  for (const file of inside) texts.set(path.join(from, file), disk.textOf(path.join(source, file), 'bytes') ?? '');
   return [{ kind: 'file', from: path.join(from, below ?? ''), to, isReadOnly: true }];
 };
 
@@ -154,12 +160,13 @@ export const filesOf = (
   section: 'secrets' | 'configs',
   service: Fields,
   { compose, disk }: Omit<Files, 'texts'>,
+  or?: 'bytes',
 ): ReadonlyMap<string, string> =>
   new Map(
     listOf(service[section]).map((entry) => {
       const { source = entry, target = source } = fieldsOf(entry);
       const { file, environment, content } = fieldsOf(fieldsOf(compose.top[section])[scalar(source)]);
-      const inFile = file === undefined ? undefined : disk.textOf(path.resolve(compose.folder, scalar(file)));
+      const inFile = file === undefined ? undefined : disk.textOf(path.resolve(compose.folder, scalar(file)), or);
       const text = content === undefined ? (inFile ?? compose.lookUp(scalar(environment))) : scalar(content);
       if (text === undefined || /[:,]/.test(scalar(target)))
         throw new BadText(`needs ${scalar(source)} of ${section}, whose file or variable is not there`);

@@ -2,6 +2,14 @@
 import path from 'node:path';
 import { type Secret, secret } from '../../command/secret.ts';
 import type { Disk } from './disk.ts';
+import { BadText } from './variables.ts';
+
+/** As JSON, they take four times the room. */
+const mostBytes = 4 << 20;
+
+const largeFiles = 'put them into the image, or into a volume with “sync”';
+
+const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, each) => total + each, 0);
 
 /** The position of compose.yaml: see `Input`. */
 export const positionOf = (service: string): string => `${service}/compose`;
@@ -13,8 +21,11 @@ export const notingSources = (
   composeFile: string,
 ): { readonly disk: Disk; readonly sources: (more?: Readonly<Record<string, string>>) => Secret } => {
   const texts = new Map<string, string>();
-  const textOf = (file: string): string | undefined => {
-    const text = disk.textOf(file);
+  const others = new Map<string, number>();
+  const textOf: Disk['textOf'] = (file, or) => {
+    const text = disk.textOf(file, or);
+    if (text?.isWellFormed() === false && sum(others.set(file, text.length).values()) > mostBytes)
+      throw new BadText(`needs ${file}. With it, the files that are no texts have more than 4 MiB: ${largeFiles}`);
     const below = file === composeFile ? '' : `/${path.relative(path.dirname(composeFile), file)}`;
     if (text !== undefined) texts.set(`${positionOf(service)}${below}`, text);
     return text;

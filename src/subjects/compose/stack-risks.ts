@@ -78,7 +78,9 @@ const volumeRisks: Find = ({ programs }, reading) => {
       const [isFolder = true] = within(reading, name, () => needsAnswer(volume, reading));
       const [outer, folder] = [outerOf(volume, all), `${volumesFolder(stack)}/${folderOf(key)}`];
       if (!isFolder)
-        return isReadOnly || !key.startsWith('.') || disk.textOf(path.resolve(compose.folder, key))?.trim() !== ''
+        return isReadOnly ||
+          !key.startsWith('.') ||
+          disk.textOf(path.resolve(compose.folder, key), 'bytes')?.trim() !== ''
           ? []
           : risk(
               'compose/written-file',

@@ -1,4 +1,5 @@
 /** A small company: nginx with WordPress, a PHP site and two stacks, both databases, a third stack at an address of its own, and a BMC for each node. */
+import { escapeBytes } from '../../../src/formats/bytes-as-text.ts';
 import { logins } from '../../support/probes/logins.ts';
 import { stackPort, stackProbes, stackSite, uploadsAtPort } from '../../support/probes/stack.ts';
 import { databaseName, rowsIn } from '../../support/probes/tables.ts';
@@ -50,6 +51,9 @@ const compose = `${app(asRoot, 'settings:/settings')}    depends_on: [db, cache]
 volumes: { uploads: , settings: , db: }
 `;
 
+const picture = '89504e470d0a1a0a00c3a9ff';
+const checkPicture = `if (bin2hex(file_get_contents('/pages/logo.png')) != '${picture}') echo ' with a damaged picture';\n`;
+
 const volumes = 'uploads: sync, ./pages: copy, /etc/hostname: no';
 
 export const siteB: Site = {
@@ -90,7 +94,8 @@ services:
     'album.yaml': album,
     '.env': 'PASSWORD=of-a-story\n',
     ...pagesIn('pages', inStack),
-    'pages/index.php': pageOfVersion(version),
+    'pages/index.php': pageOfVersion(version) + checkPicture,
+    'pages/logo.png': escapeBytes(Buffer.from(picture, 'hex')),
     'pages/start.php': startAsRoot,
     ...pagesIn('members', ofMembers),
     ...minifluxFiles('reader'),

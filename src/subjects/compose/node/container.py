@@ -261,11 +261,16 @@ def folder_inside(top: str, below: str) -> str:
     return f"{top}/{below}"
 
 
-def has_own_init(config: dict, options: list[str], command: list[str]) -> bool:
-    """`config` is that of the image. A script in front of s6-overlay shows only in the image's variables."""
+def first_words(config: dict, options: list[str], command: list[str]) -> list[str]:
+    """Returns the command line of its first process. `config` is that of the image."""
     given = [each.removeprefix("--entrypoint=") for each in options if each.startswith("--entrypoint=")]
     entry = json.loads(given[0] or "[]") if given else config.get("Entrypoint") or []
-    words = [*entry, *(command or ([] if given else config.get("Cmd") or []))]
+    return [*entry, *(command or ([] if given else config.get("Cmd") or []))]
+
+
+def has_own_init(config: dict, options: list[str], command: list[str]) -> bool:
+    """A script in front of s6-overlay shows only in the image's variables."""
+    words, given = first_words(config, options, command), any(each.startswith("--entrypoint=") for each in options)
     is_init = bool(words) and re.fullmatch(r"(/usr)?(/sbin|/lib/systemd)?/(init|systemd)", words[0]) is not None
     return is_init or not given and any(each.startswith("S6_") for each in config.get("Env") or [])
 

@@ -35,6 +35,27 @@ describe.skipIf(!hasPython)('a container', () => {
   });
 
   it.each([
+    ['its data folder', {}, 'is MongoDB, whose files in /data would be damaged'],
+    ['more options', { command: ['--auth'] }, 'is MongoDB'],
+    ['PGDATA', { command: ['postgres'], environment: { PGDATA: '/files/pg' } }, 'is PostgreSQL, whose files in /files'],
+    ['a client', { command: ['mongodump'] }, null],
+    ['only another folder', { mounts: [{ kind: 'copied', to: '/files', isReadOnly: false }] }, null],
+    ['a cache', { mounts: [{ kind: 'cache', to: '/data', isReadOnly: false }] }, null],
+  ])('is refused if its image is a database whose files are copied: %s', async (_, own, wanted) => {
+    const image = {
+      Entrypoint: ['docker-entrypoint.sh'],
+      Cmd: ['mongod'],
+      Env: ['A=b=c'],
+      Volumes: { '/data/db': {} },
+    };
+    const mounts = ['/files', '/data'].map((to) => ({ kind: 'copied', to, isReadOnly: false }));
+    const facts = { name: 'db', command: [], options: [], environment: {}, mounts, ...own };
+    expect(await attempt('check_server_files(*given)', [image, facts])).toEqual(
+      wanted && expect.stringContaining(wanted),
+    );
+  });
+
+  it.each([
     ['', '0:0'],
     ['node', '1000:100'],
     ['1000', '1000:100'],

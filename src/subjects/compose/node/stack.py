@@ -80,7 +80,7 @@ class Stack:
         self.make_network()
         for path, text in self.facts["files"].items():
             os.makedirs(os.path.dirname(f"{self.folder}/files/{path}"), exist_ok=True)
-            with open(f"{self.folder}/files/{path}", "w") as file:
+            with open(f"{self.folder}/files/{path}", "w", encoding="utf-8", errors="surrogateescape") as file:
                 file.write(text)
             os.chmod(file.name, 0o755 if text.startswith("#!") else 0o644)
         self.await_owners(20)

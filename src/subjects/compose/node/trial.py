@@ -174,9 +174,10 @@ def watch_trial(stack, tried):
 
 
 def check_image(container):
-    """Finds what only the image says: folders with data, and its user."""
+    """Finds what only the image says: folders with data, its user, and whether it is a database server."""
     facts, name = container.facts, container.name
     (image,) = json.loads(run("podman", "image", "inspect", facts["pin"]))
+    check_server_files(image["Config"], facts)
     kept = [each["to"] for each in facts["mounts"]]
     kept += [each.split("=")[1].split(":")[0] for each in facts["options"] if each.startswith("--tmpfs=")]
     lost = sorted(
@@ -192,6 +193,26 @@ def check_image(container):
     is_settled = container.asked_user() or container.stack.facts.get("keepsOwners")
     if facts.get("writes") and not is_settled and user.isdigit() and int(user) not in (0, owner):
         raise Failed(f"The image of {name} runs as {user}. Write under compose: writes-as: {{ {name}: {user} }}")
+
+
+DATABASE_SERVERS = {"postgres": "PostgreSQL", "mariadbd": "MariaDB", "mysqld": "MySQL", "mongod": "MongoDB"}
+
+
+def check_server_files(config: dict, facts: dict) -> None:
+    """The files of a server are copied one by one while it writes them, so the copy would be damaged."""
+    command = facts["command"]
+    # Official images start their server if they get only options.
+    words = first_words(config, facts["options"], [] if command and command[0].startswith("-") else command)
+    server = next((DATABASE_SERVERS[each] for each in map(os.path.basename, words[:2]) if each in DATABASE_SERVERS), "")
+    variables = {**dict(each.partition("=")[::2] for each in config.get("Env") or []), **facts["environment"]}
+    data = [f"{os.path.normpath(each)}/" for each in (*(config.get("Volumes") or {}), variables.get("PGDATA")) if each]
+    for mount in (each for each in facts["mounts"] if server and each["kind"] == "copied" and not each["isReadOnly"]):
+        if any(each.startswith(f"{mount['to']}/") for each in data):
+            raise Failed(
+                f"The image of {facts['name']} is {server}, whose files in {mount['to']} would be damaged on the other "
+                "node. For PostgreSQL and MariaDB, write their official image in compose.yaml: relais replaces it. "
+                "If a takeover may empty this database, set its volume to no."
+            )
 
 
 # ---- For relais restart ----
