@@ -90,13 +90,14 @@ sub reload_php {
     my ($version) = @_;
     my ($master) = qx(systemctl show --property=MainPID --value php$version-fpm.service) =~ /^([1-9]\d*)/ or return;
     return if !accepts_settings($version);
-    await_short_requests(php_settings($version));
+    my $settings = php_settings($version);
+    await_short_requests($settings);
     # It continues the master when its input ends, also if this program is killed.
     open my $guard, '|-', qw(setsid sh -c), 'read -r _; kill -USR2 "$0"; kill -CONT "$0"', $master or die "sh: $!\n";
     kill 'STOP', $master;
     await(1, sub { state_of($master) eq 'T' });
     my @workers = workers_of($master);
-    kill 'QUIT', @workers;
+    end_workers($settings, @workers);
     await($finish_seconds, sub { !grep { state_of($_) !~ /^Z?$/ } @workers });
     close $guard;
     my %is_old = map { $_ => 1 } @workers;
@@ -105,18 +106,39 @@ sub reload_php {
     return;
 }
 
+# After SIGQUIT, a worker closes a connection before the web server has sent all of its request, and the visitor gets
+# an error. So each gets the signal between two requests.
+sub end_workers {
+    my ($settings, @left) = @_;
+    my $ends = sub {
+        my ($worker) = @_;
+        kill 'STOP', $worker;
+        await(1, sub { state_of($worker) =~ /^[TZ]?$/ });
+        my %is_request = map { $_ => 1 } requests($settings);
+        my $is_busy = grep { (readlink($_) // '') =~ /^socket:\[(\d+)/ && $is_request{$1} } glob "/proc/$worker/fd/*";
+        kill 'QUIT', $worker if !$is_busy;
+        kill 'CONT', $worker;
+        return !$is_busy;
+    };
+    await(2, sub { !(@left = grep { !$ends->($_) } @left) });
+    kill 'QUIT', @left;
+    return;
+}
+
+# Returns the inodes of their sockets. proc_net(5): the state 03 is "connected", and the inode 0 is not accepted yet.
+sub requests {
+    my ($settings) = @_;
+    my %is_pool = map { ($_->{listen} // '') => 1 } values %$settings;
+    return map { / 03 +([1-9]\d*) (\S+)$/ && $is_pool{$2} ? $1 : () } split /\n/, text_of('/proc/net/unix');
+}
+
 # All visitors would wait for a long request, so the reload waits for a moment without one.
 sub await_short_requests {
     my ($settings) = @_;
-    my %is_pool = map { ($_->{listen} // '') => 1 } values %$settings;
-    # proc_net(5): the state 03 is "connected", and the inode 0 is not accepted yet.
-    my $requests = sub {
-        return map { / 03 +([1-9]\d*) (\S+)$/ && $is_pool{$2} ? $1 : () } split /\n/, text_of('/proc/net/unix');
-    };
     for (1 .. 60) {
-        my %before = map { $_ => 1 } $requests->() or return;
+        my %before = map { $_ => 1 } requests($settings) or return;
         select undef, undef, undef, 1;
-        return if !grep { $before{$_} } $requests->();
+        return if !grep { $before{$_} } requests($settings);
     }
     return;
 }
