@@ -4,17 +4,7 @@ import { blockedQueue, lock, rush } from './events/busy.ts';
 import { allOff, cutLink, powerCut } from './events/faults.ts';
 import { firstApplyOfA } from './events/first-apply.ts';
 import { droppedTable, fire, machineReplaced } from './events/losses.ts';
-import {
-  badDeploy,
-  deploy,
-  leave,
-  minuteAlone,
-  move,
-  reboot,
-  rebootAlone,
-  rollback,
-  undoneDeploy,
-} from './events/planned.ts';
+import { badDeploy, deploy, leave, minuteAlone, move, reboot, rebootAlone, rollback } from './events/planned.ts';
 import { siteA } from './sites/site-a.ts';
 import { tell } from './story.ts';
 
@@ -29,7 +19,6 @@ tell(siteA, [
   cutLink,
   allOff,
   badDeploy,
-  undoneDeploy,
   deploy,
   rollback,
   droppedTable,

@@ -5,7 +5,7 @@ import { allOff, cutLink, powerCut } from './events/faults.ts';
 import { firstApplyOfB } from './events/first-apply.ts';
 import { droppedTable, fire, machineReplaced } from './events/losses.ts';
 import { newKeys } from './events/new-keys.ts';
-import { badDeploy, deploy, leave, move, reboot, rebootAlone, rollback } from './events/planned.ts';
+import { badDeploy, deploy, leave, move, reboot, rebootAlone, rollback, undoneDeploy } from './events/planned.ts';
 import { siteB } from './sites/site-b.ts';
 import { tell } from './story.ts';
 
@@ -20,6 +20,7 @@ tell(siteB, [
   cutLink,
   allOff,
   badDeploy,
+  undoneDeploy,
   deploy,
   rollback,
   newKeys,

@@ -13,7 +13,7 @@ export interface Site {
   /** The probes of each address for visitors. The first service is called `web`. */
   readonly services: readonly (readonly Probe[])[];
   readonly work: readonly WorkProbe[];
-  /** The admin's folder, by file name. The version `broken` gives no page, and in `half` the worker fails. */
+  /** The admin's folder, by file name. The version `broken` gives no page, and `half` adds a worker that fails. */
   readonly files: (network: Network, version: Version) => Readonly<Record<string, string>>;
 }
 

@@ -45,7 +45,7 @@ export const badDeploy: StoryEvent = {
   },
 };
 
-/** Unlike a broken page, this shows only when the nodes serve the new version. So the apply has to bring the former one back. */
+/** Unlike a broken page, this shows only when the new containers run. So the apply has to start the former ones again. */
 export const undoneDeploy: StoryEvent = {
   name: 'undone deploy',
   happen: async (scene) => {

@@ -54,6 +54,8 @@ volumes: { uploads: , settings: , db: }
 const picture = '89504e470d0a1a0a00c3a9ff';
 const checkPicture = `if (bin2hex(file_get_contents('/pages/logo.png')) != '${picture}') echo ' with a damaged picture';\n`;
 
+const brokenWorker = `\n    workers: { queue: { run: "echo this worker is broken >&2; exit 1", site: ${siteName} } }`;
+
 const volumes = 'uploads: sync, ./pages: copy, /etc/hostname: no';
 
 export const siteB: Site = {
@@ -77,7 +79,7 @@ services:
     address: ${addresses[0]}/24
     tls: { issuer: own, redirect: no }
     database: [postgresql, { engine: mariadb, names: [${databaseName}] }]
-    valkey: yes
+    valkey: yes${version === 'half' ? brokenWorker : ''}
     nginx:
       packages: [php-mysql]
       sites:

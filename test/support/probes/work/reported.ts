@@ -45,9 +45,7 @@ MAILTO=root
 
 /** A program for sh that reports its version every second. */
 export const reportingWorker = (gateway: string, version: string): string =>
-  version === 'half'
-    ? 'echo this worker is broken >&2; exit 1\n'
-    : `while sleep 1; do ${reportLine(gateway, 'worker', version)}; done\n`;
+  `while sleep 1; do ${reportLine(gateway, 'worker', version)}; done\n`;
 
 export const worker: WorkProbe = {
   name: 'worker',
