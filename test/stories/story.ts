@@ -16,7 +16,7 @@ import { networkOf, type Site } from './site.ts';
 
 export interface StoryEvent {
   readonly name: string;
-  /** With its checks, on a slow day. CI begins it only if so much time is left. Default: 150. */
+  /** With its checks, on a slow day. CI begins it only if so much time is left. Default: 210. */
   readonly longestS?: number;
   readonly happen: (scene: Scene) => Promise<void>;
 }
@@ -25,6 +25,11 @@ const { RELAIS_STORY_FROM: from, RELAIS_STORY_UNTIL: until, RELAIS_STORY_KEEP: k
 
 /** In seconds since 1970. */
 const endsAtS = Number(process.env.RELAIS_STORY_ENDS_AT ?? Number.POSITIVE_INFINITY);
+
+const isTooLateFor = ({ longestS = 210 }: StoryEvent): boolean => Date.now() / 1000 + longestS > endsAtS;
+
+const notTried = ({ name }: StoryEvent): string =>
+  `${name}: NOT TRIED, nor the later events, because CI has no time left.`;
 
 const impossible = await realHostsImpossible();
 
@@ -46,6 +51,9 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
     };
 
     beforeAll(async () => {
+      // A lab takes a minute or two to start.
+      const [first] = events;
+      if (first !== undefined && isTooLateFor(first)) return void say(notTried(first));
       if (!from) await takeDown();
       scene = from ? await joinScene(site) : await raiseScene(site);
       await scene.listen();
@@ -61,8 +69,8 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
       if (scene === undefined || stoppedAt !== undefined) return skip(`the story has stopped at "${stoppedAt}"`);
       const fromMs = Date.now();
       stoppedAt = event.name;
-      if (fromMs / 1000 + (event.longestS ?? 150) > endsAtS) {
-        say(`${event.name}: NOT TRIED, nor the later events, because CI has no time left.`);
+      if (isTooLateFor(event)) {
+        say(notTried(event));
         return skip('CI has no time left');
       }
       try {
