@@ -33,30 +33,22 @@ export const reboot: StoryEvent = {
   },
 };
 
-export const badDeploy: StoryEvent = {
-  name: 'bad deploy',
+const failingDeploy = (name: string, version: Version, error: string): StoryEvent => ({
+  name,
   happen: async (scene) => {
-    writeVersion(scene, 'broken');
+    writeVersion(scene, version);
     await scene.unnoticed(async () => {
       const { exitCode, stderr } = await scene.admin.run(...apply);
-      expect([exitCode, stderr]).toEqual([1, expect.stringContaining('this version is broken')]);
+      expect([exitCode, stderr]).toEqual([1, expect.stringContaining(error)]);
     });
     writeVersion(scene, '1');
   },
-};
+});
+
+export const badDeploy = failingDeploy('bad deploy', 'broken', 'this version is broken');
 
 /** Unlike a broken page, this shows only when the new containers run. So the apply has to start the former ones again. */
-export const undoneDeploy: StoryEvent = {
-  name: 'undone deploy',
-  happen: async (scene) => {
-    writeVersion(scene, 'half');
-    await scene.unnoticed(async () => {
-      const { exitCode, stderr } = await scene.admin.run(...apply);
-      expect([exitCode, stderr]).toEqual([1, expect.stringContaining('this worker is broken')]);
-    });
-    writeVersion(scene, '1');
-  },
-};
+export const undoneDeploy = failingDeploy('undone deploy', 'half', 'this worker is broken');
 
 export const deploy: StoryEvent = {
   name: 'deploy',
