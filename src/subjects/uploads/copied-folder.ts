@@ -45,15 +45,7 @@ export const addressesOf = ({ address, links }: Pick<NodeConfig, 'address' | 'li
   ...new Set([address, ...links]),
 ];
 
-const firstPort = 22_000;
-
-/** One process copies all folders of a user. Its port depends on the first of them, so that all nodes use the same one. */
-export const portOf = (all: readonly CopiedFolder[], ofUser: readonly Pick<CopiedFolder, 'path'>[]): number =>
-  firstPort +
-  Math.max(
-    all.findIndex(({ path }) => ofUser.some((own) => own.path === path)),
-    0,
-  );
+export const firstPort = 22_000;
 
 /** In the form of a firewall opening. */
 export const copyPorts = (folders: readonly CopiedFolder[]): string =>

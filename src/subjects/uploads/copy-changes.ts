@@ -6,13 +6,14 @@ import type { Element } from '../../plan/element.ts';
 import type { Change } from '../../plan/element-kind.ts';
 import type { Step } from '../../plan/step.ts';
 import { configurationXml, readConfigurationXml } from './configuration-xml.ts';
-import { configurationFile, copyUnit, portOf } from './copied-folder.ts';
+import { configurationFile, copyUnit } from './copied-folder.ts';
 import type { CopiedFolder, CopiedFoldersElement } from './copied-folders-element.ts';
 import { copiedFoldersKind, foldersSeenIn } from './copied-folders-kind.ts';
 import { foldersByUser, type SeenByNode } from './folder-owner.ts';
 import type { FoldersSeen } from './folders-seen.ts';
 import { handOverProgram } from './hand-over.ts';
 import { rsyncChanges } from './leave-rsync.ts';
+import { portOf } from './user-ports.ts';
 
 type Nodes = ReadonlyMap<string, ReadonlyMap<string, Element>>;
 
@@ -134,7 +135,7 @@ const userChange = (
   const there = seen.get(node) ?? nothingSeen;
   const copy = there.copies.get(user);
   const deviceIds = deviceIdsOf(user, element, seen);
-  const text = configurationXml({ user, node, port: portOf(element.folders, folders), folders, peers, deviceIds });
+  const text = configurationXml({ user, node, port: portOf(user, element.folders, seen), folders, peers, deviceIds });
   const tasks = folders.flatMap((folder) => taskFor(folder.path, user, node, seen));
   const isWritten = copy?.configuration === text;
   if (isWritten && copy.runningUnit === element.unit && copy.isEnabled && tasks.length === 0) return [];

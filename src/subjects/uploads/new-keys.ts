@@ -7,18 +7,24 @@ import { programText } from '../../command/program-text.ts';
 import type { Step } from '../../plan/step.ts';
 import type { NewKeys } from '../lifecycle.ts';
 import { configurationXml } from './configuration-xml.ts';
-import { portOf, stateFolder } from './copied-folder.ts';
+import { stateFolder } from './copied-folder.ts';
 import type { CopiedFolder, CopiedFoldersElement } from './copied-folders-element.ts';
 import { configureStep, copiesIn, startStep, unknownId } from './copy-changes.ts';
-import { foldersByUser } from './folder-owner.ts';
+import { foldersByUser, type SeenByNode } from './folder-owner.ts';
+import { portOf } from './user-ports.ts';
 
 const makeKey = programText(import.meta.url, './new-key.sh');
 
-const stepsOf = (element: CopiedFoldersElement, user: string, folders: readonly CopiedFolder[]): readonly Step[] => {
+const stepsOf = (
+  element: CopiedFoldersElement,
+  user: string,
+  folders: readonly CopiedFolder[],
+  seen: SeenByNode,
+): readonly Step[] => {
   const { node, origin, peers } = element;
   const about = { node, origin };
   const deviceIds = new Map(peers.map(({ name }) => [name, unknownId(name)]));
-  const text = configurationXml({ user, node, port: portOf(element.folders, folders), folders, peers, deviceIds });
+  const text = configurationXml({ user, node, port: portOf(user, element.folders, seen), folders, peers, deviceIds });
   const steps: readonly Step[] = [
     {
       ...about,
@@ -49,7 +55,7 @@ export const newKeys: NewKeys = {
     return [
       {
         difference: { node: 'cluster', change: 'change', title, origin: first.origin },
-        steps: wanted.flatMap((element) => byUser.flatMap(([user, folders]) => stepsOf(element, user, folders))),
+        steps: wanted.flatMap((element) => byUser.flatMap(([user, folders]) => stepsOf(element, user, folders, seen))),
       },
     ];
   },
