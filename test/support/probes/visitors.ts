@@ -229,7 +229,7 @@ const ask = ({ ip, site }: ProbedSite, { name, port, site: own }: Probe, query: 
 const check = async (
   { lab, nodes }: ProbedSite,
   probe: Probe,
-  { writes, reported }: Diary,
+  { writes, reported, unchanged }: Diary,
   { cuts, firstKey, patienceMs }: { cuts: readonly Cut[]; firstKey: number; patienceMs: number },
 ): Promise<Checked> => {
   const untilMs = Date.now();
@@ -255,6 +255,10 @@ const check = async (
     const problems = [...unread, ...describeDamages(probe.name, damages, cuts)];
     if (problems.length > 0 && !isLast) continue;
     for (const { key } of damages) reported.add(key);
+    // A visitor who changes a value that was rightly lost would count as a failure of a later event.
+    const present = new Set(read.flat().flatMap(([, items]) => items.map(({ key }) => key)));
+    const isGone = ({ key, acknowledged }: Write): boolean => (acknowledged?.atMs ?? 0) < untilMs && !present.has(key);
+    if (unread.length === 0) unchanged.splice(0, unchanged.length, ...unchanged.filter((one) => !isGone(one)));
     return { problems, lost };
   }
 };
