@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 
-const head = `import json, os, random, socket, tempfile
-from relais_visitors import sockets
+const head = `import json, os, random, socket, tempfile, time
+from relais_visitors import sockets, watches
 from relais_visitors.counts import Counts
 from relais_visitors.history import History
 from relais_visitors.logs import Log, read_line
@@ -173,7 +173,33 @@ it('counts the waiting requests as the kernel has them', () => {
     asked[0].recv(2)
     result = [sockets.unix_queue(f"{folder}/sock"), sockets.unix_queue("/none"), sockets.accept_queue((port,))]
     result.append(sockets.unanswered(port))`;
-  expect(python(trial)).toEqual([3, 0, 4, 4]);
+  expect(python(trial)).toEqual([3, 0, 4, [4, 0]]);
+});
+
+it.each([
+  ['wait for a stack that starts', 'held', 3600, 40, 0, false],
+  ['are in its waiting room', 'held', 3600, 40, 99, false],
+  ['are about to try again after its start', '', 10, 40, 0, false],
+  ["would take Apache's threads from its other sites", 'held', 10, 110, 0, true],
+  ['get no answer after its start', '', 10, 40, 99, true],
+  ['find a running program with a short backlog', '', 3600, 40, 0, true],
+])('refuses further visitors or not, after 10 s in which others %s', (_, mark, ageS, count, backlog, isFull) => {
+  const trial = `with tempfile.TemporaryDirectory() as folder:
+    program = socket.create_server(("127.0.0.1", 0), backlog=${backlog})
+    port = program.getsockname()[1]
+    watches.HELD = folder + "/{port}"
+    with open(f"{folder}/{port}", "w") as file:
+        file.write("${mark}")
+    os.utime(file.name, (0, time.time() - ${ageS}))
+    asked = [socket.socket() for _ in range(${count})]
+    for each in asked:
+        each.setblocking(False)
+        each.connect_ex(("127.0.0.1", port))
+    watch = watches.ProgramWatch({"name": str(port), "sites": ["a.test"], "page": f"http://127.0.0.1:{port}/"}, (1,))
+    for tick in range(40):
+        watch.look(100 + tick / 4)
+    result = watch.queue.is_full`;
+  expect(python(trial)).toBe(isFull);
 });
 
 it("names the script that holds PHP's workers, and nothing that a visitor sent", () => {

@@ -12,7 +12,7 @@ BURST_S = 1.0
 STOP_S, WAITING_IN_A_STOP = 5.0, 30
 # Debian's nginx has 768 connections in a process, and needs two for each request.
 MOST_WAITING = 350
-# A queue that stands still for longer may be this node's fault.
+# A queue that does not move for longer may be this node's fault.
 STILL_S = 30.0
 
 
@@ -54,9 +54,13 @@ class Queue:
         stood_s = self.stood_s(now)
         in_a_stop = max(WAITING_IN_A_STOP, LONGEST_WAIT_S * self.rate_before) if stood_s < STOP_S else 0
         most = min(MOST_WAITING, max(self.fewest, in_a_stop, LONGEST_WAIT_S * self.rate(now)))
-        self.is_full = stood_s >= BURST_S and waiting > most
-        if self.is_full:
-            self.full_at = now
+        self.is_full = False
+        if stood_s >= BURST_S and waiting > most:
+            self.refuse(now)
+
+    def refuse(self, now: float) -> None:
+        """Until the next look."""
+        self.is_full, self.full_at = True, now
 
     def stood_s(self, now: float) -> float:
         return 0 if self.stands_since is None else now - self.stands_since

@@ -10,7 +10,7 @@ ESTABLISHED, SYN_SENT, LISTEN = 1, 2, 10
 UDIAG_SHOW_NAME, UDIAG_SHOW_RQLEN, UNIX_DIAG_NAME, UNIX_DIAG_RQLEN = 0x1, 0x10, 0, 4
 INET_DIAG_INFO = 2
 # Positions in struct inet_diag_msg, and in struct tcp_info.
-OWN_PORT, READ_QUEUE, INET_HEAD = 4, 56, 72
+STATE, OWN_PORT, READ_QUEUE, INET_HEAD = 1, 4, 56, 72
 LAST_SENT, LAST_RECEIVED, BYTES_RECEIVED = 44, 52, 128
 
 
@@ -34,15 +34,15 @@ def accept_queue(ports: tuple[int, ...]) -> int:
     )
 
 
-def unanswered(port: int) -> int:
-    """Returns the connections to this TCP port on which this machine has spoken last."""
-    states: Counter[bool] = Counter()
+def unanswered(port: int) -> tuple[int, int]:
+    """Returns the connections to this TCP port on which this machine has spoken last, and those not made yet."""
+    states: Counter[int] = Counter()
     for message in tcp_sockets(1 << ESTABLISHED | 1 << SYN_SENT, port):
         info = attributes(message, INET_HEAD).get(INET_DIAG_INFO, b"")
         if len(info) >= BYTES_RECEIVED + 8:
             sent_ms, received_ms = (struct.unpack_from("=I", info, at)[0] for at in (LAST_SENT, LAST_RECEIVED))
-            states[struct.unpack_from("=Q", info, BYTES_RECEIVED)[0] == 0 or sent_ms < received_ms] += 1
-    return states[True]
+            states[message[STATE]] += struct.unpack_from("=Q", info, BYTES_RECEIVED)[0] == 0 or sent_ms < received_ms
+    return states[ESTABLISHED], states[SYN_SENT]
 
 
 def tcp_sockets(states: int, to_port: int) -> Iterator[bytes]:

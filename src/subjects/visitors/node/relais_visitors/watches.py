@@ -1,16 +1,23 @@
 """Watches the queue in front of one program: PHP, or a program behind `proxy:`."""
 
 import os
+import time
 from typing import TypedDict
 
 from relais_visitors import sockets
 from relais_visitors.logs import Request
 from relais_visitors.programs import Question, Workers, ask_page, ask_workers
-from relais_visitors.queues import BURST_S, Queue
+from relais_visitors.queues import BURST_S, MOST_WAITING, STOP_S, Queue
 
 PHP_SOCKET = "/run/php/php-fpm.sock"
 # A program is asked whether it is late when so many requests wait for it.
 SUSPECT = 10
+# A stack holds new connections to its port while its containers start. This file is empty when it has released them.
+HELD = "/run/relais-stacks/.held-{port}"
+# The kernel tries a held connection again after so many seconds at most.
+NEXT_TRY_S = 35
+# Debian's Apache has 150 threads, and its other sites need some.
+MOST_HELD_THREADS = 100
 
 
 class Settings(TypedDict):
@@ -77,19 +84,34 @@ class ProgramWatch(Watch):
         super().__init__(settings, front_ports)
         self.page = Question(lambda: ask_page(settings["page"], settings["sites"][0]))
         self.looked_at = float("-inf")
+        self.held = 0
 
     def answers(self, request: Request) -> bool:
         return request.kind != "files" and request.site in self.settings["sites"]
 
     def look(self, now: float) -> None:
         # The kernel goes through all connections for this, which takes a millisecond.
-        every_s = 0 if self.queue.stands_since else 0.25 if now - self.queue.answered_at < 5 else 2
+        every_s = 0 if self.queue.stands_since else 0.25 if self.held or now - self.queue.answered_at < 5 else 2
         if now - self.looked_at < every_s:
             return
         self.looked_at = now
-        waiting = sockets.unanswered(int(self.settings["name"]))
+        accepted, knocking = sockets.unanswered(int(self.settings["name"]))
+        # Those who wait for a start are no rush: a move or a new version would cost the requests of the others.
+        age_s = self.since_start_s() if accepted + knocking else NEXT_TRY_S
+        self.held = (accepted if age_s < STOP_S else 0) + (knocking if age_s < NEXT_TRY_S else 0)
+        waiting = accepted + knocking - self.held
         if waiting >= SUSPECT:
             self.page.repeat(now, 1)
         is_late = waiting >= SUSPECT and self.page.waited_s(now) >= BURST_S
         self.queue.look(now, waiting + (self.in_front() if is_late else 0), now - BURST_S if is_late else None)
         self.is_crowded = waiting >= SUSPECT and now - self.queue.answered_at < 5
+        if self.held > (MOST_HELD_THREADS if self.front_ports else MOST_WAITING):
+            self.queue.refuse(now)
+
+    def since_start_s(self) -> float:
+        """Returns 0 while a stack starts."""
+        try:
+            mark = os.stat(HELD.format(port=self.settings["name"]))
+        except OSError:
+            return float("inf")
+        return 0 if mark.st_size > 0 else abs(time.time() - mark.st_mtime)
