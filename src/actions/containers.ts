@@ -107,7 +107,7 @@ export const restartStack = async (
   return [];
 };
 
-const stackNamed = (config: ClusterConfig, named: string): Served | Diagnostic => {
+export const stackNamed = (config: ClusterConfig, named: string): Served | Diagnostic => {
   const all = config.services.flatMap((service) => stacksOfService(config, service));
   const siteOf = ({ name, server }: Served): string => server?.compose?.front?.site ?? name;
   return (

@@ -99,7 +99,7 @@ const withStack = (
   if (wishes === undefined) return server;
   const { front } = wishes;
   const site = service.server?.sites.find(({ stack }) => stack === name);
-  const page = site === undefined ? expect?.url : `${site.proxy}${site.expect?.path ?? '/'}`;
+  const page = front === undefined ? expect?.url : `http://127.0.0.1:${front.port}${site?.expect?.path ?? '/'}`;
   const stack = readStack(secrets, {
     ...{ name, wishes, place, shown: path.relative(cwd, wishes.file), page, opened: ports },
     ...{
@@ -124,6 +124,6 @@ const readStack = (secrets: readonly string[], asked: StackWishes): Stack => {
   let read: Stack | undefined;
   const buildFolder: Disk['buildFolder'] = (folder, ignored) => readBuildFolder(folder, ignored, secrets);
   const whole = (): Stack => (read ??= makeStack(asked, { ...disk, buildFolder }));
-  const parts = ['definition', 'sources', 'images', 'builds', 'diagnostics'] as const;
+  const parts = ['definition', 'sources', 'images', 'serviceOfPin', 'builds', 'diagnostics'] as const;
   return Object.defineProperties(quick, Object.fromEntries(parts.map((part) => [part, { get: () => whole()[part] }])));
 };

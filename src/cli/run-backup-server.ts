@@ -44,7 +44,7 @@ export const runBackupStart = async (destination: string, flags: StartFlags, cli
         faults.map((each) => withKey(each, wishes)),
         cliContext,
       );
-    cliContext.err(`${store.name} has everything, and gets each change within 20 seconds.
+    cliContext.err(`${store.name} has everything, and gets each change within 20 seconds${plan.hasDocker ? ', or some minutes for a database in Docker' : ''}.
   relais backup list --server ${destination}       the moments that can be restored
   relais restore --from ${store.name} root@NEW     after the loss of the server
   relais twin ${destination} root@SECOND           a second machine that takes over
@@ -116,7 +116,14 @@ const losesDatabase = (destination: string): Diagnostic =>
     remedy: `Start it, and run the same command again. If it is gone for good, first type: relais backup stop ${destination}`,
   });
 
-const planText = (name: string, { engines, folders, bytes }: BackupsPlan, { store, keepDays }: Wishes): string =>
+const planText = (
+  name: string,
+  { engines, folders, bytes, hasDocker }: BackupsPlan,
+  { store, keepDays }: Wishes,
+): string =>
   `${name} sends to ${store.name}, which keeps every moment of ${keepDays} days:
   ${printableLine([...folders.map((each) => each.path), '/etc'].join(', '), 2000)} (${sizeText(bytes)})
-${engines.map((engine) => `  ${engine.title} with its log${engine.name === 'mariadb' ? '. It restarts once for that, and its writes get slower: docs/backups.md' : ''}\n`).join('')}`;
+${engines.map((engine) => `  ${engine.title} with its log${engine.name === 'mariadb' ? '. It restarts once for that, and its writes get slower: docs/backups.md' : ''}\n`).join('')}${hasDocker ? ofDocker : ''}`;
+
+const ofDocker =
+  "  Docker's images, volumes and databases. A database is paused for a moment, at most once a minute: docs/backups.md\n";

@@ -9,7 +9,7 @@ import { backup } from './verbs/backup.ts';
 import { ca } from './verbs/ca.ts';
 import { check } from './verbs/check.ts';
 import { completion } from './verbs/completion.ts';
-import { exec, restart } from './verbs/containers.ts';
+import { adopt, exec, restart } from './verbs/containers.ts';
 import { convert } from './verbs/convert.ts';
 import { drill } from './verbs/drill.ts';
 import { files } from './verbs/files.ts';
@@ -40,6 +40,7 @@ export const verbs: readonly Verb[] = [
   init,
   importVerb,
   twin,
+  adopt,
   check,
   plan,
   apply,

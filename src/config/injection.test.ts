@@ -161,7 +161,15 @@ const files: readonly File[] = [
               expect: { path: '/', status: 200, text: 'Welcome' },
             },
             'old.test': { redirect: 'https://www.example.org' },
-            'stack.test': { compose: { file: './reader/compose.yaml', name: 'reader', port: 'app:8080' } },
+            'stack.test': {
+              compose: {
+                file: './reader/compose.yaml',
+                name: 'reader',
+                port: 'app:8080',
+                published: 8080,
+                replaces: 'reader',
+              },
+            },
             'own.test': { conf: './own.conf' },
             'notes.test': { program: 'dokuwiki' },
           },

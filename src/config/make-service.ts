@@ -163,7 +163,8 @@ export const makeServer = (
     sites: Object.entries(content.sites ?? {}).map(([serverName, written]) => {
       const site = makeSite(serverName, written, nodes, file, yaml.keyPlace([...at, kind, 'sites', serverName]));
       const stack = stacks.get(serverName);
-      return stack === undefined ? site : { ...site, proxy: stack.proxy, stack: stack.backend.name };
+      if (stack === undefined) return site;
+      return { ...site, proxy: site.conf === undefined ? stack.proxy : undefined, stack: stack.backend.name };
     }),
     packages: content.packages ?? [],
     modules: content.modules ?? [],

@@ -20,7 +20,7 @@ export interface SiteConfig {
   readonly drill?: DrillPage;
   /** The URL of a program on the node that answers instead. */
   readonly proxy?: string;
-  /** The name of the stack of containers that answers at `proxy`. Only the node with the address has them. */
+  /** The name of the stack of containers that answers at `proxy`, or behind `conf`. Only the node with the address has them. */
   readonly stack?: string;
   /** The URL to which visitors are redirected instead. */
   readonly redirect?: string;

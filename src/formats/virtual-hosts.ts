@@ -78,3 +78,22 @@ export const readVirtualHost = (server: 'apache' | 'nginx', text: string): Virtu
   if (url !== undefined) return { names, serves: { kind: 'program', url } };
   return { names, serves: folder === undefined ? { kind: 'nothing' } : { kind: 'folder', folder } };
 };
+
+interface ProgramPort {
+  readonly port: string;
+  /** From 1. */
+  readonly line: number;
+}
+
+/** Returns the ports of this machine to which nginx or Apache passes requests, each once. */
+export const programPorts = (text: string): readonly ProgramPort[] => {
+  const found = text.split('\n').flatMap((each, at) => {
+    const passes =
+      /^\s*[^#]*?\b(?:\w+_pass|server|ProxyPass(?:Match)?|BalancerMember|RewriteRule|SetHandler)\s(.*)$/i.exec(each);
+    return [...(passes?.[1] ?? '').matchAll(/(?:127\.0\.0\.1|localhost|\[::1\]):(\d+)/g)].map(([, port = '']) => ({
+      port,
+      line: at + 1,
+    }));
+  });
+  return [...Map.groupBy(found, ({ port }) => port).values()].flatMap(([first]) => first ?? []);
+};

@@ -3,6 +3,7 @@ import { text as askText, isCancel, select } from '@clack/prompts';
 import { faultsOfParts } from '../../config/new-file.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { whyKeepsAddress } from '../../extras/twin/exchange-address.ts';
+import { sortStacks } from '../../extras/twin/moved-stacks.ts';
 import type { Machines } from '../../extras/twin/open-machines.ts';
 import { databasesOf } from '../../extras/twin/twin-file.ts';
 import type { CliContext } from '../cli-context.ts';
@@ -94,9 +95,9 @@ export const askWishes = async (
   const addresses = way === 'present' ? { address: withPrefix(present), own: chosen } : { address: withPrefix(chosen) };
   if (arbiter !== undefined || !cliContext.interactive) return { ...addresses, arbiter };
   const why =
-    databasesOf(first.server).length === 0
+    databasesOf(first.server).length + sortStacks(first.server).moved.length === 0
       ? 'It decides which machine continues when the two lose their connection. Leave empty if there is none'
-      : 'The database needs its vote. Any small one will do, and it keeps no data';
+      : 'A database needs its vote. Any small one will do, and it keeps no data';
   const third = await ask(`Address of a third Debian machine. ${why}`, (given) =>
     given === '' ? undefined : problemOf(arbiterFaults(given)),
   );

@@ -15,7 +15,9 @@ import {
   ownLogin,
   tryOwnAddress,
 } from '../../extras/twin/exchange-address.ts';
+import { fetchStacks } from '../../extras/twin/fetch-stacks.ts';
 import { whyNotCopied } from '../../extras/twin/left-server.ts';
+import { sortStacks } from '../../extras/twin/moved-stacks.ts';
 import { findOnlyOnce } from '../../extras/twin/only-once.ts';
 import { type Machines, openMachines } from '../../extras/twin/open-machines.ts';
 import { isSettled, madeBy, type TwinFile, twinFile } from '../../extras/twin/twin-file.ts';
@@ -144,7 +146,9 @@ const newFile = async (
   }));
   const [running, ...others] = nodes;
   const findings = findOnlyOnce(first.server);
-  if (own === undefined || running === undefined) return twinFile(first.server, findings, { nodes, ...wishes });
+  const stacks = await fetchStacks(first, cliContext.signal);
+  if ('code' in stacks) return void stop([stacks], cliContext);
+  if (own === undefined || running === undefined) return twinFile(first.server, findings, { nodes, stacks, ...wishes });
   const { login, knownHosts } = await ownLogin(first, own, cliContext);
   const ssh = {
     user: running.ssh?.user,
@@ -153,6 +157,7 @@ const newFile = async (
   };
   const made = twinFile(first.server, findings, {
     ...wishes,
+    stacks,
     nodes: [{ ...running, address: own, ssh }, ...others],
     serviceAddress: 'its present one',
   });
@@ -196,9 +201,13 @@ const nextSteps = (
   const named = names.length === 0 ? 'your sites' : [...new Set(names)].slice(0, 5).join(', ');
   // The address that visitors use may point to the other machine.
   const compared = visitors === 'stay' ? [destinations[0]?.replace(/[^@]+$/, own), destinations[1]] : destinations;
+  const adoptions = sortStacks(first.server).moved.map(
+    ({ name }) =>
+      `\n     ${`relais adopt ${name}`.padEnd(29)} moves its data out of Docker; it says how long visitors will wait`,
+  );
   return `
 ${to} has a copy of ${from}. Next:
-  1. relais plan, relais apply     the two become a cluster; visitors keep using ${visitors === 'stay' ? address : own}
+  1. relais plan, relais apply     the two become a cluster; visitors keep using ${visitors === 'stay' ? address : own}${adoptions.join('')}
   2. relais twin --compare ${compared.join(' ')}
   3. relais drill stop-cluster     measures a failure
 ${

@@ -1,4 +1,4 @@
-/** `relais exec` and `relais restart`: daily work with the containers of a stack. */
+/** `relais exec`, `relais restart` and `relais adopt`: work with the containers of a stack. */
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { Verb } from '../verb.ts';
@@ -61,6 +61,44 @@ export const restart: Verb = (program, cliContext) => {
       if (faults.length > 0) return await fail(faults, cliContext);
       cliContext.err('They answer again.\n');
     });
+};
+
+export const adopt: Verb = (program, cliContext) => {
+  program
+    .command('adopt')
+    .summary('move a stack from Docker to the cluster, with its data')
+    .description(
+      'Copies the volumes and the database of a stack that Docker runs on a node, and tries them. Then it says how long visitors will wait, asks, and moves the stack.',
+    )
+    .argument('<site>', siteHelp)
+    .option('-y, --yes', 'do not ask before visitors wait')
+    .option('--file <file>', 'the relais.yaml', 'relais.yaml')
+    .action(async (named: string, { file, yes }: { readonly file: string; readonly yes?: true }) => {
+      const config = await (await import('../load-config.ts')).loadConfig(file, cliContext);
+      if (config === undefined) return;
+      const [{ actionContext }, { adoptStack }, { askYes }] = await Promise.all([
+        import('../prepare-plan.ts'),
+        import('../../actions/adopt.ts'),
+        import('../ask-yes.ts'),
+      ]);
+      const agrees = async (stack: string, pauseS: number): Promise<boolean> => {
+        const errors = pauseS > 45 ? ' After a minute they get an error.' : '';
+        cliContext.err(
+          `Visitors of ${stack} will wait for about ${pauseS} s, and for the stop of Docker's containers.${errors}\n`,
+        );
+        return yes ?? (cliContext.interactive && (await askYes('Move it now?', cliContext)));
+      };
+      const result = await adoptStack(config, { named, agrees }, actionContext(cliContext, 'auto'));
+      if (typeof result !== 'string') return await fail(result, cliContext);
+      cliContext.err(endings[result]);
+      if (result === 'declined') cliContext.exit(cliContext.signal.aborted ? 130 : 1);
+    });
+};
+
+const endings = {
+  adopted: "The cluster runs it now. Docker's containers are stopped, and its volumes stay as they were.\n",
+  unchanged: 'The cluster runs it already.\n',
+  declined: 'Docker serves as before. To move it without a question, add --yes.\n',
 };
 
 const fail = async (faults: readonly Diagnostic[], cliContext: CliContext): Promise<void> => {

@@ -52,7 +52,7 @@ rm -rf /etc/relais /usr/local/lib/relais /var/lib/relais-due /usr/lib/ocf/resour
 # Containers that run have their settings from this folder.
 for path in /run/relais-*; do [ "$role:$path" = kept:/run/relais-stacks ] || rm -rf "$path"; done
 rm -rf /var/lib/relais-offsite /var/lib/relais-offsite-sqlite /var/lib/relais-wal /var/cache/relais-offsite \
-  /var/lib/relais-images /var/lib/relais-images.new
+  /var/lib/relais-images /var/lib/relais-images.new /var/lib/relais-docker /var/lib/relais-docker-work
 nft list tables 2>/dev/null | awk '$3 ~ /^relais_/ { print "delete", $0 }' | nft -f - 2>/dev/null
 rmdir /srv/relais 2>/dev/null
 # Without it, `relais twin --undo` would take this machine for a copy that nobody needs.

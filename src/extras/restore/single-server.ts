@@ -5,6 +5,7 @@ import { type Diagnostic, fault, isFault, warning } from '../../diagnostic/diagn
 import { ofMachine } from '../../facts/setup/of-machine.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { StepFailed } from '../../progress/run-step.ts';
+import { dockerFolders, restoreDocker } from '../../subjects/docker.ts';
 import { siteFolder } from '../../subjects/offsite/node-files.ts';
 import { planBackups } from '../single-server/plan-backups.ts';
 import { runStart } from '../single-server/start-backups.ts';
@@ -60,8 +61,11 @@ export const bringServerBack = async (
   // The database may be in a folder of the files, which then leave it out.
   if (database !== null) await step('restore the database', order('database'));
   await step('restore the files', order('files', { isFirst: true }));
+  const hasDocker = about.settings.folders.some(({ path }) => path === dockerFolders[0]?.path);
+  if (hasDocker) await step("restore Docker's images, databases and containers", restoreDocker('restore'));
   await step('restore cron jobs', order('jobs', { ofMachine: ofMachine.source, addresses, isFirst: true }));
   const { failed, leftOut } = startedSchema.parse(lastLineOf(await step('start the programs', order('start'))));
+  if (hasDocker) await step('start the projects of Docker Compose', restoreDocker('start'));
   const server = await askServer(host, watched.signal);
   if (!rehearses) {
     await step('remove the locks of the old server from the store', order('unlock'));

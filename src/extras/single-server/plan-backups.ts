@@ -3,6 +3,7 @@
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { engines, enginesNamed, type UsedEngine } from '../../subjects/database-engines.ts';
+import { dockerFolders, projectFolders, saveDocker } from '../../subjects/docker.ts';
 import type { SentFolder } from '../../subjects/offsite/node-files.ts';
 import { type Sender, senderOf, type Wishes } from '../../subjects/offsite/single-server/sender.ts';
 import { movedFolders } from '../twin/moved-folders.ts';
@@ -14,6 +15,7 @@ export interface BackupsPlan extends Sender {
   readonly folders: readonly SentFolder[];
   /** The size of the folders that were looked at. */
   readonly bytes: number;
+  readonly hasDocker: boolean;
   /** Data that the backups leave out. */
   readonly warnings: readonly Diagnostic[];
 }
@@ -26,16 +28,26 @@ export const planBackups = (server: RunningServer, wishes: Wishes): BackupsPlan 
   const used = enginesNamed(servers.map(({ engine }) => engine));
   const { synced, copied } = movedFolders(server);
   const found = [...synced, ...copied];
-  const all = [...new Set([...usualFolders, ...found.map(({ path }) => path)])].toSorted();
+  const inDocker = server.containers.filter(({ engine }) => engine === 'docker');
+  const { taken: ofProjects, left } = projectFolders(inDocker.flatMap(({ compose }) => compose ?? []));
+  const all = [...new Set([...usualFolders, ...found.map(({ path }) => path), ...ofProjects])].toSorted();
   const outermost = all.filter((path) => !all.some((other) => path.startsWith(`${other}/`)));
   const folders = [
     ...outermost.map((path): SentFolder => ({ path, kind: 'if there' })),
     ...wishes.also.filter((path) => !outermost.includes(path)).map((path): SentFolder => ({ path, kind: 'also' })),
+    ...(inDocker.length === 0 ? [] : dockerFolders),
   ];
+  const { packages, files } = senderOf(server.machine.name, wishes, folders, used);
   return {
     ...{ engines: used, folders, bytes: found.reduce((sum, { bytes }) => sum + bytes, 0) },
-    ...senderOf(server.machine.name, wishes, folders, used),
-    warnings: server.databases.filter((each) => !servers.includes(each)).flatMap(leftOut),
+    packages: inDocker.length === 0 ? packages : [...packages, 'rsync'],
+    files: inDocker.length === 0 ? files : [saveDocker, ...files],
+    hasDocker: inDocker.length > 0,
+    warnings: [
+      ...server.databases.filter((each) => !servers.includes(each)).flatMap(leftOut),
+      ...otherContainers(server),
+      ...left.filter((path) => !outermost.some((top) => path.startsWith(`${top}/`))).map(folderLeftOut),
+    ],
   };
 };
 
@@ -50,3 +62,31 @@ const leftOut = ({ engine, version, isRunning, databases }: RunningServer['datab
   const dump = 'If they are more than a cache, let a cron job write a dump into /srv.';
   return isRunning ? say('relais takes one MariaDB and one PostgreSQL', dump) : [];
 };
+
+const otherContainers = ({ containers }: RunningServer): readonly Diagnostic[] =>
+  [
+    ...Map.groupBy(
+      containers.filter(({ compose }) => compose === undefined),
+      ({ engine }) => engine,
+    ),
+  ].map(([engine, all]) => {
+    const names = printableLine(all.map(({ name }) => name).join(', '));
+    return warning(
+      'backup/left-out',
+      engine === 'docker'
+        ? {
+            message: `The backups have the volumes of ${names}, but a restore starts only containers of Docker Compose.`,
+            remedy: 'Keep their docker run commands in /opt. Name their folders outside of /opt and /srv with --also.',
+          }
+        : {
+            message: `The backups do not have the volumes of podman's containers: ${names}.`,
+            remedy: 'Name their folders with --also. For a database, let a cron job write a dump into /srv.',
+          },
+    );
+  });
+
+const folderLeftOut = (path: string): Diagnostic =>
+  warning('backup/left-out', {
+    message: `The backups do not have ${printableLine(path)}, which a container uses.`,
+    remedy: 'If it has data of that container, move it below /srv, and run this command again.',
+  });

@@ -1,6 +1,7 @@
 /** Decides which folders both machines keep the same all the time, and which ones are copied once. */
 import { whyNotCopied } from '../../subjects/uploads/folder-rules.ts';
 import type { DataFolder } from './look/data.ts';
+import { sortStacks } from './moved-stacks.ts';
 import type { RunningServer } from './server.ts';
 
 export interface SyncedFolder extends DataFolder {
@@ -17,7 +18,11 @@ export interface MovedFolders {
 
 export const movedFolders = (server: RunningServer): MovedFolders => {
   const served = servedFolders(server);
-  const folders = server.folders.folders.filter(({ path }) => isNeeded(path, served) && !ofRelais.test(path));
+  const ofStacks = foldersOfStacks(server);
+  const folders = server.folders.folders.filter(
+    ({ path }) =>
+      isNeeded(path, served) && !ofRelais.test(path) && !ofStacks.some((each) => `${path}/`.startsWith(`${each}/`)),
+  );
   const synced = outermost(folders.filter((folder) => isWrittenByProgram(folder, server)));
   const isIn = ({ path }: DataFolder, all: readonly DataFolder[]): boolean =>
     all.some((outer) => path === outer.path || path.startsWith(`${outer.path}/`));
@@ -27,6 +32,10 @@ export const movedFolders = (server: RunningServer): MovedFolders => {
     copied: outermost(copied),
   };
 };
+
+/** `relais adopt` copies these. */
+export const foldersOfStacks = (server: RunningServer): readonly string[] =>
+  sortStacks(server).moved.flatMap(({ written }) => written);
 
 /** An apply brings these. */
 const ofRelais = /^\/(srv|usr\/local\/lib)\/relais(\/|$)/;

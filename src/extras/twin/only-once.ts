@@ -3,11 +3,18 @@ import { type Diagnostic, note, warning } from '../../diagnostic/diagnostic.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { sizeText, titles } from './describe-server.ts';
 import { jobFor, renews } from './moved-jobs.ts';
+import { sortStacks } from './moved-stacks.ts';
 import type { RunningServer } from './server.ts';
 
 export const findOnlyOnce = (server: RunningServer): readonly Diagnostic[] =>
   [
-    ...[...cronJobs(server), ...timers(server), ...databases(server), ...unsafeTables(server), ...containers(server)],
+    ...[
+      ...cronJobs(server),
+      ...timers(server),
+      ...databases(server),
+      ...unsafeTables(server),
+      ...sortStacks(server).findings,
+    ],
     ...[...sites(server), ...receivedMail(server), ...sentMail(server), ...wildcards(server), ...mounts(server)],
   ].map((each) => ({ ...each, host: printableLine(server.machine.name) }));
 
@@ -82,17 +89,6 @@ const databases = ({ databases: all }: RunningServer): readonly Diagnostic[] => 
       ]
     : []),
 ];
-
-const containers = ({ containers: all }: RunningServer): readonly Diagnostic[] =>
-  all.length === 0
-    ? []
-    : [
-        warning('twin/containers', {
-          message: `relais does not copy containers and their volumes: ${printableLine(all.map(({ name }) => name).join(', '))}.`,
-          remedy:
-            'For those of a compose.yaml, use relais init ./compose.yaml instead: docs/containers.md, “A stack that runs already”.',
-        }),
-      ];
 
 /** A server that listens on an address starts only where that address is. */
 const sites = ({ web }: RunningServer): readonly Diagnostic[] =>

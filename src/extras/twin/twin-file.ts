@@ -7,6 +7,7 @@ import { printableLine } from '../../hosts/printable.ts';
 import { databaseLine } from '../../subjects/database-engines.ts';
 import { whyNotBackedUp } from '../../subjects/offsite/offsite-schema.ts';
 import { sizeText, titles } from './describe-server.ts';
+import type { FetchedStack } from './fetch-stacks.ts';
 import type { DatabaseServer } from './look/data.ts';
 import type { PossibleJob } from './look/jobs.ts';
 import { type MovedFolders, movedFolders } from './moved-folders.ts';
@@ -23,6 +24,7 @@ export interface TwinWishes {
   /** `its present one`: the running server gives that to the service, and gets the address in `nodes`. */
   readonly serviceAddress?: 'a new one' | 'its present one';
   readonly arbiter?: string | undefined;
+  readonly stacks?: readonly FetchedStack[];
 }
 
 interface TwinNode {
@@ -41,19 +43,22 @@ interface TwinLogin {
 
 export interface TwinFile {
   readonly text: string;
-  /** Configurations of the sites, to write next to it. */
-  readonly beside: readonly { readonly name: string; readonly content: string }[];
+  /** Configurations of the sites and folders of the stacks, to write next to it. */
+  readonly beside: readonly { readonly name: string; readonly content: string | Uint8Array }[];
 }
 
 /** The name of the service with the sites. */
 export const webService = 'web';
 
 export const twinFile = (server: RunningServer, findings: readonly Diagnostic[], wishes: TwinWishes): TwinFile => {
-  const { nodes, address, arbiter, serviceAddress = 'a new one' } = wishes;
+  const { nodes, address, arbiter, serviceAddress = 'a new one', stacks = [] } = wishes;
   const isNew = serviceAddress === 'a new one';
   const [first, second] = nodes;
   const sites = movedSites(server, webService);
   const databases = databasesOf(server);
+  const engines = [
+    ...new Set([...databases.map(({ engine }) => engine), ...stacks.flatMap(({ lines }) => lines.engine ?? [])]),
+  ];
   const confs = new Map((sites?.sites ?? []).map((site) => [site, `${site.name}.conf`]));
   const text = [
     '# yaml-language-server: $schema=./relais.schema.json',
@@ -80,17 +85,18 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
         ? `new, beside ${first?.address}: visitors come here once the DNS names it`
         : `until now that of ${first?.name}: visitors come here as before, also when a machine fails`,
     ),
-    ...(isNew ? preferLines(first, databases) : []),
+    ...(isNew ? preferLines(first, engines) : []),
     ...tlsLines(sites?.tls ?? { kind: 'none' }),
-    ...databaseLines(databases, arbiter),
+    ...databaseLines(engines, databases, stacks, arbiter),
     ...syncLines(movedFolders(server)),
     ...movedJobLines(movedJobs(server)),
-    ...(sites === undefined ? [] : siteLines(sites, server, confs)),
+    ...(sites === undefined ? [] : siteLines(sites, server, confs, stacks)),
     ...jobLines(findings.filter(({ code, remedy }) => isSettled(code) && !remedy.startsWith(becomesJob))),
     ...leftLines(findings.filter(({ code }) => !isSettled(code))),
     '',
   ].join('\n');
-  return { text, beside: [...confs].map(([{ conf }, name]) => ({ name, content: conf })) };
+  const folders = stacks.map(({ name, archive }) => ({ name, content: archive }));
+  return { text, beside: [...[...confs].map(([{ conf }, name]) => ({ name, content: conf })), ...folders] };
 };
 
 /** Marks the file, so that a later run continues with it. */
@@ -108,8 +114,8 @@ const backupsLines = (server: RunningServer): readonly string[] => {
 };
 
 /** PostgreSQL stays where it accepts writes, and the address with it. */
-const preferLines = (first: TwinNode | undefined, databases: readonly DatabaseServer[]): readonly string[] =>
-  first === undefined || databases.some(({ engine }) => engine === 'postgresql')
+const preferLines = (first: TwinNode | undefined, engines: readonly string[]): readonly string[] =>
+  first === undefined || engines.includes('postgresql')
     ? []
     : [
         line(
@@ -175,15 +181,21 @@ export const databasesOf = ({ databases, backups }: RunningServer): readonly Dat
 
 const bytesOf = ({ databases }: DatabaseServer): number => databases.reduce((sum, { bytes }) => sum + bytes, 0);
 
-const databaseLines = (servers: readonly DatabaseServer[], arbiter: string | undefined): readonly string[] => {
-  if (servers.length === 0) return [];
-  const found = servers
-    .map(
+const databaseLines = (
+  engines: readonly string[],
+  servers: readonly DatabaseServer[],
+  stacks: readonly FetchedStack[],
+  arbiter: string | undefined,
+): readonly string[] => {
+  if (engines.length === 0) return [];
+  const found = [
+    ...servers.map(
       ({ engine, version, databases }) =>
         `${titles[engine]} ${version}: ${databases.map(({ name, bytes }) => `${name} (${sizeText(bytes)})`).join(', ')}`,
-    )
-    .join('; ');
-  const field = databaseLine(servers.map(({ engine }) => engine));
+    ),
+    ...stacks.flatMap(({ name, lines: { engine } }) => (engine === undefined ? [] : `${titles[engine]} of ${name}`)),
+  ].join('; ');
+  const field = databaseLine(engines);
   return arbiter === undefined ? [`    # ${field} # needs an arbiter. ${comment(found)}`] : [line(4, field, found)];
 };
 
@@ -205,6 +217,7 @@ const siteLines = (
   { server: kind, sites }: MovedSites,
   server: RunningServer,
   confs: ReadonlyMap<MovedSite, string>,
+  stacks: readonly FetchedStack[],
 ): readonly string[] => {
   const version = server.web.servers.find(({ name }) => name === kind)?.version ?? '';
   const packages = server.packages.chosen.filter((name) => ofSites.test(name));
@@ -219,9 +232,17 @@ const siteLines = (
       line(10, `conf: ${plain(`./${confs.get(site)}`)}`, `from ${site.files.join(', ')}`),
       ...(site.aliases.length === 0 ? [] : [`          aliases: [${site.aliases.map(plain).join(', ')}]`]),
       ...replacesLines(site),
+      ...stacks.filter((each) => each.site === site.name).flatMap(stackLines),
     ]),
   ];
 };
+
+const stackLines = ({ name, project, port, folder, lines }: FetchedStack): readonly string[] => [
+  ...lines.own.map((each) => `          ${each}`),
+  `            name: ${plain(name)}`,
+  line(12, `published: ${port}`, 'conf sends the visitors there'),
+  line(12, `replaces: ${plain(project)}`, `from ${folder}. Docker runs it until: relais adopt ${name}`),
+];
 
 /** relais disables Debian's default site of nginx in any case. */
 const replacesLines = ({ files }: MovedSite): readonly string[] => {

@@ -76,6 +76,8 @@ class Walk:
         self.skipped: set[str] = {
             *settings["skipped"],
             *(made["path"] for made in applied.get("made", {}).values() if "path" in made),
+            # Docker's data from before `relais adopt`.
+            *(path for each in matching("/var/lib/relais-stacks/*.folders") for path in text_of(each).splitlines()),
             *(path.replace(r"\040", " ") for path in mounts),
         }
         patterns = [settings["ofMachine"], *map(fnmatch.translate, settings["mayDiffer"])]

@@ -35,6 +35,7 @@ export const bringImages = async (
       message: `${host.name} did not get the image ${reference}. The containers were not changed.`,
       remedy: `Check its name. For a private registry, type on ${host.name}: podman login --authfile /root/.docker/config.json REGISTRY\nAn image that one node has in podman or Docker needs no registry.`,
     });
+  const { stack, front } = stacksOf(config).find(({ name }) => name === service) ?? {};
   for (const host of hosts)
     await run(host, 'forget', pinsOf(service), definitionFile(service), ...images.map(({ pin }) => pin));
   for (const image of images) {
@@ -44,9 +45,19 @@ export const bringImages = async (
     if (ids.some((each) => each === undefined || each !== ids[0]))
       for (const host of hosts) await host.run(command('rm', '-f', `${imagesFolder}/${posix.basename(pin)}.tar`));
     let [source, complaint] = [hosts[ids.findIndex(Boolean)], ''];
-    const build = stacksOf(config)
-      .find(({ name }) => name === service)
-      ?.stack?.builds.get(pin);
+    const build = stack?.builds.get(pin);
+    // A move out of Docker is no upgrade.
+    for (const host of front?.replaces === undefined ? [] : hosts) {
+      const ofDocker = [
+        'running',
+        pin,
+        service,
+        front?.replaces ?? '',
+        stack?.serviceOfPin.get(pin) ?? '',
+        build?.when === 'always' ? '' : reference,
+      ];
+      if (source === undefined && (await run(host, ...ofDocker)).exitCode === 0) source = host;
+    }
     // The registry comes first, because a tag that a node has may be old.
     for (const [verb, host] of (build?.when === 'always' ? [] : ['pull', 'find']).flatMap((each) =>
       hosts.map((one) => [each, one] as const),

@@ -14,8 +14,9 @@ const words: Readonly<Record<Claim['kind'], { readonly effect: string; readonly 
     remedy: 'Publish another port in one compose.yaml.',
   },
   'inner port': {
-    effect: 'It follows from their names.',
-    remedy: 'Give the one that is new another name. Write under compose: name: NAME',
+    effect: 'Without published:, it follows from their names.',
+    remedy:
+      'Give the one that is new another name. Write under compose: name: NAME. Or give it another port under published:',
   },
   server: {
     effect: 'They would use the same keys, and take each other’s tasks.',

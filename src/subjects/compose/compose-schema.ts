@@ -98,6 +98,16 @@ const longFormOfSite = longForm.extend({
     'The service that gets the visitors, and the port on which it speaks http inside its container. Default: the port for the web that compose.yaml publishes.',
     'app:8080',
   ).optional(),
+  published: described(
+    z.int().min(1024).max(65_535),
+    'The port at 127.0.0.1 to which the web server sends the visitors. It is needed next to conf, and with replaces. Default: one that relais chooses.',
+    8080,
+  ).optional(),
+  replaces: described(
+    word('^[a-z0-9][a-z0-9_-]{0,62}$', 'the name of a project', 'Write it as docker compose ls prints it: reader'),
+    'A project of Docker Compose that runs on a node. It keeps serving after the apply, until relais adopt moves its data into the stack.',
+    'reader',
+  ).optional(),
 });
 
 export const composeOfSiteSchema = described(
@@ -131,6 +141,10 @@ export interface Front {
   readonly site: string;
   /** The web server finds the containers there, at 127.0.0.1. */
   readonly port: number;
+  /** The same, unless the file has `published:`. */
+  readonly portOfName: number;
+  /** A project of Docker Compose. */
+  readonly replaces?: string | undefined;
   /** `port:` in the file. */
   readonly target: string | undefined;
 }
@@ -143,6 +157,8 @@ export const composeConfigOf = (content: ComposeContent, absolute: (file: string
 };
 
 export const stackProgram = '/usr/local/lib/relais/stack';
+
+export const adoptProgram = '/usr/local/lib/relais/adopt-stack';
 
 export const stackUnit = (service: string): string => `compose-${service}.service`;
 

@@ -7,7 +7,7 @@ import type { Element, FileElement } from '../../plan/element.ts';
 import { holdVisitors } from '../address/hold-visitors.ts';
 import { inputsFolder } from '../inputs.ts';
 import type { ElementContext, ServiceKind } from '../service-kind.ts';
-import { composeSchema, stackProgram, stackUnit } from './compose-schema.ts';
+import { adoptProgram, composeSchema, stackProgram, stackUnit } from './compose-schema.ts';
 
 export const saveImagesProgram = '/usr/local/lib/relais/save-images';
 
@@ -29,12 +29,22 @@ export const programOfNodes = [
 export const tryStack = (service: string, all: readonly string[]) =>
   withTimeout(command(stackProgram, 'try', service, ...all), 12 * 3_600_000);
 
-const modules = {
+/** The package relais_stacks. */
+export const modules = {
   '__init__.py': programText(import.meta.url, './node/relais_stacks/__init__.py'),
+  'adopt.py': programText(import.meta.url, './node/relais_stacks/adopt.py'),
+  'docker.py': programText(import.meta.url, './node/relais_stacks/docker.py'),
   'follow.py': programText(import.meta.url, './node/relais_stacks/follow.py'),
+  'keys.py': programText(import.meta.url, './node/relais_stacks/keys.py'),
   'owners.py': programText(import.meta.url, './node/relais_stacks/owners.py'),
   'postgresql.py': programText(import.meta.url, './node/relais_stacks/postgresql.py'),
+  'programs.py': programText(import.meta.url, './node/relais_stacks/programs.py'),
+  'project.py': programText(import.meta.url, './node/relais_stacks/project.py'),
+  'servers.py': programText(import.meta.url, './node/relais_stacks/servers.py'),
+  'tables.py': programText(import.meta.url, './node/relais_stacks/tables.py'),
+  'to_compose.py': programText(import.meta.url, './node/relais_stacks/to_compose.py'),
   'valkey.py': programText(import.meta.url, './node/relais_stacks/valkey.py'),
+  'waiting.py': programText(import.meta.url, './node/relais_stacks/waiting.py'),
 };
 
 /** For the address agents. */
@@ -96,6 +106,9 @@ const elements = ({ service: { name: service }, server, node: { name: node } }: 
     file(saveImagesProgram, programText(import.meta.url, './save-images.sh'), 0o755),
     ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/relais_stacks/${name}`, text, 0o644)),
     ...(front === undefined ? [] : [file(handOverProgram, handOverText, 0o755)]),
+    ...(front?.replaces === undefined
+      ? []
+      : [file(adoptProgram, programText(import.meta.url, './node/adopt-stack.py'), 0o755)]),
     { ...file(`/etc/systemd/system/${restarts}`, unitText(service), 0o644), restarts },
     file(`/etc/systemd/system/${gate}`, gateText(service), 0o644),
     { kind: 'unit', node, unit: gate, enabled: true, active: true, origin },
@@ -105,7 +118,15 @@ const elements = ({ service: { name: service }, server, node: { name: node } }: 
           file(`${inputsFolder}/${service}.json`, stack.sources, 0o400),
           file(nextFile(service), stack.definition, 0o400),
           { ...file(definitionFile(service), stack.definition, 0o400), restarts },
-          { kind: 'stack', node, origin, service, images: stack.images, owner: stack.owner } as const,
+          {
+            kind: 'stack',
+            node,
+            origin,
+            service,
+            images: stack.images,
+            owner: stack.owner,
+            replaces: front?.replaces,
+          } as const,
         ]),
   ];
 };

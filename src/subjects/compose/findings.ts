@@ -8,8 +8,14 @@ import { stacksOf } from './compose.ts';
 export const stackFindings: Find = ({ config, answers }) =>
   stacksOf(config).flatMap(({ name, place }) =>
     [...answers].flatMap(([host, answer]) => {
-      const { missing = [], failing = {} } = (answer.kind === 'reached' && answer.stacks?.[name]) || {};
+      const { missing = [], failing = {}, isElsewhere } = (answer.kind === 'reached' && answer.stacks?.[name]) || {};
+      const inDocker = warning('status/still-in-docker', {
+        ...{ host, place },
+        message: `${host} can't take over ${name}: only Docker on another node has its data.`,
+        remedy: `To move it to the cluster: relais adopt ${name}`,
+      });
       return [
+        ...(isElsewhere ? [inDocker] : []),
         ...missing.map((image) =>
           warning('status/image-missing', {
             host,

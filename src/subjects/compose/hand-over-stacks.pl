@@ -24,7 +24,8 @@ sub running { return map { s{.*/}{}r } glob "$run/.at/$ips[0]/*" }
 
 # Containers get 35 s at most to stop, as from systemd. The rest are killed, because none may run on two nodes.
 sub rest {
-    mkdir $run, 0700;
+    # The program that copies owners is not root, and looks for the folders of stacks there.
+    mkdir $run, 0755;
     open my $out, '>', $mark or return;
     my $until = time + 35;
     sleep 0.05 while running() && time < $until;

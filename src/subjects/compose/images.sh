@@ -1,6 +1,8 @@
 # Looks after the pinned images of a node.
 #   pull REFERENCE PIN             from its registry
 #   find REFERENCE PIN             among the images that podman or Docker has here
+#   running PIN NAME PROJECT SERVICE [REFERENCE]
+#                                  from a container of Docker, if the stack NAME is new and names the same image
 #   build PIN                      from an archive on standard input: see build.ts
 #   forget NAME DEFINITION PIN…    removes the pins of NAME, except these and those that the running version uses
 verb=$1
@@ -26,6 +28,16 @@ case $verb in
       exit
     done
     exit 1
+    ;;
+  running)
+    [ ! -e "/etc/relais/stacks/$2.json" ] || exit
+    label=label=com.docker.compose
+    id=$(docker ps --all --quiet --filter "$label.project=$3" --filter "$label.service=$4" 2>/dev/null | head -n 1)
+    [ -n "$id" ] && named=$(docker inspect --format '{{.Config.Image}}' "$id") || exit
+    short() { printf %s "$1" | sed 's,^docker\.io/,,; s,^library/,,; s,:latest$,,'; }
+    [ -z "$5" ] || [ "$(short "$named")" = "$(short "$5")" ] || exit
+    id=$(docker inspect --format '{{.Image}}' "$id") || exit
+    podman tag "$(docker save "$id" | podman load --quiet | sed -n '$s/.* //p')" "$1"
     ;;
   build)
     pin=$1 top=$(mktemp -d /var/tmp/relais-build.XXXXXX) || exit

@@ -50,6 +50,7 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
       sources: sources(),
       containers: [],
       images: [],
+      serviceOfPin: new Map(),
       builds: new Map(),
       packages: [],
       ports: [],
@@ -91,7 +92,9 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
   const claims = [
     ...(front === undefined
       ? [...new Set(ports.map(portText))].map((port): Claim => ({ kind: 'port', name: port }))
-      : [{ kind: 'inner port', name: String(front.port) } as const]),
+      : [...new Set([front.port, front.portOfName])].map(
+          (port): Claim => ({ kind: 'inner port', name: String(port) }),
+        )),
     ...ofServers.claims,
   ];
   diagnostics.push(...clashesWith(asked.earlier, { name, claims }, place));
@@ -111,6 +114,7 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
         ),
       ),
     ),
+    serviceOfPin: new Map(containers.map((each) => [each.pin, each.name])),
     builds: new Map(programs.flatMap(({ pin, build }) => (build === undefined ? [] : [[pin, build]]))),
     packages: packagesFor(database),
     containers: containers.map((each) => `${name}-${each.name}`),

@@ -45,14 +45,14 @@ export const hasRedisPassword = (service: ServiceRead, reading: Reading): boolea
 /** Those that mean the same for a server whose data are copied. */
 const valkeySettings = ['requirepass', 'maxmemory', 'maxmemory-policy', 'notify-keyspace-events'];
 
-/** The Valkey of a stack behind a site. Its addresses follow from the port of that stack, which no other one has. @throws BadText */
+/** The Valkey of a stack behind a site. Its addresses follow from a port that no other stack has. @throws BadText */
 export const ownValkeyOf = (
   service: ServiceRead,
-  { port }: Front,
+  { portOfName }: Front,
   reading: Reading,
 ): { readonly valkey: OwnValkey; readonly server: Server } => {
   const { environment, reference } = service;
-  const [text, number] = [settingsOf(service, reading), port - 61_000];
+  const [text, number] = [settingsOf(service, reading), portOfName - 61_000];
   if (/aclfile|(^|--)user /m.test(text))
     throw new BadText('has accounts, and a Valkey of relais has only a password. Use requirepass');
   const found = valkeySettings.flatMap((name) => {

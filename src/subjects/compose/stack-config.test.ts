@@ -185,3 +185,14 @@ it('keeps the owners of files only on Debian 13, and names the line for Debian 1
   expect(await remediesOn('12', unknown)).toEqual([expect.stringContaining('writes-as: { app: 1000 }')]);
   expect([await remediesOn('13', unknown), await remediesOn('12', named)]).toEqual([[], []]);
 });
+
+it("puts a stack at the port to which the admin's own configuration sends the visitors", () => {
+  const own = (more: string): string => `git.test: { conf: ./git.conf, compose: { file: ./git/compose.yaml${more} } }`;
+  const config = configOf([own(', published: 8080')], {
+    git: '  app: { image: forge, ports: ["81:81", "8080:3000"] }',
+  });
+  expect([faultsOf(config), portsOf(config)]).toMatchObject([[], [{ ip: '127.0.0.1', published: 8080, target: 3000 }]]);
+  expect(config.services[0]?.server?.sites).toMatchObject([{ stack: 'git', proxy: undefined }]);
+  for (const site of [own(''), 'git.test: { compose: { file: ./git/compose.yaml, replaces: git } }'])
+    expect(read([site]).diagnostics).toMatchObject([{ code: 'config/no-published-port', place: { line: 10 } }]);
+});

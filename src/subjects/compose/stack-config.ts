@@ -40,7 +40,8 @@ export const makeSiteStack = (
   absolute: (file: string) => string,
 ): SiteStack => {
   const name = nameOf(site, content);
-  const front = { service, site, port: portOf(name), target: typeof content === 'string' ? undefined : content.port };
+  const { port: target, published, replaces } = longFormOf(content);
+  const front = { service, site, port: published ?? portOf(name), portOfName: portOf(name), target, replaces };
   const { unit, compose } = makeStackServer(name, content, absolute);
   const server = {
     kind: 'compose',
@@ -57,11 +58,12 @@ export const makeSiteStack = (
   };
 };
 
+const longFormOf = (content: ComposeOfSiteContent): Exclude<ComposeOfSiteContent, string> =>
+  typeof content === 'string' ? { file: content } : content;
+
 /** The data are in folders of this name. So it depends on nothing else in the file, and not on where compose.yaml is. */
 const nameOf = (site: string, content: ComposeOfSiteContent): string =>
-  (typeof content === 'string' ? undefined : content.name) ??
-  /^(?:www\.(?=.+\.))?([a-z0-9][a-z0-9-]{0,23})/.exec(site.toLowerCase())?.[1] ??
-  'site';
+  longFormOf(content).name ?? /^(?:www\.(?=.+\.))?([a-z0-9][a-z0-9-]{0,23})/.exec(site.toLowerCase())?.[1] ?? 'site';
 
 /** Above the ports that Linux gives to outgoing connections. It stays when other stacks come and go. */
 const portOf = (name: string): number => 61_000 + (createHash('sha256').update(name).digest().readUInt32BE() % 4500);

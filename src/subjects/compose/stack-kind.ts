@@ -7,6 +7,7 @@ import type { Compared } from '../compared.ts';
 import { stacksOf } from './compose.ts';
 import { stackUser } from './compose-schema.ts';
 import { pinsOf } from './images.ts';
+import { lookAtDocker, markChanges, readDockerSeen } from './in-docker.ts';
 import type { StackElement } from './stack.ts';
 
 /** sh: prints "PIN ID" for each pinned image of the name $1. */
@@ -23,14 +24,27 @@ export const stackKind: ElementKind<StackElement> = {
   kind: 'stack',
   question: () => 'which images it has',
   id: ({ service }) => `stack ${service}`,
-  query: ({ service }) =>
-    withTimeout(script(`${listPins}\necho "owner $(id -u "$1" 2>/dev/null)"`, stackUser(service)), 60_000),
+  query: ({ service, replaces }) => {
+    const look = `${listPins}\necho "owner $(id -u "$1" 2>/dev/null)"`;
+    const user = stackUser(service);
+    return withTimeout(
+      replaces === undefined ? script(look, user) : script(`${look}\nshift\n${lookAtDocker}`, user, service, replaces),
+      60_000,
+    );
+  },
   read: ({ stdout }, desired) => {
     const [whole, owner] = /^owner (\d*)$/m.exec(stdout) ?? [];
     if (whole === undefined) throw new Unclear('podman does not list its images');
     const ids = readPins(stdout, desired.service);
     const images = desired.images.filter(({ pin }) => pin in ids);
-    return { ...desired, images, ids, owner: desired.owner === undefined || owner === '' ? undefined : Number(owner) };
+    const docker = readDockerSeen(stdout);
+    return {
+      ...desired,
+      images,
+      ids,
+      ...(docker && { docker }),
+      owner: desired.owner === undefined || owner === '' ? undefined : Number(owner),
+    };
   },
   // The images are compared for all nodes together.
   change: () => undefined,
@@ -70,11 +84,12 @@ export const stackChanges = ({ config, desired, actual }: Compared): readonly Ch
           steps: [{ id: `${node}/user of ${service}`, node, wave: 'stage', title: `make ${title}`, action, origin }],
         };
       });
+    const marks = markChanges(first, new Map(nodes.map(({ node }) => [node, seenOn(node).docker])));
     const lacking = first.images.filter(({ pin }) => {
       const ids = new Set(nodes.map(({ node }) => seenOn(node).ids?.[pin]));
       return ids.size > 1 || ids.has(undefined);
     });
-    if (lacking.length === 0) return users;
+    if (lacking.length === 0) return [...marks, ...users];
     const names = lacking.map(({ reference }) => reference).join(', ');
     const isNew = nodes.every(({ node }) => Object.keys(seenOn(node).ids ?? {}).length === 0);
     const lines = isNew
@@ -96,6 +111,7 @@ export const stackChanges = ({ config, desired, actual }: Compared): readonly Ch
           steps: at === 0 ? [step] : [],
         }),
       ),
+      ...marks,
       ...users,
     ];
   });

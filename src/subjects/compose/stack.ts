@@ -10,6 +10,8 @@ export interface Stack {
   /** Their names for podman: `web-app`. */
   readonly containers: readonly string[];
   readonly images: readonly PinnedImage[];
+  /** For each pin, a service of compose.yaml that has this image. */
+  readonly serviceOfPin: ReadonlyMap<string, string>;
   /** The keys are the pins of their images. */
   readonly builds: ReadonlyMap<string, Build>;
   /** Debian packages that its database needs. */
@@ -155,8 +157,22 @@ export interface StackElement {
   readonly service: string;
   readonly images: readonly PinnedImage[];
   readonly owner?: number | undefined;
+  /** The project of Docker that it takes the place of. */
+  readonly replaces?: string | undefined;
+  /** Observed only, with `replaces`. */
+  readonly docker?: DockerSeen | undefined;
   /** Observed only: the ids of the images that the node has, by their pins. */
   readonly ids?: Readonly<Record<string, string>>;
+}
+
+/** A node's view of a stack that replaces a project of Docker. */
+export interface DockerSeen {
+  /** It has the definition of the stack. */
+  readonly isKnown: boolean;
+  /** `silent`: Docker is installed, and does not answer. */
+  readonly project: 'runs' | 'stopped' | 'absent' | 'silent';
+  /** `docker`: it starts no container of the stack. */
+  readonly mark: 'docker' | 'adopted' | 'none';
 }
 
 export interface ImageRead extends PinnedImage {

@@ -11,6 +11,8 @@ const stateSchema = z.record(
     missing: z.array(z.string()),
     /** Containers that have ended with an error in the last two minutes, with their last line. */
     failing: z.record(z.string(), z.object({ count: z.number(), said: z.string() })),
+    /** Docker on another node has it, until `relais adopt`. */
+    isElsewhere: z.boolean().optional(),
   }),
 );
 

@@ -69,7 +69,8 @@ export const stacks: Subject = {
   name: 'stacks',
   title: '[`compose:`](containers.md)',
   rules: [stackNamesOnce],
-  packages: (config) => stacksOf(config).flatMap(({ stack }) => stack?.packages ?? []),
+  packages: (config) =>
+    stacksOf(config).flatMap(({ stack, front }) => [...(stack?.packages ?? []), ...(front?.replaces ? ['rsync'] : [])]),
   checks: [ownersNeedDebian13],
   kinds: [stackKind],
   runners: { images: bringImages },

@@ -1,13 +1,17 @@
 /** After `relais leave`, systemd starts the containers at boot, with the same program and the definition that ran last. They do not restart for that. */
 
+import path from 'node:path';
 import { script } from '../../command/command.ts';
+import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { inputsFolder } from '../inputs.ts';
 import { leaveCommand, type Standalone } from '../lifecycle.ts';
 import { plainHead, plainText } from '../plain-server.ts';
-import { definitionFile, programOfNodes, stacksOf } from './compose.ts';
+import { definitionFile, modules, programOfNodes, stacksOf } from './compose.ts';
 import { stackUnit } from './compose-schema.ts';
 
 const program = '/usr/local/lib/site/stack';
+const toCompose = '/usr/local/lib/site/to-compose';
 const folder = '/etc/site/stacks';
 
 const namesOf = (config: ClusterConfig): readonly string[] => stacksOf(config).map(({ name }) => name);
@@ -35,10 +39,17 @@ SyslogIdentifier=${service}
 WantedBy=multi-user.target
 `;
 
+/** A cluster of an earlier relais has no sources. */
+const keep = `install -D -m 600 "$1" "$3.json" && { [ ! -e "$2" ] || install -m 600 "$2" "$3.sources"; }`;
+
 export const standalone: Standalone = {
-  summary: 'systemd starts them at boot, [as they ran last](containers.md#back-to-one-machine)',
+  summary:
+    'systemd starts them at boot, and [one command hands them to Docker Compose](containers.md#back-to-one-machine)',
   parts: (config) => namesOf(config).map((name) => `the containers of ${name}`),
-  stays: (config) => namesOf(config).map((name) => `the images and settings of ${name}, in ${folder}/${name}.json`),
+  stays: (config) =>
+    namesOf(config).map(
+      (name) => `the containers of ${name}. To hand them to Docker Compose, with their data: ${toCompose} ${name}`,
+    ),
   step: (config) =>
     namesOf(config).length === 0
       ? undefined
@@ -48,13 +59,18 @@ export const standalone: Standalone = {
           commands: namesOf(config).map((name) =>
             leaveCommand(
               `stack ${name}`,
-              script('mkdir -p "$2" && install -m 600 "$1" "$2"', definitionFile(name), folder),
+              script(keep, definitionFile(name), `${inputsFolder}/${name}.json`, `${folder}/${name}`),
             ),
           ),
         },
   files: (config) =>
-    namesOf(config).flatMap((name) => [
+    stacksOf(config).flatMap(({ name, file }) => [
       plainText(program, programOfNodes, 0o755),
+      plainText(toCompose, programText(import.meta.url, './node/to-compose.py'), 0o755),
+      ...Object.entries(modules).map(([module, text]) =>
+        plainText(`/usr/local/lib/site/relais_stacks/${module}`, text),
+      ),
+      plainText(`${folder}/${name}.file`, `${path.basename(file)}\n`),
       plainText(`/etc/systemd/system/${stackUnit(name)}`, unitText(name)),
     ]),
 };

@@ -12,12 +12,17 @@ declare module '../../work/status/observed.ts' {
 
 export const status: StatusPart = {
   facts,
-  preventsTakeover: ['status/image-missing'],
+  preventsTakeover: ['status/image-missing', 'status/still-in-docker'],
   findings: { work: [stackFindings] },
   meanings: {
     'Jobs and programs': [
       ['status/container-fails', 'a [container](containers.md) ends again and again', inMessage],
       ['status/image-missing', 'a node lacks the image of a [container](containers.md)', '`relais apply`'],
+      [
+        'status/still-in-docker',
+        'Docker [still runs a stack](containers.md#a-stack-that-runs-already)',
+        '`relais adopt`',
+      ],
     ],
   },
 };

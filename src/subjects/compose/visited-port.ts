@@ -69,7 +69,7 @@ const forAdmins = /adminer|phpmyadmin|pgadmin|pgweb|mongo-express|mail(pit|hog|c
 /** It never guesses among several: the wrong one could be a page for the admin of the database. */
 const chooseTarget = (
   containers: readonly Container[],
-  { site, target }: Front,
+  { site, target, port: published }: Front,
   { refuse, compose }: Reading,
 ): Target | undefined => {
   const names = containers.map(({ name }) => name);
@@ -85,6 +85,8 @@ const chooseTarget = (
     refuse('no-such-port', message, `Write, for example: port: ${textOf(mistake.meant)}`);
     return undefined;
   }
+  const named = found.find((each) => each.published === published);
+  if (named !== undefined) return named;
   const choices = [...new Set(found.map(textOf))];
   const exposed = names.flatMap((name) =>
     listOf(compose.services.get(name)?.expose).map((port) => `${name}:${Number.parseInt(scalar(port), 10)}`),

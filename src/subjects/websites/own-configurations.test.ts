@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
-import { ownConfigurations, programPorts } from './own-configurations.ts';
+import { programPorts } from '../../formats/virtual-hosts.ts';
+import { ownConfigurations } from './own-configurations.ts';
 
 const find = (services: string, text: string): readonly string[] => {
   const { config } = readConfig(

@@ -2,6 +2,7 @@
 import type { ClusterConfig, ServerConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
+import { programPorts } from '../../formats/virtual-hosts.ts';
 import type { ConfiguredKind } from '../service-kind.ts';
 import { configuredKinds } from '../service-kinds.ts';
 import { pemFile } from './sites.ts';
@@ -57,11 +58,12 @@ const unknownPrograms = (
   { serverName }: SiteConfig,
   { file, text }: OwnFile,
 ): readonly Diagnostic[] => {
-  const [program] = backends;
+  const program = backends.find(({ server }) => server.compose === undefined);
   // Without any program in the file, the admin runs them all.
   if (program === undefined) return [];
   const known = new Set(
-    backends.flatMap(({ server: { expect, ports } }) => [
+    backends.flatMap(({ server: { expect, ports, compose } }) => [
+      String(compose?.front?.port),
       ...(expect === undefined ? [] : [new URL(expect.url).port || '80']),
       ...ports.map((port) => port.replace('/tcp', '')),
     ]),
@@ -76,23 +78,4 @@ const unknownPrograms = (
         remedy: `If it is ${unit}, add a service for this port: ${program.name}-${port}: { unit: ${unit}, expect: "http://127.0.0.1:${port}/" }`,
       }),
     );
-};
-
-interface ProgramPort {
-  readonly port: string;
-  /** From 1. */
-  readonly line: number;
-}
-
-/** Returns the ports of this machine to which nginx or Apache passes requests, each once. */
-export const programPorts = (text: string): readonly ProgramPort[] => {
-  const found = text.split('\n').flatMap((each, at) => {
-    const passes =
-      /^\s*[^#]*?\b(?:\w+_pass|server|ProxyPass(?:Match)?|BalancerMember|RewriteRule|SetHandler)\s(.*)$/i.exec(each);
-    return [...(passes?.[1] ?? '').matchAll(/(?:127\.0\.0\.1|localhost|\[::1\]):(\d+)/g)].map(([, port = '']) => ({
-      port,
-      line: at + 1,
-    }));
-  });
-  return [...Map.groupBy(found, ({ port }) => port).values()].flatMap(([first]) => first ?? []);
 };

@@ -196,13 +196,31 @@ type Lacking = Partial<Readonly<Record<keyof typeof siteFields, string>>>;
 const siteWithout = (lacking: Lacking): Site => {
   const fields = Object.entries(siteFields).filter(([name]) => !(name in lacking));
   const site = z.strictObject(Object.fromEntries(fields)) as unknown as Site;
-  return site.check(answersOnce, refuseUseless).register(lackingFields, lacking);
+  return site.check(answersOnce, portIsKnown, refuseUseless).register(lackingFields, lacking);
 };
 
 type SitePayload = z.core.ParsePayload<z.output<Site>>;
 
+/** The admin's own configuration may have containers behind it. */
+const answersIn = (value: SitePayload['value']) =>
+  answers.filter((answer) => value[answer] !== undefined && (answer !== 'compose' || value.conf === undefined));
+
+const portIsKnown = ({ value, issues }: SitePayload): void => {
+  const { published, replaces } = typeof value.compose === 'object' ? value.compose : ({} as Record<string, never>);
+  if (value.compose === undefined || published !== undefined || (value.conf ?? replaces) === undefined) return;
+  const message = `needs its port, because ${replaces === undefined ? 'conf sends the visitors' : 'Docker serves'} there.`;
+  const remedy = 'Write the port that compose.yaml publishes: compose: { file: ./compose.yaml, published: 8080 }';
+  issues.push({
+    code: 'custom',
+    input: value.compose,
+    path: ['compose'],
+    message,
+    params: { code: 'config/no-published-port', remedy },
+  });
+};
+
 const answersOnce = ({ value, issues }: SitePayload): void => {
-  const given = answers.filter((answer) => value[answer] !== undefined);
+  const given = answersIn(value);
   if (given.length === 1) return;
   const message =
     given.length === 0
@@ -214,7 +232,7 @@ const answersOnce = ({ value, issues }: SitePayload): void => {
 };
 
 const refuseUseless = ({ value, issues }: SitePayload): void => {
-  const [answer, ...others] = answers.filter((each) => value[each] !== undefined);
+  const [answer, ...others] = answersIn(value);
   if (answer === undefined || others.length > 0) return;
   for (const [field, schema] of Object.entries(siteFields)) {
     const written = value[field as keyof typeof value];

@@ -17,6 +17,7 @@ const works = [
   'leave',
   'level',
   'restart',
+  'adopt',
 ] as const;
 
 /** The holder of the lock on a cluster's nodes. */

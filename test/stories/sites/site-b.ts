@@ -51,6 +51,9 @@ const compose = `${app(asRoot, 'settings:/settings')}    depends_on: [db, cache]
 volumes: { uploads: , settings: , db: }
 `;
 
+/** Visitors wait for this for longer than a queue may stand in a rush. */
+const slowly = (page: string): string => page.replace('<?php', '<?php sleep(7);');
+
 const picture = '89504e470d0a1a0a00c3a9ff';
 const checkPicture = `if (bin2hex(file_get_contents('/pages/logo.png')) != '${picture}') echo ' with a damaged picture';\n`;
 
@@ -98,7 +101,7 @@ services:
     ...pagesIn('pages', inStack),
     'pages/index.php': pageOfVersion(version) + checkPicture,
     'pages/logo.png': escapeBytes(Buffer.from(picture, 'hex')),
-    'pages/start.php': startAsRoot,
+    'pages/start.php': version === '2' ? slowly(startAsRoot) : startAsRoot,
     ...pagesIn('members', ofMembers),
     ...minifluxFiles('reader'),
     ...busyPages('members'),

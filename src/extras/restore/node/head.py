@@ -18,7 +18,8 @@
 #   restore start      for a single server: its units
 #
 # It only reads the store. offsite.py next to it is the program that has sent the backups.
-import fcntl, filecmp, glob, grp, json, os, pwd, re, shutil, signal, socket, sqlite3, stat, subprocess, sys, time
+import fcntl, filecmp, functools, glob, grp, json, os, pwd, re, shutil, signal, socket, sqlite3, stat, subprocess, sys
+import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
 

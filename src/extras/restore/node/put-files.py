@@ -45,7 +45,13 @@ def new_numbers():
 
 def is_volume(path: str) -> bool:
     """Containers know their files by number."""
-    return path.startswith(f"{ROOT}/srv/volumes/")
+    return f"{path}/".startswith(folders_of_docker()) or path.startswith(f"{ROOT}/srv/volumes/")
+
+
+@functools.cache
+def folders_of_docker() -> tuple[str, ...]:
+    noted = json.loads(old_text("/var/lib/relais/docker.json") or "{}")
+    return tuple(f"{ROOT}{each}/" for each in noted.get("byNumber", []))
 
 
 def give_to_owners(top, numbers, is_wanted=None):

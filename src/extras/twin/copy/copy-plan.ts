@@ -1,6 +1,6 @@
 /** Decides what the second machine gets from a running server: accounts, packages, configuration, programs and pages. */
 import { isSwitch, ofHardware } from '../../../facts/setup/of-machine.ts';
-import { movedFolders } from '../moved-folders.ts';
+import { foldersOfStacks, movedFolders } from '../moved-folders.ts';
 import { type MovedSites, movedSites } from '../moved-sites.ts';
 import { ownFiles } from '../own-files.ts';
 import type { RunningServer } from '../server.ts';
@@ -48,7 +48,12 @@ export const copyPlan = (running: RunningServer, second: RunningServer, service:
     packages: server.packages.installed.filter((name) => !there.has(name) && !ofHardware.test(name)),
     paths: [...new Set(paths.filter((path) => isPlain(path) && !isSeparate(path)))].toSorted(),
     odd: paths.filter((path) => !isPlain(path)),
-    without: [...folders.synced.map(({ path }) => path), ...server.folders.ofDatabases, ...ofRelais].filter(isPlain),
+    without: [
+      ...folders.synced.map(({ path }) => path),
+      ...server.folders.ofDatabases,
+      ...foldersOfStacks(server),
+      ...ofRelais,
+    ].filter(isPlain),
     switches: server.configuration.links.map(({ file }) => file).filter(isSwitch),
     units: server.units.added.flatMap(({ name, isEnabled }) => (isEnabled ? [name] : [])),
     jobFiles,

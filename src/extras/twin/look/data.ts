@@ -70,16 +70,38 @@ export const folders = lookBy('folders', programText(import.meta.url, './folders
   };
 });
 
-interface Container {
+export interface Container {
   readonly engine: string;
   readonly name: string;
   readonly image: string;
   readonly state: string;
+  /** For one of Docker Compose. */
+  readonly compose?: {
+    readonly project: string;
+    readonly folder: string;
+    readonly files: readonly string[];
+    readonly isRunning: boolean;
+    /** Those that it publishes. */
+    readonly ports: readonly number[];
+    /** Folders of the machine into which it may write, without Docker's own volumes. */
+    readonly writes: readonly string[];
+  };
 }
 
 export const containers = lookBy(
   'containers',
   programText(import.meta.url, './containers.pl'),
   (rows): readonly Container[] =>
-    rows('container', 4).map(([engine = '', name = '', image = '', state = '']) => ({ engine, name, image, state })),
+    rows('container', 4).map(([engine = '', name = '', image = '', state = '']) => {
+      const own = (kind: string, width: number) =>
+        rows(kind, width).filter(([of]) => engine === 'docker' && of === name);
+      const [[, project, folder = '', files = '', runs, ports = ''] = []] = own('compose', 6);
+      if (project === undefined) return { engine, name, image, state };
+      const compose = {
+        ...{ project, folder, files: files.split(','), isRunning: runs === 'true' },
+        ports: ports.split(' ').filter(Boolean).map(numberOf),
+        writes: own('writes', 2).map(([, path = '']) => path),
+      };
+      return { engine, name, image, state, compose };
+    }),
 );

@@ -23,7 +23,7 @@ my %left_out = map { ("/var/lib/$_" => 1) } qw(
     colord polkit-1 snapd sudo udisks2 unattended-upgrades AccountsService fwupd man-db dbus lightdm gdm3 letsencrypt
     initramfs-tools python shim-signed swcatalog usbutils vim xfonts grub misc os-prober pam sgml-base xml-core
     apache2 tpm2-tss emacsen-common polkit upower geoclue saned wtmpdb sddm rtkit avahi-autoipd nfs mlocate plocate
-    clamav relais-offsite relais-offsite-sqlite relais-wal relais-trial
+    clamav relais-offsite relais-offsite-sqlite relais-wal relais-trial relais-docker relais-docker-work
 );
 my ($files, @folders) = (0);
 # The programs of a person are folders in a home.

@@ -7,6 +7,8 @@
 #   stack try SERVICE     for relais apply: checks the next version, and starts it next to the running one.
 #                         The names of all stacks in relais.yaml follow
 #   stack await SERVICE   for relais restart: waits until its page answers
+#   stack prepare SERVICE, stack rehearse SERVICE
+#                         for relais adopt: makes its database, and starts it without visitors
 #   stack state           for relais status, as JSON
 #
 # /etc/relais/stacks/SERVICE.json describes them. A container is called SERVICE-NAME: podman exec -it web-app sh
@@ -137,6 +139,8 @@ class Stack:
 
     def hold(self, is_held):
         """A browser tries a new connection again for half a minute. This comes before podman's own rules."""
+        if self.is_in_docker():
+            return
         ports = {port["published"] for each in self.facts.get("containers", []) for port in each["ports"]}
         addresses = [each for each in self.facts.get("addresses", []) if ":" not in each]
         # Behind a site, its web server waits in the same way. The other sites have the same address and port.
@@ -152,6 +156,23 @@ class Stack:
 }}
 """
         succeeds("nft", "-f", "-", input=text)
+        # For the waiting room, and for relais-visitors, which must not take those who wait for a rush.
+        for port in ports if "site" in self.facts else ():
+            os.makedirs(RUN, exist_ok=True)
+            with open(f"{RUN}/.held-{port}", "w") as mark:
+                mark.write("held" if is_held else "")
+
+    def open_waiting_room(self) -> None:
+        """Takes the place of the rule that holds visitors, until `hold` is called again."""
+        from relais_stacks import programs, waiting
+
+        (port,) = (port["published"] for each in self.facts["containers"] for port in each["ports"])
+        with suppress(programs.Failed):
+            waiting.open_room(f"relais_stack_{self.service}", f"{RUN}/.held-{port}", port)
+
+    def is_in_docker(self) -> bool:
+        """Docker has its port and its data then: see relais_stacks/adopt.py"""
+        return os.path.exists(f"/var/lib/relais-stacks/{self.service}.docker")
 
     def status_of_page(self):
         """Asks the container itself. Returns 0 without an answer, and 200 where the stack has no page."""
@@ -271,15 +292,24 @@ def make_in_mariadb(engine, user, password, database):
 def keep_running(service):
     stack, is_stopping = Stack(service), threading.Event()
     signal.signal(signal.SIGTERM, lambda *_: (is_stopping.set(), stack.ending.set()))
+    if stack.is_in_docker():
+        # A power cut may have ended a switch.
+        succeeds(f"{PROGRAMS}/adopt-stack", "back", service)
+    while stack.is_in_docker():
+        if stack.ending.wait(0.1):
+            return
     stack.hold(True)
     follower = follower_of(stack)
     if follower and not follower.await_address():
         return
+    room_at = time.monotonic() + 3 if follower else float("inf")
     stack.start(stack.containers)
     # After that time, visitors get the program's own error.
     until = time.monotonic() + 60
     while not 0 < stack.status_of_page() < 500 and time.monotonic() < until and not stack.ending.wait(0.2):
-        pass
+        if time.monotonic() > room_at:
+            stack.open_waiting_room()
+            room_at = float("inf")
     stack.hold(stack.ending.is_set())
     stack.ending.wait()
     stack.hold(True)

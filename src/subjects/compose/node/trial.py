@@ -25,6 +25,15 @@ def try_next(service, *in_file):
     if has_backup:
         print("makes a backup of the database", flush=True)
         backup = json.loads(run(backups[0], "now"))["name"]
+    try:
+        run_trial(stack)
+    except Failed as why:
+        kept = f" If it has changed tables, the backup {backup} has them as they were." if has_backup else ""
+        again = "To fetch a corrected image with the same tag, change pulled: under compose:"
+        raise Failed(f"{why}\nThe old version keeps running.{kept} {again}") from why
+
+
+def run_trial(stack: Stack) -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     signal.signal(signal.SIGHUP, lambda *_: sys.exit(129))
     try:
@@ -32,10 +41,6 @@ def try_next(service, *in_file):
         print(f"starts {', '.join(names)}", flush=True)
         stack.start(names)
         watch_trial(stack, [stack.containers[name] for name in names])
-    except Failed as why:
-        kept = f" If it has changed tables, the backup {backup} has them as they were." if has_backup else ""
-        again = "To fetch a corrected image with the same tag, change pulled: under compose:"
-        raise Failed(f"{why}\nThe old version keeps running.{kept} {again}") from why
     finally:
         stack.stop()
         stack.remove()
@@ -245,11 +250,14 @@ def state():
             if (count := sum(time.monotonic() - at < 120 for at in each["at"])) > 1
         }
         missing = {each["reference"] for each in read_json(path)["containers"] if each["pin"] not in pins}
-        found[service] = {"missing": sorted(missing), "failing": failing}
+        is_elsewhere = Stack(service).is_in_docker() and not os.path.exists(f"/var/lib/relais-stacks/{service}.here")
+        found[service] = {"missing": sorted(missing), "failing": failing, "isElsewhere": is_elsewhere}
     print(json.dumps(found))
 
 
 VERBS = {"run": keep_running, "down": down, "hold": hold, "try": try_next, "await": await_page, "state": state}
+VERBS["prepare"] = lambda service: Stack(service, is_trial=True).prepare_database()
+VERBS["rehearse"] = lambda service: run_trial(Stack(service, is_trial=True))
 
 if __name__ == "__main__":
     if len(sys.argv) < 2 or sys.argv[1] not in VERBS:

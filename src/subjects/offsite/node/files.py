@@ -52,7 +52,10 @@ def live_folders() -> list[str]:
     folders = sorted(each for each in folders if stats(f"{each}/ibdata1") or stats(f"{each}/PG_VERSION"))
     note(live=folders)
     spaces = (link for each in folders for link in glob.glob(f"{glob.escape(each)}/pg_tblspc/*/PG_*"))
-    return [*folders, *map(os.path.realpath, spaces)]
+    # The program save-docker has a copy of these.
+    has_docker = any(each["path"] == "/var/lib/relais-docker" for each in SETTINGS["folders"])
+    of_docker = read_json(f"{ROOT}/var/lib/relais/docker.json", {}).get("live", []) if has_docker else []
+    return [*folders, *map(os.path.realpath, [*spaces, *of_docker])]
 
 
 def fill_folders() -> None:

@@ -2,6 +2,8 @@
 
 import socket
 
+from relais_stacks.keys import encode
+
 
 def why_no_writes(host: str, port: int, password: str) -> str:
     """Returns an empty text if it accepts writes."""
@@ -14,8 +16,3 @@ def why_no_writes(host: str, port: int, password: str) -> str:
         return str(error)
     refusals = [line[1:].decode(errors="replace") for line in answer.splitlines() if line.startswith(b"-")]
     return "" if b"\r\nmaster\r\n" in answer else [*refusals, "it is a copy of that on another node"][0]
-
-
-def encode(command: list[str]) -> bytes:
-    words = [word.encode() for word in command]
-    return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in words)

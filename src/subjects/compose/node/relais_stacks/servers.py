@@ -1,0 +1,47 @@
+"""Made by relais: finds the database and the Valkey of a stack, on the node and among the containers of Docker."""
+
+from dataclasses import dataclass
+from typing import Any
+
+from relais_stacks.docker import Container
+from relais_stacks.keys import KeyServer
+from relais_stacks.programs import Failed
+from relais_stacks.tables import ENGINES, Server
+
+DATABASE_PORTS = (5432, 3306)
+
+
+@dataclass
+class Servers:
+    # `StackDefinition` in src/subjects/compose/stack.ts.
+    stack: dict[str, Any]
+    # None for the servers of the node.
+    containers: dict[str, Container] | None = None
+
+    def database(self) -> Server | None:
+        for server in (each for each in self.stack["servers"] if each["port"] in DATABASE_PORTS):
+            account = self.stack["account"]
+            login = account["user"], account["password"], account["database"]
+            container = self.container_of(server)
+            return ENGINES[account["engine"]](*login, *self.place_of(server), container.id if container else "")
+        return None
+
+    def valkey(self) -> KeyServer | None:
+        for server in (each for each in self.stack["servers"] if each["port"] not in DATABASE_PORTS):
+            return KeyServer(*self.place_of(server), server.get("password", ""))
+        return None
+
+    def container_of(self, server: dict[str, Any]) -> Container | None:
+        if self.containers is not None and server["names"][0] not in self.containers:
+            raise Failed(f"Docker has no container for the service {server['names'][0]}")
+        return None if self.containers is None else self.containers[server["names"][0]]
+
+    def place_of(self, server: dict[str, Any]) -> tuple[str, int]:
+        if container := self.container_of(server):
+            return container.ip, server.get("inside", server["port"])
+        return server.get("host", "127.0.0.1"), server["port"]
+
+
+def server_names(stack: dict[str, Any]) -> list[str]:
+    """Returns the services of compose.yaml whose place the servers of the node take."""
+    return [each["names"][0] for each in stack["servers"]]

@@ -1,0 +1,156 @@
+"""Made by relais: hands a stack to Docker Compose, on a server that relais has left.
+
+The volumes stay where they are. The database and the keys are copied into the containers that compose.yaml has for
+them, while visitors wait. If anything fails, the stack continues as before.
+"""
+
+import contextlib
+import glob
+import json
+import os
+import signal
+import sys
+import time
+from typing import Any
+
+from relais_stacks import waiting
+from relais_stacks.docker import ask_page, containers_of
+from relais_stacks.keys import copy_keys
+from relais_stacks.programs import Failed, keep_trying, run, say
+from relais_stacks.project import OWN_FILE, own_file, write_sources
+from relais_stacks.servers import Servers, server_names
+from relais_stacks.tables import compare_tables, copy_tables
+
+DEFINITIONS = "/etc/site/stacks"
+FOLDERS = "/srv/stacks"
+
+
+class Handover:
+    def __init__(self, name: str) -> None:
+        self.name, self.folder = name, f"{FOLDERS}/{name}"
+        self.unit, self.project = f"compose-{name}.service", f"site-{name.lower()}"
+        self.stack: dict[str, Any] = json.loads(self.left("json"))
+        self.gate = f"site_moving_{name}", f"/run/site-moving/{name}"
+
+    def left(self, kind: str) -> str:
+        with open(f"{DEFINITIONS}/{self.name}.{kind}") as file:
+            return file.read()
+
+    def compose(self, *words: str) -> str:
+        return run("docker", "compose", *words, cwd=self.folder, env={**os.environ, "PWD": self.folder})
+
+    def check(self) -> None:
+        """As long as that unit serves, no visitor has used what an earlier try has left in Docker."""
+        if run("systemctl", "show", "--value", "--property=UnitFileState", self.unit) != "enabled":
+            raise Failed(f"{self.unit} is not enabled. If Compose has the stack already, it is in {self.folder}")
+        try:
+            version = run("docker", "compose", "version", "--short")
+            run("docker", "ps", "--quiet")
+        except Failed as why:
+            raise Failed(f"{why}\nInstall Docker first: apt-get install docker.io docker-cli docker-compose") from why
+        if [int(each) for each in version.lstrip("v").split(".")[:2]] < [2, 25]:
+            raise Failed(f"This needs Docker Compose 2.25 or later, as Debian 13 has, and not {version}")
+        if os.path.exists(f"{self.folder}.served"):
+            raise Failed(f"Compose has run this stack before, and may have newer data. If not: rm {self.folder}.served")
+        if os.path.exists(self.folder) and not os.path.exists(f"{self.folder}/{OWN_FILE}"):
+            raise Failed(f"{self.folder} is in the way. Give it another name")
+
+    def prepare(self) -> None:
+        os.makedirs(FOLDERS, exist_ok=True)
+        # It has the passwords.
+        os.makedirs(self.folder, 0o700, exist_ok=True)
+        write_sources(self.folder, self.name, self.left("file").strip(), json.loads(self.left("sources")))
+        project = json.loads(self.compose("config", "--format=json"))
+        with open(f"{self.folder}/{OWN_FILE}", "w") as file:
+            file.write(own_file(self.name, self.stack, project))
+        for each in self.stack["containers"]:
+            image = project["services"][each["name"]].get("image") or f"{self.project}-{each['name']}"
+            # Docker can't be given a digest as a name, so it asks the registry for such an image.
+            if "@" not in image:
+                say(f"gives Docker the image {image}")
+                run("bash", "-c", 'set -o pipefail; podman save --quiet "$1" | docker load --quiet', "sh", each["pin"])
+                run("docker", "tag", each["pin"], image)
+                run("docker", "rmi", each["pin"])
+        self.compose("create", "--no-build")
+        if servers := server_names(self.stack):
+            say(f"starts {', '.join(servers)}")
+            self.compose("up", "--detach", "--no-deps", *servers)
+            keep_trying(180, self.ask_servers)
+            self.copy_data(is_still=False)
+
+    def ask_servers(self) -> None:
+        """The images accept TCP only when their first start is over."""
+        servers = Servers(self.stack, containers_of(self.project))
+        servers.valkey()
+        if database := servers.database():
+            database.ask("SELECT 1")
+
+    def copy_data(self, *, is_still: bool) -> None:
+        own, docker = Servers(self.stack), Servers(self.stack, containers_of(self.project))
+        if (source := own.database()) and (target := docker.database()):
+            say(f"copies the database {source.database}{'' if is_still else ', as a trial'}")
+            copy_tables(source, target)
+            if is_still:
+                say(f"{compare_tables(source, target)} rows are in both")
+        if (keys := own.valkey()) and (redis := docker.valkey()):
+            say(f"{copy_keys(keys, redis)} keys of Valkey are copied")
+            redis.ask_all([["SAVE"]])
+
+    def hold_visitors(self) -> None:
+        ports = [port["published"] for each in self.stack["containers"] for port in each["ports"]]
+        if "site" in self.stack:
+            waiting.open_room(*self.gate, ports[0])
+        elif ports:
+            rule = f"fib daddr type local tcp dport {{ {', '.join(map(str, ports))} }} tcp flags syn drop"
+            waiting.put_table(self.gate[0], f"type filter hook prerouting priority -400; {rule};")
+
+    def switch(self) -> None:
+        say("visitors wait")
+        began = time.monotonic()
+        try:
+            self.hold_visitors()
+            run("systemctl", "stop", self.unit)
+            self.copy_data(is_still=True)
+            run("systemctl", "disable", self.unit)
+            self.compose("up", "--detach", "--no-build")
+            keep_trying(180, lambda: ask_page(self.stack, containers_of(self.project)))
+            with open(f"{self.folder}.served", "w"):
+                run("sync", "-f", FOLDERS)
+        except BaseException:
+            self.compose("stop")
+            run("systemctl", "enable", "--now", self.unit)
+            # It holds them itself from then on.
+            time.sleep(1)
+            raise
+        finally:
+            waiting.release(*self.gate)
+        say(f"visitors waited for {time.monotonic() - began:.0f} s")
+
+    def hand_over(self) -> None:
+        self.check()
+        try:
+            self.prepare()
+            self.switch()
+        except (Failed, OSError) as why:
+            with contextlib.suppress(Failed):
+                self.compose("stop")
+            raise Failed(f"{why}\n{self.unit} continues as before.") from why
+        with contextlib.suppress(Failed):
+            run("systemctl", "disable", "--now", f"stack-valkey-{self.name}.service")
+        say(f"Docker Compose runs {self.name} now, in {self.folder}.")
+        if account := self.stack.get("account"):
+            say(f"The nightly backups do not have its new rows. The database {account['database']} of this machine is")
+            say("no longer used, and stays until you drop it.")
+
+
+def main(words: list[str]) -> None:
+    names = sorted(os.path.basename(each).removesuffix(".sources") for each in glob.glob(f"{DEFINITIONS}/*.sources"))
+    if len(words) != 1 or words[0] not in names:
+        sys.exit(f"Name one stack: {sys.argv[0]} {'|'.join(names)}")
+    # It ends what it has begun, also if the login is lost.
+    signal.signal(signal.SIGHUP, signal.SIG_IGN)
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    try:
+        Handover(words[0]).hand_over()
+    except (Failed, OSError) as why:
+        sys.exit(str(why))

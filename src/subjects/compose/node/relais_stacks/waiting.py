@@ -1,0 +1,65 @@
+"""Made by relais: a waiting room for the visitors of a stack that starts slowly, or moves.
+
+The kernel tries a held connection again after 7, 11, 19, 35 and 67 seconds. So a start of 12 s would cost 19, and one
+of 36 s an error. In the room, connections are made, and continue in the moment in which the program answers.
+"""
+
+import contextlib
+import os
+import socket
+import subprocess
+import threading
+import time
+
+from relais_stacks.programs import run
+
+PROXY = "/lib/systemd/systemd-socket-proxyd"
+
+# $1 is empty when visitors may continue. Nobody waits for longer than a minute, so their requests end with the room.
+PASS_ON = """exec 3<&0 </dev/null
+for turn in $(seq 375); do
+  [ -s "$1" ] || LISTEN_PID=$$ LISTEN_FDS=1 exec "$2" --connections-max=1024 --exit-idle-time=10 "$3"
+  sleep 0.2
+done"""
+
+
+def open_room(table: str, mark: str, port: int) -> None:
+    """New connections to this port of 127.0.0.1 wait until the table of nftables is gone, and the mark is empty.
+
+    The room is outside of the stack's unit, so that its visitors also wait for a further start.
+    """
+    os.makedirs(os.path.dirname(mark), exist_ok=True)
+    with open(mark, "w") as file:
+        file.write("held")
+    with socket.create_server(("127.0.0.1", 0), backlog=1024) as room:
+        scope = ["systemd-run", "--scope", "--quiet", "--collect", f"--description=Visitors who wait for port {port}"]
+        words = [*scope, "sh", "-c", PASS_ON, "sh", mark, PROXY, f"127.0.0.1:{port}"]
+        passing = subprocess.Popen(words, stdin=room.fileno(), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        threading.Thread(target=passing.wait, daemon=True).start()
+        rule = f"ip daddr 127.0.0.1 tcp dport {port} dnat to 127.0.0.1:{room.getsockname()[1]}"
+        put_table(table, f"type nat hook output priority -110; {rule};")
+
+
+def put_table(table: str, chain: str) -> None:
+    """Replaces it in one moment. Without a chain, it is deleted."""
+    text = f"table ip {table}\ndelete table ip {table}\n"
+    run("nft", "-f", "-", input=text + (f"table ip {table} {{ chain visitors {{ {chain} }}; }}\n" if chain else ""))
+
+
+def release(table: str, mark: str) -> None:
+    put_table(table, "")
+    with contextlib.suppress(FileNotFoundError):
+        os.truncate(mark, 0)
+
+
+def visitors_at(port: int) -> set[str]:
+    """Returns the connections of the web server to this port."""
+    lines = run("ss", "-Htn", "state", "established", "dport", "=", f":{port}").splitlines()
+    return {line.split()[2] for line in lines}
+
+
+def finish_requests(port: int) -> None:
+    """Gives those who came before the room was opened 5 s, as with a new version."""
+    before, until = visitors_at(port), time.monotonic() + 5
+    while before & visitors_at(port) and time.monotonic() < until:
+        time.sleep(0.1)
