@@ -101,9 +101,10 @@ const failedAdoption: StoryEvent = {
   },
 };
 
-/** The pause of so small a stack would be over before the power is. */
+/** The pause of so small a stack would be over before the power is. The other one is still Docker's, whose files nobody writes to the disk. */
 const holdInPause = `until [ "$(docker inspect -f '{{.State.Running}}' shop-app-1)" = false ]; do sleep 0.02; done
-systemctl kill --signal=STOP relais-adopt-shop; test -e /var/lib/relais-stacks/shop.docker`;
+systemctl kill --signal=STOP relais-adopt-shop; docker pause app-app-1 app-cache-1; sync
+test -e /var/lib/relais-stacks/shop.docker`;
 
 const cutAdoption: StoryEvent = {
   name: 'a power cut in the pause',
