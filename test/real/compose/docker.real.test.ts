@@ -103,7 +103,8 @@ const failedAdoption: StoryEvent = {
 
 /** The pause of so small a stack would be over before the power is. The other one is still Docker's, whose files nobody writes to the disk. */
 const holdInPause = `until [ "$(docker inspect -f '{{.State.Running}}' shop-app-1)" = false ]; do sleep 0.02; done
-systemctl kill --signal=STOP relais-adopt-shop; docker pause app-app-1 app-cache-1; sync
+systemctl kill --signal=STOP relais-adopt-shop
+for id in $(docker inspect -f '{{.Id}}' app-app-1 app-cache-1); do systemctl kill --signal=STOP docker-$id.scope || exit; done; sync
 test -e /var/lib/relais-stacks/shop.docker`;
 
 const cutAdoption: StoryEvent = {
