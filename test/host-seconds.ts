@@ -5,11 +5,11 @@
 export const hostSeconds: Readonly<Record<string, number>> = {
   'test/real/killed-apply.real.test.ts': 1458,
   'test/real/compose/sites.real.test.ts': 1200,
-  'test/real/compose/docker.real.test.ts': 1100,
   'test/real/jobs-and-moves/jobs-and-moves.real.test.ts': 1090,
   'test/real/packaged.real.test.ts': 964,
   'src/subjects/database/postgresql/postgresql.real.test.ts': 957,
   'test/real/restore.real.test.ts': 890,
+  'test/real/compose/docker.real.test.ts': 821,
   'test/real/running-cluster.real.test.ts': 757,
   'test/real/leave/leave.real.test.ts': 637,
   'test/real/fencing.real.test.ts': 596,
