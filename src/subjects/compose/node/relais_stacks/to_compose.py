@@ -41,6 +41,8 @@ class Handover:
 
     def check(self) -> None:
         """As long as that unit serves, no visitor has used what an earlier try has left in Docker."""
+        if os.path.exists(f"/var/lib/relais-stacks/{self.name}.docker"):
+            raise Failed(f"{self.name} was never adopted, so its former project in Docker still has its data")
         if run("systemctl", "show", "--value", "--property=UnitFileState", self.unit) != "enabled":
             raise Failed(f"{self.unit} is not enabled. If Compose has the stack already, it is in {self.folder}")
         try:
