@@ -36,6 +36,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'plan/removed-nodes.ts': onlyMoves,
   'subjects/compose/node/stack.py': inMemory,
   'subjects/database/postgresql/closer-look.py': 'empty files, of which only the name counts',
+  'subjects/door/node/relais_door/routes.py': inMemory,
   'subjects/jobs/same-jobs.ts': 'a remedy for the admin',
   'subjects/metrics/metrics.pl': 'written again every few seconds',
   'subjects/offsite/node/postgresql.py': 'the folder of a trial, which is made again',

@@ -1,5 +1,6 @@
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { hasOpenTie } from '../config/corosync-conf.ts';
+import { adviseRecords, delegationOf } from '../config/dns-records.ts';
 import { type Diagnostic, inOrder, note } from '../diagnostic/diagnostic.ts';
 import { desiredState, wantedConfiguration } from '../plan/desired.ts';
 import { type Budget, faultBudgets, limitsOf, wayBack } from '../plan/impact/fault-budget.ts';
@@ -58,7 +59,7 @@ export const checkCluster = async (
       ? await context.follow(
           stream((report) => checkHosts(config, desiredState(config, content), known, report, context)),
         )
-      : known.check(new Map());
+      : [...known.check(new Map()), ...recordsToEnter(config)];
   return {
     ...ofFile,
     lookedAt: hosts === 'look at' ? config.nodes.map(({ name }) => name) : [],
@@ -70,6 +71,13 @@ export const checkCluster = async (
     ),
     diagnostics: [...ofFile.diagnostics, ...found],
   };
+};
+
+const recordsToEnter = (config: ClusterConfig): readonly Diagnostic[] => {
+  const delegation = delegationOf(config);
+  if (delegation === undefined) return [];
+  const message = `The DNS records for ${delegation.name} were not tested, because of --offline.`;
+  return [note('check/dns-not-tested', { message, remedy: adviseRecords(delegation) })];
 };
 
 interface CheckedFile extends Pick<Checked, 'validated' | 'diagnostics'> {
@@ -125,7 +133,7 @@ const checkHosts = async (
   const openingArbiter = openArbiter(config, context);
   await using opened = await connect(config, report, context);
   const arbiter = await openingArbiter;
-  await arbiter.close();
+  await using _ = { [Symbol.asyncDispose]: arbiter.close };
   const { signal } = context;
   const { hosts, failures } = opened;
   if (signal.aborted) return [];
@@ -134,7 +142,7 @@ const checkHosts = async (
   // Loaded only when nodes are checked, to start quickly.
   const { preflight } = await import('../checks/preflight.ts');
   return await preflight(config, hosts, failures, report, {
-    ...{ signal, desired, arbiterAway: arbiter.diagnostics },
+    ...{ signal, desired, arbiter: arbiter.host, arbiterAway: arbiter.diagnostics },
     agents: {
       agents,
       library,

@@ -11,8 +11,12 @@ export type PageAsker = (query: PageQuery) => Promise<PageAnswer>;
 /** Follows a redirect from http to https of the same site. @param timeoutMs limit for each page */
 export const pageAsker = (timeoutMs = 3000): PageAsker => {
   const headers = { nodeHeader: servedByHeader, siteHeader: servedSiteHeader };
-  const ask = async ({ connectMs = 0, ...query }: PageQuery) =>
-    await askPage({ ...query, ...headers, timeoutMs: Math.max(timeoutMs, connectMs) });
+  const ask = ({ connectMs = 0, doors, ...query }: PageQuery) =>
+    firstHeard(
+      (doors ?? [query.ip]).map((ip) =>
+        askPage({ ...query, ...headers, ip, timeoutMs: Math.max(timeoutMs, connectMs) }),
+      ),
+    );
   return async (query) => {
     const first = await ask(query);
     const secured = first.kind === 'answered' ? securedPage(query, first.location) : undefined;
@@ -22,6 +26,18 @@ export const pageAsker = (timeoutMs = 3000): PageAsker => {
     return answer;
   };
 };
+
+/** A node that is off or boots is silent or refuses, which the other one makes up for. A connection that breaks is a failure. */
+const firstHeard = (asking: readonly ReturnType<typeof askPage>[]): ReturnType<typeof askPage> =>
+  new Promise((resolve) => {
+    let left = asking.length;
+    for (const each of asking)
+      void each.then((answer) => {
+        left -= 1;
+        const isAway = answer.kind === 'failed' && (answer.heard === undefined || answer.reason.endsWith('refused'));
+        if (!isAway || left === 0) resolve(answer);
+      });
+  });
 
 /** The https page that a redirect of the same site points to. */
 const securedPage = (query: PageQuery, location = ''): PageQuery | undefined => {

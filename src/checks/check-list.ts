@@ -1,5 +1,6 @@
 /** All checks, in the order of their reports. A new one is a `Check` in its subject's `checks`, or in this folder with a line here, tested in checks.test.ts. */
 
+import type { ClusterConfig } from '../config/cluster-config.ts';
 import { hostDiagnostic } from '../hosts/host-diagnostic.ts';
 import { nodeAddresses, nodeNames } from '../subjects/address/checks.ts';
 import { subjects } from '../subjects/subject-list.ts';
@@ -20,7 +21,7 @@ export const logins: Check = {
     }),
 };
 
-export const checks: readonly Check[] = [
+const checks: readonly Check[] = [
   logins,
   release,
   nodeNames,
@@ -38,3 +39,6 @@ export const checks: readonly Check[] = [
   alertScripts,
   ...subjects.flatMap((subject) => subject.checks ?? []),
 ];
+
+export const checksFor = (config: ClusterConfig): readonly Check[] =>
+  checks.filter(({ isFor }) => isFor?.(config) ?? true);

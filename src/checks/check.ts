@@ -12,6 +12,8 @@ import type { State } from '../plan/state.ts';
 export interface Check {
   /** The check is skipped with fewer reachable nodes; default: 1. */
   readonly leastNodes?: number;
+  /** A check that is not for a file is not shown either. Default: it is for all. */
+  readonly isFor?: (config: ClusterConfig) => boolean;
   readonly id: string;
   /** Title for progress, such as "clocks agree". */
   readonly title: string;
@@ -27,7 +29,9 @@ export interface CheckInput {
   readonly agents?: AgentsToCheck;
   /** State of the nodes after the apply; absent when it changes no server configuration. */
   readonly desired?: State | undefined;
-  /** Why the login to the arbiter failed; absent when it succeeded or was not tried. */
+  /** Present only in `relais check`, if the login has succeeded. */
+  readonly arbiter?: Host | undefined;
+  /** Why the login to the arbiter failed; empty when it succeeded, absent when it was not tried. */
   readonly arbiterAway?: readonly Diagnostic[] | undefined;
   /** Names of nodes whose firewall the plan opens; absent without a plan. */
   readonly opened?: ReadonlySet<string>;

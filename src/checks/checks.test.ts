@@ -8,7 +8,7 @@ import { type HostFacts, hostFacts } from '../facts/fact-list.ts';
 import { type Host, HostError } from '../hosts/host.ts';
 import type { Progress } from '../progress/progress.ts';
 import type { CheckedNode, CheckInput } from './check.ts';
-import { checks } from './check-list.ts';
+import { checksFor } from './check-list.ts';
 import { apartCode } from './cluster-ports.ts';
 import { preflight } from './preflight.ts';
 
@@ -121,7 +121,7 @@ const check = async ({
     opened: rest.opened,
     arbiterAway: rest.arbiterAway,
   };
-  return (await Promise.all(checks.map(async (one) => one.run(input)))).flat();
+  return (await Promise.all(checksFor(input.config).map(async (one) => one.run(input)))).flat();
 };
 const codes = (found: readonly Diagnostic[]): string[] => found.map(({ code, severity }) => `${severity} ${code}`);
 const unit = (active: string, file = 'enabled') => ({ load: 'loaded', file, active, sub: '', result: 'success' });
@@ -577,8 +577,10 @@ describe('preflight', () => {
     const found = await preflight(config, hosts, [], (event) => events.push(event));
     expect(codes(found)).toContain('error check/clock');
     expect(found.filter(({ code }) => code === 'check/clock').map(({ host }) => host)).toEqual(['lan-slave']);
-    expect(events.filter(({ kind }) => kind === 'started')).toHaveLength(checks.length);
-    expect(events.filter(({ kind }) => kind === 'finished' || kind === 'failed')).toHaveLength(checks.length);
+    expect(events.filter(({ kind }) => kind === 'started')).toHaveLength(checksFor(config).length);
+    expect(events.filter(({ kind }) => kind === 'finished' || kind === 'failed')).toHaveLength(
+      checksFor(config).length,
+    );
     expect(events.find((event) => event.kind === 'failed' && event.id === 'check/clocks')).toBeDefined();
   });
 
@@ -593,7 +595,7 @@ describe('preflight', () => {
     const passed = events.filter((event) => event.kind === 'finished' && event.outcome === 'done');
     expect(passed).toEqual([]);
     expect(events.filter((event) => event.kind === 'finished' && event.outcome === 'skipped').length).toBe(
-      checks.length - 1,
+      checksFor(config).length - 1,
     );
   });
 

@@ -11,9 +11,9 @@ import { type AgentsSeen, agentQueries, agentReader } from '../plan/agents/agent
 import type { Report } from '../progress/progress.ts';
 import { runStep } from '../progress/run-step.ts';
 import type { AgentsToCheck, Check, CheckedNode, CheckInput } from './check.ts';
-import { checks, logins } from './check-list.ts';
+import { checksFor, logins } from './check-list.ts';
 
-interface PreflightOptions extends Pick<CheckInput, 'agents' | 'arbiterAway' | 'desired' | 'opened'> {
+interface PreflightOptions extends Pick<CheckInput, 'agents' | 'arbiter' | 'arbiterAway' | 'desired' | 'opened'> {
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -44,7 +44,7 @@ export const preflight = async (
     nodes: asked.flatMap((one) => (one instanceof HostError ? [] : [one])),
     unreachable: [...unreachable, ...asked.flatMap((one) => (one instanceof HostError ? [one] : []))],
   };
-  const found = (await Promise.all(checks.map((check) => runCheck(check, input, report)))).flat();
+  const found = (await Promise.all(checksFor(config).map((check) => runCheck(check, input, report)))).flat();
   // A lost connection causes the same diagnostic in several checks.
   return [
     ...new Map(found.map((each) => [`${each.code} ${each.host} ${each.place?.line} ${each.message}`, each])).values(),

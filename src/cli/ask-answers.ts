@@ -1,6 +1,7 @@
 /** Asks on a terminal for the answers that the options of `relais init` do not give. */
 import { networkInterfaces } from 'node:os';
 import { cancel, intro, isCancel, log, outro, select, spinner, text } from '@clack/prompts';
+import { isDoorWord, seemApart } from '../config/door.ts';
 import { faultsOfParts, type NewFile } from '../config/new-file.ts';
 import { profiles } from '../config/schema/fields.ts';
 import type { Diagnostic } from '../diagnostic/diagnostic.ts';
@@ -26,7 +27,7 @@ export const askAnswers = async (known: Answers, takeOver: TakeOver): Promise<Ne
     const nodes = known.nodes ?? (await askNodes());
     const arbiter = known.arbiter ?? (await askArbiter(nodes));
     const fencing = known.fencing ?? (await askFencing(nodes, arbiter));
-    const address = known.address ?? (await askAddress(nodes));
+    const address = known.address ?? (await askPlaces(nodes, arbiter)) ?? (await askAddress(nodes));
     const served: Served =
       known.sites === undefined ? await askServed({ nodes, arbiter }, takeOver) : { ...known, sites: known.sites };
     const prefer = known.prefer ?? (await askPrefer(nodes));
@@ -83,7 +84,7 @@ const askArbiter = async (nodes: NewFile['nodes']): Promise<string> => {
   );
   return ask(
     'Address of this third machine, the arbiter',
-    { placeholder: 'leave empty if there is none' },
+    { placeholder: seemApart(nodes) ? 'machines in two places need one' : 'leave empty if there is none' },
     (arbiter) => (arbiter === '' ? undefined : problemOf({ nodes, arbiter })),
   );
 };
@@ -107,6 +108,28 @@ const askFencing = async (nodes: NewFile['nodes'], arbiter: string): Promise<New
     }),
   );
   return answer === 'watchdog' ? 'watchdog' : 'none';
+};
+
+/** @returns undefined if an address can move between the nodes */
+const askPlaces = async (nodes: NewFile['nodes'], arbiter: string): Promise<string | undefined> => {
+  if (!seemApart(nodes)) return undefined;
+  if (arbiter === '')
+    return void log.warn('The machines seem to be in different networks. That needs an arbiter.', { output });
+  const way = given(
+    await select({
+      message: 'The machines seem to be in different networks. How will visitors find the one that works?',
+      options: [
+        { value: 'name', label: 'by a name that I delegate to them', hint: 'a few DNS records, once' },
+        { value: 'nodes', label: 'through my load balancer or proxy' },
+        { value: 'address', label: 'by an address that moves', hint: 'they do have a network in common' },
+      ],
+      output,
+    }),
+  );
+  if (way !== 'name') return way === 'nodes' ? way : undefined;
+  return await ask('A new name below your domain', { placeholder: 'at.example.org' }, (address) =>
+    isDoorWord(address) ? problemOf({ nodes, arbiter, address }) : 'Enter a name, such as at.example.org.',
+  );
 };
 
 const askAddress = async (nodes: NewFile['nodes']): Promise<string> => {

@@ -1,5 +1,5 @@
 /** Prints the state of labs, as text or JSON. */
-import { type BmcMode, type BmcPlan, labBmcLogin } from '../extras/lab/lab.ts';
+import { type BmcMode, type BmcPlan, type LabDistance, labBmcLogin } from '../extras/lab/lab.ts';
 import type { LabHostStatus, LabProviderStatus, LabStatus } from '../extras/lab/lab-status.ts';
 
 export const labStatusText = ({ lab, hosts, providers }: LabStatus): string => {
@@ -7,18 +7,23 @@ export const labStatusText = ({ lab, hosts, providers }: LabStatus): string => {
   const width = Math.max(...hosts.map((host) => host.name.length));
   const lines = hosts.map((host) => `  ${host.name.padEnd(width)}  ${host.address.padEnd(15)}  ${stateText(host)}`);
   const services = lab.services.map((service) => `  ${service.name.padEnd(width)}  ${service.address}  kept free`);
+  const sites = lab.sites === undefined ? [] : [`  ${distanceText(lab.sites.distance)}`];
   const file = lab.file === undefined ? '' : `, created from ${lab.file}`;
-  return `${lab.name}: Debian ${lab.debian} on ${lab.engine}, ${networks}${file}\n${[...lines, ...services].join('\n')}\n${providers.map((one) => `  ${providerText(one)}`).join('')}`;
+  return `${lab.name}: Debian ${lab.debian} on ${lab.engine}, ${networks}${file}\n${[...lines, ...services, ...sites].join('\n')}\n${providers.map((one) => `  ${providerText(one)}`).join('')}`;
 };
+
+export const distanceText = ({ roundTripMs, jitterMs, lossPercent }: LabDistance): string =>
+  `between the networks: ${roundTripMs} ms for a round trip, ${jitterMs} ms of jitter, ${lossPercent} % loss`;
 
 export const providerText = ({ kind, mode, url, addresses }: LabProviderStatus): string =>
   `${[`provider ${kind}: ${mode}, at ${url}`, ...addresses.map(({ ip, holder }) => `${ip} goes to ${holder ?? 'no host'}`)].join('; ')}\n`;
 
-const stateText = ({ state, role, cutLinks, isolated, bmc = 'ok' }: LabHostStatus): string =>
+const stateText = ({ state, role, cutLinks, isolated, cutFrom = [], bmc = 'ok' }: LabHostStatus): string =>
   [
     state === 'new' ? 'off' : state,
     ...(role === 'client' ? ['client, not a node'] : []),
     ...cutLinks.map((link) => `cable of link ${link} cut`),
+    ...cutFrom.map((other) => `cut off from ${other}`),
     ...(isolated ? ['isolated'] : []),
     ...(bmc === 'ok' ? [] : [`BMC: ${bmc}`]),
   ].join(', ');
@@ -38,6 +43,7 @@ export const labStatusJson = (labs: readonly LabStatus[]): string => {
     file: lab.file,
     networks: lab.networks,
     services: lab.services,
+    distance: lab.sites?.distance,
     ssh: lab.ssh,
     hosts,
     providers,

@@ -7,6 +7,8 @@ import type { ClusterSnapshot } from '../actions/plan.ts';
 import { unknownNames } from '../actions/unknown-names.ts';
 import { nameFile } from '../command/name-file.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
+import { adviseRecords, delegationOf } from '../config/dns-records.ts';
+import { serviceWithDoor } from '../config/door.ts';
 import type { Host } from '../hosts/host.ts';
 import type { Consent } from '../plan/impact/impact.ts';
 import { isEmpty, type Plan } from '../plan/plan.ts';
@@ -41,13 +43,20 @@ const whomToTrust = ({ steps }: Plan): string =>
     ? 'Browsers show a warning until they trust the cluster’s certificate authority: relais ca\n'
     : '';
 
-const whomToLead = async (config: ClusterConfig, plan: Plan): Promise<string> =>
-  (await unknownNames(answeringSites(config, plan.steps), plan))
+const whomToLead = async (config: ClusterConfig, plan: Plan): Promise<string> => {
+  const delegation = delegationOf(config);
+  if (delegation !== undefined)
+    return plan.steps.some(({ action }) => action.kind === 'write' && action.path.endsWith('.zone'))
+      ? `${adviseRecords(delegation)}\nTo test them: ${nameFile('relais check', config.file)}\n`
+      : '';
+  if (serviceWithDoor(config) !== undefined) return '';
+  return (await unknownNames(answeringSites(config, plan.steps), plan))
     .map(
       ({ site, ip }) =>
         `${site} has no DNS record yet. Point it to ${ip} in DNS, or in /etc/hosts on the visitor’s machine.\n`,
     )
     .join('');
+};
 
 const checkWithoutUnreachable = ({ missing = [] }: Plan): string =>
   missing.length === 0 ? '' : `; without ${missing.map(({ name }) => name).join(', ')}, which can't be reached`;

@@ -5,6 +5,7 @@ import { disk } from '../actions/read-stacks.ts';
 import { siteAsFound } from '../actions/site-as-found.ts';
 import { type TakenOver, takeOverSites } from '../actions/take-over-sites.ts';
 import { writeFirstFile } from '../actions/write-first-file.ts';
+import { seemApart } from '../config/door.ts';
 import {
   faultsOfParts,
   type NewFile,
@@ -41,7 +42,7 @@ export interface InitFlags {
 export const runInit = async (flags: InitFlags, cliContext: CliContext): Promise<void> => {
   const known = answersOf(flags);
   if (flags.compose !== undefined) return await initStack(flags.compose, known, flags, cliContext);
-  const faults = faultsOfParts(known);
+  const faults = faultsOfParts(known).map(withOption);
   if (faults.length > 0) return stop(2, faults, cliContext);
   let taken: TakenOver | undefined;
   const takeOver: TakeOver = async (node) => {
@@ -98,7 +99,7 @@ const withSiteStacks = (answers: NewFile, flags: InitFlags, cliContext: CliConte
 };
 
 const withOption = (found: Diagnostic): Diagnostic =>
-  found.code === 'config/database-without-arbiter'
+  found.code === 'config/database-without-arbiter' || found.code === 'config/door-without-arbiter'
     ? { ...found, remedy: 'Name any third Debian machine: --arbiter ADDRESS' }
     : found;
 
@@ -153,7 +154,9 @@ const completed = async (known: Answers, takeOver: TakeOver, cliContext: CliCont
   }
   cliContext.err(
     `error: ${nodes === undefined ? '--node' : '--address'} is missing, and there is no terminal to ask for it\n` +
-      'Example: relais init --node web1=192.0.2.11 --node web2=192.0.2.12 --address 192.0.2.10/24\n',
+      (nodes !== undefined && seemApart(nodes)
+        ? 'The machines seem to be in different networks. Name something to delegate to them: --address at.example.org\n'
+        : 'Example: relais init --node web1=192.0.2.11 --node web2=192.0.2.12 --address 192.0.2.10/24\n'),
   );
   cliContext.exit(2);
   return undefined;

@@ -219,11 +219,16 @@ const fencingRows = ({ fencing }: ClusterStatus, paint: Paint): string[][] => {
 const flagsOf = (flags: readonly string[]): string => (flags.length === 0 ? '' : ` (${flags.join(', ')})`);
 
 const serviceRows = (
-  { name, address, carriers, moreAddresses, prefer, routed = [], pages }: ServiceStatus,
+  { name, address, carriers, moreAddresses, prefer, routed = [], pages, visitedAt, doors = [] }: ServiceStatus,
   nodes: readonly NodeStatus[],
 ): string[][] => [
-  [name, address, printHolder(carriers, prefer)],
-  ...moreAddresses.map((each) => ['', each.address, printHolder(each.carriers, prefer)]),
+  [name, visitedAt ?? address, printHolder(carriers, prefer)],
+  ...(visitedAt === undefined ? moreAddresses : []).map((each) => [
+    '',
+    each.address,
+    printHolder(each.carriers, prefer),
+  ]),
+  ...doors.map((each) => ['', each.address, `through ${each.node}: ${printPage(pages[0]?.site ?? '', each.answer)}`]),
   ...routed.map((each) => [
     '',
     '',
@@ -233,7 +238,7 @@ const serviceRows = (
     ...asked.map((page, index) => [
       '',
       index === 0 ? site : '',
-      `${moreAddresses.length === 0 ? '' : `${page.address}: `}${printPage(site, page.answer)}`,
+      `${moreAddresses.length === 0 || visitedAt !== undefined ? '' : `${page.address}: `}${printPage(site, page.answer)}`,
     ]),
     ...printCertificates(site, nodes).map((text) => ['', '', text]),
   ]),

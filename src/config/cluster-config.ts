@@ -48,6 +48,10 @@ export interface NodeConfig {
   readonly address: string;
   /** One address per Corosync link, link 0 first. Default: only the address. */
   readonly links: readonly string[];
+  /** Where visitors reach it, if the nodes have no common network. Default: only the address. */
+  readonly public?: readonly string[];
+  /** The machine's real address, if a router translates `address` one to one. */
+  readonly private?: string;
   readonly ssh: SshConfig;
   /** The nodeid in Corosync and the CIB, if the file has one. */
   readonly nodeid?: number;
@@ -196,7 +200,22 @@ export interface ServiceAddress {
   readonly nic?: string;
   /** The provider that sends its visitors to one of the servers. Absent if ARP does. */
   readonly provider?: ProviderName;
+  /** Present if this address is inside the tunnel between the nodes, and visitors come to their own addresses. */
+  readonly door?: DoorConfig;
   readonly place: Place;
+}
+
+/** See door.ts. */
+export interface DoorConfig {
+  /** The name that is delegated to the nodes, in lower case. Absent if a front of somebody else chooses the node. */
+  readonly name?: string | undefined;
+  readonly nodes: readonly DoorOfNode[];
+}
+
+export interface DoorOfNode {
+  readonly node: string;
+  /** Where its visitors come: one address for each family, IPv4 first. */
+  readonly addresses: readonly string[];
 }
 
 /** Returns all addresses that visitors use. A program without an address has none. */

@@ -70,6 +70,15 @@ const files: readonly File[] = [
       },
     },
   },
+  {
+    ...bare,
+    nodes: {
+      'lan-master': { address: '192.0.2.11', public: '203.0.113.11' },
+      'lan-slave': { address: '198.51.100.12', private: '10.0.0.5', public: ['198.51.100.12'] },
+    },
+    arbiter: '192.0.2.53',
+    services: { web: { address: { name: 'at.example.org' } } },
+  },
   { ...bare, backups: 'sftp://backup@192.0.2.50/shop' },
   {
     ...bare,

@@ -1,6 +1,7 @@
 /** Makes a ClusterConfig from the content of the file. */
 import { secret } from '../command/secret.ts';
 import type { Place } from '../diagnostic/diagnostic.ts';
+import { parseIp, printIp } from '../net/ip.ts';
 import { isNodeid } from '../pacemaker/nodes.ts';
 import type { PacemakerPart } from '../pacemaker/read-sections.ts';
 import { fencingDelayMs, isFalse, propertyPair } from '../pacemaker/settings.ts';
@@ -148,10 +149,18 @@ const makeNode = (name: string, node: FileContent['nodes'][string], yaml: YamlTe
     name,
     address: long.address,
     links: long.links ?? [long.address],
+    ...('public' in long && long.public !== undefined && { public: [long.public].flat().map(standardIp) }),
+    ...('private' in long && long.private !== undefined && { private: long.private }),
     ssh: makeSsh(long, file),
     ...('nodeid' in long && isNodeid(long.nodeid) && { nodeid: Number(long.nodeid) }),
     place: yaml.keyPlace(['nodes', name]),
   };
+};
+
+/** As ip(8) prints it. */
+const standardIp = (text: string): string => {
+  const ip = parseIp(text);
+  return ip === undefined ? text : printIp(ip);
 };
 
 const makeArbiter = (arbiter: FileContent['arbiter'], yaml: YamlText, file: string): ArbiterConfig | undefined => {

@@ -20,6 +20,7 @@ import type {
   ServiceConfig,
   TlsConfig,
 } from './cluster-config.ts';
+import { doorOfNode, tunnelAddresses } from './door.ts';
 import { isYes } from './schema/fields.ts';
 import type { FileContent } from './schema/file-schema.ts';
 import type { DrillPage, SiteConfig } from './site-config.ts';
@@ -37,9 +38,9 @@ export const makeService = (
 ): ServiceConfig | undefined => {
   if (service.address === undefined) return undefined;
   const at = ['services', name];
-  const [address, ...moreAddresses] = Array.isArray(service.address)
-    ? service.address.map((each, index) => makeAddress(each, yaml.valuePlace([...at, 'address', index])))
-    : [makeAddress(service.address, yaml.valuePlace([...at, 'address']))];
+  const [address, ...moreAddresses] = makeAddresses(service.address, nodes, (...below) =>
+    yaml.valuePlace([...at, 'address', ...below]),
+  );
   if (address === undefined) return undefined;
   const server = makeServer(service, nodes, yaml, file, at);
   const folders = copiedFolders(service.sync?.map(pathOf), server);
@@ -99,7 +100,18 @@ const syncOptionsOf = (named: readonly SyncOptions[], server: ServerConfig | und
   return all.length === 0 ? undefined : all;
 };
 
-type AddressContent = Exclude<NonNullable<ServiceContent['address']>, readonly unknown[]>;
+const makeAddresses = (
+  content: NonNullable<ServiceContent['address']>,
+  nodes: readonly NodeConfig[],
+  placeOf: (...below: readonly number[]) => Place,
+): readonly ServiceAddress[] => {
+  if (Array.isArray(content)) return content.map((each, index) => makeAddress(each, placeOf(index)));
+  const behindDoors = (name?: string) => tunnelAddresses({ name, nodes: nodes.map(doorOfNode) }, placeOf());
+  if (typeof content === 'object' && 'name' in content) return behindDoors(content.name.toLowerCase());
+  return content === 'nodes' ? behindDoors() : [makeAddress(content, placeOf())];
+};
+
+type AddressContent = Extract<NonNullable<ServiceContent['address']>, readonly unknown[]>[number];
 
 const makeAddress = (content: AddressContent, place: Place): ServiceAddress => {
   const {

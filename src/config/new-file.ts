@@ -4,6 +4,7 @@ import { stringify } from 'yaml';
 import { type Diagnostic, isFault } from '../diagnostic/diagnostic.ts';
 import { parseIp } from '../net/ip.ts';
 import { isPrivateName } from '../subjects/tls/rules.ts';
+import { isDoorWord } from './door.ts';
 import { readConfig } from './read-config.ts';
 import { packageOfProgram } from './runtime-packages.ts';
 
@@ -16,7 +17,7 @@ export interface NewFile {
   /** Default: `none`. Devices need passwords, so admins add them to the file themselves. */
   readonly fencing?: 'none' | 'watchdog';
   readonly failover: string;
-  /** With its prefix: 192.0.2.10/24. */
+  /** With its prefix: 192.0.2.10/24. For nodes in two places, the name to delegate, or `nodes`. */
   readonly address: string;
   readonly prefer?: string;
   /** The web server. Default: Apache. */
@@ -70,7 +71,7 @@ export const printNewFile = (file: NewFile): string => {
     '# backups: arbiter # or sftp://USER@HOST/FOLDER: files and database go off the site, and come back after a fire',
     'services:',
     '  web:',
-    `    address: ${plain(address)} # moves to another node when one fails; several: [192.0.2.10/24, "2001:db8::10/64"]`,
+    `    ${isDoorWord(address) ? doorLine(address) : `address: ${plain(address)} # moves to another node when one fails; several: [192.0.2.10/24, "2001:db8::10/64"]`}`,
     prefer === undefined
       ? '    # prefer: NAME # after a failure, the address moves back to this node. Without this line, it stays where it is'
       : `    prefer: ${plain(prefer)} # after a failure, the address moves back to this node`,
@@ -84,6 +85,12 @@ export const printNewFile = (file: NewFile): string => {
     '',
   ].join('\n');
 };
+
+/** @param word the name to delegate, or `nodes` */
+export const doorLine = (word: string): string =>
+  word === 'nodes'
+    ? 'address: nodes # visitors come to either node, through your load balancer: docs/two-places.md'
+    : `address: { name: ${JSON.stringify(word).replace(/^"([\w.-]+)"$/, '$1')} } # always points to the node that serves. \`relais check\` prints the DNS records`;
 
 const databaseLines = ({ database, nodes, arbiter }: NewFile): readonly string[] => {
   if (database === undefined) return [];
@@ -108,12 +115,12 @@ const packageLines = ({ database, packages = [] }: NewFile): readonly string[] =
 };
 
 /** The admin's own virtual hosts have their own certificates. */
-const tlsLines = ({ sites, tls, address }: NewFile): readonly string[] => {
+const tlsLines = ({ sites, tls, address, nodes }: NewFile): readonly string[] => {
   const names = sites.flatMap((site) => ('conf' in site ? [] : [site.name, ...(site.aliases ?? [])]));
   if (names.length === 0) return [];
   if (tls === 'none')
     return ['    # tls: own # HTTPS with certificates of the cluster. With certificates of Let’s Encrypt: auto'];
-  return names.some(isPrivateName) || !isPublic(address)
+  return names.some(isPrivateName) || !isPublic(isDoorWord(address) ? (nodes[0]?.address ?? '') : address)
     ? ['    tls: own # HTTPS with certificates of the cluster: `relais ca` prints the one that browsers must trust']
     : ['    tls: auto # HTTPS with certificates of Let’s Encrypt, which must reach the sites on TCP port 80'];
 };

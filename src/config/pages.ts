@@ -1,11 +1,14 @@
 /** The pages that show whether a service answers, as visitors request them. */
 import type { ServiceConfig } from './cluster-config.ts';
 import { addressesOf } from './cluster-config.ts';
+import { firstDoors } from './door.ts';
 import { portsOf, schemeOf, serverOf } from './servers.ts';
 
 /** The first page of a site, or the page in its `expect:`. */
 export interface PageQuery {
   readonly ip: string;
+  /** Where visitors come, if `ip` is in the tunnel between the nodes. One answer is enough. */
+  readonly doors?: readonly string[] | undefined;
   readonly port: number;
   readonly site: string;
   readonly path: string;
@@ -20,16 +23,22 @@ export interface PageQuery {
 }
 
 /** Returns one for each site at each address. For a program without sites: its `expect:` URL, if visitors can reach it. */
-export const pagesOf = (service: ServiceConfig): readonly PageQuery[] =>
-  addressesOf(service).flatMap(({ ip }) => {
-    const { server } = service;
-    if (server !== undefined && server.sites.length === 0) return expectedPage(service, ip);
-    return (server?.sites ?? []).map((site): PageQuery => {
-      const scheme = schemeOf(service, site);
-      const about = { ip, site: site.serverName, path: site.expect?.path ?? '/' };
-      return scheme === 'http' ? { ...about, port: 80 } : { ...about, port: 443, scheme };
-    });
+export const pagesOf = (service: ServiceConfig): readonly PageQuery[] => {
+  const { ip, door } = service.address;
+  return door === undefined
+    ? addressesOf(service).flatMap((each) => pagesAt(service, each.ip))
+    : pagesAt(service, ip).map((page) => ({ ...page, doors: firstDoors(door) }));
+};
+
+const pagesAt = (service: ServiceConfig, ip: string): readonly PageQuery[] => {
+  const { server } = service;
+  if (server !== undefined && server.sites.length === 0) return expectedPage(service, ip);
+  return (server?.sites ?? []).map((site): PageQuery => {
+    const scheme = schemeOf(service, site);
+    const about = { ip, site: site.serverName, path: site.expect?.path ?? '/' };
+    return scheme === 'http' ? { ...about, port: 80 } : { ...about, port: 443, scheme };
   });
+};
 
 const expectedPage = (service: ServiceConfig, ip: string): readonly PageQuery[] => {
   const running = serverOf(service);

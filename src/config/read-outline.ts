@@ -3,6 +3,8 @@ import { type Diagnostic, inOrder, isFault } from '../diagnostic/diagnostic.ts';
 import { fenceDevicesIn } from '../subjects/fencing/devices-in-file.ts';
 import type { PasswordSource } from '../subjects/fencing/fencing-schema.ts';
 import { isIpmiAgent } from '../subjects/fencing/ipmi-agent.ts';
+import { asksForDoor } from './door.ts';
+import type { Draft } from './draft.ts';
 import { inspect } from './inspect.ts';
 import type { SchemaFault } from './schema-fault.ts';
 import { valueAt } from './yaml-path.ts';
@@ -20,6 +22,8 @@ export interface Outline {
   readonly watchdogs?: true;
   /** The providers under `providers`, with the addresses that they move. */
   readonly providers?: readonly OutlineProvider[];
+  /** Present if the nodes have no common network: the delegated name, and the names of the sites. */
+  readonly door?: { readonly name?: string | undefined; readonly sites: readonly string[] };
 }
 
 interface OutlineProvider {
@@ -42,6 +46,8 @@ interface OutlineNode {
   readonly address?: string;
   /** Link 0 first. Absent if the file has none. */
   readonly links?: readonly string[];
+  readonly public?: readonly string[];
+  readonly private?: string;
 }
 
 interface OutlineService {
@@ -67,21 +73,40 @@ export const readOutline = (text: string, file: string): ReadOutline => {
   if (diagnostics.some(isFault)) return { diagnostics };
   const outline: Outline = {
     cluster: (yaml.value as { readonly cluster: string }).cluster,
-    nodes: draft.nodes.map(({ name, address, links }) => ({
+    nodes: draft.nodes.map(({ name, path, address, links }) => ({
       name,
       ...(address && { address: address.text }),
       ...(links && { links: links.map((link) => link.text) }),
+      ...doorFieldsOf(valueAt(yaml.value, path)),
     })),
     arbiter: arbiterOf(yaml.value, draft.arbiter?.text),
     services: draft.services
       .filter(({ path, addresses }) => addresses.length > 0 || valueAt(yaml.value, [...path, 'unit']) === undefined)
       .filter(({ path }) => providedAddresses(valueAt(yaml.value, [...path, 'address'])).length === 0)
+      .filter(({ path }) => !asksForDoor(valueAt(yaml.value, [...path, 'address'])))
       .map(({ name, addresses: [address] }) => ({ name, ...(address && { address: address.text }) })),
     bmcs: bmcsIn(yaml.value),
     ...(valueAt(yaml.value, ['fencing']) === 'watchdog' && { watchdogs: true }),
     ...providersIn(yaml.value),
+    ...doorIn(draft, yaml.value),
   };
   return { outline, diagnostics };
+};
+
+const doorFieldsOf = (node: unknown): Pick<OutlineNode, 'public' | 'private'> => ({
+  ...(isMap(node) && node.public !== undefined && { public: [node.public].flat().map(String) }),
+  ...(isMap(node) && typeof node.private === 'string' && { private: node.private }),
+});
+
+const doorIn = ({ services }: Draft, value: unknown): Pick<Outline, 'door'> => {
+  const service = services.find(({ path }) => asksForDoor(valueAt(value, [...path, 'address'])));
+  if (service === undefined) return {};
+  const name = valueAt(value, [...service.path, 'address', 'name']) as string | undefined;
+  const sites = service.sites.flatMap((site) => [
+    site.name,
+    ...((valueAt(value, [...site.path, 'aliases']) ?? []) as readonly string[]),
+  ]);
+  return { door: { name: name?.toLowerCase(), sites } };
 };
 
 const arbiterOf = (value: unknown, address: string | undefined): Outline['arbiter'] => {

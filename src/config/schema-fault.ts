@@ -72,15 +72,18 @@ const faultsOf = (issue: Issue, above: YamlPath, yaml: YamlText): Found[] => {
   }
 };
 
-/** Returns the faults of the branch of a union whose type matches the value. */
-const meantBranch = (branches: readonly (readonly Issue[])[], value: unknown): readonly Issue[] | undefined =>
-  branches.find((issues) =>
+/** Returns the faults of the branch of a union whose type matches the value. Among maps, one that knows all its keys comes first. */
+const meantBranch = (branches: readonly (readonly Issue[])[], value: unknown): readonly Issue[] | undefined => {
+  const fitting = branches.filter((issues) =>
     issues.every(
       (issue) =>
         issue.path.length > 0 ||
         (issue.code !== 'invalid_type' && (issue.code !== 'invalid_value' || typeof value === 'string')),
     ),
   );
+  const isUnknownKey = ({ code, path }: Issue): boolean => code === 'unrecognized_keys' && path.length === 0;
+  return fitting.find((issues) => !issues.some(isUnknownKey)) ?? fitting[0];
+};
 
 const byGrammar = (issue: Extract<Issue, { code: 'custom' }>, path: YamlPath, yaml: YamlText): Diagnostic =>
   fault(String(issue.params?.code), {

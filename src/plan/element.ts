@@ -99,9 +99,9 @@ export interface UnitElement extends OnNode {
   readonly active: boolean | 'by-cluster';
   /**
    * `patient`: its first start may fail because another program is still starting or busy, so it is tried for a minute. `with quorum`: without
-   * quorum, Pacemaker would stop what visitors use on this node.
+   * quorum, Pacemaker would stop what visitors use on this node. `before databases`: they need it to reach each other.
    */
-  readonly start?: 'patient' | 'with quorum';
+  readonly start?: 'patient' | 'with quorum' | 'before databases';
   /** Ignored on machines without this unit, because other releases have another name for it. */
   readonly only?: 'where installed';
   /** The same program in later releases. Ignored on machines with one of these units, which an upgrade of Debian leaves this unit beside. */

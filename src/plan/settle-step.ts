@@ -2,6 +2,7 @@
 
 import { addressId } from '../config/address-id.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
+import { visitedAt } from '../config/door.ts';
 import type { Step } from './step.ts';
 
 /** @param missing names of unreachable nodes, @param leaving names of nodes that are removed from the cluster afterwards. */
@@ -28,6 +29,6 @@ export const answeringSites = (
   return services
     .filter((service) => settle.resting?.includes(addressId(service)) !== true)
     .flatMap(({ address, server }) =>
-      (server?.sites ?? []).map(({ serverName }) => ({ site: serverName, ip: address.ip })),
+      (server?.sites ?? []).map(({ serverName }) => ({ site: serverName, ip: visitedAt(address) })),
     );
 };

@@ -1,5 +1,5 @@
 /**
- * A subject's part in the commands that follow its installation. No part is optional: "nothing" is an answer that has to be written down.
+ * A subject's part in the commands that follow its installation. Only `beforeReboot` is optional: "nothing" is an answer that has to be written down.
  * test/lifecycle.test.ts compares the answers with what the subjects install, and prints them in docs/daily-work.md.
  */
 import { type Command, withTimeout } from '../command/command.ts';
@@ -17,6 +17,8 @@ export interface Lifecycle {
   readonly inventory: ((config: ClusterConfig) => Inventory) | 'nothing';
   /** For `move`, `standby`, `reboot` and `upgrade`. */
   readonly beforeMove: BeforeMove | 'nothing';
+  /** For `reboot` and `upgrade`: runs on a node without services, before it restarts. */
+  readonly beforeReboot?: (config: ClusterConfig) => readonly { readonly title: string; readonly command: Command }[];
   /** For `rotate-key`. */
   readonly newKeys: NewKeys | 'nothing';
   /** For `leave`. `ends`: only a cluster needs it, so nobody has to be told. */

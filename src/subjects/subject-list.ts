@@ -9,6 +9,7 @@ import { arbiter } from './arbiter/arbiter.ts';
 import { stacks } from './compose/stacks.ts';
 import { backups } from './database/backups/backups.ts';
 import { database } from './database/database.ts';
+import { door } from './door/door.ts';
 import { due } from './due/due.ts';
 import { fencing } from './fencing/fencing.ts';
 import { firewall } from './firewall/firewall.ts';
@@ -50,6 +51,8 @@ const byName = {
   uploads,
   sqlite,
   nodeKey,
+  // After the key of its tunnel.
+  door,
   sessions,
   valkey,
   database,

@@ -79,7 +79,7 @@ describe.each(releases)('on Debian %s', (debian) => {
       expect(await tryOn('one', 'cibadmin --query --scope tags')).toContain('obj_ref id="queue"');
       file.resources = own;
       write();
-      expect((await run('apply', '--allow', 'stop:queue', '--output', 'plain')).stderr).toContain('names queue');
+      expect((await run('apply', '--allow', 'stop:queue', '--output', 'plain')).stderr).toContain('uses queue');
       await tryOn('one', `cibadmin --delete --xpath "//*[@id='queue-there']"`);
       expect((await run('apply', '--allow', 'stop:queue', '--output', 'plain')).exitCode).toBe(0);
       expect(await tryOn('one', 'crm_resource --wait --timeout 30; cibadmin --query')).not.toContain('"queue"');

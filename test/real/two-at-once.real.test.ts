@@ -213,7 +213,7 @@ describe.skipIf(impossible !== undefined).each(releases)('several at once on Deb
     const judge = ({ exitCode, stdout, stderr }: Ended): boolean => {
       if (exitCode === 0) return true;
       // By the lock's holder, by what somebody changed, or because the other's resource would have to stop for good.
-      expect(`${stdout}${stderr}`).toMatch(/by \S+ at \S+ \(\d{8}-|apply\/cib-changed|apply\/outdated|--allow stop:/);
+      expect(`${stdout}${stderr}`).toMatch(/by \S+ on \S+ \(\d{8}-|apply\/cib-changed|apply\/outdated|--allow stop:/);
       return false;
     };
     for (let round = 0; round < applyRounds; round++) {

@@ -5,6 +5,7 @@ import { allOff, cutLink, powerCut } from './events/faults.ts';
 import { firstApplyOfA } from './events/first-apply.ts';
 import { droppedTable, fire, machineReplaced } from './events/losses.ts';
 import { badDeploy, deploy, leave, minuteAlone, move, reboot, rebootAlone, rollback } from './events/planned.ts';
+import { placesCutApart, rulesDeleted, visitorsCutOff } from './events/two-places.ts';
 import { siteA } from './sites/site-a.ts';
 import { tell } from './story.ts';
 
@@ -17,6 +18,9 @@ tell(siteA, [
   reboot,
   powerCut,
   cutLink,
+  placesCutApart,
+  visitorsCutOff,
+  rulesDeleted,
   allOff,
   badDeploy,
   deploy,

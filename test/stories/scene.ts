@@ -8,9 +8,10 @@ import { bytesOf } from '../../src/formats/bytes-as-text.ts';
 import { adminOf, patiently } from '../real/admin.ts';
 import type { Probe } from '../support/probes/probe.ts';
 import { startVisitors, type Visitors } from '../support/probes/visitors.ts';
+import { resolveName } from '../support/probes/work/delegated-name.ts';
 import type { Outage, Report } from '../support/probes/work/judge-work.ts';
 import { listen } from '../support/probes/work/listener.ts';
-import { holdersOf } from '../support/probes/work/served.ts';
+import { holdersOf, movingAddress } from '../support/probes/work/served.ts';
 import { type Look, siteName, type WatchedSite } from '../support/probes/work/work-probe.ts';
 import { lookUntil } from './look-until.ts';
 import { type Network, nodes, type Site, type Version } from './site.ts';
@@ -40,6 +41,7 @@ export class Scene implements WatchedSite {
   readonly #writers: { readonly probe: Probe; readonly visitors: Visitors }[] = [];
   readonly #looks: { readonly name: string; readonly look: Look }[] = [];
   #stopListening: (() => void) | undefined;
+  #resolving: NodeJS.Timeout | undefined;
 
   constructor(site: Site, network: Network, lab: Lab) {
     [this.site, this.network, this.lab] = [site, network, lab];
@@ -62,11 +64,19 @@ export class Scene implements WatchedSite {
   /** Before the site's first job may run. */
   async listen(): Promise<void> {
     this.#stopListening = await listen(this.network.gateway, this.reports);
+    if (this.lab.sites?.delegation !== undefined) this.#resolving = setInterval(() => void this.#resolve(), 500);
+  }
+
+  /** Visitors keep the last address while the name leads nowhere. */
+  async #resolve(): Promise<void> {
+    const found = await resolveName(this.lab);
+    if (found !== undefined) this.addresses = [found];
   }
 
   async close(): Promise<void> {
     await Promise.all(this.visitors.map((visitors) => visitors.pause()));
     this.#stopListening?.();
+    clearInterval(this.#resolving);
   }
 
   /** Types `relais lab WORD…` for this lab. */
@@ -144,6 +154,9 @@ export class Scene implements WatchedSite {
   async expectAllWell(): Promise<void> {
     await this.untilStored(1);
     if (this.isCluster) await lookUntil(() => this.#expectGreen(), limitMs);
+    // Unbound avoids name servers that were all silent, for up to 15 minutes: docs/two-places.md
+    const wereAllOff = this.outages.some(({ node, untilMs }) => node === 'all' && untilMs > Date.now());
+    if (wereAllOff && this.lab.sites?.delegation) await this.admin.on('client', 'systemctl restart unbound');
     const checks = await Promise.allSettled([
       this.#expectAllData(),
       this.#expectAllWork(),
@@ -168,7 +181,7 @@ export class Scene implements WatchedSite {
     expect(status.verdict, status.findings.map(({ message }) => message).join('\n')).toBe('green');
     expect(status.nodes.map(({ name, state }) => [name, state])).toEqual(this.nodes.map((name) => [name, 'online']));
     for (const address of this.addresses) {
-      const service = status.services.find((each) => each.address.split('/')[0] === address);
+      const service = status.services.find((each) => each.address.split('/')[0] === movingAddress(this, address));
       expect(service?.holders, `who has ${address}`).toEqual(await holdersOf(this, address));
     }
   }

@@ -8,6 +8,8 @@ export interface Site {
   /** Of its cluster and its lab. */
   readonly name: string;
   readonly debian: DebianRelease;
+  /** Its machines are in different networks, 20 ms apart. */
+  readonly isApart?: true;
   /** In the order of its file. Each has the table of a probe. */
   readonly engines: readonly [Engine, ...Engine[]];
   /** The probes of each address for visitors. The first service is called `web`. */
@@ -29,9 +31,19 @@ export const networkOf = (first: string) => ({
   arbiter: `${first}.13`,
   bmcs: [`${first}.21`, `${first}.22`] as const,
   /** For visitors. */
-  addresses: [`${first}.100`, `${first}.101`] as const,
+  addresses: [`${first}.100`, `${first}.101`] as readonly [string, string],
+  /** The real address of web2, if the site puts it behind NAT. */
+  behindNat: '',
   /** The lab's host outside of the cluster. */
   client: `${first}.254`,
+});
+
+/** Each machine in a network of its own. @param numbers the first three of each network: of web1, web2 and the arbiter, and one behind NAT */
+export const networkApart = ([one = '', two, third, hidden]: readonly string[], client = ''): Network => ({
+  ...networkOf(one),
+  ...{ web2: `${two}.12`, arbiter: `${third}.13`, behindNat: `${hidden}.12`, client },
+  // Until the name leads somewhere.
+  addresses: [`${one}.11`, ''],
 });
 
 export type Network = ReturnType<typeof networkOf>;

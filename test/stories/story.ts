@@ -12,7 +12,7 @@ import { keepLogs } from '../real/keep-logs.ts';
 import { runRelais } from '../real/run-relais.ts';
 import { networksForTests } from '../support/lab-for-tests.ts';
 import { folderOf, Scene, writeFiles } from './scene.ts';
-import { networkOf, type Site } from './site.ts';
+import { networkApart, networkOf, type Site } from './site.ts';
 
 export interface StoryEvent {
   readonly name: string;
@@ -98,9 +98,9 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
 const secondsSince = (ms: number): number => Math.round((Date.now() - ms) / 1000);
 
 const raiseScene = async (site: Site): Promise<Scene> => {
-  const [first = ''] = await networksForTests(1);
+  const numbers = await networksForTests(site.isApart ? 4 : 1);
   const folder = path.join(folderOf(site), 'lab');
-  const files = site.files(networkOf(first), '1');
+  const files = site.files(site.isApart ? networkApart(numbers, '192.0.2.1') : networkOf(numbers[0] ?? ''), '1');
   writeFiles(folder, files);
   const file = 'lab.yaml' in files ? 'lab.yaml' : 'relais.yaml';
   const { exitCode, stderr } = await runRelais(folder, ['lab', 'up', file, '--debian', site.debian]);
@@ -111,5 +111,8 @@ const raiseScene = async (site: Site): Promise<Scene> => {
 const joinScene = async (site: Site): Promise<Scene> => {
   const lab = await readLab(site.name);
   if (lab === undefined) throw new Error(`There is no lab ${site.name}. An earlier run has to keep it: --keep`);
-  return new Scene(site, networkOf(lab.client.address.replace(/\.\d+$/, '')), lab);
+  const numbersOf = (address = ''): string => address.replace(/\.\d+(\/\d+)?$/, '');
+  if (!site.isApart) return new Scene(site, networkOf(numbersOf(lab.client.address)), lab);
+  const addresses = [...lab.hosts.map(({ address }) => address), lab.hosts[1]?.links[0]?.addresses[0]];
+  return new Scene(site, networkApart(addresses.map(numbersOf), lab.client.address), lab);
 };

@@ -4,11 +4,12 @@ import { command, withTimeout } from '../../command/command.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
+import { subjects } from '../../subjects/subject-list.ts';
 import { observeStatus } from '../../work/status/observe-status.ts';
 import { clusterView } from '../../work/status/queries/cluster-view.ts';
 import type { ActionContext } from '../action-context.ts';
 import { inTime } from './downtime.ts';
-import { hostOf, type WorkContext } from './work-step.ts';
+import { hostOf, mustRun, type WorkContext } from './work-step.ts';
 
 /** Servers with much memory test it for minutes. */
 const longestBootMs = 15 * 60_000;
@@ -27,13 +28,16 @@ export const rebootNode = async (node: string, on: WorkContext, context: ActionC
 };
 
 /** Returns when the machine accepts logins again. */
-export const rebootMachine = (
+export const rebootMachine = async (
   host: Host,
   address: string,
   { config, report }: Pick<WorkContext, 'config' | 'report'>,
   context: ActionContext,
-): Promise<void> =>
-  runStep(report, { id: 'reboot', title: `reboot ${host.name}` }, async () => {
+): Promise<void> => {
+  const waits = subjects.flatMap(({ beforeReboot }) => beforeReboot?.(config) ?? []);
+  for (const [at, { title, command: wait }] of waits.entries())
+    await runStep(report, { id: `before reboot ${at}`, title }, () => mustRun(host, wait, context.signal));
+  await runStep(report, { id: 'reboot', title: `reboot ${host.name}` }, async () => {
     const before = await bootOf(host, context.signal);
     if (before === undefined) throw new StepFailed(notBack(host.name, 'does not say when it booted'));
     await host.run(withTimeout(command('systemctl', '--no-block', 'reboot'), 10_000)).catch(ignoreLoss);
@@ -44,6 +48,7 @@ export const rebootMachine = (
       return now !== undefined && now !== before;
     });
   });
+};
 
 /** Waits until the node is a member again. Its services may return only then. */
 export const awaitMember = (node: string, on: WorkContext, context: ActionContext): Promise<void> =>

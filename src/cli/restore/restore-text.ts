@@ -1,6 +1,8 @@
 /** The texts of `relais restore` before its question, and at its end. */
 import path from 'node:path';
 import { quote } from '../../command/quote.ts';
+import { adviseRecords, delegationOf } from '../../config/dns-records.ts';
+import { visitedAt } from '../../config/door.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { variablesFor } from '../../extras/restore/admin-folder.ts';
 import type { Prepared } from '../../extras/restore/prepare-restore.ts';
@@ -22,7 +24,7 @@ export const whatComesBack = (prepared: Prepared): string => {
     ...momentRows(found, access, machines[0]),
     row('nodes', config.nodes.map(({ name, address }) => `${name} ${address}`).join(', ')),
     ...(config.arbiter === undefined ? [] : [row('arbiter', config.arbiter.address)]),
-    ...config.services.map(({ name, address }) => row('address', `${address.ip} for ${name}`)),
+    ...config.services.map(({ name, address }) => row('address', `${visitedAt(address)} for ${name}`)),
     row('settings', `those of ${about.settings.node}: packages, accounts, /etc, cron jobs and the firewall`),
     row('writes', `${file}, with the sites next to it`),
     ...lastRows(found),
@@ -125,10 +127,13 @@ export const whatIsLeft = (prepared: Prepared, elapsedMs: number): string => {
       '',
       ...rehearsed(config.cluster, prepared.machines),
       `It took ${elapsed(elapsedMs)}. To see a site in a browser, add its name to your /etc/hosts with the address of its service:`,
-      ...config.services.map(({ name, address }) => row(name, address.ip)),
+      ...config.services.map(({ name, address }) => row(name, address.door?.nodes[0]?.addresses[0] ?? address.ip)),
       next,
     ]);
-  const moved = config.services.filter(({ address }) => !about.settings.addresses.some((ip) => sameIp(ip, address.ip)));
+  const delegation = delegationOf(config);
+  const moved = config.services.filter(
+    ({ address }) => !address.door && !about.settings.addresses.some((ip) => sameIp(ip, address.ip)),
+  );
   const variables = Object.keys(variablesFor(config, access));
   return lines([
     '',
@@ -137,6 +142,9 @@ export const whatIsLeft = (prepared: Prepared, elapsedMs: number): string => {
       ? []
       : ['New entries get numbers after a gap, so that none gets the number of a lost one.']),
     ...moved.map(({ name, address }) => `${name} has another address. Point its names in the DNS to ${address.ip}.`),
+    ...(delegation !== undefined && Object.keys(prepared.rewritten.moved).length > 0
+      ? [adviseRecords(delegation)]
+      : []),
     ...(variables.length === 0 ? [] : [`${file} takes secrets from the environment: ${variables.join(', ')}.`]),
     `The old settings of network and ssh are on each node in ${restoreHome}/old/etc. Accounts have no passwords and no ssh keys yet.`,
     next,

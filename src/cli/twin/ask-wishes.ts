@@ -1,5 +1,6 @@
 /** Asks for what no machine can know of a second copy: the addresses, and the third machine. */
 import { text as askText, isCancel, select } from '@clack/prompts';
+import { isDoorWord } from '../../config/door.ts';
 import { faultsOfParts } from '../../config/new-file.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { whyKeepsAddress } from '../../extras/twin/exchange-address.ts';
@@ -16,7 +17,7 @@ export interface WishFlags {
 }
 
 export interface Wishes {
-  /** With its prefix. */
+  /** With its prefix. For machines in two places, the name to delegate, or `nodes`. */
   readonly address: string;
   /** The new address of the running server, without a prefix. Absent if it keeps its present one. */
   readonly own?: string;
@@ -25,10 +26,12 @@ export interface Wishes {
 
 /** @returns undefined after a message */
 export const askWishes = async (
-  { first, second }: Machines,
+  machines: Machines,
   flags: WishFlags,
   cliContext: CliContext,
 ): Promise<Wishes | undefined> => {
+  if (machines.isApart || isDoorWord(flags.address ?? '')) return await askForName(machines, flags, cliContext);
+  const { first, second } = machines;
   const { arbiter } = flags;
   const present = first.address;
   const withPrefix = (given: string): string => (given.includes('/') ? given : `${given}/${first.prefix}`);
@@ -104,6 +107,46 @@ export const askWishes = async (
   if (third === undefined) return cancelled();
   return { ...addresses, arbiter: third === '' ? undefined : third };
 };
+
+/** No address can move between machines in two places, so visitors find them by a name. */
+const askForName = async (
+  { first, second }: Machines,
+  flags: WishFlags,
+  cliContext: CliContext,
+): Promise<Wishes | undefined> => {
+  const nodes = [first, second].map(({ server, address }) => ({ name: server.machine.name, address }));
+  const refuse = (faults: readonly Diagnostic[]): undefined => {
+    printDiagnostics(faults, cliContext);
+    cliContext.exit(1);
+  };
+  const isMissing = flags.address === undefined || flags.arbiter === undefined;
+  if (!isDoorWord(flags.address ?? 'nodes') || flags.ownAddress !== undefined || (isMissing && !cliContext.interactive))
+    return refuse([needsName(nodes.map(({ name }) => name))]);
+  const arbiter =
+    flags.arbiter ??
+    (await ask('The machines are in different networks. Address of a small Debian machine in a third place', (given) =>
+      problemOf(faultsOfParts({ nodes, arbiter: given })),
+    ));
+  const faultsOf = (address: string) => faultsOfParts({ nodes, arbiter, address });
+  const address =
+    flags.address ??
+    (arbiter &&
+      (await ask('A new name below your domain, which will point to the machine that works', (given) =>
+        isDoorWord(given) ? problemOf(faultsOf(given)) : 'Enter a name, such as at.example.org.',
+      )));
+  if (arbiter === undefined || address === undefined) {
+    cliContext.err('Nothing was written.\n');
+    return void cliContext.exit(130);
+  }
+  const faults = faultsOf(address);
+  return faults.length > 0 ? refuse(faults) : { address, arbiter };
+};
+
+const needsName = (names: readonly string[]): Diagnostic =>
+  fault('twin/other-network', {
+    message: `Without an address that can move between ${names.join(' and ')}, visitors need a name, and the machines an arbiter.`,
+    remedy: 'Add a new name below your domain, and a third machine: --address at.example.org --arbiter 192.0.2.30',
+  });
 
 const askWay = async ({ address, server }: Machines['first']): Promise<'present' | 'new' | undefined> => {
   // relais exchanges only addresses of IPv4.

@@ -87,7 +87,7 @@ interface Written {
   /** The address of the running server towards others. */
   readonly own: string;
   /** Whether visitors have to come to another address than before. */
-  readonly visitors: 'stay' | 'move';
+  readonly visitors: 'stay' | 'move' | 'are delegated';
   /** Present if the running server still has to give its address away. */
   readonly exchange?: Exchange;
 }
@@ -139,9 +139,10 @@ const newFile = async (
   { own, ...wishes }: Wishes,
   cliContext: CliContext,
 ): Promise<TwinFile | undefined> => {
-  const nodes = [first, second].map(({ server, address, ssh }) => ({
+  const nodes = [first, second].map(({ server, address, ssh, ...machine }) => ({
     name: server.machine.name,
     address,
+    private: machine.private,
     ssh: loginOf(ssh),
   }));
   const [running, ...others] = nodes;
@@ -174,6 +175,7 @@ const writtenIn = async (
   const address = services[0]?.address.ip ?? '';
   const own = nodes.find(({ name }) => name === first.server.machine.name)?.address ?? address;
   const isHeld = first.server.machine.addresses.some((each) => each.address.split('/')[0] === address);
+  if (services[0]?.address.door !== undefined) return { address, own, visitors: 'are delegated' };
   if (!isHeld || own === address) return { address, own, visitors: 'move' };
   const addresses = { service: address, own, prefix: first.prefix };
   const { state, found } = await checkExchange(machines, addresses, cliContext.signal);
@@ -213,7 +215,9 @@ ${to} has a copy of ${from}. Next:
 ${
   visitors === 'stay'
     ? `To log in to ${from} itself, use ${own}. ${address} leads to the machine that serves.`
-    : `  4. Lead visitors to ${address}: set the TTL of ${named} to 300 seconds in the DNS. A day later, change the address there.
+    : visitors === 'are delegated'
+      ? `  4. Change the DNS or your load balancer: docs/two-places.md. Until then, only ${from} gets visitors.`
+      : `  4. Lead visitors to ${address}: set the TTL of ${named} to 300 seconds in the DNS. A day later, change the address there.
      Until then they come to ${own} as before, and nothing protects them.`
 }
 `;

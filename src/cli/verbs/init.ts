@@ -23,7 +23,10 @@ export const init: Verb = (program, cliContext) => {
         'watchdog: a machine that hangs resets itself (needs an arbiter); add fence devices to the file later',
       ).choices(['none', 'watchdog']),
     )
-    .option('--address <address/prefix>', 'the service address, which moves between the nodes')
+    .option(
+      '--address <address/prefix>',
+      'the service address, which moves between the nodes; in different networks, a name to delegate to them, or nodes',
+    )
     .option(
       '--site <name=folder|URL>',
       'a web site with the folder of its pages, its compose.yaml, or the URL of a program on the node; may be repeated',

@@ -147,24 +147,40 @@ export const labCable: Verb = (group, cliContext) => {
     .addArgument(new Argument('<what>').choices(['cut', 'heal']))
     .argument('<host>', "a node's name, or client")
     .argument('[link]', 'number of one link, from 0; default: all links')
+    .option('--to <host>', 'in a lab with several places: only its link to this host')
     .option('--name <name>', 'name of the lab, if there are several')
-    .action(
-      async (what: 'cut' | 'heal', host: string, link: string | undefined, { name }: { readonly name?: string }) => {
-        const { cutCable, healCable } = await import('../../extras/lab/cut-cable.ts');
-        const lab = await meantLab(name, cliContext);
-        const number = link === undefined ? undefined : Number(link);
-        const of = link === undefined ? `every cable of ${host}` : `the cable of ${host}'s link ${link}`;
-        if (what === 'cut') {
-          await cutCable(lab, host, number);
-          cliContext.err(
-            `Cut: ${of}. Reconnect: relais lab cable heal ${host}${link === undefined ? '' : ` ${link}`}\n`,
-          );
-        } else {
-          await healCable(lab, host, number);
-          cliContext.err(`Reconnected: ${of}.\n`);
-        }
-      },
-    );
+    .action(async (what: 'cut' | 'heal', host: string, link: string | undefined, { name, to }: CableOptions) => {
+      const { cutCable, healCable } = await import('../../extras/lab/cut-cable.ts');
+      const lab = await meantLab(name, cliContext);
+      if (to !== undefined) return await changeLinkTo(lab, what, [host, to], cliContext);
+      const number = link === undefined ? undefined : Number(link);
+      const of = link === undefined ? `every cable of ${host}` : `the cable of ${host}'s link ${link}`;
+      if (what === 'cut') {
+        await cutCable(lab, host, number);
+        cliContext.err(`Cut: ${of}. Reconnect: relais lab cable heal ${host}${link === undefined ? '' : ` ${link}`}\n`);
+      } else {
+        await healCable(lab, host, number);
+        cliContext.err(`Reconnected: ${of}.\n`);
+      }
+    });
+};
+
+interface CableOptions {
+  readonly name?: string;
+  readonly to?: string;
+}
+
+const changeLinkTo = async (
+  lab: Lab,
+  what: 'cut' | 'heal',
+  [host, to]: readonly [string, string],
+  { err }: CliContext,
+): Promise<void> => {
+  const { changeLink } = await import('../../extras/lab/sites/routes.ts');
+  const { hostOfLab } = await import('../../extras/lab/log-in.ts');
+  await changeLink(lab, what, hostOfLab(lab, host), hostOfLab(lab, to));
+  const of = `the link between ${host} and ${to}`;
+  err(what === 'cut' ? `Cut: ${of}. Reconnect: relais lab cable heal ${host} --to ${to}\n` : `Reconnected: ${of}.\n`);
 };
 
 /** `relais lab isolate|heal HOST`: blocks only cluster traffic. */

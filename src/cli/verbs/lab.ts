@@ -4,6 +4,7 @@ import { answerPrograms } from '../answer-programs.ts';
 import { meantLab } from '../meant-lab.ts';
 import type { LabUpOptions } from '../run-lab-up.ts';
 import type { Verb } from '../verb.ts';
+import { labDistance } from './lab-distance.ts';
 import { labBmc, labCable, labFreeze, labIsolate, labPower, labReplaceDisk, labSnapshot } from './lab-faults.ts';
 import { labProvider, labProviderHost } from './lab-provider.ts';
 
@@ -155,6 +156,7 @@ const verbs: readonly Verb[] = [
   labProvider,
   labProviderHost,
   labCable,
+  labDistance,
   labIsolate,
   labFreeze,
   labDown,

@@ -23,7 +23,10 @@ export const twin: Verb = (program, cliContext) => {
     .option('--look', 'only show what runs on the server, and what two machines can’t have at the same time')
     .option('--compare', 'request the pages of the last day from both machines, and show where they differ')
     .option('--undo', 'undo the copy on one machine: relais twin --undo MACHINE')
-    .option('--address <address>', 'a new address for visitors; you change the DNS later')
+    .option(
+      '--address <address>',
+      'a new address for visitors, or in different networks a name; you change the DNS later',
+    )
     .option('--own-address <address>', 'a new address for the running server; visitors keep its present one')
     .option('--arbiter <address>', 'a third Debian machine; a database needs it')
     .option('--yes', 'copy without a question')

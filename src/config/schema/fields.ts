@@ -18,11 +18,12 @@ export const ipAddress = () =>
     remedy: 'Use the address at which the other nodes reach it, such as 192.0.2.11.',
   });
 
-/** An address with the size of its network, such as 192.0.2.10/24. */
-export const networkAddress = () =>
+/** An address with the size of its network, such as 192.0.2.10/24. @param word is accepted, too */
+export const networkAddress = (word?: 'nodes') =>
   textOf({
     code: 'config/bad-service-address',
     why: (text) => {
+      if (text === word) return undefined;
       const [address = '', prefix, ...more] = text.split('/');
       const ip = parseIp(address);
       if (ip === undefined || more.length > 0) return 'is not an IPv4 or IPv6 address with a prefix';
@@ -34,8 +35,8 @@ export const networkAddress = () =>
       if (part === 'all ones' && familyOf(ip) === 4) return 'is the broadcast address of its network';
       return whyNotUnicast(ip);
     },
-    pattern: '^[0-9a-fA-F.:]+/[1-9][0-9]{0,2}$',
-    remedy: 'Use a free address of the service network, with its prefix: 192.0.2.10/24.',
+    pattern: `^[0-9a-fA-F.:]+/[1-9][0-9]{0,2}$${word === undefined ? '' : `|^${word}$`}`,
+    remedy: `Use a free address of the service network, with its prefix: 192.0.2.10/24.${word === undefined ? '' : ' For nodes in different networks: { name: at.example.org }'}`,
   });
 
 /** Returns why no machine can have this address, or undefined. */

@@ -8,7 +8,7 @@ import * as z from 'zod';
 import { corosyncOfNodeSchema } from '../../pacemaker/corosync.ts';
 import { nodeShape } from '../../pacemaker/nodes.ts';
 import { sectionShape } from '../../pacemaker/read-sections.ts';
-import { dataAndWorkFields, quorumFields, upkeepFields } from '../../subjects/field-list.ts';
+import { dataAndWorkFields, doorFields, nameSchema, quorumFields, upkeepFields } from '../../subjects/field-list.ts';
 import { providerNameSchema } from '../../subjects/provider/provider-schema.ts';
 import { serviceKinds } from '../../subjects/service-kinds.ts';
 import { tlsSchema } from '../../subjects/tls/tls-schema.ts';
@@ -83,14 +83,20 @@ const oneAddress = [
 const service = z.strictObject({
   address: described(
     z.union([
-      ...oneAddress,
+      described(
+        networkAddress('nodes'),
+        'The service address, with the prefix of its network. Or the word nodes, for two nodes in different networks behind a load balancer.',
+        '192.168.78.139/24',
+      ),
+      oneAddress[1],
+      nameSchema,
       described(
         z.array(z.union(oneAddress)).min(1).max(20),
         'Several addresses that move together, such as IPv4 and IPv6.',
         ['192.168.78.139/24', '2001:db8::139/64'],
       ),
     ]),
-    'The address that visitors use, with the prefix of its network. It moves from node to node. For several addresses, such as IPv4 and IPv6, write a list. A unit that only other services on the same node use needs no address.',
+    'The address that visitors use, with the prefix of its network. It moves from node to node. For several addresses, such as IPv4 and IPv6, write a list. For nodes in different networks, write { name: at.example.org } or nodes. A unit that only other services on the same node use needs no address.',
     '192.168.78.139/24',
   ).optional(),
   prefer: described(
@@ -132,6 +138,7 @@ const longForm = z.strictObject({
     'One address for each Corosync link, link 0 first. Every node needs the same number, 8 at most. Default: only the address of the node.',
     ['192.168.78.134', '10.0.0.2'],
   ).optional(),
+  ...doorFields,
   ssh: sshSchema.optional(),
   ...nodeShape,
   corosync: corosyncOfNodeSchema.optional(),

@@ -4,8 +4,11 @@ import type { ServiceConfig } from '../../config/cluster-config.ts';
 import { type PageQuery, pagesOf } from '../../config/pages.ts';
 import type { DrillPage } from '../../config/site-config.ts';
 
-/** Sends a form to the page, or reads the page. Returns undefined without a complete answer. */
-export type AskEntryPage = (form?: string) => Promise<{ readonly status: number; readonly text: string } | undefined>;
+/** Sends a form to the page, or reads the page. Returns undefined without a complete answer. @param ip default: that of the service */
+export type AskEntryPage = (
+  form?: string,
+  ip?: string,
+) => Promise<{ readonly status: number; readonly text: string } | undefined>;
 
 /** An entry that the site has acknowledged. The times are those of performance.now(). */
 export interface Entry {

@@ -9,6 +9,7 @@ import { hostsOnDemand, openHost } from '../../actions/open-hosts.ts';
 import { pageAsker } from '../../actions/page-asker.ts';
 import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { visitedAt } from '../../config/door.ts';
 import { pagesOf as queriesOf } from '../../config/pages.ts';
 import { servedByHeader } from '../../config/site-names.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
@@ -68,7 +69,7 @@ export const holdDrill = async (
   if (service === undefined) return { kind: 'invalid', diagnostics: [noSuchService(config, named)] };
   const lab = await findLabFor(config.nodes);
   if (lab === undefined && interruptions !== 'yes') {
-    const action = drill.action(`the node that holds ${service.address.ip}`);
+    const action = drill.action(`the node that holds ${visitedAt(service.address)}`);
     return { kind: 'to be confirmed', action, service: service.name };
   }
 
@@ -110,7 +111,9 @@ export const holdDrill = async (
 /** This machine sends the test entries, because the client has only Perl, without TLS. */
 const askerOf = (service: ServiceConfig): AskEntryPage | undefined => {
   const page = entryPageOf(service)?.page;
-  return page && ((form) => sendForm({ ...page, ...(form !== undefined && { form }), timeoutMs: 5000 }));
+  return (
+    page && ((form, ip = page.ip) => sendForm({ ...page, ip, ...(form !== undefined && { form }), timeoutMs: 5000 }))
+  );
 };
 
 /** Reads the parts of the takeover time from the node that took over. Returns none when that node does not answer. */

@@ -63,7 +63,7 @@ export const makeResult = (material: DrillMaterial): DrillResult => {
     drill: drill.name,
     cluster: context.config.cluster,
     service: context.service.name,
-    address: context.service.address.ip,
+    address: doorOfOther(context.service, holder) ?? context.service.address.ip,
     startedAt: material.startedAt.toISOString(),
     client: material.client,
     node: holder,
@@ -249,3 +249,7 @@ const judgeHolders = (
 };
 
 const roundMs = (ms: number): number => Math.round(ms * 10) / 10;
+
+/** In two places, the client asks the node that takes over. Visitors come there as soon as their resolver has asked again. */
+export const doorOfOther = ({ address }: DrillContext['service'], holder: string): string | undefined =>
+  address.door?.nodes.find(({ node }) => node !== holder)?.addresses[0];

@@ -1,5 +1,6 @@
 /** Runs the steps of a drill: check, measure, cause the fault, wait for the page, repair, evaluate. */
 
+import { visitedAt } from '../../config/door.ts';
 import { pagesOf } from '../../config/pages.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
@@ -13,7 +14,7 @@ import { analyse, judgeByPages } from './analyse.ts';
 import { judgeEntries, judgePeace, shownWithinMs, type Unfit } from './before-fault.ts';
 import type { Drill, DrillContext } from './drill.ts';
 import { type AskEntryPage, type EntryWriter, entryPageOf, writeEntries } from './entries.ts';
-import { type DrillLog, makeResult } from './make-result.ts';
+import { type DrillLog, doorOfOther, makeResult } from './make-result.ts';
 import { seekPermission } from './precondition.ts';
 import { ProbeError } from './probe/probe-record.ts';
 import { isSuccess, type Probe, passTime, startProbe } from './probe/start-probe.ts';
@@ -83,10 +84,11 @@ const hold = async (options: DrillOptions, report: Report): Promise<DrillOutcome
 
   const budgetMs = drill.budget(limitsOf(config, service)).gapMs;
   const waitMs = Math.max(shortestWaitMs, 2 * budgetMs);
+  const door = doorOfOther(service, holder);
   const probe = startProbe(
     client,
     {
-      ip: page.ip,
+      ip: door ?? page.ip,
       port: hasSite ? 80 : page.port,
       path: page.path,
       serverName: page.site,
@@ -96,11 +98,11 @@ const hold = async (options: DrillOptions, report: Report): Promise<DrillOutcome
       everyMs,
       timeoutMs: requestTimeoutMs,
       spanMs: waitMs + restoreLimitOf(service) + 60_000,
-      arp: 'watch',
+      arp: door === undefined ? 'watch' : 'leave',
       onLine: options.onLine,
     },
   );
-  const entries = beginEntries(options, startedAt);
+  const entries = beginEntries(options, startedAt, door);
   try {
     const unfit = await measurePeace(probe, entries, options, holder, report);
     if (unfit !== undefined) return refuse(unfit.code, options, unfit.message, unfit.remedy);
@@ -123,10 +125,15 @@ const usualEntriesWithinMs = 120_000;
 const beginEntries = (
   { askEntryPage: ask, context: { service } }: DrillOptions,
   startedAt: Date,
+  door: string | undefined,
 ): EntryWriter | undefined => {
   const form = entryPageOf(service)?.drill.form;
   if (ask === undefined || form === undefined) return undefined;
-  return writeEntries(ask, form, `drill-${startedAt.toISOString().replace(/\D/g, '').slice(0, 14)}-`);
+  return writeEntries(
+    (fields) => ask(fields, door),
+    form,
+    `drill-${startedAt.toISOString().replace(/\D/g, '').slice(0, 14)}-`,
+  );
 };
 
 /** Measures without a fault. @returns why the drill would measure nothing of use, if so */
@@ -139,7 +146,10 @@ const measurePeace = async (
 ): Promise<Unfit | undefined> => {
   const first = await probe.until((record) => isSuccess(record), 10_000, signal);
   if (first === undefined)
-    return { code: 'drill/page-not-reached', message: `${client.name} gets no page from ${service.address.ip}.` };
+    return {
+      code: 'drill/page-not-reached',
+      message: `${client.name} gets no page from ${visitedAt(service.address)}.`,
+    };
   await step(
     report,
     { id: 'steady', title: `measure for ${steadyMs / 1000} s before the fault, from ${client.name}` },

@@ -28,7 +28,7 @@ export const chooseSubnets = (plan: LabPlan, taken: readonly TakenSubnet[]): rea
   // The prefix of a service defines the size of the network. Without a service, /24 is assumed.
   const ofServices = (plan.services ?? []).flatMap(({ address }) => (address === undefined ? [] : [read(address)]));
   const chosen: Subnet[] = [];
-  for (const address of plan.hosts.flatMap((host) => host.addresses ?? [])) {
+  for (const address of plan.hosts.flatMap(({ addresses = [], outside = [] }) => addresses.concat(outside))) {
     const known = [...chosen, ...ofServices].find((subnet) => holds(subnet, address)) ?? read(`${address}/24`);
     if (!chosen.includes(known)) chosen.push(known);
   }
@@ -36,7 +36,10 @@ export const chooseSubnets = (plan: LabPlan, taken: readonly TakenSubnet[]): rea
     if (!chosen.some((one) => overlap(one, subnet))) chosen.push(subnet);
   }
   for (const subnet of chosen) refuseTaken(subnet, taken);
-  return chosen.length > 0 ? chosen : [freeSubnet(taken)];
+  if (chosen.length === 0) chosen.push(freeSubnet(taken));
+  // The last one is the client's.
+  const used = [...taken, ...chosen.map((subnet) => ({ subnet, by: 'this lab' }))];
+  return plan.sites === undefined ? chosen : [...chosen, freeSubnet(used)];
 };
 
 const read = (address: string): Subnet => {

@@ -14,6 +14,7 @@ import { listInterfaces, tablePrefix } from './lab-names.ts';
 import { restoreMachine } from './machine-settings.ts';
 import { removeNetworks } from './networks.ts';
 import { endProviders } from './provider-host.ts';
+import { endDelay } from './sites/routes.ts';
 import { askTool, runTool } from './tool.ts';
 
 /**
@@ -36,6 +37,7 @@ const takeAway = async (engine: LabEngine, name: string): Promise<boolean> => {
     const found = hosts.length > 0 || interfaces.length > 0 || (await labsWithFolders()).includes(name);
     await endBmcs(name);
     await endProviders(name);
+    await endDelay(name);
     await removeNetworks(name);
     await Promise.all(hosts.map((host) => removeHost(engine, host)));
     await removeDisks(name);

@@ -106,5 +106,5 @@ export const placeInLabs = (address: string, labs: readonly Lab[]): LabPlace | u
   return lab && { kind: 'not-raised', lab };
 };
 
-export const hasAddress = ({ links }: LabHost, address: string): boolean =>
-  links.some((link) => link.addresses.some((one) => one.split('/')[0] === address));
+export const hasAddress = ({ address: first, links }: LabHost, address: string): boolean =>
+  first === address || links.some((link) => link.addresses.some((one) => one.split('/')[0] === address));

@@ -13,6 +13,8 @@ import { checkNames, firstHost, hostOf, layOutServices } from './lay-out.ts';
 export const growLab = (plan: LabPlan, lab: Lab, fingerprint: ReadonlySet<string>): Lab => {
   checkNames(plan);
   if (plan.debian !== lab.debian) throw otherLab(lab, `it runs Debian ${lab.debian}, not ${plan.debian}`);
+  if ((plan.sites === undefined) !== (lab.sites === undefined))
+    throw otherLab(lab, `its hosts are in ${lab.sites === undefined ? 'one place' : 'several places'}`);
   const known = lab.hosts.filter(
     (host) => fingerprint.has(host.container) || plan.hosts.some((one) => suits(one, host)),
   );
@@ -22,8 +24,8 @@ export const growLab = (plan: LabPlan, lab: Lab, fingerprint: ReadonlySet<string
   const wanted = plan.hosts.map((host) => placed(host, plan, { ...lab, hosts: known }));
   const subnets = lab.networks.map((network) => parseSubnet(network.subnet) as Subnet);
   const free = freeAddresses([...heldIn({ ...lab, hosts: known }), ...namedIn(plan)].map(bare));
-  const addressed = ({ name, addresses }: HostPlan): HostPlan => ({
-    name,
+  const addressed = ({ addresses, ...host }: HostPlan): HostPlan => ({
+    ...host,
     addresses: addresses ?? [free(subnets[0] as Subnet, firstHost)],
   });
   const named = wanted.map((one) =>

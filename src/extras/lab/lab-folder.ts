@@ -90,7 +90,8 @@ const hostKeyPath = (lab: string, host: string, type: string): string =>
 
 const knownHost = async (lab: string, host: LabHost, type: string): Promise<string> => {
   const [algorithm, key] = (await readFile(`${hostKeyPath(lab, host.name, type)}.pub`, 'utf8')).split(' ');
-  const names = [host.name, ...host.links.flatMap((link) => link.addresses.map((one) => one.split('/')[0] ?? one))];
+  const addresses = host.links.flatMap((link) => link.addresses.map((one) => one.split('/')[0] ?? one));
+  const names = [...new Set([host.name, host.address, ...addresses])];
   return `${names.join(',')} ${algorithm} ${key}\n`;
 };
 

@@ -43,6 +43,8 @@ export const containerName = (lab: string, host: string): string =>
 /** Interface names have at most 15 characters (IFNAMSIZ), so they are digests. `ip link` also shows the alias. */
 export const bridgeName = (lab: string, network: number): string => `rlb${digest(lab, 9)}-${network}`;
 
+export const delayDeviceName = (lab: string): string => `rlt${digest(lab, 9)}`;
+
 /** Whether a device is the bridge of a lab. */
 export const isBridge = (device: string): boolean => device.startsWith('rlb');
 

@@ -6,6 +6,7 @@ import type { EngineHost } from './engine.ts';
 import type { BmcMode, Lab, LabHost } from './lab.ts';
 import { providerMode, providerUrl, readHolders } from './provider-host.ts';
 import type { ProviderKind, ProviderMode } from './providers/provider-api.ts';
+import { readCutLinks } from './sites/routes.ts';
 
 export interface LabStatus {
   readonly lab: Lab;
@@ -30,6 +31,8 @@ export interface LabHostStatus {
   /** Numbers of the links whose cable is cut. */
   readonly cutLinks: readonly number[];
   readonly isolated: boolean;
+  /** In a lab with sites: the hosts to which its link is cut. */
+  readonly cutFrom?: readonly string[];
   /** Mode of its BMC, if it has one. */
   readonly bmc?: BmcMode;
 }
@@ -40,6 +43,7 @@ export const labStatus = async (lab: Lab): Promise<LabStatus> => {
   const states = new Map((await engine.listHosts()).map((host) => [host.container, host.state]));
   const cut = await cutCables(lab);
   const isolated = await isolatedCables(lab);
+  const cutFrom = await readCutLinks(lab);
   const bmcs = new Map(
     await Promise.all((lab.bmcs ?? []).map(async ({ host }) => [host, await bmcMode(lab.name, host)] as const)),
   );
@@ -50,6 +54,7 @@ export const labStatus = async (lab: Lab): Promise<LabStatus> => {
     state: states.get(host.container) ?? 'missing',
     cutLinks: host.links.flatMap((link, index) => (cut.has(link.outside) ? [index] : [])),
     isolated: host.links.some((link) => isolated.has(link.outside)),
+    ...(lab.sites !== undefined && { cutFrom: cutFrom(host) }),
     bmc: bmcs.get(host.name),
   });
   return {

@@ -1,5 +1,6 @@
 /** Types of labs: Debian hosts on this machine, as stored in lab.json. */
 
+import type { Delegation } from '../../config/dns-records.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { StepFailed } from '../../progress/run-step.ts';
 import type { ProviderKind } from './providers/provider-api.ts';
@@ -24,9 +25,28 @@ export interface Lab {
   readonly watchdogs?: true;
   /** Providers of the file, whose APIs the lab answers. */
   readonly providers?: readonly LabProvider[];
+  /** Present if each network is a separate place, and the client is in a further one: see sites/. */
+  readonly sites?: LabSites;
   /** The relais.yaml of the lab, absolute. */
   readonly file?: string;
 }
+
+export interface LabSites {
+  readonly distance: LabDistance;
+  /** A node without addresses has that of its host. */
+  readonly delegation?: Delegation | undefined;
+}
+
+/** Between any two sites. */
+export interface LabDistance {
+  readonly roundTripMs: number;
+  /** The most that is added to each way. */
+  readonly jitterMs: number;
+  /** The share of lost packets, on each way. */
+  readonly lossPercent: number;
+}
+
+export const usualDistance: LabDistance = { roundTripMs: 20, jitterMs: 0, lossPercent: 0 };
 
 export type EngineKind = 'podman' | 'docker';
 
@@ -41,8 +61,10 @@ export interface LabNetwork {
 
 export interface LabHost {
   readonly name: string;
-  /** Its first address, for ssh and the other nodes. */
+  /** For ssh and the other nodes: its first address, unless it is behind NAT. */
   readonly address: string;
+  /** For visitors, on eth0, in a network of 64 bits. */
+  readonly ipv6?: string | undefined;
   readonly container: string;
   /** In order: eth0, eth1, … */
   readonly links: readonly LabLink[];
@@ -97,6 +119,8 @@ export interface LabPlan {
   readonly watchdogs?: true;
   /** Providers of the file. */
   readonly providers?: readonly LabProvider[];
+  /** For nodes without a common network. */
+  readonly sites?: Pick<LabSites, 'delegation'> | undefined;
   /** The relais.yaml of the lab, absolute. */
   readonly file?: string;
 }
@@ -105,6 +129,9 @@ export interface HostPlan {
   readonly name: string;
   /** The address first, then those of further Corosync links. */
   readonly addresses?: readonly string[];
+  /** The address that the lab translates to the first one. */
+  readonly outside?: string | undefined;
+  readonly ipv6?: string | undefined;
 }
 
 /** A BMC, which switches a host on and off from outside. */

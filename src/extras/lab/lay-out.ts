@@ -1,6 +1,7 @@
 /** Assigns networks, addresses and cables to every host of a plan. */
 
 import { arbiterHost } from '../../config/cluster-config.ts';
+import { isIpv6 } from '../../config/door.ts';
 import type { Outline } from '../../config/read-outline.ts';
 import { holds, parseSubnet, printSubnet, type Subnet } from '../../net/ip.ts';
 import { chooseSubnets, freeAddresses, type TakenSubnet } from './choose-subnets.ts';
@@ -32,7 +33,11 @@ export const layOut = (plan: LabPlan, taken: readonly TakenSubnet[]): LaidOut =>
   const first = subnets[0] as Subnet;
   const given = (plan.services ?? []).flatMap(({ address }) => address?.split('/')[0] ?? []);
   const moving = (plan.providers ?? []).flatMap(({ addresses }) => addresses);
-  const free = freeAddresses([...plan.hosts.flatMap((host) => host.addresses ?? []), ...given, ...moving]);
+  const free = freeAddresses([
+    ...plan.hosts.flatMap(({ addresses = [], outside = [] }) => addresses.concat(outside)),
+    ...given,
+    ...moving,
+  ]);
   const networks: readonly LabNetwork[] = subnets.map((subnet, index) => ({
     subnet: printSubnet(subnet),
     // When nodes start at .1, the next address is left for the next node.
@@ -40,10 +45,10 @@ export const layOut = (plan: LabPlan, taken: readonly TakenSubnet[]): LaidOut =>
     bridge: bridgeName(plan.name, index),
   }));
   const place = (host: HostPlan): LabHost => hostOf(plan.name, host, subnets, networks);
-  const hosts = plan.hosts.map(({ name, addresses }) =>
-    place({ name, addresses: addresses ?? [free(first, firstHost)] }),
-  );
-  const client = place({ name: clientName, addresses: [free(first, 'last')] });
+  const hosts = plan.hosts.map((host) => place({ ...host, addresses: host.addresses ?? [free(first, firstHost)] }));
+  // With sites, its second address is that of the parent zone's name server.
+  const ofClient = plan.sites === undefined ? [first] : [subnets.at(-1) ?? first, subnets.at(-1) ?? first];
+  const client = place({ name: clientName, addresses: ofClient.map((subnet) => free(subnet, 'last')) });
   return { networks, hosts, client, services: servicesOf(plan, first, free) };
 };
 
@@ -82,12 +87,13 @@ export const checkNames = ({ name, hosts }: LabPlan): void => {
 /** Gives a host one interface for each network in which it has an address. */
 export const hostOf = (
   lab: string,
-  { name, addresses = [] }: HostPlan,
+  { name, addresses = [], outside, ipv6 }: HostPlan,
   subnets: readonly Subnet[],
   networks: readonly LabNetwork[],
 ): LabHost => ({
   name,
-  address: addresses[0] ?? '',
+  address: outside ?? addresses[0] ?? '',
+  ...(ipv6 !== undefined && { ipv6 }),
   container: containerName(lab, name),
   links: subnets
     .map((subnet, network) => ({
@@ -118,13 +124,30 @@ export const planFromOutline = (outline: Outline, { name, debian, file }: LabWis
   watchdogs: outline.watchdogs,
   providers: outline.providers?.map(({ kind, addresses }) => ({ kind: checkedProvider(kind), addresses })),
   hosts: [...outline.nodes, ...(outline.arbiter === undefined ? [] : [{ ...outline.arbiter, name: arbiterHost }])].map(
-    (node: Outline['nodes'][number]) => {
-      const addresses = [...new Set([node.address, ...(node.links ?? [])])].filter((one) => one !== undefined);
-      return { name: node.name, ...(addresses.length === 0 ? {} : { addresses }) };
-    },
+    hostPlanOf,
   ),
+  ...(outline.door !== undefined && { sites: { delegation: delegationOf(outline.door, outline.nodes) } }),
   services: outline.services.map(({ name: service, address }) => ({ name: service, ...(address && { address }) })),
 });
+
+const hostPlanOf = ({ name, address, links = [], ...node }: Outline['nodes'][number]): HostPlan => {
+  const written = [address, ...links, ...(node.public ?? []).filter((ip) => !isIpv6(ip))];
+  const addresses = [...new Set(written.map((ip) => (ip === address ? (node.private ?? ip) : ip)))].filter(
+    (one) => one !== undefined,
+  );
+  const ipv6 = node.public?.find(isIpv6);
+  return {
+    name,
+    ...(addresses.length > 0 && { addresses }),
+    ...(node.private !== undefined && { outside: address }),
+    ...(ipv6 !== undefined && { ipv6 }),
+  };
+};
+
+const delegationOf = ({ name, sites }: NonNullable<Outline['door']>, nodes: Outline['nodes']) =>
+  name === undefined
+    ? undefined
+    : { name, sites, nodes: nodes.map((node) => ({ node: node.name, addresses: node.public ?? [] })) };
 
 /** @throws LabError lab/no-such-provider */
 const checkedProvider = (kind: string): ProviderKind => {

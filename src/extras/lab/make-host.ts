@@ -40,11 +40,14 @@ const labUserId = 1000;
 const firstDisk = async (lab: Lab, host: LabHost): Promise<Uint8Array> => {
   const keys = await hostKeyFiles(lab.name, host.name);
   const authorized = await readFile(`${clientKeyPath(lab.name)}.pub`, 'utf8');
+  // The client needs this machine's until it has installed the lab's own.
+  const hasOwnDns = lab.sites?.delegation !== undefined && host.name !== lab.client.name;
+  const resolvers = hasOwnDns ? [lab.client.address] : await nameServersHere();
   const home = `home/${labUser}`;
   const entries: readonly SmallFile[] = [
     { path: 'etc/hostname', mode: 0o644, content: `${host.name}\n` },
     { path: 'etc/hosts', mode: 0o644, content: hostsFile(host.name, lab) },
-    { path: 'etc/resolv.conf', mode: 0o644, content: await resolvConf() },
+    { path: 'etc/resolv.conf', mode: 0o644, content: resolvers.map((server) => `nameserver ${server}\n`).join('') },
     { path: 'etc/machine-id', mode: 0o444, content: `${machineId()}\n` },
     ...keys.map(({ name, text }) => ({
       path: `etc/ssh/${name}`,
@@ -83,14 +86,14 @@ const hostsFile = (name: string, { networks }: Lab): string =>
   ].join('\n');
 
 /** This machine's DNS servers, without those on its loopback interface, which lab hosts can't reach. */
-const resolvConf = async (): Promise<string> => {
+export const nameServersHere = async (): Promise<readonly string[]> => {
   for (const path of ['/etc/resolv.conf', '/run/systemd/resolve/resolv.conf']) {
     const text = await readFile(path, 'utf8').catch(() => '');
     const servers = [...text.matchAll(/^nameserver\s+(\d[\d.]+)/gm)].map((match) => match[1] ?? '');
     const reachable = servers.filter((server) => !server.startsWith('127.'));
-    if (reachable.length > 0) return reachable.map((server) => `nameserver ${server}\n`).join('');
+    if (reachable.length > 0) return reachable;
   }
-  return 'nameserver 9.9.9.9\nnameserver 1.1.1.1\n';
+  return ['9.9.9.9', '1.1.1.1'];
 };
 
 const machineId = (): string => randomBytes(16).toString('hex');

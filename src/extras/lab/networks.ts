@@ -4,6 +4,7 @@ import { networkRules } from './cut-cable.ts';
 import type { Lab, LabNetwork } from './lab.ts';
 import { aliasOf, listInterfaces, macOf, tableName } from './lab-names.ts';
 import { settleMachine } from './machine-settings.ts';
+import { removeRouteRules } from './sites/routes.ts';
 import { askTool, runTool } from './tool.ts';
 
 /** Creates missing networks. Existing ones stay unchanged. */
@@ -30,7 +31,9 @@ const makeBridge = async (lab: string, { bridge, gateway, subnet }: LabNetwork, 
 /** Removes every interface and table of the lab, even without its lab.json. */
 export const removeNetworks = async (lab: string): Promise<void> => {
   const interfaces = (await listInterfaces()).filter((one) => one.lab === lab);
-  await closeFirewall(interfaces.filter((one) => one.kind === 'switch').map((one) => one.name));
+  const bridges = interfaces.filter((one) => one.kind === 'switch').map((one) => one.name);
+  await closeFirewall(bridges);
+  await removeRouteRules(bridges);
   for (const { name } of interfaces) await askTool(['ip', 'link', 'delete', 'dev', name]);
   for (const family of ['ip', 'bridge', 'inet']) await askTool(['nft', 'delete', 'table', family, tableName(lab)]);
 };

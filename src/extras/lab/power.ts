@@ -13,6 +13,7 @@ import { aliasOf } from './lab-names.ts';
 import { awaitLogin, hostOfLab } from './log-in.ts';
 import { diskRunsOn, type Loss, losePower, type RunningHost } from './power-program.ts';
 import { networkOfProvider } from './route-address.ts';
+import { networkOfSite } from './sites/routes.ts';
 import { askTool, runTool } from './tool.ts';
 import { giveWatchdog } from './watchdog.ts';
 
@@ -110,10 +111,11 @@ const plugIn = async (lab: Lab, host: LabHost, pid: number): Promise<void> => {
       ...link.addresses.map((address) => `addr add ${address} brd + dev ${link.interface}`),
       `link set dev ${link.interface} up`,
     ]),
-    // The host boots when it sees this (container-engine.ts).
-    ...(host.links[0]?.bridge === lab.networks[0]?.bridge
+    ...(lab.sites === undefined && host.links[0]?.bridge === lab.networks[0]?.bridge
       ? [`route add default via ${gateway} dev eth0`, ...networkOfProvider(lab, host)]
       : []),
+    ...(lab.sites === undefined ? [] : networkOfSite(lab, host)),
+    // The host boots when it sees this (container-engine.ts).
     'link set dev eth0 alias plugged-in',
   ];
   await inNetworkOf(pid, ['ip', '-batch', '-'], inside.join('\n'));

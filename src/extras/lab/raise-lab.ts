@@ -14,7 +14,7 @@ import type { LabEngine } from './engine.ts';
 import { growLab, isNamed } from './grow-lab.ts';
 import { ensureImage } from './image.ts';
 import { labUser } from './image-recipe.ts';
-import { type Lab, LabError, type LabHost, type LabPlan } from './lab.ts';
+import { type Lab, LabError, type LabHost, type LabPlan, usualDistance } from './lab.ts';
 import { clientKeyPath, ensureKeys, knownHostsPath, readLab, writeLab } from './lab-folder.ts';
 import { lockLab, lockNetworks } from './lab-lock.ts';
 import { listInterfaces } from './lab-names.ts';
@@ -24,6 +24,8 @@ import { makeHost } from './make-host.ts';
 import { layNetworks } from './networks.ts';
 import { givePower } from './power.ts';
 import { ensureProviders, refuseMovingAddresses } from './provider-host.ts';
+import { ensureNameServers } from './sites/name-servers.ts';
+import { layRoutes } from './sites/routes.ts';
 
 /**
  * Creates the hosts of the plan, and adds missing ones to an existing lab. Other hosts of the lab stay unchanged. After an interruption,
@@ -35,6 +37,8 @@ export const raiseLab = async (plan: LabPlan, report: Report = () => {}, signal?
   const kind = known?.engine ?? plan.engine;
   const engine = kind === undefined ? await chooseEngine(report, signal) : await openEngine(kind);
   for (const [program, name] of programs) await needPackage(program, name, report, signal);
+  // Time::HiRes is in the same package.
+  if (plan.sites !== undefined) await needPackage('prove', 'perl', report, signal);
   const lock = await lockLab(plan.name, 60_000);
   try {
     const states = new Map((await engine.listHosts()).map((host) => [host.container, host.state]));
@@ -61,6 +65,7 @@ export const raiseLab = async (plan: LabPlan, report: Report = () => {}, signal?
     );
     const limit = limitOfPowerCuts(lab.hosts);
     if (limit !== undefined) report({ kind: 'said', text: limit });
+    await ensureNameServers(lab, report);
     await ensureProviders(lab);
     const bmcs = plan.bmcs ?? lab.bmcs;
     return bmcs === undefined ? lab : await ensureBmcs(lab, bmcs, report, signal);
@@ -89,7 +94,10 @@ const prepare = async (
   const kept = known !== undefined && (await engine.imageExists(known.image));
   const image = kept ? known.image : await ensureImage(engine, plan.debian, plan.packages ?? [], report, signal);
   return lay(async () =>
-    withDisks(grown === undefined ? await newLab(plan, engine, image) : { ...grown, ...wishesOf(plan), image }, known),
+    withDisks(
+      grown === undefined ? await newLab(plan, engine, image) : { ...grown, ...wishesOf(plan, grown), image },
+      known,
+    ),
   );
 };
 
@@ -102,6 +110,7 @@ const lay = async (choose: () => Promise<Lab>): Promise<Lab> => {
     await refuseMovingAddresses(lab);
     await writeLab(lab);
     await layNetworks(lab);
+    await layRoutes(lab);
     return lab;
   } finally {
     await lock.release();
@@ -123,7 +132,11 @@ const newLab = async (plan: LabPlan, engine: LabEngine, image: string): Promise<
   ...wishesOf(plan),
 });
 
-const wishesOf = ({ file, watchdogs, providers }: LabPlan): Pick<Lab, 'file' | 'watchdogs' | 'providers'> => ({
+const wishesOf = (
+  { file, watchdogs, providers, sites }: LabPlan,
+  known?: Lab,
+): Pick<Lab, 'file' | 'watchdogs' | 'providers' | 'sites'> => ({
+  ...(sites !== undefined && { sites: { ...sites, distance: known?.sites?.distance ?? usualDistance } }),
   ...(file !== undefined && { file }),
   ...(watchdogs !== undefined && { watchdogs }),
   ...(providers !== undefined && { providers }),

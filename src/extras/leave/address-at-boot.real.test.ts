@@ -5,6 +5,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { labForTests } from '../../../test/support/lab-for-tests.ts';
 import type { Command } from '../../command/command.ts';
+import { saveToDisk } from '../../command/save-to-disk.ts';
 import { forgetAtBoot } from '../../facts/boot-addresses.ts';
 import { realHostsImpossible } from '../lab/choose-engine.ts';
 import { runOn } from '../lab/log-in.ts';
@@ -91,6 +92,8 @@ describe.skipIf(impossible !== undefined)('the address of a kept node', () => {
     const address = { ip: '198.51.100.20', prefix: 24 };
     expect(await on(...addressAtBoot('look', address).argv)).toContain(`site\t${program}\t`);
     await on(...addressAtBoot('keep', address).argv);
+    // As each step of `relais leave` does.
+    await runCommand(saveToDisk);
     await boot();
     await vi.waitFor(async () => expect(await on('ip', 'address')).toContain(' 198.51.100.20/32 '), 30_000);
     expect(await on('ip', 'route', 'get', '198.51.100.99')).toContain(' src 198.51.100.11 ');

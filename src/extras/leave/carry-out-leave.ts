@@ -158,12 +158,12 @@ const isBelow = (status: number, answer: PageAnswer | undefined): boolean =>
 
 /** A site may have no start page, or ask for a password. One that had a page must still have it. */
 const silentPages = (before: Asked, after: Asked): readonly Diagnostic[] =>
-  after.flatMap(({ page: { site, ip }, answer }, at) =>
+  after.flatMap(({ page: { site, ip, doors = [ip] }, answer }, at) =>
     isBelow(isBelow(400, before[at]?.answer) ? 400 : 500, answer)
       ? []
       : [
           fault('leave/page-silent', {
-            message: `relais has left, and ${site} gives no page at ${ip}.`,
+            message: `relais has left, and ${site} gives no page at ${doors.join(' or ')}.`,
             remedy: 'See the log of the web server on that machine.',
             detail: answer.kind === 'answered' ? `status ${answer.status}` : JSON.stringify(answer),
           }),

@@ -5,6 +5,7 @@ import { programText } from '../../command/program-text.ts';
 import { saveToDisk } from '../../command/save-to-disk.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { addressesOf, arbiterHost } from '../../config/cluster-config.ts';
+import { serviceWithDoor } from '../../config/door.ts';
 import { takeBlockAway } from '../../plan/elements/block.ts';
 import { keepContent, removeContent } from '../../plan/elements/site-content.ts';
 import { maintenanceOnStep } from '../../plan/maintenance-mode.ts';
@@ -88,7 +89,9 @@ const keptSteps = (leaving: Leaving): readonly LeaveStep[] => {
   return [
     {
       ...{ id: `${keep}/address`, on: keep, title: 'set the address at every boot' },
-      commands: config.services.flatMap(addressesOf).map((address) => addressAtBoot('keep', address)),
+      commands: serviceWithDoor(config)
+        ? [leaveCommand('door', script(': >/var/lib/relais/door-alone'))]
+        : config.services.flatMap(addressesOf).map((address) => addressAtBoot('keep', address)),
     },
     {
       ...{ id: `${keep}/cluster`, on: keep, title: 'end the cluster while the services go on' },

@@ -157,7 +157,7 @@ const stageOf = (seen: MachineSeen | undefined): LeaveStage =>
   seen?.traces !== true ? 'left' : seen.alone ? 'alone' : seen.cluster ? 'cluster' : 'ending';
 
 const readAddresses = async (config: ClusterConfig, host: Host): Promise<readonly AddressAtBoot[]> => {
-  const addresses = config.services.flatMap(addressesOf);
+  const addresses = config.services.flatMap(addressesOf).filter(({ door }) => door === undefined);
   const answers = await host.ask(addresses.map((address) => addressAtBoot('look', address)));
   return addresses.map(({ ip, prefix }, at) => readAddressAtBoot(`${ip}/${prefix}`, answers[at]?.stdout ?? ''));
 };

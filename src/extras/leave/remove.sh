@@ -5,6 +5,8 @@
 role=$1
 shift
 
+# Visitors come directly from now on. Its name servers are needed until then.
+systemctl stop relais-door.service 2>/dev/null
 # Everything with a unit stops first: a timer would start again what is taken away.
 systemctl list-units --all --plain --no-legend 'relais-*' | awk '{ print $1 }' | xargs -r systemctl stop 2>/dev/null
 for file in /etc/systemd/system/relais-* /etc/systemd/system/*.wants/relais-*; do [ -d "$file" ] || rm -f "$file"; done

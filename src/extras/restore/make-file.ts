@@ -118,7 +118,8 @@ const whereDiffers = (
   const served = config.services.flatMap(servedAt).map(({ ip }) => ip);
   const isNode = (machine: NewMachine): boolean =>
     config.nodes.some(
-      ({ name, address }) => name === machine.name && addressesOf(machine).some(({ ip }) => sameIp(ip, address)),
+      (node) =>
+        node.name === machine.name && addressesOf(machine).some(({ ip }) => sameIp(ip, node.private ?? node.address)),
     );
   return [
     ...machines.filter((machine) => !isNode(machine)).map(({ name }) => `the node ${name} with one of its addresses`),

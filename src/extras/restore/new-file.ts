@@ -83,7 +83,13 @@ interface Placed {
   readonly old: OldNode;
   readonly machine: Machine;
   readonly address: string;
+  /** Its real address, if its provider translates `address`. */
+  readonly private?: string | undefined;
 }
+
+const hasDoors = (file: Document): boolean =>
+  textsLike(file, ['services', '*', 'address']).includes('nodes') ||
+  pathsLike(file, ['services', '*', 'address', 'name']).length > 0;
 
 /** A machine takes the place of the old node with its name, or else of the one with its address. The others go by their order. */
 const placeNodes = (file: Document, oldNodes: readonly OldNode[], machines: readonly Machine[]): readonly Placed[] => {
@@ -104,7 +110,10 @@ const placeNodes = (file: Document, oldNodes: readonly OldNode[], machines: read
     if (machine === undefined) return [];
     const near = [...old.addresses.slice(0, 1), machine.ssh.host, ...served];
     const address = near.flatMap((ip) => addressNear(machine, ip, served) ?? [])[0] ?? addressesOf(machine)[0]?.ip;
-    return [{ old, machine, address: address ?? machine.ssh.host }];
+    const { host } = machine.ssh;
+    const isTranslated = hasDoors(file) && parseIp(host)?.kind() === 'ipv4' && addressNear(machine, host) !== host;
+    if (isTranslated) return [{ old, machine, address: host, private: address }];
+    return [{ old, machine, address: address ?? host }];
   });
 };
 
@@ -121,19 +130,29 @@ const setNodes = (file: Document, placed: readonly Placed[]): readonly string[] 
   const linksOf = ({ old, machine }: Placed) =>
     textsLike(file, ['nodes', old.name, 'links', '*']).map((link) => addressNear(machine, link));
   const hasNetworks = placed.flatMap(linksOf).every((link) => link !== undefined);
+  const keepsPublic = placed.every(({ old, machine, address }) =>
+    textsLike(file, ['nodes', old.name, 'public'], ['nodes', old.name, 'public', '*']).every(
+      (ip) => ip === address || addressesOf(machine).some((own) => sameIp(own.ip, ip)),
+    ),
+  );
   for (const each of placed) {
     const { old, machine, address } = each;
     const [at, links, ssh] = [['nodes', old.name], linksOf(each), loginOf(machine, address)];
     if (!isMap(file.getIn(at, true))) {
-      set(file, at, ssh === undefined ? address : { address, ssh });
+      const more = { ...(each.private && { private: each.private }), ...(ssh && { ssh }) };
+      set(file, at, Object.keys(more).length === 0 ? address : { address, ...more });
       continue;
     }
     set(file, [...at, 'address'], address);
-    remove(file, [...at, 'ssh'], [...at, 'links']);
+    remove(file, [...at, 'ssh'], [...at, 'links'], [...at, 'private'], ...(keepsPublic ? [] : [[...at, 'public']]));
+    if (each.private !== undefined) set(file, [...at, 'private'], each.private);
     if (hasNetworks && links.length > 0) set(file, [...at, 'links'], links);
     if (ssh !== undefined) set(file, [...at, 'ssh'], ssh);
   }
-  return hasNetworks ? [] : ['The nodes get one link: the new machines do not have all networks of the old links.'];
+  return [
+    ...(hasNetworks ? [] : ['The nodes get one link: the new machines do not have all networks of the old links.']),
+    ...(keepsPublic ? [] : ['The new machines lack the old public addresses. Afterwards, write theirs under public.']),
+  ];
 };
 
 /** Hosts of a lab have their own key, which relais finds. */

@@ -2,6 +2,7 @@
 import { connect } from 'node:net';
 import { script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
+import { isInTunnel } from '../../config/door.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { parseIp, sameIp } from '../../net/ip.ts';
 import type { OldNode } from './new-file.ts';
@@ -20,7 +21,9 @@ export const placesToAsk = (
   const others = [...gone, ...machines.flatMap(addressesOf).map(({ ip }) => ip)];
   return [
     ...nodes.flatMap(({ addresses, sshPort }) => addresses.map((address): Place => [address, sshPort])),
-    ...served.flatMap((address) => [80, 443].map((port): Place => [address, port])),
+    ...served
+      .filter((address) => !isInTunnel(address))
+      .flatMap((address) => [80, 443].map((port): Place => [address, port])),
   ].filter(([address]) => parseIp(address) !== undefined && !others.some((other) => sameIp(other, address)));
 };
 

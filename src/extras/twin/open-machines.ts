@@ -6,7 +6,7 @@ import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
 import { hostDiagnostic } from '../../hosts/host-diagnostic.ts';
 import { openHosts } from '../../hosts/open-hosts.ts';
-import { sameNetwork } from '../../net/ip.ts';
+import { parseIp, sameNetwork } from '../../net/ip.ts';
 import { loginToMachine } from './login-to-machine.ts';
 import { askServer } from './look-at-server.ts';
 import type { RunningServer } from './server.ts';
@@ -15,14 +15,18 @@ export interface Machine {
   readonly host: Host;
   readonly ssh: SshConfig;
   readonly server: RunningServer;
-  /** Its address in the network that both machines have. */
+  /** Its address in the network that both machines have; without one, that at which others reach it. */
   readonly address: string;
+  /** Its real address, if its provider translates `address`. */
+  readonly private?: string | undefined;
   readonly prefix: number;
 }
 
 export interface Machines extends AsyncDisposable {
   readonly first: Machine;
   readonly second: Machine;
+  /** They have no network in common. */
+  readonly isApart?: boolean;
 }
 
 /** @param destinations for ssh: the running server, then the second machine. @returns why there can be no second copy */
@@ -49,8 +53,10 @@ export const openMachines = async (
     const [first, second] = seen;
     if (first === undefined || second === undefined) return await closing(close, [sameMachine()]);
     const network = sharedNetwork(first.server, second.server);
-    const wrong = whyNoTwin(first.server, second.server, network);
-    if (network === undefined || wrong.length > 0) return await closing(close, wrong);
+    const wrong = whyNoTwin(first.server, second.server);
+    if (wrong.length > 0) return await closing(close, wrong);
+    if (network === undefined)
+      return { first: reached(first), second: reached(second), isApart: true, [Symbol.asyncDispose]: close };
     return {
       first: { ...first, address: network.first, prefix: network.prefix },
       second: { ...second, address: network.second, prefix: network.prefix },
@@ -65,6 +71,16 @@ export const openMachines = async (
 const closing = async <T>(close: () => Promise<void>, result: T): Promise<T> => {
   await close();
   return result;
+};
+
+/** The address of the login, if it is one. Otherwise the machine's first one, IPv4 first. */
+const reached = (machine: Pick<Machine, 'host' | 'ssh' | 'server'>): Machine => {
+  const all = machine.server.machine.addresses.map(({ address }) => address.split('/')[0] ?? '');
+  const own = all.find((ip) => !ip.includes(':')) ?? all[0] ?? '';
+  const { host } = machine.ssh;
+  if (all.includes(host)) return { ...machine, address: host, prefix: 32 };
+  const isTranslated = parseIp(host)?.kind() === 'ipv4' && !own.includes(':');
+  return { ...machine, prefix: 32, ...(isTranslated ? { address: host, private: own } : { address: own }) };
 };
 
 interface Network {
@@ -86,11 +102,7 @@ const sharedNetwork = (first: RunningServer, second: RunningServer): Network | u
   return all.find((each) => !each.first.includes(':')) ?? all[0];
 };
 
-const whyNoTwin = (
-  first: RunningServer,
-  second: RunningServer,
-  network: Network | undefined,
-): readonly Diagnostic[] => {
+const whyNoTwin = (first: RunningServer, second: RunningServer): readonly Diagnostic[] => {
   const [one, other] = [first.machine, second.machine];
   const release = (machine: typeof one): string => `${machine.id} ${machine.versionId} ${machine.architecture}`;
   return [
@@ -103,14 +115,6 @@ const whyNoTwin = (
             remedy: `Install the second machine with ${release(one)}.`,
           }),
         ]),
-    ...(network === undefined
-      ? [
-          fault('twin/other-network', {
-            message: `${one.name} and ${other.name} have no network in common, so no address can move between them.`,
-            remedy: 'Connect both machines to one network.',
-          }),
-        ]
-      : []),
   ];
 };
 

@@ -1,6 +1,8 @@
 /** Writes a relais.yaml for a running server and its second machine. Each line has a comment that names what was found. */
 
 import { stringify } from 'yaml';
+import { isDoorWord } from '../../config/door.ts';
+import { doorLine } from '../../config/new-file.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { ofSites } from '../../facts/setup/of-machine.ts';
 import { printableLine } from '../../hosts/printable.ts';
@@ -30,6 +32,8 @@ export interface TwinWishes {
 interface TwinNode {
   readonly name: string;
   readonly address: string;
+  /** Its real address, if its provider translates `address`. */
+  readonly private?: string | undefined;
   /** As the admin has named the machine for ssh. Absent for hosts of a lab, whose login relais finds. */
   readonly ssh?: TwinLogin | undefined;
 }
@@ -78,13 +82,15 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
     ...backupsLines(server),
     'services:',
     `  ${webService}:`,
-    line(
-      4,
-      `address: ${plain(address)}`,
-      isNew
-        ? `new, beside ${first?.address}: visitors come here once the DNS names it`
-        : `until now that of ${first?.name}: visitors come here as before, also when a machine fails`,
-    ),
+    isDoorWord(address)
+      ? `    ${doorLine(address)}`
+      : line(
+          4,
+          `address: ${plain(address)}`,
+          isNew
+            ? `new, beside ${first?.address}: visitors come here once the DNS names it`
+            : `until now that of ${first?.name}: visitors come here as before, also when a machine fails`,
+        ),
     ...(isNew ? preferLines(first, engines) : []),
     ...tlsLines(sites?.tls ?? { kind: 'none' }),
     ...databaseLines(engines, databases, stacks, arbiter),
@@ -126,17 +132,21 @@ const preferLines = (first: TwinNode | undefined, engines: readonly string[]): r
       ];
 
 const nodeText = (node: TwinNode | undefined): string =>
-  node === undefined ? '' : `${plain(node.name)}: ${withLogin(node.address, node.ssh ?? {})}`;
+  node === undefined ? '' : `${plain(node.name)}: ${withLogin(node.address, node.ssh ?? {}, node.private)}`;
 
 /** ssh knows a machine by the name that the admin uses for it. */
-const withLogin = (address: string, { host, user, port, knownHostsFile }: TwinLogin) => {
+const withLogin = (address: string, { host, user, port, knownHostsFile }: TwinLogin, real?: string) => {
   const login = [
     ...(host === undefined || host === address ? [] : [`host: ${plain(host)}`]),
     ...(user === undefined ? [] : [`user: ${plain(user)}`]),
     ...(port === undefined ? [] : [`port: ${port}`]),
     ...(knownHostsFile === undefined ? [] : [`knownHostsFile: ${plain(knownHostsFile)}`]),
   ];
-  return login.length === 0 ? plain(address) : `{ address: ${plain(address)}, ssh: { ${login.join(', ')} } }`;
+  const more = [
+    ...(real === undefined ? [] : [`private: ${plain(real)}`]),
+    ...(login.length === 0 ? [] : [`ssh: { ${login.join(', ')} }`]),
+  ];
+  return more.length === 0 ? plain(address) : `{ address: ${plain(address)}, ${more.join(', ')} }`;
 };
 
 const plain = (text: string): string => stringify(text, { lineWidth: 0 }).trimEnd();

@@ -11,7 +11,7 @@ const ownFiles = [
   'initramfs-tools/.*|grub\\.d/.*|lvm/.*|mdadm/.*|cloud/.*|udev/.*|modprobe\\.d/.*|dpkg/.*|python3/debian_config|debian_version|os-release',
   'ssh/.*|apt/(trusted\\.gpg.*|apt\\.conf\\.d/.*|listchanges.*|sources\\.list.*|preferences.*)|sudoers\\.dist|dictionaries-common/.*|ispell/.*',
   'mysql/debian\\.cnf|postgresql/.*|postgresql-common/.*|patroni/.*|default/etcd|.*relais.*|.*\\.(lock|dpkg-\\w+|ucf-\\w+|db)',
-  'ufw/.*|firewalld/.*|nftables\\.conf|iptables/.*|corosync/.*|pacemaker/.*|letsencrypt/.*|logrotate\\.d/.*\\.dpkg.*|unbound/.*\\.key',
+  'ufw/.*|firewalld/.*|nftables\\.conf|iptables/.*|corosync/.*|pacemaker/.*|letsencrypt/.*|logrotate\\.d/.*\\.dpkg.*|unbound/.*\\.key|nsd/nsd_.*',
 ];
 
 /** Files that come with the installation of a machine or of a package, or are different on each machine. */

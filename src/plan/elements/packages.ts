@@ -82,6 +82,7 @@ const quiet = [
   'corosync.service',
   'pacemaker.service',
   sbdUnit,
+  'nsd.service',
   ...databaseUnits,
   ...serviceKinds.map(({ unit }) => unit),
 ].join(' ');

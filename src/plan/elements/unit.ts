@@ -26,8 +26,10 @@ const describe = (element: Pick<UnitElement, 'enabled' | 'active'>): string =>
   ].join(', ');
 
 /** A unit starts after its files are written, and stops before. A unit that starts together with another one is enabled before. */
-const waveOf = ({ active, enabled }: UnitElement): Wave =>
-  active === true || (active === 'by-cluster' && enabled) ? 'start' : 'stop';
+const waveOf = ({ active, enabled, start }: UnitElement): Wave => {
+  if (start === 'before databases') return 'key';
+  return active === true || (active === 'by-cluster' && enabled) ? 'start' : 'stop';
+};
 
 const titleWord = (desired: UnitElement, activating: boolean): string => {
   if (activating) return desired.active ? 'start' : 'stop';

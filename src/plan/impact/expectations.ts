@@ -2,6 +2,7 @@
 
 import { isAddressAgent } from '../../config/address-id.ts';
 import { addressesOf as servedAt } from '../../config/cluster-config.ts';
+import { isInTunnel } from '../../config/door.ts';
 import type { Configuration } from '../../formats/cib/model/cib.ts';
 import type { Transition } from '../../formats/transition/transition.ts';
 import { ownedIn } from '../ownership-tag.ts';
@@ -54,7 +55,9 @@ const addressesIn = (
 ): Pick<SettleAction, 'addresses'> => {
   const own = config.services.flatMap(servedAt).map(({ ip }) => ip);
   const after = addressesOf(next, resting);
-  const addresses = addressesOf(live?.cib.configuration).filter((ip) => after.includes(ip) && !own.includes(ip));
+  const addresses = addressesOf(live?.cib.configuration).filter(
+    (ip) => after.includes(ip) && !own.includes(ip) && !isInTunnel(ip),
+  );
   return addresses.length === 0 ? {} : { addresses };
 };
 

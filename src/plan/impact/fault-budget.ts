@@ -9,20 +9,25 @@ export interface Budget {
   readonly failedRequests: number | 'in the gap';
 }
 
-/** Visitors wait that long at most until the other node has the last files: docs/uploads.md */
+/** Visitors wait that long at most until the other node has the last files (docs/uploads.md), or until requests have ended in another place. */
 const filesMs = 3000;
 
 /** The figures of the file, with the time in which files and databases are handed over before the address. */
 export const limitsOf = (
   config: Pick<ClusterConfig, 'failover' | 'services'>,
-  { sync = [], databases = [] }: Pick<ServiceConfig, 'sync' | 'databases'>,
+  {
+    sync = [],
+    databases = [],
+    address,
+  }: Pick<ServiceConfig, 'sync' | 'databases'> & Partial<Pick<ServiceConfig, 'address'>>,
 ): FailoverConfig => {
   const used = enginesOf(config).filter(({ name }) => databases.some(({ engine }) => engine === name));
   const handOverMs = Math.max(0, ...used.map((engine) => engine.handOverMs ?? engine.regroupMs ?? 0));
   const { failover } = config;
   return {
     ...failover,
-    budgetPlannedMs: failover.budgetPlannedMs + (sync.length === 0 ? 0 : filesMs) + handOverMs,
+    budgetPlannedMs:
+      failover.budgetPlannedMs + (sync.length === 0 && address?.door === undefined ? 0 : filesMs) + handOverMs,
   };
 };
 

@@ -54,7 +54,7 @@ export const addressResource = (service: ServiceConfig): Resource => {
 
 /** An address that moves by ARP. */
 const ownPart = (service: ServiceConfig): ReturnType<typeof routedPart> => {
-  const { ip, prefix, nic } = service.address;
+  const { ip, prefix, nic, door } = service.address;
   return {
     agent: 'ocf:relais:address',
     params: {
@@ -65,7 +65,7 @@ const ownPart = (service: ServiceConfig): ReturnType<typeof routedPart> => {
     },
     operations: [
       { name: 'monitor', interval: '2s', timeout: '20s' },
-      ...(hasFiles(service) || hasSiteStacks(service) || service.valkey !== undefined
+      ...(hasFiles(service) || hasSiteStacks(service) || service.valkey !== undefined || door !== undefined
         ? handOverOperations
         : ownOperations),
     ],

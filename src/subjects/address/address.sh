@@ -72,6 +72,19 @@ END
   [ -n "$nic" ] || { echo "no interface of this node is in the network of $ip" >&2; return 1; }
 }
 
+# Nodes in two places have the address in a tunnel, without ARP. Their doors send visitors there: src/subjects/door/
+in_tunnel() { [ "$OCF_RESKEY_nic" = relais0 ]; }
+door() { ! in_tunnel || /usr/local/lib/relais/door "$@" >&2; }
+
+# Far apart, two nodes that write at once get deadlocks. So requests end here before the other node accepts any.
+close_door() {
+  in_tunnel || return 0
+  # A hand-over may hold the visitors already.
+  if nft list tables | grep -q relais_hold_; then door close; return; fi
+  ips=$(for address in "$first" $more; do printf %s, "${address%%/*}"; done)
+  /usr/local/lib/relais/while-visitors-wait "$ips" '' /usr/local/lib/relais/door close >&2
+}
+
 # ---- Adding an address, and announcing it ----
 # Whether an announcement is still running. A monitor can run right after a start.
 announcing() {
@@ -81,6 +94,7 @@ announcing() {
 
 # $1 the number of announcements, $2 the pause between them in milliseconds.
 announce() {
+  ! in_tunnel || return 0
   if [ "$family" = -4 ]; then
     "$tool" -i "$2" -r "$1" -p "$announcer" "$nic" "$ip" auto not_used not_used >/dev/null 2>&1 </dev/null &
   else
@@ -123,6 +137,7 @@ settle() {
 # Passes the packets of existing connections on to the old node until it releases the address.
 # This node does not know them, and would reset them.
 lead_on() {
+  ! in_tunnel || return 0
   name_table
   find_nic && ip neighbour replace "$ip" dev "$nic" use || return 0
   for wait in 1 2 3 4 5 6 7 8 9 10; do
@@ -244,6 +259,7 @@ take() {
   echo "$nic" >"$interface_file"
   each add "$1"
   each settle
+  door open ${1:+live} || exit 1
 }
 
 leave() {
@@ -264,6 +280,8 @@ monitor() {
   fi
   each renew
   [ ! -e "$moving" ] || rm -f "$moving"
+  # A move was cancelled.
+  ! in_tunnel || [ ! -e /run/relais-door/closed ] || is_leaving || door open
 }
 renew() {
   # The first monitor runs after the old node has released the address.
@@ -272,7 +290,7 @@ renew() {
     [ "$address" != "$first" ] || [ -e "$interface_file" ] || { held && echo "$nic" >"$interface_file"; }
     has_link || return
     # One process announces it for ten seconds, because a monitor runs every two.
-    announcing || { held && announce 5 2000; }
+    in_tunnel || announcing || { held && announce 5 2000; }
     return 0
   fi
   [ "$address" != "$first" ] || exit 7
@@ -317,8 +335,10 @@ case $1 in
     arrived=
     if ! is_leaving; then hand_over leave; elif is_elsewhere; then arrived=yes; fi
     end_leaving
+    door close
     [ -z "$arrived" ] || finish
     for address in $more "$first"; do choose "$address"; leave; done
+    door left
     rm -f "$held_list" "$moving" "$closing" "$sends"
     hand_over left ;;
   migrate_to)
@@ -326,6 +346,7 @@ case $1 in
     held || exit 1
     : >"$sends"
     hand_over leave
+    close_door || exit 1
     # An announcement after that of the next node would lead its new connections here, where they are reset.
     each quiet_announcer
     arrivals >"$leaving"

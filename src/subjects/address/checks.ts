@@ -48,7 +48,8 @@ export const nodeAddresses: Check = {
 };
 
 const ownAddresses = ({ node, facts }: CheckedNode): readonly Diagnostic[] =>
-  [...new Set([node.address, ...node.links])].flatMap((ip) => {
+  [...new Set([node.address, ...node.links])].flatMap((written) => {
+    const ip = written === node.address ? (node.private ?? written) : written;
     const at = { host: node.name, place: node.place };
     const link = linkWith(facts.links, ip);
     if (link === undefined) {
@@ -56,7 +57,7 @@ const ownAddresses = ({ node, facts }: CheckedNode): readonly Diagnostic[] =>
       return [
         fault('check/address-not-there', {
           message: `${node.name} does not have the address ${ip}. Its addresses: ${own.join(', ') || 'none'}.`,
-          remedy: `Write one of its own addresses into the file, or configure ${ip} on it. If a router translates ${ip}, write it under ssh.host.`,
+          remedy: `Write one of its own addresses into the file, or configure ${ip} on it. If a router translates ${ip}, write it under ssh.host; for nodes in two places, keep it, and add the machine’s own address as private.`,
           ...at,
         }),
       ];
@@ -93,8 +94,8 @@ interface Claim {
 const addressesIn = ({ services }: Pick<ClusterConfig, 'services'>): readonly Claim[] =>
   services.flatMap((service) =>
     addressesOf(service)
-      // A provider routes its addresses: no network of the nodes has them.
-      .filter(({ provider }) => provider === undefined)
+      // No network of the nodes has the addresses of a provider, or those in the tunnel.
+      .filter(({ provider, door }) => provider === undefined && door === undefined)
       .map((address) => ({ name: service.name, address })),
   );
 
@@ -136,7 +137,7 @@ const noInterface = (service: Claim, checked: CheckedNode): Diagnostic => {
 const noNetwork = (service: Claim, checked: CheckedNode): Diagnostic =>
   fault('check/no-service-network', {
     message: `${checked.node.name} has no interface in the network of ${service.address.ip}/${service.address.prefix}, so it can't serve ${service.name}.`,
-    remedy: `Choose a free address in a network of all nodes, and write it with its prefix.`,
+    remedy: `Choose a free address in a network of all nodes, and write it with its prefix. If they have none in common, see docs/two-places.md, and write: address: { name: at.example.org }`,
     ...at(service, checked),
   });
 

@@ -3,6 +3,7 @@
 import { type Command, script } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { serviceWithDoor } from '../../config/door.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import { phpPlace } from '../sessions/php-place.ts';
 import { stackValkeysOf } from '../valkey/of-stacks.ts';
@@ -17,4 +18,7 @@ export const makeKey = (folder: string): Command => script(program, folder);
 
 /** Undefined if nothing in the file needs the key. */
 export const placeOf = (config: ClusterConfig): Place | undefined =>
-  phpPlace(config) ?? config.services.flatMap(({ valkey }) => valkey ?? [])[0] ?? stackValkeysOf(config)[0]?.place;
+  phpPlace(config) ??
+  config.services.flatMap(({ valkey }) => valkey ?? [])[0] ??
+  stackValkeysOf(config)[0]?.place ??
+  serviceWithDoor(config)?.address.place;

@@ -3,6 +3,7 @@
 import { type Command, script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { serviceWithDoor } from '../../config/door.ts';
 import { replaceKeys } from '../../plan/replace-keys.ts';
 import type { NewKeys } from '../lifecycle.ts';
 import { stackValkeysOf, unitsOfStack } from '../valkey/of-stacks.ts';
@@ -13,6 +14,7 @@ const restartLinks = (config: ClusterConfig): Command =>
   script(
     'for unit; do ! systemctl --quiet is-active "$unit" || systemctl restart "$unit" || exit; done',
     'relais-valkey-link.service',
+    ...(serviceWithDoor(config) === undefined ? [] : ['relais-door-watch.service']),
     ...stackValkeysOf(config).map(({ name }) => unitsOfStack(name).link),
   );
 

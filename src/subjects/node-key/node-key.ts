@@ -1,4 +1,4 @@
-/** A key that all nodes have in common: who copies sessions or Valkey's data encrypts with it, and accepts nobody without it. */
+/** A key that all nodes have in common: the copies of sessions and Valkey's data, and the tunnel between two places, encrypt with it, and accept nobody without it. */
 import type { Element } from '../../plan/element.ts';
 import { emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';

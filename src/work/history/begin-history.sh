@@ -46,7 +46,8 @@ rules() {
     nft -s list table "$family" "$table" >"snapshot/firewall/nft.$family.$table" 2>"snapshot/firewall/said" || continue
     # Tables of a firewall manager are restored by the manager. nft cannot restore rules of iptables.
     if grep -qsE 'managed by iptables|^[[:space:]]*flags .*owner|[[:space:]]xt (match|target)|# xt_' \
-      "snapshot/firewall/nft.$family.$table" "snapshot/firewall/said" || [ "$table" = firewalld ]; then
+      "snapshot/firewall/nft.$family.$table" "snapshot/firewall/said" || [ "$table" = firewalld ] ||
+      [ "$table" = relais_door ]; then
       rm "snapshot/firewall/nft.$family.$table"
     fi
   done

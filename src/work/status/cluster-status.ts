@@ -166,6 +166,16 @@ export interface ServiceStatus {
   readonly routed?: readonly RoutedAddress[];
   /** One for each site at each address. */
   readonly pages: readonly PageStatus[];
+  /** For nodes in two places, whose `address` is in the tunnel: where visitors come, for people. */
+  readonly visitedAt?: string;
+  /** For those nodes: the first page at each address of each node. */
+  readonly doors?: readonly DoorStatus[];
+}
+
+export interface DoorStatus {
+  readonly node: string;
+  readonly address: string;
+  readonly answer: PageAnswer;
 }
 
 export interface RoutedAddress {

@@ -4,6 +4,7 @@ import { nameFile } from '../../command/name-file.ts';
 import { addressId } from '../../config/address-id.ts';
 import type { ServiceAddress } from '../../config/cluster-config.ts';
 import { addressesOf } from '../../config/cluster-config.ts';
+import { visitedAt } from '../../config/door.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { parseCib } from '../../formats/cib/cib-xml.ts';
 import type { Member } from '../../plan/corosync-members.ts';
@@ -56,6 +57,7 @@ export const judgeStatus = (observed: Observed): ClusterStatus => {
       prefer: service.prefer,
       routed: routedOf(service, observed.answers),
       pages: observed.pages.get(service.name) ?? [],
+      ...(service.address.door && { visitedAt: visitedAt(service.address), doors: observed.doors ?? [] }),
     }),
   );
   const live =

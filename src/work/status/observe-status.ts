@@ -3,6 +3,7 @@
 import { asLogin, command, withTimeout } from '../../command/command.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { addressesOf } from '../../config/cluster-config.ts';
+import { serviceWithDoor, visitedAt } from '../../config/door.ts';
 import { type PageQuery, pagesOf } from '../../config/pages.ts';
 import { servedByHeader, servedSiteHeader } from '../../config/site-names.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
@@ -10,7 +11,7 @@ import { visible } from '../../diagnostic/text-width.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { sameNetwork } from '../../net/ip.ts';
 import { type AskLimits, askNode } from './ask-node.ts';
-import type { ClusterStatus, PageAnswer, PageStatus } from './cluster-status.ts';
+import type { ClusterStatus, DoorStatus, PageAnswer, PageStatus } from './cluster-status.ts';
 import { judgeStatus } from './judge-status.ts';
 import type { NodeAnswers } from './observed.ts';
 
@@ -43,18 +44,37 @@ export const observeStatus = async (
     return [name, await askNode(host, limits, { config, explain, signal })];
   });
   const gathered = Promise.all(asking).then((answers) => new Map(answers));
+  const doors = askPage === undefined ? [] : askAtDoors(config, askPage);
   const pages = await Promise.all(
     config.services.map(async (service): Promise<[string, readonly PageStatus[]]> => {
       if (askPage === undefined) return [service.name, []];
       const asked = { config, service, askPage, hosts, answers: gathered };
       const answers = pagesOf(service).map(async (query): Promise<PageStatus> => {
         const patient = { ...query, answerMs: latePageMs };
-        return { address: query.ip, site: query.site, answer: await askAsVisitor(patient, asked) };
+        const address = service.address.door === undefined ? query.ip : visitedAt(service.address);
+        return { address, site: query.site, answer: await askAsVisitor(patient, asked) };
       });
       return [service.name, await Promise.all(answers)];
     }),
   );
-  return judgeStatus({ config, answers: await gathered, pages: new Map(pages), resting });
+  return judgeStatus({
+    config,
+    answers: await gathered,
+    pages: new Map(pages),
+    doors: await Promise.all(doors),
+    resting,
+  });
+};
+
+const askAtDoors = (config: ClusterConfig, askPage: AskPage): readonly Promise<DoorStatus>[] => {
+  const service = serviceWithDoor(config);
+  const [page] = service === undefined ? [] : pagesOf(service);
+  if (service === undefined || page === undefined) return [];
+  return service.door.nodes.flatMap(({ node, addresses }) =>
+    addresses.map(async (address) => {
+      return { node, address, answer: await askPage({ ...page, doors: [address], answerMs: latePageMs }) };
+    }),
+  );
 };
 
 /** A visitor waits for a late page, so it is late and not missing. */

@@ -5,7 +5,7 @@ import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import type { FactValues } from '../../facts/fact.ts';
 import type { Member } from '../../plan/corosync-members.ts';
 import type { Applied } from '../../plan/record/applied.ts';
-import type { PageStatus } from './cluster-status.ts';
+import type { DoorStatus, PageStatus } from './cluster-status.ts';
 import type { ClusterView } from './queries/cluster-view.ts';
 import type { clusterFacts } from './queries/query-list.ts';
 
@@ -15,6 +15,8 @@ export interface Observed {
   readonly answers: ReadonlyMap<string, NodeAnswers>;
   /** Pages by service name. */
   readonly pages: ReadonlyMap<string, readonly PageStatus[]>;
+  /** The first page at each door, if the file has doors. */
+  readonly doors?: readonly DoorStatus[];
   /** Ids of primitives that Pacemaker intentionally does not run. */
   readonly resting?: ReadonlySet<string>;
 }

@@ -25,15 +25,20 @@ export interface Wishes {
 
 export type Browser = (path: string, wishes?: Wishes) => Promise<Page>;
 
-/** By https it accepts every certificate. */
-export const openBrowser = (ip: string, site: string, scheme: 'http' | 'https' = 'http', port?: number): Browser => {
+/** By https it accepts every certificate. @param ip a function, if the name may lead elsewhere later */
+export const openBrowser = (
+  ip: string | (() => string),
+  site: string,
+  scheme: 'http' | 'https' = 'http',
+  port?: number,
+): Browser => {
   const cookies = new Map<string, string>();
   const ask: Browser = async (path, { form, body, method, headers } = {}) => {
     const content = form === undefined ? { body } : encode(form);
     const cookie = [...cookies].map((pair) => pair.join('=')).join('; ');
     const answer = await send(content.body, {
       ...{ protocol: `${scheme}:`, servername: site, rejectUnauthorized: false },
-      ...{ host: ip, port, path, agent: false, signal: AbortSignal.timeout(120_000) },
+      ...{ host: typeof ip === 'string' ? ip : ip(), port, path, agent: false, signal: AbortSignal.timeout(120_000) },
       method: method ?? (content.body === undefined ? 'GET' : 'POST'),
       headers: { host: site, 'user-agent': 'Mozilla/5.0', cookie, ...content.headers, ...headers },
     });

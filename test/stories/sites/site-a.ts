@@ -1,8 +1,9 @@
-/** A PHP shop and a WordPress on Apache, with all that such a site has. */
+/** A PHP shop and a WordPress on Apache, with all that such a site has, in two places. */
 import { logins } from '../../support/probes/logins.ts';
 import { syncedFolder } from '../../support/probes/probe.ts';
 import { databaseName, rowsIn, sqlite } from '../../support/probes/tables.ts';
 import { uploads } from '../../support/probes/uploads.ts';
+import { delegatedName } from '../../support/probes/work/delegated-name.ts';
 import { noticesUrl } from '../../support/probes/work/listener.ts';
 import { jobs, notices, reportingJobs, reportingWorker, worker } from '../../support/probes/work/reported.ts';
 import { certificate, oneHolder, pageOfVersion, pages, wordpress } from '../../support/probes/work/served.ts';
@@ -15,10 +16,11 @@ const probes = [rowsIn.mariadb, uploads, sqlite, logins];
 export const siteA: Site = {
   name: 'story-a',
   debian: '13',
+  isApart: true,
   engines: ['mariadb'],
   services: [probes],
-  work: [oneHolder, pages, certificate, jobs, worker, notices, wordpress],
-  files: ({ web1, web2, arbiter, addresses, gateway, client }, version) => ({
+  work: [oneHolder, delegatedName, pages, certificate, jobs, worker, notices, wordpress],
+  files: ({ web1, web2, arbiter, gateway, client }, version) => ({
     'relais.yaml': `cluster: story-a
 nodes: { web1: ${web1}, web2: ${web2} }
 arbiter: ${arbiter}
@@ -29,7 +31,7 @@ metrics: textfile
 notify: [{ webhook: "${noticesUrl(gateway)}" }]
 services:
   web:
-    address: ${addresses[0]}/24
+    address: { name: at.${siteName} }
     tls: { issuer: auto, redirect: no, directory: "https://${client}:14000/dir", ca: ./ca.pem }
     database: { engine: mariadb, names: [${databaseName}] }
     sync: [${syncedFolder}]

@@ -7,6 +7,7 @@ import { stackProbes, uploadsAtPort } from './stack.ts';
 import { rowsIn, sqlite } from './tables.ts';
 import { uploads } from './uploads.ts';
 import { valkey } from './valkey.ts';
+import { delegatedName } from './work/delegated-name.ts';
 import { miniflux } from './work/miniflux.ts';
 import { owners } from './work/owners.ts';
 import { jobs, notices, worker } from './work/reported.ts';
@@ -37,6 +38,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   uploads: [uploads],
   sqlite: [sqlite],
   nodeKey: 'no data',
+  door: [delegatedName],
   sessions: [logins],
   valkey: [valkey, stackProbes.valkey],
   database: [rowsIn.mariadb, stackProbes.rows],

@@ -70,6 +70,8 @@ const powerOnScript = (beforeInit: readonly string[]): string =>
     // Its own boot id, as with systemd-nspawn, because the journal uses it to distinguish boots.
     'cat /proc/sys/kernel/random/uuid > /run/boot-id && chmod 0444 /run/boot-id',
     'mount --bind /run/boot-id /proc/sys/kernel/random/boot_id',
+    // For wireguard-go, where this machine's kernel has no WireGuard.
+    'mkdir -p /dev/net && mknod /dev/net/tun c 10 200 2>/dev/null',
     ...beforeInit,
     'until read -r plugged < /sys/class/net/eth0/ifalias; do sleep 0.02; done 2>/dev/null',
     'exec /sbin/init',

@@ -22,16 +22,15 @@ export const memberChanges = (
   const first = chooseFirst(nodes, incomplete);
   const leaders = nodes.filter(({ seen }) => seen.isRunning);
   const source = first ?? leaders[0];
+  const others = nodes.filter((node) => node !== first);
   const hasPrimary = leaders.some(({ seen }) => seen.servers.some(({ isMember, isPrimary }) => isMember && isPrimary));
   return [
     ...keyChanges(config, machines),
     ...(store === undefined ? [] : storeChange(store, first !== undefined || hasPrimary ? 'allowed' : 'refused')),
     ...(first === undefined ? [] : [beginChange(first, nodes)]),
-    ...nodes.flatMap((node) => {
-      if (node === first) return [];
-      if (!node.seen.isRunning) return [joinChange(node, source?.element.node)];
-      return isCurrent(node) ? [] : [settleChange(node)];
-    }),
+    // Those that run come first, because they have to let in a node with a new address.
+    ...others.filter((node) => node.seen.isRunning && !isCurrent(node)).map(settleChange),
+    ...others.filter(({ seen }) => !seen.isRunning).map((node) => joinChange(node, source?.element.node)),
     ...config.services.flatMap((service) =>
       nodes.flatMap((node) => namedChange(service, programUnit(service, config.backends), node)),
     ),

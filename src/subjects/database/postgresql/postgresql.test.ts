@@ -83,6 +83,13 @@ it('an arbiter that lost its store gets a new one only while a node accepts writ
   expect(stepsOf(off, off, lost)).toEqual(['one/database join', 'two/database join']);
 });
 
+it('the node that runs learns the address of a new one before that one joins', () => {
+  expect(stepsOf(keys, { ...runs(1), started: 'with the former node' }, runs(2))).toEqual([
+    'two/database settle',
+    'one/database join',
+  ]);
+});
+
 it('a node that lacks what an apply can install gets it', () => {
   expect(stepsOf(runs(0), { ...runs(1), lacks: ['locale de_DE.UTF-8'] }, runs(2))).toEqual(['two/database settle']);
 });

@@ -1,5 +1,6 @@
 /** Probes for what visitors get: one node at each address, the current version, a trusted certificate, and what they wrote with a packaged program. */
 import https from 'node:https';
+import { tunnelNetworks } from '../../../../src/config/door.ts';
 import { hostOfLab } from '../../../../src/extras/lab/log-in.ts';
 import { passwordFile } from '../../../../src/subjects/packaged/packaged-program.ts';
 import { openBrowser } from '../../../real/packaged/browser.ts';
@@ -9,12 +10,18 @@ import { linesOn } from '../probe.ts';
 import { stackPort, stackSite } from '../stack.ts';
 import { siteName, type WatchedSite, type WorkProbe } from './work-probe.ts';
 
+/** The address that moves for the visitors of this one. In two places, they come to a node's own. */
+export const movingAddress = ({ lab, nodes }: Pick<WatchedSite, 'lab' | 'nodes'>, address: string): string =>
+  lab.sites !== undefined && nodes.length > 1 ? tunnelNetworks[0].ip : address;
+
 /** The nodes that have the address on an interface. */
 export const holdersOf = async (
   { lab, nodes }: Pick<WatchedSite, 'lab' | 'nodes'>,
   address: string,
 ): Promise<readonly string[]> => {
-  const found = await Promise.all(nodes.map((node) => linesOn(lab, node, 'ip -o address show to "$1"', address)));
+  if (lab.sites !== undefined && nodes.length === 1) return nodes;
+  const ip = movingAddress({ lab, nodes }, address);
+  const found = await Promise.all(nodes.map((node) => linesOn(lab, node, 'ip -o address show to "$1"', ip)));
   return nodes.filter((_, at) => found[at]?.length !== 0);
 };
 
@@ -103,7 +110,7 @@ export const wordpress: WorkProbe = {
   watch: (site) => {
     const visitor = debianPrograms.find(({ program }) => program === 'wordpress');
     if (visitor === undefined) throw new Error('WordPress has no visitor.');
-    const browser = openBrowser(site.addresses[0] ?? '', visitor.site, 'https');
+    const browser = openBrowser(() => site.addresses[0] ?? '', visitor.site, 'https');
     const articles: (() => Promise<unknown>)[] = [];
     return async () => {
       if (articles.length === 0) {

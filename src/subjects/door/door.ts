@@ -1,0 +1,183 @@
+/** Two nodes without a common network: visitors come to either one, and reach the one that serves. node/relais_door/__init__.py says how. */
+import { command, script, withTimeout } from '../../command/command.ts';
+import { programText } from '../../command/program-text.ts';
+import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
+import { delegationOf } from '../../config/dns-records.ts';
+import { serviceWithDoor, servingPort, tunnelPort, visitedAt } from '../../config/door.ts';
+import type { Element, Opening, UnitElement } from '../../plan/element.ts';
+import { visitorsWaitProgram } from '../address/hold-visitors.ts';
+import { waitProgram } from '../database/postgresql/configuration.ts';
+import { assistants, emptyInventory, leaveCommand, type Standalone } from '../lifecycle.ts';
+import type { Subject } from '../subject.ts';
+import { distances, doorsOfNodes } from './checks.ts';
+import { dnsRecords } from './dns-check.ts';
+import { nameServerFiles, nameUnits, plainNameServer } from './name-servers.ts';
+import { doorRules } from './rules.ts';
+import { doorProgram, otherNode, settingsFile, settingsOf } from './settings.ts';
+import { status } from './status.ts';
+
+/** The files of the program, by their paths below /usr/local/lib/relais. */
+export const doorFiles: Readonly<Record<string, string>> = {
+  'relais_door/__init__.py': programText(import.meta.url, './node/relais_door/__init__.py'),
+  'relais_door/commands.py': programText(import.meta.url, './node/relais_door/commands.py'),
+  'relais_door/firewalls.py': programText(import.meta.url, './node/relais_door/firewalls.py'),
+  'relais_door/gate.py': programText(import.meta.url, './node/relais_door/gate.py'),
+  'relais_door/machine.py': programText(import.meta.url, './node/relais_door/machine.py'),
+  'relais_door/names.py': programText(import.meta.url, './node/relais_door/names.py'),
+  'relais_door/routes.py': programText(import.meta.url, './node/relais_door/routes.py'),
+  'relais_door/rules.py': programText(import.meta.url, './node/relais_door/rules.py'),
+  'relais_door/tunnel.py': programText(import.meta.url, './node/relais_door/tunnel.py'),
+  'relais_door/watch.py': programText(import.meta.url, './node/relais_door/watch.py'),
+  door: programText(import.meta.url, './node/door.py'),
+};
+
+const servingProgram = programText(import.meta.url, './node/serving.py');
+
+const [doorUnit, watchUnit, servingUnit] = [
+  'relais-door.service',
+  'relais-door-watch.service',
+  'relais-serving.service',
+];
+
+/** It has no process, so nothing restarts it. The watch may restart at any time. */
+const doorUnitText = `# Made by relais. See docs/two-places.md
+[Unit]
+Description=Passes visitors on to the node that serves
+After=network.target
+Before=corosync.service pacemaker.service mariadb.service patroni.service apache2.service nginx.service haproxy.service
+Wants=${watchUnit}
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=${doorProgram} up
+ExecStop=${doorProgram} down
+
+[Install]
+WantedBy=multi-user.target
+`;
+
+const watchUnitText = `# Made by relais. See docs/two-places.md
+[Unit]
+Description=Restores the rules that pass visitors on
+Requisite=${doorUnit}
+PartOf=${doorUnit}
+After=${doorUnit}
+StartLimitIntervalSec=0
+
+[Service]
+Type=exec
+ExecStart=${doorProgram} watch
+Restart=always
+Nice=-10
+
+[Install]
+WantedBy=multi-user.target
+`;
+
+const servingUnitText = `# Made by relais. See docs/two-places.md
+[Unit]
+Description=Tells a load balancer whether this node serves
+StartLimitIntervalSec=0
+
+[Service]
+Type=exec
+ExecStart=/usr/local/lib/relais/serving ${servingPort}
+Restart=always
+RestartSec=1
+DynamicUser=yes
+TasksMax=200
+
+[Install]
+WantedBy=multi-user.target
+`;
+
+const elements = (config: ClusterConfig, node: NodeConfig): readonly Element[] => {
+  const service = serviceWithDoor(config);
+  if (service === undefined) return [];
+  const about = { node: node.name, origin: service.address.place };
+  const settings = settingsOf(config, node, service);
+  const delegation = delegationOf(config);
+  const families = settings.families.map(({ number }) => number);
+  // A unit's file comes before its program, because an apply removes them in this order.
+  const texts = {
+    [`/etc/systemd/system/${doorUnit}`]: doorUnitText,
+    [`/etc/systemd/system/${watchUnit}`]: watchUnitText,
+    ...(delegation === undefined
+      ? { [`/etc/systemd/system/${servingUnit}`]: servingUnitText, '/usr/local/lib/relais/serving': servingProgram }
+      : nameServerFiles(config, node, delegation, families)),
+    [settingsFile]: `${JSON.stringify(settings, undefined, 2)}\n`,
+    ...Object.fromEntries(Object.entries(doorFiles).map(([name, text]) => [`/usr/local/lib/relais/${name}`, text])),
+    [waitProgram]: visitorsWaitProgram,
+  };
+  const unit = (name: string): UnitElement => ({ ...about, kind: 'unit', unit: name, enabled: true, active: true });
+  return [
+    ...Object.entries(texts).map(([path, content]): Element => {
+      const mode = content.startsWith('#!') ? 0o755 : 0o644;
+      return { ...about, kind: 'file', path, content, mode, owner: 'root:root', of: 'systemd' };
+    }),
+    { ...unit(doorUnit), start: 'before databases' },
+    ...[watchUnit, ...(delegation === undefined ? [servingUnit] : Object.values(nameUnits))].map(unit),
+  ];
+};
+
+const openings = (config: ClusterConfig, node: NodeConfig): readonly Opening[] => {
+  const door = serviceWithDoor(config)?.door;
+  if (door === undefined) return [];
+  const forAll = (protocol: Opening['protocol'], port: number): Opening => ({ protocol, ports: `${port}`, from: [] });
+  return [
+    { protocol: 'udp', ports: String(tunnelPort), from: [otherNode(config, node).address] },
+    ...(door.name === undefined ? [forAll('tcp', servingPort)] : [forAll('udp', 53), forAll('tcp', 53)]),
+  ];
+};
+
+const awaitBrowsers = withTimeout(script('[ ! -x "$1" ] || "$1" await-browsers', doorProgram), 120_000);
+
+const ifDoor = <T>(config: ClusterConfig, ...values: readonly T[]): readonly T[] =>
+  serviceWithDoor(config) === undefined ? [] : values;
+
+const hasName = (config: ClusterConfig): boolean => delegationOf(config) !== undefined;
+
+const standalone: Standalone = {
+  summary: 'the kept node answers for the name, until you replace the delegation by its address',
+  parts: (config) =>
+    config.services.flatMap(({ address }) => (address.door ? `visitors at ${visitedAt(address)}` : [])),
+  stays: (config) => {
+    const name = delegationOf(config)?.name;
+    return name === undefined
+      ? []
+      : [`nsd.service, which answers for ${name}. Replace its NS records by this node’s address, then disable it`];
+  },
+  ends: (config) => ifDoor(config, 'the other node’s address for visitors, after 75 s. Remove it from DNS and fronts'),
+  files: (config) => (hasName(config) ? plainNameServer : []),
+  afterFiles: (config) =>
+    hasName(config) ? [leaveCommand('name server', command('systemctl', '--quiet', 'enable', '--now', 'nsd'))] : [],
+  onOthers: (config) =>
+    ifDoor(
+      config,
+      leaveCommand('browsers', awaitBrowsers, 120_000),
+      leaveCommand('door', script('! systemctl --quiet is-active "$1" || systemctl stop "$1"', doorUnit)),
+    ),
+};
+
+export const door: Subject = {
+  name: 'door',
+  title: '[two places](two-places.md)',
+  rules: [doorRules],
+  packages: (config) => [
+    ...ifDoor(config, 'conntrack', 'nftables', 'python3', 'wireguard-go', 'wireguard-tools'),
+    ...(hasName(config) ? ['nsd'] : []),
+  ],
+  elements,
+  openings,
+  checks: [doorsOfNodes, distances, dnsRecords],
+  inventory: (config) => ({
+    ...emptyInventory,
+    units: ifDoor(config, ...assistants(doorUnit, watchUnit, hasName(config) ? 'relais-name*' : servingUnit)),
+  }),
+  beforeMove: 'nothing',
+  beforeReboot: (config) => ifDoor(config, { title: 'wait until browsers use the other node', command: awaitBrowsers }),
+  newKeys: 'nothing',
+  standalone,
+  status,
+};

@@ -1,0 +1,121 @@
+/**
+ * NSD on each node, with zones that never change. Port 53 goes through the door, too, so only the serving node's answers get out.
+ * `own` names this node. `other` names the other one, for resolvers whose visitors can't reach this one: see node/relais_door/rules.py.
+ */
+import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
+import {
+  addressRecords,
+  type Delegation,
+  isWithin,
+  nameServerOf,
+  parentOf,
+  siteNamesOf,
+} from '../../config/dns-records.ts';
+import { doorOfNode, nameTtl, tunnelNetworks } from '../../config/door.ts';
+import { type PlainFile, plainHead } from '../plain-server.ts';
+import { type DoorSettings, endOf, otherNode, settingsFile } from './settings.ts';
+
+const folder = '/etc/relais/name';
+
+export const nameUnits = { own: 'relais-name.service', other: 'relais-name-detour.service' } as const;
+
+/** Returns the texts by their paths. @param families those of the tunnel */
+export const nameServerFiles = (
+  config: ClusterConfig,
+  node: NodeConfig,
+  delegation: Delegation,
+  families: readonly number[],
+): Readonly<Record<string, string>> => {
+  const networks = tunnelNetworks.filter(({ family }) => families.includes(family));
+  const filesOf = (which: keyof typeof nameUnits, named: NodeConfig, addresses: readonly string[]) => ({
+    [`/etc/systemd/system/${nameUnits[which]}`]: unitText(which, named),
+    [`${folder}/${which}.conf`]: `# Made by relais.\n${serverText(addresses, withoutState, delegation.name, `${folder}/${which}.zone`)}`,
+    [`${folder}/${which}.zone`]: zoneText(delegation, named),
+  });
+  return {
+    ...filesOf(
+      'own',
+      node,
+      networks.map(({ ip }) => ip),
+    ),
+    ...filesOf(
+      'other',
+      otherNode(config, node),
+      networks.map(({ base }) => endOf(config, node, base)),
+    ),
+  };
+};
+
+const unitText = (which: string, named: NodeConfig): string => `# Made by relais. See docs/two-places.md
+[Unit]
+Description=Name server that sends visitors to ${named.name}
+Before=pacemaker.service
+StartLimitIntervalSec=0
+
+[Service]
+Type=exec
+ExecStart=/usr/sbin/nsd -d -c ${folder}/${which}.conf
+Restart=always
+RestartSec=1
+Nice=-10
+DynamicUser=yes
+AmbientCapabilities=CAP_NET_BIND_SERVICE
+CapabilityBoundingSet=CAP_NET_BIND_SERVICE
+
+[Install]
+WantedBy=multi-user.target
+`;
+
+/** nsd.conf(5) */
+const withoutState = `  username: ""
+  pidfile: ""
+  xfrdfile: ""
+  zonelistfile: ""
+  xfrdir: /tmp
+remote-control:
+  control-enable: no
+`;
+
+/** Never on all addresses: an answer by UDP would then have the wrong sender. */
+const serverText = (addresses: readonly string[], more: string, name: string, zoneFile: string): string => `server:
+${addresses.map((ip) => `  ip-address: ${ip}\n`).join('')}  ip-freebind: yes
+  hide-version: yes
+${more}zone:
+  name: ${name}
+  zonefile: ${zoneFile}
+`;
+
+export const zoneText = ({ name, nodes, sites }: Delegation, named: NodeConfig): string => {
+  const names = new Set([name, ...siteNamesOf({ sites }).filter((site) => isWithin(site, name))]);
+  const lines = [
+    `${name}. 3600 SOA ${nameServerOf(name, named.name)}. hostmaster.${parentOf(name)}. 1 3600 600 604800 60`,
+    ...nodes.map(({ node }) => `${name}. 3600 NS ${nameServerOf(name, node)}.`),
+    ...[...names]
+      .flatMap((each) => addressRecords(each, doorOfNode(named).addresses))
+      .map((record) => `${record.name}. ${nameTtl} ${record.type} ${record.value}`),
+  ];
+  return `${lines.join('\n')}\n`;
+};
+
+const plainZone = '/etc/nsd/site.zone';
+
+/** The kept node answers for the name with Debian's own unit, until the admin has removed the delegation. */
+export const plainNameServer: readonly PlainFile[] = [
+  {
+    ...{ kind: 'derived', path: plainZone, mode: 0o644, from: [`${folder}/own.zone`] },
+    derive: (text) => {
+      const own = / SOA (\S+)/.exec(text)?.[1];
+      const lines = text.split('\n').filter((line) => !line.includes(' NS ') || line.endsWith(` NS ${own}`));
+      return own === undefined ? undefined : lines.join('\n');
+    },
+  },
+  {
+    ...{ kind: 'derived', path: '/etc/nsd/nsd.conf.d/site.conf', mode: 0o644, from: [settingsFile] },
+    derive: (text) => {
+      if (text === '') return undefined;
+      const { families, name } = JSON.parse(text) as DoorSettings;
+      const addresses = families.flatMap(({ doors }) => doors);
+      return `${plainHead}${serverText(addresses, '', name ?? '', plainZone)}`;
+    },
+  },
+];

@@ -1,0 +1,129 @@
+"""Installs the door's table, and opens it while this node has the address and does not give it away."""
+
+import fcntl
+import os
+import socket
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+
+from relais_door import routes
+from relais_door.machine import RUN, TABLE, TUNNEL, Failed, Settings, attempt, ensure, remove, run, write
+from relais_door.rules import Stage, table_text
+
+# From the start of a move until this node takes the address again. The address agent looks for it, too.
+CLOSED = f"{RUN}/closed"
+# Exists while this node serves. relais-serving reads it.
+OPEN = f"{RUN}/open"
+# Its time is the last moment at which it served.
+LEFT = f"{RUN}/left"
+WAITING, STARTED = f"{RUN}/waiting", f"{RUN}/started"
+# From now on this node never serves by itself.
+USED = "/var/lib/relais/door-used"
+# Longer than a web server keeps an idle connection.
+STARTING_S = 15
+OPENING, CLOSING = f"add element inet {TABLE} open {{ original }}\n", f"flush set inet {TABLE} open\n"
+
+
+@contextmanager
+def locked() -> Iterator[None]:
+    with open(f"{RUN}/lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
+
+
+def begin(settings: Settings) -> None:
+    """A server that ran before the cluster keeps its visitors until a node has the address."""
+    ports = " or ".join(f"sport = :{number}" for _, number in settings.ports if number != 53)
+    if not os.path.exists(USED) and ports and attempt("ss", "-Hltn", ports):
+        write(WAITING, "")
+    else:
+        note_used()
+
+
+def note_used() -> None:
+    if not os.path.exists(USED):
+        os.makedirs(os.path.dirname(USED), exist_ok=True)
+        write(USED, "")
+        run("sync", USED, os.path.dirname(USED))
+
+
+def stage() -> Stage:
+    if os.path.exists(WAITING):
+        return "waiting"
+    with suppress(FileNotFoundError):
+        if 0 <= time.time() - os.stat(STARTED).st_mtime < STARTING_S:
+            return "starting"
+    return "on"
+
+
+def has_address(settings: Settings) -> bool:
+    return attempt("ip", "-oneline", "address", "show", "dev", TUNNEL, "to", settings.families[0].address) != ""
+
+
+def is_served(settings: Settings) -> bool:
+    """Whether a node has the address."""
+    port = next((number for protocol, number in settings.ports if protocol == "tcp"), 80)
+    with suppress(OSError), socket.create_connection((settings.families[0].address, port), timeout=0.5):
+        return True
+    return False
+
+
+def keep(settings: Settings) -> None:
+    is_elsewhere = stage() == "waiting" and is_served(settings)
+    with locked():
+        is_held = has_address(settings)
+        if stage() == "waiting" and (is_held or is_elsewhere):
+            note_used()
+            write(STARTED, "")
+            remove(WAITING)
+        is_open = is_held and not os.path.exists(CLOSED)
+        text = table_text(settings, stage(), routes.forwarding_for_door())
+        ensure(
+            "rules",
+            text,
+            lambda: attempt("nft", "--stateless", "--terse", "list", "table", "inet", TABLE),
+            lambda: run("nft", "-f", "-", text=text + (OPENING if is_open else "")),
+        )
+        if is_open != ("original" in run("nft", "list", "set", "inet", TABLE, "open")):
+            run("nft", "-f", "-", text=OPENING if is_open else CLOSING)
+        note_state(is_open=is_open)
+
+
+def note_state(*, is_open: bool) -> None:
+    if is_open and not os.path.exists(OPEN):
+        write(OPEN, "")
+    elif not is_open and os.path.exists(OPEN):
+        write(LEFT, "")
+        remove(OPEN)
+
+
+def switch(settings: Settings, *, is_open: bool) -> None:
+    """Visitors wait for this, so it takes one command as long as the table is in place."""
+    with locked(), suppress(Failed):
+        if is_open:
+            remove(CLOSED)
+        else:
+            write(CLOSED, "")
+        if stage() != "waiting":
+            run("nft", "-f", "-", text=OPENING if is_open else CLOSING)
+            return note_state(is_open=is_open)
+    return keep(settings)
+
+
+def open_door(settings: Settings, *, is_live: bool) -> None:
+    """Visitors who still try were sent to the other node, so their next packet has to count as a first one.
+
+    In a live move, connections that the other node has accepted stay there.
+    """
+    switch(settings, is_open=True)
+    for family in settings.families:
+        passed_on = ("conntrack", "--delete", "--family", f"ipv{family.number}", "--reply-src", family.other_end)
+        for which in (("-p", "tcp", "--state", "SYN_SENT"), ("-p", "udp")) if is_live else ((),):
+            attempt(*passed_on, *which)
+
+
+def forget_visitors(settings: Settings) -> None:
+    """After the address has left, the rest of its connections get a reset from the other node."""
+    for family in settings.families:
+        attempt("conntrack", "--delete", "--family", f"ipv{family.number}", "--reply-src", family.address)

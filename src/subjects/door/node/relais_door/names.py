@@ -1,0 +1,36 @@
+"""Looks after the two name servers of this node. Without an answer from them, no new visitor finds the site."""
+
+import glob
+import os
+import socket
+import struct
+from contextlib import suppress
+
+from relais_door.machine import RUN, attempt, ensure, read
+
+FOLDER = "/etc/relais/name"
+UNITS = ("relais-name.service", "relais-name-detour.service")
+
+
+def keep() -> None:
+    """They read their files only when they start."""
+
+    def restart_if_changed() -> None:
+        if os.path.exists(f"{RUN}/names"):
+            attempt("systemctl", "try-restart", "--no-block", *UNITS)
+
+    ensure("names", "".join(map(read, sorted(glob.glob(f"{FOLDER}/*")))), lambda: "", restart_if_changed)
+
+
+def answers(server: str, name: str) -> bool:
+    """Whether it gives the zone's SOA record with authority (RFC 1035, 4.1)."""
+    labels = b"".join(bytes([len(label)]) + label.encode() for label in name.split("."))
+    query = struct.pack("!6H", 1, 0, 1, 0, 0, 0) + labels + struct.pack("!B2H", 0, 6, 1)
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as asker:
+        asker.settimeout(0.7)
+        for _ in range(3):
+            with suppress(OSError, struct.error):
+                asker.sendto(query, (server, 53))
+                _, flags, _, count = struct.unpack_from("!4H", asker.recv(512))
+                return bool(flags & 0x840F == 0x8400 and count > 0)
+    return False

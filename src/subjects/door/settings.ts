@@ -1,0 +1,51 @@
+/** The settings of the program on a node: see node/relais_door/machine.py. */
+import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { addressesOf } from '../../config/cluster-config.ts';
+import { doorOfNode, isIpv6, tunnelNetworks, tunnelPort } from '../../config/door.ts';
+import { portsOf, serverOf } from '../../config/servers.ts';
+
+export const doorProgram = '/usr/local/lib/relais/door';
+export const settingsFile = '/etc/relais/door.json';
+
+export const otherNode = ({ nodes }: ClusterConfig, node: NodeConfig): NodeConfig =>
+  nodes.find(({ name }) => name !== node.name) ?? node;
+
+/** The addresses at which its visitors arrive on the machine itself. */
+export const arrivalsOf = (node: NodeConfig): readonly string[] =>
+  doorOfNode(node).addresses.map((ip) => (ip === node.address ? (node.private ?? ip) : ip));
+
+/** Its end of the tunnel. */
+export const endOf = ({ nodes }: ClusterConfig, node: NodeConfig, base: string): string =>
+  `${base}${nodes.findIndex(({ name }) => name === node.name) + 1}`;
+
+export const settingsOf = (config: ClusterConfig, node: NodeConfig, service: ServiceConfig) => {
+  const other = otherNode(config, node);
+  const name = service.address.door?.name;
+  const server = serverOf(service);
+  const ports = [...(server === undefined ? ['80', '443'] : portsOf(server)), ...(name ? ['53', '53/udp'] : [])];
+  const families = tunnelNetworks
+    .filter(({ ip }) => addressesOf(service).some((each) => each.ip === ip))
+    .map(({ family, base, prefix, ip }) => {
+      const ofFamily = (ips: readonly string[]) => [...new Set(ips)].filter((each) => isIpv6(each) === (family === 6));
+      const ofOther = [other.address, ...other.links];
+      return {
+        ...{ number: family, address: ip, prefix },
+        ...{ own_end: endOf(config, node, base), other_end: endOf(config, other, base) },
+        doors: ofFamily(arrivalsOf(node)),
+        other: ofFamily(ofOther),
+        peers: ofFamily([...ofOther, ...(config.arbiter === undefined ? [] : [config.arbiter.address])]),
+      };
+    });
+  return {
+    number: Number(endOf(config, node, '')),
+    own: node.address,
+    private: node.private ?? null,
+    other: other.address,
+    port: tunnelPort,
+    families,
+    ports: ports.map((port) => [port.split('/')[1] ?? 'tcp', Number.parseInt(port, 10)] as const),
+    name: name ?? null,
+  };
+};
+
+export type DoorSettings = ReturnType<typeof settingsOf>;
