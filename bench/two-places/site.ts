@@ -73,7 +73,7 @@ services:
   await relais({ folder }, 'lab', 'up');
   const site = { lab: await findLab(name), folder, engine };
   await Promise.all([relais(site, 'apply', '--yes'), install(site, 'curl')]);
-  await on(site, 'client', `curl -fsS "http://${siteName}/store.php?prepare&row=0"`);
+  await on(site, 'client', `systemctl restart unbound; curl -fsS "http://${siteName}/store.php?prepare&row=0"`);
   return site;
 };
 

@@ -64,7 +64,11 @@ export class Scene implements WatchedSite {
   /** Before the site's first job may run. */
   async listen(): Promise<void> {
     this.#stopListening = await listen(this.network.gateway, this.reports);
-    if (this.lab.sites?.delegation !== undefined) this.#resolving = setInterval(() => void this.#resolve(), 500);
+  }
+
+  /** After both name servers were silent, Unbound avoids one or both for up to 15 minutes: docs/two-places.md */
+  async #renewResolver(): Promise<void> {
+    if (this.lab.sites?.delegation !== undefined) await this.admin.on('client', 'systemctl restart unbound');
   }
 
   /** Visitors keep the last address while the name leads nowhere. */
@@ -98,6 +102,8 @@ export class Scene implements WatchedSite {
 
   async welcomeVisitors(): Promise<void> {
     if (this.#writers.length > 0) return;
+    await this.#renewResolver();
+    if (this.lab.sites?.delegation !== undefined) this.#resolving = setInterval(() => void this.#resolve(), 500);
     const scene = this;
     for (const [at, probes] of this.site.services.entries()) {
       const place = {
@@ -154,9 +160,7 @@ export class Scene implements WatchedSite {
   async expectAllWell(): Promise<void> {
     await this.untilStored(1);
     if (this.isCluster) await lookUntil(() => this.#expectGreen(), limitMs);
-    // Unbound avoids name servers that were all silent, for up to 15 minutes: docs/two-places.md
-    const wereAllOff = this.outages.some(({ node, untilMs }) => node === 'all' && untilMs > Date.now());
-    if (wereAllOff && this.lab.sites?.delegation) await this.admin.on('client', 'systemctl restart unbound');
+    if (this.outages.some(({ node, untilMs }) => node === 'all' && untilMs > Date.now())) await this.#renewResolver();
     const checks = await Promise.allSettled([
       this.#expectAllData(),
       this.#expectAllWork(),

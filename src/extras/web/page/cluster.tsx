@@ -64,7 +64,7 @@ const Node = ({ node, status, onWish }: Parts & { readonly node: NodeStatus }) =
       <ul class="held">
         {held.map((service) => (
           <li key={service.name}>
-            {service.name} <span>{service.address}</span>
+            {service.name} <span>{service.visitedAt ?? service.address}</span>
           </li>
         ))}
         {held.length === 0 && <li class="none">{whyNone(node, status)}</li>}

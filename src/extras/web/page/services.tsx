@@ -24,7 +24,7 @@ const Service = ({ service, status, onWish }: Parts & { readonly service: Servic
     <article class="service">
       <h3>{name}</h3>
       <p class={carriers.length === 1 ? '' : 'bad'}>
-        {[address, ...moreAddresses.map((each) => each.address)].join(', ')} {where}
+        {service.visitedAt ?? [address, ...moreAddresses.map((each) => each.address)].join(', ')} {where}
       </p>
       <p class="work">
         {carriers.length === 1 &&
