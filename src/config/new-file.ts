@@ -162,7 +162,7 @@ const broughtLines = ({ folder, command }: NonNullable<NewFile['program']>): rea
   ];
 };
 
-/** The unit file of the program, written beside relais.yaml. */
+/** The unit file of the program, written next to relais.yaml. */
 export const programUnit = 'app.service';
 
 /** In a unit file, a percent sign begins a specifier: systemd.service(5). */
