@@ -141,7 +141,12 @@ const stays = 'these stay there: packages, firewall rules, and the history of ea
  * knows a node, it writes the node into the CIB again at the next change of membership. So this tries several times. `status` reports the rest.
  */
 const forget = `turn=0
-while crm_node --force --remove "$1" || exit 1; do
+remove() {
+  # After a restart of Corosync, the controller needs some seconds.
+  for try in $(seq 20); do crm_node --force --remove "$1" 2>/dev/null && return; sleep 1; done
+  crm_node --force --remove "$1"
+}
+while remove "$1" || exit 1; do
   turn=$((turn + 1))
   crm_node --list | awk -v name="$1" '$2 == name { found = 1 } END { exit !found }' || exit 0
   [ $turn -lt 50 ] || exit 0
