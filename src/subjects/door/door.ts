@@ -17,7 +17,7 @@ import { doorProgram, otherNode, settingsFile, settingsOf } from './settings.ts'
 import { status } from './status.ts';
 
 /** The files of the program, by their paths below /usr/local/lib/relais. */
-export const doorFiles: Readonly<Record<string, string>> = {
+const doorFiles: Readonly<Record<string, string>> = {
   'relais_door/__init__.py': programText(import.meta.url, './node/relais_door/__init__.py'),
   'relais_door/commands.py': programText(import.meta.url, './node/relais_door/commands.py'),
   'relais_door/firewalls.py': programText(import.meta.url, './node/relais_door/firewalls.py'),

@@ -11,7 +11,7 @@ import type { StoryEvent } from '../story.ts';
 const askPage = `timeout 3 bash -c 'exec 3<>/dev/tcp/$0/80 && echo -en "GET / HTTP/1.0\\r\\nHost: ${siteName}\\r\\n\\r\\n" >&3 && cat <&3' "$1"`;
 
 /** A visitor on the lab's client asks at a name or an address. @returns the node that has answered, or '' */
-export const servedAt = async ({ admin }: Scene, where: string): Promise<string> =>
+const servedAt = async ({ admin }: Scene, where: string): Promise<string> =>
   /^relais-node: (\S+)/im.exec(await admin.tryOn('client', askPage, where))?.[1] ?? '';
 
 export const addressOf = ({ lab }: Scene, node: string): string => hostOfLab(lab, node).address;

@@ -61,7 +61,7 @@ const delegationIn = ({ hosts }: Lab, { nodes, ...rest }: Delegation): Delegatio
 });
 
 /** Returns the texts by their paths. @param outside this machine's resolvers */
-export const nameServerFiles = (
+const nameServerFiles = (
   { client }: Pick<Lab, 'client'>,
   delegation: Delegation,
   outside: readonly string[],

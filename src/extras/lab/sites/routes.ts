@@ -53,11 +53,10 @@ const ownAddressOf = ({ links }: LabHost): string => links[0]?.addresses[0]?.spl
 const isBehindNat = (host: LabHost): boolean => host.address !== ownAddressOf(host);
 
 /** The last address of its network. IPv6 is not routed between the sites, so only this machine visits by it. */
-export const ipv6GatewayOf = (address: string): string =>
-  `${printIp((parseSubnet(`${address}/64`) as Subnet).base)}fffe`;
+const ipv6GatewayOf = (address: string): string => `${printIp((parseSubnet(`${address}/64`) as Subnet).base)}fffe`;
 
 /** Hosts keep their addresses towards each other, and have this machine's towards others. */
-export const siteRules = ({ name, networks, hosts }: Pick<Lab, 'name' | 'networks' | 'hosts'>): string => {
+const siteRules = ({ name, networks, hosts }: Pick<Lab, 'name' | 'networks' | 'hosts'>): string => {
   const table = `table ip ${tableName(name)}`;
   const subnets = `{ ${networks.map(({ subnet }) => subnet).join(', ')} }`;
   const translated = hosts.filter(isBehindNat).map((host) => {
@@ -116,7 +115,7 @@ export const setDistance = async (lab: Lab, distance: LabDistance): Promise<void
 };
 
 /** @throws LabError lab/no-sites */
-export const sitesOf = ({ name, sites }: Lab): NonNullable<Lab['sites']> => {
+const sitesOf = ({ name, sites }: Lab): NonNullable<Lab['sites']> => {
   if (sites !== undefined) return sites;
   throw new LabError('lab/no-sites', {
     message: `The hosts of the lab ${name} are in one place.`,

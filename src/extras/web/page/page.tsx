@@ -17,7 +17,8 @@ const Page = () => {
   const [wish, setWish] = useState<Wish>();
   useEffect(() => {
     if (status === undefined) return;
-    document.title = `${signs[status.verdict]} ${status.cluster} ${status.services[0]?.visitedAt ?? status.services[0]?.address ?? ''}`.trim();
+    document.title =
+      `${signs[status.verdict]} ${status.cluster} ${status.services[0]?.visitedAt ?? status.services[0]?.address ?? ''}`.trim();
     document.querySelector('link[rel=icon]')?.setAttribute('href', `/page/${status.verdict}.svg`);
   }, [status]);
   if (status === undefined) return <p class="wait">{isLost ? over : 'Checking the cluster …'}</p>;
