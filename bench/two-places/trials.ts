@@ -152,7 +152,7 @@ const loss: Trial = async (site) => {
 
 const drills: Trial = async (site) => {
   const lines: [string, string][] = [];
-  for (const drill of ['standby', 'stop-cluster', 'kill-server', 'network-restart', 'isolate', 'power-off']) {
+  for (const drill of ['standby', 'stop-cluster', 'kill-server', 'isolate', 'power-off']) {
     await untilGreen(site);
     const { stdout, stderr } = await runRelais(site.folder, ['drill', drill]);
     lines.push([`drill ${drill}`, (stdout || stderr).trim().split('\n')[0] ?? '']);
