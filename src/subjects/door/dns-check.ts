@@ -144,6 +144,12 @@ export const judgePorts = async (
     doors.flatMap(({ address }) => protocols.map((protocol) => ({ server: address, name, type: 'NS', protocol }))),
   );
   return doors.flatMap(({ node, address }, at) => {
+    if (answers[2 * at]?.kind === 'no-route')
+      return note('check/dns-not-tested', {
+        ...{ host: node, place },
+        message: `Port 53 of ${node} was not tested at ${address}, because the arbiter has no route there.`,
+        remedy: `Type on a machine that has one: dig @${address} ${name} && dig +tcp @${address} ${name}`,
+      });
     const silent = protocols.filter((_, each) => answers[2 * at + each]?.kind === 'silent');
     if (silent.length === 0) return [];
     return warning('check/dns-port', {

@@ -122,6 +122,13 @@ describe('the check of the records', () => {
     expect(found.map(({ message }) => message)).toEqual([expect.stringContaining('web1 (203.0.113.10) by TCP,')]);
     expect(await judgePorts(delegation, ['Web_2'], config.place, ask)).toEqual([]);
   });
+
+  it('says that a port was not tested if the arbiter has no route to it', async () => {
+    const ask: AskDns = async (questions) =>
+      questions.map(({ server }) => ({ kind: server === '203.0.113.10' ? 'no-route' : 'refused' }));
+    const found = await judgePorts(delegation, ['web1', 'Web_2'], config.place, ask);
+    expect(found.map(({ code, host }) => [code, host])).toEqual([['check/dns-not-tested', 'web1']]);
+  });
 });
 
 it.each([

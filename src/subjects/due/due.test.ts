@@ -71,6 +71,7 @@ const env = (): NodeJS.ProcessEnv => ({
   PATH: `${folder}:${process.env.PATH}`,
   RELAIS_NOTIFY: at('notify'),
   RELAIS_TROUBLE: at('trouble'),
+  RELAIS_DOOR: at('door'),
 });
 
 const call = (...words: readonly string[]): string => {
@@ -185,6 +186,18 @@ it('sends one message when the visitors of a site are not served, and one when t
   expect(messages()).toEqual(['Visitors of shop.test are not all served on one. For details, run: relais status']);
   rmSync(at('trouble'));
   expect(messages()).toEqual(['Visitors of shop.test are served again.']);
+});
+
+it.each([
+  ['{"runs": false, "error": "", "nameAnswers": null}', 'it does not pass them on'],
+  ['{"runs": true, "error": "nft: no such table", "nameAnswers": true}', 'it does not pass them on'],
+  ['{"runs": true, "error": "", "nameAnswers": false}', 'the name server of the serving node does not answer there'],
+])('sends a message when the door reports %s, and one when it works again', (report, reason) => {
+  const reports = (text: string): void => tool('door', `echo '${text}'`);
+  reports(report);
+  expect(messages()).toEqual([expect.stringContaining(`Visitors who come to one may get no answer: ${reason}.`)]);
+  reports('{"runs": true, "error": "", "nameAnswers": null}');
+  expect(messages()).toEqual(['Visitors who come to one are served again.']);
 });
 
 it('sends a message when firewall rules of relais are gone, but not for those that an apply took away', () => {

@@ -39,7 +39,26 @@ sub troubles {
                 "The firewall of $host lets the cluster in again."
             ] } grep { $_ } lost_rules($state)
         ),
+        (
+            map { [
+                'door',
+                "Visitors who come to $host may get no answer: $_. $more",
+                "Visitors who come to $host are served again."
+            ] } door_fault()
+        ),
     );
+}
+
+sub is_worked_on { return text_of('/run/relais/lock') =~ /^(\d+)/ && kill 0, $1 }
+
+# In two places, as `relais status` judges it: src/subjects/door/findings.ts.
+sub door_fault {
+    my $door = $ENV{RELAIS_DOOR} // '/usr/local/lib/relais/door';
+    return if !-x $door || is_worked_on();
+    my $report = qx($door report 2>/dev/null);
+    return 'it does not pass them on' if $report !~ /"runs": true, "error": ""/;
+    return 'the name server of the serving node does not answer there' if $report =~ /"nameAnswers": false/;
+    return;
 }
 
 # As `relais status` judges them: src/work/status/findings/disk.ts.
@@ -58,7 +77,7 @@ sub full_disks {
 sub lost_rules {
     my ($state) = @_;
     my $applied = (stat "$state/applied.json")[9] // return 0;
-    return 0 if text_of('/run/relais/lock') =~ /^(\d+)/ && kill 0, $1;
+    return 0 if is_worked_on();
     my %there =
         map { s/^\s+|\s+$//gr => 1 } grep { /comment "relais"/ } qx(nft --stateless --terse list ruleset 2>/dev/null);
     return 0 if $?;
