@@ -50,7 +50,7 @@ def look_as_leader(tries=2):
         # Patroni has a connection of its own, and may see nothing wrong.
         return {"refuses": str(error)}
     try:
-        return {**found, "needs": with_packages(asked_for(HERE))}
+        return {**found, "needs": with_packages(KNOWN_NEEDS.of(HERE))}
     except OSError:
         return found
 
@@ -81,16 +81,18 @@ def closed_to(cluster, config):
 
 def asked_for(server):
     """Lines of database-needs: all that the databases use of their machine. Raises OSError if it does not say all."""
-    environment = {**os.environ, "PGSERVICEFILE": "/etc/relais/database/pg_service.conf"}
     try:
         asked = subprocess.run(
-            [NEEDS, "list", server], capture_output=True, text=True, env=environment, cwd="/", timeout=120
+            [NEEDS, "list", server], capture_output=True, text=True, env=psql_environment(), cwd="/", timeout=120
         )
     except subprocess.TimeoutExpired as error:
         raise OSError("no answer for 120 s") from error
     if asked.returncode != 0:
         raise OSError(asked.stderr.strip())
     return asked.stdout
+
+
+KNOWN_NEEDS = Needs(lambda server: rows(STAMP, server), asked_for)
 
 
 def with_packages(needs):
@@ -100,7 +102,7 @@ def with_packages(needs):
 
 def lacking(server, version):
     """Lines of database-needs that this machine does not meet."""
-    return run(NEEDS, "missing", version, input=asked_for(server)).splitlines()
+    return run(NEEDS, "missing", version, input=KNOWN_NEEDS.of(server)).splitlines()
 
 
 def own_version():

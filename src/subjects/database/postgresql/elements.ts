@@ -66,10 +66,12 @@ export const programOfNodes = [
 /** The package that the program above imports. */
 const modules = {
   '__init__.py': programText(import.meta.url, './node/relais_postgresql/__init__.py'),
+  'addresses.py': programText(import.meta.url, './node/relais_postgresql/addresses.py'),
   'causes.py': programText(import.meta.url, './node/relais_postgresql/causes.py'),
   'follow.py': programText(import.meta.url, './node/relais_postgresql/follow.py'),
   'locks.py': programText(import.meta.url, './node/relais_postgresql/locks.py'),
   'move.py': programText(import.meta.url, './node/relais_postgresql/move.py'),
+  'needs.py': programText(import.meta.url, './node/relais_postgresql/needs.py'),
   'session.py': programText(import.meta.url, './node/relais_postgresql/session.py'),
 };
 export const needsText = programText(import.meta.url, './needs.sh');

@@ -36,6 +36,7 @@ beforeAll(() => {
   const settings = `listen_addresses = ''
 unix_socket_directories = '${folder}'
 fsync = off
+autovacuum = off
 archive_mode = on
 archive_command = 'test ! -f ${folder}/%f && pgbackrest archive-push %p'
 `;
@@ -75,6 +76,22 @@ it.skipIf(!canRun)('names what each database uses of its machine, and what is no
     'program pgbackrest',
     'library vector',
     'locale de_XX.UTF-8',
+  ]);
+});
+
+it.skipIf(!canRun)('asks the databases again after a change or a reload, and only then', () => {
+  const text = `import subprocess, sys
+from relais_postgresql.needs import STAMP, Needs
+def sql(text): return subprocess.check_output(["psql", "-XAtqc", text, sys.argv[1]], text=True).splitlines()
+needs = Needs(lambda server: sql(STAMP), lambda server: step)
+for step in ("SELECT 1", "SELECT 2", "CREATE TABLE own ()", "SELECT 3", "SELECT pg_reload_conf(), pg_sleep(1)"):
+    sql(step)
+    print(needs.of("here"))`;
+  const cwd = path.join(import.meta.dirname, 'node');
+  const { stdout } = spawnSync('python3', ['-B', '-c', text, `host=${folder} user=postgres`], { cwd });
+  expect(String(stdout).trim().split('\n')).toEqual([
+    ...['SELECT 1', 'SELECT 1', 'CREATE TABLE own ()', 'CREATE TABLE own ()'],
+    'SELECT pg_reload_conf(), pg_sleep(1)',
   ]);
 });
 

@@ -25,9 +25,11 @@
 import base64, ctypes, fcntl, glob, grp, hashlib, http.client, json, os, re, select, shlex, shutil, socket, ssl
 import struct, subprocess, sys, syslog, tempfile, threading, time
 
+from relais_postgresql.addresses import find_held, find_present
 from relais_postgresql.causes import Causes
-from relais_postgresql.follow import Follower, find_held, is_settled
+from relais_postgresql.follow import Follower, is_settled
 from relais_postgresql.move import WAIT, visitors_waiting, wait_for_stop
+from relais_postgresql.needs import STAMP, Needs
 
 # systemd starts it with the machine's own language, in which PostgreSQL's programs would answer.
 os.environ["LC_ALL"] = "C.UTF-8"
@@ -108,12 +110,21 @@ HERE = "host=/run/postgresql user=postgres dbname=postgres"
 WRITER = "service=relais target_session_attrs=primary"
 
 
+def psql_environment() -> dict[str, str]:
+    """Debian's /usr/bin/psql first looks for the version, which takes longer than most questions."""
+    try:
+        path = f"{server_setting('BIN_DIR')}:{os.environ['PATH']}"
+    except (OSError, KeyError):
+        path = os.environ.get("PATH", os.defpath)
+    service = "/etc/relais/database/pg_service.conf"
+    return {**os.environ, "PATH": path, "PGSERVICEFILE": service, "PGCONNECT_TIMEOUT": "3"}
+
+
 def rows(text, server=HERE, limit=5):
     """The answer, line by line. Raises OSError where none comes."""
-    environment = {**os.environ, "PGSERVICEFILE": "/etc/relais/database/pg_service.conf", "PGCONNECT_TIMEOUT": "3"}
     words = ("psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-c", text, server)
     try:
-        asked = subprocess.run(words, capture_output=True, text=True, timeout=limit, env=environment, cwd="/")
+        asked = subprocess.run(words, capture_output=True, text=True, timeout=limit, env=psql_environment(), cwd="/")
     except subprocess.TimeoutExpired as error:
         raise OSError(f"no answer for {limit} s") from error
     if asked.returncode != 0:
@@ -313,4 +324,4 @@ def attributes(name):
 
 
 def serves(cluster):
-    return any(output("ip", "-oneline", "address", "show", "to", address) for address in cluster.settings["addresses"])
+    return bool(find_present(cluster.settings["addresses"]))

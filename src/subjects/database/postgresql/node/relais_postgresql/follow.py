@@ -2,7 +2,6 @@
 
 import re
 import subprocess
-from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 # An address that only passes by, as during a restart of the web server, leaves the database where it is.
@@ -35,11 +34,6 @@ class Follower:
 
     def note_attempt(self, now: float) -> None:
         self.next_attempt = now + RETRY_S
-
-
-def find_held(addresses: Iterable[str]) -> frozenset[str]:
-    """An address that has left stays for its open connections, but with a lifetime."""
-    return frozenset(each for each in addresses if ask("ip", "-oneline", "address", "show", "to", each, "permanent"))
 
 
 def is_settled() -> bool:
