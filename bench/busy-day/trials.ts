@@ -151,6 +151,26 @@ const idle = async ({ lab }: Bench): Promise<readonly Row[]> => {
   return [['an idle node, of one core', `${(Math.max(...used.map(Number)) / 60).toFixed(1)} %`]];
 };
 
+/** On real machines, only the serving node's share would limit the site. */
+const costs = async (bench: Bench): Promise<readonly Row[]> => {
+  const { carriers = [] } = (await statusOf(bench)).services[0] ?? {};
+  const pair = [...carriers, ...nodes.filter((node) => !carriers.includes(node))];
+  const read = (hosts: readonly string[]) =>
+    Promise.all(hosts.map(async (host) => Number(await onHost(bench.lab, host, ticks))));
+  const rows: Row[] = [];
+  for (const [what, path, clients] of pages.slice(2)) {
+    const measure = async (ip: string, hosts: readonly string[]): Promise<readonly string[]> => {
+      const before = await read(hosts);
+      const requests = 4 * (await requestsPerS(ip, phpSite, path, clients, 4));
+      await pause(2000);
+      return (await read(hosts)).map((after, at) => ((10 * (after - (before[at] ?? 0))) / requests).toFixed(2));
+    };
+    const [ofPair, [plain]] = [await measure(bench.pair, pair), await measure(bench.plain, ['plain'])];
+    rows.push([`${what}: processor time, serving node + other`, `${ofPair.join(' + ')} ms (plain: ${plain})`]);
+  }
+  return rows;
+};
+
 export const trials: Readonly<Record<string, (bench: Bench) => Promise<readonly Row[]>>> = {
   idle,
   move,
@@ -158,6 +178,7 @@ export const trials: Readonly<Record<string, (bench: Bench) => Promise<readonly 
   proxy: rush('a rush on a program', proxySite, '/'),
   blocked,
   speed,
+  costs,
 };
 
 export const prepare = async ({ pair, plain }: Bench): Promise<void> => {
