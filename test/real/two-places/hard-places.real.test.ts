@@ -1,5 +1,5 @@
 /**
- * Two places as they are found: one node behind NAT with firewalld, the other with ufw, IPv6, PostgreSQL, and a stack behind nginx.
+ * Two places as they are found: one node behind NAT with firewalld, the other with ufw and Docker, IPv6, PostgreSQL, and a stack behind nginx.
  * Story A has the plain case.
  */
 import { createHash, randomBytes } from 'node:crypto';
@@ -9,7 +9,7 @@ import path from 'node:path';
 import { expect, vi } from 'vitest';
 import { readLab } from '../../../src/extras/lab/lab-folder.ts';
 import { powerCut } from '../../stories/events/faults.ts';
-import { apply, reboot, rebootAlone, writeVersion } from '../../stories/events/planned.ts';
+import { apply, rebootAlone, writeVersion } from '../../stories/events/planned.ts';
 import { addressOf } from '../../stories/events/two-places.ts';
 import { limitMs, type Scene } from '../../stories/scene.ts';
 import { type Network, pagesIn, type Site } from '../../stories/site.ts';
@@ -22,6 +22,7 @@ import { databaseName } from '../../support/probes/tables.ts';
 import { delegatedName } from '../../support/probes/work/delegated-name.ts';
 import { containersOfSite, containersOnce, oneHolder, pageOfVersion, pages } from '../../support/probes/work/served.ts';
 import { siteName } from '../../support/probes/work/work-probe.ts';
+import { patiently } from '../admin.ts';
 
 const ipv6Of = (address: string): string => address.replace(/^\d+\.(\d+)\.(\d+)\./, 'fd00:$1:$2::');
 
@@ -98,7 +99,8 @@ const check: StoryEvent = {
     const { readAll, run } = scene.admin;
     const whole = await readAll('check');
     expect(whole).toMatch(/takes 2\d ms\. So each commit/);
-    expect(whole).not.toContain('check/dns');
+    // The arbiter has no IPv6.
+    expect(whole.match(/check\/dns.*/g)).toEqual(scene.nodes.map(() => expect.stringMatching(/not tested at fd00:/)));
     // The nodes' own answers would hide this.
     await inZone(scene, 's/^at.*NS.*web2/;&/');
     const { spare } = await scene.roles();
@@ -154,6 +156,39 @@ const moves: StoryEvent = {
       expect(visits.filter(({ status }) => status !== 200)).toEqual([]);
       await scene.expectAllWell();
     }
+  },
+};
+
+const startDocker = `mkdir -p /etc/docker
+echo '{ "exec-opts": ["native.cgroupdriver=systemd"] }' >/etc/docker/daemon.json
+${install}
+podman save -q localhost/php:1 | docker load -q
+docker run --detach --restart always --publish 8099:8080 localhost/php:1 php -S 0.0.0.0:8080 -t /etc`;
+
+/** Docker drops all forwarded packets except its own. Its published port has to work next to the door. */
+const dockerArrives: StoryEvent = {
+  name: 'Docker arrives',
+  happen: async (scene) => {
+    await scene.unnoticed(() => scene.admin.on('web1', `set -e; ${startDocker}`, 'docker.io', 'docker-cli'));
+    const published = `http://${addressOf(scene, 'web1')}:8099/hostname`;
+    await vi.waitFor(async () => expect((await fetch(published)).status).toBe(200), patiently(limitMs));
+  },
+};
+
+const olderVersions = `for name; do sed -i "/^Package: $name$/,/^$/s/^Version: .*/&~older/" /var/lib/dpkg/status; done
+touch /run/reboot-required`;
+
+/** The door's own packages are replaced, and each node reboots. */
+const upgrade: StoryEvent = {
+  name: 'upgrade',
+  happen: async (scene) => {
+    const packages = ['conntrack', 'nsd', 'wireguard-go', 'wireguard-tools', 'corosync'];
+    const onNodes = (script: string) =>
+      Promise.all(scene.nodes.map((node) => scene.admin.on(node, script, ...packages)));
+    await onNodes(olderVersions);
+    await scene.unnoticed(() => scene.admin.relais('upgrade', '--yes'));
+    expect(await onNodes('dpkg-query --show "$@" | grep older; ls /run | grep reboot-required; :')).toEqual(['', '']);
+    await expectAllDoors(scene);
   },
 };
 
@@ -242,13 +277,14 @@ const leave: StoryEvent = {
 tell(site, [
   firstApply,
   check,
+  dockerArrives,
   moves,
   firewallsReloaded,
   nameServerHangs,
   doorStopped,
   powerCut,
   newKeys,
-  reboot,
+  upgrade,
   placeBurns,
   leave,
   rebootAlone,

@@ -46,4 +46,4 @@ def read_address(message: bytes) -> tuple[bytes, int]:
         length, kind = struct.unpack_from("=HH", message, at)
         found[kind] = message[at + 4 : at + length]
         at += max(4, (length + 3) & ~3)
-    return found.get(IFA_LOCAL) or found.get(IFA_ADDRESS, b""), message[2]
+    return found.get(IFA_LOCAL, found.get(IFA_ADDRESS, b"")), message[2]
