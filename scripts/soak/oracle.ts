@@ -34,7 +34,9 @@ export interface Round {
   readonly visits: readonly Visit[];
   /** Accepted writes; absent where the site has no database. */
   readonly writes?: readonly Visit[] | undefined;
-  /** The same for each writer, from 20 s before on. */
+  /** Requests for the program behind the web server. */
+  readonly programVisits?: readonly Visit[] | undefined;
+  /** Accepted writes of each writer, from 20 s before on. */
   readonly accepted?: readonly { readonly name: string; readonly writes: readonly Visit[] }[];
   /** Acknowledged entries that only a machine without power had, and that were entered by the command of `status`. */
   readonly entered?: { readonly count: number; readonly failed: readonly string[] };
@@ -93,7 +95,7 @@ const rules: Readonly<Record<string, Rule>> = {
   'not healthy': ({ healthyMs, looks }) =>
     healthyMs === undefined ? [`Not GREEN in time after all was healed: ${looks.at(-1)?.headline}`] : [],
   'false GREEN': (round) => round.looks.flatMap((look) => (look.verdict === 'green' ? falseGreen(look, round) : [])),
-  'false RED': ({ looks, visits, writes, injected }) =>
+  'false RED': ({ looks, visits, writes, programVisits = [], injected }) =>
     looks.flatMap((look) => {
       const isWritten = writes === undefined || longestGap(writes, look.fromMs - 3000, look.untilMs).seconds < 1.5;
       const isKnown = look.faults.every(
@@ -101,7 +103,7 @@ const rules: Readonly<Record<string, Rule>> = {
           injected.some(({ fault }) => fault.red?.test(code)) ||
           (injected.length > 1 && programStarts.test(code)) ||
           (code === 'status/database-no-writes' && !isWritten) ||
-          (code === 'status/visitors-get-errors' && hadErrors(look, [visits, writes ?? []])),
+          (code === 'status/visitors-get-errors' && hadErrors(look, [visits, writes ?? [], programVisits])),
       );
       // Whoever was without a page a moment before may be told so.
       const isServed = longestGap(visits, look.fromMs - 3000, look.untilMs).seconds < 1;

@@ -134,6 +134,7 @@ export const playRound = async (
     healthyMs: green?.fromMs,
     visits: site.between(fromMs - 5000, untilMs),
     writes: writesOf(writers, fromMs - 5000, untilMs),
+    programVisits: writers.flatMap(({ visitsBetween }) => visitsBetween?.(fromMs - 15_000, untilMs) ?? []),
     accepted: writers.flatMap(({ name, writesBetween }) =>
       writesBetween === undefined ? [] : [{ name, writes: writesBetween(fromMs - 20_000, untilMs) }],
     ),

@@ -16,6 +16,8 @@ export interface Writer {
   readonly check: (fromMs: number, untilMs: number, mostGapS: number) => Promise<readonly string[]> | readonly string[];
   /** When something that it wrote was accepted. */
   readonly writesBetween?: (fromMs: number, untilMs: number) => readonly Visit[];
+  /** Its requests, if it only reads. */
+  readonly visitsBetween?: (fromMs: number, untilMs: number) => readonly Visit[];
   /** Whether a visitor was told that SQLite has the row with this number. */
   readonly isAcknowledged?: (number: number) => boolean;
   /** For the report, in a sentence. */
@@ -30,6 +32,7 @@ const programVisitor: StartWriter = async (place, spanMs) => {
   const visitors = await startVisitors(place, { serverName: programName, path: '/', everyMs: 250 }, spanMs);
   return {
     name: 'program',
+    visitsBetween: visitors.between,
     check: (fromMs, untilMs, mostGapS) => {
       const { seconds } = longestGap(visitors.between(fromMs, untilMs), fromMs, untilMs);
       // It is asked less often than the site.

@@ -81,6 +81,14 @@ it('allows RED for a database that refuses rows while pages are served, and no o
   expect(judgeRound({ ...sound, looks, writes: visitsBut(0, 0) }).map(({ rule }) => rule)).toEqual(['false RED']);
 });
 
+it('allows RED for errors that the visitors of the program got, and for no others', () => {
+  const looks = [look(25, 'red', 'status/visitors-get-errors')];
+  expect(judgeRound({ ...sound, looks, programVisits: visitsBut(16, 23) })).toEqual([]);
+  expect(judgeRound({ ...sound, looks, programVisits: visitsBut(0, 0) }).map(({ rule }) => rule)).toEqual([
+    'false RED',
+  ]);
+});
+
 it('draws a series of as many faults as were asked for, each after the one before', () => {
   const { hits } = drawSeries(chanceOf(7), 6, faultsFor({ database: databases.mariadb, fencing: 'bmc' }), []);
   expect(hits).toHaveLength(6);
