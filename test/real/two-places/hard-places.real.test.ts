@@ -11,6 +11,7 @@ import { readLab } from '../../../src/extras/lab/lab-folder.ts';
 import { powerCut } from '../../stories/events/faults.ts';
 import { apply, rebootAlone, writeVersion } from '../../stories/events/planned.ts';
 import { addressOf } from '../../stories/events/two-places.ts';
+import { lookUntil } from '../../stories/look-until.ts';
 import { limitMs, type Scene } from '../../stories/scene.ts';
 import { type Network, pagesIn, type Site } from '../../stories/site.ts';
 import { type StoryEvent, tell } from '../../stories/story.ts';
@@ -209,6 +210,18 @@ const nameServerHangs: StoryEvent = {
   },
 };
 
+/** The address stays with PostgreSQL's writes, so these have to leave. */
+const phpGone: StoryEvent = {
+  name: 'PHP can not start',
+  happen: async (scene) => {
+    const { active, spare } = await scene.roles();
+    await scene.admin.on(active, 'systemctl mask --runtime --now php8.4-fpm');
+    await lookUntil(async () => expect((await scene.admin.status()).services[0]?.carriers).toEqual([spare]), limitMs);
+    await scene.untilStored(3);
+    await scene.admin.on(active, 'systemctl unmask --runtime php8.4-fpm; systemctl start php8.4-fpm');
+  },
+};
+
 const doorStopped: StoryEvent = {
   name: 'door stopped',
   happen: async (scene) => {
@@ -281,6 +294,7 @@ tell(site, [
   moves,
   firewallsReloaded,
   nameServerHangs,
+  phpGone,
   doorStopped,
   powerCut,
   newKeys,

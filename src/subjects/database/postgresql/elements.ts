@@ -68,6 +68,7 @@ const modules = {
   '__init__.py': programText(import.meta.url, './node/relais_postgresql/__init__.py'),
   'addresses.py': programText(import.meta.url, './node/relais_postgresql/addresses.py'),
   'causes.py': programText(import.meta.url, './node/relais_postgresql/causes.py'),
+  'dead_end.py': programText(import.meta.url, './node/relais_postgresql/dead_end.py'),
   'follow.py': programText(import.meta.url, './node/relais_postgresql/follow.py'),
   'locks.py': programText(import.meta.url, './node/relais_postgresql/locks.py'),
   'move.py': programText(import.meta.url, './node/relais_postgresql/move.py'),

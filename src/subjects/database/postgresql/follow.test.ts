@@ -95,6 +95,60 @@ describe.skipIf(!hasPython)('a standby that visitors come to', () => {
   });
 });
 
+/** The watcher of two, which accepts writes and has the address. Returns when it hands over. */
+const leavesAt = (wishes: object, seconds = 100): Promise<unknown> =>
+  python(
+    `import tempfile
+wishes, seconds = given
+started, now, written = [], 0, None
+run = sys.modules["relais_postgresql.dead_end"].RUN = tempfile.mkdtemp(dir=sys.argv[1])
+def write(name, text):
+    os.makedirs(os.path.dirname(f"{run}/{name}"), exist_ok=True)
+    with open(f"{run}/{name}", "w") as file: file.write(text)
+if wishes.get("isApplied"): write("relais/lock", f"{os.getpid()} apply")
+values = {"nginx-ready": {"one": "1", "two": "0"}, "database-ready": {"one": "0", "two": "1"}, **wishes.get("values", {})}
+database.time.monotonic = lambda: now
+database.subprocess.Popen = lambda words, **more: started.append(f"{now} {' '.join(words[1:])}")
+database.output = lambda *words, **more: "active"
+database.set_attribute = lambda name, value: True
+database.attributes = lambda name: values.get(name, {})
+database.has_room = lambda: True
+database.look = lambda cluster: {"state": "ready"}
+database.find_held = lambda addresses: frozenset("ab")
+cluster.others_complete = lambda: wishes.get("complete", ["one"])
+cluster.ask = lambda path: {"pause": wishes.get("isPaused")}
+watcher = database.Watcher(cluster)
+watcher.causes.found = wishes.get("causes", {})
+for now in range(seconds):
+    code = 200 if now in wishes.get("answersAt", []) else wishes.get("code", 502)
+    if code != written: write("relais-nginx-ready.answers", f"200 http://a.test/\\n{code} http://b.test/\\nbytes 502 http://a.test/\\n")
+    written = code
+    watcher.turn()
+print(json.dumps(started))`,
+    [wishes, seconds],
+  );
+
+describe.skipIf(!hasPython)('a node that accepts writes, and has lost the program of a site', () => {
+  it('hands them over after 20 s, and once in ten minutes', async () => {
+    expect(await leavesAt({}, 700)).toEqual(['20 hand-over one', '620 hand-over one']);
+  });
+
+  it.each([
+    ['the program is back in time', { answersAt: [19, 38, 57, 76, 95] }],
+    ['the program is only slow', { code: 0 }],
+    ['the page has an error of its own', { code: 500 }],
+    ['statements wait for a lock', { causes: { locks: [] } }],
+    ['the other node is no better', { values: { 'nginx-ready': { one: '0', two: '0' } } }],
+    ['the health check blames a rush', { values: { 'nginx-ready': { one: '1', two: '1' } } }],
+    ['the other node has no MariaDB', { values: { 'database-mariadb-ready': { one: '0', two: '1' } } }],
+    ['the other node lacks writes', { complete: [] }],
+    ['an apply is at work', { isApplied: true }],
+    ['Patroni is paused', { isPaused: true }],
+  ])('keeps them if %s', async (_, wishes) => {
+    expect(await leavesAt(wishes)).toEqual([]);
+  });
+});
+
 describe.skipIf(!hasPython)('a planned move', () => {
   it('writes the buffers before visitors wait, hands the lock on once the server has stopped, and the address last', async () => {
     const happened = await python(

@@ -46,6 +46,7 @@ class Watcher:
         self.known = {}
         self.changed = threading.Event()
         self.causes, self.follower = Causes(), Follower(frozenset(cluster.settings["addresses"]))
+        self.dead_end = DeadEnd()
         # What the node attribute says before Patroni does, and until when.
         self.expected, self.telling = (0, 0.0), threading.Lock()
         self.handed_over, self.room = 0.0, None
@@ -85,6 +86,10 @@ class Watcher:
             self.follow_address(held)
         if self.follower.is_due(state, held, time.monotonic()):
             self.fetch_to_visitors()
+        has_cause = "locks" in self.causes.found or "connections" in self.causes.found
+        failing = find_failing_server() if state == "ready" and held and not has_cause else None
+        if self.dead_end.is_due(time.monotonic(), is_failing=failing is not None):
+            self.leave_dead_end(failing)
         self.standby_turns = self.standby_turns + 1 if state == "standby" else 0
         if self.standby_turns and self.standby_turns % 5 == 0:
             self.fetch_leader()
@@ -190,6 +195,20 @@ class Watcher:
         note(f"Visitors come here, and can't go to {leader}: this node takes over PostgreSQL")
         words = [PROGRAM, "switch-over", leader, self.cluster.own]
         subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+    def leave_dead_end(self, server: str) -> None:
+        """The address would stay with the writes, although another node has the program."""
+        self.dead_end.since = None
+        try:
+            complete = self.cluster.others_complete()
+        except (OSError, ValueError):
+            return
+        better = [node for node in find_better_nodes(server, self.cluster.own, READY, attributes) if node in complete]
+        if not better or is_worked_on() or self.cluster.ask("/patroni").get("pause"):
+            return
+        self.dead_end.note_attempt(time.monotonic())
+        note(f"A program behind the web server does not answer here: {better[0]} takes over PostgreSQL")
+        subprocess.Popen([PROGRAM, "hand-over", better[0]], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
     def leave_full(self):
         """Reads go on with a full disk, so Patroni sees nothing wrong. If the others are full too, nothing is won."""
