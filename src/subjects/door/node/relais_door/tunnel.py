@@ -15,6 +15,9 @@ MTU = 1380
 UNIT = "relais-tunnel.service"
 # Marks the public address of a node behind NAT, which Corosync and the databases listen on.
 LABEL = "lo:relais"
+# Two handshakes that cross both fail. WireGuard repeats one after 5 s and a random time, but a keepalive of
+# 5 s comes first, and has no random part: ends that began at the same moment would never connect.
+KEEPALIVE_S_BY_NODE = {1: 7, 2: 11}
 
 
 def keep(settings: Settings, addresses: dict[str, list[str]]) -> None:
@@ -76,7 +79,7 @@ ListenPort = {settings.port}
 PublicKey = {run("wg", "pubkey", text=key_of(3 - settings.number)).strip()}
 Endpoint = {other}:{settings.port}
 AllowedIPs = 0.0.0.0/0, ::/0
-PersistentKeepalive = 5
+PersistentKeepalive = {KEEPALIVE_S_BY_NODE[settings.number]}
 """
 
 

@@ -35,7 +35,7 @@ class DeadEnd:
 
 
 def find_failing_server() -> str | None:
-    """Returns the node attribute of a web server that finds no program for a page. A slow program gives no such code."""
+    """Returns the node attribute of a web server that finds no program for a page. A slow one gives another code."""
     for server in SERVERS:
         with suppress(OSError), open(f"{RUN}/relais-{server}.answers") as file:
             if re.search(r"^50[23] ", file.read(), re.M):
