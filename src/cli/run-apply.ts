@@ -8,7 +8,7 @@ import { unknownNames } from '../actions/unknown-names.ts';
 import { nameFile } from '../command/name-file.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { adviseRecords, delegationOf } from '../config/dns-records.ts';
-import { serviceWithDoor } from '../config/door.ts';
+import { serviceWithDoor, servingPort } from '../config/door.ts';
 import type { Host } from '../hosts/host.ts';
 import type { Consent } from '../plan/impact/impact.ts';
 import { isEmpty, type Plan } from '../plan/plan.ts';
@@ -49,7 +49,10 @@ const whomToLead = async (config: ClusterConfig, plan: Plan): Promise<string> =>
     return plan.steps.some(({ action }) => action.kind === 'write' && action.path.endsWith('.zone'))
       ? `${adviseRecords(delegation)}\nTo test them: ${nameFile('relais check', config.file)}\n`
       : '';
-  if (serviceWithDoor(config) !== undefined) return '';
+  if (serviceWithDoor(config) !== undefined)
+    return plan.steps.some(({ action }) => action.kind === 'write' && action.path.endsWith('/relais-serving.service'))
+      ? `Give your load balancer both nodes. Its check http://NODE:${servingPort}/serving gets 200 from the one that serves.\n`
+      : '';
   return (await unknownNames(answeringSites(config, plan.steps), plan))
     .map(
       ({ site, ip }) =>

@@ -90,7 +90,7 @@ export const printNewFile = (file: NewFile): string => {
 export const doorLine = (word: string): string =>
   word === 'nodes'
     ? 'address: nodes # visitors come to either node, through your load balancer: docs/two-places.md'
-    : `address: { name: ${JSON.stringify(word).replace(/^"([\w.-]+)"$/, '$1')} } # always points to the node that serves. \`relais check\` prints the DNS records`;
+    : `address: { name: ${JSON.stringify(word).replace(/^"([\w.-]+)"$/, '$1')} } # always points to the node that serves. \`relais check\` tests the DNS records`;
 
 const databaseLines = ({ database, nodes, arbiter }: NewFile): readonly string[] => {
   if (database === undefined) return [];

@@ -59,7 +59,7 @@ export interface Installation {
   readonly changes?: (compared: Compared) => readonly Change[];
   /** Where data lie that relais has set aside on nodes, now or in an earlier version. `relais status` names each. It holds for every file. */
   readonly kept?: readonly Kept[];
-  /** Steps that test on the nodes whether the plan will work, before the cluster is changed. */
+  /** Steps that depend on the others. Most test on the nodes whether the plan will work, before the cluster is changed. */
   readonly proofs?: (planned: Planned) => readonly Step[];
 }
 

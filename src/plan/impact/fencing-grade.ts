@@ -36,7 +36,8 @@ const grades: Readonly<Record<FencingGrade['grade'], FencingGrade>> = {
   C: {
     grade: 'C',
     means: 'a lost node should release the address by itself, but nothing guarantees it',
-    better: 'Add a device under `fencing:` that can switch off each node (its BMC, its hypervisor, a switched socket).',
+    better:
+      'Add a device under `fencing:` that can switch off each node (its BMC, its hypervisor, a switched socket), or write `fencing: watchdog`.',
   },
   D: {
     grade: 'D',

@@ -3,10 +3,11 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Delegation, type DnsRecord, delegationOf, dnsRecordsOf, printRecords } from '../../config/dns-records.ts';
 import { pagesOf } from '../../config/pages.ts';
 import { readConfig } from '../../config/read-config.ts';
+import type { Observed } from '../../plan/observed.ts';
 import type { AskDns, DnsAnswer } from './ask-dns.ts';
 import { judgeDistances } from './checks.ts';
 import { judgePorts, judgeRecords } from './dns-check.ts';
-import { zoneText } from './name-servers.ts';
+import { endOfNameServers, zoneText } from './name-servers.ts';
 
 const file = `cluster: shop
 nodes:
@@ -144,4 +145,16 @@ it.each([
     { from: 'web1', to: 'the arbiter', ms },
   ];
   expect(judgeDistances(configOf(`failover: ${profile}\n${file}`), trips).map(({ code }) => code)).toEqual(codes);
+});
+
+it('counts the end of the name servers as a stop of the service', () => {
+  const seen = (...ids: readonly string[]) =>
+    new Map([['web1', { elements: new Map(ids.map((id) => [id, {}])) }]]) as unknown as Observed;
+  const observed = seen('file /etc/relais/name/own.zone');
+  const withoutName = configOf(file.replace('{ name: At.example.org }', 'nodes'));
+  expect(endOfNameServers({ config: withoutName, observed })).toMatchObject([
+    { node: 'web1', serviceImpact: { of: { service: 'web' }, effect: 'stops' } },
+  ]);
+  expect(endOfNameServers({ config: withoutName, observed: seen() })).toEqual([]);
+  expect(endOfNameServers({ config, observed })).toEqual([]);
 });

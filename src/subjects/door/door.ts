@@ -11,7 +11,7 @@ import { assistants, emptyInventory, leaveCommand, type Standalone } from '../li
 import type { Subject } from '../subject.ts';
 import { distances, doorsOfNodes } from './checks.ts';
 import { dnsRecords } from './dns-check.ts';
-import { nameServerFiles, nameUnits, plainNameServer } from './name-servers.ts';
+import { endOfNameServers, nameServerFiles, nameUnits, plainNameServer } from './name-servers.ts';
 import { doorRules } from './rules.ts';
 import { doorProgram, otherNode, settingsFile, settingsOf } from './settings.ts';
 import { status } from './status.ts';
@@ -170,6 +170,7 @@ export const door: Subject = {
   ],
   elements,
   openings,
+  proofs: endOfNameServers,
   checks: [doorsOfNodes, distances, dnsRecords],
   inventory: (config) => ({
     ...emptyInventory,

@@ -2,16 +2,20 @@
  * NSD on each node, with zones that never change. Port 53 goes through the door, too, so only the serving node's answers get out.
  * `own` names this node. `other` names the other one, for resolvers whose visitors can't reach this one: see node/relais_door/rules.py.
  */
+import { script } from '../../command/command.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import {
   addressRecords,
   type Delegation,
+  delegationOf,
   isWithin,
   nameServerOf,
   parentOf,
   siteNamesOf,
 } from '../../config/dns-records.ts';
 import { doorOfNode, nameTtl, tunnelNetworks } from '../../config/door.ts';
+import type { Step } from '../../plan/step.ts';
+import type { Planned } from '../compared.ts';
 import { type PlainFile, plainHead } from '../plain-server.ts';
 import { type DoorSettings, endOf, otherNode, settingsFile } from './settings.ts';
 
@@ -44,6 +48,22 @@ export const nameServerFiles = (
       networks.map(({ base }) => endOf(config, node, base)),
     ),
   };
+};
+
+/** The DNS may still point there, which nothing on the nodes shows. So the admin has to allow it. */
+export const endOfNameServers = ({ config, observed }: Pick<Planned, 'config' | 'observed'>): readonly Step[] => {
+  const [service] = config.services;
+  if (service === undefined || delegationOf(config) !== undefined) return [];
+  const says = 'its name servers end. Visitors find it only if its names in the DNS no longer point to them';
+  return [...observed]
+    .filter(([, { elements }]) => elements.has(`file ${folder}/own.zone`))
+    .map(([node]) => ({
+      ...{ id: `${node}/end of the name servers`, node, wave: 'clean-up', title: 'stop the name server' },
+      action: { kind: 'run', commands: [script('systemctl stop "$1" || [ $? = 5 ]', nameUnits.own)] },
+      serviceImpact: { of: { service: service.name }, effect: 'stops', says },
+      backupTargets: [{ kind: 'unit', unit: nameUnits.own }],
+      origin: service.address.place,
+    }));
 };
 
 const unitText = (which: string, named: NodeConfig): string => `# Made by relais. See docs/two-places.md
