@@ -68,13 +68,15 @@ const untilNamed = async (bench: Bench, code: string, words: string, untilMs: nu
   return 'NOT NAMED';
 };
 
+const normalLimitS = 20;
+
 /** @returns the seconds from now until a page comes within half a second */
 const untilNormal = async (ip: string, site: string, path: string): Promise<number> => {
   const fromMs = Date.now();
   const crowd = startCrowd({ ip, site, path, perS: 4 });
   const first = (): number | undefined =>
     crowd.visits.find(({ status, tookMs }) => status === 200 && tookMs < 500)?.sentMs;
-  while (first() === undefined && Date.now() - fromMs < 240_000) await pause(250);
+  while (first() === undefined && Date.now() - fromMs < normalLimitS * 1000) await pause(250);
   await crowd.end();
   return ((first() ?? Number.POSITIVE_INFINITY) - fromMs) / 1000;
 };
@@ -86,6 +88,11 @@ const countMoves = async ({ lab }: Bench, sinceMs: number): Promise<number> => {
   const journals = await Promise.all(nodes.map((node) => onHost(lab, node, 'journalctl -q --since "@$1"', since)));
   return journals.join('').match(new RegExp(signsOfMoves, 'g'))?.length ?? 0;
 };
+
+/** The plain server would work on them for more than a minute. */
+const dropQueues = `systemctl kill --signal=KILL 'php*-fpm.service' || :
+systemctl restart "$(basename /usr/lib/systemd/system/php*-fpm.service)" program
+systemctl try-restart 'nginx*.service' 'apache2*.service'; sleep 2`;
 
 const rushMs = Number(process.env.RELAIS_RUSH_SECONDS ?? 60) * 1000;
 
@@ -109,12 +116,16 @@ const rush = (title: string, site: string, path: string) => async (bench: Bench)
   });
   const moves = await countMoves(bench, fromMs);
   const plain = await measure(bench.plain, async () => {});
+  await onHost(bench.lab, 'plain', dropQueues);
   const both = (of: (one: typeof pair) => string): string => `${of(pair)} (plain: ${of(plain)})`;
   return [
     [`${title}: answered in 10 s, of what it can do`, both(({ share }) => share.toFixed(2))],
     [`${title}: no answer, or a plain error`, both(({ inVain }) => `${inVain} %`)],
     [`${title}: median wait for a refusal`, `${median(pair.refusals)} ms`],
-    [`${title}: normal again after`, both(({ normalS }) => `${normalS.toFixed(1)} s`)],
+    [
+      `${title}: normal again after`,
+      both(({ normalS }) => (normalS > normalLimitS ? `over ${normalLimitS} s` : `${normalS.toFixed(1)} s`)),
+    ],
     [`${title}: status; moves and restarts`, `${named}; ${moves}`],
   ] as const;
 };
@@ -172,11 +183,12 @@ const costs = async (bench: Bench): Promise<readonly Row[]> => {
 };
 
 export const trials: Readonly<Record<string, (bench: Bench) => Promise<readonly Row[]>>> = {
-  idle,
   move,
   rush: rush('a rush on PHP', phpSite, '/work.php'),
   proxy: rush('a rush on a program', proxySite, '/'),
   blocked,
+  // By now, the work that follows an apply has ended.
+  idle,
   speed,
   costs,
 };
