@@ -1,11 +1,13 @@
 /** From a server's crontabs to `jobs:`, and to the apply that turns their lines off, with the real programs in a folder. */
-import { execFileSync } from 'node:child_process';
+
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { askHere } from '../../../test/ask-here.ts';
 import { writeFiles } from '../../../test/content-here.ts';
 import type { Command } from '../../command/command.ts';
+import { command } from '../../command/command.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { answerIn, signed, unsigned } from '../../facts/answer.ts';
 import { valuesOf } from '../../facts/fact.ts';
@@ -22,11 +24,9 @@ const twin = (crontabs: Readonly<Record<string, string>>) => {
   const root = mkdtempSync(path.join(tmpdir(), 'relais-cron-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const run = ({ argv: [, , program = '', ...words] }: Command) => {
-    const inRoot = program
-      .replaceAll(/(?<=['"]|m\{\^)\/(?=etc|var)|\/(?=usr\/local\/bin\/only-beside)/g, `${root}/`)
-      .replace('setpriority', '# setpriority');
+    const inRoot = program.replaceAll(/(?<=['"]|m\{\^)\/(?=etc|var)|\/(?=usr\/local\/bin\/only-beside)/g, `${root}/`);
     const moved = words.map((word, at) => (at === 0 ? root + word : word));
-    const stdout = execFileSync('perl', ['-e', inRoot, ...moved], { encoding: 'utf8' }).replaceAll(root, '');
+    const stdout = askHere(command('perl', '-e', inRoot, ...moved)).stdout.replaceAll(root, '');
     return { exitCode: 0 as const, stdout, stderr: '', elapsedMs: 1 };
   };
   const put = (change: (file: string, text: string) => string): void =>
