@@ -141,16 +141,19 @@ const blocked = async (bench: Bench): Promise<readonly Row[]> => {
 const move = async (bench: Bench): Promise<readonly Row[]> => {
   const { folder, pair } = bench;
   const { carriers = [] } = (await statusOf(bench)).services[0] ?? {};
-  const spare = nodes.find((node) => !carriers.includes(node)) ?? '';
   const crowd = startCrowd({ ip: pair, site: phpSite, path: '/write.php', perS: 20 });
-  const { exitCode, stderr } = await runRelais(folder, ['move', 'web', spare, '--yes']);
-  await pause(1000);
+  const problems: string[] = [];
+  for (const node of [...nodes.filter((each) => !carriers.includes(each)), ...carriers]) {
+    const { exitCode, stderr } = await runRelais(folder, ['move', 'web', node, '--yes']);
+    if (exitCode !== 0) problems.push(stderr);
+    await pause(1000);
+  }
   const visits = await crowd.end();
-  if (exitCode !== 0) throw new Error(`relais move failed:\n${stderr}`);
+  if (problems.length > 0) throw new Error(`relais move failed:\n${problems.join('\n')}`);
   const answeredMs = visits.map(({ sentMs, tookMs }) => sentMs + tookMs).toSorted((a, b) => a - b);
   const gapMs = Math.max(...answeredMs.slice(1).map((at, before) => at - (answeredMs[before] ?? at)));
   const failed = visits.filter(({ status }) => status !== 200).length;
-  return [['a planned move: no row is written for; failed', `${(gapMs / 1000).toFixed(1)} s; ${failed}`]];
+  return [['a planned move and back: no row is written for; failed', `${(gapMs / 1000).toFixed(1)} s; ${failed}`]];
 };
 
 /** proc_pid_stat(5): the ticks of each process, and of its children that have ended. */

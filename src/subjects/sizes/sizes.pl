@@ -88,7 +88,7 @@ sub write_file {
 # their requests. New requests wait in the queue of its socket.
 sub reload_php {
     my ($version) = @_;
-    my ($master) = qx(systemctl show --property=MainPID --value php$version-fpm.service) =~ /^([1-9]\d*)/ or return;
+    my $master = master_of($version) // return;
     return if !accepts_settings($version);
     my $settings = php_settings($version);
     await_short_requests($settings);
@@ -105,6 +105,16 @@ sub reload_php {
     await(@workers ? 5 : 1, sub { grep { !$is_old{$_} } workers_of($master) });
     return;
 }
+
+# The master starts a new one for each.
+sub renew_workers {
+    my ($version) = @_;
+    my $master = master_of($version) // return;
+    end_workers(php_settings($version), workers_of($master));
+    return;
+}
+
+sub master_of { return (qx(systemctl show --property=MainPID --value php$_[0]-fpm.service) =~ /^([1-9]\d*)/)[0] }
 
 # After SIGQUIT, a worker closes a connection before the web server has sent all of its request, and the visitor gets
 # an error. So each gets the signal between two requests.
@@ -191,4 +201,5 @@ elsif ($verb eq 'set') {
     reload_php($_) for grep { defined } php_version();
     unlink unfinished_file();
 }
-else { print STDERR "sizes set|write|before-php\n"; exit 64 }
+elsif ($verb eq 'new-workers') { renew_workers($_) for grep { defined } php_version() }
+else { print STDERR "sizes set|write|before-php|new-workers\n"; exit 64 }

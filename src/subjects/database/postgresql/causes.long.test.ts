@@ -57,8 +57,9 @@ def look():
     looking.look()
     return looking.found
 def start():
-    global admin, looking
-    admin, looking = session.Session(), causes.Causes()
+    global admin, looking, hang_ups
+    hang_ups = []
+    admin, looking = session.Session(), causes.Causes(lambda: hang_ups.append(1))
     others = "FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()"
     until(lambda: not admin.ask(f"SELECT pg_terminate_backend(pid) {others}"))
 `;
@@ -109,6 +110,21 @@ wait("UPDATE carts SET card = 'b'")
 until(look)
 print(json.dumps([holder.pid, look()]))`)) as readonly unknown[];
     expect(found).toMatchObject({ locks: [{ pid, table: 'carts', waiting: 1, holdsUpRows: true }] });
+  });
+
+  it('notices once that the server has ended its connections, but not that an answer is late', async () => {
+    const counts = await run(`look()
+overview, causes.OVERVIEW = causes.OVERVIEW, "SELECT pg_sleep(4)"
+look()
+causes.OVERVIEW = overview
+look()
+counts = [len(hang_ups)]
+admin.ask("SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE application_name = 'relais' AND pid <> pg_backend_pid()")
+for turn in range(2):
+    look()
+    counts.append(len(hang_ups))
+print(json.dumps(counts))`);
+    expect(counts).toEqual([0, 1, 1]);
   });
 
   it('names who has all connections although none is free, but not at the first look', async () => {

@@ -45,7 +45,7 @@ class Watcher:
         # Last state that Patroni itself reported.
         self.known = {}
         self.changed = threading.Event()
-        self.causes, self.follower = Causes(), Follower(frozenset(cluster.settings["addresses"]))
+        self.causes, self.follower = Causes(renew_php_workers), Follower(frozenset(cluster.settings["addresses"]))
         self.dead_end = DeadEnd()
         # What the node attribute says before Patroni does, and until when.
         self.expected, self.telling = (0, 0.0), threading.Lock()
@@ -217,6 +217,11 @@ class Watcher:
         if time.monotonic() - self.handed_over > 90 or not self.handed_over:
             self.handed_over = time.monotonic()
             subprocess.Popen([PROGRAM, "hand-over"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+
+def renew_php_workers() -> None:
+    """PDO notices that a persistent connection has ended only when the next request fails, which may be weeks later."""
+    output("/usr/local/lib/relais/sizes", "new-workers", limit=60)
 
 
 def read_membership() -> list[int]:

@@ -49,8 +49,15 @@ def count_memory_kills() -> int:
     return int(found[1]) if found else 0
 
 
+def is_hang_up(error: OSError) -> bool:
+    """The class 57P of SQLSTATE has admin_shutdown and crash_shutdown. A timeout is none."""
+    return isinstance(error, ConnectionError) or (isinstance(error, Refused) and error.code.startswith("57P"))
+
+
 class Causes:
-    def __init__(self) -> None:
+    def __init__(self, on_hang_up: Callable[[], None]) -> None:
+        """`on_hang_up` is called when the server has ended this connection, as it ends all at a stop or a crash."""
+        self.on_hang_up = on_hang_up
         # A part of the node's report: see server-report.ts.
         self.found: dict[str, Any] = {}
         self.session: Session | None = None
@@ -73,6 +80,8 @@ class Causes:
         try:
             found = self.ask_server()
         except OSError as error:
+            if self.session is not None and is_hang_up(error):
+                self.on_hang_up()
             self.lose_session()
             is_full = isinstance(error, Refused) and error.code == TOO_MANY_CONNECTIONS
             found = {"connections": {"users": []}} if is_full else {}
