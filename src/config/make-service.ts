@@ -12,6 +12,7 @@ import { serviceKinds } from '../subjects/service-kinds.ts';
 import type { TlsContent } from '../subjects/tls/tls-schema.ts';
 import { optionsOf, pathOf, type SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
 import type { SitesContent } from '../subjects/websites/sites-schema.ts';
+import { isProxyTo } from '../subjects/websites/unit/endpoint.ts';
 import type {
   ClusterConfig,
   NodeConfig,
@@ -42,7 +43,7 @@ export const makeService = (
     yaml.valuePlace([...at, 'address', ...below]),
   );
   if (address === undefined) return undefined;
-  const server = makeServer(service, nodes, yaml, file, at);
+  const server = withOncePrograms(makeServer(service, nodes, yaml, file, at), backends);
   const folders = copiedFolders(service.sync?.map(pathOf), server);
   const stacks = [...siteStacksOf(name, service, yaml, file).values()].map(({ backend }) => backend);
   const volumes = [{ name, server }, ...stacks].flatMap((each) => syncedOf(each.name, each.server?.compose));
@@ -60,6 +61,15 @@ export const makeService = (
     place: yaml.keyPlace(at),
   });
 };
+
+const withOncePrograms = (server: ServerConfig | undefined, backends: ClusterConfig['backends']) =>
+  server && {
+    ...server,
+    sites: server.sites.map((site) => {
+      const program = backends.find((each) => each.server.once && isProxyTo(site.proxy, each.server.expect?.url));
+      return program === undefined ? site : { ...site, once: program.name };
+    }),
+  };
 
 /** Returns the stacks of a service's sites, by the names of these. */
 export const siteStacksOf = (

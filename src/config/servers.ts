@@ -7,7 +7,7 @@ import type { ServiceKind } from '../subjects/service-kind.ts';
 import { serviceKinds } from '../subjects/service-kinds.ts';
 import type { ClusterConfig } from './cluster-config.ts';
 import type { Served } from './served.ts';
-import type { SiteConfig } from './site-config.ts';
+import { isOnOneNode, type SiteConfig } from './site-config.ts';
 
 /** One program that runs on every node, or only on the node with the address, and the services that use it. */
 export interface Server {
@@ -53,12 +53,16 @@ export const runsOnce = ({ services }: Server): boolean => services.some(({ serv
 export const followsSite = ({ services }: Server): boolean =>
   services.some(({ server }) => server?.compose?.front !== undefined);
 
+/** A unit with `once: yes` that has no address of its own. */
+export const isOnceBehindSite = ({ services }: Server): boolean =>
+  services.some(({ address, server }) => address === undefined && server?.once === true);
+
 /** The sites that every node can answer, also without the address. */
 export const sitesOnEveryNode = ({ server }: Pick<Served, 'server'>): readonly SiteConfig[] =>
-  (server?.sites ?? []).filter(({ stack }) => stack === undefined);
+  (server?.sites ?? []).filter((site) => !isOnOneNode(site));
 
-export const hasSiteStacks = ({ server }: Pick<Served, 'server'>): boolean =>
-  server?.sites.some(({ stack }) => stack !== undefined) === true;
+export const hasSitesOnOneNode = ({ server }: Pick<Served, 'server'>): boolean =>
+  server?.sites.some(isOnOneNode) === true;
 
 /** Ports that visitors use: `80`, or `53/udp`. */
 export const portsOf = ({ kind, services }: Server): readonly string[] => [

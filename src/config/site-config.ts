@@ -22,6 +22,8 @@ export interface SiteConfig {
   readonly proxy?: string;
   /** The name of the stack of containers that answers at `proxy`, or behind `conf`. Only the node with the address has them. */
   readonly stack?: string;
+  /** The name of the program with `once: yes` that answers at `proxy`. Only the node with the address has it. */
+  readonly once?: string;
   /** The URL to which visitors are redirected instead. */
   readonly redirect?: string;
   /** The absolute path on the controller of the admin's own virtual host. */
@@ -59,3 +61,7 @@ export interface ExpectedPage {
   /** Words that the page must contain. */
   readonly text?: string;
 }
+
+/** What answers behind it runs only on the node with the address. */
+export const isOnOneNode = ({ stack, once }: Pick<SiteConfig, 'stack' | 'once'>): boolean =>
+  (stack ?? once) !== undefined;

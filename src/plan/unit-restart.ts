@@ -5,7 +5,15 @@
  */
 
 import type { ClusterConfig } from '../config/cluster-config.ts';
-import { followsSite, readyAttribute, runsOnce, type Server, serverId, serversOf } from '../config/servers.ts';
+import {
+  followsSite,
+  isOnceBehindSite,
+  readyAttribute,
+  runsOnce,
+  type Server,
+  serverId,
+  serversOf,
+} from '../config/servers.ts';
 import { documentRoot } from '../config/site-names.ts';
 import type { FileElement, LinkElement, TreeElement } from './element.ts';
 import { kindOf } from './elements/element-kind-list.ts';
@@ -226,7 +234,11 @@ const stepsOf = (
       serviceImpact: {
         of: isBackend ? { resource: serverId(server) } : { server: kind.name },
         effect,
-        says: isBackend ? (followsSite(server) ? stackSays : backendSays[effect]) : `${unit} restarts`,
+        says: isBackend
+          ? followsSite(server) || isOnceBehindSite(server)
+            ? visitorsWait
+            : backendSays[effect]
+          : `${unit} restarts`,
       },
       origin: services[0]?.server?.place ?? config.place,
     },
@@ -238,4 +250,4 @@ const backendSays = {
   unnoticed: 'restarts on one node after the other',
 } as const;
 
-const stackSays = 'restarts, and the visitors of its site wait for it';
+const visitorsWait = 'restarts, and the visitors of its site wait for it';

@@ -97,9 +97,8 @@ export const addressNeeded: Rule = ({ services, isSound }, yaml) =>
     if (!isSound(path)) return [];
     const service = (valueAt(yaml.value, path) ?? {}) as Readonly<Record<string, unknown>>;
     if (service.address !== undefined) return [];
-    const isOnce = isYes(service.once);
     const needsNone = ['prefer', 'sync', 'replaces'].every((field) => service[field] === undefined);
-    if (isAccepted(service, 'no address') && !isOnce && needsNone) return [];
+    if (isAccepted(service, 'no address') && needsNone) return [];
     return [
       fault('config/missing', {
         place: yaml.keyPlace(path),

@@ -1,7 +1,7 @@
 /** Drill: the server runs, but every page is an error, as after a broken deployment or a lost database. */
 
 import { command, script } from '../../command/command.ts';
-import { hasSiteStacks, sitesOnEveryNode } from '../../config/servers.ts';
+import { hasSitesOnOneNode, sitesOnEveryNode } from '../../config/servers.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { faultBudgets } from '../../plan/impact/fault-budget.ts';
 import { reloadCommand } from '../../plan/servers/server-reload.ts';
@@ -21,7 +21,7 @@ export const errorPage: Drill = {
   check: async (context) => {
     const kind = configuredKinds.find(({ name }) => name === context.service.server?.kind);
     // The errors of containers behind a site move nothing, on purpose.
-    const isWatched = !hasSiteStacks(context.service) || sitesOnEveryNode(context.service).length > 0;
+    const isWatched = !hasSitesOnOneNode(context.service) || sitesOnEveryNode(context.service).length > 0;
     if (context.service.server === undefined || (kind?.errorPages !== undefined && isWatched))
       return await withServer(context);
     return [

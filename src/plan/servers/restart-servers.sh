@@ -85,7 +85,10 @@ take_over() {
       is_active ||
         crm_failcount --query --resource "$resource" --node "$node" 2>/dev/null | grep -q 'value=0' ||
         ended ;;
-    *) timeout 100 systemctl restart "$unit" || ended ;;
+    *)
+      # Only a unit with `once: yes` behind a site has such a line. Its visitors wait for the restart.
+      ! grep -qsF " $unit $ready " /etc/relais/once/* || /usr/local/lib/relais/hand-over-stacks pause "$unit"
+      timeout 100 systemctl restart "$unit" || ended ;;
   esac
 }
 # Checks the unit like the cluster does.

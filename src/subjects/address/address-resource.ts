@@ -3,7 +3,7 @@
 import { addressId } from '../../config/address-id.ts';
 import type { BackendConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import {
-  hasSiteStacks,
+  hasSitesOnOneNode,
   readyAttribute,
   runsOnce,
   type Server,
@@ -17,6 +17,7 @@ import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Resource } from '../../formats/cib/model/resources.ts';
 import { routedPart } from '../provider/provider-resource.ts';
 import { serversOfEach, stacksBehind, usedBackends } from '../websites/backends.ts';
+import { onceConstraints } from '../websites/unit/once.ts';
 
 /** Higher than the stickiness of 1, so that the address moves back when its preferred node works again. */
 const preferScore = '100';
@@ -65,7 +66,7 @@ const ownPart = (service: ServiceConfig): ReturnType<typeof routedPart> => {
     },
     operations: [
       { name: 'monitor', interval: '2s', timeout: '20s' },
-      ...(hasFiles(service) || hasSiteStacks(service) || service.valkey !== undefined || door !== undefined
+      ...(hasFiles(service) || hasSitesOnOneNode(service) || service.valkey !== undefined || door !== undefined
         ? handOverOperations
         : ownOperations),
     ],
@@ -118,9 +119,9 @@ export const addressConstraints = (
     ];
   }
   if (server === undefined) return home({});
-  const used = usedBackends(service, backends);
+  const used = usedBackends(service, backends).filter((each) => !runsOnce(each));
   const perhapsUsed = backendsOfOwnSites(service, backends).filter(
-    ({ unit }) => !used.some((each) => each.unit === unit),
+    (backend) => !runsOnce(backend) && !used.some(({ unit }) => unit === backend.unit),
   );
   const answers = Object.fromEntries([server, ...used].map((each) => [readyAttribute(each), '1']));
   return [
@@ -138,6 +139,7 @@ export const addressConstraints = (
         arrived: `${name}-ip-arrives-before-${serverId(each)}`,
       }),
     ),
+    ...onceConstraints(service, backends),
   ];
 };
 

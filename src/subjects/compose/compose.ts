@@ -4,9 +4,9 @@ import { command, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
-import { holdVisitors } from '../address/hold-visitors.ts';
 import { inputsFolder } from '../inputs.ts';
 import type { ElementContext, ServiceKind } from '../service-kind.ts';
+import { handOverStacksProgram, handOverStacksText } from '../websites/hand-over-stacks.ts';
 import { adoptProgram, composeSchema, stackProgram, stackUnit } from './compose-schema.ts';
 
 export const saveImagesProgram = '/usr/local/lib/relais/save-images';
@@ -46,11 +46,6 @@ export const modules = {
   'valkey.py': programText(import.meta.url, './node/relais_stacks/valkey.py'),
   'waiting.py': programText(import.meta.url, './node/relais_stacks/waiting.py'),
 };
-
-/** For the address agents. */
-const handOverProgram = '/usr/local/lib/relais/hand-over-stacks';
-
-const handOverText = `${programText(import.meta.url, './hand-over-stacks.pl')}\n${holdVisitors}`;
 
 /** Returns the stacks of services and those of sites. */
 export const stacksOf = ({ services, backends }: ClusterConfig) =>
@@ -105,7 +100,7 @@ const elements = ({ service: { name: service }, server, node: { name: node } }: 
     file(stackProgram, programOfNodes, 0o755),
     file(saveImagesProgram, programText(import.meta.url, './save-images.sh'), 0o755),
     ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/relais_stacks/${name}`, text, 0o644)),
-    ...(front === undefined ? [] : [file(handOverProgram, handOverText, 0o755)]),
+    ...(front === undefined ? [] : [file(handOverStacksProgram, handOverStacksText, 0o755)]),
     ...(front?.replaces === undefined
       ? []
       : [file(adoptProgram, programText(import.meta.url, './node/adopt-stack.py'), 0o755)]),

@@ -1,7 +1,7 @@
 /** The part of an address resource that differs at a provider of rented servers: see src/subjects/address/address-resource.ts. */
 
 import type { ServiceConfig } from '../../config/cluster-config.ts';
-import { hasSiteStacks } from '../../config/servers.ts';
+import { hasSitesOnOneNode } from '../../config/servers.ts';
 import { providerKind } from '../provider-kinds.ts';
 
 export const providerAddressAgent = 'ocf:relais:provider-address';
@@ -17,7 +17,7 @@ export const routedPart = ({ address, moreAddresses, sync = [], valkey, server }
   const { ip } = address;
   const nic = [address, ...moreAddresses].find((one) => one.nic !== undefined)?.nic;
   const { limitS = 120 } = address.provider === undefined ? {} : providerKind(address.provider);
-  const most = limitS + (sync.length > 0 || valkey !== undefined || hasSiteStacks({ server }) ? 300 : 0);
+  const most = limitS + (sync.length > 0 || valkey !== undefined || hasSitesOnOneNode({ server }) ? 300 : 0);
   return {
     agent: providerAddressAgent,
     params: {

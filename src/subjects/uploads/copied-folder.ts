@@ -1,8 +1,10 @@
 /** Returns the folders of `sync:`, and the paths that relais and Syncthing use for them on a node. */
 
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { serverId } from '../../config/servers.ts';
 import { stackUser, volumesFolder } from '../compose/compose-schema.ts';
 import { type ControllerContent, withoutContent } from '../service-kind.ts';
+import { onceBehind } from '../websites/unit/once.ts';
 import type { CopiedFolder, CopyPeer } from './copied-folders-element.ts';
 
 export const copiedFolders = (
@@ -15,7 +17,7 @@ export const copiedFolders = (
       const stack = [...services, ...backends].find(({ name }) => volumesFolder(name) === path)?.server?.compose?.stack;
       return {
         path,
-        program: programOf(service, path, content),
+        program: programOf(service, backends, path, content),
         ...(except.length === 0 ? {} : { except }),
         ...(keepDays === undefined ? {} : { keepDays }),
         ...(stack?.keepsOwners && { keepsOwners: true }),
@@ -25,17 +27,34 @@ export const copiedFolders = (
 
 /** Debian's web servers and php-fpm run as www-data. A unit without User= runs as root (systemd.exec(5)). */
 const programOf = (
-  { name, server }: ServiceConfig,
+  service: ServiceConfig,
+  backends: ClusterConfig['backends'],
   path: string,
   { textOf }: ControllerContent,
 ): CopiedFolder['program'] => {
+  const { name, server } = service;
   if (server?.compose !== undefined) return { user: stackUser(name), isOwner: true };
   const stack = server?.sites.find((site) => site.stack !== undefined && volumesFolder(site.stack) === path)?.stack;
   if (stack !== undefined) return { user: stackUser(stack), isOwner: true };
-  if (server?.unit === undefined) return { user: 'www-data' };
-  const unitFile = server.files?.unit;
-  if (unitFile === undefined) return { unit: server.unit };
+  const { unit, files } = writerOf(service, backends, path) ?? {};
+  if (unit === undefined) return { user: 'www-data' };
+  const unitFile = files?.unit;
+  if (unitFile === undefined) return { unit };
   return { user: [...textOf(unitFile).matchAll(/^[ \t]*User[ \t]*=[ \t]*(\S+)/gm)].at(-1)?.[1] ?? 'root' };
+};
+
+/** A program with `once: yes` behind a site has the folders that are named after it, and all if no other site runs a program. */
+const writerOf = (service: ServiceConfig, backends: ClusterConfig['backends'], path: string) => {
+  const programs = onceBehind(service, backends);
+  const parts = path.split('/');
+  const named = programs.find(({ name, server }) =>
+    [name, serverId({ unit: server.unit ?? '' })].some((each) => parts.includes(each)),
+  );
+  const hasOthers = service.server?.sites.some(
+    ({ php, conf, program, proxy, once, stack }) =>
+      php === true || (conf ?? program) !== undefined || (proxy !== undefined && (once ?? stack) === undefined),
+  );
+  return (named ?? (programs.length === 1 && !hasOthers ? programs[0] : undefined) ?? service).server;
 };
 
 export const copyPeers = ({ nodes }: Pick<ClusterConfig, 'nodes'>): readonly CopyPeer[] =>

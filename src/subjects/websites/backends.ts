@@ -1,17 +1,18 @@
 /** Programs without an address, which the sites of a web server on the same node use. */
 import type { BackendConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { type Server, serverOf } from '../../config/servers.ts';
+import { portOf } from './unit/endpoint.ts';
 
 /** Returns the programs behind a proxy of its sites. If one does not answer on a node, visitors would get an error there. */
 export const usedBackends = (
   { server }: Pick<ServiceConfig, 'server'>,
   backends: readonly BackendConfig[],
 ): readonly Server[] => {
-  const used = (server?.sites ?? []).flatMap(({ proxy }) => (proxy === undefined ? [] : [portIn(proxy)]));
+  const used = (server?.sites ?? []).flatMap(({ proxy }) => (proxy === undefined ? [] : [portOf(proxy)]));
   return serversOfEach(
     backends.filter(
       ({ server: { expect, ports } }) =>
-        (expect !== undefined && used.includes(portIn(expect.url))) || ports.some((port) => used.includes(port)),
+        (expect !== undefined && used.includes(portOf(expect.url))) || ports.some((port) => used.includes(port)),
     ),
   );
 };
@@ -39,8 +40,3 @@ export const programUnit = (
 export const serversOfEach = (backends: readonly BackendConfig[]): readonly Server[] => [
   ...new Map(backends.flatMap((backend) => serverOf(backend) ?? []).map((server) => [server.unit, server])).values(),
 ];
-
-const portIn = (url: string): string => {
-  const { port, protocol } = new URL(url);
-  return port === '' ? (protocol === 'https:' ? '443' : '80') : port;
-};

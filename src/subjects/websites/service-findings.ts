@@ -120,6 +120,7 @@ export const pages: Find = ({ config, answers }, { services, nodes, viewOf, unap
 
 const logOf = (kind: ServiceKind | undefined, site: SiteConfig | undefined): string => {
   if (site?.stack !== undefined) return `the log of its containers (relais logs ${site.stack})`;
+  if (site?.once !== undefined) return `the log of its program (relais logs ${site.once})`;
   return kind === undefined ? 'its log' : errorLogOf(kind, site);
 };
 

@@ -20,6 +20,7 @@ import {
 import { inventory } from './inventory.ts';
 import { serverResource } from './server-resource.ts';
 import { status } from './status.ts';
+import { onceElements } from './unit/once.ts';
 
 const standalone: Standalone = {
   summary: 'systemd starts them at boot',
@@ -57,8 +58,10 @@ export const websites: Subject = {
   ],
   packages: (config) => serversOf(config).flatMap(packagesOf),
   resources: (config) => serversOf(config).map((server) => serverResource(server, config.failover)),
-  elements: (config, node, content) =>
-    serversOf(config).flatMap((server) => serverElements(config, server, node, content)),
+  elements: (config, node, content) => [
+    ...serversOf(config).flatMap((server) => serverElements(config, server, node, content)),
+    ...onceElements(config, node.name),
+  ],
   openings: (config) =>
     [...new Set(serversOf(config).flatMap(portsOf))].map((port) => {
       const [ports = '', protocol] = port.split('/');
@@ -74,6 +77,7 @@ export const websites: Subject = {
 const packagesOf = ({ kind, services }: Server): readonly string[] => [
   ...kind.packages,
   ...services.flatMap(({ server }) => [
+    ...(server?.sites.some(({ once }) => once !== undefined) === true ? ['nftables'] : []),
     ...(server?.packages ?? []),
     ...(server?.sites.some(({ php }) => php === true) === true ? ['php-fpm'] : []),
   ]),

@@ -1,4 +1,4 @@
-/** A small company: nginx with WordPress, a PHP site and two stacks, both databases, a third stack at an address of its own, and a BMC for each node. */
+/** A small company: nginx with WordPress, a PHP site, two stacks and a program that runs once, both databases, a third stack at an address of its own, and a BMC for each node. */
 import { escapeBytes } from '../../../src/formats/bytes-as-text.ts';
 import { logins } from '../../support/probes/logins.ts';
 import { stackPort, stackProbes, stackSite, uploadsAtPort } from '../../support/probes/stack.ts';
@@ -6,6 +6,7 @@ import { databaseName, rowsIn } from '../../support/probes/tables.ts';
 import { valkey } from '../../support/probes/valkey.ts';
 import { noticesUrl } from '../../support/probes/work/listener.ts';
 import { miniflux, minifluxFiles, minifluxSite } from '../../support/probes/work/miniflux.ts';
+import { notes, notesFiles, notesOnce, notesRows, notesService } from '../../support/probes/work/once.ts';
 import { owners, startAsRoot } from '../../support/probes/work/owners.ts';
 import { notices } from '../../support/probes/work/reported.ts';
 import {
@@ -65,8 +66,19 @@ export const siteB: Site = {
   name: 'story-b',
   debian: '13',
   engines: ['postgresql', 'mariadb'],
-  services: [[...inStack, ...ofMembers], [uploadsAtPort]],
-  work: [oneHolder, pages, containers, containersOfSite, containersOnce, owners, notices, wordpress, miniflux],
+  services: [[...inStack, ...ofMembers, notesRows], [uploadsAtPort]],
+  work: [
+    oneHolder,
+    pages,
+    containers,
+    containersOfSite,
+    containersOnce,
+    owners,
+    notices,
+    wordpress,
+    miniflux,
+    notesOnce,
+  ],
   files: ({ web1, web2, arbiter, bmcs, addresses, gateway }, version) => ({
     'relais.yaml': `cluster: story-b
 nodes: { web1: ${web1}, web2: ${web2} }
@@ -82,6 +94,7 @@ services:
     address: ${addresses[0]}/24
     tls: { issuer: own, redirect: no }
     database: [postgresql, { engine: mariadb, names: [${databaseName}] }]
+    sync: [${notes.data}]
     valkey: yes${version === 'half' ? brokenWorker : ''}
     nginx:
       packages: [php-mysql]
@@ -90,6 +103,8 @@ services:
         ${stackSite}: { compose: { file: ./compose.yaml, volumes: { ${volumes}, settings: sync } } }
         blog.test: { program: wordpress }
         ${minifluxSite}: { compose: ./reader/compose.yaml }
+        ${notes.site}: { proxy: "${notes.url}" }
+${notesService}
   album:
     address: ${addresses[1]}/24
     compose: { file: ./album.yaml, volumes: { ${volumes} } }
@@ -104,6 +119,7 @@ services:
     'pages/start.php': version === '2' ? slowly(startAsRoot) : startAsRoot,
     ...pagesIn('members', ofMembers),
     ...minifluxFiles('reader'),
+    ...notesFiles(version === '2' ? version : '1'),
     ...busyPages('members'),
     'members/index.php': pageOfVersion(version),
   }),

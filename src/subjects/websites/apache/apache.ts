@@ -4,7 +4,7 @@ import type { NodeConfig, ServerConfig } from '../../../config/cluster-config.ts
 import { textOf } from '../../../config/grammar/grammar.ts';
 import { described } from '../../../config/schema/fields.ts';
 import type { Served } from '../../../config/served.ts';
-import type { SiteConfig } from '../../../config/site-config.ts';
+import { isOnOneNode, type SiteConfig } from '../../../config/site-config.ts';
 import { documentRoot, servedByHeader, servedSiteHeader } from '../../../config/site-names.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import { readVirtualHost } from '../../../formats/virtual-hosts.ts';
@@ -173,8 +173,8 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig, form: Form): re
   if (proxy !== undefined) {
     const to = withSlash(proxy);
     const most = site.waitsWhenBusy === true ? '' : 'max=16 acquire=1000 ';
-    // Only a new connection waits while the containers restart.
-    const fresh = site.stack === undefined ? '' : 'disablereuse=On ';
+    // Only a new connection waits while the program restarts.
+    const fresh = isOnOneNode(site) ? 'disablereuse=On ' : '';
     return [
       'ProxyPreserveHost On',
       'RequestHeader set X-Forwarded-Proto expr=%{REQUEST_SCHEME}',

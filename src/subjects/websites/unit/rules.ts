@@ -3,6 +3,8 @@ import type { Rule } from '../../../config/draft.ts';
 import { isYes } from '../../../config/schema/fields.ts';
 import { valueAt, type YamlPath } from '../../../config/yaml-path.ts';
 import { type Diagnostic, fault, warning } from '../../../diagnostic/diagnostic.ts';
+import { joinNames } from '../../../plan/impact/impact.ts';
+import { isLocalUrl, isProxyTo, localEndpoint, portOf } from './endpoint.ts';
 
 /** Units that the login, the network or the cluster needs. If they stopped with a service, the node would be lost. */
 const ofSystem =
@@ -54,7 +56,10 @@ interface Unit {
 }
 
 /** Returns the units that the file names. */
-export const unitsOf = ({ services, isSound }: Parameters<Rule>[0], yaml: Parameters<Rule>[1]): readonly Unit[] =>
+export const unitsOf = (
+  { services, isSound }: Pick<Parameters<Rule>[0], 'services' | 'isSound'>,
+  yaml: Parameters<Rule>[1],
+): readonly Unit[] =>
   services.flatMap(({ path }) => {
     const named = (at: YamlPath, role: Unit['role'], once: boolean): readonly Unit[] => {
       const name = valueAt(yaml.value, at);
@@ -92,8 +97,7 @@ const programsKnown: Rule = ({ services, isSound }, yaml) => {
   return services.flatMap(({ sites }) =>
     sites.flatMap(({ name, path }): readonly Diagnostic[] => {
       const proxy = fieldOf(path, 'proxy');
-      if (typeof proxy !== 'string' || !/^https?:\/\/(localhost|127\.|\[::1\])/.test(proxy)) return [];
-      if (known.includes(portOf(proxy))) return [];
+      if (!isLocalUrl(proxy) || known.includes(portOf(proxy))) return [];
       return [
         warning('config/program-unknown', {
           place: yaml.valuePlace([...path, 'proxy']),
@@ -105,10 +109,44 @@ const programsKnown: Rule = ({ services, isSound }, yaml) => {
   );
 };
 
-const portOf = (url: string): string => {
-  if (!URL.canParse(url)) return '';
-  const { port, protocol } = new URL(url);
-  return port === '' ? (protocol === 'https:' ? '443' : '80') : port;
+/** Without an address, `once: yes` means: with the address of the site in front. */
+const onceHasSite: Rule = ({ services, isSound }, yaml) => {
+  const fieldOf = (path: YamlPath, ...more: YamlPath): unknown => valueAt(yaml.value, [...path, ...more]);
+  const units = unitsOf({ services, isSound }, yaml).filter(({ role }) => role === 'service');
+  return services.flatMap(({ name, path }): readonly Diagnostic[] => {
+    const own = units.find(({ at }) => at[1] === name);
+    if (!isSound(path) || own?.once !== true || fieldOf(path, 'address') !== undefined) return [];
+    const refuse = (message: string, remedy: string) => [
+      fault('config/once-without-site', { place: yaml.keyPlace([...path, 'once']), message, remedy }),
+    ];
+    const expected = fieldOf(path, 'expect', 'url') ?? fieldOf(path, 'expect');
+    const endpoint = localEndpoint(expected);
+    if (endpoint === undefined)
+      return refuse(
+        `${name} has no address, so it has to stand behind a site. For that, relais needs its port at 127.0.0.1.`,
+        `Write its URL next to once, such as expect: http://127.0.0.1:${portOf(String(expected)) || 3000}/ and the same URL as proxy: of a site. Or give it its own address: address: 192.168.78.139/24`,
+      );
+    const fronts = services.filter(({ sites }) =>
+      sites.some((site) => isProxyTo(fieldOf(site.path, 'proxy'), expected)),
+    );
+    if (fronts.length === 0)
+      return refuse(
+        `${name} runs only with an address, but it has none, and no site has it as its proxy.`,
+        `Add a site for it: ${name}.example.org: { proxy: http://${endpoint} }. Or give it its own address: address: 192.168.78.139/24`,
+      );
+    if (fronts.length > 1)
+      return refuse(
+        `${name} runs on one node, but it has sites at the addresses of ${joinNames(fronts.map((each) => each.name))}, which may be on different nodes.`,
+        `Write all its sites under ${fronts[0]?.name}.`,
+      );
+    const other = units.find(({ unit, at }) => unit === own.unit && at[1] !== name);
+    return other === undefined
+      ? []
+      : refuse(
+          `${name} and ${String(other.at[1])} have the same unit, but with “once” and no address it can belong to only one of them.`,
+          `Remove ${String(other.at[1])}, or give the program its own address and name its ports: ports: [8069, 8072]`,
+        );
+  });
 };
 
-export const unitRules: readonly Rule[] = [unitsOfSystem, databasesApart, programsKnown];
+export const unitRules: readonly Rule[] = [unitsOfSystem, databasesApart, programsKnown, onceHasSite];
