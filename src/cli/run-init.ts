@@ -15,7 +15,7 @@ import {
   programUnit,
 } from '../config/new-file.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
-import { type FirstLines, firstLines } from '../subjects/compose/first-lines.ts';
+import { type FirstLines, firstLines, type NewStack } from '../subjects/compose/first-lines.ts';
 import { databaseLine } from '../subjects/database-engines.ts';
 import type { Answers, TakeOver } from './ask-answers.ts';
 import type { CliContext } from './cli-context.ts';
@@ -67,7 +67,7 @@ export const runInit = async (flags: InitFlags, cliContext: CliContext): Promise
 };
 
 const initStack = async (compose: string, known: Answers, flags: InitFlags, cliContext: CliContext): Promise<void> => {
-  const lines = readFirstLines(compose, flags, cliContext);
+  const lines = readFirstLines(compose, 'without a site', flags, cliContext);
   if ('code' in lines) return stop(1, [lines], cliContext);
   const composeLines = [...lines.ofService, ...lines.own];
   const faults = faultsOfParts(known);
@@ -79,17 +79,22 @@ const initStack = async (compose: string, known: Answers, flags: InitFlags, cliC
   await write({ ...answers, composeLines }, undefined, flags, cliContext);
 };
 
-const readFirstLines = (compose: string, { output }: InitFlags, { cwd }: CliContext): FirstLines | Diagnostic => {
+const readFirstLines = (
+  compose: string,
+  newStack: NewStack,
+  { output }: InitFlags,
+  { cwd }: CliContext,
+): FirstLines | Diagnostic => {
   const file = path.resolve(cwd, compose);
   const shown = path.relative(path.dirname(path.resolve(cwd, output)), file);
-  return firstLines(file, shown.startsWith('..') ? shown : `./${shown}`, disk);
+  return firstLines(file, shown.startsWith('..') ? shown : `./${shown}`, disk, newStack);
 };
 
 const withSiteStacks = (answers: NewFile, flags: InitFlags, cliContext: CliContext): NewFile | Diagnostic => {
   const sites: NewSite[] = [];
   const engines = new Set<string>();
   for (const site of answers.sites) {
-    const lines = 'compose' in site ? readFirstLines(site.compose, flags, cliContext) : undefined;
+    const lines = 'compose' in site ? readFirstLines(site.compose, 'behind a site', flags, cliContext) : undefined;
     if (lines !== undefined && 'code' in lines) return lines;
     sites.push(lines === undefined ? site : { ...site, composeLines: lines.own });
     if (lines?.engine !== undefined) engines.add(lines.engine);

@@ -13,6 +13,17 @@ import { BadText } from './variables.ts';
  */
 export const builtMark = (service: string): string => `.relais-built-${service}`;
 
+/** Whether a volume is the folder from which the image of the service is built. A developer edits the program there. */
+export const isBuiltFrom = ({ build }: Fields, key: string, folder: string): boolean => {
+  const { context = '.' } = fieldsOf(build);
+  return (
+    build != null &&
+    typeof context === 'string' &&
+    key.startsWith('.') &&
+    path.resolve(folder, context) === path.resolve(folder, key)
+  );
+};
+
 /** With `image:`, it is built only if no registry and no node has that one, as with `docker compose up`. @throws BadText */
 export const imageOf = (service: string, fields: Fields, reading: Reading): ImageRead => {
   const { name: stack, wishes, compose, disk } = reading;

@@ -1,12 +1,14 @@
 /** Refuses a stack that would not work, or would lose data. */
 
 import { nearest } from '../../diagnostic/nearest.ts';
+import { isBuiltFrom } from './build.ts';
 import type { ComposeConfig } from './compose-schema.ts';
 import { portText } from './container-options.ts';
 import { fieldsOf } from './fields.ts';
 import { scriptsFolder } from './first-start.ts';
 import { unknownAtTop } from './known-keys.ts';
 import { folderOf, isEngineSocket, needsAnswer } from './mounts.ts';
+import { needsNameServer } from './own-proxy.ts';
 import { type Reading, type ServiceRead, within } from './reading.ts';
 import { rootLoginOf } from './replaced-servers.ts';
 import { leaveOut } from './sort-services.ts';
@@ -35,6 +37,19 @@ export const checkAnswers = (
       .map(({ key }) => [key, role === undefined ? 'sync' : 'no'] as const),
   );
   const answers = new Map(open);
+  for (const key of [...answers.keys()]) {
+    const built = programs.find(
+      ({ fields, volumes }) => volumes.some((each) => each.key === key) && isBuiltFrom(fields, key, compose.folder),
+    );
+    if (built === undefined) continue;
+    answers.delete(key);
+    refuse(
+      'sources-as-volume',
+      `The service ${built.name} gets the folder ${key} from which it is built. On the nodes, an empty folder would hide its program.`,
+      `Use the settings for production, without that volume.\nIf it only reads that folder: ${addVolumes(wishes, [[key, 'copy']])}`,
+      compose.placeOf('services', built.name, 'volumes'),
+    );
+  }
   const keys = [...answers.keys()];
   if (keys.length > 0)
     refuse(
@@ -42,12 +57,15 @@ export const checkAnswers = (
       `relais does not know whether visitors need what is in ${keys.join(', ')}.`,
       `${addVolumes(wishes, answers)}\n${[...answers.values()].includes('sync') ? 'sync copies it to the other node. Write no for a cache.' : 'The files of a running database can’t be copied.'}`,
     );
-  for (const { name, volumes } of programs)
+  for (const { name, reference, volumes } of programs)
     for (const { key } of volumes.filter((each) => isEngineSocket(each) && wishes.volumes[each.key] !== 'no'))
       refuse(
         'docker-socket',
         `The service ${name} controls Docker by ${key}, but the cluster starts and stops the containers.`,
-        `${leaveOut(name)}\nIf it has other work, it may do that without Docker. ${addVolumes(wishes, [[key, 'no']])}`,
+        // With the image of another service, it is a part of the program, such as its worker.
+        programs.some((other) => other.name !== name && other.reference === reference)
+          ? `It may do its other work without Docker. ${addVolumes(wishes, [[key, 'no']])}`
+          : `${leaveOut(name)}\nIf it has other work, it may do that without Docker. ${addVolumes(wishes, [[key, 'no']])}`,
         compose.placeOf('services', name, 'volumes'),
       );
   for (const { name, volumes } of replaced.filter(({ role }) => role?.kind === 'mariadb'))
@@ -110,6 +128,13 @@ export const checkProject = (
         `The service ${name} logs in to the database as root, by ${variable}. Containers get only the account of MARIADB_USER.`,
         'Give it that user and its password.',
         compose.placeOf('services', name, 'environment'),
+      );
+    if (needsNameServer(program))
+      refuse(
+        'needs-name-server',
+        `The service ${name} asks a name server for the other containers. On the nodes they are only in /etc/hosts, so no visitor would get a page.`,
+        'Put an nginx in its place that names them in proxy_pass without a variable. Or run this program on one machine, with backups.',
+        compose.placeOf('services', name),
       );
     if (/\/(traefik|nginx-proxy|caddy-docker-proxy)[:@]/.test(reference) && volumes.some(isEngineSocket))
       refuse(

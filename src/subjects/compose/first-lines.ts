@@ -2,13 +2,16 @@
 import path from 'node:path';
 import { stringify } from 'yaml';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
+import { isBuiltFrom } from './build.ts';
 import type { ComposeConfig } from './compose-schema.ts';
 import type { Disk } from './disk.ts';
+import { keepsFilesOfRoot } from './images.ts';
 import { isEngineSocket, needsAnswer } from './mounts.ts';
 import { readCompose } from './read-compose.ts';
 import { type Reading, within } from './reading.ts';
 import { readServices } from './sort-services.ts';
-import { ownersOf } from './volume-owner.ts';
+import { labelledPort } from './visited-port.ts';
+import { ownersOf, writes } from './volume-owner.ts';
 
 const meanings = {
   sync: 'copied to the other node; no: it may be lost',
@@ -26,8 +29,10 @@ export interface FirstLines {
   readonly own: readonly string[];
 }
 
-/** @param file absolute. @param shown as relais.yaml names it */
-export const firstLines = (file: string, shown: string, disk: Disk): FirstLines | Diagnostic => {
+export type NewStack = 'behind a site' | 'without a site';
+
+/** @param file absolute. @param shown as relais.yaml names it. @param newStack absent for one that Docker runs already */
+export const firstLines = (file: string, shown: string, disk: Disk, newStack?: NewStack): FirstLines | Diagnostic => {
   const compose = readCompose(file, shown, undefined, disk);
   if ('code' in compose) return compose;
   const empty: ComposeConfig = { file, volumes: {}, writesAs: {}, without: [], keep: [], extensions: [], pulled: '' };
@@ -44,13 +49,24 @@ export const firstLines = (file: string, shown: string, disk: Disk): FirstLines 
     if (key.startsWith('/') && open.every((each) => each.key !== key || each.isReadOnly)) return 'no';
     return /(^|[/_-])(cache|tmp|logs?)$/.test(to) ? 'no' : 'sync';
   };
+  // It gets no line, so that `relais check` explains it. `relais adopt` would fill it.
+  const hidesProgram = (key: string): boolean =>
+    newStack !== undefined &&
+    programs.some(
+      ({ fields, volumes }) => volumes.some((each) => each.key === key) && isBuiltFrom(fields, key, compose.folder),
+    );
   const volumes = Object.fromEntries(
-    open.toSorted((a, b) => Number(b.isReadOnly) - Number(a.isReadOnly)).map((each) => [each.key, answerFor(each)]),
+    open
+      .toSorted((a, b) => Number(b.isReadOnly) - Number(a.isReadOnly))
+      .map((each) => [each.key, answerFor(each)] as const)
+      .filter(([key, answer]) => answer === 'copy' || !hidesProgram(key)),
   );
   const wishes = { ...empty, volumes };
   const kinds = services.map(({ role }) => role?.kind);
   const database = kinds.find((kind) => kind === 'postgresql' || kind === 'mariadb');
-  const { demoted } = ownersOf(programs, wishes);
+  const withRoot = programs.filter((each) => keepsFilesOfRoot(each.reference) && writes(each, wishes));
+  const asAny = [...new Set([...ownersOf(programs, wishes).demoted, ...withRoot.map(({ name }) => name)])];
+  const [port] = newStack === 'behind a site' ? within(reading, '', () => labelledPort(programs)) : [];
   const ofService = [
     ...(database === undefined
       ? []
@@ -60,10 +76,11 @@ export const firstLines = (file: string, shown: string, disk: Disk): FirstLines 
   const own = [
     'compose:',
     `  file: ${plain(shown)}`,
-    ...(open.length === 0 ? [] : ['  volumes:']),
+    ...(port === undefined ? [] : [`  port: ${plain(port)} # as in its labels for Traefik`]),
+    ...(Object.keys(volumes).length === 0 ? [] : ['  volumes:']),
     ...Object.entries(volumes).map(([key, answer]) => `    ${plain(key)}: ${answer} # ${meanings[answer]}`),
-    ...(demoted.length === 0 ? [] : ['  writes-as: # any: it may run as root. That needs Debian 13']),
-    ...demoted.map((name) => `    ${plain(name)}: any`),
+    ...(asAny.length === 0 ? [] : ['  writes-as: # any: it may run as root. That needs Debian 13']),
+    ...asAny.map((name) => `    ${plain(name)}: any`),
   ];
   return { engine: database, ofService, own };
 };

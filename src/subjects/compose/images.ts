@@ -93,6 +93,10 @@ const users: readonly (readonly [RegExp, string])[] = [
   [/^linuxserver\//, '911'],
 ];
 
+/** Its sshd keeps keys in /data/ssh that only root can read, so the user of its other files could not copy them. */
+export const keepsFilesOfRoot = (reference: string): boolean =>
+  /^(gitea\/)?gitea$|^forgejo\/forgejo$/.test(repositoryOf(reference)) && !reference.includes('rootless');
+
 /** Returns a number or `root`; undefined if the file and the name of the image do not say. */
 export const userOf = (
   reference: string,

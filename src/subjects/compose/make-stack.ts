@@ -13,9 +13,11 @@ import type { Disk } from './disk.ts';
 import { type Fields, fieldsOf, listOf, scalar } from './fields.ts';
 import { packagesFor } from './first-start.ts';
 import { filesOf, folderOf, mountOf } from './mounts.ts';
+import { checkRedirect } from './own-proxy.ts';
 import { readCompose } from './read-compose.ts';
 import { type Reading, type ServiceRead, within } from './reading.ts';
 import { replaceServers } from './replace-servers.ts';
+import { withServerVersion } from './replaced-servers.ts';
 import { checkServices, isReplaced, type Offered, readServices } from './sort-services.ts';
 import { notingSources } from './sources.ts';
 import type { Claim, Container, Mount, Stack, StackDefinition } from './stack.ts';
@@ -74,7 +76,7 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
   const { owner, keepsOwners } = owners;
   const texts = new Map<string, string>();
   const made = programs.flatMap((each) =>
-    within(reading, each.name, () => containerOf(each, programs, owners, texts, reading)),
+    within(reading, each.name, () => containerOf(withServerVersion(each, replaced), programs, owners, texts, reading)),
   );
   const { front } = wishes;
   const opened = made.map((each) => ({
@@ -86,8 +88,9 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
     front === undefined || diagnostics.length > 0
       ? { containers: opened, lines: [], notes: [] }
       : behindFront(opened, front, reading);
-  const { account, database, valkey, servers, ...ofServers } = replaceServers(replaced, reading);
+  const { account, database, valkey, servers, ...ofServers } = replaceServers(replaced, programs, reading);
   const ports = containers.flatMap((each) => each.ports);
+  if (diagnostics.length === 0) checkRedirect(programs, containers, reading);
   if (diagnostics.length === 0) checkWhole(containers, asked.taken, reading);
   const claims = [
     ...(front === undefined

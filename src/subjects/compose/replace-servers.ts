@@ -15,8 +15,12 @@ interface Replacement {
   readonly valkey?: OwnValkey;
 }
 
-export const replaceServers = (replaced: readonly ServiceRead[], reading: Reading): Replacement => {
-  const all = replaced.flatMap((each) => within(reading, each.name, () => replace(each, reading)));
+export const replaceServers = (
+  replaced: readonly ServiceRead[],
+  programs: readonly ServiceRead[],
+  reading: Reading,
+): Replacement => {
+  const all = replaced.flatMap((each) => within(reading, each.name, () => replace(each, programs, reading)));
   return {
     ...Object.assign({}, ...all),
     servers: all.flatMap(({ servers }) => servers),
@@ -26,7 +30,7 @@ export const replaceServers = (replaced: readonly ServiceRead[], reading: Readin
 };
 
 /** @throws BadText */
-const replace = (service: ServiceRead, reading: Reading): Replacement => {
+const replace = (service: ServiceRead, programs: readonly ServiceRead[], reading: Reading): Replacement => {
   const [kind, { front }] = [service.role?.kind as ServerKind, reading.wishes];
   if (kind === 'valkey' && front !== undefined) {
     const { valkey, server } = ownValkeyOf(service, front, reading);
@@ -42,7 +46,7 @@ const replace = (service: ServiceRead, reading: Reading): Replacement => {
     `${service.name}: ${titles[kind]} of the nodes takes its place`,
   ];
   if (kind === 'valkey') return { servers, claims: [{ kind: 'server', name: 'Valkey' }], lines: [line] };
-  const account = accountOf(service, kind, reading);
+  const account = accountOf(service, kind, programs, reading);
   const database = kind === 'postgresql' ? setUpOf(service, account, reading) : undefined;
   const { extensions = [], scripts = [] } = database ?? {};
   return {

@@ -106,10 +106,35 @@ export const rootLoginOf = ({ environment, fields }: ServiceRead): string | unde
     JSON.stringify([fields.entrypoint, fields.command]),
   )?.[0];
 
+/**
+ * Doctrine writes its SQL for the server that `serverVersion` in the URL names. With a version of MySQL, its migrations
+ * stop on MariaDB: “The metadata storage is not up to date”. The nodes have at least the version that it gets here.
+ */
+export const withServerVersion = (program: ServiceRead, replaced: readonly ServiceRead[]): ServiceRead => {
+  const hosts = replaced.flatMap(({ role, names }) => (role?.kind === 'mariadb' ? names : []));
+  const corrected = (value: string): string =>
+    hosts.includes(/^(?:pdo[-_])?mysql\w?:\/\/.*@([\w.-]+)/.exec(value)?.[1] ?? '')
+      ? value.replace(/(?<=[?&]serverVersion=)[\d.]+(?=&|$)/, '10.11.0-MariaDB')
+      : value;
+  const variables = Object.entries(program.environment).map(([name, value]) => [name, corrected(value)]);
+  return { ...program, environment: Object.fromEntries(variables) };
+};
+
+/** With `trust`, the image accepts any password. So the one that all programs send can be that of the account. */
+const passwordOf = (programs: readonly ServiceRead[]): string | undefined => {
+  const [password, ...others] = new Set(
+    programs
+      .flatMap(({ environment }) => Object.entries(environment))
+      .flatMap(([name, value]) => (/^(DB|DATABASE|POSTGRES|PG)_?PASS(WORD)?$/.test(name) ? [value] : [])),
+  );
+  return password && others.length === 0 ? password : undefined;
+};
+
 /** The account that the image would have made at its first start. @throws BadText */
 export const accountOf = (
   { environment, fields }: ServiceRead,
   engine: Account['engine'],
+  programs: readonly ServiceRead[],
   reading: Reading,
 ): Account => {
   const secrets = filesOf('secrets', fields, reading);
@@ -119,7 +144,13 @@ export const accountOf = (
       .map((name) => environment[name] ?? secrets.get(environment[`${name}_FILE`] ?? '')?.trimEnd())
       .find(Boolean);
   const user = setting('USER', 'USERNAME') ?? (engine === 'postgresql' ? 'postgres' : '');
-  const [password, database = engine === 'postgresql' ? user : ''] = [setting('PASSWORD'), setting('DB', 'DATABASE')];
+  const isTrusting = setting('HOST_AUTH_METHOD') === 'trust';
+  const password = setting('PASSWORD') ?? (isTrusting ? passwordOf(programs) : undefined);
+  const database = setting('DB', 'DATABASE') ?? (engine === 'postgresql' ? user : '');
+  if (isTrusting && password === undefined)
+    throw new BadText(
+      'accepts logins without a password, and PostgreSQL of the nodes does not. Give it POSTGRES_PASSWORD, and the programs the same. If they read it from DB_PASS or DB_PASSWORD, that is enough',
+    );
   const prefix = Object.keys(environment).some((name) => name.startsWith('MYSQL_')) ? 'MYSQL' : 'MARIADB';
   const needed =
     engine === 'postgresql' ? 'POSTGRES_PASSWORD' : `${prefix}_USER, ${prefix}_PASSWORD and ${prefix}_DATABASE`;

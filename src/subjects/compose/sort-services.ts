@@ -10,6 +10,7 @@ import { fieldsOf, listOf, pairsOf, scalar } from './fields.ts';
 import { roleOf } from './images.ts';
 import { unknownInService } from './known-keys.ts';
 import { volumesOf, withinOuter } from './mounts.ts';
+import type { ComposeFile } from './read-compose.ts';
 import { type Reading, type ServiceRead, within } from './reading.ts';
 import { hasRedisPassword } from './replaced-servers.ts';
 import type { Account } from './stack.ts';
@@ -51,7 +52,7 @@ export const readServices = (reading: Reading): readonly ServiceRead[] => {
       }),
     );
   const ofPrograms = services.flatMap(({ role, volumes }) => (role === undefined ? volumes : []));
-  return services.flatMap((each) =>
+  return withNetworkNames(services, compose).flatMap((each) =>
     each.role !== undefined
       ? each
       : within(reading, each.name, () => ({
@@ -59,6 +60,21 @@ export const readServices = (reading: Reading): readonly ServiceRead[] => {
           volumes: each.volumes.map((volume) => withinOuter(volume, ofPrograms, wishes, reading)),
         })),
   );
+};
+
+/** Docker also knows a container as NAME.NETWORK. It gets those of these names that a variable has. */
+const withNetworkNames = (services: readonly ServiceRead[], { top, lookUp }: ComposeFile): readonly ServiceRead[] => {
+  const used = new Set(
+    services.flatMap(({ environment }) => Object.values(environment).flatMap((value) => value.split(/[^\w.-]+/))),
+  );
+  const networks = ['default', ...Object.keys(fieldsOf(top.networks))].map((key) => {
+    const { name, external } = fieldsOf(fieldsOf(top.networks)[key]);
+    return typeof name === 'string' ? name : external ? key : `${lookUp('COMPOSE_PROJECT_NAME')}_${key}`;
+  });
+  return services.map((service) => {
+    const long = service.names.flatMap((name) => networks.map((network) => `${name}.${network}`));
+    return { ...service, names: [...new Set([...service.names, ...long.filter((name) => used.has(name))])] };
+  });
 };
 
 export const isReplaced = ({ name, role }: ServiceRead, { keep }: ComposeConfig): boolean =>
@@ -89,9 +105,16 @@ export const checkServices = (services: readonly ServiceRead[], offered: Offered
           `${copied.key} belongs to ${name}, and a copy of a running database would be corrupt.`,
           `Write ${copied.key}: no`,
         );
-    } else if (role?.kind === 'other database')
-      refuse('not-twice', `The service ${name} ${role.why}.`, `${asCache}\n${leaveOut(name)}`, place);
-    else if (role !== undefined) {
+    } else if (role?.kind === 'other database') {
+      // Many programs run without their search index, and none without its database.
+      const isNeeded =
+        !/search index/.test(role.why) &&
+        services.some((each) => Object.hasOwn(fieldsOf(each.fields.depends_on), name));
+      const remedies = isNeeded
+        ? ['If visitors store anything in it, run this program on one machine, with backups.', asCache]
+        : [asCache, leaveOut(name)];
+      refuse('not-twice', `The service ${name} ${role.why}.`, remedies.join('\n'), place);
+    } else if (role !== undefined) {
       const [field, isThere] =
         role.kind === 'valkey'
           ? ['valkey: yes', offered.hasValkey || wishes.front !== undefined]

@@ -2,9 +2,10 @@
 import { type Diagnostic, note } from '../../diagnostic/diagnostic.ts';
 import { nearest } from '../../diagnostic/nearest.ts';
 import type { Front } from './compose-schema.ts';
-import { portText } from './container-options.ts';
-import { listOf, scalar } from './fields.ts';
-import type { Reading } from './reading.ts';
+import { portsOf, portText } from './container-options.ts';
+import { listOf, pairsOf, scalar } from './fields.ts';
+import { withoutSite } from './own-proxy.ts';
+import type { Reading, ServiceRead } from './reading.ts';
 import type { Container, Port } from './stack.ts';
 
 /** ssh, mail, DNS, and databases. */
@@ -66,6 +67,22 @@ const textOf = ({ name, target }: Target): string => `${name}:${target}`;
 
 const forAdmins = /adminer|phpmyadmin|pgadmin|pgweb|mongo-express|mail(pit|hog|catcher)|flower|portainer/;
 
+/** Returns SERVICE:PORT if labels for Traefik name one port, and the file does not publish just that one. @throws BadText */
+export const labelledPort = (programs: readonly ServiceRead[]): string | undefined => {
+  const forVisitors = programs.filter(({ reference }) => !forAdmins.test(reference));
+  const [labelled, ...others] = new Set(
+    forVisitors.flatMap(({ name, fields }) =>
+      pairsOf(fields.labels)
+        .filter(([label]) => /^traefik\.(http\.services\.[^.]+\.loadbalancer\.server\.)?port$/i.test(label))
+        .map(([, port]) => `${name}:${port}`),
+    ),
+  );
+  const published = programs.flatMap(({ name, fields }) => portsOf(fields).map((port) => textOf({ ...port, name })));
+  return others.length === 0 && /:[1-9]\d{0,4}$/.test(labelled ?? '') && published.join() !== labelled
+    ? labelled
+    : undefined;
+};
+
 /** It never guesses among several: the wrong one could be a page for the admin of the database. */
 const chooseTarget = (
   containers: readonly Container[],
@@ -94,6 +111,11 @@ const chooseTarget = (
   const isForAdmin = (choice: string): boolean =>
     forAdmins.test(containers.find(({ name }) => choice.startsWith(`${name}:`))?.reference ?? '');
   if (choices.length === 1 && (names.length === 1 || !choices.some(isForAdmin))) return found[0];
+  if (containers.some(({ reference }) => reference.includes('/nginx-proxy-manager'))) {
+    const message = `Nginx Proxy Manager needs its own ports for HTTPS and for its admin, and behind ${site} it gets only one.`;
+    refuse('several-ports', message, withoutSite);
+    return undefined;
+  }
   const example = [...choices, ...exposed].find((choice) => !isForAdmin(choice));
   refuse(
     choices.length === 0 ? 'no-port' : 'several-ports',
