@@ -46,7 +46,12 @@ export const relais = async ({ folder }: Pick<Site, 'folder'>, ...words: readonl
   return stdout;
 };
 
-export const on = async ({ lab }: Site, host: string, script: string, ...words: readonly string[]): Promise<string> => {
+export const on = async (
+  { lab }: Pick<Site, 'lab'>,
+  host: string,
+  script: string,
+  ...words: readonly string[]
+): Promise<string> => {
   const ended = await runOn(lab, host, ['sh', '-c', script, 'sh', ...words], { timeoutMs: 600_000 });
   if (ended.exitCode !== 0) throw new Error(`${host}: ${script}\n${ended.stderr}`);
   return ended.stdout.trim();
@@ -86,7 +91,7 @@ export const install = (site: Site, name: string): Promise<string> =>
   );
 
 /** @returns the node that serves, and the other one */
-export const untilGreen = async (site: Site): Promise<readonly [string, string]> => {
+export const untilGreen = async (site: Pick<Site, 'folder'>): Promise<readonly [string, string]> => {
   for (let turn = 0; turn < 100; turn++) {
     const { stdout } = await runRelais(site.folder, ['status', '--output', 'json']);
     const { verdict, services } = JSON.parse(stdout) as ClusterStatus;

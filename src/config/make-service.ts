@@ -12,7 +12,6 @@ import { serviceKinds } from '../subjects/service-kinds.ts';
 import type { TlsContent } from '../subjects/tls/tls-schema.ts';
 import { optionsOf, pathOf, type SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
 import type { SitesContent } from '../subjects/websites/sites-schema.ts';
-import { isProxyTo } from '../subjects/websites/unit/endpoint.ts';
 import type {
   ClusterConfig,
   NodeConfig,
@@ -22,6 +21,7 @@ import type {
   TlsConfig,
 } from './cluster-config.ts';
 import { doorOfNode, tunnelAddresses } from './door.ts';
+import { isProxyTo } from './local-url.ts';
 import { isYes } from './schema/fields.ts';
 import type { FileContent } from './schema/file-schema.ts';
 import type { DrillPage, SiteConfig } from './site-config.ts';

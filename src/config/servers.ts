@@ -53,7 +53,7 @@ export const runsOnce = ({ services }: Server): boolean => services.some(({ serv
 export const followsSite = ({ services }: Server): boolean =>
   services.some(({ server }) => server?.compose?.front !== undefined);
 
-/** A unit with `once: yes` that has no address of its own. */
+/** A unit with `once: yes` and without an address. */
 export const isOnceBehindSite = ({ services }: Server): boolean =>
   services.some(({ address, server }) => address === undefined && server?.once === true);
 

@@ -62,6 +62,6 @@ export interface ExpectedPage {
   readonly text?: string;
 }
 
-/** What answers behind it runs only on the node with the address. */
+/** Its program runs only on the node with the address. */
 export const isOnOneNode = ({ stack, once }: Pick<SiteConfig, 'stack' | 'once'>): boolean =>
   (stack ?? once) !== undefined;

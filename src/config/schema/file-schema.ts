@@ -110,7 +110,7 @@ const service = z.strictObject({
   ports: portsSchema.optional(),
   once: described(
     yesOrNo(),
-    'Runs the unit only on the node with the address, for programs that must not run twice. Without an address of its own, that is the address of the site whose proxy it is. A move then takes as long as the start of the program. Default: no.',
+    'Runs the unit only on the node with the address, for programs that must not run twice. Without an address, that is the address of the site whose proxy it is. A move then takes as long as the start of the program. Default: no.',
     'yes',
   ).optional(),
   ...dataAndWorkFields,

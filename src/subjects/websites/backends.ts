@@ -1,7 +1,7 @@
 /** Programs without an address, which the sites of a web server on the same node use. */
 import type { BackendConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { portOf } from '../../config/local-url.ts';
 import { type Server, serverOf } from '../../config/servers.ts';
-import { portOf } from './unit/endpoint.ts';
 
 /** Returns the programs behind a proxy of its sites. If one does not answer on a node, visitors would get an error there. */
 export const usedBackends = (

@@ -20,7 +20,7 @@ UNION ALL SELECT CASE setrole WHEN 0 THEN 'database ' || datname ELSE 'user ' ||
 def keep_looking(cluster, watcher):
     while True:
         began = time.monotonic()
-        state = watcher.seen.get("state")
+        state, since = watcher.seen.get("state"), watcher.seen.get("since")
         try:
             if state:
                 found = (
@@ -28,12 +28,20 @@ def keep_looking(cluster, watcher):
                 )
                 config = cluster.ask("/config")
                 lacks = [*found.pop("lacks", []), *closed_to(cluster, config)]
-                write_text(CLOSER, json.dumps({**found, "lacks": lacks}))
+                write_text(CLOSER, json.dumps({**found, "lacks": lacks, "since": since}))
                 note_archive(config, found.get("archive", {}).get("waiting", 0))
         except (Exception, SystemExit) as error:
             # The next look may succeed.
             note(f"The look at PostgreSQL was cut off: {error!r}")
         time.sleep(max(1, began + 20 - time.monotonic()))
+
+
+def read_closer_look(since: int | None) -> dict:
+    """A refusal from before the present state is over: a server that could not start may accept writes by now."""
+    found = read_json(CLOSER)
+    if found.pop("since", since) != since and since is not None:
+        found.pop("refuses", None)
+    return found
 
 
 def look_as_leader(tries=2):

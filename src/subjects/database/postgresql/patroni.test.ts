@@ -253,3 +253,13 @@ print(json.dumps([marked, others]))`,
   expect(marked[0]).toEqual(marked[1].map((node) => [`kept/${node}`, '[5, 100]']));
   expect(marked[1].length).toBeGreaterThan(0);
 });
+
+it.skipIf(!hasPython)('forgets why the server did not start, as soon as it has another state', async () => {
+  const reports = await python(
+    `database.CLOSER = sys.argv[2] + ".closer"
+database.write_text(database.CLOSER, json.dumps({"refuses": "FATAL", "lacks": [], "since": 100}))
+print(json.dumps([database.read_closer_look(since) for since in (100, 130)]))`,
+    null,
+  );
+  expect(reports).toEqual([{ refuses: 'FATAL', lacks: [] }, { lacks: [] }]);
+});

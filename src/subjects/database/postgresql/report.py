@@ -28,7 +28,7 @@ def report(cluster, seen):
     ]
     found = {
         "engine": "postgresql",
-        **read_json(CLOSER),
+        **read_closer_look(seen.get("since")),
         **seen,
         "serving": serves(cluster),
         "paused": bool(said.get("pause")),

@@ -1,13 +1,13 @@
-/** A unit with `once: yes` and no address stands behind a site. It follows that address, and never decides where it is. */
+/** A unit with `once: yes` and no address is behind a site. It follows that address, and never decides where it is. */
 import { addressId } from '../../../config/address-id.ts';
 import type { BackendConfig, ClusterConfig, ServiceConfig } from '../../../config/cluster-config.ts';
+import { localEndpoint } from '../../../config/local-url.ts';
 import { readyAttribute, type Server, serverId } from '../../../config/servers.ts';
 import { colocation, order } from '../../../formats/cib/build.ts';
 import type { Constraint } from '../../../formats/cib/model/constraints.ts';
 import type { Element } from '../../../plan/element.ts';
 import { serversOfEach } from '../backends.ts';
 import { handOverStacksProgram, handOverStacksText } from '../hand-over-stacks.ts';
-import { localEndpoint } from './endpoint.ts';
 
 export const onceBehind = ({ server }: ServiceConfig, backends: readonly BackendConfig[]): readonly BackendConfig[] =>
   backends.filter(({ name }) => server?.sites.some(({ once }) => once === name));

@@ -1,10 +1,10 @@
 /** Rules about systemd units: some must not be managed by a cluster, and some programs must not run on two nodes at once. */
 import type { Rule } from '../../../config/draft.ts';
+import { isLocalUrl, isProxyTo, localEndpoint, portOf } from '../../../config/local-url.ts';
 import { isYes } from '../../../config/schema/fields.ts';
 import { valueAt, type YamlPath } from '../../../config/yaml-path.ts';
 import { type Diagnostic, fault, warning } from '../../../diagnostic/diagnostic.ts';
 import { joinNames } from '../../../plan/impact/impact.ts';
-import { isLocalUrl, isProxyTo, localEndpoint, portOf } from './endpoint.ts';
 
 /** Units that the login, the network or the cluster needs. If they stopped with a service, the node would be lost. */
 const ofSystem =
@@ -123,7 +123,7 @@ const onceHasSite: Rule = ({ services, isSound }, yaml) => {
     const endpoint = localEndpoint(expected);
     if (endpoint === undefined)
       return refuse(
-        `${name} has no address, so it has to stand behind a site. For that, relais needs its port at 127.0.0.1.`,
+        `${name} has no address, so it has to be behind a site. For that, relais needs its port at 127.0.0.1.`,
         `Write its URL next to once, such as expect: http://127.0.0.1:${portOf(String(expected)) || 3000}/ and the same URL as proxy: of a site. Or give it its own address: address: 192.168.78.139/24`,
       );
     const fronts = services.filter(({ sites }) =>
