@@ -35,7 +35,7 @@ WantedBy=timers.target
 
 export const setup: Subject = {
   name: 'setup',
-  title: '[packages, settings and pages from outside relais.yaml](spare.md)',
+  title: '[packages, settings and pages from outside relais.yaml](daily-work.md#a-spare-that-has-everything)',
   elements: (config, { name: node }): readonly Element[] => {
     const origin = config.place;
     const file = (path: string, content: string, mode = 0o644): FileElement => {

@@ -18,7 +18,7 @@ export const status: StatusPart = {
     Nodes: [
       [
         'status/spare-differs status/only-on-spare',
-        'the nodes have [different packages, settings or pages](spare.md)',
+        'the nodes have [different packages, settings or pages](daily-work.md#a-spare-that-has-everything)',
         '`relais level`, as in the message',
       ],
       ['status/not-compared', 'a folder has too many files to be compared between the nodes', inMessage],

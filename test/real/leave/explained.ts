@@ -1,4 +1,4 @@
-/** Why a machine differs from what it was before relais, when relais has left. docs/leave.md has the same for people. */
+/** Why a machine differs from what it was before relais, when relais has left. docs/start.md has the same for people. */
 
 export type Role = 'kept' | 'other' | 'arbiter';
 

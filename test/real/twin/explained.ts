@@ -1,4 +1,4 @@
-/** Why a machine differs from what it was before `relais twin`, when relais has left: besides ../leave/explained.ts. docs/leave.md has the same for people. */
+/** Why a machine differs from what it was before `relais twin`, when relais has left: besides ../leave/explained.ts. docs/start.md has the same for people. */
 import type { Role } from '../leave/explained.ts';
 
 const ofSite: readonly { readonly why: string; readonly lines: RegExp }[] = [
