@@ -1,6 +1,7 @@
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { hasOpenTie } from '../config/corosync-conf.ts';
 import { adviseRecords, delegationOf } from '../config/dns-records.ts';
+import { isLocalUrl } from '../config/local-url.ts';
 import { type Diagnostic, inOrder, note } from '../diagnostic/diagnostic.ts';
 import { desiredState, wantedConfiguration } from '../plan/desired.ts';
 import { type Budget, faultBudgets, limitsOf, wayBack } from '../plan/impact/fault-budget.ts';
@@ -109,7 +110,7 @@ const contentOnOneNode = ({ services }: ClusterConfig): readonly Diagnostic[] =>
     .filter(({ sync }) => sync === undefined)
     .flatMap(({ server }) => server?.sites ?? [])
     .filter(({ stack }) => stack === undefined)
-    .filter(({ php, proxy }) => php === true || /^https?:\/\/(localhost|127\.|\[::1\])/.test(proxy ?? ''));
+    .filter(({ php, proxy }) => php === true || isLocalUrl(proxy));
   if (site === undefined) return [];
   return [
     note('check/content-on-one-node', {

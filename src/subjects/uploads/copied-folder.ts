@@ -2,6 +2,7 @@
 
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { serverId } from '../../config/servers.ts';
+import { isOnOneNode } from '../../config/site-config.ts';
 import { stackUser, volumesFolder } from '../compose/compose-schema.ts';
 import { type ControllerContent, withoutContent } from '../service-kind.ts';
 import { onceBehind } from '../websites/unit/once.ts';
@@ -51,8 +52,10 @@ const writerOf = (service: ServiceConfig, backends: ClusterConfig['backends'], p
     [name, serverId({ unit: server.unit ?? '' })].some((each) => parts.includes(each)),
   );
   const hasOthers = service.server?.sites.some(
-    ({ php, conf, program, proxy, once, stack }) =>
-      php === true || (conf ?? program) !== undefined || (proxy !== undefined && (once ?? stack) === undefined),
+    (site) =>
+      site.php === true ||
+      (site.conf ?? site.program) !== undefined ||
+      (site.proxy !== undefined && !isOnOneNode(site)),
   );
   return (named ?? (programs.length === 1 && !hasOthers ? programs[0] : undefined) ?? service).server;
 };

@@ -24,7 +24,7 @@ export const serverResource = (server: Server, { monitorMs }: FailoverConfig): R
       timeout: String(Math.min(3, Math.ceil(monitorMs / 1000))),
     },
     // After a failed start, the node is not used until this time is over. Visitors are already on another node. A program that runs only with
-    // the address moves with it to another node after its third failure, unless that address has other sites.
+    // the address moves with it to another node after its third failure, unless it is behind a site.
     meta: {
       ...(isOnceBehindSite(server) ? { critical: 'false' } : runsOnce(server) && { 'migration-threshold': '3' }),
       'failure-timeout': '60s',

@@ -2,7 +2,7 @@
 import { addressId } from '../../../config/address-id.ts';
 import type { BackendConfig, ClusterConfig, ServiceConfig } from '../../../config/cluster-config.ts';
 import { localEndpoint } from '../../../config/local-url.ts';
-import { readyAttribute, type Server, serverId } from '../../../config/servers.ts';
+import { readyAttribute, serverId } from '../../../config/servers.ts';
 import { colocation, order } from '../../../formats/cib/build.ts';
 import type { Constraint } from '../../../formats/cib/model/constraints.ts';
 import type { Element } from '../../../plan/element.ts';
@@ -30,7 +30,7 @@ export const onceElements = ({ services, backends }: ClusterConfig, node: string
  * it, as a symmetrical order would have it.
  */
 export const onceConstraints = (service: ServiceConfig, backends: readonly BackendConfig[]): readonly Constraint[] =>
-  serversOfEach(onceBehind(service, backends)).flatMap((server: Server) => {
+  serversOfEach(onceBehind(service, backends)).flatMap((server) => {
     const [id, address] = [serverId(server), addressId(service)];
     const after = { first: address, thenRsc: id, symmetrical: 'false' } as const;
     return [

@@ -107,13 +107,6 @@ sub note {
     return;
 }
 
-# Returns what a program prints. It needs no shell, whose start would cost as much again.
-sub output {
-    open my $program, '-|', @_ or return '';
-    local $/;
-    return <$program> // '';
-}
-
 # Returns a property of MariaDB's systemd unit.
 sub unit {
     my ($property) = @_;
@@ -165,7 +158,7 @@ sub ready_elsewhere {
 # Whether this node has the address of a service.
 sub serves {
     for my $ip (listed('address')) {
-        return 1 if output(qw(ip -oneline address show to), $ip) ne '';
+        return 1 if qx(ip -oneline address show to $ip 2>/dev/null) ne '';
     }
     return 0;
 }

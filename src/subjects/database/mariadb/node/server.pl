@@ -140,12 +140,9 @@ sub is_copying {
 
 # MariaDB calls itself ready while its disk is full, and refuses every row.
 # A little more room is wanted before it is used again.
-my ($is_full, $has_room_until) = (0, 0);
+my $is_full = 0;
 sub has_room {
-    return 1 if now() < $has_room_until;
     my $free = free_mb() // return 1;
-    # Hardly any disk writes 2 GB in a second.
-    $has_room_until = now() + ($free > 10_000 ? 5 : int($free / 2000));
     $is_full = $free < ($is_full ? 1.5 : 1) * 100;
     return !$is_full;
 }
