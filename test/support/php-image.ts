@@ -11,6 +11,7 @@ apt-get -qq -o Dir::State::status="$top/none" -o Dir::Cache="$top" -o Dir::Cache
 [ -z "\${1-}" ] || (cd debs; apt-get -qq download "$@" 2>/dev/null)
 for deb in debs/*.deb; do dpkg-deb --fsys-tarfile "$deb" | tar -x --keep-directory-symlink -C root --exclude=./usr/share/doc; done
 ln -sf dash root/usr/bin/sh
+[ ! -d root/usr/share/ca-certificates ] || cat root/usr/share/ca-certificates/*/*.crt >root/etc/ssl/certs/ca-certificates.crt
 for php in root/usr/bin/php[0-9]*; do [ ! -e "$php" ] || ln -sf "\${php##*/}" root/usr/bin/php; done
 tar -c -C root . | podman import -q --change 'ENV PATH=/usr/bin' - localhost/${name}:1
 cd /; rm -r "$top"`;

@@ -1,6 +1,7 @@
 /** Refuses a stack that would not work, or would lose data. */
 
 import { nearest } from '../../diagnostic/nearest.ts';
+import { rootLoginOf } from './account.ts';
 import { isBuiltFrom } from './build.ts';
 import type { ComposeConfig } from './compose-schema.ts';
 import { portText } from './container-options.ts';
@@ -8,9 +9,7 @@ import { fieldsOf } from './fields.ts';
 import { scriptsFolder } from './first-start.ts';
 import { unknownAtTop } from './known-keys.ts';
 import { folderOf, isEngineSocket, needsAnswer } from './mounts.ts';
-import { needsNameServer } from './own-proxy.ts';
 import { type Reading, type ServiceRead, within } from './reading.ts';
-import { rootLoginOf } from './replaced-servers.ts';
 import { leaveOut } from './sort-services.ts';
 import type { Container } from './stack.ts';
 
@@ -128,13 +127,6 @@ export const checkProject = (
         `The service ${name} logs in to the database as root, by ${variable}. Containers get only the account of MARIADB_USER.`,
         'Give it that user and its password.',
         compose.placeOf('services', name, 'environment'),
-      );
-    if (needsNameServer(program))
-      refuse(
-        'needs-name-server',
-        `The service ${name} asks a name server for the other containers. On the nodes they are only in /etc/hosts, so no visitor would get a page.`,
-        'Put an nginx in its place that names them in proxy_pass without a variable. Or run this program on one machine, with backups.',
-        compose.placeOf('services', name),
       );
     if (/\/(traefik|nginx-proxy|caddy-docker-proxy)[:@]/.test(reference) && volumes.some(isEngineSocket))
       refuse(

@@ -36,6 +36,7 @@ export const modules = {
   'docker.py': programText(import.meta.url, './node/relais_stacks/docker.py'),
   'follow.py': programText(import.meta.url, './node/relais_stacks/follow.py'),
   'keys.py': programText(import.meta.url, './node/relais_stacks/keys.py'),
+  'names.py': programText(import.meta.url, './node/relais_stacks/names.py'),
   'owners.py': programText(import.meta.url, './node/relais_stacks/owners.py'),
   'postgresql.py': programText(import.meta.url, './node/relais_stacks/postgresql.py'),
   'programs.py': programText(import.meta.url, './node/relais_stacks/programs.py'),
@@ -131,7 +132,10 @@ export const compose: ServiceKind = {
   title: 'the containers',
   schema: composeSchema,
   // crun does not run with both kinds of cgroups. podman 4 needs iptables, and catatonit for --init.
-  packages: ['podman', 'runc', 'netavark', 'iptables', 'nftables', 'catatonit', 'ca-certificates', 'python3', 'curl'],
+  packages: [
+    ...['podman', 'runc', 'netavark', 'iptables', 'nftables', 'catatonit', 'dnsmasq-base'],
+    ...['ca-certificates', 'python3', 'curl'],
+  ],
   unit: '',
   process: 'conmon',
   ports: [],

@@ -15,6 +15,8 @@ export const setUpOf = (service: ServiceRead, account: Account, reading: Reading
   const timeZone = environment.PGTZ || environment.TZ || undefined;
   if (scripts.length > 0 && account.database === 'postgres')
     throw new BadText('has scripts for the database postgres, which is never new. Give it another POSTGRES_DB');
+  if (scripts.length > 0 && account.password === '')
+    throw new BadText('has scripts, which need a password. Give it POSTGRES_PASSWORD, and the programs the same');
   if (Object.keys(options).length + scripts.length + extensions.length === 0 && timeZone === undefined)
     return undefined;
   return { options, timeZone, extensions, scripts, environment: scripts.length === 0 ? {} : environment };

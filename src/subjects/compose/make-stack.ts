@@ -4,6 +4,7 @@ import path from 'node:path';
 import { secret } from '../../command/secret.ts';
 import { type Diagnostic, eachOnce, fault, type Place } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
+import { withAccount } from './account.ts';
 import { builtMark } from './build.ts';
 import { checkAnswers, checkProject, checkWhole } from './check-stack.ts';
 import { type Claimant, clashesWith } from './clashes.ts';
@@ -67,16 +68,18 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
   const services = readServices(reading);
   checkServices(services, asked, reading);
   const replaced = services.filter((each) => isReplaced(each, wishes));
-  const programs = services.filter(
+  const written = services.filter(
     (each) => !replaced.includes(each) && (each.role === undefined || wishes.keep.includes(each.name)),
   );
+  const { account, database, valkey, servers, ...ofServers } = replaceServers(replaced, written, reading);
+  const programs = written.map((each) => withAccount(withServerVersion(each, replaced), account));
   checkAnswers(programs, replaced, reading);
   checkProject(programs, replaced, reading);
   const owners = ownersOf(programs, wishes);
   const { owner, keepsOwners } = owners;
   const texts = new Map<string, string>();
   const made = programs.flatMap((each) =>
-    within(reading, each.name, () => containerOf(withServerVersion(each, replaced), programs, owners, texts, reading)),
+    within(reading, each.name, () => containerOf(each, programs, owners, texts, reading)),
   );
   const { front } = wishes;
   const opened = made.map((each) => ({
@@ -88,7 +91,6 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
     front === undefined || diagnostics.length > 0
       ? { containers: opened, lines: [], notes: [] }
       : behindFront(opened, front, reading);
-  const { account, database, valkey, servers, ...ofServers } = replaceServers(replaced, programs, reading);
   const ports = containers.flatMap((each) => each.ports);
   if (diagnostics.length === 0) checkRedirect(programs, containers, reading);
   if (diagnostics.length === 0) checkWhole(containers, asked.taken, reading);

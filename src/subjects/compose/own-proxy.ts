@@ -59,7 +59,3 @@ const onlyRedirects = (server: string): boolean =>
   /\breturn\s+30[178]\s+https:\/\/\$(host|server_name)\b/.test(
     server.replaceAll(/\blocation (?!\s*\/\s*\{)[^{}]*\{[^{}]*\}/g, ''),
   );
-
-/** Zammad's docker-entrypoint gives nginx a `resolver`, which never reads /etc/hosts. Old images may not. */
-export const needsNameServer = ({ reference, fields }: ServiceRead): boolean =>
-  /\/zammad:(?![3-6]\.)/.test(reference) && JSON.stringify(fields.command ?? '').includes('zammad-nginx');

@@ -60,10 +60,47 @@ it('gives a PostgreSQL that trusts everybody the password that its programs send
   const sql = '  sql: { image: postgres, environment: { POSTGRES_HOST_AUTH_METHOD: trust } }\n';
   const stack = stackOf(`${app('environment: { DB_PASS: hidden }')}${sql}`);
   expect([codesOf(stack), definitionOf(stack).account?.password]).toEqual([[], 'hidden']);
-  for (const variables of ['DB_PASS: ""', 'DB_PASS: one, PGPASSWORD: other'])
-    expect(errorsOf(stackOf(`${app(`environment: { ${variables} }`)}${sql}`))[0]?.message).toMatch(
-      /without a password/,
+  expect(definitionOf(stack).servers[0]?.peer).toBeUndefined();
+});
+
+it.each(['DB_PASS: ""', 'DB_PASS: one, PGPASSWORD: other'])('lets only postgres in without one: %s', (variables) => {
+  const withUser = (user: string, more = ''): Stack =>
+    stackOf(
+      `${app(`environment: { ${variables} }`)}  sql: { image: postgres, environment: [POSTGRES_HOST_AUTH_METHOD=trust, POSTGRES_DB=a, POSTGRES_USER=${user}], ${more} }`,
+      {},
+      { 'a.sql': 'SELECT 1' },
     );
+  expect([codesOf(withUser('postgres')), definitionOf(withUser('postgres'))]).toMatchObject([
+    [],
+    { account: { user: 'postgres', password: '' }, servers: [{ peer: 'postgres' }] },
+  ]);
+  expect(errorsOf(withUser('shop'))[0]?.message).toMatch(/without a password/);
+  expect(errorsOf(withUser('postgres', 'volumes: [./a.sql:/docker-entrypoint-initdb.d/a.sql]'))[0]?.message).toMatch(
+    /scripts, which need a password/,
+  );
+});
+
+const onlyRoot = '  sql: { image: mysql, environment: { MYSQL_ROOT_PASSWORD: p, MYSQL_DATABASE: blog } }\n';
+
+it.each([
+  ['WORDPRESS_DB_USER: root, OWNER: root', { WORDPRESS_DB_USER: 'blog', OWNER: 'root' }],
+  ['URL: "mysql+pymysql://root:p@sql/blog"', { URL: 'mysql+pymysql://blog:p@sql/blog' }],
+  ['REDMINE_DB_MYSQL: sql', { REDMINE_DB_MYSQL: 'sql', REDMINE_DB_USERNAME: 'blog' }],
+])('gives a program that names root an account for its own database: %s', (variables, environment) => {
+  const stack = stackOf(`${app(`environment: { ${variables} }`)}${onlyRoot}`);
+  const { account, containers } = definitionOf(stack);
+  expect([codesOf(stack), account, containers[0]?.environment]).toEqual([
+    [],
+    { engine: 'mariadb', user: 'blog', password: 'p', database: 'blog', inDocker: 'root' },
+    environment,
+  ]);
+});
+
+it.each([
+  ['command: new-site --db-root-username=root', 'compose/root-login'],
+  ['environment: { DB_HOST: sql }', 'compose/bad-value'],
+])('refuses a program whose login as root it can’t replace: %s', (fields, code) => {
+  expect(codesOf(stackOf(`${app(fields)}${onlyRoot}`))).toEqual([code]);
 });
 
 const redirect = 'server { listen 80; return 301 https://$host$request_uri; }';
@@ -91,14 +128,6 @@ it.each([
 it('does not propose a single port for Nginx Proxy Manager', () => {
   const services = '  gate: { image: jc21/nginx-proxy-manager, ports: ["80:80", "81:81"] }';
   expect(errorsOf(stackOf(services, { front }))[0]?.remedy).toMatch(/without a site/);
-});
-
-it.each([
-  ['7.0', ['compose/needs-name-server']],
-  ['6.2', []],
-])('refuses the nginx of Zammad %s only if it is known to need a name server', (tag, codes) => {
-  const services = `  gate: { image: "ghcr.io/zammad/zammad:${tag}", command: [zammad-nginx], ports: ["80:8080"] }`;
-  expect(codesOf(stackOf(services))).toEqual(codes);
 });
 
 it('proposes no empty volume in the place of the sources of a program, unless Docker runs it already', () => {

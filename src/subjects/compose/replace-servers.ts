@@ -1,7 +1,9 @@
 /** Puts servers of the nodes in the place of the database and the Redis of a stack. */
+
+import { accountOf } from './account.ts';
 import { setUpOf } from './first-start.ts';
 import { type Reading, type ServiceRead, within } from './reading.ts';
-import { accountOf, ownValkeyOf, type ServerKind, serverOf } from './replaced-servers.ts';
+import { ownValkeyOf, type ServerKind, serverOf } from './replaced-servers.ts';
 import { titles } from './sort-services.ts';
 import type { Account, Claim, DatabaseSetUp, OwnValkey, Server } from './stack.ts';
 
@@ -50,13 +52,15 @@ const replace = (service: ServiceRead, programs: readonly ServiceRead[], reading
   const database = kind === 'postgresql' ? setUpOf(service, account, reading) : undefined;
   const { extensions = [], scripts = [] } = database ?? {};
   return {
-    ...{ servers, account, database },
+    ...{ account, database },
+    servers: account.password === '' ? servers.map((each) => ({ ...each, peer: 'postgres' })) : servers,
     claims: [
       { kind: 'database', name: account.database, engine: kind },
       { kind: 'account', name: account.user, engine: kind },
     ],
     lines: [
       line,
+      ...(account.inDocker ? [`${service.name}: the programs log in as ${account.user}, not as root`] : []),
       ...(extensions.length === 0 ? [] : [`${service.name}: its database gets ${extensions.join(', ')}`]),
       ...(scripts.length === 0
         ? []

@@ -6,7 +6,7 @@ import type { Front } from './compose-schema.ts';
 import { wordsOf } from './container-options.ts';
 import { filesOf } from './mounts.ts';
 import type { Reading, ServiceRead } from './reading.ts';
-import type { Account, OwnValkey, Server } from './stack.ts';
+import type { OwnValkey, Server } from './stack.ts';
 import { BadText } from './variables.ts';
 
 export const serverPorts = { postgresql: 5432, mariadb: 3306, valkey: 6379 } as const;
@@ -95,17 +95,6 @@ export const ownValkeyOf = (
 /** Not 6379, because the rules for the Valkey of the nodes hold up that port. */
 export const stackValkeyPort = 6378;
 
-/** Returns the variable or the option by which a program logs in as MariaDB's root. */
-export const rootLoginOf = ({ environment, fields }: ServiceRead): string | undefined =>
-  Object.entries(environment).find(
-    ([name, value]) =>
-      (/(DB|DATABASE|MYSQL|MARIADB)\w*USER(NAME)?$/i.test(name) && !/ROOT|ADMIN/i.test(name) && value === 'root') ||
-      /(mysql|mariadb)[\w+]*:\/\/root[:@]/.test(value),
-  )?.[0] ??
-  /--(db|database|mysql|mariadb)[\w-]*-user(name)?[= ]root\b/.exec(
-    JSON.stringify([fields.entrypoint, fields.command]),
-  )?.[0];
-
 /**
  * Doctrine writes its SQL for the server that `serverVersion` in the URL names. With a version of MySQL, its migrations
  * stop on MariaDB: “The metadata storage is not up to date”. The nodes have at least the version that it gets here.
@@ -118,51 +107,4 @@ export const withServerVersion = (program: ServiceRead, replaced: readonly Servi
       : value;
   const variables = Object.entries(program.environment).map(([name, value]) => [name, corrected(value)]);
   return { ...program, environment: Object.fromEntries(variables) };
-};
-
-/** With `trust`, the image accepts any password. So the one that all programs send can be that of the account. */
-const passwordOf = (programs: readonly ServiceRead[]): string | undefined => {
-  const [password, ...others] = new Set(
-    programs
-      .flatMap(({ environment }) => Object.entries(environment))
-      .flatMap(([name, value]) => (/^(DB|DATABASE|POSTGRES|PG)_?PASS(WORD)?$/.test(name) ? [value] : [])),
-  );
-  return password && others.length === 0 ? password : undefined;
-};
-
-/** The account that the image would have made at its first start. @throws BadText */
-export const accountOf = (
-  { environment, fields }: ServiceRead,
-  engine: Account['engine'],
-  programs: readonly ServiceRead[],
-  reading: Reading,
-): Account => {
-  const secrets = filesOf('secrets', fields, reading);
-  const setting = (...words: readonly string[]): string | undefined =>
-    (engine === 'postgresql' ? ['POSTGRES', 'POSTGRESQL'] : ['MARIADB', 'MYSQL'])
-      .flatMap((prefix) => words.map((word) => `${prefix}_${word}`))
-      .map((name) => environment[name] ?? secrets.get(environment[`${name}_FILE`] ?? '')?.trimEnd())
-      .find(Boolean);
-  const user = setting('USER', 'USERNAME') ?? (engine === 'postgresql' ? 'postgres' : '');
-  const isTrusting = setting('HOST_AUTH_METHOD') === 'trust';
-  const password = setting('PASSWORD') ?? (isTrusting ? passwordOf(programs) : undefined);
-  const database = setting('DB', 'DATABASE') ?? (engine === 'postgresql' ? user : '');
-  if (isTrusting && password === undefined)
-    throw new BadText(
-      'accepts logins without a password, and PostgreSQL of the nodes does not. Give it POSTGRES_PASSWORD, and the programs the same. If they read it from DB_PASS or DB_PASSWORD, that is enough',
-    );
-  const prefix = Object.keys(environment).some((name) => name.startsWith('MYSQL_')) ? 'MYSQL' : 'MARIADB';
-  const needed =
-    engine === 'postgresql' ? 'POSTGRES_PASSWORD' : `${prefix}_USER, ${prefix}_PASSWORD and ${prefix}_DATABASE`;
-  if (password === undefined || user === '' || database === '' || (engine === 'mariadb' && /^(root|mysql)$/.test(user)))
-    throw new BadText(`names no account with a password. Give it ${needed}, and the programs the same`);
-  if (
-    ![user, database].every((each) => /^\w[\w.-]{0,62}$/.test(each)) ||
-    /^(relais|mysql$|sys$|template[01]$)/.test(database) ||
-    /^relais/.test(user)
-  )
-    throw new BadText(
-      `has the user “${user}” and the database “${database}”. Use other names, of letters, digits, - and _`,
-    );
-  return { engine, user, password, database };
 };

@@ -91,6 +91,8 @@ export interface Server {
   /** For a Valkey of the stack. Default: 127.0.0.1. */
   readonly host?: string;
   readonly password?: string;
+  /** This user of the node connects the containers to PostgreSQL's local socket, which asks for no password. */
+  readonly peer?: 'postgres';
 }
 
 /** The first start of PostgreSQL's image, for node/relais_stacks/postgresql.py. */
@@ -108,8 +110,11 @@ export interface DatabaseSetUp {
 export interface Account {
   readonly engine: 'postgresql' | 'mariadb';
   readonly user: string;
+  /** Empty for postgres, if the containers have none. */
   readonly password: string;
   readonly database: string;
+  /** The user that compose.yaml has in its place. */
+  readonly inDocker?: 'root';
 }
 
 export interface Container extends PinnedImage {

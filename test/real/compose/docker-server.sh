@@ -55,8 +55,9 @@ set -e
 install -d -o 999 /var/lib/mysql /run/mysqld
 [ -e /var/lib/mysql/mysql ] || mariadb-install-db --user=server --datadir=/var/lib/mysql --skip-test-db --skip-name-resolve
 echo "CREATE DATABASE IF NOT EXISTS $MARIADB_DATABASE;
-CREATE USER IF NOT EXISTS $MARIADB_USER IDENTIFIED BY '$MARIADB_PASSWORD';
-GRANT ALL ON $MARIADB_DATABASE.* TO $MARIADB_USER;" >/tmp/first.sql
+DROP USER IF EXISTS root@'127.0.0.1';
+CREATE USER IF NOT EXISTS root IDENTIFIED BY '$MARIADB_ROOT_PASSWORD';
+GRANT ALL ON *.* TO root WITH GRANT OPTION;" >/tmp/first.sql
 exec mariadbd --user=server --datadir=/var/lib/mysql --init-file=/tmp/first.sql --skip-name-resolve
 END
 echo 'mkdir -p /data; exec valkey-server --dir /data --protected-mode no --appendonly yes' >servers/valkey

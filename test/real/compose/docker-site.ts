@@ -22,7 +22,7 @@ const either = (container: string, inDocker: Probe, own: Probe): Probe => ({
 const table = (ask: string): Probe =>
   probeOfTable({
     ...{ name: 'rows', driver: 'php-mysql', mayLoseMs: 0, counter: 'INT AUTO_INCREMENT PRIMARY KEY', ask },
-    login: `'mysql:host=db;dbname=shop', 'shop', getenv('PASSWORD')`,
+    login: `'mysql:host=db;dbname=shop', getenv('DB_USER'), getenv('PASSWORD')`,
   });
 
 const addressOfCache = `"$(docker inspect -f '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' ${idOf('app-cache')})"`;
@@ -44,14 +44,14 @@ const ofShop = [
 
 const serve = `-d extension=mysqlnd -d extension=pdo -d extension=pdo_pgsql -d extension=pdo_mysql -d upload_max_filesize=32M -d post_max_size=32M -q -S 0.0.0.0:8080 -t /pages`;
 
-const program = (php: string, port: number, volumes: string): string => `services:
+const program = (php: string, port: number, volumes: string, user = databaseName): string => `services:
   app:
     image: localhost/php:1
     command: [dash, -c, "exec ${php} ${serve}"]
     init: true
     restart: always
     ports: ["127.0.0.1:${port}:8080"]
-    environment: { PASSWORD: "\${PASSWORD}", PHP_CLI_SERVER_WORKERS: 6 }
+    environment: { DB_USER: ${user}, PASSWORD: "\${PASSWORD}", PHP_CLI_SERVER_WORKERS: 6 }
     volumes: [${volumes}, "./pages:/pages:ro", "/etc/hostname:/etc/node:ro"]
 `;
 
@@ -75,10 +75,10 @@ volumes: { uploads: , settings: , db: }
   ...pagesIn('app/pages', ofApp),
   'app/pages/index.php': pageOfVersion('1'),
   'app/pages/start.php': startAsRoot,
-  'shop/docker-compose.yml': `${program('php', 8082, './uploads:/uploads')}    user: "1000"
+  'shop/docker-compose.yml': `${program('php', 8082, './uploads:/uploads', 'root')}    user: "1000"
   db:
     image: localhost/mariadb:11
-    environment: { MARIADB_USER: shop, MARIADB_DATABASE: shop, MARIADB_PASSWORD: "\${PASSWORD}" }
+    environment: { MARIADB_DATABASE: shop, MARIADB_ROOT_PASSWORD: "\${PASSWORD}" }
     volumes: [./db:/var/lib/mysql]
 `,
   'shop/.env': `PASSWORD=${password}\n`,

@@ -37,7 +37,7 @@ const oneServer: StoryEvent = {
     [scene.nodes, scene.addresses] = [['web1'], [scene.network.web1]];
     await scene.welcomeVisitors();
     await on('web1', inPostgresql, objects.postgresql);
-    await on('web1', 'docker exec shop-db-1 mariadb -ushop -pof-a-story shop -e "$1"', objects.mariadb);
+    await on('web1', 'docker exec shop-db-1 mariadb shop -e "$1"', objects.mariadb);
   },
 };
 

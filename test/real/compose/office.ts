@@ -43,7 +43,7 @@ services:
 `,
     ...pagesIn('members', [rowsIn.mariadb]),
     'members/index.php': pageOfVersion(version),
-    ...minifluxFiles('reader'),
+    ...minifluxFiles('reader', 'trust'),
     ...hyperkittyFiles('lists'),
     'lists/app/version': version,
   }),

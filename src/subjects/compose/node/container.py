@@ -52,21 +52,39 @@ class Container:
         run("podman", "init", self.title)
         with open(self.file("pid")) as file:
             pid = int(file.read())
-        process, proxies = os.pidfd_open(pid), []
+        from relais_stacks.names import NameServer
+
+        process, proxies, names = os.pidfd_open(pid), [], NameServer(pid)
         try:
+            self.start_names(names)
             proxies.extend(lead_to_node(pid, each) for each in self.stack.facts["servers"])
             if not self.await_others():
                 return 0
             self.pid = pid
             run("podman", "start", self.title)
             self.started.set()
-            select.select([process], [], [])
+            names.serve_until(process)
             return 0 if self.stack.ending.is_set() else int(run("podman", "wait", self.title))
         finally:
             os.close(process)
+            names.stop()
             for each in proxies:
                 each.kill()
                 each.wait()
+
+    def start_names(self, names: "NameServer") -> None:
+        """Most programs need only /etc/hosts, so the container starts in any case."""
+        from relais_stacks import programs
+
+        try:
+            if resolv_conf := run("podman", "container", "inspect", "--format={{.ResolvConfPath}}", self.title):
+                names.start(self.hosts(), resolv_conf)
+        except (programs.Failed, OSError) as why:
+            say(f"{self.name} finds the other containers only in /etc/hosts: {why}")
+
+    def hosts(self) -> list[tuple[str, str]]:
+        own = [(name, each.ip) for each in self.stack.containers.values() for name in each.facts["names"]]
+        return own + [(name, SERVERS) for each in self.stack.facts["servers"] for name in each["names"]]
 
     def await_others(self):
         """Returns False where the stack ends before."""
@@ -123,8 +141,6 @@ class Container:
         long = {name: value for name, value in facts["environment"].items() if "\n" in value or "\r" in value}
         with open(self.file("env"), "w") as file:
             file.writelines(f"{name}={value}\n" for name, value in facts["environment"].items() if name not in long)
-        hosts = [(name, each.ip) for each in stack.containers.values() for name in each.facts["names"]]
-        hosts += [(name, SERVERS) for each in stack.facts["servers"] for name in each["names"]]
         ports = [] if stack.is_trial else facts["ports"]
         run(
             "podman", "create", "--replace", "--pull=never", "--image-volume=ignore", f"--name={self.title}",
@@ -134,7 +150,7 @@ class Container:
             # As with Docker, each user may listen on port 80.
             "--sysctl=net.ipv4.ip_unprivileged_port_start=0", *limits(),
             f"--env-file={self.file('env')}", *(f"--env={name}" for name in long),
-            *(f"--add-host={name}:{ip}" for name, ip in hosts),
+            *(f"--add-host={name}:{ip}" for name, ip in self.hosts()),
             *(f"--publish={each['ip'] or '0.0.0.0'}:{each['published']}:{each['target']}/{each['protocol']}"
               for each in ports),
             *(word for each in facts["mounts"] for word in self.mount(each)),
@@ -313,6 +329,7 @@ def lead_to_node(pid, server):
     with listener:
         # sd_listen_fds(3)
         start = 'LISTEN_PID=$$ LISTEN_FDS=1 exec "$@" 3<&0 </dev/null'
-        host = server.get("host", "127.0.0.1")
-        words = ["sh", "-c", start, "sh", PROXY, "--connections-max=4096", f"{host}:{port}"]
-        return subprocess.Popen(words, stdin=listener)
+        host, peer = server.get("host", "127.0.0.1"), server.get("peer")
+        target = f"/run/postgresql/.s.PGSQL.{port}" if peer else f"{host}:{port}"
+        words = ["sh", "-c", start, "sh", PROXY, "--connections-max=4096", target]
+        return subprocess.Popen(words, stdin=listener, user=peer, group=peer, extra_groups=[] if peer else None)

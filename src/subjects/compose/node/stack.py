@@ -17,6 +17,8 @@ import ctypes, glob, http.client, ipaddress, json, os, re, select, shutil, signa
 import resource, threading, time, urllib.parse
 from contextlib import suppress
 
+sys.dont_write_bytecode = True
+
 # A server that relais has left has them elsewhere.
 DEFINITIONS = os.environ.get("STACKS", "/etc/relais/stacks")
 RUN = "/run/relais-stacks"
@@ -123,7 +125,7 @@ class Stack:
 
     # ---- The network ----
     def make_network(self):
-        """Each container has a fixed address, so /etc/hosts is enough, and no firewall can block a name server."""
+        """Each container has a fixed address, and relais_stacks/names.py gives it a name server that no firewall blocks."""
         if not succeeds("podman", "network", "exists", self.network):
             run("podman", "network", "create", "--disable-dns", self.network)
         (found,) = json.loads(run("podman", "network", "inspect", self.network))
@@ -194,7 +196,8 @@ class Stack:
             try:
                 if "database" in self.facts and has_modules():
                     self.set_up_database(account)
-                (make_in_postgresql if account["engine"] == "postgresql" else make_in_mariadb)(**account)
+                make = make_in_postgresql if account["engine"] == "postgresql" else make_in_mariadb
+                make(account["user"], account["password"], account["database"])
                 return
             except Failed as why:
                 if self.is_trial:
@@ -241,8 +244,7 @@ class Stack:
 
 
 def has_modules() -> bool:
-    """A server that relais has left has only this file. It runs all its stacks, and their databases are there."""
-    sys.dont_write_bytecode = True
+    """A server that relais has left lacks the programs that most of them need. Its stacks and databases are set up."""
     return "STACKS" not in os.environ
 
 
@@ -259,7 +261,7 @@ def ask_page(page, ip, port):
         connection.close()
 
 
-def make_in_postgresql(engine, user, password, database):
+def make_in_postgresql(user, password, database):
     """A standby refuses the last statement. The password stays out of the server's log.
     Containers are about to use the database, so it loses the mark of relais_stacks/postgresql.py, if it still has it.
     """
@@ -270,12 +272,13 @@ SELECT 'CREATE DATABASE "{database}" OWNER "{user}"'
   WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '{database}') \\gexec
 SELECT 'COMMENT ON ROLE "{user}" IS NULL', CASE WHEN oid <> 10 THEN 'ALTER ROLE "{user}" NOSUPERUSER' END FROM pg_roles
   WHERE rolname = '{user}' AND shobj_description(oid, 'pg_authid') = 'relais: its database is not complete' \\gexec
-SELECT format('ALTER ROLE "{user}" PASSWORD %L', convert_from('\\x{password.encode().hex()}', 'UTF8')) \\gexec
+SELECT format('ALTER ROLE "{user}" PASSWORD %L', convert_from('\\x{password.encode().hex()}', 'UTF8'))
+  WHERE {password != ""} \\gexec
 """
     run("runuser", "-u", "postgres", "--", "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", input=text)
 
 
-def make_in_mariadb(engine, user, password, database):
+def make_in_mariadb(user, password, database):
     quoted = password.replace("\\", "\\\\").replace("'", "''")
     # In a grant, _ stands for any character.
     pattern = database.replace("_", "\\_")

@@ -132,6 +132,9 @@ def keep_password(old: dict | None, facts: dict) -> None:
     new = facts.get("account")
     if not old or not new or old["user"] != new["user"] or old["password"] == new["password"]:
         return
+    # A login without a password works with any, and sets none.
+    if not old["password"] or not new["password"]:
+        return
     plain, encoded = (re.escape(each) for each in (new["password"], urllib.parse.quote(new["password"], safe="")))
 
     def with_former(text: str) -> str:

@@ -1,4 +1,4 @@
-/** HyperKitty, the archive of Mailman, from Debian's package: gunicorn and a worker, with logins and tasks in Valkey. */
+/** HyperKitty, the archive of Mailman, from Debian's package: nginx, gunicorn and a worker, with logins and tasks in Valkey. */
 import { expect, vi } from 'vitest';
 import { patiently } from '../../../real/admin.ts';
 import { type Browser, find, hiddenFields, openBrowser } from '../../../real/packaged/browser.ts';
@@ -15,6 +15,7 @@ export const makeHyperkittyImage = makeImageOf('hyperkitty', [
   'python3-psycopg2',
   'python3-redis',
   'gunicorn',
+  'nginx',
   'tzdata',
 ]);
 
@@ -74,10 +75,20 @@ if not get_user_model().objects.exists():
 connection.close()
 `;
 
+/** With a variable in `proxy_pass`, it asks a name server and not /etc/hosts. */
+const gate = `daemon off; pid /tmp/pid; error_log stderr; events {}
+http {
+  access_log off; resolver 127.0.0.11;
+  ${['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((each) => `${each}_temp_path /tmp/${each};`).join(' ')}
+  server { listen 8080; location / { set $web web:8000; proxy_pass http://$web; proxy_set_header Host $host; } }
+}
+`;
+
 export const hyperkittyFiles = (folder: string): Readonly<Record<string, string>> => ({
   [`${folder}/app/settings.py`]: settings,
   [`${folder}/app/urls.py`]: urls,
   [`${folder}/app/wsgi.py`]: wsgi,
+  [`${folder}/nginx.conf`]: gate,
   // The check leaves the modules compiled.
   [`${folder}/Dockerfile`]: `FROM localhost/hyperkitty:1
 COPY app /app
@@ -87,9 +98,15 @@ RUN python3 -m django check && python3 -m gunicorn --version
 CMD ["gunicorn", "--preload", "--user=65534", "--threads=4", "--bind=0.0.0.0:8000", "wsgi"]
 `,
   [`${folder}/compose.yaml`]: `services:
+  gate:
+    image: localhost/hyperkitty:1
+    user: "65534"
+    command: /usr/sbin/nginx -e stderr
+    ports: ["8080:8080"]
+    volumes: [./nginx.conf:/etc/nginx/nginx.conf]
+    depends_on: [web]
   web:
     build: .
-    ports: ["8000:8000"]
     depends_on: [db, queue]
   worker:
     build: .

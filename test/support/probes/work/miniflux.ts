@@ -7,7 +7,16 @@ export const minifluxSite = 'read.test';
 
 const password = 'of-a-story';
 
-export const minifluxFiles = (folder: string): Readonly<Record<string, string>> => ({
+/** For the URL of the database, and the variables of its service. */
+const logins = {
+  password: [`miniflux:${password}`, `POSTGRES_USER=miniflux, POSTGRES_PASSWORD=${password}`],
+  trust: ['postgres', 'POSTGRES_HOST_AUTH_METHOD=trust'],
+} as const;
+
+export const minifluxFiles = (
+  folder: string,
+  login: keyof typeof logins = 'password',
+): Readonly<Record<string, string>> => ({
   [`${folder}/Dockerfile`]: `FROM localhost/php:1
 COPY about /about
 ENV LISTEN_ADDR=0.0.0.0:8080
@@ -21,14 +30,14 @@ CMD ["/usr/bin/miniflux"]
     ports: ["80:8080"]
     depends_on: { db: { condition: service_healthy } }
     environment:
-      - DATABASE_URL=postgres://miniflux:${password}@db/miniflux?sslmode=disable
+      - DATABASE_URL=postgres://${logins[login][0]}@db/miniflux?sslmode=disable
       - RUN_MIGRATIONS=1
       - CREATE_ADMIN=1
       - ADMIN_USERNAME=admin
       - ADMIN_PASSWORD=${password}
   db:
     image: postgres:17
-    environment: [POSTGRES_USER=miniflux, POSTGRES_PASSWORD=${password}, POSTGRES_DB=miniflux]
+    environment: [${logins[login][1]}, POSTGRES_DB=miniflux]
     volumes: [miniflux-db:/var/lib/postgresql/data]
     healthcheck: { test: [CMD, pg_isready, -U, miniflux], interval: 10s }
 volumes: { miniflux-db: }

@@ -1,4 +1,4 @@
-/** A program that starts as official images do: root prepares the volume, and another user runs it. */
+/** A program that starts as official images do: root prepares the volume, and another user runs it. It needs a name server, as with Docker. */
 import { linesOn } from '../probe.ts';
 import type { WorkProbe } from './work-probe.ts';
 
@@ -6,6 +6,7 @@ import type { WorkProbe } from './work-probe.ts';
 export const startAsRoot = `<?php
 set_error_handler(function ($code, $text) { throw new ErrorException($text); });
 if (posix_getuid() != 0) throw new Exception('this image has to start as root');
+if (!dns_get_record('app.', DNS_A)) throw new Exception('no name server knows this service');
 function own($path, $user, $group, $mode) { chown($path, $user); chgrp($path, $group); chmod($path, $mode); }
 if (!is_file('/settings/ready')) {
   foreach (['private', 'data'] as $name) is_dir("/settings/$name") || mkdir("/settings/$name");

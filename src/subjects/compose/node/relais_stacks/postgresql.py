@@ -53,7 +53,9 @@ class Database:
         role, database = name(self.user), name(self.name)
         if not ask(f"SELECT 1 FROM pg_roles WHERE rolname = {text(self.user)}"):
             ask(f"CREATE ROLE {role} LOGIN CREATEDB")
-        ask(f"ALTER ROLE {role} PASSWORD {text(self.password)}; COMMENT ON ROLE {role} IS {text(UNFINISHED)}")
+        if self.password:
+            ask(f"ALTER ROLE {role} PASSWORD {text(self.password)}")
+        ask(f"COMMENT ON ROLE {role} IS {text(UNFINISHED)}")
         options = "".join(f" {option} {text(value)}" for option, value in self.set_up["options"].items())
         try:
             ask(f"CREATE DATABASE {database} OWNER {role} TEMPLATE template0{options}")

@@ -21,8 +21,9 @@ class Servers:
     def database(self) -> Server | None:
         for server in (each for each in self.stack["servers"] if each["port"] in DATABASE_PORTS):
             account = self.stack["account"]
-            login = account["user"], account["password"], account["database"]
             container = self.container_of(server)
+            user = account.get("inDocker", account["user"]) if container else account["user"]
+            login = user, account["password"], account["database"]
             return ENGINES[account["engine"]](*login, *self.place_of(server), container.id if container else "")
         return None
 
