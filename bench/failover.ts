@@ -1,17 +1,19 @@
 /**
  * What visitors notice when the host that serves fails. For a page: relais, the tutorial that most begin with, and
- * keepalived. For a database: relais with each engine, and Patroni by its defaults. One after the other, on the same faults.
+ * keepalived. For a database: the same, and Patroni by its defaults. One after the other, on the same faults.
  * `npm run bench:failover -- --runs 5 --record`
  */
 import { endWith, invalid, readOptions } from '../scripts/read-options.ts';
 import { realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
 import { compare } from './failover/compare.ts';
 import { databaseFaults } from './failover/database-faults.ts';
-import { databaseSetups } from './failover/databases.ts';
+import { databaseSetups as ownSetups } from './failover/databases.ts';
 import { faults } from './failover/faults.ts';
 import { record } from './failover/readme.ts';
+import { replicatedSetups } from './failover/replicated.ts';
 import { setups } from './failover/setups.ts';
 
+const databaseSetups = [...ownSetups, ...replicatedSetups];
 const namesOf = (list: readonly { readonly name: string }[]): string[] => [...new Set(list.map(({ name }) => name))];
 const setupNames = namesOf([...setups, ...databaseSetups]);
 const faultNames = namesOf([...faults, ...databaseFaults]);

@@ -167,12 +167,13 @@ const aborted = (signal: AbortSignal): Promise<never> =>
     signal.addEventListener('abort', () => reject(signal.reason as Error));
   });
 
-const tell = ({ fault, back, entries }: Measured): string => {
+const tell = ({ fault, back, entries, isSplit }: Measured): string => {
   const noticed = ({ gapMs, failedRequests }: Outage): string =>
     `${gapMs === undefined ? 'until it was undone' : printGap(gapMs)}, ${failedRequests} requests failed`;
   return [
     noticed(fault),
     ...(back === undefined ? [] : [`its return ${noticed(back)}`]),
     ...(entries === undefined ? [] : [`${entries.lost} of ${entries.acknowledged} lost, by ${entries.by.join(' > ')}`]),
+    ...(isSplit ? ['both had the address'] : []),
   ].join('; ');
 };

@@ -13,6 +13,8 @@ export interface DatabaseFault {
   readonly title: string;
   readonly inject: (hit: Hit) => Promise<unknown>;
   readonly undo?: (hit: Hit) => Promise<unknown>;
+  /** Both nodes stay within the reach of visitors, so both may serve. */
+  readonly splits?: true;
 }
 
 /** Packets from these hosts vanish, as in a dead cable. */
@@ -58,7 +60,12 @@ export const databaseFaults: readonly DatabaseFault[] = [
   {
     name: 'link-cut',
     title: 'the link between the two machines is cut',
-    inject: ({ lab, serving, other }) => Promise.all([dropFrom(lab, serving, other), dropFrom(lab, other, serving)]),
+    splits: true,
+    inject: async ({ lab, serving, other }) => {
+      await Promise.all([dropFrom(lab, serving, other), dropFrom(lab, other, serving)]);
+      // Corosync's default timings need so long to notice it.
+      await pass(9000);
+    },
     undo: ({ lab, serving, other }) => Promise.all([hearAll(lab, serving), hearAll(lab, other)]),
   },
   {

@@ -4,7 +4,7 @@ import type { Lab, LabHost } from '../../src/extras/lab/lab.ts';
 import { hostOfLab } from '../../src/extras/lab/log-in.ts';
 import { databases, type NumberedDatabase } from '../../test/support/numbered-databases.ts';
 import { relais as program, timed } from '../beside/timed.ts';
-import { applyFile, areJoined, giveBmcs, keepalivedOn, nodesOf, onAll, onHost, type Site, siteRoot } from './setups.ts';
+import { applyFile, areJoined, giveBmcs, keepalivedOn, nodesOf, onAll, onHost, type Site, servePhp } from './setups.ts';
 
 export interface DatabaseSetup extends Pick<NumberedDatabase, 'findLost' | 'processes' | 'packages'> {
   readonly name: string;
@@ -19,6 +19,8 @@ export interface DatabaseSetup extends Pick<NumberedDatabase, 'findLost' | 'proc
   readonly install: (lab: Lab, site: Site, folder: string) => Promise<void>;
   /** Shell: succeeds on a node that serves with a healthy database, or that could take over. */
   readonly isWhole: string;
+  /** Comes before each fault. */
+  readonly repair?: (lab: Lab) => Promise<void>;
   /** The database and the address move to the other node, as for maintenance. */
   readonly move: (hit: Hit) => Promise<unknown>;
 }
@@ -35,7 +37,7 @@ export interface Hit {
 }
 
 const lostMachine = ['power-off', 'freeze-node', 'pull-cable'];
-const usualFaults = ['move', ...lostMachine, 'database-killed', 'database-frozen', 'link-cut', 'dies-alone'];
+export const usualFaults = ['move', ...lostMachine, 'database-killed', 'database-frozen', 'link-cut', 'dies-alone'];
 
 type Fencing = (lab: Lab, folder: string) => Promise<string> | string;
 
@@ -47,10 +49,10 @@ const withRelais = (
   const { field, phpPackage, pages, makeTable, findLost, processes, packages } = databases[name];
   return {
     ...{ name, findLost, processes, packages, faults: usualFaults },
-    configured: `database: ${name}, an arbiter, fencing: none, failover: balanced; applied by relais apply`,
+    configured: `database: ${name}, tls and sync, an arbiter, fencing: none, failover: balanced; applied by relais apply`,
     install: async (lab, { ip, serverName }, folder) => {
       const apache = `{ packages: [${phpPackage}], sites: { ${serverName}: { root: ./site, php: yes } } }`;
-      const web = `address: ${ip}/24, database: ${field}, apache: ${apache}`;
+      const web = `address: ${ip}/24, tls: { issuer: own, redirect: no }, database: ${field}, sync: [/var/www/uploads], apache: ${apache}`;
       await applyFile(lab, folder, pages, `fencing: ${await fencing(lab, folder)}\nservices:\n  web: { ${web} }\n`);
       await onAll(lab, () => `${state} | grep -q '"serving": *true' || exit 0\n${makeTable}`);
     },
@@ -109,18 +111,11 @@ systemctl enable --quiet --now etcd.service`,
       etcd,
     );
     await onAll(lab, (host, index) => patroniOn(lab, host) + keepalivedOn(site, host, index, askPatroni('primary')));
-    for (const { name } of nodesOf(lab)) {
-      for (const [file, text] of Object.entries(databases.postgresql.pages)) {
-        await onHost(lab, name, 'printf %s "$1" >"$2"', text, `${siteRoot}/${file}`);
-      }
-    }
+    const pages = Object.entries(databases.postgresql.pages).flat();
+    await Promise.all(nodesOf(lab).map(({ name }) => onHost(lab, name, servePhp, ...pages)));
     await onAll(
       lab,
       () => `set -e
-a2enmod -q proxy_fcgi
-a2enconf -q 'php*-fpm'
-systemctl enable --quiet --now "$(basename /lib/systemd/system/php*-fpm.service)"
-systemctl restart apache2.service
 until ${patroni.isWhole}; do sleep 1; done
 ${askPatroni('primary')} || exit 0
 cd /

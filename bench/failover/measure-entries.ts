@@ -1,6 +1,7 @@
 /** One fault on one setup with a database: for how long nobody can enter anything, and what is missing afterwards. */
 import { loadavg } from 'node:os';
 import { setTimeout as pass } from 'node:timers/promises';
+import { runOn } from '../../src/extras/lab/log-in.ts';
 import { writeRowsWhile } from '../../test/support/numbered-rows.ts';
 import type { DatabaseFault } from './database-faults.ts';
 import type { Hit } from './databases.ts';
@@ -25,15 +26,17 @@ export const measureEntries = async (place: DatabasePlace, fault: DatabaseFault)
   const { lab, setup, site, signal } = place;
   const nodes = nodesOf(lab).map(({ name }) => name);
   const heard: Acknowledged[] = [];
-  let [isBack, load] = [false, 0];
+  let [isBack, isSplit] = [false, false];
   await untilWhole(place);
+  await setup.repair?.(lab);
+  const load = await untilQuiet(signal);
   const work = async (): Promise<void> => {
     const serving = await acceptSteadily(heard, 1500, signal);
     if (serving === undefined) throw new Error(`${setup.name} does not accept entries before ${fault.name}.`);
     const hit = { ...place, serving, other: nodes.find((node) => node !== serving) ?? '' };
     await fault.inject(hit);
     isBack = (await acceptSteadily(heard, 3000, signal)) !== undefined;
-    load = Math.round(loadavg()[0] ?? 0);
+    isSplit = fault.splits === true && (await countHolders(place)) > 1;
     await fault.undo?.(hit);
     await untilWhole(place);
     if ((await acceptSteadily(heard, 1500, signal)) === undefined) {
@@ -47,7 +50,20 @@ export const measureEntries = async (place: DatabasePlace, fault: DatabaseFault)
   );
   const outage = { ...(isBack && { gapMs: writeGapMs }), failedRequests: sent - acknowledged.length };
   const entries = { acknowledged: acknowledged.length, lost: await countLost(place, acknowledged), by: written.nodes };
-  return { fault: outage, entries, load };
+  return { fault: outage, entries, load, ...(isSplit && { isSplit }) };
+};
+
+/** The last boot still counts in the load. A machine with other work is not waited for. @returns the load */
+const untilQuiet = async (signal: AbortSignal): Promise<number> => {
+  const load = (): number => Math.round((loadavg()[0] ?? 0) * 10) / 10;
+  for (let turn = 0; turn < 45 && load() >= 4 && load() < 10; turn++) await pass(1000, undefined, { signal });
+  return load();
+};
+
+const countHolders = async ({ lab, site }: DatabasePlace): Promise<number> => {
+  const ask = ['ip', '-o', 'address', 'show', 'to', site.ip, 'permanent'];
+  const answers = await Promise.all(nodesOf(lab).map(({ name }) => runOn(lab, name, ask)));
+  return answers.filter(({ stdout }) => stdout.includes(site.ip)).length;
 };
 
 const untilWhole = async ({ lab, setup }: DatabasePlace): Promise<void> => {

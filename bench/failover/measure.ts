@@ -23,7 +23,9 @@ export interface Measured {
   readonly back?: Outage;
   /** With a database: rows that visitors were told are stored, those of them that a node lacks, and the nodes that said so, in turn. */
   readonly entries?: { readonly acknowledged: number; readonly lost: number; readonly by: readonly string[] };
-  /** The load average of this machine. */
+  /** Both nodes had the address during a fault that splits them. */
+  readonly isSplit?: true;
+  /** The load average of this machine before the fault. */
   readonly load?: number;
 }
 

@@ -133,6 +133,16 @@ systemctl daemon-reload
 systemctl enable --quiet --now apache2.service
 `;
 
+/** Its parameters are the name and the text of each page. */
+export const servePhp = `set -e
+rm ${siteRoot}/index.html
+while [ $# -gt 0 ]; do printf %s "$2" >"${siteRoot}/$1"; shift 2; done
+fpm=$(basename /etc/apache2/conf-available/php*-fpm.conf .conf)
+a2enmod -q proxy_fcgi
+a2enconf -q "$fpm"
+systemctl enable --quiet --now "$fpm.service"
+systemctl restart apache2.service`;
+
 export const tutorial = {
   name: 'tutorial',
   configured:

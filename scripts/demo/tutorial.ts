@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pass } from 'node:timers/promises';
-import { onHost, siteRoot, tutorial } from '../../bench/failover/setups.ts';
+import { onHost, servePhp, tutorial } from '../../bench/failover/setups.ts';
 import type { Lab } from '../../src/extras/lab/lab.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { DemoFailure } from './narrate.ts';
@@ -34,7 +34,7 @@ export const setUpTutorial = async (cluster: TutorialCluster, site: string): Pro
   await onHost(lab, primary, createShop, password);
   await onHost(lab, replica, awaitShop);
   const files = readdirSync(site).flatMap((name) => [name, readFileSync(path.join(site, name), 'utf8')]);
-  await Promise.all(tutorialHosts.map((host) => onHost(lab, host, serveShop, ...files)));
+  await Promise.all(tutorialHosts.map((host) => onHost(lab, host, servePhp, ...files)));
   // A real cluster is older than half a minute at its first power cut, so its set-up is on the disk.
   await Promise.all(tutorialHosts.map((host) => onHost(lab, host, 'sync --file-system /')));
   const holder = await awaitOneHolder(cluster);
@@ -54,16 +54,6 @@ CREATE DATABASE shop; CREATE USER 'www-data'@localhost IDENTIFIED VIA unix_socke
 const awaitShop = `mariadb -e 'START SLAVE'
 for turn in $(seq 100); do if mariadb shop -e '' 2>/dev/null; then exit 0; fi; sleep 0.2; done
 mariadb -e 'SHOW SLAVE STATUS\\G'; exit 1`;
-
-/** Its parameters are the name and the text of each page. */
-const serveShop = `set -e
-rm ${siteRoot}/index.html
-while [ $# -gt 0 ]; do printf %s "$2" >"${siteRoot}/$1"; shift 2; done
-fpm=$(basename /etc/apache2/conf-available/php*-fpm.conf .conf)
-a2enmod -q proxy_fcgi
-a2enconf -q "$fpm"
-systemctl enable --quiet --now "$fpm.service"
-systemctl restart apache2.service`;
 
 /** Returns the hosts that have the address. */
 export const findHolders = async ({ lab, ip }: TutorialCluster): Promise<readonly string[]> => {
