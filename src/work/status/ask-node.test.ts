@@ -8,6 +8,10 @@ import { observeStatus } from './observe-status.ts';
 
 const { config } = readConfig('cluster: c\nnodes: { one: 192.0.2.1, two: 192.0.2.2 }\nfencing: none\n', 'relais.yaml');
 
+const healthy = JSON.parse(
+  readFileSync(join(import.meta.dirname, 'recorded', 'healthy.fixture.json'), 'utf8'),
+) as Readonly<Record<string, readonly RecordedEntry[]>>;
+
 /** Answers nothing until it is given up. */
 const silent = (name: string, ssh: 'connected' | 'not connected'): Host => {
   const host = {
@@ -38,9 +42,6 @@ describe('a node that does not answer in time', () => {
   });
 
   it('is told with what is known, where another node tells of the cluster', async () => {
-    const healthy = JSON.parse(
-      readFileSync(join(import.meta.dirname, 'recorded', 'healthy.fixture.json'), 'utf8'),
-    ) as Readonly<Record<string, readonly RecordedEntry[]>>;
     const codes = async (ssh: 'connected' | 'not connected') => {
       const seen = await observed([recordedHost('one', healthy['lan-master'] ?? []), silent('two', ssh)]);
       return seen.findings.flatMap(({ code, host, message }) => (host === 'two' ? [`${code} ${message}`] : []));
@@ -57,4 +58,18 @@ describe('a node that does not answer in time', () => {
     const { findings } = await observed([silent('one', 'not connected'), silent('two', 'not connected')]);
     expect(findings.map(({ code }) => code)).toEqual(['status/no-node-reached']);
   });
+});
+
+it.each([
+  ['stopping', ['two shuts down.']],
+  ['degraded', []],
+])('does not judge the units of a node that shuts down: %s', async (state, messages) => {
+  const answer = { asked: 'system-state', exitCode: 1, stdout: `${state}\n` };
+  const two = recordedHost('two', [...(healthy['lan-slave'] ?? []), answer]);
+  const { findings } = await observeStatus(
+    config!,
+    new Map([recordedHost('one', healthy['lan-master'] ?? []), two].map((host) => [host.name, host])),
+    {},
+  );
+  expect(findings.filter(({ code }) => code === 'status/not-reached').map(({ message }) => message)).toEqual(messages);
 });

@@ -1,6 +1,6 @@
 /** Asks one node all questions of a status, in one round trip. */
 
-import type { CommandResult } from '../../command/command.ts';
+import { type CommandResult, command } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
@@ -92,6 +92,15 @@ const queryAfter = (lately: Reached): Query<Reached> => {
   return { queries: queriesOf(facts), read: (answers) => ({ ...readFacts(answers), ...Object.fromEntries(kept) }) };
 };
 
+/** A login outlasts the first seconds of a shutdown. The units that have stopped by then are no faults of the node. */
+const unlessShuttingDown = ({ queries, read }: Query<Reached>): Query<NodeAnswers> => ({
+  queries: [...queries, { ...command('systemctl', 'is-system-running'), name: 'system-state' }],
+  read: (answers) =>
+    answers.at(-1)?.stdout.trim() === 'stopping'
+      ? { kind: 'not-reached', reason: 'shutting-down', detail: 'It shuts down.' }
+      : read(answers.slice(0, -1)),
+});
+
 interface AskOptions {
   readonly config: ClusterConfig;
   readonly explain: ((error: HostError) => Diagnostic) | undefined;
@@ -121,7 +130,7 @@ export const askNode = async (
     setTimeout(() => limit.abort(), answerMs),
   ];
   try {
-    const query = lately?.kind === 'reached' ? queryAfter(lately) : queryWith(config, host.name);
+    const query = unlessShuttingDown(lately?.kind === 'reached' ? queryAfter(lately) : queryWith(config, host.name));
     return await runQuery(host, query, signal === undefined ? tooLate : AbortSignal.any([signal, tooLate]));
   } catch (error) {
     if (!(error instanceof HostError)) throw error;

@@ -17,6 +17,10 @@ export const unreachedNodes: Find = ({ config, answers }, { nodes, viewOf }) =>
     if (answer?.kind !== 'not-reached' || viewOf === undefined || state === 'offline' || state === 'unclean') return [];
     const about = { place: config.nodes.find((node) => node.name === name)?.place, host: name };
     if (answer.reason === 'slow') return [warning('status/slow', { ...about, ...slow(name, address) })];
+    if (answer.reason === 'shutting-down') {
+      const remedy = 'When it is back, check again: relais status';
+      return [warning('status/not-reached', { ...about, message: `${name} shuts down.`, remedy })];
+    }
     if (answer.reason === 'no-answer') return [warning('status/not-reached', { ...about, ...late(name, address) })];
     return [
       warning('status/not-reached', {
