@@ -66,7 +66,9 @@ export const carryOutLeave = async (
     await lock.release();
   }
   context.leaves?.(undefined);
-  const silent = silentPages(before, await askAll(config, askPage));
+  let silent = silentPages(before, await askAll(config, askPage));
+  // A program may notice only at a request that its database has restarted, once for each connection that it keeps.
+  for (let turn = 0; turn < 5 && silent.length > 0; turn++) silent = silentPages(before, await askAll(config, askPage));
   return await ended(silent.length === 0 ? 'done' : 'failed', silent);
 };
 

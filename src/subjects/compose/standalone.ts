@@ -1,4 +1,4 @@
-/** After `relais leave`, systemd starts the containers at boot, with the same program and the definition that ran last. They do not restart for that. */
+/** After `relais leave`, systemd starts the containers at boot, with the same program and the definition that ran last. */
 
 import path from 'node:path';
 import { script } from '../../command/command.ts';

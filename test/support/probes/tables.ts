@@ -21,7 +21,8 @@ interface Table {
 export const probeOfTable = ({ name, driver, login, counter, ask, mayLoseMs }: Table): Probe => ({
   ...{ name, mayLoseMs, packages: [driver], make: makeText },
   pages: {
-    [`${name}.php`]: pageOf(`$db = new PDO(${login}, [PDO::ATTR_TIMEOUT => 5]);
+    [`${name}.php`]:
+      pageOf(`$db = new PDO(${login}, [PDO::ATTR_TIMEOUT => 5, PDO::ATTR_PERSISTENT => ${driver === 'php-pgsql'}]);
 [$sql, $values] = [
   'prepare' => ['CREATE TABLE IF NOT EXISTS entries (id ${counter}, n BIGINT, content TEXT)', []],
   'store' => ['INSERT INTO entries (n, content) VALUES (?, ?)', [$key, $value]],

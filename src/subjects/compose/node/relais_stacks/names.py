@@ -19,12 +19,14 @@ ADDRESS = "127.0.0.11"
 PORT = 61053
 TO_PORT = f"""table ip names {{ chain output {{ type nat hook output priority -100;
   ip daddr {ADDRESS} meta l4proto {{ tcp, udp }} th dport 53 dnat to {ADDRESS}:{PORT}; }}; }}"""
+# dnsmasq would take a name of digits for a time.
+HOST_NAME = re.compile(r"(?![\d.]+$)[\w-]{1,63}(\.[\w-]{1,63})*", re.ASCII)
 SERVER_LINE = re.compile(r"^nameserver[ \t]+(\S+).*\n?", re.MULTILINE)
 
 
 def options_for(hosts: Iterable[tuple[str, str]], resolv_conf: str) -> list[str]:
-    """dnsmasq(8). It would take a name of digits for a time."""
-    known = [(name, ip) for name, ip in hosts if re.fullmatch(r"(?![\d.]+$)[\w-]{1,63}(\.[\w-]{1,63})*", name, re.ASCII)]
+    """See dnsmasq(8)."""
+    known = [(name, ip) for name, ip in hosts if HOST_NAME.fullmatch(name)]
     return [
         *("--keep-in-foreground", "--conf-file=/dev/null", "--pid-file=", "--log-facility=/dev/null"),
         *(f"--listen-address={ADDRESS}", f"--port={PORT}", "--bind-interfaces"),
