@@ -180,16 +180,16 @@ table inet soak {
 }
 END`;
 
-/** A small file system over the folder, and a file that takes all that is left of it. */
+/** A small file system over the folder, and a file that takes all that is left of it. `relais status` ignores those under 16 MB. */
 const fillDisk = `set -e
 d=/var/lib/pacemaker
 mkdir -p /under
 mount --bind $d /under
-mount -t tmpfs -o size=$(($(du -sk $d | cut -f1) + 64))k tmpfs $d
+mount -t tmpfs -o size=$(($(du -sk $d | cut -f1) + 20000))k tmpfs $d
 chown --reference=/under $d
 chmod --reference=/under $d
 cp -a /under/. $d/
-dd if=/dev/zero of=$d/filler bs=1k 2>/dev/null || true`;
+dd if=/dev/zero of=$d/filler bs=4k 2>/dev/null || true`;
 
 /** What was written meanwhile goes back to the disk below. */
 const emptyDisk = `set -e
