@@ -125,7 +125,7 @@ class Stack:
 
     # ---- The network ----
     def make_network(self):
-        """Each container has a fixed address, and relais_stacks/names.py gives it a name server that no firewall blocks."""
+        """Each container has a fixed address. Its name server is that of relais_stacks/names.py."""
         if not succeeds("podman", "network", "exists", self.network):
             run("podman", "network", "create", "--disable-dns", self.network)
         (found,) = json.loads(run("podman", "network", "inspect", self.network))
