@@ -1,5 +1,5 @@
 /**
- * The memory and the disk that the README's example needs, on a node and on the arbiter. The method is in docs/measured.md.
+ * The memory and the disk that the README's example needs, on a node and on the arbiter, on top of a bare Debian.
  *
  *     npm run bench machine-sizes
  */
