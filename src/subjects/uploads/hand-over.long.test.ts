@@ -100,6 +100,17 @@ it('most goes over while visitors are served; then they wait for the rest, and l
   expect((await handOver('left')).done).toEqual(['visitors go on']);
 });
 
+it('the time limit of a request that Syncthing has refused does not end the hand-over later', async () => {
+  syncthing.close();
+  const program = readFileSync(at('program'), 'utf8');
+  const slowRequests = "system('log', 'requests end'); sleep 2";
+  writeFileSync(
+    at('program'),
+    program.replace('alarm 30', 'alarm 1').replace("system('log', 'requests end')", slowRequests),
+  );
+  expect((await handOver('leave')).done).toContain('databases last');
+});
+
 it('a node leaves at once where another one has the address, too', async () => {
   writeFileSync(at('holders'), 'resource web-ip is running on: one\nresource web-ip is running on: two\n');
   expect((await handOver('leave')).done).toEqual(['']);

@@ -61,7 +61,8 @@ sub encode { my ($text) = @_; $text =~ s/([^\w.~-])/sprintf '%%%02X', ord $1/ge;
 # Syncthing's REST API. Undefined where it does not answer.
 sub api {
     my ($user, $method, $path) = @_;
-    return eval {
+    local $SIG{PIPE} = 'IGNORE';
+    my $answer = eval {
         local $SIG{ALRM} = sub { die "no answer\n" };
         alarm 30;
         my $socket = IO::Socket::UNIX->new(Peer => "/run/relais-files/$user/api.sock") or die "$!\n";
@@ -73,6 +74,9 @@ sub api {
         die "$head\n" if $head !~ m{^HTTP/\S+ 2};
         length $body ? JSON::PP::decode_json($body) : {};
     };
+    # After a refused connection, too: the signal would end this program.
+    alarm 0;
+    return $answer;
 }
 
 # The other nodes' names by their device ids: those that are connected. $target: only this one, if it is.
