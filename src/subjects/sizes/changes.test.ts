@@ -40,7 +40,7 @@ const storedFor = (memoryMb: number): readonly string[] => {
 
 describe('the sizes in a plan', () => {
   const stored = storedFor(3830);
-  const of4Gb = 'sizes for 3.7 GB and 4 processors: 21 PHP workers, 768 MB for MariaDB, 151 connections';
+  const of4Gb = 'sizes for 3.7 GB and 4 processors: 21 PHP workers, 768 MB of buffers for MariaDB, 151 connections';
 
   it('fit the smaller node, on both nodes', () => {
     expect(titlesFor({ one: { memoryMb: 15_600, processors: 8 }, two: {} })).toEqual([

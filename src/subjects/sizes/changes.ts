@@ -82,11 +82,11 @@ const describe = (config: ClusterConfig, machine: Machine, { pool, own }: SizesS
   const parts = [
     ...(hasPool ? [part('pm.max_children', `${phpWorkers} PHP workers`)] : []),
     ...(engineNamesOf(config).includes('postgresql')
-      ? [part('shared_buffers', `${databaseMb} MB for PostgreSQL from its next start`)]
+      ? [part('shared_buffers', `${databaseMb} MB of buffers for PostgreSQL from its next start`)]
       : []),
     ...(engineNamesOf(config).includes('mariadb')
       ? [
-          part('innodb_buffer_pool_size', `${databaseMb} MB for MariaDB`),
+          part('innodb_buffer_pool_size', `${databaseMb} MB of buffers for MariaDB`),
           part('max_connections', `${connections} connections`),
         ]
       : []),

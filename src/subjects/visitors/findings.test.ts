@@ -55,6 +55,13 @@ it('leaves out errors on a node that the visitors have left', () => {
   expect(found({ troubles: [orders] }, spare)).toEqual([]);
 });
 
+it('is only YELLOW for workers that are still held on a node that the visitors have left', () => {
+  expect(found(full(0, 8, 50), spare)).toEqual([
+    `warning status/queue-blocked: ${spare} does not have the service address now, but 15 of PHP's 16 workers are held by /a.php, for up to 50 s.`,
+  ]);
+  expect(found(full(30, 600, 0), spare)).toEqual([]);
+});
+
 it('tells a rush from a script that blocks, and says each once', () => {
   expect(found({ ...full(30, 600, 0), troubles: [orders] })).toEqual([
     expect.stringMatching(/^error status\/rush: .* PHP answers 30 requests a second, and 120 more are refused.*a\.php/),
@@ -72,6 +79,7 @@ it("does not send the admin to the web server's log because its own request was 
   const asked = aStatus.services.map((service) => ({ ...service, pages: [refused] }));
   const judged = { ...aStatus, services: asked, unapplied: { sites: new Set() } } as unknown as Judged;
   expect([pages(observe({}), judged).length, pages(observe(full(30, 600, 0)), judged).length]).toEqual([1, 0]);
+  expect(pages(observe(full(0, 8, 50), spare), judged), 'the queue of another node explains nothing').toHaveLength(1);
 });
 
 it('does not take a counter that has stopped for a site without trouble', () => {

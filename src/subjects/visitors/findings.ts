@@ -17,20 +17,23 @@ export const visitorsNotServed: Find = ({ config, answers }, { services }) =>
     const { visited } = answer;
     const hasVisitors = services.some(({ carriers }) => carriers.includes(host));
     if (visited === 'stopped') return hasVisitors ? [notCounted(host)] : [];
-    const crowded = crowdedSites({ config, answers });
+    if (!hasVisitors) return visited.queues.flatMap((queue) => stillHeld(host, queue));
+    const crowded = crowdedSites({ config, answers }, [host]);
     return [
       ...visited.queues.map((queue) => fullQueue(config, host, queue, visited)),
-      ...visited.troubles
-        .filter(({ site }) => hasVisitors && !crowded.includes(site))
-        .map((each) => failing(config, host, each)),
+      ...visited.troubles.filter(({ site }) => !crowded.includes(site)).map((each) => failing(config, host, each)),
     ];
   });
 
-/** Sites with a full queue. Its finding explains why their pages are late or refused. */
-export const crowdedSites = ({ config, answers }: Pick<Observed, 'config' | 'answers'>): readonly string[] => {
-  const full = [...answers.values()].flatMap((answer) =>
-    answer.kind === 'reached' && typeof answer.visited === 'object' ? answer.visited.queues : [],
-  );
+/** Sites with a full queue on these nodes. Its finding explains why their pages are late or refused. */
+export const crowdedSites = (
+  { config, answers }: Pick<Observed, 'config' | 'answers'>,
+  nodes: readonly string[],
+): readonly string[] => {
+  const full = nodes.flatMap((node) => {
+    const answer = answers.get(node);
+    return answer?.kind === 'reached' && typeof answer.visited === 'object' ? answer.visited.queues : [];
+  });
   return queuesOf(webServersOf(config))
     .filter(({ name }) => full.some((queue) => queue.name === name))
     .flatMap(({ sites }) => sites.map(({ serverName }) => serverName));
@@ -46,6 +49,23 @@ const notCounted = (host: string): Diagnostic =>
 /** A script that has run for so long waits for something, or is too slow for any number of workers. */
 const blocksAfterS = 5;
 
+const restartPhp = "systemctl restart 'php*-fpm.service'";
+
+const heldText = ({ inScript, all, script, longestS }: NonNullable<FullQueue['workers']>): string =>
+  `${inScript} of PHP's ${all} workers are held by ${scriptText(script)}, for up to ${longestS} s`;
+
+/** The visitors have moved away. Its health check says whether the node could take them back. */
+const stillHeld = (host: string, { workers }: FullQueue): readonly Diagnostic[] =>
+  workers === null || workers.longestS < blocksAfterS
+    ? []
+    : [
+        warning('status/queue-blocked', {
+          host,
+          message: `${host} does not have the service address now, but ${heldText(workers)}.`,
+          remedy: `That script may block the other node, too: give it a time limit for what it waits for. To end these requests, type as root on ${host}: ${restartPhp}`,
+        }),
+      ];
+
 const fullQueue = (config: ClusterConfig, host: string, queue: FullQueue, { recent }: Visited): Diagnostic => {
   const { name, waiting, answersPerS, workers } = queue;
   const sites = queuesOf(webServersOf(config)).find((each) => each.name === name)?.sites ?? [];
@@ -53,12 +73,12 @@ const fullQueue = (config: ClusterConfig, host: string, queue: FullQueue, { rece
   const names = joinNames(sites.map(({ serverName }) => serverName)) || 'its sites';
   const program = name === 'php' ? 'PHP' : `the program at port ${visible(name)}`;
   const refusedPerS = Math.round((recent?.refused ?? 0) / 5);
-  const effect = `${countText(waiting)} ${waiting === 1 ? 'request waits' : 'requests wait'}${(recent?.refused ?? 0) === 0 ? '' : ', and the others are refused'}`;
+  const effect = queueText(waiting, recent?.refused ?? 0);
   if (workers !== null && workers.longestS >= blocksAfterS)
     return fault('status/queue-blocked', {
       ...about,
-      message: `Visitors of ${names} get no pages on ${host}: ${workers.inScript} of PHP's ${workers.all} workers are held by ${scriptText(workers.script)}, for up to ${workers.longestS} s. ${effect}.`,
-      remedy: `${othersFirst}That script waits for something, such as a lock, a mail server or another site. To see its connections, type on ${host}: ss -tnp | grep php-fpm. To end these requests: systemctl restart 'php*-fpm.service'`,
+      message: `Visitors of ${names} get no pages on ${host}: ${heldText(workers)}. ${effect}.`,
+      remedy: `${othersFirst}That script waits for something, such as a lock, a mail server or another site. To see its network connections, if it has any, type as root on ${host}: ss -tnp | grep php-fpm\nTo end these requests, type there: ${restartPhp}`,
     });
   if (answersPerS === 0)
     return fault('status/queue-blocked', {
@@ -71,8 +91,14 @@ const fullQueue = (config: ClusterConfig, host: string, queue: FullQueue, { rece
   return (refusedPerS > answersPerS ? fault : warning)('status/rush', {
     ...about,
     message: `More visitors come to ${names} than ${host} can serve: ${program} answers ${countText(Math.ceil(answersPerS))} requests a second, and ${refused}.${script}`,
-    remedy: `Do not move the site: the visitors would move with it. To see who sends most, type on ${host}: tail -qn 5000 ${logFolder(config)}/*access.log | cut -d ' ' -f 1 | sort | uniq -c | sort -n | tail\nBlock a robot in the web server. For real visitors, make that page quicker, or the machines larger.`,
+    remedy: `Do not move the site: the visitors would move with it. To see who sends most, type as root on ${host}: tail -qn 5000 ${logFolder(config)}/*access.log | cut -d ' ' -f 1 | sort | uniq -c | sort -n | tail\nTo block a robot, see docs/rush.md. For real visitors, make that page quicker, or the machines larger.`,
   });
+};
+
+const queueText = (waiting: number, refused: number): string => {
+  if (waiting === 0 && refused > 0) return 'New requests are refused';
+  const others = refused === 0 ? '' : ', and the others are refused';
+  return `${countText(waiting)} ${waiting === 1 ? 'request waits' : 'requests wait'}${others}`;
 };
 
 const scriptText = (path: string): string => visible(path.replace(/\/versions\/[0-9a-f]{64}\//, '/current/'));

@@ -76,7 +76,7 @@ const readLog = (log: string): string => (log.startsWith('/') ? `tail ${log}` : 
 export const pages: Find = ({ config, answers }, { services, nodes, viewOf, unapplied }) =>
   services.flatMap(({ name, holders, carriers, moreAddresses, pages: asked }) =>
     asked.flatMap(({ address, site, answer }): readonly Diagnostic[] => {
-      if (unapplied.sites.has(site) || crowdedSites({ config, answers }).includes(site)) return [];
+      if (unapplied.sites.has(site) || crowdedSites({ config, answers }, carriers).includes(site)) return [];
       const service = config.services.find((one) => one.name === name);
       const sites = service?.server?.sites ?? [];
       const kind = service && serverOf(service)?.kind;
@@ -135,7 +135,7 @@ export const poorPages: Find = ({ config, answers }, { services, unapplied }) =>
   services.flatMap(({ name, carriers, pages: asked }) =>
     asked.flatMap(({ address, site, answer }): readonly Diagnostic[] => {
       if (answer.kind === 'failed' || answer.status >= 400 || unapplied.sites.has(site)) return [];
-      if (crowdedSites({ config, answers }).includes(site)) return [];
+      if (crowdedSites({ config, answers }, carriers).includes(site)) return [];
       const service = config.services.find((one) => one.name === name);
       const ofFile = service?.server?.sites.find(({ serverName }) => serverName === site);
       const place = (ofFile ?? service)?.place;
@@ -145,7 +145,7 @@ export const poorPages: Find = ({ config, answers }, { services, unapplied }) =>
       const late = warning('status/late-page', {
         place,
         message: `${site} at ${address} answers late: visitors wait ${(answer.elapsedMs / 1000).toFixed(1)} s for the page (${node}).`,
-        remedy: `To see whether ${node} is overloaded, type there: uptime. If it is not, the program itself is slow: check ${log}.`,
+        remedy: `${othersFirst}To see whether ${node} is overloaded, type there: uptime. If it is not, the program itself is slow: check ${log}.`,
       });
       const empty = warning('status/empty-page', {
         place,

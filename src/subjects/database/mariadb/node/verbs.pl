@@ -17,6 +17,7 @@ my %verbs = (
     sql => sub {
         my ($is_done, $said) = run_sql($_[0], 600);
         print { $is_done ? *STDOUT : *STDERR } $said;
+        print {*STDERR} "Type this command as root.\n" if !$is_done && $> != 0;
         exit !$is_done;
     },
     'hand-over' => \&hand_over,
