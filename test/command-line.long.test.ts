@@ -3,6 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { runAtTerminal } from './real/at-a-terminal.ts';
 
 const program = path.resolve(import.meta.dirname, '../bin/relais');
 let cwd: string;
@@ -99,17 +100,20 @@ describe('the command line', { timeout: 60_000 }, () => {
     for (const said of ['tls: own', 'proxy: http://127.0.0.1:3000', 'unit: myapp']) expect(text).toContain(said);
   });
 
-  it('writes two stacks at one address that pass check, and knows no other one', async () => {
+  it('writes three stacks at one address in 15 lines that pass check, and knows no other one', async () => {
     const compose = (name: string): string => `services:
   app: { image: localhost/${name}:1, user: "1000", ports: ["80:3000"], volumes: [media:/media] }
   db: { image: postgres:17, environment: { POSTGRES_USER: ${name}, POSTGRES_PASSWORD: x } }
 volumes: { media: }
 `;
-    for (const name of ['read', 'docs']) writeFileSync(path.join(cwd, `${name}.yaml`), compose(name));
+    for (const name of ['read', 'docs', 'chat']) writeFileSync(path.join(cwd, `${name}.yaml`), compose(name));
     const sites = ['--site', 'read.test=./read.yaml', '--site', 'docs.test=docs.yaml', '--arbiter', '192.0.2.13'];
-    expect((await relais(...firstFile.slice(0, 7), ...sites)).code).toBe(0);
+    expect((await relais(...firstFile.slice(0, 7), ...sites, '--site', 'chat.test=chat.yaml')).code).toBe(0);
     expect((await relais('check', '--offline')).code).toBe(0);
-    expect(readFileSync(path.join(cwd, 'relais.yaml'), 'utf8')).toContain('tls: own');
+    const text = readFileSync(path.join(cwd, 'relais.yaml'), 'utf8');
+    expect(text).toContain('tls: own');
+    expect(text).toContain('read.test: { compose: { file: ./read.yaml, volumes: { media: sync } } } #');
+    expect(text.match(/^ *[^ #\n]/gm)?.length).toBeLessThanOrEqual(15);
     // Both end before they log in.
     expect(await relais('exec', 'wiki.test', '--', 'ls')).toMatchObject({
       code: 2,
@@ -119,6 +123,36 @@ volumes: { media: }
       code: 2,
       err: expect.stringContaining('the command after --'),
     });
+  });
+
+  it('asks at a terminal for the arbiter of two places, and for a compose file', async () => {
+    writeFileSync(path.join(cwd, 'compose.yaml'), 'services: { app: { image: localhost/a:1, ports: ["80:3000"] } }\n');
+    const machines = ['--node', 'web1=192.0.2.11', '--node', 'web2=198.51.100.12', '--address', 'at.example.test'];
+    const others = ['--cluster', 'shop', '--fencing', 'none', '--prefer', 'web1', '--failover', 'patient'];
+    const { exitCode, text } = await runAtTerminal(
+      cwd,
+      ['init', ...machines, ...others],
+      [
+        ['the arbiter', '203.0.113.13'],
+        ['What will this address serve?', '\x1b[B'.repeat(3)],
+        ['Domain name of the site', 'www.example.test'],
+        ['Path of its compose file', './compose.yaml'],
+      ],
+    );
+    expect(exitCode, text).toBe(0);
+    expect(readFileSync(path.join(cwd, 'relais.yaml'), 'utf8')).toContain(
+      'www.example.test: { compose: ./compose.yaml }',
+    );
+    expect(await relais('check', '--offline')).toMatchObject({
+      code: 0,
+      err: expect.stringMatching(/containers also wait for their start.\nAfter the loss of a place/),
+    });
+  });
+
+  it('names the option for the arbiter of two places where nobody can be asked', async () => {
+    const machines = ['--node', 'web1=192.0.2.11', '--node', 'web2=198.51.100.12', '--address', 'at.example.test'];
+    expect(await relais('init', ...machines)).toMatchObject({ code: 2, err: expect.stringContaining('--arbiter') });
+    expect(readdirSync(cwd)).toEqual([]);
   });
 
   it('overwrites no file unless it is told to', async () => {

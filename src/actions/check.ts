@@ -20,6 +20,7 @@ import { type KnownAgents, knownAgents } from './known-agents.ts';
 import { openArbiter } from './open-arbiter.ts';
 import { hostFault, type OpenHosts, openHosts } from './open-hosts.ts';
 import { readConfigFile } from './read-config.ts';
+import { stacksOfService } from './stacks-of-service.ts';
 import { validateConfig } from './validate.ts';
 
 interface CheckWishes {
@@ -35,6 +36,8 @@ interface Checked {
   readonly validated?: string;
   /** The longest interruption for visitors by kind of fault, shortest first; empty for a file without a site. */
   readonly budgets: readonly FaultBudget[];
+  /** Sentences about times that come on top of these. */
+  readonly beyondBudgets?: readonly string[];
   /** How well two nodes that lose contact are kept from holding one address; absent with one node, or when the file has a fault. */
   readonly fencing?: FencingGrade;
   readonly diagnostics: readonly Diagnostic[];
@@ -65,6 +68,7 @@ export const checkCluster = async (
     ...ofFile,
     lookedAt: hosts === 'look at' ? config.nodes.map(({ name }) => name) : [],
     budgets: budgetsOf(config),
+    beyondBudgets: beyondBudgetsOf(config),
     fencing: fencingGrade(
       wantedConfiguration(config, expand(config)),
       config.nodes.map(({ name }) => name),
@@ -158,6 +162,15 @@ const checkHosts = async (
 /** Shows the connections as a step, because a host that is down costs seconds. A check reports those that failed. */
 const connect = (config: ClusterConfig, report: Report, context: ActionEnvironment): Promise<OpenHosts> =>
   runStep(report, { id: 'check/connect', title: 'connect to the nodes' }, () => openHosts(config, context));
+
+const beyondBudgetsOf = (config: ClusterConfig): readonly string[] => [
+  ...(config.services.some((service) => stacksOfService(config, service).length > 0)
+    ? ['Visitors of containers also wait for their start.']
+    : []),
+  ...(config.services.some(({ address }) => address.door?.name !== undefined)
+    ? ['After the loss of a place, new visitors need up to 10 s more, and a browser that was on the site a minute.']
+    : []),
+];
 
 /** Each service has its own limits: files and a database are handed over before the address. The longest one counts. */
 export const budgetsOf = (config: ClusterConfig): readonly FaultBudget[] => {

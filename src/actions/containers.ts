@@ -1,5 +1,6 @@
 /** Finds the running containers of a stack, for `relais exec` and `relais restart`. */
 import { command, script, withTimeout } from '../command/command.ts';
+import { quote } from '../command/quote.ts';
 import type { ClusterConfig, NodeConfig } from '../config/cluster-config.ts';
 import type { Served } from '../config/served.ts';
 import { readyAttribute, serverId } from '../config/servers.ts';
@@ -48,7 +49,10 @@ export const wordsOfExec = async (
     return [
       fault('containers/no-container', {
         message: `${container === undefined ? 'It is not clear which container is meant' : `No container ${visible(container)} runs`}. ${stack.name} has ${names.join(', ')} on ${node.name}.`,
-        remedy: `Name one of them: relais exec ${stack.name} ${first?.name ?? names[0]} -- COMMAND${config.services.some(({ databases }) => databases) ? `\nThe database is no container. Type on ${node.name}: runuser -u postgres -- psql NAME, or mariadb NAME` : ''}`,
+        remedy: [
+          `Name one of them: relais exec ${stack.name} ${first?.name ?? names[0]} -- COMMAND`,
+          ...replacedServerHints(stack, node.name),
+        ].join('\n'),
       }),
     ];
   }
@@ -64,6 +68,20 @@ export const wordsOfExec = async (
     ...words,
   ];
   return { argv: asRootBySsh(node.name, node.ssh, argv, streams) };
+};
+
+/** Says how to reach the servers that have taken the place of containers. */
+export const replacedServerHints = ({ server }: Served, node: string): readonly string[] => {
+  const { claims = [], valkey } = server?.compose?.stack ?? {};
+  const hint = (what: string, typed: string): string => `Its ${what} is no container. Type on ${node}: ${typed}`;
+  return [
+    ...claims.flatMap(({ kind, name, engine }) => {
+      if (kind === 'server') return [hint('Redis', 'valkey-cli')];
+      const client = engine === 'postgresql' ? 'runuser -u postgres -- psql' : 'mariadb';
+      return kind === 'database' ? [hint('database', `${client} ${quote(name)}`)] : [];
+    }),
+    ...(valkey === undefined ? [] : [hint('Redis', `valkey-cli -h ${valkey.host} -p ${valkey.port}`)]),
+  ];
 };
 
 /** Visitors wait during that time, as for a new version. @returns why it failed */

@@ -1,4 +1,5 @@
 /** Asks on a terminal for the answers that the options of `relais init` do not give. */
+import { existsSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { cancel, intro, isCancel, log, outro, select, spinner, text } from '@clack/prompts';
 import { isDoorWord, seemApart } from '../config/door.ts';
@@ -25,7 +26,7 @@ export const askAnswers = async (known: Answers, takeOver: TakeOver): Promise<Ne
   try {
     const cluster = known.cluster ?? (await askCluster());
     const nodes = known.nodes ?? (await askNodes());
-    const arbiter = known.arbiter ?? (await askArbiter(nodes));
+    const arbiter = known.arbiter ?? (await askArbiter(nodes, known.address));
     const fencing = known.fencing ?? (await askFencing(nodes, arbiter));
     const address = known.address ?? (await askPlaces(nodes, arbiter)) ?? (await askAddress(nodes));
     const served: Served =
@@ -76,16 +77,20 @@ const askNodes = async (): Promise<NewFile['nodes']> => {
 };
 
 /** An odd number of machines always has a majority, so it needs no arbiter. */
-const askArbiter = async (nodes: NewFile['nodes']): Promise<string> => {
-  if (nodes.length % 2 === 1) return '';
+const askArbiter = async (nodes: NewFile['nodes'], address = ''): Promise<string> => {
+  const isNeeded = isDoorWord(address);
+  if (nodes.length % 2 === 1 && !isNeeded) return '';
   log.info(
-    'If the network between the machines fails, each may assume that the other one is dead, and both serve. A third machine decides which one continues. Any Debian machine that is always on can do this, such as a NAS or a monitoring host. It needs 14 MB of memory there.',
+    'If the network between the machines fails, each may assume that the other one is dead, and both serve. A third machine decides which one continues. Any Debian machine that is always on can do this, such as a NAS or a monitoring host. It needs less than 50 MB of memory there.',
     { output },
   );
   return ask(
     'Address of this third machine, the arbiter',
-    { placeholder: seemApart(nodes) ? 'machines in two places need one' : 'leave empty if there is none' },
-    (arbiter) => (arbiter === '' ? undefined : problemOf({ nodes, arbiter })),
+    { placeholder: isNeeded || seemApart(nodes) ? 'machines in two places need one' : 'leave empty if there is none' },
+    (arbiter) => {
+      if (arbiter !== '') return problemOf({ nodes, arbiter });
+      return isNeeded ? 'Machines in two places need an arbiter.' : undefined;
+    },
   );
 };
 
@@ -165,6 +170,7 @@ const askServed = async (machines: Machines, takeOver: TakeOver): Promise<Served
         { value: 'pages', label: 'a folder of HTML pages' },
         { value: 'php', label: 'a PHP site', hint: 'with or without a database' },
         { value: 'program', label: 'a program that listens on a port', hint: 'behind nginx' },
+        { value: 'compose', label: 'the containers of a compose.yaml', hint: 'behind nginx' },
         { value: 'there', label: 'web sites that one of the machines already serves' },
         { value: 'nothing', label: 'only the address', hint: 'you can add services to the file later' },
       ],
@@ -177,10 +183,18 @@ const askServed = async (machines: Machines, takeOver: TakeOver): Promise<Served
     each === '' ? 'Enter the domain name that visitors type.' : problemOf({ sites: [{ name: each, root: '.' }] }),
   );
   if (what === 'php') return await askPhp(name, machines);
+  if (what === 'compose') return await askCompose(name);
   return what === 'pages' ? await askPages(name) : await askProgram(name);
 };
 
 const askPages = async (name: string): Promise<Served> => ({ sites: [{ name, root: await askRoot(name) }] });
+
+const askCompose = async (name: string): Promise<Served> => {
+  const compose = await ask('Path of its compose file', { usual: './compose.yaml' }, (each) =>
+    existsSync(each) ? undefined : 'There is no such file.',
+  );
+  return { server: 'nginx', sites: [{ name, compose }] };
+};
 
 const askRoot = (name: string): Promise<string> =>
   ask('Folder with its pages', { usual: './site' }, (each) => problemOf({ sites: [{ name, root: each }] }));

@@ -27,7 +27,7 @@ export const runCheck = async (
   const follow: typeof context.follow = (events) => context.follow(asOneStep(events));
   const checked = await checkCluster(file, wishes, { ...context, follow });
   if (cliContext.signal.aborted) return;
-  const { lookedAt, validated, budgets, fencing, diagnostics } = checked;
+  const { lookedAt, validated, budgets, beyondBudgets = [], fencing, diagnostics } = checked;
   const ok = !diagnostics.some(isFault);
   if (output === 'json') {
     const hosts = lookedAt.length > 0 ? 'looked at' : 'not looked at';
@@ -41,6 +41,7 @@ export const runCheck = async (
       const lines = [
         ...(fencing === undefined || isTold ? [] : [`Fencing: ${gradeText(fencing)}.`]),
         ...budgetLines(budgets),
+        ...(budgets.length === 0 ? [] : beyondBudgets),
       ];
       cliContext.err(lines.map((line) => `${line}\n`).join(''));
     }

@@ -42,7 +42,7 @@ export interface InitFlags {
 export const runInit = async (flags: InitFlags, cliContext: CliContext): Promise<void> => {
   const known = answersOf(flags);
   if (flags.compose !== undefined) return await initStack(flags.compose, known, flags, cliContext);
-  const faults = faultsOfParts(known).map(withOption);
+  const faults = faultsOfOptions(known);
   if (faults.length > 0) return stop(2, faults, cliContext);
   let taken: TakenOver | undefined;
   const takeOver: TakeOver = async (node) => {
@@ -70,7 +70,7 @@ const initStack = async (compose: string, known: Answers, flags: InitFlags, cliC
   const lines = readFirstLines(compose, 'without a site', flags, cliContext);
   if ('code' in lines) return stop(1, [lines], cliContext);
   const composeLines = [...lines.ofService, ...lines.own];
-  const faults = faultsOfParts(known);
+  const faults = faultsOfOptions(known);
   if (faults.length > 0) return stop(2, faults, cliContext);
   const answers = await completed({ ...known, sites: [] }, (node) => takeOverSites(node, cliContext), cliContext);
   if (answers === undefined) return;
@@ -96,17 +96,22 @@ const withSiteStacks = (answers: NewFile, flags: InitFlags, cliContext: CliConte
   for (const site of answers.sites) {
     const lines = 'compose' in site ? readFirstLines(site.compose, 'behind a site', flags, cliContext) : undefined;
     if (lines !== undefined && 'code' in lines) return lines;
-    sites.push(lines === undefined ? site : { ...site, composeLines: lines.own });
+    sites.push(lines === undefined ? site : { ...site, composeLines: lines.own, inOneLine: lines.inOneLine });
     if (lines?.engine !== undefined) engines.add(lines.engine);
   }
   const database = `${databaseLine([...engines])} # instead of those in the compose files: the same data on every node`;
   return { ...answers, sites, composeLines: engines.size === 0 ? [] : [database] };
 };
 
+const lacksArbiter = ({ code }: Diagnostic): boolean =>
+  code === 'config/database-without-arbiter' || code === 'config/door-without-arbiter';
+
+/** The arbiter may come with a later answer. */
+const faultsOfOptions = (known: Answers): readonly Diagnostic[] =>
+  faultsOfParts(known).filter((found) => !lacksArbiter(found));
+
 const withOption = (found: Diagnostic): Diagnostic =>
-  found.code === 'config/database-without-arbiter' || found.code === 'config/door-without-arbiter'
-    ? { ...found, remedy: 'Name any third Debian machine: --arbiter ADDRESS' }
-    : found;
+  lacksArbiter(found) ? { ...found, remedy: 'Name any third Debian machine: --arbiter ADDRESS' } : found;
 
 const stop = (code: number, diagnostics: readonly Diagnostic[], cliContext: CliContext): void => {
   printDiagnostics(diagnostics, cliContext);

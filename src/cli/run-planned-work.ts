@@ -34,7 +34,7 @@ export const runPlannedWork = async (
   const predicted = await predictWork(asked, config, context);
   if (predicted.kind !== 'fit') return sayNotDone(predicted, config.cluster, output, cliContext);
   const { work, impact } = predicted;
-  cliContext.err(`${nameFile(workLines(work, impact, paintFor(cliContext)).join('\n'), file)}\n`);
+  cliContext.err(`${nameFile(workLines(predicted, config, paintFor(cliContext)).join('\n'), file)}\n`);
   const { interruptions } = missingConsent(impact, { interruptions: yes === true ? 'yes' : 'ask', allowed: [] });
   if (!(await mayInterrupt(interruptions, cliContext))) return;
   const end = await carryOutWork(work, config, { waitMs: wait * 1000 }, context);

@@ -50,7 +50,7 @@ export type NewSite = {
   | { readonly root: string; readonly public?: string; readonly php?: 'yes' }
   | { readonly proxy: string }
   | { readonly conf: string }
-  | { readonly compose: string; readonly composeLines?: readonly string[] }
+  | { readonly compose: string; readonly composeLines?: readonly string[]; readonly inOneLine?: string | undefined }
 );
 
 export const printNewFile = (file: NewFile): string => {
@@ -59,15 +59,16 @@ export const printNewFile = (file: NewFile): string => {
     '# yaml-language-server: $schema=./relais.schema.json',
     '# `relais check` finds mistakes, `relais plan` shows what would change, and `relais apply` changes it.',
     `cluster: ${plain(cluster)}`,
-    'nodes: # host names and addresses; with a second network between them: NAME: { address: ONE, links: [ONE, TWO] }',
-    ...nodes.map((node) => `  ${plain(node.name)}: ${plain(node.address)}`),
+    `nodes: { ${nodes.map((node) => `${inFlow(node.name)}: ${inFlow(node.address)}`).join(', ')} } # with a second network between them: NAME: { address: ONE, links: [ONE, TWO] }`,
     arbiter === undefined
       ? '# arbiter: ADDRESS # any third Debian machine. Without it, both nodes may serve at once when they lose their connection'
       : `arbiter: ${plain(arbiter)} # the third vote: decides which node continues when the nodes lose their connection`,
     file.fencing === 'watchdog'
       ? 'fencing: watchdog # a node that hangs or has lost the others resets itself. Safer is a BMC that cuts its power: { NAME: { ipmi: ADDRESS, … }, … }'
       : 'fencing: none # no node can switch off another one that hangs. With BMCs it can: { NAME: { ipmi: ADDRESS, … }, … }',
-    `failover: ${plain(failover)}`,
+    failover === 'balanced'
+      ? '# failover: patient # for busy machines or a slow network: waits longer before it takes over'
+      : `failover: ${plain(failover)}`,
     '# backups: arbiter # or sftp://USER@HOST/FOLDER: files and database go off the site, and come back after a fire',
     'services:',
     '  web:',
@@ -130,7 +131,12 @@ const isPublic = (address: string): boolean => !privateRanges.has(parseIp(addres
 
 const privateRanges = new Set(['private', 'uniqueLocal', 'linkLocal', 'loopback', 'carrierGradeNat']);
 
-const siteLines = ({ name, aliases = [], replaces = [], ...site }: NewSite): readonly string[] => [
+const siteLines = (site: NewSite): readonly string[] =>
+  'compose' in site && site.inOneLine !== undefined && !site.aliases?.length && !site.replaces?.length
+    ? [`        ${plain(site.name)}: ${site.inOneLine}`]
+    : siteBlock(site);
+
+const siteBlock = ({ name, aliases = [], replaces = [], ...site }: NewSite): readonly string[] => [
   `        ${plain(name)}:`,
   ...('composeLines' in site && site.composeLines !== undefined
     ? site.composeLines.map((line) => `          ${line}`)
@@ -180,6 +186,9 @@ StateDirectory=app
 
 /** Returns a YAML scalar, quoted only if necessary. */
 const plain = (text: string): string => stringify(text, { lineWidth: 0 }).trimEnd();
+
+/** The same between braces, where a comma needs quotes, too. */
+const inFlow = (text: string): string => (/^[\w.:-]+$/.test(text) ? plain(text) : JSON.stringify(text));
 
 /** Used until the real answers are known. These addresses are for documentation only (RFC 5737), so they match no real one. */
 const standIns: NewFile = {

@@ -1,15 +1,28 @@
 /** Texts about planned work, for the command line and `relais web`. */
-import type { Effect, Impact } from '../../plan/impact/impact.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { type Effect, type Impact, joinNames } from '../../plan/impact/impact.ts';
 import type { PlannedWork } from '../../plan/impact/planned-work.ts';
+import { movesAddress } from '../../plan/impact/service-effect.ts';
 import { impactLines } from '../../plan/plan-text.ts';
+import { stacksOfService } from '../stacks-of-service.ts';
 import type { WorkResult } from './run-work.ts';
 
 /** The effect on each service, one line each. */
 export const workLines = (
-  work: PlannedWork,
-  impact: Impact,
+  { work, impact }: { readonly work: PlannedWork; readonly impact: Impact },
+  config: ClusterConfig,
   paint: Parameters<typeof impactLines>[1] = (_tone, text) => text,
-): readonly string[] => [...impactLines(impact, paint), ...meansLater(work).map((line) => `    ${line}`)];
+): readonly string[] => [
+  ...impactLines(impact, paint),
+  ...[...stacksWait(impact, config), ...meansLater(work)].map((line) => `    ${line}`),
+];
+
+/** The expected gap does not know how long a program needs to start. */
+const stacksWait = ({ effects }: Impact, config: ClusterConfig): readonly string[] => {
+  const moved = config.services.filter(({ name }) => effects.some((each) => each.name === name && movesAddress(each)));
+  const stacks = moved.flatMap((service) => stacksOfService(config, service)).map(({ name }) => name);
+  return stacks.length === 0 ? [] : [`Visitors also wait while the containers of ${joinNames(stacks)} stop and start.`];
+};
 
 /** Later effects that are easy to forget. */
 const meansLater = (work: PlannedWork): readonly string[] => {
@@ -54,9 +67,12 @@ const doneText = (work: PlannedWork): string => {
 /** Ends with a space unless it is empty. */
 export const visitorsText = ({ visitors, databasePauseMs }: Pick<WorkResult, 'visitors' | 'databasePauseMs'>): string =>
   visitors
-    .map(({ service, requests, failed, keptRequests, longestGapMs }) => {
-      const count = failed === 0 ? `none of ${requests} requests failed` : `${failed} of ${requests} requests failed`;
-      return `${service}: longest gap ${(longestGapMs / 1000).toFixed(2)} s, ${count}; ${keptRequests} of all used an open connection. `;
+    .map(({ service, requests, failed, longestGapMs }) => {
+      const count =
+        failed === 0
+          ? `none of ${requests} requests failed`
+          : `${failed} of ${requests} requests failed or waited in vain`;
+      return `${service}: longest gap ${(longestGapMs / 1000).toFixed(2)} s, ${count}. `;
     })
     .join('')
     .concat(

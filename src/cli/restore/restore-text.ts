@@ -115,7 +115,7 @@ const whatIsMissing = ({ database, secondDatabase, files, passed }: Found): stri
   return 'all that was entered later; changes were sent every 20 seconds';
 };
 
-/** Packages and the first apply, and the way of the data to both nodes: see docs/measured.md. */
+/** Packages and the first apply, and the way of the data to both nodes: `npm run bench large-backup` measures it. */
 const minutesFor = (found: Found): number => 4 + Math.round((sizeOfDatabases(found) + found.about.bytes) / 1.5e9);
 
 export const whatIsLeft = (prepared: Prepared, elapsedMs: number): string => {

@@ -126,12 +126,12 @@ const saidOf = (result: WorkResult, { file }: ClusterConfig): readonly string[] 
   workResultText(result, `${Math.round(result.elapsedMs / 1000)} s`),
 ];
 
-const answerOf = (prediction: WorkPrediction, { file }: ClusterConfig): WorkAnswer => {
+const answerOf = (prediction: WorkPrediction, config: ClusterConfig): WorkAnswer => {
+  const { file } = config;
   switch (prediction.kind) {
     case 'fit': {
-      const { work, impact } = prediction;
-      const { interruptions } = missingConsent(impact, { interruptions: 'ask', allowed: [] });
-      const [, ...lines] = workLines(work, impact);
+      const { interruptions } = missingConsent(prediction.impact, { interruptions: 'ask', allowed: [] });
+      const [, ...lines] = workLines(prediction, config);
       const says = [...lines.map((line) => nameFile(line.trim(), file)), workQuestion(interruptions) ?? 'Continue?'];
       return { kind: 'fit', says, digest: createHash('sha256').update(JSON.stringify(says)).digest('hex') };
     }

@@ -67,6 +67,10 @@ const changeOf = ({ ipsBefore, ipsAfter }: ServiceParts): readonly string[] => {
   ];
 };
 
+const addressMoves = 'the address moves';
+
+export const movesAddress = ({ says }: Effect): boolean => says.some((text) => text.startsWith(addressMoves));
+
 const addressSays = (
   parts: ServiceParts,
   actions: readonly TransitionAction[],
@@ -80,7 +84,7 @@ const addressSays = (
       if (hindered !== undefined) return [`Pacemaker would ${kind} the address, but cannot${because(action)}`];
       switch (kind) {
         case 'move':
-          return [`the address moves from ${from} to ${to}`];
+          return [`${addressMoves} from ${from} to ${to}`];
         case 'restart':
           return changes.length > 0 ? [] : [`the address restarts on ${from}`];
         case 'recover':

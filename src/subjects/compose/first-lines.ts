@@ -27,6 +27,8 @@ export interface FirstLines {
   readonly ofService: readonly string[];
   /** `compose:` with its fields. */
   readonly own: readonly string[];
+  /** The same as the value of a site, with a comment. Absent if it needs more explanation or room. */
+  readonly inOneLine?: string;
 }
 
 export type NewStack = 'behind a site' | 'without a site';
@@ -82,5 +84,19 @@ export const firstLines = (file: string, shown: string, disk: Disk, newStack?: N
     ...(asAny.length === 0 ? [] : ['  writes-as: # any: it may run as root. That needs Debian 13']),
     ...asAny.map((name) => `    ${plain(name)}: any`),
   ];
-  return { engine: database, ofService, own };
+  const inOneLine =
+    port === undefined && asAny.length === 0 ? oneLine(shown, volumes, kinds.includes('valkey')) : undefined;
+  return { engine: database, ofService, own, ...(inOneLine && { inOneLine }) };
+};
+
+const oneLine = (file: string, volumes: ComposeConfig['volumes'], hasValkey: boolean): string | undefined => {
+  const answers = [...new Set(Object.values(volumes))];
+  const compose = answers.length === 0 ? file : { file, volumes };
+  const value = stringify({ compose }, { collectionStyle: 'flow', lineWidth: 0 }).trimEnd();
+  if (value.length > 90 || answers.length > 1) return undefined;
+  const comments = [
+    ...answers.map((answer) => `${answer}: ${meanings[answer]}`),
+    ...(hasValkey ? ['Valkey replaces its Redis'] : []),
+  ];
+  return comments.length === 0 ? value : `${value} # ${comments.join('. ')}`;
 };

@@ -75,7 +75,7 @@ export const ownValkeyOf = (
   const password = settings.get('requirepass');
   return {
     valkey: {
-      ...{ host, linkPort: 26_000 + number },
+      ...{ host, port: stackValkeyPort, linkPort: 26_000 + number },
       settings: secret(
         [...settings].map(([name, value]) => `${name} ${/^[\w-]+$/.test(value) ? value : quoted(value)}\n`).join(''),
       ),

@@ -43,6 +43,7 @@ export interface Build {
 export interface OwnValkey {
   /** Its address on each node, in 127.0.0.0/8. */
   readonly host: string;
+  readonly port: number;
   /** There it accepts the links of the other nodes. */
   readonly linkPort: number;
   /** Lines for its configuration. They may have a password. */
