@@ -1,7 +1,7 @@
 /**
  * What visitors notice when the host that serves fails. For a page: relais, the tutorial that most begin with, and
  * keepalived. For a database: the same, and Patroni by its defaults. One after the other, on the same faults.
- * `npm run bench:failover -- --runs 5 --record`
+ * `npm run bench:failover -- --record`
  */
 import { endWith, invalid, readOptions } from '../scripts/read-options.ts';
 import { realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
@@ -9,7 +9,7 @@ import { compare } from './failover/compare.ts';
 import { databaseFaults } from './failover/database-faults.ts';
 import { databaseSetups as ownSetups } from './failover/databases.ts';
 import { faults } from './failover/faults.ts';
-import { record } from './failover/readme.ts';
+import { flawsOf, record, recorded } from './failover/readme.ts';
 import { replicatedSetups } from './failover/replicated.ts';
 import { setups } from './failover/setups.ts';
 
@@ -22,7 +22,8 @@ const releases = ['13', '12'] as const;
 
 const usage = `npm run bench:failover -- [--runs 3] [--setup SETUP]… [--fault FAULT]… [--debian ${releases.join('|')}] [--output ${outputs.join('|')}] [--record]
 
-  --record  keeps the figures in bench/failover/recorded.jsonl, and prints the tables of both READMEs from that file
+  --record  measures the table of docs/measured.md, keeps its figures in bench/failover/recorded.jsonl, and prints them
+            into the manual and both READMEs. It takes 45 minutes, and chooses runs, setups and faults itself
 
 Setups for a page: ${namesOf(setups).join(', ')}
   Faults: ${namesOf(faults).join(', ')}
@@ -44,7 +45,7 @@ const read = readOptions(
   process.argv.slice(2),
 );
 if ('ending' in read) endWith(read.ending);
-const options = read.values;
+const options = read.values.record ? { ...read.values, ...recorded, runs: `${recorded.runs}` } : read.values;
 const debian = releases.find((each) => each === options.debian);
 const unknown = [
   ...options.setup.filter((name) => !setupNames.includes(name)).map((name) => `--setup ${name}`),
@@ -66,7 +67,13 @@ if ([pages, databases].every((each) => each.setups.length * each.faults.length =
 const impossible = await realHostsImpossible();
 if (impossible === undefined) {
   const series = await compare({ ...pages, databases, runs: Number(options.runs), debian, output });
-  if (options.record) record(series);
+  const flaws = options.record ? flawsOf(series) : [];
+  if (flaws.length > 0) {
+    console.error(`Nothing was recorded:\n${flaws.join('\n')}`);
+    process.exitCode = 1;
+  } else if (options.record) {
+    record(series);
+  }
 } else {
   console.log(`Left out: it wants real hosts, and ${impossible}.`);
 }

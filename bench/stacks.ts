@@ -4,7 +4,7 @@
  *     npm run bench stacks
  */
 import { rmSync } from 'node:fs';
-import { loadavg, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
@@ -19,6 +19,7 @@ import { networksForTests } from '../test/support/lab-for-tests.ts';
 import { hyperkittyPage, hyperkittySite } from '../test/support/probes/work/hyperkitty.ts';
 import { minifluxSite } from '../test/support/probes/work/miniflux.ts';
 import { median } from './beside/median.ts';
+import { untilQuiet } from './beside/until-quiet.ts';
 import { on, relais, untilGreen } from './two-places/site.ts';
 
 const impossible = await realHostsImpossible();
@@ -29,7 +30,7 @@ if (impossible !== undefined) {
 
 /** Each page asks its database. */
 const pages = {
-  WordPress: { site: 'blog.test', path: '/?feed=rss2' },
+  WordPress: { site: 'blog.test', path: '/feed/' },
   Miniflux: { site: minifluxSite, path: '/healthcheck' },
   HyperKitty: { site: hyperkittySite, path: hyperkittyPage },
 };
@@ -49,7 +50,8 @@ const gapMs = (visits: readonly Visit[]): number => {
 const untilServed = async (crowds: readonly Crowd[]): Promise<void> => {
   const sinceMs = Date.now();
   while (!crowds.every(({ visits }) => visits.some((each) => isServed(each) && each.sentMs > sinceMs))) {
-    if (Date.now() > sinceMs + 300_000) throw new Error('Visitors are not served.');
+    if (Date.now() > sinceMs + 120_000)
+      throw new Error(`Visitors are not served: HTTP ${crowds.map(({ visits }) => visits.at(-1)?.status).join(', ')}.`);
     await pause(200);
   }
 };
@@ -73,7 +75,9 @@ const cellOf = (ofRuns: readonly (readonly Visit[])[]): string => {
 };
 
 try {
-  writeFiles(folder, office.files(network, '1'));
+  const files = office.files(network, '1');
+  // The store would work on the same two processors.
+  writeFiles(folder, { ...files, 'relais.yaml': files['relais.yaml']?.replace('backups: arbiter\n', '') ?? '' });
   await relais({ folder }, 'lab', 'up');
   const site = { lab: await findLab(office.name), folder };
   await on(site, 'web1', makeOfficeImages);
@@ -86,17 +90,17 @@ try {
     },
     'power cut': (active) => powerOff(site.lab, active),
   };
-  console.log(`| | ${Object.keys(pages).join(' | ')} | load before |\n|---|---|---|---|---|`);
+  console.log(`| | ${Object.keys(pages).join(' | ')} | highest load before |\n|---|---|---|---|---|`);
   for (const [name, event] of Object.entries(events)) {
     const [results, loads]: [(readonly (readonly Visit[])[])[], number[]] = [[], []];
     for (let run = 0; run < runs; run++) {
       const [active, spare] = await untilGreen(site);
-      loads.push(loadavg()[0] ?? 0);
+      loads.push(await untilQuiet());
       results.push(await visitDuring(() => event(active, spare)));
       if (name === 'power cut') await relais(site, 'lab', 'power', 'on', active);
     }
     const cells = Object.keys(pages).map((_, at) => cellOf(results.map((each) => each[at] ?? [])));
-    console.log(`| ${name} | ${cells.join(' | ')} | ${median(loads).toFixed(1)} |`);
+    console.log(`| ${name} | ${cells.join(' | ')} | ${Math.max(...loads).toFixed(1)} |`);
   }
 } finally {
   await downLab(office.name);

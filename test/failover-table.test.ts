@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { faults } from '../bench/failover/faults.ts';
 import type { Measured } from '../bench/failover/measure.ts';
-import { printReadmes, readRecord } from '../bench/failover/readme.ts';
+import { flawsOf, printReadmes, readRecord } from '../bench/failover/readme.ts';
 import { setups } from '../bench/failover/setups.ts';
 import { markdownTable, rowsOf } from '../bench/failover/table.ts';
 
@@ -50,6 +50,14 @@ test('lost rows stand beside the seconds, in the manual, too', () => {
   const [, row] = rowsOf(series, [{ name: 'power-off', title: 'power cut' }], [{ name: 'patroni' }]);
   expect(row?.[1]).toMatch(/ \/ 3.70 s, 7 lost$/);
   expect(printReadmes(series).get('docs/measured.md')).toContain(' / 3.7 s, **7 lost** |');
+});
+
+test('the manual has only figures of five runs on a quiet machine', () => {
+  const [first, ...others] = readRecord();
+  expect(flawsOf(readRecord())).toEqual([]);
+  expect(flawsOf(others)).toEqual(['mariadb, move: 0 of 5 runs']);
+  const busy = first && { ...first, runs: first.runs.map((run) => ({ ...run, load: 4 })) };
+  expect(flawsOf([...(busy ? [busy] : []), ...others])).toEqual(['mariadb, move: a run began at a load of 4']);
 });
 
 test('the tables of both READMEs have the recorded figures: npm run bench:failover -- --record', () => {

@@ -1,8 +1,8 @@
 /** One fault on one setup with a database: for how long nobody can enter anything, and what is missing afterwards. */
-import { loadavg } from 'node:os';
 import { setTimeout as pass } from 'node:timers/promises';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { writeRowsWhile } from '../../test/support/numbered-rows.ts';
+import { untilQuiet } from '../beside/until-quiet.ts';
 import type { DatabaseFault } from './database-faults.ts';
 import type { Hit } from './databases.ts';
 import type { Measured } from './measure.ts';
@@ -51,13 +51,6 @@ export const measureEntries = async (place: DatabasePlace, fault: DatabaseFault)
   const outage = { ...(isBack && { gapMs: writeGapMs }), failedRequests: sent - acknowledged.length };
   const entries = { acknowledged: acknowledged.length, lost: await countLost(place, acknowledged), by: written.nodes };
   return { fault: outage, entries, load, ...(isSplit && { isSplit }) };
-};
-
-/** The last boot still counts in the load. A machine with other work is not waited for. @returns the load */
-const untilQuiet = async (signal: AbortSignal): Promise<number> => {
-  const load = (): number => Math.round((loadavg()[0] ?? 0) * 10) / 10;
-  for (let turn = 0; turn < 45 && load() >= 4 && load() < 10; turn++) await pass(1000, undefined, { signal });
-  return load();
 };
 
 const countHolders = async ({ lab, site }: DatabasePlace): Promise<number> => {
