@@ -17,7 +17,8 @@ import {
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { type FirstLines, firstLines, type NewStack } from '../subjects/compose/first-lines.ts';
 import { databaseLine } from '../subjects/database-engines.ts';
-import type { Answers, TakeOver } from './ask-answers.ts';
+import type { Answers } from './ask-answers.ts';
+import type { TakeOver } from './ask-served.ts';
 import type { CliContext } from './cli-context.ts';
 import { printDiagnostics } from './print-diagnostics.ts';
 
