@@ -6,13 +6,13 @@
  * Words choose among the engines, the web servers and the trials. With RELAIS_KEEP_LAB=WORD the labs stay, and are used again.
  */
 import { rmSync } from 'node:fs';
-import { loadavg, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { needPackage, realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
 import { downLab } from '../src/extras/lab/down-lab.ts';
 import { raiseLab } from '../src/extras/lab/raise-lab.ts';
 import { type DatabaseName, databases } from '../test/support/numbered-databases.ts';
+import { untilQuiet } from './beside/until-quiet.ts';
 import { addressOf, servers, setUpPair, setUpPlain } from './busy-day/sites.ts';
 import { prepare, trials } from './busy-day/trials.ts';
 
@@ -31,12 +31,6 @@ if (impossible !== undefined) {
 
 const chosen = <T extends string>(all: readonly T[]): readonly T[] =>
   all.some((each) => words.includes(each)) ? all.filter((each) => words.includes(each)) : all;
-
-/** Waits a minute at most. The table shows the load, so a busy machine can't pass for a quiet one. */
-const untilQuiet = async (): Promise<string> => {
-  for (let turn = 0; turn < 12 && (loadavg()[0] ?? 0) >= 4; turn++) await pause(5000);
-  return (loadavg()[0] ?? 0).toFixed(1);
-};
 
 const kept = process.env.RELAIS_KEEP_LAB;
 const table = new Map<string, string[]>();
@@ -58,7 +52,7 @@ for (const engine of chosen(engines)) {
       await Promise.all([setUpPair(lab, folder, engine, server), setUpPlain(lab, engine, server)]);
       await prepare(bench);
       note('', `${engine}, ${server}`);
-      note('load before', await untilQuiet());
+      note('load before', (await untilQuiet()).toFixed(1));
       for (const trial of chosen(Object.keys(trials)))
         for (const [what, result] of (await trials[trial]?.(bench)) ?? []) note(what, result);
     }
