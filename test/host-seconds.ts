@@ -60,6 +60,7 @@ export const hostSeconds: Readonly<Record<string, number>> = {
   'test/real/killed-scripts.real.test.ts': 21,
   'src/formats/corosync/agrees-with-corosync.real.test.ts': 16,
   'src/extras/drills/probe/prober.real.test.ts': 15,
+  'src/subjects/address/is-here.real.test.ts': 5,
   'src/extras/lab/pass-firewall.real.test.ts': 4,
   'src/extras/lab/disks/stop-disk.real.test.ts': 3,
   'src/actions/page-asker.real.test.ts': 1,

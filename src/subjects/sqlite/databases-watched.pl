@@ -149,15 +149,6 @@ sub within {
 }
 
 # ---- The watch ----
-# Whether this node has an address: otherwise a socket can't bind to it.
-sub is_here {
-    my ($ip) = @_;
-    my $is_v6 = $ip =~ /:/;
-    socket my $socket, $is_v6 ? AF_INET6 : AF_INET, SOCK_DGRAM, 0 or return 0;
-    my $address = inet_pton($is_v6 ? AF_INET6 : AF_INET, $ip);
-    return bind $socket, $is_v6 ? pack_sockaddr_in6(0, $address) : pack_sockaddr_in(0, $address);
-}
-
 # Tells Syncthing about a new snapshot, which it would otherwise find a second later.
 sub send_now {
     my $socket = IO::Socket::UNIX->new(Peer => syncthing_socket()) or return;

@@ -34,7 +34,6 @@ use IO::Socket::UNIX;
 use JSON::PP ();
 use List::Util ();
 use POSIX ();
-use Socket qw(:DEFAULT inet_pton pack_sockaddr_in6);
 use Sys::Hostname ();
 use Time::HiRes qw(sleep time stat clock_gettime CLOCK_MONOTONIC);
 

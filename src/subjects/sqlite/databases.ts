@@ -2,6 +2,7 @@
 import { programText } from '../../command/program-text.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { FileElement } from '../../plan/element.ts';
+import { isHereText } from '../address/hold-visitors.ts';
 
 export const copyDatabaseText = programText(import.meta.url, './copy-database.py');
 
@@ -9,6 +10,7 @@ export const copyDatabaseText = programText(import.meta.url, './copy-database.py
 export const databasesPrograms: Readonly<Record<string, string>> = {
   databases: [
     programText(import.meta.url, './databases.pl'),
+    isHereText,
     programText(import.meta.url, './databases-versions.pl'),
     programText(import.meta.url, './databases-kept.pl'),
     programText(import.meta.url, './databases-entries.pl'),

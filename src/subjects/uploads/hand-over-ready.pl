@@ -138,15 +138,6 @@ sub refused_names {
     return $list->();
 }
 
-# Whether an address is one of this node's: nothing else can be bound to.
-sub is_here {
-    my ($ip) = @_;
-    my $family = $ip =~ /:/ ? AF_INET6 : AF_INET;
-    socket my $socket, $family, SOCK_DGRAM, 0 or return 0;
-    my $address = inet_pton($family, $ip);
-    return bind $socket, $family == AF_INET6 ? pack_sockaddr_in6(0, $address) : pack_sockaddr_in(0, $address);
-}
-
 # Whether files wait for a comparison with another node's. Syncthing counts them as neither there nor missing.
 sub is_holding { return scalar grep { -s "$_/.stfolder/held" } @_ }
 

@@ -36,14 +36,14 @@ beforeEach(async () => {
     crm_resource: `cat ${at('holders')} 2>/dev/null`,
   };
   for (const [name, text] of Object.entries(tools)) putProgram(at(`bin/${name}`), `#!/bin/sh\n${text}\n`);
-  const [before, after] = ['hand-over.pl', 'hand-over-ready.pl'].map((name) =>
+  const [before, isHere, after] = ['hand-over.pl', '../address/is-here.pl', 'hand-over-ready.pl'].map((name) =>
     readFileSync(path.join(import.meta.dirname, name), 'utf8')
       .replaceAll('/etc/relais/hand-over', at('list'))
       .replaceAll('/usr/local/lib/relais/databases', at('bin/databases'))
       .replaceAll('/run/', `${folder}/`)
       .replace('time + 90', 'time + 3'),
   );
-  writeFileSync(at('program'), `${before}\n${holding}\n${after}`);
+  writeFileSync(at('program'), `${before}\n${isHere}\n${holding}\n${after}`);
   missing = [0];
   errors = { now: [], afterScan: [] };
   syncthing = createServer(({ method, url = '' }, response) => {

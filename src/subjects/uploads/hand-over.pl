@@ -19,7 +19,6 @@ use strict;
 use warnings;
 use IO::Socket::UNIX;
 use JSON::PP ();
-use Socket qw(:DEFAULT inet_pton pack_sockaddr_in6);
 use Sys::Hostname ();
 use Sys::Syslog ();
 use Time::HiRes qw(sleep time);

@@ -5,7 +5,7 @@
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
-import { holdVisitors } from '../address/hold-visitors.ts';
+import { holdVisitors, isHereText } from '../address/hold-visitors.ts';
 
 export const handOverProgram = '/usr/local/lib/relais/hand-over';
 const listFile = '/etc/relais/hand-over';
@@ -40,7 +40,12 @@ export const handOverElements = ({ services }: ClusterConfig, { name: node }: No
   const lines = synced.flatMap(({ name, address, sync = [] }) =>
     sync.map((folder) => `${name} ${address.ip} ${folder}\n`),
   );
-  const program = `${programText(import.meta.url, './hand-over.pl')}\n${holdVisitors}\n${programText(import.meta.url, './hand-over-ready.pl')}`;
+  const program = [
+    programText(import.meta.url, './hand-over.pl'),
+    isHereText,
+    holdVisitors,
+    programText(import.meta.url, './hand-over-ready.pl'),
+  ].join('\n');
   return [
     file(handOverProgram, program, 0o755),
     file(listFile, lines.join(''), 0o644),

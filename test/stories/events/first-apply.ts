@@ -20,12 +20,17 @@ export const firstApplyOfA: StoryEvent = {
   },
 };
 
+/** Tutorials for keepalived set this. A node must not take it for having the address. */
+const allowAnyBind = `mkdir -p /etc/sysctl.d && echo net.ipv4.ip_nonlocal_bind=1 >/etc/sysctl.d/keepalived.conf &&
+echo 1 >/proc/sys/net/ipv4/ip_nonlocal_bind`;
+
 export const firstApplyOfB: StoryEvent = {
   name: 'apply',
   longestS: 400,
   happen: async (scene) => {
     writeVersion(scene, '1');
     await scene.admin.on('web1', makeImage, 'miniflux');
+    for (const node of ['web1', 'web2']) await scene.admin.on(node, allowAnyBind);
     await scene.admin.relais(...apply);
     await quickenStore(scene, storeOf(scene));
   },

@@ -63,15 +63,7 @@ class Node:
         return Holdings(self.folder.copies(), removals.by_name, removals.forgotten, self.is_serving())
 
     def is_serving(self) -> bool:
-        """Only an address of this node can be bound to."""
-        for address in self.addresses:
-            with socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, socket.SOCK_DGRAM) as probe:
-                try:
-                    probe.bind((address, 0))
-                except OSError:
-                    continue
-                return True
-        return False
+        return any(map(is_here, self.addresses))
 
     def tls(self, side: ssl._SSLMethod) -> ssl.SSLContext:
         """Nodes have one key in common: whoever has it is a node."""
@@ -229,3 +221,16 @@ def notice_loss(writer: asyncio.StreamWriter) -> None:
         (socket.TCP_NODELAY, 1),
     ):
         connection.setsockopt(socket.IPPROTO_TCP, option, value)
+
+
+def is_here(ip: str) -> bool:
+    """With ip_nonlocal_bind, a bind alone succeeds on every node: see src/subjects/address/is-here.pl."""
+    family = socket.AF_INET6 if ":" in ip else socket.AF_INET
+    try:
+        with socket.socket(family, socket.SOCK_DGRAM) as probe:
+            if family == socket.AF_INET:
+                probe.bind((ip, 0))
+            probe.connect((ip, 9))
+            return bool(probe.getsockname()[0] == probe.getpeername()[0])
+    except OSError:
+        return False

@@ -32,15 +32,8 @@ class Folder:
         return self.path / ".stfolder"
 
     def has_visitors(self) -> bool:
-        """Returns whether this node has the service's address. A socket can't bind to any other."""
-        if self.address is None:
-            return False
-        try:
-            with socket.socket(socket.AF_INET6 if ":" in self.address else socket.AF_INET, socket.SOCK_DGRAM) as probe:
-                probe.bind((self.address, 0))
-        except OSError:
-            return False
-        return True
+        """Returns whether this node has the service's address."""
+        return self.address is not None and is_here(self.address)
 
     def is_copied(self, name: str) -> bool:
         """Returns False for Syncthing's own files and for `except:`. The name is relative to the folder."""
@@ -93,3 +86,16 @@ def _compile(patterns: list[str]) -> re.Pattern[str] | None:
         for pattern in patterns
     ]
     return re.compile(f"(?:{'|'.join(alternatives)})(?:/.*)?", re.DOTALL) if alternatives else None
+
+
+def is_here(ip: str) -> bool:
+    """With ip_nonlocal_bind, a bind alone succeeds on every node: see src/subjects/address/is-here.pl."""
+    family = socket.AF_INET6 if ":" in ip else socket.AF_INET
+    try:
+        with socket.socket(family, socket.SOCK_DGRAM) as probe:
+            if family == socket.AF_INET:
+                probe.bind((ip, 0))
+            probe.connect((ip, 9))
+            return bool(probe.getsockname()[0] == probe.getpeername()[0])
+    except OSError:
+        return False

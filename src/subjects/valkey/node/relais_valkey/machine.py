@@ -104,13 +104,7 @@ class Machine:
     # ---- The address, and programs ----
 
     def has_address(self) -> bool:
-        """Nothing else can be bound to."""
-        with socket.socket(socket.AF_INET6 if ":" in self.address else socket.AF_INET, socket.SOCK_DGRAM) as probe:
-            try:
-                probe.bind((self.address, 0))
-            except OSError:
-                return False
-            return True
+        return is_here(self.address)
 
     def hand_over_while_visitors_wait(self, node: str) -> None:
         wait = "/usr/local/lib/relais/while-visitors-wait"
@@ -194,3 +188,16 @@ def sync_folder(path: str) -> None:
 
 def succeeds(*command: str) -> bool:
     return subprocess.run(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, check=False).returncode == 0
+
+
+def is_here(ip: str) -> bool:
+    """With ip_nonlocal_bind, a bind alone succeeds on every node: see src/subjects/address/is-here.pl."""
+    family = socket.AF_INET6 if ":" in ip else socket.AF_INET
+    try:
+        with socket.socket(family, socket.SOCK_DGRAM) as probe:
+            if family == socket.AF_INET:
+                probe.bind((ip, 0))
+            probe.connect((ip, 9))
+            return bool(probe.getsockname()[0] == probe.getpeername()[0])
+    except OSError:
+        return False
