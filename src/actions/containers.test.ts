@@ -2,8 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { servedBy } from '../../test/status-of-recording.ts';
 import { readConfig } from '../config/read-config.ts';
 import { replacedServerHints, stackNamed } from './containers.ts';
+import { watchVisitors } from './planned-work/watch-visitors.ts';
 import { workLines } from './planned-work/work-text.ts';
 import { withStacks } from './read-stacks.ts';
 
@@ -57,4 +59,9 @@ it('announces the start of the containers, only if their address moves', () => {
   };
   expect(lastLine('the address moves from web1 to web2')).toContain('containers of drop, wiki, read stop and start');
   expect(lastLine('Nginx stops on web1')).not.toContain('containers');
+});
+
+it('planned work watches the site of each stack once', async () => {
+  const watch = await watchVisitors(config, { everyMs: 20, askPage: async () => servedBy('web1') });
+  expect((await watch.end()).map(({ site }) => site).toSorted()).toEqual(['drop.test', 'read.test', 'wiki.test']);
 });

@@ -4,7 +4,7 @@ import { type PageQuery, pagesOf } from '../../config/pages.ts';
 import type { PageAnswer } from '../../work/status/cluster-status.ts';
 import type { PageAsker } from '../page-asker.ts';
 
-/** Requests and interruptions of one service. */
+/** Requests and interruptions of one site: the first of a service, or one with a stack. */
 export interface VisitorsSaw {
   readonly service: string;
   readonly site: string;
@@ -31,20 +31,37 @@ interface WatchWishes {
 
 /** Requests each page once, and then watches those that answered. */
 export const watchVisitors = async (
-  { services }: ClusterConfig,
+  { services, backends }: ClusterConfig,
   { everyMs, askPage, answerMs = 10_000 }: WatchWishes,
 ): Promise<VisitorWatch> => {
-  const watches = await Promise.all(
-    services.flatMap(({ name, ...service }) => {
-      const [page] = pagesOf({ name, ...service });
-      if (page === undefined) return [];
-      const ask: Ask = ({ isHeld, ...connection }) =>
-        askPage({ ...page, ...connection, answerMs, ...(isHeld && { connectMs: answerMs }) });
-      return [watchPage(name, page.site, ask, everyMs)];
-    }),
-  );
+  const watch = (service: string, page: PageQuery, pace: Pace) => {
+    const ask: Ask = ({ isHeld, ...connection }) =>
+      askPage({ ...page, ...connection, answerMs, ...(isHeld && { connectMs: answerMs }) });
+    return watchPage(service, page.site, ask, pace);
+  };
+  const firstSites = services.flatMap((service) => {
+    const [page] = pagesOf(service);
+    return page === undefined ? [] : [watch(service.name, page, { everyMs, visitors: 'many' })];
+  });
+  // Their visitors wait longer than those of the first site, until the containers have started.
+  const sitesOfStacks = backends.flatMap(({ server: { compose } }) => {
+    const { service = '', site } = compose?.front ?? {};
+    const pages = services.filter(({ name }) => name === service).flatMap(pagesOf);
+    const page = pages.find((each) => each.site === site);
+    return page === undefined || page === pages[0] ? [] : [watch(service, page, paceOfStacks)];
+  });
+  const watches = await Promise.all([...firstSites, ...sitesOfStacks]);
   return { end: async () => (await Promise.all(watches.map((end) => end()))).flatMap((saw) => saw ?? []) };
 };
+
+interface Pace {
+  readonly everyMs: number;
+  /** `one` waits for each answer, and keeps no connection. */
+  readonly visitors: 'one' | 'many';
+}
+
+/** Requests that pile up would delay the real visitors of a program that has just started. */
+const paceOfStacks: Pace = { everyMs: 1000, visitors: 'one' };
 
 type Ask = (connection: Pick<PageQuery, 'connection'> & Partial<typeof held>) => Promise<PageAnswer>;
 
@@ -61,7 +78,7 @@ const watchPage = async (
   service: string,
   site: string,
   ask: Ask,
-  everyMs: number,
+  { everyMs, visitors }: Pace,
 ): Promise<() => Promise<VisitorsSaw | undefined>> => {
   const paceMs = await choosePace(ask, everyMs);
   if (paceMs === undefined) return async () => undefined;
@@ -80,7 +97,7 @@ const watchPage = async (
     const nowMs = performance.now();
     stalledMs += Math.max(0, nowMs - turnMs - paceMs);
     turnMs = nowMs;
-    if (nowMs - askedMs < pauseMsWith(open.size)) return;
+    if (visitors === 'one' ? open.size > 0 : nowMs - askedMs < pauseMsWith(open.size)) return;
     askedMs = nowMs;
     requests += 1;
     const asking = ask(held)
@@ -88,7 +105,10 @@ const watchPage = async (
       .finally(() => open.delete(asking));
     open.add(asking);
   }, paceMs);
-  const endKept = keepAsking(ask, Math.min(10 * paceMs, longestPauseMs));
+  const endKept =
+    visitors === 'one'
+      ? async () => ({ requests: 0, failed: 0 })
+      : keepAsking(ask, Math.min(10 * paceMs, longestPauseMs));
   return async () => {
     clearInterval(timer);
     const [kept] = await Promise.all([endKept(), ...open]);

@@ -67,12 +67,13 @@ const doneText = (work: PlannedWork): string => {
 /** Ends with a space unless it is empty. */
 export const visitorsText = ({ visitors, databasePauseMs }: Pick<WorkResult, 'visitors' | 'databasePauseMs'>): string =>
   visitors
-    .map(({ service, requests, failed, longestGapMs }) => {
+    .map(({ service, site, requests, failed, longestGapMs }) => {
       const count =
         failed === 0
           ? `none of ${requests} requests failed`
           : `${failed} of ${requests} requests failed or waited in vain`;
-      return `${service}: longest gap ${(longestGapMs / 1000).toFixed(2)} s, ${count}. `;
+      const name = visitors.filter((each) => each.service === service).length > 1 ? site : service;
+      return `${name}: longest gap ${(longestGapMs / 1000).toFixed(2)} s, ${count}. `;
     })
     .join('')
     .concat(
