@@ -97,8 +97,8 @@ export interface Log {
 export interface BeforeMove {
   /** For the manual; completes "A move waits until …". */
   readonly until: string;
-  /** The stages come in this order. `asks` changes nothing. `last` is repeated after a standby, because requests write until then. */
-  readonly stage: 'asks' | 'hands over' | 'last';
+  /** The stages come in this order. `asks` changes nothing, `prepares` only for a minute. `last` is repeated after a standby, because requests write until then. */
+  readonly stage: 'asks' | 'prepares' | 'hands over' | 'last';
   /** @returns undefined if the move does not concern the subject */
   readonly waitOf: (move: Move) => Wait | undefined;
 }

@@ -12,7 +12,7 @@ export const untilReadyToLeave = async (
   leaving: Leaving,
   on: WorkContext,
   { signal }: ActionContext,
-  stages: readonly BeforeMove['stage'][] = ['asks', 'hands over', 'last'],
+  stages: readonly BeforeMove['stage'][] = ['asks', 'prepares', 'hands over', 'last'],
 ): Promise<void> => {
   // No node has the address, so nothing leaves.
   if (!on.hosts.has(leaving.from)) return;

@@ -33,6 +33,7 @@ export const tryStack = (service: string, all: readonly string[]) =>
 export const modules = {
   '__init__.py': programText(import.meta.url, './node/relais_stacks/__init__.py'),
   'adopt.py': programText(import.meta.url, './node/relais_stacks/adopt.py'),
+  'before_move.py': programText(import.meta.url, './node/relais_stacks/before_move.py'),
   'docker.py': programText(import.meta.url, './node/relais_stacks/docker.py'),
   'follow.py': programText(import.meta.url, './node/relais_stacks/follow.py'),
   'keys.py': programText(import.meta.url, './node/relais_stacks/keys.py'),

@@ -6,6 +6,7 @@ import type { Step } from '../../plan/step.ts';
 import type { Planned } from '../compared.ts';
 import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
+import { beforeMove } from './before-move.ts';
 import { bringImages } from './bring-images.ts';
 import { definitionFile, imagesFolder, saveImagesProgram, stacksOf, tryStack } from './compose.ts';
 import { stackUnit } from './compose-schema.ts';
@@ -77,7 +78,7 @@ export const stacks: Subject = {
   changes: stackChanges,
   proofs: trials,
   inventory,
-  beforeMove: 'nothing',
+  beforeMove,
   newKeys: 'nothing',
   standalone,
   status,

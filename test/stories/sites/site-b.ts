@@ -43,6 +43,11 @@ const album = `${app('php')}    user: "1000"\nvolumes: { uploads: }\n`;
 const asRoot = 'php -d extension=posix -d extension=pdo -d extension=pdo_sqlite /pages/start.php';
 
 const compose = `${app(asRoot, 'settings:/settings')}    depends_on: [db, cache]
+  mailer:
+    image: localhost/php:1
+    command: php -d extension=pdo -d extension=pdo_pgsql /mailer.php
+    environment: { PASSWORD: "\${PASSWORD}" }
+    volumes: [./mailer.php:/mailer.php]
   db:
     image: postgres:17
     environment: { POSTGRES_USER: ${databaseName}, POSTGRES_PASSWORD: "\${PASSWORD}" }
@@ -51,6 +56,13 @@ const compose = `${app(asRoot, 'settings:/settings')}    depends_on: [db, cache]
     image: valkey/valkey:8
 volumes: { uploads: , settings: , db: }
 `;
+
+export const lastTask = 'the last task is done';
+
+/** A worker finishes its task after the signal. A standby refuses this statement. */
+const mailer = `<?php pcntl_sigprocmask(SIG_BLOCK, [SIGTERM]); pcntl_sigwaitinfo([SIGTERM]); sleep(1);
+(new PDO('pgsql:host=db', '${databaseName}', getenv('PASSWORD')))->exec('CREATE TEMPORARY TABLE sent ()');
+echo "${lastTask}\\n";`;
 
 /** Visitors wait for this for longer than a queue may stand in a rush. */
 const slowly = (page: string): string => page.replace('<?php', '<?php sleep(7);');
@@ -111,6 +123,7 @@ ${notesService}
 `,
     'bmc-password': 'of-a-story',
     'compose.yaml': compose,
+    'mailer.php': mailer,
     'album.yaml': album,
     '.env': 'PASSWORD=of-a-story\n',
     ...pagesIn('pages', inStack),

@@ -4,6 +4,8 @@ SERVERS = "127.0.0.77"
 PROXY = "/lib/systemd/systemd-socket-proxyd"
 LIBC = ctypes.CDLL(None, use_errno=True)
 CLONE_NEWNET = 0x40000000
+# `process` is a descriptor for `pid`.
+Made = namedtuple("Made", "pid process resolv_conf folders")
 
 
 class Container:
@@ -11,12 +13,14 @@ class Container:
         self.stack, self.facts, self.name = stack, facts, facts["name"]
         self.title = f"{stack.name}-{self.name}"
         self.ip, self.pid = "", 0
+        # From before the start of its program until its end was seen.
+        self.may_run, self.made, self.stopping = False, None, None
         self.started, self.completed = threading.Event(), threading.Event()
         # The times of its last ends, and its last line.
         self.failures = {}
 
     def keep_running(self):
-        pause = 0.5
+        pause, stopped = 0.5, request_at(self.file("stopped"))
         while not self.stack.ending.is_set():
             began, why = time.monotonic(), ""
             try:
@@ -26,6 +30,10 @@ class Container:
             self.pid = 0
             if self.stack.ending.is_set():
                 return
+            if stopped.is_open():
+                while stopped.is_open() and not self.stack.ending.wait(0.5):
+                    pass
+                continue
             if code == 0:
                 self.completed.set()
                 if self.facts["restarts"] != "always" and not self.facts["ports"]:
@@ -45,39 +53,70 @@ class Container:
         words = ("journalctl", "--quiet", "--output=cat", "--since=-10min", f"CONTAINER_NAME={self.title}")
         return "\n".join(run(*words, "--lines=50").replace("\n\n", "\n").splitlines()[-count:])
 
-    def run_once(self):
-        """Returns its exit code."""
+    def make(self) -> None:
+        """It has its network and its volumes afterwards, but its program has not begun."""
+        self.forget()
+        folders = self.mounted()
         self.create()
-        # It has its network now, but its program has not begun.
         run("podman", "init", self.title)
+        resolv_conf = run("podman", "container", "inspect", "--format={{.ResolvConfPath}}", self.title)
         with open(self.file("pid")) as file:
             pid = int(file.read())
+        self.made = Made(pid, os.pidfd_open(pid), resolv_conf, folders)
+
+    def forget(self) -> None:
+        if self.made:
+            os.close(self.made.process)
+        self.made = None
+
+    def mounted(self) -> list[tuple[int, int] | None]:
+        """A folder may be replaced before the start. The container would write into the deleted one."""
+        paths = [os.path.join(self.path_of(each), each.get("below", "")) for each in self.facts["mounts"]]
+        return [identity_of(os.path.normpath(each)) for each in paths]
+
+    def is_made(self) -> bool:
+        made = self.made
+        return bool(made) and made.folders == self.mounted() and not select.select([made.process], [], [], 0)[0]
+
+    def keeps_stopping(self) -> bool:
+        """The first call asks podman. Returns False once the program has ended, or podman has given up."""
+        self.stopping = self.stopping or threading.Thread(target=succeeds, args=("podman", "stop", "-i", self.title))
+        if self.stopping.ident is None:
+            self.stopping.start()
+        return bool(self.pid) and self.stopping.is_alive()
+
+    def run_once(self):
+        """Returns its exit code."""
         from relais_stacks.names import NameServer
 
-        process, proxies, names = os.pidfd_open(pid), [], NameServer(pid)
+        if not self.is_made():
+            self.make()
+        pid, process, resolv_conf, _ = self.made
+        proxies, names = [], NameServer(pid)
         try:
-            self.start_names(names)
+            self.start_names(names, resolv_conf)
             proxies.extend(lead_to_node(pid, each) for each in self.stack.facts["servers"])
             if not self.await_others():
                 return 0
-            self.pid = pid
+            self.pid, self.may_run = pid, True
             run("podman", "start", self.title)
             self.started.set()
             names.serve_until(process)
+            self.may_run = False
             return 0 if self.stack.ending.is_set() else int(run("podman", "wait", self.title))
         finally:
-            os.close(process)
+            self.forget()
             names.stop()
             for each in proxies:
                 each.kill()
                 each.wait()
 
-    def start_names(self, names: "NameServer") -> None:
+    def start_names(self, names: "NameServer", resolv_conf: str) -> None:
         """Most programs need only /etc/hosts, so the container starts in any case."""
         from relais_stacks import programs
 
         try:
-            if resolv_conf := run("podman", "container", "inspect", "--format={{.ResolvConfPath}}", self.title):
+            if resolv_conf:
                 names.start(self.hosts(), resolv_conf)
         except (programs.Failed, OSError) as why:
             say(f"{self.name} finds the other containers only in /etc/hosts: {why}")
@@ -96,7 +135,7 @@ class Container:
         for text, is_done in waits:
             told = time.monotonic()
             while not is_done():
-                if self.stack.ending.wait(0.5 if text else 0.05):
+                if self.stack.ending.wait(0.5 if text.endswith("healthy") else 0.05):
                     return False
                 if text and time.monotonic() - told > 30:
                     told = time.monotonic()
@@ -125,7 +164,7 @@ class Container:
         return any(map(is_at_work, found.splitlines()))
 
     def file(self, kind):
-        return f"{self.stack.folder}/{self.name}.{kind}"
+        return f"{self.stack.work}/{self.name}.{kind}"
 
     def needs_init(self) -> bool:
         """Process 1 gets only signals that it handles, so each stop would take 10 s. But s6 has to be process 1."""
@@ -164,7 +203,7 @@ class Container:
         return {
             "copied": f"/srv/volumes/{self.stack.service}/",
             "cache": f"/var/cache/relais-stacks/{self.stack.service}/",
-            "file": f"{self.stack.folder}/files/",
+            "file": f"{self.stack.work}/files/",
             "node": "",
         }[mount["kind"]] + mount["from"]
 
@@ -234,6 +273,14 @@ class Container:
             return True
         finally:
             succeeds("podman", "image", "unmount", self.facts["pin"])
+
+
+def identity_of(path: str) -> tuple[int, int] | None:
+    try:
+        found = os.stat(path)
+    except OSError:
+        return None
+    return found.st_dev, found.st_ino
 
 
 def accounts_in(top: str, name: str) -> list[list[str]]:

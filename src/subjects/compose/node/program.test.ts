@@ -69,6 +69,21 @@ describe.skipIf(!hasPython)('a container', () => {
     expect(await attempt('numbers_of(*given)', [user, users, groups])).toBe(wanted);
   });
 
+  it('is created again if its folder was replaced, or its process has ended, since it was prepared', async () => {
+    const steps = await attempt(
+      'steps',
+      path.join(root, 'replaced'),
+      `os.mkdir(given)
+each, waiting = Container(Stack("web"), {"name": "app", "mounts": [{"kind": "node", "from": given}]}), subprocess.Popen("cat", stdin=subprocess.PIPE)
+each.made = Made(waiting.pid, os.pidfd_open(waiting.pid), "", each.mounted())
+steps = [each.is_made()]
+os.rename(given, given + ".old"); os.mkdir(given); steps.append(each.is_made())
+os.rename(given + ".old", given); steps.append(each.is_made())
+waiting.communicate(); steps.append(each.is_made())`,
+    );
+    expect(steps).toEqual([true, false, true, false]);
+  });
+
   it('gets a folder inside its volume, but never one that a link there points to', async () => {
     const volume = path.join(root, 'volume');
     mkdirSync(volume, { mode: 0o750 });

@@ -9,12 +9,15 @@
 #   stack await SERVICE   for relais restart: waits until its page answers
 #   stack prepare SERVICE, stack rehearse SERVICE
 #                         for relais adopt: makes its database, and starts it without visitors
+#   stack expect SERVICE, stack stop-workers SERVICE [CONTAINER THAT STAYS...]
+#                         before a planned move, on the next node and on this one
 #   stack state           for relais status, as JSON
 #
 # /etc/relais/stacks/SERVICE.json describes them. A container is called SERVICE-NAME: podman exec -it web-app sh
 # Behind a site, SERVICE is the name of the stack, and a run has containers only while the address is on this node.
 import ctypes, glob, http.client, ipaddress, json, os, re, select, shutil, signal, socket, ssl, subprocess, sys
 import resource, threading, time, urllib.parse
+from collections import namedtuple
 from contextlib import suppress
 
 sys.dont_write_bytecode = True
@@ -71,22 +74,48 @@ class Stack:
         self.service, self.is_trial = service, is_trial
         self.name = f"{service}.trial" if is_trial else service
         self.folder, self.network = f"{RUN}/{self.name}", f"relais-{self.name}"
+        # `folder` tells other programs that it runs here. `work` is there as soon as containers are created.
+        self.work, self.gateway = f"{RUN}/.work-{self.name}", ""
         self.facts = read_json(f"{DEFINITIONS}/{service}{'.next' if is_trial else ''}.json") or {}
         self.containers = {each["name"]: Container(self, each) for each in self.facts.get("containers", [])}
         self.ending, self.may_start = threading.Event(), threading.Event()
 
     # ---- Start and end ----
-    def start(self, names):
-        if read_json(f"{self.folder}/failures.json") is not None:
+    def set_up(self) -> None:
+        if os.path.exists(self.folder) or os.path.exists(self.work):
             self.remove()
-        os.makedirs(self.folder, mode=0o700, exist_ok=True)
-        self.note_failures()
-        self.make_network()
+        os.makedirs(self.work, mode=0o700, exist_ok=True)
         for path, text in self.facts["files"].items():
-            os.makedirs(os.path.dirname(f"{self.folder}/files/{path}"), exist_ok=True)
-            with open(f"{self.folder}/files/{path}", "w", encoding="utf-8", errors="surrogateescape") as file:
+            os.makedirs(os.path.dirname(f"{self.work}/files/{path}"), exist_ok=True)
+            with open(f"{self.work}/files/{path}", "w", encoding="utf-8", errors="surrogateescape") as file:
                 file.write(text)
             os.chmod(file.name, 0o755 if text.startswith("#!") else 0o644)
+        self.make_network()
+
+    def follow_requests(self) -> None:
+        """While the address is elsewhere. A container that can't be created now is created at its start."""
+        asked, created = request_at(f"{RUN}/.expected-{self.service}"), request_at(f"{self.work}/created")
+        with suppress(Failed, OSError):
+            if self.gateway and (asked.is_open() or not created.is_open()):
+                self.gateway = ""
+                for each in self.containers.values():
+                    each.forget()
+                self.remove()
+            if asked.is_open():
+                try:
+                    self.set_up()
+                    for each in self.containers.values():
+                        with suppress(Failed, OSError):
+                            each.make()
+                    created.make()
+                finally:
+                    os.unlink(asked.path)
+
+    def start(self, names):
+        if not self.gateway:
+            self.set_up()
+        os.makedirs(self.folder, mode=0o700, exist_ok=True)
+        self.note_failures()
         self.await_owners(20)
         # Where files keep their owners, a new volume is for a container that writes it.
         readers = [each for each in names if "writes" not in self.containers[each].facts]
@@ -101,13 +130,13 @@ class Stack:
         self.may_start.set()
 
     def stop(self):
-        """Those that nobody waits for come first."""
+        """Each stops as soon as those that need it have ended. podman cleans up after them meanwhile."""
         self.ending.set()
         left = [each for each in self.containers.values() if each.pid]
         while left:
             last = [each for each in left if not any(each.name in other.facts["after"] for other in left)] or left
-            succeeds("podman", "stop", "--ignore", *(each.title for each in last))
-            left = [each for each in left if each not in last]
+            left = [each for each in left if each not in last or each.keeps_stopping()]
+            time.sleep(0.02)
         self.await_owners(3)
 
     def await_owners(self, limit_s: float) -> None:
@@ -118,10 +147,14 @@ class Stack:
                 say(f"the last files may not have their owners on all nodes: {why}")
 
     def remove(self):
+        for each in self.containers.values():
+            if each.stopping:
+                each.stopping.join()
         found = run("podman", "ps", "--all", "--quiet", f"--filter=label=relais.stack={self.name}").split()
         if found:
             run("podman", "rm", "--force", "--time=0", *found)
-        shutil.rmtree(self.folder, ignore_errors=True)
+        for folder in (self.folder, self.work):
+            shutil.rmtree(folder, ignore_errors=True)
 
     # ---- The network ----
     def make_network(self):
@@ -303,7 +336,7 @@ def keep_running(service):
             return
     stack.hold(True)
     follower = follower_of(stack)
-    if follower and not follower.await_address():
+    if follower and not follower.await_address(stack.follow_requests):
         return
     room_at = time.monotonic() + 3 if follower else float("inf")
     stack.start(stack.containers)
@@ -340,7 +373,13 @@ def begin_again(stack: Stack, is_stopping: threading.Event) -> None:
     """The unit keeps its process, so Pacemaker notices nothing. Returns only if the unit stops."""
     for each in stack.threads:
         each.join(10)
-    down(stack.service)
+    # The address need not wait until podman has removed what has ended.
+    may_run = any(each.is_alive() for each in stack.threads) or any(each.may_run for each in stack.containers.values())
+    if not may_run:
+        shutil.rmtree(stack.folder, ignore_errors=True)
+        remove_marks(stack.service)
+    stack.remove()
+    remove_marks(stack.service)
     signal.signal(signal.SIGTERM, signal.SIG_DFL)
     if not is_stopping.is_set():
         os.execv(sys.argv[0], sys.argv)
@@ -350,6 +389,10 @@ def down(service):
     stack = Stack(service)
     stack.hold(True)
     stack.remove()
+    remove_marks(service)
+
+
+def remove_marks(service: str) -> None:
     for mark in glob.glob(f"{RUN}/.at/*/{service}"):
         with suppress(FileNotFoundError):
             os.unlink(mark)
@@ -371,3 +414,30 @@ def hold(service):
         Stack(service, is_trial=not os.path.exists(f"{DEFINITIONS}/{service}.json")).hold(True)
         # After a power cut, its containers are still listed, and keep their images from being removed.
         Stack(service).remove()
+
+
+# ---- The commands expect and stop-workers: see relais_stacks/before_move.py ----
+def request_at(path: str) -> "Request":
+    from relais_stacks.before_move import Request
+
+    return Request(path)
+
+
+def expect(service: str) -> None:
+    if "site" in Stack(service).facts and not Stack(service).is_in_docker() and not is_stopped(service):
+        request = request_at(f"{RUN}/.expected-{service}")
+        request.make()
+        request.await_end(20)
+
+
+def stop_workers(service: str, *staying: str) -> None:
+    from relais_stacks.before_move import find_workers, may_serve
+
+    containers = Stack(service).containers
+    lines = run("podman", "ps", f"--filter=label=relais.stack={service}", "--format={{.Names}} {{.Pid}}").splitlines()
+    silent = {title for title, pid in map(str.split, lines) if not may_serve(f"/proc/{pid}/net")} - {*staying}
+    needed = [name for name, each in containers.items() if each.title not in silent or each.facts["ports"]]
+    if names := find_workers({name: each.facts["after"] for name, each in containers.items()}, needed):
+        for name in names:
+            request_at(containers[name].file("stopped")).make()
+        run("podman", "stop", "--ignore", *(containers[name].title for name in names))

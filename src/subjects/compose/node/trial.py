@@ -259,6 +259,7 @@ def state():
 
 
 VERBS = {"run": keep_running, "down": down, "hold": hold, "try": try_next, "await": await_page, "state": state}
+VERBS |= {"expect": expect, "stop-workers": stop_workers}
 VERBS["prepare"] = lambda service: Stack(service, is_trial=True).prepare_database()
 VERBS["rehearse"] = lambda service: run_trial(Stack(service, is_trial=True))
 

@@ -13,7 +13,8 @@ def hand_over(to=None):
     leader = next((node for node in cluster.nodes if cluster.leads(node)), cluster.own)
     write_buffers(cluster, leader)
     # Visitors who enter something meanwhile would get an error.
-    with visitors_waiting(cluster.settings["addresses"] if serves(cluster) else [], f"{PROGRAM} uses"):
+    addresses = cluster.settings["addresses"] if serves(cluster) else []
+    with visitors_waiting(addresses, f"{PROGRAM} uses"), stacks_stopped(addresses if leader == cluster.own else []):
         switch_over(cluster, leader, to or sync[0])
 
 

@@ -1,11 +1,13 @@
 """Made by relais: a stack behind a site has containers only while the address of that site is on this node."""
 
+import fcntl
 import ipaddress
 import os
 import socket
 import struct
 import threading
 import time
+from collections.abc import Callable
 from contextlib import suppress
 
 # hand-over-stacks makes a mark before the address leaves. If that move is never finished, the mark ends by itself.
@@ -19,9 +21,11 @@ class Follower:
     def __init__(self, folder: str, name: str, ip: str, ending: threading.Event) -> None:
         self.ip, self.ending = ip, ending
         self.leaving_mark, self.own_mark = f"{folder}/.leaving-{ip}", f"{folder}/.at/{ip}/{name}"
+        # Locked while visitors wait for PostgreSQL, which the address will follow: relais_postgresql/move.py
+        self.database_lock = f"{folder}/.database-leaves-{ip}"
         self.has_left = False
 
-    def await_address(self) -> bool:
+    def await_address(self, meanwhile: Callable[[], None] = lambda: None) -> bool:
         """Returns False if the stack ends before. Otherwise it is ended as soon as the address leaves."""
         os.makedirs(os.path.dirname(self.own_mark), mode=0o700, exist_ok=True)
         while not self.ending.is_set():
@@ -33,6 +37,7 @@ class Follower:
                     threading.Thread(target=self.watch, daemon=True).start()
                     return True
                 os.unlink(self.own_mark)
+            meanwhile()
             self.ending.wait(0.2)
         return False
 
@@ -46,7 +51,16 @@ class Follower:
         with suppress(FileNotFoundError):
             if abs(time.time() - os.path.getmtime(self.leaving_mark)) < LEAVING_S:
                 return False
-        return is_local(self.ip)
+        return is_local(self.ip) and not is_locked(self.database_lock)
+
+
+def is_locked(path: str) -> bool:
+    try:
+        with suppress(FileNotFoundError), open(path) as file:
+            fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return True
+    return False
 
 
 def is_local(ip: str) -> bool:

@@ -1,13 +1,15 @@
 """Parts of a planned move that keep the visitors' wait short: see docs/decisions/postgresql.md."""
 
+import fcntl
 import os
 import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 
 WAIT = "/usr/local/lib/relais/while-visitors-wait"
+STACKS = "/run/relais-stacks"
 
 
 @contextmanager
@@ -28,6 +30,19 @@ def visitors_waiting(addresses: Sequence[str], uses: str) -> Iterator[None]:
             yield
         finally:
             print(holding.communicate()[0], end="", flush=True)
+
+
+@contextmanager
+def stacks_stopped(addresses: Sequence[str]) -> Iterator[None]:
+    """The containers behind these addresses begin to stop. If an address stays, they start again after the block."""
+    with ExitStack() as locks:
+        for address in addresses:
+            with suppress(FileNotFoundError):
+                # Any user who can open it could stop them.
+                lock = os.open(f"{STACKS}/.database-leaves-{address}", os.O_WRONLY | os.O_CREAT, 0o600)
+                locks.callback(os.close, lock)
+                fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
 
 
 def wait_for_stop(data_folder: str, is_over: Callable[[], bool]) -> bool:
