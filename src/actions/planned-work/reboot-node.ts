@@ -5,7 +5,6 @@ import { fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
 import { subjects } from '../../subjects/subject-list.ts';
-import { observeStatus } from '../../work/status/observe-status.ts';
 import { clusterView } from '../../work/status/queries/cluster-view.ts';
 import type { ActionContext } from '../action-context.ts';
 import { inTime } from './downtime.ts';
@@ -54,21 +53,28 @@ export const rebootMachine = async (
 export const awaitMember = (node: string, on: WorkContext, context: ActionContext): Promise<void> =>
   runStep(on.report, { id: 'join', title: `wait until ${node} is back in the cluster` }, () =>
     until(longestJoinMs, context.signal, notBack(node, 'runs, but has not rejoined the cluster'), async () => {
-      if (!(await seesItself(hostOf(on, node), context.signal))) return false;
-      const { nodes } = await observeStatus(on.config, on.hosts, { signal: context.signal });
-      return nodes.some(({ name, state }) => name === node && (state === 'online' || state === 'standby'));
+      if ((await isMemberFor(hostOf(on, node), node, context.signal)) !== true) return false;
+      // Without its link, it would be the only member of its own cluster.
+      const others = on.config.nodes.flatMap(({ name }) => (name === node ? [] : (on.hosts.get(name) ?? [])));
+      const seen = await Promise.all(others.map((host) => isMemberFor(host, node, context.signal)));
+      return seen.includes(true) || !seen.includes(false);
     }),
   );
 
-/** One query. A whole status would take the processors from the node that starts. */
-const seesItself = async (host: Host, signal: AbortSignal): Promise<boolean> => {
+/**
+ * One query. A whole status would take the processors from the node that starts, and busy nodes would never finish it.
+ * @returns undefined if that host gives no answer
+ */
+const isMemberFor = async (host: Host, node: string, signal: AbortSignal): Promise<boolean | undefined> => {
   try {
     const limit = AbortSignal.any([signal, AbortSignal.timeout(15_000)]);
     const view = clusterView.read(await host.run(clusterView.ask, { signal: limit }));
-    return view?.nodes.some(({ name, flags }) => name === host.name && flags.has('online')) === true;
+    return view?.nodes.some(
+      ({ name, flags }) => name === node && flags.has('online') && !flags.has('pending') && !flags.has('unclean'),
+    );
   } catch (error) {
     ignoreLoss(error);
-    return false;
+    return undefined;
   }
 };
 

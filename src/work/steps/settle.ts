@@ -134,7 +134,7 @@ const whilePacemakerWorks = async (context: StepContext, lookTookMs: number): Pr
   while (performance.now() < untilMs && !context.signal.aborted && (await underWay(context)).idle === 'no');
 };
 
-/** @param limitMs for the login to each host, and for its answer */
+/** @param limitMs for the login to each host. Its answer may take three times as long, as in `relais status`: asking again would only add to its work */
 const lookAt = async (
   context: StepContext,
   limitMs: number,
@@ -144,7 +144,7 @@ const lookAt = async (
     observeStatus(context.config, context.hosts, {
       askPage: context.askPage,
       explain: context.explain,
-      limits: { loginMs: limitMs, answerMs: limitMs },
+      limits: { loginMs: limitMs, answerMs: 3 * limitMs },
       signal: context.signal,
       ...(resting === undefined ? {} : { resting: new Set(resting) }),
     }),
