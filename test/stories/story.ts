@@ -26,7 +26,11 @@ const { RELAIS_STORY_FROM: from, RELAIS_STORY_UNTIL: until, RELAIS_STORY_KEEP: k
 /** In seconds since 1970. */
 const endsAtS = Number(process.env.RELAIS_STORY_ENDS_AT ?? Number.POSITIVE_INFINITY);
 
-const isTooLateFor = ({ longestS = 210 }: StoryEvent): boolean => Date.now() / 1000 + longestS > endsAtS;
+const longestOf = ({ longestS = 210 }: StoryEvent): number => longestS;
+
+/** @param ratios of the events so far: their time, to their `longestS`. Some machines need twice as long. */
+const isTooLateFor = (event: StoryEvent, ratios: readonly number[]): boolean =>
+  Date.now() / 1000 + longestOf(event) * (ratios.length === 0 ? 2 : Math.max(1, ...ratios)) > endsAtS;
 
 const notTried = ({ name }: StoryEvent): string =>
   `${name}: NOT TRIED, nor the later events, because CI has no time left.`;
@@ -44,6 +48,7 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
   describe.skipIf(impossible !== undefined)(site.name, () => {
     let scene: Scene | undefined;
     let stoppedAt: string | undefined;
+    const ratios: number[] = [];
     const say = (text: string): boolean => process.stdout.write(`${site.name}: ${text}\n`);
     const takeDown = async (): Promise<void> => {
       await runRelais('/', ['lab', 'down', '--name', site.name]);
@@ -53,7 +58,7 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
     beforeAll(async () => {
       // A lab takes a minute or two to start.
       const [first] = events;
-      if (first !== undefined && isTooLateFor(first)) return void say(notTried(first));
+      if (first !== undefined && isTooLateFor(first, ratios)) return void say(notTried(first));
       if (!from) await takeDown();
       scene = from ? await joinScene(site) : await raiseScene(site);
       await scene.listen();
@@ -69,7 +74,7 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
       if (scene === undefined || stoppedAt !== undefined) return skip(`the story has stopped at "${stoppedAt}"`);
       const fromMs = Date.now();
       stoppedAt = event.name;
-      if (isTooLateFor(event)) {
+      if (isTooLateFor(event, ratios)) {
         say(notTried(event));
         return skip('CI has no time left');
       }
@@ -90,6 +95,7 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
         say(`${event.name}: FAILED. The logs are in ${logs}`);
         throw error;
       }
+      ratios.push(secondsSince(fromMs) / longestOf(event));
       stoppedAt = undefined;
     });
   });
