@@ -111,8 +111,12 @@ const lacksArbiter = ({ code }: Diagnostic): boolean =>
 const faultsOfOptions = (known: Answers): readonly Diagnostic[] =>
   faultsOfParts(known).filter((found) => !lacksArbiter(found));
 
-const withOption = (found: Diagnostic): Diagnostic =>
-  lacksArbiter(found) ? { ...found, remedy: 'Name any third Debian machine: --arbiter ADDRESS' } : found;
+/** There is no file yet that the admin could correct. */
+const withOption = (found: Diagnostic): Diagnostic => {
+  if (lacksArbiter(found)) return { ...found, remedy: 'Name any third Debian machine: --arbiter ADDRESS' };
+  if (found.code !== 'config/door-and-compose') return found;
+  return { ...found, remedy: 'Give the file with the name of its site instead: --site app.example.org=./compose.yaml' };
+};
 
 const stop = (code: number, diagnostics: readonly Diagnostic[], cliContext: CliContext): void => {
   printDiagnostics(diagnostics, cliContext);

@@ -71,7 +71,7 @@ export const adviseRecords = (delegation: Delegation, records = dnsRecordsOf(del
     (site) => isBareDomain(site, delegation.name) && records.some(({ name }) => name === site),
   );
   return [
-    'Enter at your DNS host, in place of other addresses of these names:',
+    'Enter at your DNS host, in place of other addresses of these names, but not before the first apply:',
     ...printRecords(records).map((line) => `  ${line}`),
     ...bare.map(
       (site) =>

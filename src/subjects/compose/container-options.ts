@@ -18,7 +18,10 @@ const ignored: Translate = () => [];
 export const wordsOf = (value: unknown): readonly string[] =>
   Array.isArray(value) ? value.map(scalar) : splitWords(scalar(value));
 
-const secondsOf = (value: unknown): number => {
+/** The cluster kills what has not stopped after 40 s. */
+export const longestStopS = 25;
+
+export const secondsOf = (value: unknown): number => {
   const parts = [...scalar(value).matchAll(/([\d.]+)(h|ms|m|s|us)?/g)];
   return Math.ceil(
     parts.reduce((sum, [, count, unit = 's']) => sum + Number(count) * ({ h: 3600, m: 60, s: 1 }[unit] ?? 0), 0),
@@ -124,8 +127,7 @@ const translations: Readonly<Record<string, Translate>> = {
       const { soft = limit, hard = limit } = fieldsOf(limit);
       return `--ulimit=${name}=${scalar(soft)}:${scalar(hard)}`;
     }),
-  // The cluster kills what has not stopped after 40 s.
-  stop_grace_period: (value) => [`--stop-timeout=${Math.min(25, secondsOf(value))}`],
+  stop_grace_period: (value) => [`--stop-timeout=${Math.min(longestStopS, secondsOf(value))}`],
   healthcheck,
   deploy,
 };

@@ -387,3 +387,11 @@ it('copies files that are no texts, but no single one that a container may write
   expect(faultsWith('./a.db:/a.db', { './a.db': 'copy' })).toBe('');
   expect(faultsWith('./big:/big', { './big': 'copy' })).toContain('/a/big/5. With it, the files that are no texts');
 });
+
+it.each([
+  ['stop_grace_period: 25s', 'command: postgres', []],
+  ['stop_grace_period: 10m', '', ['compose/long-stop']],
+  ['', 'command: [postgres, -c, work_mem=64MB]', ['compose/database-command']],
+])('names a wish that it does not follow: %s %s', (ofApp, ofDatabase, codes) => {
+  expect(stackOf(app(ofApp) + db(ofDatabase)).diagnostics.map(({ code }) => code)).toEqual(codes);
+});

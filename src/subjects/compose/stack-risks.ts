@@ -6,6 +6,7 @@ import { type Diagnostic, note, type Place, warning } from '../../diagnostic/dia
 import { visible } from '../../diagnostic/text-width.ts';
 import { builtMark } from './build.ts';
 import { volumesFolder } from './compose-schema.ts';
+import { longestStopS, secondsOf } from './container-options.ts';
 import { fieldsOf } from './fields.ts';
 import { readInitdb } from './first-start.ts';
 import { folderOf, needsAnswer, outerOf } from './mounts.ts';
@@ -31,6 +32,8 @@ export const findRisks = (sorted: Sorted, reading: Reading): readonly Diagnostic
       unsetVariables,
       volumeRisks,
       databaseSettings,
+      databaseCommands,
+      longStops,
       restoredImages,
       keptDatabases,
       demoted,
@@ -117,6 +120,33 @@ const databaseSettings: Find = ({ replaced }, reading) =>
       remedy: 'If the program needs it, set it for its database: ALTER DATABASE … SET',
     });
   });
+
+const databaseCommands: Find = ({ replaced }, { compose }) =>
+  replaced
+    .filter(({ role, fields }) => role?.kind !== 'valkey' && /["\s]-/.test(JSON.stringify(fields.command ?? '')))
+    .map(({ name, role }) =>
+      note('compose/database-command', {
+        place: compose.placeOf('services', name, 'command'),
+        message: `The settings in the command of ${name} do not count: the server of the nodes takes its place.`,
+        remedy:
+          role?.kind === 'postgresql'
+            ? 'If the program needs them, type on a node: patronictl -c /etc/patroni/config.yml edit-config'
+            : 'If the program needs them, write them under [mysqld] into /etc/mysql/mariadb.conf.d/80-own.cnf, on each node.',
+      }),
+    );
+
+const longStops: Find = ({ programs }, reading) =>
+  programs
+    .filter(({ name, fields }) =>
+      within(reading, name, () => secondsOf(fields.stop_grace_period ?? '')).some((each) => each > longestStopS),
+    )
+    .map(({ name }) =>
+      warning('compose/long-stop', {
+        place: reading.compose.placeOf('services', name, 'stop_grace_period'),
+        message: `At a move or a new version, ${name} is killed ${longestStopS} s after the signal, before its stop_grace_period ends.`,
+        remedy: 'Let it repeat a task that it did not finish, or choose a time when it has no long one.',
+      }),
+    );
 
 /** A search index and a Redis can usually be filled again. */
 const keptDatabases: Find = ({ programs, place }) =>
