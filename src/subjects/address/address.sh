@@ -329,7 +329,8 @@ case $1 in
     hand_over arrive
     : >"$moving"
     each lead_on
-    take nodad ;;
+    take nodad || exit
+    [ ! -d /etc/relais/once ] || /usr/local/lib/relais/hand-over-stacks arrived >&2 || true ;;
   stop)
     # After a live move, the files are already sent, and the other node may have the address.
     arrived=

@@ -171,26 +171,42 @@ sub await_complete {
 my @ips = map { m{^([^/]+)} ? $1 : () } $ENV{OCF_RESKEY_ip} // '', split ' ', $ENV{OCF_RESKEY_more} // '';
 
 # ---- The commands of the address agent ----
-# Snapshots and files of these services go to the others.
+# Snapshots and files of these services go to the others. Each stack has its own user, and visitors wait for all.
 sub hand_over {
     my ($what, $limit_s, @services) = @_;
-    my $is_complete = 1;
     for my $service (@services) {
-        for my $user (sort keys %{ $service->{folders} }) {
-            my @folders = @{ $service->{folders}{$user} };
-            my $peers = peers($user, $ENV{OCF_RESKEY_CRM_meta_migrate_target});
-            run_databases($user, $what, @folders)
-                or note("$service->{name}: not all SQLite databases of $user went over");
-            next if !%$peers;
-            api($user, 'POST', "db/scan?folder=$snapshots");
-            scan_changed($user, $_) for @folders;
-            next if await_complete($user, $peers, $limit_s, $what eq 'take', @folders, $snapshots);
-            $is_complete = 0;
-            my $missing = missing($user, $peers, @folders, $snapshots);
-            note("$service->{name} leaves, and $_ still lacks $missing->{$_}{files} files") for sort keys %$missing;
+        my ($first, @others) = sort keys %{ $service->{folders} } or next;
+        my @children;
+        for my $user (@others) {
+            my $pid = pipe(my $from, my $to) ? fork : undef;
+            if ($pid) { push @children, [$pid, $from]; next }
+            hand_over_user($what, $limit_s, $service, $user);
+            next if !defined $pid;
+            print {$to} "$scanned_at{$_} $_\n" for grep { $scanned_at{$_} } @{ $service->{folders}{$user} };
+            exit 0;
+        }
+        hand_over_user($what, $limit_s, $service, $first);
+        for my $child (@children) {
+            my ($pid, $from) = @$child;
+            while (my $line = <$from>) { $scanned_at{$2} = $1 if $line =~ /^(\S+) (.+)/ }
+            waitpid $pid, 0;
         }
     }
-    return $is_complete;
+    return;
+}
+
+sub hand_over_user {
+    my ($what, $limit_s, $service, $user) = @_;
+    my @folders = @{ $service->{folders}{$user} };
+    my $peers = peers($user, $ENV{OCF_RESKEY_CRM_meta_migrate_target});
+    run_databases($user, $what, @folders) or note("$service->{name}: not all SQLite databases of $user went over");
+    return if !%$peers;
+    api($user, 'POST', "db/scan?folder=$snapshots");
+    scan_changed($user, $_) for @folders;
+    return if await_complete($user, $peers, $limit_s, $what eq 'take', @folders, $snapshots);
+    my $missing = missing($user, $peers, @folders, $snapshots);
+    note("$service->{name} leaves, and $_ still lacks $missing->{$_}{files} files") for sort keys %$missing;
+    return;
 }
 
 # Most goes over while visitors are served: then they wait for the rest alone.

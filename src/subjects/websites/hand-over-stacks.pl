@@ -5,6 +5,7 @@
 #   hand-over-stacks rest      for hand-over, which lets visitors wait itself: only the containers
 #   hand-over-stacks left      after the address has left, for any reason: waits until they have stopped
 #   hand-over-stacks arrive    before the address comes to this node
+#   hand-over-stacks arrived   after it has come by a live move
 #   hand-over-stacks pause UNIT   before an apply restarts a unit with `once: yes`: its visitors wait
 #
 # The address agent has the address in OCF_RESKEY_ip. The program stack starts the containers when the address is here.
@@ -23,6 +24,10 @@ my @ips  = map { m{^([^/]+)} ? $1 : () } $ENV{OCF_RESKEY_ip} // '', split ' ', $
 die "OCF_RESKEY_ip is not set\n" if !@ips;
 my $mark = "$run/.leaving-$ips[0]";
 my @programs = grep { $_->{ip} eq $ips[0] } once_programs();
+if ($verb eq 'arrived') {
+    start_programs($ENV{OCF_RESKEY_CRM_meta_on_node} // '', @programs);
+    exit;
+}
 
 sub holder { return 'stacks' }
 

@@ -60,6 +60,21 @@ sub await_program {
     return;
 }
 
+# Pacemaker starts it only after the former node has finished its downloads and sent its last files, while visitors wait
+# here. It has ended there before the address left. Pacemaker's plan shows whether it may run here at all.
+sub start_programs {
+    my ($node, @programs) = @_;
+    return if !@programs;
+    my @planned = grep { /<rsc_action action="(?:start|move)"/ && / (?:node|dest)="\Q$node\E"/ }
+        qx(timeout 5 crm_simulate --live-check --run --output-as=xml);
+    for my $program (@programs) {
+        my $id = $program->{ready} =~ s/-ready$//r;
+        next if !grep { / resource="\Q$id\E"/ && !/ blocked="true"/ } @planned;
+        system qw(systemctl start --no-block), $program->{unit};
+    }
+    return;
+}
+
 # Requests under way get 5 s.
 sub pause_program {
     my ($program) = @_;

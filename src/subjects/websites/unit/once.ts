@@ -27,7 +27,7 @@ export const onceElements = ({ services, backends }: ClusterConfig, node: string
 
 /**
  * The address agent ends the program, because only it can let the visitors wait first. So Pacemaker's own stop comes after that of the address, and not before
- * it, as a symmetrical order would have it.
+ * it, as a symmetrical order would have it. Pacemaker ignores an optional order after the stop of a live move.
  */
 export const onceConstraints = (service: ServiceConfig, backends: readonly BackendConfig[]): readonly Constraint[] =>
   serversOfEach(onceBehind(service, backends)).flatMap((server) => {
@@ -39,7 +39,7 @@ export const onceConstraints = (service: ServiceConfig, backends: readonly Backe
       order({
         ...after,
         id: `${id}-stops-after-${address}`,
-        orderKind: 'Optional',
+        orderKind: 'Serialize',
         firstAction: 'stop',
         thenAction: 'stop',
       }),
