@@ -10,7 +10,7 @@ import { type Report, stream } from '../progress/progress.ts';
 import { runStep } from '../progress/run-step.ts';
 import { failedTrial, fencedAttribute } from '../subjects/fencing/findings.ts';
 import type { ClusterStatus } from '../work/status/cluster-status.ts';
-import { observeStatus } from '../work/status/observe-status.ts';
+import { limitsFor, observeStatus } from '../work/status/observe-status.ts';
 import { obstaclesTo } from '../work/status/take-away.ts';
 import type { ActionContext } from './action-context.ts';
 import { hostsOnDemand } from './open-hosts.ts';
@@ -50,7 +50,7 @@ export const proveFencing = async (
   await using open = hostsOnDemand(config, context);
   const { hosts } = open;
   const look = (): Promise<ClusterStatus> =>
-    observeStatus(config, hosts, { limits: { loginMs: 10_000, answerMs: 10_000 }, signal: context.signal });
+    observeStatus(config, hosts, { limits: limitsFor(10_000), signal: context.signal });
   const before = await look();
   if (context.signal.aborted) return { kind: 'interrupted', order: 'not given' };
   const refusals = whyNot(node, config, before);

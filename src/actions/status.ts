@@ -3,7 +3,7 @@ import { setTimeout as pass } from 'node:timers/promises';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { Diagnostic } from '../diagnostic/diagnostic.ts';
 import type { ClusterStatus } from '../work/status/cluster-status.ts';
-import { observeStatus } from '../work/status/observe-status.ts';
+import { limitsFor, observeStatus } from '../work/status/observe-status.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { hostFault, hostsOnDemand } from './open-hosts.ts';
 import { type PageAsker, pageAsker } from './page-asker.ts';
@@ -50,7 +50,7 @@ export async function* watchStatus(
     const status = await observeStatus(config, open.hosts, {
       askPage,
       explain: (error) => hostFault(error, config.nodes),
-      limits: { loginMs: limitMs, answerMs: 3 * limitMs },
+      limits: limitsFor(limitMs),
       signal,
     }).catch((error: unknown) => {
       if (signal.aborted) return undefined;

@@ -78,7 +78,7 @@ export const checkWork = (wish: WorkWish, config: ClusterConfig, status: Cluster
         message: 'Nothing was changed: no node can report the state of the cluster.',
         remedy: `Fix the problems below first, or see relais status${fileWord(config.file)}.`,
       }),
-      ...status.findings.filter(isFault),
+      ...status.findings.filter((each) => isFault(each) || each.code === 'status/slow'),
     );
   const isMaintained = status.findings.some(({ code }) => code === 'status/maintenance');
   if (wish.kind === 'maintenance') {

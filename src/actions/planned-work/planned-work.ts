@@ -10,7 +10,7 @@ import { cibAfterWork, impactOfWork, type PlannedWork } from '../../plan/impact/
 import { onceItLasts, type Report, stream } from '../../progress/progress.ts';
 import { predict } from '../../work/predict.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
-import { observeStatus } from '../../work/status/observe-status.ts';
+import { limitsFor, observeStatus } from '../../work/status/observe-status.ts';
 import type { ActionContext } from '../action-context.ts';
 import { lockReached } from '../lock-nodes.ts';
 import { hostFault, hostsOnDemand } from '../open-hosts.ts';
@@ -100,7 +100,7 @@ export const lookAndPredict = async (
       observeStatus(config, hosts, {
         askPage: context.askPage ?? pageAsker(),
         explain: (error) => hostFault(error, config.nodes),
-        limits: { loginMs: 20_000, answerMs: 20_000 },
+        limits: limitsFor(20_000),
         signal,
       });
     const needsSuccessor = wish.kind !== 'maintenance' && wish.kind !== 'resume';

@@ -8,7 +8,7 @@ import { runCommands } from '../../hosts/run-commands.ts';
 import type { Report } from '../../progress/progress.ts';
 import { StepFailed } from '../../progress/run-step.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
-import { observeStatus } from '../../work/status/observe-status.ts';
+import { limitsFor, observeStatus } from '../../work/status/observe-status.ts';
 import type { ActionContext } from '../action-context.ts';
 import { hostFault } from '../open-hosts.ts';
 import type { PageAsker } from '../page-asker.ts';
@@ -58,7 +58,7 @@ export const lookAgain = ({
   observeStatus(config, hosts, {
     askPage,
     explain: (error) => hostFault(error, config.nodes),
-    limits: { loginMs: 20_000, answerMs: 20_000 },
+    limits: limitsFor(20_000),
   });
 
 export const hostOf = ({ hosts }: Pick<WorkContext, 'hosts'>, node: string): Host => {

@@ -9,7 +9,7 @@ import { type Progress, type Report, stream } from '../../progress/progress.ts';
 import { runStep, StepFailed, type StepName } from '../../progress/run-step.ts';
 import type { DrillResult, EntryCount, Restored } from '../../work/drill-result.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
-import { observeStatus } from '../../work/status/observe-status.ts';
+import { limitsFor, observeStatus } from '../../work/status/observe-status.ts';
 import { analyse, judgeByPages } from './analyse.ts';
 import { judgeEntries, judgePeace, shownWithinMs, type Unfit } from './before-fault.ts';
 import type { Drill, DrillContext } from './drill.ts';
@@ -76,7 +76,7 @@ const hold = async (options: DrillOptions, report: Report): Promise<DrillOutcome
 
   const startedAt = new Date();
   const before = await step(report, { id: 'look', title: 'check the cluster' }, () =>
-    observeStatus(config, hosts, { signal, limits: { loginMs: 10_000, answerMs: 10_000 } }),
+    observeStatus(config, hosts, { signal, limits: limitsFor(10_000) }),
   );
   const permission = await seekPermission(drill, context, before, client.name);
   if (permission.kind === 'refused') return permission;

@@ -29,13 +29,14 @@ interface ObserveOptions {
   readonly resting?: ReadonlySet<string>;
 }
 
-const usualLimits: AskLimits = { loginMs: 5000, answerMs: 15_000 };
+/** A node that has let relais log in is alive. To ask it again would only add to its work. */
+export const limitsFor = (loginMs: number): AskLimits => ({ loginMs, answerMs: 3 * loginMs });
 
 /** @param hosts by node name; nodes without a host count as not asked */
 export const observeStatus = async (
   config: ClusterConfig,
   hosts: ReadonlyMap<string, Host>,
-  { askPage, explain, limits = usualLimits, signal, asked, resting }: ObserveOptions = {},
+  { askPage, explain, limits = limitsFor(5000), signal, asked, resting }: ObserveOptions = {},
 ): Promise<ClusterStatus> => {
   const asking = config.nodes.map(async ({ name }): Promise<[string, NodeAnswers]> => {
     const [host, answers] = [hosts.get(name), asked?.get(name)];

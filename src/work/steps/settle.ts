@@ -11,7 +11,7 @@ import type { SettleAction, Step } from '../../plan/step.ts';
 import { failuresToForget, forgetFailures } from '../forget-failures.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isFailedAction } from '../status/findings/resources.ts';
-import { observeStatus } from '../status/observe-status.ts';
+import { limitsFor, observeStatus } from '../status/observe-status.ts';
 import { primitiveIds } from '../status/primitive-ids.ts';
 import { type ClusterView, clusterView } from '../status/queries/cluster-view.ts';
 import { silentAddresses } from './answering-addresses.ts';
@@ -134,7 +134,7 @@ const whilePacemakerWorks = async (context: StepContext, lookTookMs: number): Pr
   while (performance.now() < untilMs && !context.signal.aborted && (await underWay(context)).idle === 'no');
 };
 
-/** @param limitMs for the login to each host. Its answer may take three times as long, as in `relais status`: asking again would only add to its work */
+/** @param limitMs for the login to each host */
 const lookAt = async (
   context: StepContext,
   limitMs: number,
@@ -144,7 +144,7 @@ const lookAt = async (
     observeStatus(context.config, context.hosts, {
       askPage: context.askPage,
       explain: context.explain,
-      limits: { loginMs: limitMs, answerMs: 3 * limitMs },
+      limits: limitsFor(limitMs),
       signal: context.signal,
       ...(resting === undefined ? {} : { resting: new Set(resting) }),
     }),
