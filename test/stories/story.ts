@@ -28,9 +28,11 @@ const endsAtS = Number(process.env.RELAIS_STORY_ENDS_AT ?? Number.POSITIVE_INFIN
 
 const longestOf = ({ longestS = 210 }: StoryEvent): number => longestS;
 
-/** @param ratios of the events so far: their time, to their `longestS`. Some machines need twice as long. */
-const isTooLateFor = (event: StoryEvent, ratios: readonly number[]): boolean =>
-  Date.now() / 1000 + longestOf(event) * (ratios.length === 0 ? 2 : Math.max(1, ...ratios)) > endsAtS;
+/** @param ratios of the events so far: their time, to their `longestS`. Above 1 the machine is overloaded, and times vary more. */
+const isTooLateFor = (event: StoryEvent, ratios: readonly number[]): boolean => {
+  const worst = ratios.length === 0 ? 1.5 : Math.max(...ratios);
+  return Date.now() / 1000 + longestOf(event) * (worst > 1 ? 1.5 * worst : 1) > endsAtS;
+};
 
 const notTried = ({ name }: StoryEvent): string =>
   `${name}: NOT TRIED, nor the later events, because CI has no time left.`;
