@@ -42,13 +42,8 @@ const album = `${app('php')}    user: "1000"\nvolumes: { uploads: }\n`;
 
 const asRoot = 'php -d extension=posix -d extension=pdo -d extension=pdo_sqlite /pages/start.php';
 
-const compose = `${app(asRoot, 'settings:/settings')}    depends_on: [db, cache]
-  mailer:
-    image: localhost/php:1
-    command: php -d extension=pdo -d extension=pdo_pgsql /mailer.php
-    environment: { PASSWORD: "\${PASSWORD}" }
-    volumes: [./mailer.php:/mailer.php]
-  db:
+const compose = (more: string): string => `${app(asRoot, 'settings:/settings')}    depends_on: [db, cache]
+${more}  db:
     image: postgres:17
     environment: { POSTGRES_USER: ${databaseName}, POSTGRES_PASSWORD: "\${PASSWORD}" }
     volumes: [db:/var/lib/postgresql/data]
@@ -57,10 +52,18 @@ const compose = `${app(asRoot, 'settings:/settings')}    depends_on: [db, cache]
 volumes: { uploads: , settings: , db: }
 `;
 
+/** Version 2 does without it. */
+const mailerService = `  mailer:
+    image: localhost/php:1
+    command: php -d extension=pdo -d extension=pdo_pgsql /mailer.php
+    environment: { PASSWORD: "\${PASSWORD}" }
+    volumes: [./mailer.php:/mailer.php]
+`;
+
 export const lastTask = 'the last task is done';
 
 /** A worker finishes its task after the signal. A standby refuses this statement. */
-const mailer = `<?php pcntl_sigprocmask(SIG_BLOCK, [SIGTERM]); pcntl_sigwaitinfo([SIGTERM]); sleep(1);
+const mailer = `<?php pcntl_sigprocmask(SIG_BLOCK, [SIGTERM]); pcntl_sigwaitinfo([SIGTERM]); usleep(300000);
 (new PDO('pgsql:host=db', '${databaseName}', getenv('PASSWORD')))->exec('CREATE TEMPORARY TABLE sent ()');
 echo "${lastTask}\\n";`;
 
@@ -122,7 +125,7 @@ ${notesService}
     compose: { file: ./album.yaml, volumes: { ${volumes} } }
 `,
     'bmc-password': 'of-a-story',
-    'compose.yaml': compose,
+    'compose.yaml': compose(version === '2' ? '' : mailerService),
     'mailer.php': mailer,
     'album.yaml': album,
     '.env': 'PASSWORD=of-a-story\n',
