@@ -54,7 +54,7 @@ export const awaitMember = (node: string, on: WorkContext, context: ActionContex
   runStep(on.report, { id: 'join', title: `wait until ${node} is back in the cluster` }, () =>
     until(longestJoinMs, context.signal, notBack(node, 'runs, but has not rejoined the cluster'), async () => {
       if ((await isMemberFor(hostOf(on, node), node, context.signal)) !== true) return false;
-      // Without its link, it would be the only member of its own cluster.
+      // Without its link, it would be the only member of a separate cluster.
       const others = on.config.nodes.flatMap(({ name }) => (name === node ? [] : (on.hosts.get(name) ?? [])));
       const seen = await Promise.all(others.map((host) => isMemberFor(host, node, context.signal)));
       return seen.includes(true) || !seen.includes(false);
