@@ -23,6 +23,7 @@ const children: ChildProcess[] = [];
 let answers: Record<string, number> = {};
 let redirects: Record<string, string> = {};
 let unanswered = 0;
+let lateMs = 0;
 const url = (page: string): string => `http://inform.test:${(server.address() as AddressInfo).port}${page}`;
 
 beforeEach(async () => {
@@ -40,12 +41,13 @@ beforeEach(async () => {
   putPressure(0);
   writeFileSync(path.join(folder, 'attrd_updater'), `#!/bin/sh\necho "$4" >>${folder}/ready\n`, { mode: 0o755 });
   writeFileSync(path.join(folder, 'crm_attribute'), `#!/bin/sh\ntail -n 1 ${folder}/ready\n`, { mode: 0o755 });
-  writeFileSync(path.join(folder, 'logger'), '#!/bin/sh\n', { mode: 0o755 });
+  writeFileSync(path.join(folder, 'logger'), `#!/bin/sh\necho "$3" >>${folder}/logged\n`, { mode: 0o755 });
   writeFileSync(path.join(folder, 'journalctl'), `#!/bin/sh\necho "$*" >${folder}/journal\n`, { mode: 0o755 });
   const curl = `#!/bin/sh\necho $$ >>${folder}/curls\nPATH=\${PATH#*:} exec curl "$@"\n`;
   writeFileSync(path.join(folder, 'curl'), curl, { mode: 0o755 });
   answers = {};
   redirects = {};
+  lateMs = 0;
   server = createServer(({ url: page = '' }, response) => {
     const location = redirects[page];
     if (location !== undefined) {
@@ -58,7 +60,7 @@ beforeEach(async () => {
       return;
     }
     response.statusCode = status;
-    response.end('It works.\n');
+    void setTimeout(lateMs).then(() => response.end('It works.\n'));
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
 });
@@ -387,6 +389,24 @@ it('takes a page that hangs for trouble behind the server, and one that is late 
   rmSync(seen);
   await ended;
 });
+
+it('leaves visitors on a busy machine for as long as its late page comes, and names a page that does not', async () => {
+  delay('($heard_at{$page} // 0) < 30', '($heard_at{$page} // 0) < 9');
+  delay('max($limit, 20)', '5');
+  putPressure(95);
+  children.push(
+    spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
+  );
+  await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
+  lateMs = 1500;
+  await untilRounds(6);
+  await untilRounds(6);
+  expect(ready()).toEqual(['1']);
+  answers = { '/': 0 };
+  const logged = (): string => readFileSync(path.join(folder, 'logged'), 'utf8');
+  await vi.waitFor(() => expect(logged()).toContain(`${url('/')}: no answer`), { timeout: 30_000 });
+  expect(ready()).toEqual(['1', '0']);
+}, 90_000);
 
 it('leads visitors away from a server that has ended, on a busy machine, too', async () => {
   const ending = spawn(process.execPath, ['-e', answering], { stdio: ['ignore', 'pipe', 'inherit'] });

@@ -57,6 +57,7 @@ my %is_plain;      # whether nobody answers that https URL on this node
 # The curl that asks for the pages.
 my ($curl, $curl_pid, $started_at);
 my ($rounds, $round_s);    # how often it asks for all pages, and the seconds from one round to the next
+my $waits_s = $limit;      # how long it waits for an answer
 my $unread;                # what it has printed since its last whole answer
 my $answers;               # how many answers it has brought
 my $is_changed;            # whether it has to ask for other URLs
@@ -198,7 +199,7 @@ sub worst {
 
 sub is_silent {
     # If a server never answers a knock, only its pages show whether it is alive.
-    return now() - $sign_at > 2 * $round_s + $limit if !$closes;
+    return now() - $sign_at > 2 * $round_s + $waits_s if !$closes;
     return 0 if patience() > 0;
     if (accepts_others()) {
         gave_sign();
@@ -287,7 +288,7 @@ sub is_cut {
 # Without $seconds, it asks for one page right after the other.
 sub start_asking {
     my ($count, $seconds) = @_;
-    $rounds = $count;
+    ($rounds, $waits_s) = ($count, $seconds ? seconds_for_an_answer() : $limit);
     my $file = $seconds ? "$state.asks" : "$state.$$.asks";
     open my $asks, '>', $file or die "$file: $!\n";
     print $asks curl_config($seconds);
@@ -309,7 +310,7 @@ no-buffer
 noproxy = "*"
 connect-to = "::127.0.0.1:"
 user-agent = "relais"
-max-time = $limit
+max-time = $waits_s
 write-out = "%{stderr}$mark %{http_code} %{time_total} %{exitcode} %{size_download} %{redirect_url}\\n"
 END
     $config .= sprintf qq(rate = "%d/h"\n), 3600 * @pages / $seconds if $seconds;
@@ -398,8 +399,14 @@ sub judge {
 
 # Whether curl runs at about the pace that its pages need. A slower pace begins at once, a quicker one after 30 seconds.
 sub is_asking_well {
-    return 0 if !$curl || seconds_for_a_round() > 2 * $round_s;
+    return 0 if !$curl || seconds_for_a_round() > 2 * $round_s || seconds_for_an_answer() != $waits_s;
     return 2 * seconds_for_a_round() >= $round_s || now() - $started_at < 30;
+}
+
+# Only a longer wait tells a slow page from one that hangs. It begins with a late page, and ends with the load.
+sub seconds_for_an_answer {
+    my $was_late = $waits_s > $limit || grep { $_ eq 'silent' } values %found;
+    return $was_late && is_busy() ? max($limit, 20) : $limit;
 }
 
 # One second; more if the pages are many, or are work to make. A page that hangs occupies the server for long.
@@ -530,8 +537,15 @@ sub lead {
         return if $found =~ /^(?:errors|unavailable)$/ && has_visitors() && fails_everywhere();
         note('away');
         set_ready(0);
-        system 'logger', '-t', 'relais', "$unit: $found; its visitors go to another node, if one is ready";
+        system 'logger', '-t', 'relais',
+            "$unit: $found; its visitors go to another node, if one is ready" . bad_answer();
     }
+}
+
+# For the journal. A query may hold a secret.
+sub bad_answer {
+    my ($page) = grep { ($found{$_} // 'well') ne 'well' } @pages or return '';
+    return sprintf ' (%s: %s)', $page =~ s/\?.*//r, $answered{$page} == 0 ? 'no answer' : "HTTP $answered{$page}";
 }
 
 # After a pause of this machine, Pacemaker may lack the attributes of the node that serves: docs/decisions/address.md.
