@@ -36,6 +36,7 @@ export const modules = {
   'before_move.py': programText(import.meta.url, './node/relais_stacks/before_move.py'),
   'docker.py': programText(import.meta.url, './node/relais_stacks/docker.py'),
   'follow.py': programText(import.meta.url, './node/relais_stacks/follow.py'),
+  'images.py': programText(import.meta.url, './node/relais_stacks/images.py'),
   'keys.py': programText(import.meta.url, './node/relais_stacks/keys.py'),
   'names.py': programText(import.meta.url, './node/relais_stacks/names.py'),
   'owners.py': programText(import.meta.url, './node/relais_stacks/owners.py'),

@@ -10,7 +10,11 @@ const root = mkdtempSync(path.join(tmpdir(), 'relais-stack-'));
 writeFileSync(path.join(root, 'stack.py'), programOfNodes);
 afterAll(() => rmSync(root, { recursive: true }));
 
-const python = startPython('import sys\nsys.path.insert(0, sys.argv[1])\nimport stack\nfrom stack import *\n', root);
+const python = startPython(
+  'import sys\nsys.path[:0] = sys.argv[1:3]\nimport stack\nfrom stack import *\nfrom relais_stacks.images import *\n',
+  root,
+  import.meta.dirname,
+);
 
 /** Returns the value, or the message of the failure. */
 const attempt = (expression: string, given: unknown, before = '') =>

@@ -208,6 +208,8 @@ DATABASE_SERVERS = {"postgres": "PostgreSQL", "mariadbd": "MariaDB", "mysqld": "
 
 def check_server_files(config: dict, facts: dict) -> None:
     """The files of a server are copied one by one while it writes them, so the copy would be damaged."""
+    from relais_stacks.images import first_words
+
     command = facts["command"]
     # Official images start their server if they get only options.
     words = first_words(config, facts["options"], [] if command and command[0].startswith("-") else command)
