@@ -155,6 +155,13 @@ volumes: { media: }
     expect(readdirSync(cwd)).toEqual([]);
   });
 
+  it('gives an example for two places that works when typed', async () => {
+    const { err } = await relais('init', '--address', 'at.example.test');
+    const words = /^Example: relais (.*)$/m.exec(err)?.[1]?.split(' ') ?? [];
+    expect(await relais(...words)).toMatchObject({ code: 0 });
+    expect(readFileSync(path.join(cwd, 'relais.yaml'), 'utf8')).toContain('{ name: at.example.test }');
+  });
+
   it('overwrites no file unless it is told to', async () => {
     await relais(...firstFile);
     const before = readFileSync(path.join(cwd, 'relais.yaml'), 'utf8');

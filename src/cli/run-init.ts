@@ -171,11 +171,17 @@ const completed = async (known: Answers, takeOver: TakeOver, cliContext: CliCont
     `error: ${nodes === undefined ? '--node' : '--address'} is missing, and there is no terminal to ask for it\n` +
       (nodes !== undefined && seemApart(nodes)
         ? 'The machines seem to be in different networks. Name something to delegate to them: --address at.example.org\n'
-        : 'Example: relais init --node web1=192.0.2.11 --node web2=192.0.2.12 --address 192.0.2.10/24\n'),
+        : `Example: relais init ${exampleFor(address)}\n`),
   );
   cliContext.exit(2);
   return undefined;
 };
+
+/** A name stands for machines in different networks, which need an arbiter. */
+const exampleFor = (address = ''): string =>
+  /^[\w.-]*[a-z]$/i.test(address)
+    ? `--node web1=192.0.2.11 --node web2=198.51.100.12 --arbiter 203.0.113.13 --address ${address}`
+    : '--node web1=192.0.2.11 --node web2=192.0.2.12 --address 192.0.2.10/24';
 
 const write = async (
   answers: NewFile,
