@@ -33,7 +33,7 @@ export const readLogs = async (
 ): Promise<void> => {
   const all = logSourcesOf(config);
   const ofServices = [...all].flatMap(([name, each]) => (name.includes(':') ? [] : [each]));
-  const sources = wishes.named === undefined ? joinSources(ofServices) : all.get(withStackName(wishes.named, config));
+  const sources = wishes.named === undefined ? joinSources(ofServices) : all.get(withoutSite(wishes.named, config));
   if (sources === undefined || all.size === 0)
     return show({ entries: [], diagnostics: [unknownName(wishes.named, [...all.keys()], config)] });
   await using open = hostsOnDemand(config, context);
@@ -54,11 +54,17 @@ export const readLogs = async (
   );
 };
 
-/** A stack may be named by its site. */
-const withStackName = (named: string, { backends }: ClusterConfig): string =>
+/** A site stands for its stack, or else for its service. */
+const withoutSite = (named: string, { backends, services }: ClusterConfig): string =>
   named.replace(
     /^[^:]+/,
-    (first) => backends.find(({ server }) => server.compose?.front?.site === first)?.name ?? first,
+    (first) =>
+      backends.find(({ server }) => server.compose?.front?.site === first)?.name ??
+      (
+        services.find(({ name }) => name === first) ??
+        services.find(({ server }) => server?.sites.some(({ serverName }) => serverName === first))
+      )?.name ??
+      first,
   );
 
 const unknownName = (named: string | undefined, names: readonly string[], { place }: ClusterConfig): Diagnostic =>
