@@ -24,6 +24,7 @@ export const tellWhy = async (
   config: ClusterConfig,
   named: string | undefined,
   context: ActionEnvironment,
+  most?: number,
 ): Promise<Why> => {
   const services = config.services.filter(({ name }) => named === undefined || name === named);
   if (services.length === 0) {
@@ -38,7 +39,7 @@ export const tellWhy = async (
   const journals = new Map(answers.flatMap((answer) => (answer instanceof HostError ? [] : [answer])));
   if (journals.size === 0) return { moves: [], diagnostics: failures.map((error) => hostFault(error, config.nodes)) };
   return {
-    moves: tellMoves(journals, new Map(services.map((service) => [service.name, toldOf(service, config)]))),
+    moves: tellMoves(journals, new Map(services.map((service) => [service.name, toldOf(service, config)])), most),
     diagnostics: failures.map((error) => missingJournal(error, config.nodes)),
   };
 };

@@ -98,9 +98,10 @@ const readers: readonly Reader[] = [
   },
   {
     // Only a later line shows whether they went: the other node may be no better. Earlier versions log "are sent".
-    pattern: /(\S+): (silent|errors|unavailable); its visitors (?:are sent|go) to another node/,
-    read: ([unit = '', kind = ''], by) => {
-      const says = `${nameOf(unit)} ${sickness[kind]} on ${by}`;
+    pattern:
+      /(\S+): (silent|errors|unavailable); its visitors (?:are sent|go) to another node(?:, if one is ready( \([ -~]+\)))?/,
+    read: ([unit = '', kind = '', page = ''], by) => {
+      const says = `${nameOf(unit)} ${sickness[kind]} on ${by}${page}`;
       return { says, about: [by], trouble: { node: by, of: nameOf(unit) } };
     },
   },

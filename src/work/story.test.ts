@@ -116,6 +116,13 @@ it('tells why a node that runs lost its visitors', () => {
 60.2 two pacemaker-controld[3]:  notice: Result of migrate_from operation for web-ip on two: OK
 `;
   expect(tellMoves(new Map([['one', sick]]), services)[0]?.lines[0]?.says).toBe('apache2 does not answer on one');
+  const named = sick.replace(
+    /pacemaker-execd.*/,
+    'relais[2]: apache2.service: errors; its visitors go to another node, if one is ready (http://a.test/: HTTP 500)',
+  );
+  expect(tellMoves(new Map([['one', named]]), services)[0]?.cause).toBe(
+    'apache2 answers with errors on one (http://a.test/: HTTP 500)',
+  );
 });
 
 it.each([

@@ -8,6 +8,7 @@ import type { Verb } from '../verb.ts';
 
 interface Options {
   readonly output: 'text' | 'json';
+  readonly all?: true;
 }
 
 export const why: Verb = (program, cliContext) => {
@@ -19,8 +20,9 @@ export const why: Verb = (program, cliContext) => {
     )
     .argument('[service]', 'name of the service; default: all')
     .argument('[file]', 'the file; - is standard input', 'relais.yaml')
+    .option('--all', 'all of the last 30 days, not only the last three')
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
-    .action(async (first: string | undefined, second: string, { output }: Options) => {
+    .action(async (first: string | undefined, second: string, { output, all }: Options) => {
       // `relais why other.yaml` names a file, as with other verbs.
       const [service, file] = /\.ya?ml$|^-$/.test(first ?? '') ? [undefined, first ?? second] : [first, second];
       await answerPrograms({ format: 'relais.why/1', output }, cliContext, async (heard) => {
@@ -31,7 +33,7 @@ export const why: Verb = (program, cliContext) => {
         ]);
         const config = await loadConfig(file, heard);
         if (config === undefined) return;
-        const { moves, diagnostics } = await tellWhy(config, service, heard);
+        const { moves, diagnostics } = await tellWhy(config, service, heard, all && Number.POSITIVE_INFINITY);
         if (diagnostics.length > 0) printDiagnostics(diagnostics, heard);
         if (diagnostics.some(isFault)) heard.exit(diagnostics.some(({ code }) => code === 'why/no-service') ? 2 : 1);
         else
