@@ -2,11 +2,15 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { execa } from 'execa';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
+import type { Move } from '../../src/work/story.ts';
+import { startCrowd } from '../support/crowd.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
+import { adminOf, patiently } from './admin.ts';
 import { runRelais } from './run-relais.ts';
 
 const impossible = await realHostsImpossible();
@@ -41,6 +45,7 @@ const own = (root: string): string => `server {
 describe.skipIf(impossible !== undefined)('sites of every kind', () => {
   const { lab } = labForTests({ name: 'sites', nodes: ['one', 'two'], hosts: 'furnished' });
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-sites-'));
+  const admin = adminOf(lab, () => folder);
   let ip = '';
   const write = (name: string, text: string): void => {
     mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
@@ -83,6 +88,8 @@ ${Object.entries(sites)
   beforeAll(async () => {
     ip = (lab().hosts[0]?.address ?? '').replace(/\d+$/, '100');
     write('php/index.php', '<?php echo "first version";');
+    write('php/mail.php', '<?php sleep(600);');
+    write('php/order.php', '<?php if (!$_POST["item"]) throw new Exception("no item");');
     write('app/app.py', program);
     write('app.service', '[Service]\nExecStart=/usr/bin/python3 /srv/relais/app/current/app.py\n');
     write('own.conf', own('/usr/share/nginx/html'));
@@ -113,6 +120,62 @@ echo '<?php echo $_SERVER["PATH_INFO"];' >/srv/relais/php.test/current/file.php`
     }
     expect(await page('php.test', '/file.php/12/picture.png')).toBe('/12/picture.png [200]');
     for (const { name } of lab().hosts) await runOn(lab(), name, ['rm', '-r', '/srv/relais/php.test/current/file.php']);
+  });
+
+  const untilGreen = () =>
+    vi.waitFor(async () => expect((await admin.status()).verdict).toBe('green'), patiently(120_000));
+  const movesFor = async (words: string): Promise<number> => {
+    const { moves } = JSON.parse((await admin.run('why', 'web', '--all', '--output', 'json')).stdout) as {
+      moves: Move[];
+    };
+    return moves.filter(({ cause }) => cause?.includes(words)).length;
+  };
+  const restartPhp = "systemctl restart 'php*-fpm.service'";
+
+  it('a quiet shop whose orders fail is named until one is accepted', async () => {
+    for (const waitMs of [0, 15_000, 15_000]) {
+      await pause(waitMs);
+      expect(await page('php.test', '/order.php', '--data', 'item=')).toContain('[500]');
+    }
+    await vi.waitFor(
+      async () => expect((await admin.run('status')).stdout).toMatch(/YELLOW.*\/order\.php/s),
+      patiently(60_000),
+    );
+    expect(await admin.readAll('logs', 'php.test')).toContain('no item');
+    expect(await page('php.test', '/order.php', '--data', 'item=1')).toContain('[200]');
+    await untilGreen();
+  });
+
+  it('a restart of PHP moves nothing', async () => {
+    const node = await admin.serving();
+    // So slow that the health check meets it.
+    const slow = `for unit in /usr/lib/systemd/system/php*-fpm.service; do
+  mkdir "/run/systemd/system/\${unit##*/}.d" && printf '[Service]\\nExecStartPre=sleep 3\\n' >"/run/systemd/system/\${unit##*/}.d/slow.conf"
+done`;
+    await admin.on(
+      node,
+      `${slow}; systemctl daemon-reload; ${restartPhp}; rm -r /run/systemd/system/php*-fpm.service.d; systemctl daemon-reload`,
+    );
+    await untilGreen();
+    expect([await admin.serving(), await movesFor('php.test')]).toEqual([node, 0]);
+  });
+
+  it('a script that blocks on each node moves the address once, and not back', async () => {
+    const first = await admin.serving();
+    const second = first === 'one' ? 'two' : 'one';
+    const crowd = startCrowd({ ip, site: 'php.test', path: '/mail.php', perS: 4 });
+    try {
+      await vi.waitFor(async () => expect(await admin.serving()).toBe(second), patiently(180_000));
+      await admin.on(first, restartPhp);
+      const blocked = () => admin.on(second, 'attrd_updater --name relais-blocked --query');
+      await vi.waitFor(async () => expect(await blocked()).toMatch(/value="\d+"/), patiently(180_000));
+      expect((await admin.run('status')).stdout).toMatch(/RED.*mail\.php/s);
+    } finally {
+      await crowd.end();
+    }
+    await admin.on(second, restartPhp);
+    await untilGreen();
+    expect([await admin.serving(), await movesFor('php.test/: no answer')]).toEqual([second, 1]);
   });
 
   it('a new version of a PHP page is what visitors get when the apply ends, and none of them is lost', async () => {

@@ -51,6 +51,12 @@ it('is RED if most orders fail, YELLOW if some do, and names the page', () => {
   expect(found({ troubles: [{ ...orders, requests: 100 }] })).toEqual([expect.stringMatching(/^warning/)]);
 });
 
+it('is YELLOW for the last forms of a quiet site, which may have been repaired since', () => {
+  expect(found({ troubles: [{ ...orders, failed: 3, requests: 3, isRare: true }] })).toEqual([
+    expect.stringMatching(/^warning .* the last 3 forms failed, the newest with HTTP 500 for \/order\.php\.$/),
+  ]);
+});
+
 it('leaves out errors on a node that the visitors have left', () => {
   expect(found({ troubles: [orders] }, spare)).toEqual([]);
 });

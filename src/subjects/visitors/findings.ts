@@ -78,7 +78,7 @@ const fullQueue = (config: ClusterConfig, host: string, queue: FullQueue, { rece
     return fault('status/queue-blocked', {
       ...about,
       message: `Visitors of ${names} get no pages on ${host}: ${heldText(workers)}. ${effect}.`,
-      remedy: `${othersFirst}That script waits for something, such as a lock, a mail server or another site. To see its network connections, if it has any, type as root on ${host}: ss -tnp | grep php-fpm\nTo end these requests, type there: ${restartPhp}`,
+      remedy: `That script waits for something, such as a mail server, another site or the database. If a lock is reported, end it first. To see the script's network connections, if it has any, type as root on ${host}: ss -tnp | grep php-fpm\nTo end these requests, type there: ${restartPhp}`,
     });
   if (answersPerS === 0)
     return fault('status/queue-blocked', {
@@ -122,13 +122,20 @@ const failing = (config: ClusterConfig, host: string, trouble: Trouble): Diagnos
       message: `${whose} wait in vain on ${host}: ${share} were abandoned, or took more than 10 s${path === '' ? '' : `, most of them for ${visible(path)}`}.`,
       remedy: `${othersFirst}PHP waits for something, such as a lock or another site. To see its connections, type on ${host}: ss -tnp | grep php-fpm`,
     });
+  const answer = `HTTP ${status}${path === '' ? '' : ` for ${visible(path)}`}`;
+  if (trouble.isRare)
+    return warning('status/visitors-get-errors', {
+      ...about,
+      message: `${whose} get errors on ${host}: the last ${failed} forms failed, the newest with ${answer}.`,
+      remedy: `${othersFirst}To see the reason, type on ${host}: tail ${log}\nThe next form that the site accepts ends this warning.`,
+    });
   const isCrowd = status === 503 && serverKind?.name === 'apache' && ofFile?.proxy !== undefined;
   const hint = isCrowd
     ? '\n“failed to acquire connection” means that the program runs, but is too slow for so many visitors.'
     : '';
   return (2 * failed >= requests ? fault : warning)('status/visitors-get-errors', {
     ...about,
-    message: `${whose} get errors on ${host}: ${share} failed, most often with HTTP ${status}${path === '' ? '' : ` for ${visible(path)}`}.`,
+    message: `${whose} get errors on ${host}: ${share} failed, most often with ${answer}.`,
     remedy: `${othersFirst}To see the reason, type on ${host}: tail ${log}${hint}`,
   });
 };

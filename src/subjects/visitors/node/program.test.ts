@@ -92,6 +92,18 @@ it('finds orders that all fail among a thousand pictures and pages that are serv
 });
 
 it.each([
+  ['three orders that fail in 20 minutes', '200: 500, 800: 500, 1400: 500', 1],
+  ["the same, and a robot's form that is turned away", '200: 500, 800: 500, 1400: 500, 1500: 403', 1],
+  ['the same, and then one that is accepted', '200: 500, 800: 500, 1400: 500, 1500: 302', 0],
+  ['one that is accepted between them', '200: 500, 300: 200, 800: 500, 1400: 500', 0],
+  ['a visitor who clicks three times', '1996: 500, 1997: 500, 1998: 500', 0],
+  ['a short outage long ago', '200: 500, 210: 500, 220: 500', 0],
+])('judges a quiet shop with %s', (_, forms, count) => {
+  const lines = `[(nginx(), 1), *((nginx(status, "POST", path="/order.php"), 1) for when, status in {${forms}}.items() if when == at)]`;
+  expect(troublesAfter(1900, lines)).toEqual(Array(count).fill(['forms', 'errors', 3, 3, '/order.php']));
+});
+
+it.each([
   ['a scanner', '[(nginx(404), 200), (nginx(500), 2), (nginx(404, to="-", took="-"), 500)]'],
   ['a restart of three seconds', '[(nginx(502), 100)] if at > 116 else [(nginx(), 100)]'],
   ['errors that are over', '[(nginx(500), 9)] if at < 116 else [(nginx(), 9)]'],

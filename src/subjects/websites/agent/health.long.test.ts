@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, w
 import { createServer, type Server } from 'node:http';
 import { createServer as createSecured } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
+import { tmpdir, uptime } from 'node:os';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
@@ -36,12 +36,14 @@ beforeEach(async () => {
       .replaceAll('/proc/[0-9]', `${folder}/proc/[0-9]`)
       .replace('/proc/$pid', `${folder}/proc/$pid`)
       .replace('/var/lib/corosync', folder)
+      .replace('/run/php', folder)
       .replace('/etc/corosync', folder),
   );
   putPressure(0);
   writeFileSync(path.join(folder, 'attrd_updater'), `#!/bin/sh\necho "$4" >>${folder}/ready\n`, { mode: 0o755 });
   writeFileSync(path.join(folder, 'crm_attribute'), `#!/bin/sh\ntail -n 1 ${folder}/ready\n`, { mode: 0o755 });
   writeFileSync(path.join(folder, 'logger'), `#!/bin/sh\necho "$3" >>${folder}/logged\n`, { mode: 0o755 });
+  writeFileSync(path.join(folder, 'systemctl'), `#!/bin/sh\ncat ${folder}/jobs\n`, { mode: 0o755 });
   writeFileSync(path.join(folder, 'journalctl'), `#!/bin/sh\necho "$*" >${folder}/journal\n`, { mode: 0o755 });
   const curl = `#!/bin/sh\necho $$ >>${folder}/curls\nPATH=\${PATH#*:} exec curl "$@"\n`;
   writeFileSync(path.join(folder, 'curl'), curl, { mode: 0o755 });
@@ -365,6 +367,51 @@ it('keeps its visitors while the pages of the other node have the same error, an
   elsewhere = 200;
   await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
   other.close();
+});
+
+/** Resolves when a node that has the address is ready. The other node's workers were blocked so long ago. */
+const watchServing = async (blockedAgoS = 3600): Promise<void> => {
+  const attributes = `#!/bin/sh
+case "$*" in
+  *relais-blocked\\ --query*) echo 'name="relais-blocked" host="n2" value="${Math.round(Date.now() / 1000) - blockedAgoS}"' ;;
+  *-ready\\ --update*) echo "$4" >>${folder}/ready ;;
+esac
+`;
+  writeFileSync(path.join(folder, 'attrd_updater'), attributes);
+  writeFileSync(path.join(folder, 'relais-address-web-ip'), '\n');
+  children.push(
+    spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
+  );
+  await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
+};
+
+it('keeps its visitors through a restart of PHP, but not when PHP is stopped', async () => {
+  await watchServing();
+  writeFileSync(path.join(folder, 'jobs'), '71 php8.4-fpm.service restart running\n');
+  answers = { '/': 502 };
+  await untilRounds(2);
+  answers = {};
+  writeFileSync(path.join(folder, 'php8.4-fpm.pid'), '7');
+  writeFileSync(path.join(folder, 'jobs'), '');
+  await untilRounds(4);
+  expect(ready()).toEqual(['1']);
+  writeFileSync(path.join(folder, 'jobs'), '72 php8.4-fpm.service stop running\n');
+  answers = { '/': 502 };
+  await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
+});
+
+it.each([
+  ['tries the other node', 'inform.test', 3600, ['1', '0']],
+  ['does not send the visitors back to where that has just happened', 'inform.test', 60, ['1']],
+  ['still acts on the fault of another program', 'other.test', 60, ['1', '0']],
+])("when scripts hold all of PHP's workers, a node %s", async (_, site, agoS, reported) => {
+  await watchServing(agoS);
+  writeFileSync(path.join(folder, 'blocked'), `${Math.ceil(uptime()) + 600} ${site}\n`);
+  answers = { '/': 0 };
+  const seen = path.join(folder, 'relais-apache2-ready.seen');
+  await vi.waitFor(() => expect(readFileSync(seen, 'utf8')).toContain(' unavailable '), within);
+  await untilRounds(1);
+  expect(ready()).toEqual(reported);
 });
 
 it('takes a page that hangs for trouble behind the server, and one that is late on a busy machine for healthy', async () => {

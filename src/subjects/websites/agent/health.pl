@@ -36,6 +36,7 @@ my $run   = $ENV{HA_RSCTMP} // '/run';
 my $state = "$run/relais-$ready";                  # contains starting, well, away or updating: see the agent
 my $seen  = "$state.seen";                         # contains the last result, for the agent
 my $crowded = $ENV{RELAIS_CROWDED} // '/run/relais-visitors/crowded';
+my $blocked = $crowded =~ s/crowded$/blocked/r;
 
 my @pages = split ' ', $pages;
 my %expected;                                      # by page: a list of [status or "any", words]
@@ -118,7 +119,7 @@ sub watch {
         sysseek $notes, 0, 0;
         syswrite $notes, sprintf "%11d %-11s %11d %s\n", now(), $found, $since, "$pages|$expected|$listens|$limit|2";
         note_answers();
-        lead($found);
+        lead($found, now() - $since);
 
         if (now() - $revived_at >= 2) {
             revive_daemons();
@@ -270,8 +271,11 @@ sub is_crowded {
 }
 
 # Returns the sites and ports with such a queue in the last 10 seconds: relais-visitors.service notes them.
-sub crowded {
-    my ($at, @words) = split ' ', first_line($crowded) // '';
+sub crowded { return recent_words($crowded) }
+
+sub recent_words {
+    my ($path) = @_;
+    my ($at, @words) = split ' ', first_line($path) // '';
     return defined $at && now() - $at < 10 ? @words : ();
 }
 
@@ -523,7 +527,7 @@ sub answers_names {
 
 # ---- 7. Leading visitors to this node, or away from it ----
 sub lead {
-    my ($found) = @_;
+    my ($found, $for_s) = @_;
     my $is = first_line($state) // '';
     my $age_s = time - changed_at($state);
     # An apply restarts the server. If the apply is cut off, its mark holds for two minutes.
@@ -534,12 +538,36 @@ sub lead {
         note('well') if set_ready(1);
     }
     elsif ($is !~ /^(starting|away)$/) {
-        return if $found =~ /^(?:errors|unavailable)$/ && has_visitors() && fails_everywhere();
+        if (has_visitors()) {
+            return if $found eq 'unavailable' && $for_s < 15 && was_restart_of_php();
+            return if $found =~ /^(?:errors|unavailable)$/ && fails_everywhere();
+            return if $found eq 'unavailable' && is_blocked() && was_blocked_before();
+        }
         note('away');
         set_ready(0);
         system 'logger', '-t', 'relais',
             "$unit: $found; its visitors go to another node, if one is ready" . bad_answer();
     }
+}
+
+# Whether php-fpm restarts, or did at the last bad answer. It is back sooner than a move would be over.
+sub was_restart_of_php {
+    return 1 if qx(timeout 1 systemctl list-jobs --no-legend 'php*-fpm.service' 2>/dev/null) =~ /\b(?:re)?start\b/;
+    my $started_s = time - max(0, map { changed_at($_) } glob '/run/php/php*-fpm.pid');
+    return $started_s < 2 + now() - max(0, map { $_->[1] } values %bad);
+}
+
+# Whether all bad pages wait for PHP's workers, which scripts hold.
+sub is_blocked {
+    my %waits = map { ($_ => 1) } recent_words($blocked) or return 0;
+    return !grep { $found{$_} ne 'well' && !(m{^https?://([^/:]*)} && $waits{$1}) } keys %found;
+}
+
+# One move shows whether the node was the reason. Notes this time for all nodes, and counts those of half an hour.
+sub was_blocked_before {
+    my @times = qx(attrd_updater --name relais-blocked --query --all 2>/dev/null) =~ /value="(\d+)"/g;
+    system qw(attrd_updater --private --name relais-blocked --update), time;
+    return grep { abs(time() - $_) < 1800 } @times;
 }
 
 # For the journal. A query may hold a secret.

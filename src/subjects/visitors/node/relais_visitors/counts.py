@@ -12,6 +12,8 @@ FEWEST_SECONDS = 5
 JUDGED_S = 30
 # It is over after so long without a failure, or after a shorter time in which others were served.
 QUIET_S, SERVED_S, FEWEST_SERVED = 10, 3, 5
+# A quiet site never has so many. It is in trouble if so many forms in a row fail, so far apart, within that time.
+IN_A_ROW, APART_S, ROW_S = 3, 5, 3600
 
 
 @dataclass
@@ -75,6 +77,8 @@ class Trouble(TypedDict):
     # The most frequent failure.
     status: int
     path: str
+    # Whether too few come to know that it lasts.
+    isRare: bool
 
 
 # Site, kind, and whether PHP answered.
@@ -84,6 +88,8 @@ Group = tuple[str, Kind, bool]
 class Counts:
     def __init__(self) -> None:
         self.seconds: deque[tuple[int, dict[Group, Tally]]] = deque()
+        # By site, since the last form that it has accepted.
+        self.failed_forms: dict[str, deque[tuple[int, Request]]] = {}
 
     def add(self, second: int, requests: Iterable[tuple[Request, int]]) -> None:
         """`second` does not jump when the clock is set."""
@@ -94,8 +100,18 @@ class Counts:
             if group not in groups:
                 groups[group] = Tally()
             groups[group].add(request, count)
+            if request.kind == "forms":
+                self.note_form(second, request)
         while self.seconds and self.seconds[0][0] <= second - 60:
             self.seconds.popleft()
+
+    def note_form(self, second: int, form: Request) -> None:
+        if form.status < 400:
+            self.failed_forms.pop(form.site, None)
+        elif form.outcome == "errors":
+            row = self.failed_forms.setdefault(form.site, deque(maxlen=IN_A_ROW))
+            if not row or second - row[-1][0] >= APART_S:
+                row.append((second, form))
 
     def figures(self, since: int = 0) -> Figures:
         return figures_of(tally for at, groups in self.seconds if at >= since for tally in groups.values())
@@ -113,7 +129,27 @@ class Counts:
             trouble = judge(group, seconds, now, "errors") or (group[2] and judge(group, seconds, now, "waits"))
             if trouble:
                 found.append(trouble)
-        return found
+        named = {each["site"] for each in found}
+        rows = (row for site, row in sorted(self.failed_forms.items()) if site not in named)
+        return found + [rare for row in rows if (rare := judge_row(row, now))]
+
+
+def judge_row(row: deque[tuple[int, Request]], now: int) -> Trouble | None:
+    """It ends when the next form is long overdue: the visitors may have gone to another node."""
+    (first_at, _), (last_at, last) = row[0], row[-1]
+    if len(row) < IN_A_ROW or last_at - first_at > ROW_S or now - last_at > 2 * (last_at - first_at):
+        return None
+    return {
+        "site": last.site,
+        "kind": "forms",
+        "what": "errors",
+        "failed": len(row),
+        "requests": len(row),
+        "seconds": now - first_at + 1,
+        "status": last.status,
+        "path": last.path,
+        "isRare": True,
+    }
 
 
 def judge(group: Group, seconds: list[tuple[int, Tally]], now: int, what: Literal["errors", "waits"]) -> Trouble | None:
@@ -143,4 +179,5 @@ def judge(group: Group, seconds: list[tuple[int, Tally]], now: int, what: Litera
         "seconds": now - failing[0] + 1,
         "status": status,
         "path": path,
+        "isRare": False,
     }

@@ -3,6 +3,7 @@
 In /run/relais-visitors, which systemd removes when this program ends:
     full-NAME   while it is there, the web server refuses new requests for that program
     crowded     the sites and ports whose pages are late because of their visitors, for the health check
+    blocked     the sites whose workers are all held by scripts that do not end, for the same
     state       JSON, for `relais status`
     figures     those of the last minute, for the metrics
     trouble     the sites whose visitors are not served, for the notices
@@ -58,6 +59,8 @@ class Service:
         if crowded:
             words = [word for each in crowded for word in (*each["sites"], f":{each['name']}")]
             self.write("crowded", f"{int(now)} {' '.join(words)}\n")
+        if blocked := [site for watch in self.watches if watch.is_blocked for site in watch.settings["sites"]]:
+            self.write("blocked", f"{int(now)} {' '.join(blocked)}\n")
         if int(now) != self.reported_at:
             self.reported_at = int(now)
             self.report(now)

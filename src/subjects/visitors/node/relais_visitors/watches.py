@@ -37,6 +37,8 @@ class Watch:
         self.queue = Queue(self.fewest)
         # Visitors are the reason if a page is late. They would be just as many on another node.
         self.is_crowded = False
+        # Scripts hold all workers, and none ends. That may or may not be the fault of this node.
+        self.is_blocked = False
 
     def answers(self, request: Request) -> bool:
         raise NotImplementedError
@@ -69,7 +71,9 @@ class PhpWatch(Watch):
             self.status.repeat(now, 1)
         # A php-fpm that hangs has a queue, too, but does not tell of its workers.
         workers = self.workers()
-        self.is_crowded = stands and workers is not None and workers["inScript"] > 0 and self.queue.is_moving(now)
+        is_at_work = stands and workers is not None and workers["inScript"] > 0
+        self.is_crowded = is_at_work and self.queue.is_moving(now)
+        self.is_blocked = is_at_work and not self.is_crowded
 
     def workers(self) -> Workers | None:
         return self.status.answer
