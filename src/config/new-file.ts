@@ -93,8 +93,13 @@ export const doorLine = (word: string): string =>
     ? 'address: nodes # visitors come to either node, through your load balancer: docs/two-places.md'
     : `address: { name: ${JSON.stringify(word).replace(/^"([\w.-]+)"$/, '$1')} } # always points to the node that serves. \`relais check\` tests the DNS records`;
 
-const databaseLines = ({ database, nodes, arbiter }: NewFile): readonly string[] => {
-  if (database === undefined) return [];
+const databaseLines = ({ database, nodes, arbiter, sites }: NewFile): readonly string[] => {
+  if (database === undefined)
+    return sites.some((site) => 'php' in site && site.php === 'yes')
+      ? [
+          '    # database: { engine: mariadb, names: [shop] } # needs an arbiter, and `packages: [php-mysql]` above `sites:`',
+        ]
+      : [];
   const { engine, name } = database;
   if (name !== undefined)
     return [

@@ -88,7 +88,7 @@ Group = tuple[str, Kind, bool]
 class Counts:
     def __init__(self) -> None:
         self.seconds: deque[tuple[int, dict[Group, Tally]]] = deque()
-        # By site, since the last form that it has accepted.
+        # Those of each site since the last form that it has accepted.
         self.failed_forms: dict[str, deque[tuple[int, Request]]] = {}
 
     def add(self, second: int, requests: Iterable[tuple[Request, int]]) -> None:
