@@ -32,6 +32,7 @@ export const tryStack = (service: string, all: readonly string[]) =>
 /** The package relais_stacks. */
 export const modules = {
   '__init__.py': programText(import.meta.url, './node/relais_stacks/__init__.py'),
+  'accounts.py': programText(import.meta.url, './node/relais_stacks/accounts.py'),
   'adopt.py': programText(import.meta.url, './node/relais_stacks/adopt.py'),
   'before_move.py': programText(import.meta.url, './node/relais_stacks/before_move.py'),
   'docker.py': programText(import.meta.url, './node/relais_stacks/docker.py'),
@@ -40,6 +41,7 @@ export const modules = {
   'keys.py': programText(import.meta.url, './node/relais_stacks/keys.py'),
   'names.py': programText(import.meta.url, './node/relais_stacks/names.py'),
   'owners.py': programText(import.meta.url, './node/relais_stacks/owners.py'),
+  'pages.py': programText(import.meta.url, './node/relais_stacks/pages.py'),
   'postgresql.py': programText(import.meta.url, './node/relais_stacks/postgresql.py'),
   'programs.py': programText(import.meta.url, './node/relais_stacks/programs.py'),
   'project.py': programText(import.meta.url, './node/relais_stacks/project.py'),

@@ -15,7 +15,7 @@
 #
 # /etc/relais/stacks/SERVICE.json describes them. A container is called SERVICE-NAME: podman exec -it web-app sh
 # Behind a site, SERVICE is the name of the stack, and a run has containers only while the address is on this node.
-import ctypes, glob, http.client, ipaddress, json, os, re, select, shutil, signal, socket, ssl, subprocess, sys
+import ctypes, glob, ipaddress, json, os, re, select, shutil, signal, socket, subprocess, sys
 import resource, threading, time, urllib.parse
 from collections import namedtuple
 from contextlib import suppress
@@ -211,6 +211,8 @@ class Stack:
 
     def status_of_page(self):
         """Asks the container itself. Returns 0 without an answer, and 200 where the stack has no page."""
+        from relais_stacks.pages import ask_page
+
         page = urllib.parse.urlsplit(self.facts.get("page") or "")
         published = page.port or (443 if page.scheme == "https" else 80)
         for each in self.containers.values():
@@ -229,8 +231,7 @@ class Stack:
             try:
                 if "database" in self.facts and has_modules():
                     self.set_up_database(account)
-                make = make_in_postgresql if account["engine"] == "postgresql" else make_in_mariadb
-                make(account["user"], account["password"], account["database"])
+                make_account(account)
                 return
             except Failed as why:
                 if self.is_trial:
@@ -281,44 +282,15 @@ def has_modules() -> bool:
     return "STACKS" not in os.environ
 
 
-def ask_page(page, ip, port):
-    context = {"context": ssl._create_unverified_context()} if page.scheme == "https" else {}
-    kind = http.client.HTTPSConnection if context else http.client.HTTPConnection
-    connection = kind(ip, port, timeout=5, **context)
-    try:
-        connection.request("GET", f"{page.path or '/'}?{page.query}".rstrip("?"), headers={"Host": page.netloc})
-        return connection.getresponse().status
-    except (OSError, http.client.HTTPException):
-        return 0
-    finally:
-        connection.close()
+def make_account(account: dict) -> None:
+    from relais_stacks import accounts
 
-
-def make_in_postgresql(user, password, database):
-    """A standby refuses the last statement. The password stays out of the server's log.
-    Containers are about to use the database, so it loses the mark of relais_stacks/postgresql.py, if it still has it.
-    """
-    text = f"""SET log_min_error_statement = panic;
-SET log_statement = none;
-SELECT 'CREATE ROLE "{user}" LOGIN CREATEDB' WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = '{user}') \\gexec
-SELECT 'CREATE DATABASE "{database}" OWNER "{user}"'
-  WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '{database}') \\gexec
-SELECT 'COMMENT ON ROLE "{user}" IS NULL', CASE WHEN oid <> 10 THEN 'ALTER ROLE "{user}" NOSUPERUSER' END FROM pg_roles
-  WHERE rolname = '{user}' AND shobj_description(oid, 'pg_authid') = 'relais: its database is not complete' \\gexec
-SELECT format('ALTER ROLE "{user}" PASSWORD %L', convert_from('\\x{password.encode().hex()}', 'UTF8'))
-  WHERE {password != ""} \\gexec
-"""
-    run("runuser", "-u", "postgres", "--", "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", input=text)
-
-
-def make_in_mariadb(user, password, database):
-    quoted = password.replace("\\", "\\\\").replace("'", "''")
-    # In a grant, _ stands for any character.
-    pattern = database.replace("_", "\\_")
-    text = f"SET sql_mode = ''; CREATE DATABASE IF NOT EXISTS `{database}` CHARACTER SET utf8mb4;\n"
-    for account in (f"'{user}'@'localhost'", f"'{user}'@'127.0.0.1'"):
-        text += f"CREATE USER IF NOT EXISTS {account} IDENTIFIED BY '{quoted}';\n"
-        text += f"ALTER USER {account} IDENTIFIED BY '{quoted}'; GRANT ALL ON `{pattern}`.* TO {account};\n"
+    names = account["user"], account["password"], account["database"]
+    if account["engine"] == "postgresql":
+        as_postgres = ("runuser", "-u", "postgres", "--", "psql", "-XAtq", "-v", "ON_ERROR_STOP=1")
+        run(*as_postgres, input=accounts.for_postgresql(*names))
+        return
+    text = accounts.for_mariadb(*names)
     as_mysql = ("runuser", "-u", "mysql", "--", "mariadb", "--no-defaults", "--user=mysql")
     if not succeeds(*as_mysql, input=text):
         run("mariadb", "--no-defaults", "--skip-print-query-on-error", input=text)
@@ -424,7 +396,8 @@ def request_at(path: str) -> "Request":
 
 
 def expect(service: str) -> None:
-    if "site" in Stack(service).facts and not Stack(service).is_in_docker() and not is_stopped(service):
+    stack = Stack(service)
+    if "site" in stack.facts and not (os.path.exists(stack.folder) or stack.is_in_docker() or is_stopped(service)):
         request = request_at(f"{RUN}/.expected-{service}")
         request.make()
         request.await_end(20)

@@ -228,6 +228,8 @@ def check_server_files(config: dict, facts: dict) -> None:
 # ---- For relais restart ----
 def await_page(service: str) -> None:
     """Asks as a visitor does, who waits while the containers start."""
+    from relais_stacks.pages import ask_page
+
     page, until = urllib.parse.urlsplit(Stack(service).facts.get("page") or ""), time.monotonic() + TRIAL_S
     port = page.port or (443 if page.scheme == "https" else 80)
     while page.scheme and not 0 < (status := ask_page(page, "127.0.0.1", port)) < 500:

@@ -1,12 +1,11 @@
 """Made by relais: asks Docker about the containers of a project of Compose."""
 
-import http.client
 import json
-import ssl
 from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlsplit
 
+from relais_stacks.pages import read_status
 from relais_stacks.programs import Failed, run
 
 
@@ -56,18 +55,9 @@ def ask_page(stack: dict[str, Any], containers: dict[str, Container]) -> None:
     published = page.port or (443 if page.scheme == "https" else 80)
     for each in stack["containers"] if page.scheme else []:
         for port in (port for port in each["ports"] if port["published"] == published):
-            ip = containers[each["name"]].ip
-            connection = http.client.HTTPConnection(ip, port["target"], timeout=5)
-            if page.scheme == "https":
-                context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-                context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-                connection = http.client.HTTPSConnection(ip, port["target"], timeout=5, context=context)
             try:
-                connection.request("GET", page.path or "/", headers={"Host": page.netloc})
-                status = connection.getresponse().status
-            except (OSError, http.client.HTTPException) as error:
+                status = read_status(page, containers[each["name"]].ip, port["target"])
+            except Failed as error:
                 raise Failed(f"{each['name']} gives no answer: {error}") from error
-            finally:
-                connection.close()
             if status >= 500:
                 raise Failed(f"{each['name']} answers with {status}")
