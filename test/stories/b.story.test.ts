@@ -10,22 +10,25 @@ import { badDeploy, deploy, leave, move, reboot, rebootAlone, rollback, undoneDe
 import { lastTask, siteB } from './sites/site-b.ts';
 import { type StoryEvent, tell } from './story.ts';
 
-const moveWithWorker: StoryEvent = {
-  name: move.name,
+/** In each move of the event, the worker finishes its task before the database leaves. */
+const withWorker = (event: StoryEvent): StoryEvent => ({
+  ...event,
   happen: async (scene) => {
     const since = `--since=@${Math.floor(Date.now() / 1000)}`;
-    await move.happen(scene);
+    await event.happen(scene);
     const logs = ['web1', 'web2'].map((node) => scene.admin.on(node, `journalctl ${since} CONTAINER_NAME=app-mailer`));
-    expect((await Promise.all(logs)).join('\n')).toContain(lastTask);
+    const said = (await Promise.all(logs)).join('\n');
+    expect(said).toContain(lastTask);
+    expect(said).not.toContain('PDOException');
   },
-};
+});
 
 tell(siteB, [
   firstApplyOfB,
   rush,
   blockedQueue,
   lock,
-  moveWithWorker,
+  withWorker(move),
   reboot,
   powerCut,
   cutLink,
@@ -34,7 +37,7 @@ tell(siteB, [
   undoneDeploy,
   deploy,
   rollback,
-  newKeys,
+  withWorker(newKeys),
   droppedTable,
   machineReplaced,
   fire,

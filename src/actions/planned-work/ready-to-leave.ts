@@ -24,6 +24,7 @@ export const untilReadyToLeave = async (
       const id = `${leaving.from}/${wait.id}`;
       await runStep(on.report, { id, title: wait.title }, async () => {
         const refusal = await wait.run((text) => on.report({ kind: 'line', id, text }));
+        if (stage === 'prepares') signal.throwIfAborted();
         if (refusal !== undefined) throw new StepFailed(refusal);
       });
     }

@@ -24,7 +24,6 @@ export const beforeMove: BeforeMove = {
         // Where one fails, as with the program of an earlier relais, the move does that work itself.
         await Promise.all(targets.flatMap((node) => names.map((name) => ask(node, 'expect', name))));
         await Promise.all(names.map((name) => ask(from, 'stop-workers', name, ...withJobs)));
-        signal.throwIfAborted();
         return undefined;
       },
     };

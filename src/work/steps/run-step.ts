@@ -27,6 +27,7 @@ import type { ResourceStatus } from '../status/cluster-status.ts';
 import { clusterView } from '../status/queries/cluster-view.ts';
 import { commit } from './commit.ts';
 import { placeTree } from './place-tree.ts';
+import { prepareMove } from './prepare-move.ts';
 import { restartServers } from './restart-servers.ts';
 import { settle } from './settle.ts';
 import { hostOf, refusedBeforehand, type StepContext, stepFailed } from './step-context.ts';
@@ -34,6 +35,8 @@ import { hostOf, refusedBeforehand, type StepContext, stepFailed } from './step-
 /** Returns undefined if the step succeeded. @throws HostError if a connection is lost: the result is then unknown */
 export const runStep = async (step: Step, context: StepContext): Promise<Diagnostic | undefined> => {
   const { action } = step;
+  const refusal = step.movesServices && (await prepareMove(step, context));
+  if (refusal !== undefined) return refusal;
   switch (action.kind) {
     case 'run':
       return await runCommands(step, action, context);

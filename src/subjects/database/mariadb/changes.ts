@@ -120,9 +120,10 @@ interface Act {
   readonly title: string;
   readonly commands: readonly Command[];
   readonly serviceImpact?: ServiceImpact;
+  readonly movesServices?: true;
 }
 
-const changeOf = ({ element }: Machine, { change, says, title, commands, serviceImpact }: Act): Change => {
+const changeOf = ({ element }: Machine, { change, says, title, commands, ...effects }: Act): Change => {
   const { node, origin, suffix = '' } = element;
   return {
     difference: { node, change, title: says, origin },
@@ -135,7 +136,7 @@ const changeOf = ({ element }: Machine, { change, says, title, commands, service
         action: { kind: 'run', commands },
         // Nothing on an arbiter is rolled back.
         ...(node === arbiterHost ? {} : { backupTargets: [{ kind: 'unit', unit: 'mariadb.service' }] }),
-        ...(serviceImpact === undefined ? {} : { serviceImpact }),
+        ...effects,
         origin,
       },
     ],
@@ -185,6 +186,7 @@ const restartChange = (node: Machine): Change =>
     says: 'MariaDB runs with other settings',
     title: 'start MariaDB again, while visitors are on the other node',
     commands: [enable, restartServer(node.element)],
+    movesServices: true,
     serviceImpact: { of: { node: node.element.node }, effect: 'unnoticed', says: 'MariaDB starts again' },
   });
 

@@ -15,7 +15,12 @@ export const newKeys = (config: ClusterConfig, origin: Place): Change =>
     trusted: 'node.pem',
     make: (folder) => script(makeKeys, folder),
     machines: [
-      ...config.nodes.map(({ name }) => ({ node: name, files: keyFiles, reload: [restartServer(named(config))] })),
+      ...config.nodes.map(({ name }) => ({
+        node: name,
+        files: keyFiles,
+        reload: [restartServer(named(config))],
+        movesServices: true as const,
+      })),
       { node: arbiterHost, files: keyFiles, reload: [restartVote(config, 60)] },
     ],
     effect: 'MariaDB restarts three times on each node, while visitors, jobs and workers are on another',

@@ -95,8 +95,11 @@ sub start_again {
     my %others = attributes(ready_attribute());
     delete $others{ own_name() };
     hand_over() if %others;
+    my $had_visitors = serves();
     move_other_database() or exit 1;
     send_visitors_away();
+    # A member that leaves holds up the others' writes for a moment, and Pacemaker would plan the rest of the move anew.
+    system 'timeout 60 crm_resource --wait >/dev/null 2>&1' if $had_visitors && !serves();
     system qw(systemctl restart mariadb.service);
     await(180);
     prepare_account();
