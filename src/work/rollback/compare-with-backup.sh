@@ -57,7 +57,10 @@ look_unit() {
   enabled=$(systemctl is-enabled -- "$name" 2>/dev/null)
   active=$(systemctl is-active -- "$name" 2>/dev/null)
   word() { case $1 in enabled | masked) printf '%s' "$1" ;; *) printf disabled ;; esac; }
-  runs() { case $1 in active | activating | reloading) printf running ;; *) printf stopped ;; esac; }
+  runs() {
+    ! is_timed_run "$name" "$1" || set -- inactive
+    case $1 in active | activating | reloading) printf running ;; *) printf stopped ;; esac
+  }
   now="$(word "$enabled"), $(runs "$active")"
   kept="$(word "${state%,*}"), $(runs "${state#*,}")"
   if of_another "$name" && [ "$(runs "$active") $(runs "${state#*,}")" = 'running running' ]; then

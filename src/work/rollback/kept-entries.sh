@@ -31,3 +31,5 @@ same() {
 
 # Removes the packet counters from the output of iptables-save or nft.
 plain() { sed 's/\[[0-9]*:[0-9]*\]/[0:0]/'; }
+# A service that its timer starts is `activating` during each run. That is no state to go back to.
+is_timed_run() { [ "$2" = activating ] && systemctl is-enabled --quiet -- "${1%.service}.timer" 2>/dev/null; }

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { shellLine } from '../../command/quote.ts';
 import { answerIn } from '../../facts/answer.ts';
 import { treeKind } from '../../plan/elements/tree.ts';
+import { comparisonProgram, readComparison } from './compare-with-backup.ts';
 import { entryLines, type KeptEntry } from './kept-entry.ts';
 import { restoreProgram } from './restore-program.ts';
 
@@ -83,4 +84,29 @@ it('deletes no folder that relais does not make, whatever the record says was no
   expect(gone('folder', `/srv/relais/../..${folder}`)).toBe(1);
   expect(gone('new-folder', `/srv/relais/../..${folder}`)).toBe(0);
   expect(readFileSync(key, 'utf8')).toBe('the key of now');
+});
+
+it.each([
+  { before: 'activating', now: 'inactive' },
+  { before: 'inactive', now: 'activating' },
+])('takes no run of a timer for a difference, and does not repeat it: $before, now $now', (active) => {
+  const systemctl = `#!/bin/sh
+case "$*" in
+  is-enabled*timed.timer) ;;
+  is-active*--quiet* | is-enabled*) exit 1 ;;
+  is-active*) echo ${active.now} ;;
+  *start*) echo "$*" >>asked ;;
+esac`;
+  writeFileSync(path.join(folder, 'systemctl'), systemctl, { mode: 0o755 });
+  writeFileSync(path.join(folder, 'asked'), '');
+  const entries = ['timed.service', 'other.service'].map(
+    (name): KeptEntry => ({ id, kind: 'unit', wave: 'stop', state: `static,${active.before}`, name }),
+  );
+  const env = { PATH: `${folder}:${process.env.PATH}` };
+  const run = (...words: readonly string[]): string =>
+    spawnSync('sh', ['-c', ...words], { cwd: folder, env, input: entryLines(entries), encoding: 'utf8' }).stdout;
+  expect(readComparison(run(comparisonProgram), entries).map(({ entry }) => entry.name)).toEqual(['other.service']);
+  run(restoreProgram, 'relais', 'start');
+  const started = new Set(readFileSync(path.join(folder, 'asked'), 'utf8').match(/\w+\.service/g));
+  expect([...started]).toEqual(active.before === 'activating' ? ['other.service'] : []);
 });

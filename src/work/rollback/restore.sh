@@ -110,6 +110,7 @@ starting() {
   ! by_itself || return 0
   # It may have run on after an earlier apply had removed its file. Nothing can start it again.
   [ "$(systemctl show --property=LoadState --value -- "$name" 2>/dev/null)" != not-found ] || return 0
+  ! is_timed_run "$name" "${state#*,}" || return 0
   case $state in *,active | *,activating | *,reloading) is_active "$name" || units="$units $name" ;; esac
 }
 
