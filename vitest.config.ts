@@ -33,7 +33,7 @@ const exhaustive = ['src/config/injection.test.ts', install];
 
 // pure: no root, no network, within minutes. quick: those of them that npm run check and npm test have.
 // long: the others, which CI adds to npm test.
-// exhaustive: every hostile text in every field, and the installation by npm.
+// exhaustive: every hostile text in every field, and the installation by npm and apt.
 // journey: one lab, what every change has to leave well. hosts and heavy: all else that wants real hosts.
 export default defineConfig({
   test: {
@@ -42,7 +42,16 @@ export default defineConfig({
       { test: { ...withLong, name: 'pure' } },
       { test: { ...withLong, name: 'long', include: ['{src,test}/**/*.long.test.ts'] } },
       { test: { ...pure, name: 'quick', exclude: [...pure.exclude, '**/*.long.test.ts'] } },
-      { test: { ...pure, name: 'exhaustive', include: exhaustive, exclude: [], env: { RELAIS_FUZZ: '4' } } },
+      {
+        test: {
+          ...pure,
+          hookTimeout: hosts.hookTimeout,
+          name: 'exhaustive',
+          include: exhaustive,
+          exclude: [],
+          env: { RELAIS_FUZZ: '4' },
+        },
+      },
       { test: { ...hosts, name: 'journey', include: [journey] } },
       { test: { ...hosts, name: 'heavy', maxWorkers: 1, include: heavy } },
       { test: { ...hosts, name: 'stories', maxWorkers: 1, include: ['test/stories/*.story.test.ts'] } },

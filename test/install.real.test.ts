@@ -1,10 +1,14 @@
-/** relais as its users install it: by npm, from a packed tarball and from a git address, into a folder and for all users. */
+/** relais as its users install it: by apt, and by npm from a packed tarball and from a git address, into a folder and for all users. */
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
+import { runOn } from '../src/extras/lab/log-in.ts';
+import { on } from './real/admin.ts';
+import { labForTests } from './support/lab-for-tests.ts';
 
 const root = path.join(import.meta.dirname, '..');
 const run = promisify(execFile);
@@ -48,5 +52,21 @@ describe('installed by npm', { timeout: 600_000 }, () => {
     const prefix = path.join(folder, 'prefix');
     await npm(folder, 'install', '--global', '--prefix', prefix, `git+file://${root}`);
     expect(await rendered(path.join(prefix, 'bin/relais'))).toContain('primitive web-ip');
+  });
+});
+
+describe.skipIf((await realHostsImpossible()) !== undefined)('installed by apt', { timeout: 600_000 }, () => {
+  const { lab } = labForTests({ name: 'deb', debian: '12', nodes: ['desk'] });
+
+  it('works for a user of a machine without Node, and can be removed', async () => {
+    const [, deb = ''] = /apt install (\S+)/.exec((await npm(root, 'run', 'package')).stdout) ?? [];
+    for (const file of [path.join(root, deb), path.join(folder, 'relais.yaml')])
+      await runOn(lab(), 'desk', ['dd', `of=/srv/${path.basename(file)}`], { stdin: readFileSync(file) });
+    await on(lab(), 'desk', '! command -v node && apt-get update && apt-get install -y /srv/relais_*.deb');
+    const asUser = 'cd /srv && runuser -u nobody -- relais render --as crm';
+    expect(await on(lab(), 'desk', asUser)).toContain('primitive web-ip');
+    expect(
+      await on(lab(), 'desk', 'dpkg --purge relais >&2 && find /usr -name "*relais*" ! -path "/usr/local/*"'),
+    ).toBe('');
   });
 });
