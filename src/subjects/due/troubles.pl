@@ -29,7 +29,7 @@ sub troubles {
             map { [
                 "visitors $_",
                 "Visitors of $_ are not all served on $host. $more",
-                "Visitors of $_ are served again."
+                "No further requests to $_ have failed. If it has few visitors, try it yourself."
             ] } split ' ', text_of($ENV{RELAIS_TROUBLE} // '/run/relais-visitors/trouble')
         ),
         (
