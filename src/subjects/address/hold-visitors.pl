@@ -62,6 +62,12 @@ sub hold {
         END
 }
 
+# By any program, which names this address first.
+sub are_held {
+    my $name = $_[0] =~ s/\W/_/gr;
+    return scalar(`nft list tables 2>/dev/null` =~ /^table inet relais_hold_[^\W_]+_$name$/m);
+}
+
 sub additions {
     my ($table, $set, @elements) = @_;
     return join '',

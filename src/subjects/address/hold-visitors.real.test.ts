@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Fared } from '../../../test/support/visitors-of-a-restart.ts';
 import { realHostsImpossible } from '../../extras/lab/choose-engine.ts';
 import { askTool } from '../../extras/lab/tool.ts';
-import { visitorsWaitProgram } from './hold-visitors.ts';
+import { holdVisitors, visitorsWaitProgram } from './hold-visitors.ts';
 
 const impossible = await realHostsImpossible();
 
@@ -57,6 +57,13 @@ describe.skipIf(impossible !== undefined)('visitors of a site whose database sta
     const both = `perl -e "$1" 192.0.2.20 '' sh -ec 'perl -e "$1" 192.0.2.20 "" true; nft list ruleset' sh "$1"`;
     const { stdout } = await askTool(['unshare', '--net', 'sh', '-c', both, 'sh', visitorsWaitProgram]);
     expect(stdout.match(/elements = \{ 192\.0\.2\.20 /g)).toHaveLength(1);
+  });
+
+  it('are known to be held by another program, but not those of another address', async () => {
+    const ask = `${holdVisitors}\nprint join ' ', grep { are_held($_) } @ARGV; print "\\n"`;
+    const words = ['192.0.2.20', '', 'perl', '-e', ask, '192.0.2.2', '192.0.2.20', '20'];
+    const { stdout } = await askTool(['unshare', '--net', 'perl', '-e', visitorsWaitProgram, ...words]);
+    expect(stdout.split('\n')[0]).toBe('192.0.2.20');
   });
 
   it('are released when the program that holds them is killed', async () => {

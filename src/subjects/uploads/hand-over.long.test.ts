@@ -19,6 +19,7 @@ let errors: Record<'now' | 'afterScan', readonly { readonly path: string; readon
 /** Visitors wait by way of src/subjects/address/, which has tests of its own. Here the last request uploads a picture. */
 const holding = `sub table { return 'table' }
 sub end_connections { system('log', 'connections end') }
+sub are_held { return -e "$0.held" }
 sub hold { system('log', 'visitors wait') }
 sub finish_requests { system('log', 'requests end'); open my $upload, '>', $ENV{UPLOAD} }
 sub release { system('log', 'visitors go on') }`;
@@ -98,6 +99,16 @@ it('most goes over while visitors are served; then they wait for the rest, and l
   expect((await handOver('left')).done).toEqual(['visitors go on', 'databases left', ...goesOver]);
   // Pacemaker also stops what does not run.
   expect((await handOver('left')).done).toEqual(['visitors go on']);
+});
+
+it('visitors who wait already do not wait for the files twice', async () => {
+  writeFileSync(at('program.held'), '');
+  missing = [500, 3, 0, 0, 7];
+  expect((await handOver('leave')).done).toEqual([
+    ...['connections end', 'databases take'],
+    ...['visitors wait', 'requests end', 'databases last', ...goesOver],
+  ]);
+  expect(missing).toEqual([7]);
 });
 
 it('the time limit of a request that Syncthing has refused does not end the hand-over later', async () => {

@@ -172,6 +172,7 @@ my @ips = map { m{^([^/]+)} ? $1 : () } $ENV{OCF_RESKEY_ip} // '', split ' ', $E
 
 # ---- The commands of the address agent ----
 # Snapshots and files of these services go to the others. Each stack has its own user, and visitors wait for all.
+# With a limit of 0, the snapshots are only taken.
 sub hand_over {
     my ($what, $limit_s, @services) = @_;
     for my $service (@services) {
@@ -198,7 +199,7 @@ sub hand_over {
 sub hand_over_user {
     my ($what, $limit_s, $service, $user) = @_;
     my @folders = @{ $service->{folders}{$user} };
-    my $peers = peers($user, $ENV{OCF_RESKEY_CRM_meta_migrate_target});
+    my $peers = $limit_s ? peers($user, $ENV{OCF_RESKEY_CRM_meta_migrate_target}) : {};
     run_databases($user, $what, @folders) or note("$service->{name}: not all SQLite databases of $user went over");
     return if !%$peers;
     api($user, 'POST', "db/scan?folder=$snapshots");
@@ -217,11 +218,13 @@ sub leave {
     note_leaving();
     if (my ($other) = others_with_it()) { return note("$ips[0] is on $other, too: it leaves this node at once") }
     end_connections(@ips);
-    hand_over('take', 30, @services);
+    # Where PostgreSQL has moved first, they wait already, and would wait for both rounds.
+    my $first_s = are_held($ips[0]) ? 0 : 30;
+    hand_over('take', $first_s, @services);
     hold(@ips);
     finish_requests(@ips);
     system $stacks, 'rest' if -x $stacks;
-    hand_over('last', 60, @services);
+    hand_over('last', 90 - $first_s, @services);
     open my $mark, '>', mark_file();
     return;
 }
