@@ -43,7 +43,13 @@ look_path() {
 }
 
 # Files that others write into the folder of a site have no backup and stay.
-written_by_others() { case $name in /srv/relais/*) echo '-x live -x live.from -x kept' ;; esac; }
+# The copy by rsync of earlier versions writes its notes as soon as its timer is back.
+written_by_others() {
+  case $name in
+    /srv/relais/*) echo '-x live -x live.from -x kept' ;;
+    /var/lib/relais/sync) echo '--exclude=known_hosts* --exclude=trouble* --exclude=_*' ;;
+  esac
+}
 is_made() { case $1 in /srv/relais/*) is_there "$1/current" ;; *) [ -e "$1" ] ;; esac; }
 
 look_folder() {
