@@ -185,7 +185,9 @@ it('sends one message when the visitors of a site are not served, and one when t
   writeFileSync(at('trouble'), 'shop.test\n');
   expect(messages()).toEqual(['Visitors of shop.test are not all served on one. For details, run: relais status']);
   rmSync(at('trouble'));
-  expect(messages()).toEqual(['No further requests to shop.test have failed. If it has few visitors, try it yourself.']);
+  expect(messages()).toEqual([
+    'No further requests to shop.test have failed. If it has few visitors, try it yourself.',
+  ]);
 });
 
 it.each([
