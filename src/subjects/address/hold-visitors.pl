@@ -62,7 +62,7 @@ sub hold {
         END
 }
 
-# By any program, which names this address first.
+# Returns whether a program holds visitors, with this address as its first.
 sub are_held {
     my $name = $_[0] =~ s/\W/_/gr;
     return scalar(`nft list tables 2>/dev/null` =~ /^table inet relais_hold_[^\W_]+_$name$/m);

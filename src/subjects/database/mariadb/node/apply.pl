@@ -98,7 +98,7 @@ sub start_again {
     my $had_visitors = serves();
     move_other_database() or exit 1;
     send_visitors_away();
-    # A member that leaves holds up the others' writes for a moment, and Pacemaker would plan the rest of the move anew.
+    # A member that leaves holds up the others' writes for a moment, and Pacemaker would plan the move again.
     system 'timeout 60 crm_resource --wait >/dev/null 2>&1' if $had_visitors && !serves();
     system qw(systemctl restart mariadb.service);
     await(180);
