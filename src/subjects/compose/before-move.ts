@@ -1,24 +1,9 @@
 /** Does as much of a stack's move as possible before visitors wait: see node/relais_stacks/before_move.py. */
 
 import { command, withTimeout } from '../../command/command.ts';
-import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
-import type { FileElement } from '../../plan/element.ts';
 import type { BeforeMove } from '../lifecycle.ts';
 import { stacksOf } from './compose.ts';
 import { stackProgram } from './compose-schema.ts';
-
-const containersWithJobs = ({ services }: ClusterConfig): readonly string[] =>
-  services.flatMap(({ jobs = [] }) => jobs.flatMap(({ container }) => container ?? []));
-
-/** For node/relais_stacks/follow.py. */
-export const marksOfJobs = (config: ClusterConfig, { name: node }: NodeConfig): readonly FileElement[] =>
-  stacksOf(config)
-    .filter(({ name }) => containersWithJobs(config).some((container) => container.startsWith(`${name}-`)))
-    .map(({ name, place: origin }) => ({
-      ...{ kind: 'file', node, origin, mode: 0o644, owner: 'root:root', of: 'systemd' },
-      path: `/etc/relais/stacks/${name}.has-jobs`,
-      content: '# Made by relais: in a move, this stack stops only after the jobs in its containers.\n',
-    }));
 
 export const beforeMove: BeforeMove = {
   until: 'their workers have stopped',
@@ -29,7 +14,7 @@ export const beforeMove: BeforeMove = {
       .map(({ name }) => name);
     if (names.length === 0 || targets.length === 0) return undefined;
     // A job may become due until the address leaves.
-    const withJobs = containersWithJobs(config);
+    const withJobs = config.services.flatMap(({ jobs = [] }) => jobs.flatMap(({ container }) => container ?? []));
     const ask = (node: string, ...words: readonly string[]) =>
       hostOf(node).run(withTimeout(command(stackProgram, ...words), 120_000), { signal });
     return {

@@ -6,7 +6,7 @@ import type { Step } from '../../plan/step.ts';
 import type { Planned } from '../compared.ts';
 import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
-import { beforeMove, marksOfJobs } from './before-move.ts';
+import { beforeMove } from './before-move.ts';
 import { bringImages } from './bring-images.ts';
 import { definitionFile, imagesFolder, saveImagesProgram, stacksOf, tryStack } from './compose.ts';
 import { stackUnit } from './compose-schema.ts';
@@ -72,7 +72,6 @@ export const stacks: Subject = {
   rules: [stackNamesOnce],
   packages: (config) =>
     stacksOf(config).flatMap(({ stack, front }) => [...(stack?.packages ?? []), ...(front?.replaces ? ['rsync'] : [])]),
-  elements: marksOfJobs,
   checks: [ownersNeedDebian13],
   kinds: [stackKind],
   runners: { images: bringImages },

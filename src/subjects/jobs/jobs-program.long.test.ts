@@ -2,9 +2,11 @@
 import { spawnSync } from 'node:child_process';
 import {
   chmodSync,
+  closeSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
+  openSync,
   readFileSync,
   rmSync,
   utimesSync,
@@ -58,6 +60,7 @@ beforeEach(() => {
       .replace('/etc/relais/jobs', at('list'))
       .replace('/etc/systemd/system', folder)
       .replace('/var/lib/corosync', folder)
+      .replaceAll('/run/relais-work-', at('work-'))
       .replace('uptime() + 15', 'uptime() + 2')
       .replace('(POSIX::uname())[1]', '$ENV{NODE}')
       .replace('{ select undef, undef, undef, $_[0] }', '{}')
@@ -336,4 +339,16 @@ it('runs at its next time although the record has a run from a clock that was fa
   expect(begins('one', 'mail')).toBe(false);
   now = seconds('07:00:00') + 86_400;
   expect([begins('one', 'mail'), begins('one', 'mail')]).toEqual([true, false]);
+});
+
+it('begins nothing while PostgreSQL is about to leave, and makes up for it if the address stays', () => {
+  call('one', ['start']);
+  const lock = openSync(at('work-rests-192.0.2.1'), 'w');
+  spawnSync('flock', ['0'], { stdio: [lock] });
+  now = seconds('07:00:00');
+  expect([call('one', ['rest', '192.0.2.1']), begins('one', 'mail'), call('one', ['monitor'])]).toEqual([0, false, 0]);
+  closeSync(lock);
+  now += 20;
+  expect(startedOn('one')).toContain('mail');
+  expect(begins('one', 'mail')).toBe(true);
 });

@@ -5,11 +5,12 @@
 #   show                for `relais status`
 #   follow              runs all the time: writes the record of the node with the jobs to the disk of this one
 #   catch-up SERVICE    starts what should have begun
+#   rest ADDRESS        before PostgreSQL moves: lets the runs at that address end
 #   start, stop, monitor, meta-data   of Pacemaker, for the service $OCF_RESKEY_service
 use strict;
 use warnings;
 no warnings 'shadow';
-use Fcntl qw(LOCK_EX LOCK_NB);
+use Fcntl qw(LOCK_EX LOCK_NB LOCK_SH);
 
 our $state;
 
@@ -29,6 +30,7 @@ exit begin() if $action eq 'begin';
 exit end_run() if $action eq 'end';
 exit catch_up(5) if $action eq 'catch-up';
 exit follow() if $action eq 'follow';
+exit rest($service) if $action eq 'rest';
 exit show() if $action eq 'show';
 exit take() if $action eq 'start';
 exit release() if $action eq 'stop';
@@ -45,6 +47,13 @@ sub jobs { return grep { $_->[0] eq $service } rows('job') }
 
 # The turn of this node while Pacemaker has the jobs here, otherwise ''.
 sub turn { return text_of("$state/$service.turn") }
+
+# Whether PostgreSQL is about to leave this node: relais_postgresql/work.py
+sub is_resting {
+    my ($row) = grep { $_->[0] eq $service } rows('service') or return 0;
+    open my $lock, '<', "/run/relais-work-rests-$row->[1]" or return 0;
+    return !flock $lock, LOCK_SH | LOCK_NB;
+}
 
 # As Pacemaker's user, and apart from the job, which must not wait for it.
 sub send_notice {
@@ -68,9 +77,11 @@ sub begin {
     # First the mark, then the question: release() looks in the other order, so it finds each run that begins.
     my $mark = "$state/$service:$job.runs";
     write_text($mark, '');
-    return 0 if turn() eq $turn && claim();
+    my $is_resting = is_resting();
+    return 0 if !$is_resting && turn() eq $turn && claim();
     unlink $mark;
-    print "The cluster does not confirm that this node has the address of $service. ",
+    print $is_resting ? "$service is moving to another node. "
+        : "The cluster does not confirm that this node has the address of $service. ",
         $by_clock ? "The job is tried again in some seconds.\n" : "Try again in some seconds.\n";
     return 1;
 }
@@ -297,18 +308,38 @@ sub monitor {
 # The address leaves this node after this. A job may end first, but visitors must not wait for it.
 sub release {
     unlink "$state/$service.turn";
+    await_runs(20);
+    # A node that was frozen may have overwritten the copies with its older record.
+    update_others('all');
+    return 0;
+}
+
+# The jobs stay on this node, because the move may still be refused.
+sub rest {
+    my ($address) = @_;
+    ($service) = map { $_->[0] } grep { $_->[1] eq $address } rows('service') or return 0;
+    local $| = 1;
+    print "waits for the job $_, for $patience s at most\n" for running();
+    await_runs(5);
+    return 0;
+}
+
+sub running { return map { m{:([\w-]+)\.runs$} } glob "$state/$service:*.runs" }
+
+# $grace: the seconds between SIGTERM and SIGKILL.
+sub await_runs {
+    my ($grace) = @_;
     my $began = uptime();
-    while (my @names = map { m{:([\w-]+)\.runs$} } glob "$state/$service:*.runs") {
+    while (my @names = running()) {
+        # A stop of MariaDB waits longer while this is fresh.
+        open my $mark, '>', '/run/relais-work-ends';
         # After a failure, and on a node without quorum, the address has to leave at once.
-        my ($waiting, $ending) = is_updated() ? (15, 5) : is_served() ? ($patience, 20) : (0, 2);
+        my ($waiting, $ending) = is_updated() ? (15, 5) : is_served() ? ($patience, $grace) : (0, 2);
         if (uptime() >= $began + $waiting) { end_runs($ending, @names); last }
         # Its unit may have been lost without a result.
         for (@names) { unlink "$state/$service:$_.runs" if !is_active($_) }
         wait_for(0.5);
     }
-    # A node that was frozen may have overwritten the copies with its older record.
-    update_others('all');
-    return 0;
 }
 
 # Without systemd's order: at a shutdown the units would wait for Pacemaker, which waits for this agent.

@@ -28,19 +28,24 @@ beforeEach(() => {
   folder = mkdtempSync(path.join(tmpdir(), 'relais-workers-'));
   const made = folder;
   onTestFinished(() => rmSync(made, { recursive: true }));
-  const text = workerAgent.replace(workersFolder, at('run')).replace('/usr/local/lib/relais', folder);
+  const text = workerAgent
+    .replace(workersFolder, at('run'))
+    .replace('/usr/local/lib/relais', folder)
+    .replaceAll('/run/relais-work-', at('work-'));
   writeFileSync(at('worker'), text, { mode: 0o755 });
   for (const [name, body] of Object.entries(tools)) writeFileSync(at(name), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
   bring('1');
   call('start');
 });
 
-const call = (action: string, more: Readonly<Record<string, string>> = {}): number | null => {
+const variables = (): Readonly<Record<string, string>> => {
   const parameters = { unit: 'queue.service', title: 'queue of web', reads: at('current'), address: '192.0.2.9' };
   const env = Object.fromEntries(Object.entries(parameters).map(([name, value]) => [`OCF_RESKEY_${name}`, value]));
-  const all = { PATH: `${folder}:${process.env.PATH}`, OCF_RESKEY_CRM_meta_interval: '10000', ...env, ...more };
-  return spawnSync(at('worker'), [action], { cwd: folder, env: all }).status;
+  return { PATH: `${folder}:${process.env.PATH}`, OCF_RESKEY_CRM_meta_interval: '10000', ...env };
 };
+
+const call = (action: string, more: Readonly<Record<string, string>> = {}): number | null =>
+  spawnSync(at('worker'), [action], { cwd: folder, env: { ...variables(), ...more } }).status;
 
 const bring = (version: string): void => {
   rmSync(at('current'), { force: true });
@@ -91,4 +96,16 @@ it('kills a worker that does not end, when visitors wait for the address', () =>
   writeFileSync(at('deaf'), '');
   expect([call('stop'), linesOf('done')]).toEqual([0, ['start', 'kill']]);
   expect(call('monitor', { OCF_RESKEY_CRM_meta_interval: '0' })).toBe(7);
+});
+
+it('ends the worker before PostgreSQL leaves its address, and starts it again if the address stays', () => {
+  const whileLocked = (address: string): readonly string[] => {
+    const script = `./worker rest ${address} && ./worker monitor`;
+    const { status } = spawnSync('flock', [`work-rests-${address}`, '-c', script], { cwd: folder, env: variables() });
+    expect(status).toBe(0);
+    return linesOf('state');
+  };
+  expect([whileLocked('192.0.2.90'), linesOf('done')]).toEqual([['active'], ['start']]);
+  expect(whileLocked('192.0.2.9')).toEqual([]);
+  expect([call('monitor'), linesOf('state')]).toEqual([0, ['active']]);
 });

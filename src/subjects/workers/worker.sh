@@ -6,11 +6,14 @@
 #
 #   ended UNIT TITLE   the unit's ExecStopPost=
 #   excuse, prove      an apply, before and after it brings a new version
+#   rest ADDRESS       before PostgreSQL moves: ends the workers at that address
 unit=${OCF_RESKEY_unit:-$2} title=${OCF_RESKEY_title:-$3}
 address=$OCF_RESKEY_address ready=$OCF_RESKEY_ready
 state=/run/relais-workers
 # Exists while the worker belongs here, and has the version that was started. Without it, the unit does not start.
 here=$state/$unit.here
+# The parameters `address` and `ready`, while the worker belongs here.
+follows=$state/$unit.follows
 # The number of failures in a row, and how the last one ended. It is deleted after a minute without one.
 failed=$state/$unit.failed
 # Exists since the notice of a failure, until ten minutes after the last one.
@@ -23,6 +26,8 @@ is_older() { [ -n "$(find "$1" -mmin "+$2" 2>/dev/null)" ]; }
 is_ending() { systemctl list-jobs --no-legend "$unit" | grep -Eq ' (stop|restart) '; }
 # While systemd itself restarts, it gives no answer. That does not mean that the unit has ended.
 has_ended() { case $(systemctl is-active "$unit") in inactive | failed) ;; *) false ;; esac }
+# Whether PostgreSQL is about to leave this node: relais_postgresql/work.py
+is_resting() { [ -e "/run/relais-work-rests-$address" ] && ! flock -sn "/run/relais-work-rests-$address" true; }
 
 # As Pacemaker's user, and apart from the worker, which must not wait for it.
 send_notice() {
@@ -64,6 +69,8 @@ version() {
 # Starts the version that is on the disk, unless it runs. So a worker follows a rollback, too.
 renew() (
   flock 9
+  [ -e "$follows" ] || echo "$address $ready" >"$follows"
+  [ ! -e "$here" ] || ! is_resting || exit 0
   new=$(version)
   if [ -e "$here" ] && [ "$new" = "$(cat "$here")" ]; then
     # A unit of the admin's own may have no Restart=.
@@ -119,15 +126,32 @@ is_served() {
   [ -z "$ready" ] || attrd_updater --query --name "$ready" 2>/dev/null | grep -q 'value="1"'
 }
 
-# The address leaves after this. The worker may finish its task first, but visitors must not wait for that.
 stop() {
-  (flock 9; rm -f "$here" "$failed" "$told") 9>"$state/$unit.lock"
+  (flock 9; rm -f "$here" "$follows" "$failed" "$told") 9>"$state/$unit.lock"
+  end_unit
+}
+
+# They stay on this node, because the move may still be refused. Then their next monitor starts them.
+rest() {
+  for follows in "$state"/*.follows; do
+    [ -e "$follows" ] && read -r address ready <"$follows" && [ "$address" = "$1" ] || continue
+    unit=$(basename "$follows" .follows)
+    # A monitor may be starting it.
+    { flock "$state/$unit.lock" true; end_unit; } &
+  done
+  wait
+}
+
+# The address leaves after this. The worker may finish its task first, but visitors must not wait for that.
+end_unit() {
   # Without systemd's order: at a shutdown the unit would wait for Pacemaker, which waits for this agent.
   systemctl --no-block --job-mode=ignore-dependencies stop "$unit"
   seconds
   began=$now patience=30
   until has_ended; do
     seconds
+    # A stop of MariaDB waits longer while this is fresh.
+    [ -z "$address" ] || true >/run/relais-work-ends
     if [ -z "$address" ] || [ "$patience" = 2 ]; then :
     # An apply restarts a program here as soon as the address has left, and waits 30 s for that.
     elif grep -qsx updating /run/relais-*-ready; then patience=20
@@ -185,6 +209,7 @@ case $1 in
       renew
       forget_failures
     fi ;;
+  rest) rest "$2" ;;
   ended) ended ;;
   excuse) excuse ;;
   prove) prove || exit 1 ;;

@@ -83,6 +83,10 @@ services:
     database: ${database}
     jobs:
       tick: { every: 1 minute, container: chat-server, folder: /tmp, run: echo "it's 100%" >job }
+      slow: { at: "02-29 04:00", run: sh /tmp/task }
+    workers:
+      queue:
+        run: trap 'trap "" TERM; sh /tmp/task; exit 0' TERM; while :; do sleep 1; done
     apache:
       sites:
         www.test: { root: ./www }
@@ -101,7 +105,9 @@ services:
         let longestMs = 0;
         while (!isOver) {
           const fromMs = performance.now();
-          const asked = site === 'notes.test' ? ask(site, '/store.php', { body: 'note' }) : ask(site);
+          const asked = ['notes.test', 'search.test'].includes(site)
+            ? ask(site, '/store.php', { body: 'note' })
+            : ask(site);
           const { status, text } = await asked.catch((error: unknown) => ({ status: 0, text: String(error) }));
           if (status !== 200) failures.push(`${site}: ${status} ${text.slice(0, 100)}`);
           else if (site === 'notes.test') stored += 1;
@@ -128,6 +134,23 @@ services:
       const before = await serving();
       await relais('move', 'web', before === 'web1' ? 'web2' : 'web1', '--yes');
       expect(await on(before, 'podman ps -aq')).toBe('');
+    };
+    /** As an update of its package does. */
+    const restartMariadb = async (): Promise<void> => {
+      const before = await serving();
+      await on(before, 'systemctl --no-block restart mariadb');
+      await vi.waitFor(async () => expect(await serving()).not.toBe(before), patiently(180_000));
+      await untilGreen();
+    };
+    /** A job and a worker need a page with a database, later than visitors can be held. */
+    const withLongTasks = async (url: string, work: () => Promise<void>): Promise<void> => {
+      const node = await serving();
+      const task = `until [ -e /run/relais-work-ends ]; do sleep 0.2; done; sleep 20
+curl -sk -m 5 -o /dev/null -w '%{http_code} ' --connect-to ::${ip()}: ${url} >>/tmp/tasks`;
+      await on(node, 'rm -f /tmp/tasks /run/relais-work-ends; echo "$1" >/tmp/task', task);
+      await on(node, 'chmod a+r /tmp/task; systemctl start relais-job-web:slow');
+      await work();
+      expect(await on(node, 'rm /tmp/task; cat /tmp/tasks')).toBe('200 200');
     };
 
     beforeAll(async () => {
@@ -225,6 +248,11 @@ services:
       expect((await ask('notes.test', '/count.php')).text).toBe(`${stored} ${stored}`);
     });
 
+    it('serves until its job and worker have ended, when MariaDB is restarted', async () => {
+      await untilGreen();
+      expect(await visitedWhile(all, () => withLongTasks('https://notes.test/count.php', restartMariadb))).toEqual([]);
+    });
+
     it('names a broken stack, and leaves the other sites where they are', async () => {
       const [node, before] = [await serving(), await startOfChat()];
       const failures = await visitedWhile(['www.test', 'chat.test'], async () => {
@@ -310,13 +338,14 @@ services:
         expect((await ask('search.test')).text).toBe('2\n');
       });
 
-      it('moves both databases and each Valkey without a failed request, there and back', async () => {
-        for (const counts of [
-          ['3', '2'],
-          ['4', '3'],
-        ]) {
+      it('moves both databases and each Valkey after the long tasks, without a failed request, there and back', async () => {
+        for (const [cause, ...counts] of [
+          [move, '3', '2'],
+          [restartMariadb, '4', '3'],
+        ] as const) {
           await untilGreen();
-          expect(await visitedWhile([...all, ...more], move)).toEqual([]);
+          const work = (): Promise<void> => withLongTasks('https://search.test/store.php', cause);
+          expect(await visitedWhile([...all, ...more], work)).toEqual([]);
           expect([await visits(), (await ask('search.test', '/words.php')).text]).toEqual([counts, words]);
         }
         expect((await ask('notes.test', '/count.php')).text).toBe(`${stored} ${stored}`);

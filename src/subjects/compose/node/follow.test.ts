@@ -41,24 +41,20 @@ print(json.dumps([*steps, follower().is_staying()]))`,
     expect(steps).toEqual([true, true, true, true, false, true]);
   });
 
-  it('stays away only as long as PostgreSQL is handed over, and not if it has jobs', async () => {
+  it('stays away only as long as PostgreSQL is handed over', async () => {
     const steps = await python(
       `sys.path.insert(0, given[1])
 from relais_postgresql import move
 move.STACKS = given[0]
 followers = [Follower(given[0], "shop", ip, threading.Event()) for ip in ("127.0.0.2", "127.0.0.3")]
-from relais_stacks import follow
-follow.DEFINITIONS = given[0]
-open(f"{given[0]}/chat.has-jobs", "w").close()
-followers.append(Follower(given[0], "chat", "127.0.0.2", threading.Event()))
 with move.stacks_stopped(["127.0.0.2"]):
     during = [each.is_staying() for each in followers]
 print(json.dumps([during, [each.is_staying() for each in followers]]))`,
       [folder, path.join(import.meta.dirname, '../../database/postgresql/node')],
     );
     expect(steps).toEqual([
-      [false, true, true],
-      [true, true, true],
+      [false, true],
+      [true, true],
     ]);
   });
 });

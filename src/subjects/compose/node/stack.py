@@ -409,6 +409,7 @@ def stop_workers(service: str, *staying: str) -> None:
     containers = Stack(service).containers
     lines = run("podman", "ps", f"--filter=label=relais.stack={service}", "--format={{.Names}} {{.Pid}}").splitlines()
     silent = {title for title, pid in map(str.split, lines) if not may_serve(f"/proc/{pid}/net")} - {*staying}
+    silent |= {each.title for each in containers.values() if request_at(each.file("stopped")).is_open()}
     needed = [name for name, each in containers.items() if each.title not in silent or each.facts["ports"]]
     if names := find_workers({name: each.facts["after"] for name, each in containers.items()}, needed):
         for name in names:

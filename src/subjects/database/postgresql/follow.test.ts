@@ -150,7 +150,7 @@ describe.skipIf(!hasPython)('a node that accepts writes, and has lost the progra
 });
 
 describe.skipIf(!hasPython)('a planned move', () => {
-  it('writes the buffers before visitors wait, hands the lock on once the server has stopped, and the address last', async () => {
+  it('ends the work and writes the buffers before visitors wait, hands the lock on once the server has stopped, and the address last', async () => {
     const happened = await python(
       `happened, pid_file = [], sys.argv[1] + "/postmaster.pid"
 open(pid_file, "w").close()
@@ -159,6 +159,10 @@ with open(sys.argv[1] + "/wait", "w") as file:
 os.chmod(file.name, 0o755)
 sys.modules["relais_postgresql.move"].WAIT = file.name
 def happens(what): happened.append(what + (", held" if os.path.exists(file.name + ".held") else ""))
+work = sys.modules["relais_postgresql.work"]
+work.RESTS, work.STACKS = sys.argv[1] + "/rests", sys.argv[1]
+os.makedirs(f"{work.STACKS}/.at/{cluster.settings['addresses'][0]}/shop")
+work.run_all = lambda commands, limit_s: happens(" ".join(os.path.basename(each[0]) for each in commands))
 def patroni(*words, **wishes):
     time.sleep(0.05)
     happens("stop")
@@ -179,6 +183,9 @@ happens("end")
 print(json.dumps(happened))`,
       null,
     );
-    expect(happened).toEqual(['CHECKPOINT', 'stop, held', 'lock to one, held', 'database-ready 0, held', 'end']);
+    expect(happened).toEqual([
+      ...['jobs jobs worker worker', 'stack', 'CHECKPOINT'],
+      ...['stop, held', 'lock to one, held', 'database-ready 0, held', 'end'],
+    ]);
   });
 });

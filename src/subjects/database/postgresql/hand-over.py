@@ -1,7 +1,11 @@
 # ---- Another node accepts writes from now on, while visitors wait. ----
 def hand_over(to=None):
     cluster = Cluster()
-    if cluster.leads(to) if to else not cluster.leads():
+
+    def is_done():
+        return cluster.leads(to) if to else not cluster.leads()
+
+    if is_done():
         return
     sync = []
 
@@ -9,13 +13,25 @@ def hand_over(to=None):
         sync[:] = cluster.others_complete()
         return to in sync if to else bool(sync)
 
-    wait_until(is_complete, 60, f"{to or 'No other node'} does not have all data yet", lambda: missing_on(cluster, to))
-    leader = next((node for node in cluster.nodes if cluster.leads(node)), cluster.own)
-    write_buffers(cluster, leader)
-    # Visitors who enter something meanwhile would get an error.
-    addresses = cluster.settings["addresses"] if serves(cluster) else []
-    with visitors_waiting(addresses, f"{PROGRAM} uses"), stacks_stopped(addresses if leader == cluster.own else []):
-        switch_over(cluster, leader, to or sync[0])
+    def await_leader():
+        lack = f"{to or 'No other node'} does not have all data yet"
+        wait_until(is_complete, 60, lack, lambda: missing_on(cluster, to))
+        return next((node for node in cluster.nodes if cluster.leads(node)), cluster.own)
+
+    def addresses():
+        return cluster.settings["addresses"] if serves(cluster) else []
+
+    leader = await_leader()
+    leaving = addresses() if leader == cluster.own else []
+    with work_ended(leaving):
+        # That may have taken half a minute.
+        if is_done():
+            return
+        leader = await_leader()
+        write_buffers(cluster, leader)
+        # Visitors who enter something meanwhile would get an error.
+        with visitors_waiting(addresses(), f"{PROGRAM} uses"), stacks_stopped(leaving):
+            switch_over(cluster, leader, to or sync[0])
 
 
 def write_buffers(cluster, leader):

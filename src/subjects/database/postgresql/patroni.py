@@ -31,6 +31,7 @@ from relais_postgresql.dead_end import DeadEnd, find_better_nodes, find_failing_
 from relais_postgresql.follow import Follower, is_settled
 from relais_postgresql.move import WAIT, stacks_stopped, visitors_waiting, wait_for_stop
 from relais_postgresql.needs import STAMP, Needs
+from relais_postgresql.work import work_ended
 
 # systemd starts it with the machine's own language, in which PostgreSQL's programs would answer.
 os.environ["LC_ALL"] = "C.UTF-8"

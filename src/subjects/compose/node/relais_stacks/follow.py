@@ -13,8 +13,6 @@ from contextlib import suppress
 # hand-over-stacks makes a mark before the address leaves. If that move is never finished, the mark ends by itself.
 LEAVING_S = 900
 
-DEFINITIONS = "/etc/relais/stacks"
-
 # rtnetlink(7)
 RTM_NEWROUTE, RTM_GETROUTE, NLM_F_REQUEST, RTA_DST, RTN_LOCAL = 24, 26, 1, 1, 2
 
@@ -25,8 +23,6 @@ class Follower:
         self.leaving_mark, self.own_mark = f"{folder}/.leaving-{ip}", f"{folder}/.at/{ip}/{name}"
         # Locked while visitors wait for PostgreSQL, which the address will follow: relais_postgresql/move.py
         self.database_lock = f"{folder}/.database-leaves-{ip}"
-        # The address waits for a job, so that job must not wait for its container.
-        self.jobs_mark = f"{DEFINITIONS}/{name}.has-jobs"
         self.has_left = False
 
     def await_address(self, meanwhile: Callable[[], None] = lambda: None) -> bool:
@@ -55,7 +51,7 @@ class Follower:
         with suppress(FileNotFoundError):
             if abs(time.time() - os.path.getmtime(self.leaving_mark)) < LEAVING_S:
                 return False
-        return is_local(self.ip) and (not is_locked(self.database_lock) or os.path.exists(self.jobs_mark))
+        return is_local(self.ip) and not is_locked(self.database_lock)
 
 
 def is_locked(path: str) -> bool:

@@ -156,12 +156,16 @@ sub remembers_too_much {
 # Runs at every stop: an update of the package, a reboot, an admin.
 # It does not wait where no other node could take over.
 sub leave {
-    move_other_database('timeout', 30);
+    # systemd ends this program after 60 s.
+    my $latest = now() + 54;
+    move_other_database('timeout', 54);
     write_file(run_file('.leaving'), '');
     set_attribute(ready_attribute(), 0);
     my $is_shutdown = qx(systemctl is-system-running 2>/dev/null) =~ /^stopping/;
     my $until = now() + 15;
-    while (now() < $until && serves() && ($is_shutdown || ready_elsewhere())) { select undef, undef, undef, 0.1 }
+    while (now() < $latest && (now() < $until || is_work_ending()) && serves() && ($is_shutdown || ready_elsewhere())) {
+        select undef, undef, undef, 0.1;
+    }
     return if !is_started_as_member();
     # When all machines are shut down at once, the other nodes say so within a moment.
     $until = now() + ($is_shutdown ? 2 : 0);
@@ -193,5 +197,8 @@ sub others_stay {
 
 # The address agent makes these marks during a live move.
 sub is_address_leaving { return grep { time - ((stat)[9] // 0) < 300 } glob '/run/relais-sends-*' }
+
+# The address waits for a job or a worker, or did a moment ago: jobs.pl, worker.sh.
+sub is_work_ending { return abs(time - ((stat '/run/relais-work-ends')[9] // 0)) < 15 }
 
 sub is_leaving { return -e run_file('.leaving') && time - (stat _)[9] < 90 }

@@ -6,7 +6,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
 
 WAIT = "/usr/local/lib/relais/while-visitors-wait"
 STACKS = "/run/relais-stacks"
@@ -32,14 +32,19 @@ def visitors_waiting(addresses: Sequence[str], uses: str) -> Iterator[None]:
             print(holding.communicate()[0], end="", flush=True)
 
 
-@contextmanager
-def stacks_stopped(addresses: Sequence[str]) -> Iterator[None]:
+def stacks_stopped(addresses: Sequence[str]) -> AbstractContextManager[None]:
     """The containers behind these addresses begin to stop. If an address stays, they start again after the block."""
+    return locked([f"{STACKS}/.database-leaves-{address}" for address in addresses])
+
+
+@contextmanager
+def locked(paths: Sequence[str]) -> Iterator[None]:
+    """A sign to other programs that ends with this one, even if it is killed."""
     with ExitStack() as locks:
-        for address in addresses:
+        for path in paths:
             with suppress(FileNotFoundError):
-                # Any user who can open it could stop them.
-                lock = os.open(f"{STACKS}/.database-leaves-{address}", os.O_WRONLY | os.O_CREAT, 0o600)
+                # Any user who can open it could give that sign.
+                lock = os.open(path, os.O_WRONLY | os.O_CREAT, 0o600)
                 locks.callback(os.close, lock)
                 fcntl.flock(lock, fcntl.LOCK_EX)
         yield
