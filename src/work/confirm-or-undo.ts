@@ -8,7 +8,7 @@ import { runStep } from '../progress/run-step.ts';
 import type { ApplyResult, StepRecord } from './apply.ts';
 import { backToForce } from './history/last-apply-notices.ts';
 import type { RollbackTimer } from './rollback-timer/rollback-timer.ts';
-import { continuesFromHere } from './steps/run-step.ts';
+import { continuesFromHere } from './steps/run-commands.ts';
 import { notSettled } from './steps/settle.ts';
 
 interface Ending {

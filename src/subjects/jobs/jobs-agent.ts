@@ -13,6 +13,8 @@ const dueTimes = programText(import.meta.url, './due-times.pl');
 
 const main = programText(import.meta.url, './jobs.pl');
 
+const beforeMove = programText(import.meta.url, './before-move.pl');
+
 const paths = (root: string): string =>
   `($list, $records, $state) = qw(${root}${jobsList} ${root}/var/lib/relais/jobs ${root}/run/relais-jobs);`;
 
@@ -26,4 +28,5 @@ ${paths('')}
 
 ${record}
 ${dueTimes}
-${main}`;
+${main}
+${beforeMove}`;

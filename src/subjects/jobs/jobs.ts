@@ -71,7 +71,7 @@ const resourceOf = (service: ServiceConfig): Resource =>
     operations: [
       { name: 'monitor', interval: '10s', timeout: '60s' },
       { name: 'start', interval: '0s', timeout: '60s' },
-      // A job has half a minute to end: see `release` in jobs.pl. Visitors never depend on it, and its record keeps a node from running what another one runs.
+      // A job has half a minute to end: see before-move.pl. Visitors never depend on it, and its record keeps a node from running what another one runs.
       { name: 'stop', interval: '0s', timeout: '90s', onFail: 'ignore' },
     ],
   });

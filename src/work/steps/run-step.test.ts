@@ -14,7 +14,8 @@ import { makePlan } from '../../plan/make-plan.ts';
 import type { Observed, ObservedNode } from '../../plan/observed.ts';
 import type { AwaitStoppedAction, Step, WriteAction } from '../../plan/step.ts';
 import { clusterView } from '../status/queries/cluster-view.ts';
-import { adviseCib, awaitStopped, runStep, verify } from './run-step.ts';
+import { awaitStopped } from './await-stopped.ts';
+import { adviseCib, runStep, verify } from './run-step.ts';
 import type { StepContext } from './step-context.ts';
 
 const text = [

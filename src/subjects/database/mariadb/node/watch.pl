@@ -198,7 +198,7 @@ sub others_stay {
 # The address agent makes these marks during a live move.
 sub is_address_leaving { return grep { time - ((stat)[9] // 0) < 300 } glob '/run/relais-sends-*' }
 
-# The address waits for a job or a worker, or did a moment ago: jobs.pl, worker.sh.
+# The address waits for a job or a worker, or did a moment ago: jobs/before-move.pl, worker.sh.
 sub is_work_ending { return abs(time - ((stat '/run/relais-work-ends')[9] // 0)) < 15 }
 
 sub is_leaving { return -e run_file('.leaving') && time - (stat _)[9] < 90 }
