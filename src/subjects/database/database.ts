@@ -10,6 +10,7 @@ import type { Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { databaseChanges } from './database-changes.ts';
 import { databaseKind } from './database-kind.ts';
+import { dependentWorkFiles } from './dependent-work.ts';
 import type { UsedEngine } from './engine.ts';
 import { keptDatabases } from './kept-data.ts';
 import { existingDataChecks } from './mariadb/checks/checks.ts';
@@ -73,7 +74,10 @@ export const database: Subject = {
   checks: [...existingDataChecks, postgresqlCheck],
   changes: databaseChanges,
   packages: (config) => ofAll(config, (engine) => engine.packages?.(config)),
-  elements: (config, ...more) => ofAll(config, (engine) => engine.elements?.(config, ...more)),
+  elements: (config, node, ...more) => [
+    ...dependentWorkFiles(config, node),
+    ...ofAll(config, (engine) => engine.elements?.(config, node, ...more)),
+  ],
   openings: (config, node) => ofAll(config, (engine) => engine.openings?.(config, node)),
   constraints: (config) =>
     config.services.flatMap((service) =>

@@ -26,8 +26,6 @@ sub await_runs {
     my ($grace) = @_;
     my $began = uptime();
     while (my @names = running()) {
-        # A stop of MariaDB waits longer while this is fresh.
-        open my $mark, '>', '/run/relais-work-ends';
         # After a failure, and on a node without quorum, the address has to leave at once.
         my ($waiting, $ending) = is_updated() ? (15, 5) : is_served() ? ($patience, $grace) : (0, 2);
         if (uptime() >= $began + $waiting) { end_runs($ending, @names); last }
@@ -56,5 +54,7 @@ sub is_served {
     return 0 if `timeout 2 crm_node --quorum 2>/dev/null` !~ /^1/;
     my (undef, $address, $ready) = @$row;
     return 0 if `ip -o address show to '$address'` eq '';
+    my $databases = '/usr/local/lib/relais/dependent-work';
+    return 0 if -x $databases && system($databases, 'is-lost', $address) == 0;
     return !$ready || `attrd_updater --query --name '$ready' 2>/dev/null` =~ /value="1"/;
 }

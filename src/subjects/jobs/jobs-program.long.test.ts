@@ -341,7 +341,7 @@ it('runs at its next time although the record has a run from a clock that was fa
   expect([begins('one', 'mail'), begins('one', 'mail')]).toEqual([true, false]);
 });
 
-it('begins nothing while PostgreSQL is about to leave, and makes up for it if the address stays', () => {
+it('begins nothing while a database is about to leave, and makes up for it if the address stays', () => {
   call('one', ['start']);
   const lock = openSync(at('work-rests-192.0.2.1'), 'w');
   spawnSync('flock', ['0'], { stdio: [lock] });

@@ -6,7 +6,7 @@
 #   show                for `relais status`
 #   follow              runs all the time: writes the record of the node with the jobs to the disk of this one
 #   catch-up SERVICE    starts what should have begun
-#   rest ADDRESS        before PostgreSQL moves: lets the runs at that address end
+#   rest ADDRESS        before a database leaves: lets the runs at that address end
 #   start, stop, monitor, meta-data   of Pacemaker, for the service $OCF_RESKEY_service
 use strict;
 use warnings;
@@ -49,7 +49,7 @@ sub jobs { return grep { $_->[0] eq $service } rows('job') }
 # The turn of this node while Pacemaker has the jobs here, otherwise ''.
 sub turn { return text_of("$state/$service.turn") }
 
-# Whether PostgreSQL is about to leave this node: relais_postgresql/work.py
+# Whether a database is about to leave this node: /usr/local/lib/relais/dependent-work
 sub is_resting {
     my ($row) = grep { $_->[0] eq $service } rows('service') or return 0;
     open my $lock, '<', "/run/relais-work-rests-$row->[1]" or return 0;

@@ -30,7 +30,7 @@ beforeEach(() => {
   onTestFinished(() => rmSync(made, { recursive: true }));
   const text = workerAgent
     .replace(workersFolder, at('run'))
-    .replace('/usr/local/lib/relais', folder)
+    .replaceAll('/usr/local/lib/relais', folder)
     .replaceAll('/run/relais-work-', at('work-'));
   writeFileSync(at('worker'), text, { mode: 0o755 });
   for (const [name, body] of Object.entries(tools)) writeFileSync(at(name), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
@@ -98,7 +98,7 @@ it('kills a worker that does not end, when visitors wait for the address', () =>
   expect(call('monitor', { OCF_RESKEY_CRM_meta_interval: '0' })).toBe(7);
 });
 
-it('ends the worker before PostgreSQL leaves its address, and starts it again if the address stays', () => {
+it('ends the worker before a database leaves its address, and starts it again if the address stays', () => {
   const whileLocked = (address: string): readonly string[] => {
     const script = `./worker rest ${address} && ./worker monitor`;
     const { status } = spawnSync('flock', [`work-rests-${address}`, '-c', script], { cwd: folder, env: variables() });

@@ -6,7 +6,7 @@
 #
 #   ended UNIT TITLE   the unit's ExecStopPost=
 #   excuse, prove      an apply, before and after it brings a new version
-#   rest ADDRESS       before PostgreSQL moves: ends the workers at that address
+#   rest ADDRESS       before a database leaves: ends the workers at that address
 unit=${OCF_RESKEY_unit:-$2} title=${OCF_RESKEY_title:-$3}
 address=$OCF_RESKEY_address ready=$OCF_RESKEY_ready
 state=/run/relais-workers
@@ -26,7 +26,7 @@ is_older() { [ -n "$(find "$1" -mmin "+$2" 2>/dev/null)" ]; }
 is_ending() { systemctl list-jobs --no-legend "$unit" | grep -Eq ' (stop|restart) '; }
 # While systemd itself restarts, it gives no answer. That does not mean that the unit has ended.
 has_ended() { case $(systemctl is-active "$unit") in inactive | failed) ;; *) false ;; esac }
-# Whether PostgreSQL is about to leave this node: relais_postgresql/work.py
+# Whether a database is about to leave this node: /usr/local/lib/relais/dependent-work
 is_resting() { [ -e "/run/relais-work-rests-$address" ] && ! flock -sn "/run/relais-work-rests-$address" true; }
 
 # As Pacemaker's user, and apart from the worker, which must not wait for it.
@@ -123,6 +123,7 @@ prove() {
 # Whether visitors get their pages from this node.
 is_served() {
   [ "$(timeout 2 crm_node --quorum 2>/dev/null)" = 1 ] && [ -n "$(ip -o address show to "$address")" ] || return 1
+  ! /usr/local/lib/relais/dependent-work is-lost "$address" 2>/dev/null || return 1
   [ -z "$ready" ] || attrd_updater --query --name "$ready" 2>/dev/null | grep -q 'value="1"'
 }
 
@@ -131,11 +132,13 @@ stop() {
   end_unit
 }
 
-# They stay on this node, because the move may still be refused. Then their next monitor starts them.
+# They stay on this node, because the move may still be refused.
 rest() {
   for follows in "$state"/*.follows; do
     [ -e "$follows" ] && read -r address ready <"$follows" && [ "$address" = "$1" ] || continue
     unit=$(basename "$follows" .follows)
+    # No monitor runs in maintenance mode. After a move, the unit's condition prevents this start.
+    systemd-run --quiet --no-block --collect flock -s "/run/relais-work-rests-$1" systemctl --no-block start "$unit"
     # A monitor may be starting it.
     { flock "$state/$unit.lock" true; end_unit; } &
   done
@@ -150,8 +153,6 @@ end_unit() {
   began=$now patience=30
   until has_ended; do
     seconds
-    # A stop of MariaDB waits longer while this is fresh.
-    [ -z "$address" ] || true >/run/relais-work-ends
     if [ -z "$address" ] || [ "$patience" = 2 ]; then :
     # An apply restarts a program here as soon as the address has left, and waits 30 s for that.
     elif grep -qsx updating /run/relais-*-ready; then patience=20

@@ -83,9 +83,10 @@ services:
     database: ${database}
     jobs:
       tick: { every: 1 minute, container: chat-server, folder: /tmp, run: echo "it's 100%" >job }
-      slow: { at: "02-29 04:00", run: sh /tmp/task }
+      slow: { at: "02-29 04:00", run: test ! -e /tmp/task || sh /tmp/task, user: root, repeat: yes }
     workers:
       queue:
+        user: root
         run: trap 'trap "" TERM; sh /tmp/task; exit 0' TERM; while :; do sleep 1; done
     apache:
       sites:
@@ -145,10 +146,10 @@ services:
     /** A job and a worker need a page with a database, later than visitors can be held. */
     const withLongTasks = async (url: string, work: () => Promise<void>): Promise<void> => {
       const node = await serving();
-      const task = `until [ -e /run/relais-work-ends ]; do sleep 0.2; done; sleep 20
+      const task = `until [ -e /run/relais-work-rests-${ip()} ]; do sleep 0.2; done; sleep 20
 curl -sk -m 5 -o /dev/null -w '%{http_code} ' --connect-to ::${ip()}: ${url} >>/tmp/tasks`;
-      await on(node, 'rm -f /tmp/tasks /run/relais-work-ends; echo "$1" >/tmp/task', task);
-      await on(node, 'chmod a+r /tmp/task; systemctl start relais-job-web:slow');
+      await on(node, 'rm -f /tmp/tasks /run/relais-work-rests-*; echo "$1" >/tmp/task', task);
+      await on(node, 'systemctl start relais-job-web:slow');
       await work();
       expect(await on(node, 'rm /tmp/task; cat /tmp/tasks')).toBe('200 200');
     };
@@ -251,6 +252,20 @@ curl -sk -m 5 -o /dev/null -w '%{http_code} ' --connect-to ::${ip()}: ${url} >>/
     it('serves until its job and worker have ended, when MariaDB is restarted', async () => {
       await untilGreen();
       expect(await visitedWhile(all, () => withLongTasks('https://notes.test/count.php', restartMariadb))).toEqual([]);
+    });
+
+    it('does not wait for a job when the database refuses writes', async () => {
+      const node = await serving();
+      const task = `until attrd_updater --query --name database-ready | grep -q '"0"'; do sleep 0.5; done
+sleep 25; echo finished >/tmp/tasks`;
+      await on(node, 'rm -f /tmp/tasks; echo "$1" >/tmp/task; systemctl start relais-job-web:slow', task);
+      await on(node, 'mariadb -e "SET GLOBAL read_only=1"');
+      await vi.waitFor(
+        async () => expect(await on(node, 'ip address show to "$1"', ip())).toBe(''),
+        patiently(180_000),
+      );
+      expect(await on(node, 'mariadb -e "SET GLOBAL read_only=0"; rm /tmp/task; find /tmp/ -name tasks')).toBe('');
+      await untilGreen();
     });
 
     it('names a broken stack, and leaves the other sites where they are', async () => {

@@ -74,7 +74,6 @@ const modules = {
   'move.py': programText(import.meta.url, './node/relais_postgresql/move.py'),
   'needs.py': programText(import.meta.url, './node/relais_postgresql/needs.py'),
   'session.py': programText(import.meta.url, './node/relais_postgresql/session.py'),
-  'work.py': programText(import.meta.url, './node/relais_postgresql/work.py'),
 };
 export const needsText = programText(import.meta.url, './needs.sh');
 const program = programText(import.meta.url, './database.sh');

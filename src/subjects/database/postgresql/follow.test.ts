@@ -159,10 +159,11 @@ with open(sys.argv[1] + "/wait", "w") as file:
 os.chmod(file.name, 0o755)
 sys.modules["relais_postgresql.move"].WAIT = file.name
 def happens(what): happened.append(what + (", held" if os.path.exists(file.name + ".held") else ""))
-work = sys.modules["relais_postgresql.work"]
-work.RESTS, work.STACKS = sys.argv[1] + "/rests", sys.argv[1]
-os.makedirs(f"{work.STACKS}/.at/{cluster.settings['addresses'][0]}/shop")
-work.run_all = lambda commands, limit_s: happens(" ".join(os.path.basename(each[0]) for each in commands))
+move = sys.modules["relais_postgresql.move"]
+move.RESTS, move.WORK = sys.argv[1] + "/rests", sys.argv[1] + "/work"
+with open(move.WORK, "w") as work:
+    work.write(f'#!/bin/sh\\nflock -sn "{move.RESTS}-$2" true || [ -e "{file.name}.held" ] || touch "$0.ended"\\n')
+os.chmod(move.WORK, 0o755)
 def patroni(*words, **wishes):
     time.sleep(0.05)
     happens("stop")
@@ -172,7 +173,7 @@ def patroni(*words, **wishes):
     return 200, ""
 cluster.patroni, cluster.leads, cluster.others_complete = patroni, lambda node="two": node == "two", lambda: ["one"]
 database.Cluster = lambda: cluster
-database.rows = lambda text, *words, **wishes: happens(text)
+database.rows = lambda text, *words, **wishes: happens(text + (" without work" if os.path.exists(move.WORK + ".ended") else ""))
 database.hand_lock = lambda cluster, former, to: happens(f"lock to {to}")
 database.address_for_writes = lambda: "192.0.2.11" if any("lock" in each for each in happened) else ""
 database.set_attribute = lambda name, value: happens(f"{name} {value}")
@@ -184,7 +185,7 @@ print(json.dumps(happened))`,
       null,
     );
     expect(happened).toEqual([
-      ...['jobs jobs worker worker', 'stack', 'CHECKPOINT'],
+      'CHECKPOINT without work',
       ...['stop, held', 'lock to one, held', 'database-ready 0, held', 'end'],
     ]);
   });

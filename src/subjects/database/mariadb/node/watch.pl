@@ -158,14 +158,14 @@ sub remembers_too_much {
 sub leave {
     # systemd ends this program after 60 s.
     my $latest = now() + 54;
+    my $is_shutdown = qx(systemctl is-system-running 2>/dev/null) =~ /^stopping/;
     move_other_database('timeout', 54);
+    # After a crash, systemd names no process.
+    my @locks = $ENV{MAINPID} && serves() && ($is_shutdown || ready_elsewhere()) ? end_work($latest) : ();
     write_file(run_file('.leaving'), '');
     set_attribute(ready_attribute(), 0);
-    my $is_shutdown = qx(systemctl is-system-running 2>/dev/null) =~ /^stopping/;
-    my $until = now() + 15;
-    while (now() < $latest && (now() < $until || is_work_ending()) && serves() && ($is_shutdown || ready_elsewhere())) {
-        select undef, undef, undef, 0.1;
-    }
+    my $until = now() + 15 < $latest ? now() + 15 : $latest;
+    while (now() < $until && serves() && ($is_shutdown || ready_elsewhere())) { select undef, undef, undef, 0.1 }
     return if !is_started_as_member();
     # When all machines are shut down at once, the other nodes say so within a moment.
     $until = now() + ($is_shutdown ? 2 : 0);
@@ -186,6 +186,28 @@ sub move_other_database {
     return system(@_, $program, 'hand-over') == 0;
 }
 
+# Jobs and workers end while they have the database. None starts as long as the returned locks exist.
+sub end_work {
+    my ($latest) = @_;
+    my ($program, $left) = ('/usr/local/lib/relais/dependent-work', int($latest - now()));
+    return if !-x $program || $left < 1;
+    my @locks = map { lock_file("/run/relais-work-rests-$_") } listed('address');
+    system 'timeout', $left, $program, 'end', listed('address');
+    return @locks;
+}
+
+# Others hold it for a moment to test it. If that takes longer, PostgreSQL has it for the same purpose.
+sub lock_file {
+    my ($path) = @_;
+    require Fcntl;
+    sysopen my $lock, $path, Fcntl::O_WRONLY() | Fcntl::O_CREAT(), 0600 or return;
+    for (1 .. 10) {
+        return $lock if flock $lock, Fcntl::LOCK_EX() | Fcntl::LOCK_NB();
+        select undef, undef, undef, 0.05;
+    }
+    return;
+}
+
 # Other nodes with data that are not about to leave, too. Where nobody knows, they stay.
 sub others_stay {
     my %ready = attributes(ready_attribute());
@@ -197,8 +219,5 @@ sub others_stay {
 
 # The address agent makes these marks during a live move.
 sub is_address_leaving { return grep { time - ((stat)[9] // 0) < 300 } glob '/run/relais-sends-*' }
-
-# The address waits for a job or a worker, or did a moment ago: jobs/before-move.pl, worker.sh.
-sub is_work_ending { return abs(time - ((stat '/run/relais-work-ends')[9] // 0)) < 15 }
 
 sub is_leaving { return -e run_file('.leaving') && time - (stat _)[9] < 90 }

@@ -10,6 +10,17 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager, suppre
 
 WAIT = "/usr/local/lib/relais/while-visitors-wait"
 STACKS = "/run/relais-stacks"
+WORK = "/usr/local/lib/relais/dependent-work"
+RESTS = "/run/relais-work-rests"
+
+
+@contextmanager
+def work_ended(addresses: Sequence[str]) -> Iterator[None]:
+    """No job or worker runs at these addresses during the block. Visitors are served until it begins."""
+    with locked([f"{RESTS}-{address}" for address in addresses]):
+        if os.path.exists(WORK):
+            subprocess.run([WORK, "end", *addresses], check=False)
+        yield
 
 
 @contextmanager

@@ -1,0 +1,40 @@
+#!/bin/sh
+# Made by relais: jobs and workers need the databases of their address, and the address waits for their end.
+#
+#   end ADDRESS...    before a database leaves this node: they end while visitors are still served
+#   is-lost ADDRESS   succeeds if a database accepts no writes here. Then visitors must not wait for them
+#
+# The caller of `end` locks /run/relais-work-rests-ADDRESS. They start again after that, if the address has stayed.
+agents=/usr/lib/ocf/resource.d/relais stack=/usr/local/lib/relais/stack
+
+is_lost() {
+  while read -r user attribute; do
+    [ "$user" = "$1" ] || continue
+    case $(timeout 2 attrd_updater --query --name "$attribute" 2>/dev/null) in *'value="0"'*) return 0 ;; esac
+  done </etc/relais/dependent-work
+  return 1
+}
+
+# If a part fails or is late, the move of the address ends it. Both limits fit into a stop of MariaDB.
+end_at() {
+  for agent in "$agents/jobs" "$agents/worker"; do
+    [ ! -x "$agent" ] || timeout 37 "$agent" rest "$1" &
+  done
+  wait
+  # After the jobs, which may run in these containers.
+  for mark in "/run/relais-stacks/.at/$1"/*; do
+    [ -e "$mark" ] && ! is_lost "$1" || break
+    # --foreground: podman itself must finish its stop.
+    timeout --foreground 10 "$stack" stop-workers "${mark##*/}" &
+  done
+  wait
+}
+
+case $1 in
+  is-lost) is_lost "$2" ;;
+  end)
+    shift
+    for address; do end_at "$address" & done
+    wait ;;
+  *) exit 64 ;;
+esac
