@@ -106,7 +106,7 @@ sub start_again {
     return;
 }
 
-# The stop of MariaDB waits only 15 s for that. But an address first waits for its files.
+# The stop of MariaDB has less than a minute for that. But an address first waits for its files.
 sub send_visitors_away {
     my @locks = serves() && ready_elsewhere() ? end_work(now() + 60) : ();
     my $until = now() + 120;

@@ -164,8 +164,12 @@ sub leave {
     my @locks = $ENV{MAINPID} && serves() && ($is_shutdown || ready_elsewhere()) ? end_work($latest) : ();
     write_file(run_file('.leaving'), '');
     set_attribute(ready_attribute(), 0);
-    my $until = now() + 15 < $latest ? now() + 15 : $latest;
-    while (now() < $until && serves() && ($is_shutdown || ready_elsewhere())) { select undef, undef, undef, 0.1 }
+    my $until = now() + 15;
+    while (now() < $latest && serves() && ($is_shutdown || ready_elsewhere())) {
+        # Visitors are still served while their files go over.
+        last if now() >= $until && !($ENV{MAINPID} && is_address_leaving());
+        select undef, undef, undef, 0.1;
+    }
     return if !is_started_as_member();
     # When all machines are shut down at once, the other nodes say so within a moment.
     $until = now() + ($is_shutdown ? 2 : 0);
