@@ -3,8 +3,8 @@
  * begins first, and which ones fit into CI.
  */
 export const hostSeconds: Readonly<Record<string, number>> = {
+  'test/real/compose/sites.real.test.ts': 2200,
   'test/real/killed-apply.real.test.ts': 1458,
-  'test/real/compose/sites.real.test.ts': 1200,
   'test/real/jobs-and-moves/jobs-and-moves.real.test.ts': 1090,
   'test/real/packaged.real.test.ts': 964,
   'src/subjects/database/postgresql/postgresql.real.test.ts': 957,
@@ -37,13 +37,17 @@ export const hostSeconds: Readonly<Record<string, number>> = {
   'test/real/examples.real.test.ts': 302,
   'test/real/quorum-device.real.test.ts': 291,
   'src/subjects/valkey/valkey.real.test.ts': 283,
+  'src/extras/drills/drills.real.test.ts': 277,
   'src/subjects/firewall/firewall.real.test.ts': 262,
   'src/subjects/database/mariadb/own-data.real.test.ts': 252,
   'test/real/health.real.test.ts': 242,
+  'src/extras/lab/raising.real.test.ts': 218,
   'test/real/uploads.real.test.ts': 214,
+  'src/extras/lab/lab.real.test.ts': 210,
   'test/real/predicted.real.test.ts': 201,
   'test/real/secrets.real.test.ts': 151,
   'test/real/examples-with-data.real.test.ts': 149,
+  'test/real/soak/verb-walk.real.test.ts': 128,
   'test/real/imported-live.real.test.ts': 110,
   'src/hosts/ssh.real.test.ts': 105,
   'src/checks/preflight.real.test.ts': 103,
