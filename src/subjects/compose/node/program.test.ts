@@ -185,3 +185,29 @@ stack.run, os.path.isdir = lambda *_: given, lambda _: True`,
     });
   });
 });
+
+describe.skipIf(!hasPython)('a stack that waits for its database', () => {
+  it('has waiting rooms during that time, and none after its visitors are released', async () => {
+    const happened = await python(
+      `from unittest import mock
+from relais_stacks import waiting
+happened, rooms = [], threading.Semaphore(0)
+own = mock.Mock(service="shop", facts={"containers": [{"ports": [{"published": 61000}]}]})
+own.is_in_docker, own.status_of_page, own.ending.is_set = lambda: False, lambda: 200, lambda: False
+own.hold = lambda is_held: happened.append("held" if is_held else "released")
+own.start = lambda names: rooms.acquire(timeout=10) and rooms.acquire(timeout=10)
+own.waiting_room = lambda: Stack.waiting_room(own)
+def open_room(*where):
+    rooms.release()
+    time.sleep(0.05)
+    happened.append("room")
+others = dict.fromkeys(["follower_of", "begin_again", "signal"], mock.DEFAULT)
+with mock.patch.multiple(stack, Stack=lambda name: own, **others):
+    with mock.patch.multiple(waiting, open_room=open_room, FIRST_ROOM_S=0, NEXT_ROOM_S=0):
+        keep_running("shop")
+print(json.dumps(" ".join(happened)))`,
+      null,
+    );
+    expect(happened).toMatch(/^held (room ){2,}released held$/);
+  });
+});

@@ -18,7 +18,7 @@
 import ctypes, glob, ipaddress, json, os, re, select, shutil, signal, socket, subprocess, sys
 import resource, threading, time, urllib.parse
 from collections import namedtuple
-from contextlib import suppress
+from contextlib import AbstractContextManager, nullcontext, suppress
 
 sys.dont_write_bytecode = True
 
@@ -197,13 +197,12 @@ class Stack:
             with open(f"{RUN}/.held-{port}", "w") as mark:
                 mark.write("held" if is_held else "")
 
-    def open_waiting_room(self) -> None:
+    def waiting_room(self) -> AbstractContextManager[None]:
         """Takes the place of the rule that holds visitors, until `hold` is called again."""
-        from relais_stacks import programs, waiting
+        from relais_stacks.waiting import room_if_slow
 
         (port,) = (port["published"] for each in self.facts["containers"] for port in each["ports"])
-        with suppress(programs.Failed):
-            waiting.open_room(f"relais_stack_{self.service}", f"{RUN}/.held-{port}", port)
+        return room_if_slow(f"relais_stack_{self.service}", f"{RUN}/.held-{port}", port)
 
     def is_in_docker(self) -> bool:
         """Docker has its port and its data then: see relais_stacks/adopt.py"""
@@ -310,14 +309,12 @@ def keep_running(service):
     follower = follower_of(stack)
     if follower and not follower.await_address(stack.follow_requests):
         return
-    room_at = time.monotonic() + 3 if follower else float("inf")
-    stack.start(stack.containers)
-    # After that time, visitors get the program's own error.
-    until = time.monotonic() + 60
-    while not 0 < stack.status_of_page() < 500 and time.monotonic() < until and not stack.ending.wait(0.2):
-        if time.monotonic() > room_at:
-            stack.open_waiting_room()
-            room_at = float("inf")
+    with stack.waiting_room() if follower else nullcontext():
+        stack.start(stack.containers)
+        # After that time, visitors get the program's own error.
+        until = time.monotonic() + 60
+        while not 0 < stack.status_of_page() < 500 and time.monotonic() < until and not stack.ending.wait(0.2):
+            pass
     stack.hold(stack.ending.is_set())
     stack.ending.wait()
     stack.hold(True)

@@ -10,10 +10,14 @@ import socket
 import subprocess
 import threading
 import time
+from collections.abc import Iterator
 
-from relais_stacks.programs import run
+from relais_stacks.programs import Failed, run
 
 PROXY = "/lib/systemd/systemd-socket-proxyd"
+
+# A quick start needs no room. A room ends by itself, so a long start gets further ones.
+FIRST_ROOM_S, NEXT_ROOM_S = 3, 60
 
 # $1 is empty when visitors may continue. Nobody waits for longer than a minute, so their requests end with the room.
 PASS_ON = """exec 3<&0 </dev/null
@@ -38,6 +42,27 @@ def open_room(table: str, mark: str, port: int) -> None:
         threading.Thread(target=passing.wait, daemon=True).start()
         rule = f"ip daddr 127.0.0.1 tcp dport {port} dnat to 127.0.0.1:{room.getsockname()[1]}"
         put_table(table, f"type nat hook output priority -110; {rule};")
+
+
+@contextlib.contextmanager
+def room_if_slow(table: str, mark: str, port: int) -> Iterator[None]:
+    """No room is opened after the block. The caller releases the visitors."""
+    is_over = threading.Event()
+
+    def keep_open() -> None:
+        pause_s = FIRST_ROOM_S
+        while not is_over.wait(pause_s):
+            with contextlib.suppress(Failed):
+                open_room(table, mark, port)
+            pause_s = NEXT_ROOM_S
+
+    opening = threading.Thread(target=keep_open, daemon=True)
+    opening.start()
+    try:
+        yield
+    finally:
+        is_over.set()
+        opening.join()
 
 
 def put_table(table: str, chain: str) -> None:
