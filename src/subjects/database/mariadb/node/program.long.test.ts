@@ -98,6 +98,9 @@ const makeNode = (name: string, plan: NodePlan): string => {
   const replaced: readonly (readonly [string, string])[] = [
     ['/usr/local/lib/relais/set-aside', `RELAIS_SET_ASIDE=${node}/list perl ${setAside}`],
     ['/run/relais-database', `${node}/run`],
+    ['/usr/local/lib/relais/dependent-work', `${node}/work`],
+    ['/run/relais-work-rests-', `${node}/rests-`],
+    ['now() + 15;', 'now();'],
     ['/run/relais-sends-', `${node}/sends-`],
     ['/var/lib/relais/database', `${node}/memory`],
     ['/etc/relais/database/members', `${node}/members`],
@@ -580,3 +583,18 @@ it.each([
   },
   60_000,
 );
+
+it('ends the work before it sends visitors away, and stops only when their files have gone over', async () => {
+  const one = makeNode('one', { status: status('ready'), member: 'no' });
+  for (const node of [one, makeNode('two', {})]) writeFileSync(path.join(node, 'database-ready'), '1');
+  for (const name of ['address', 'sends-web']) writeFileSync(path.join(one, name), '');
+  const work = '#!/bin/sh\nflock -sn "$NODE/rests-$2" true || echo "work $1" >>"$NODE/attributes"\n';
+  writeFileSync(path.join(one, 'work'), work, { mode: 0o755 });
+  const stop = spawn('env', ['MAINPID=1', 'perl', path.join(one, 'database'), 'leave'], environment(one));
+  running.push(stop);
+  await soon(() => expect(read(one, 'attributes')).toBe('work end\ndatabase-ready 0\n'));
+  await new Promise((resolve) => setTimeout(resolve, 1000));
+  expect(stop.exitCode).toBeNull();
+  rmSync(path.join(one, 'address'));
+  await soon(() => expect(stop.exitCode).toBe(0));
+});
