@@ -26,6 +26,8 @@ sub await_runs {
     my ($grace) = @_;
     my $began = uptime();
     while (my @names = running()) {
+        # The move was interrupted.
+        last if turn() ne '' && !is_resting();
         # After a failure, and on a node without quorum, the address has to leave at once.
         my ($waiting, $ending) = is_updated() ? (15, 5) : is_served() ? ($patience, $grace) : (0, 2);
         if (uptime() >= $began + $waiting) { end_runs($ending, @names); last }

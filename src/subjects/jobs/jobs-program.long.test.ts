@@ -43,7 +43,7 @@ case $* in
 esac`,
   crm_node: `case $1 in --partition) ls ${'@'}/members | tr '\\n' ' ' ;; --quorum) echo 1 ;; esac`,
   logger: `echo "$4 $5" >>${'@'}/journal`,
-  systemctl: `case $1 in is-active) cat ${'@'}/active-$NODE 2>/dev/null || echo inactive ;; start) echo "$3" >>${'@'}/started-$NODE ;; esac`,
+  systemctl: `case $1 in is-active) cat ${'@'}/active-$NODE 2>/dev/null || echo inactive ;; start) echo "$3" >>${'@'}/started-$NODE ;; --quiet) touch ${'@'}/stopped ;; esac`,
 };
 
 beforeEach(() => {
@@ -351,4 +351,12 @@ it('begins nothing while a database is about to leave, and makes up for it if th
   now += 20;
   expect(startedOn('one')).toContain('mail');
   expect(begins('one', 'mail')).toBe(true);
+});
+
+it('cuts off no run for a move that was interrupted', () => {
+  call('one', ['start']);
+  call('one', ['begin', 'web', 'mail']);
+  writeFileSync(at('active-one'), 'active');
+  expect([call('one', ['rest', '192.0.2.1']), existsSync(at('stopped'))]).toEqual([0, false]);
+  expect([call('one', ['stop']), existsSync(at('stopped'))]).toEqual([0, true]);
 });

@@ -109,3 +109,9 @@ it('ends the worker before a database leaves its address, and starts it again if
   expect(whileLocked('192.0.2.9')).toEqual([]);
   expect([call('monitor'), linesOf('state')]).toEqual([0, ['active']]);
 });
+
+it('kills no worker for a move that was interrupted', () => {
+  writeFileSync(at('deaf'), '');
+  const { status } = spawnSync(at('worker'), ['rest', '192.0.2.9'], { cwd: folder, env: variables() });
+  expect([status, linesOf('done')]).toEqual([0, ['start']]);
+});

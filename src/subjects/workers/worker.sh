@@ -152,6 +152,8 @@ end_unit() {
   seconds
   began=$now patience=30
   until has_ended; do
+    # The move was interrupted, and the worker may have started again.
+    [ ! -e "$here" ] || is_resting || return 0
     seconds
     if [ -z "$address" ] || [ "$patience" = 2 ]; then :
     # An apply restarts a program here as soon as the address has left, and waits 30 s for that.
