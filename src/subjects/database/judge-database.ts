@@ -3,6 +3,7 @@ import type { Observed } from '../../work/status/observed.ts';
 import type { EngineName } from './database-config.ts';
 import type { DatabaseSeen } from './database-fact.ts';
 import type { DatabaseStatus } from './database-status.ts';
+import { engineNamesOf } from './names.ts';
 
 export interface SeenOnNode extends DatabaseSeen {
   readonly node: string;
@@ -15,6 +16,21 @@ export const databasesOn = ({ answers }: Pick<Observed, 'answers'>, engine: Engi
     const seen = all.find((each) => each?.engine === engine);
     return seen === undefined ? [] : { ...seen, node };
   });
+
+/** To complete "web1 did not say …". */
+export const databaseQuestions = {
+  database: 'whether the database accepts writes',
+  secondDatabase: 'whether the second database accepts writes',
+};
+
+/** Returns a node that was reached, but gave no answer for this engine. It may well accept writes. */
+export const findSilentNode = (
+  { config, answers }: Pick<Observed, 'config' | 'answers'>,
+  engine: EngineName,
+): string | undefined => {
+  const question = databaseQuestions[engineNamesOf(config)[0] === engine ? 'database' : 'secondDatabase'];
+  return [...answers].find(([, answer]) => answer.kind === 'reached' && answer.unknown?.includes(question))?.[0];
+};
 
 export const databaseStatusOf = (observed: Observed, engine: EngineName): DatabaseStatus => {
   const seen = databasesOn(observed, engine);

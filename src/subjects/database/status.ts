@@ -4,7 +4,7 @@ import { databasesIn } from '../database-engines.ts';
 import { inMessage, type StatusPart } from '../status-part.ts';
 import { databaseState, secondDatabaseState } from './database-fact.ts';
 import { databaseRows } from './database-status.ts';
-import { databaseStatusOf } from './judge-database.ts';
+import { databaseQuestions, databaseStatusOf } from './judge-database.ts';
 import { mariadbFindings } from './mariadb/findings.ts';
 import { engineNamesOf } from './names.ts';
 import { postgresqlFindings } from './postgresql/findings.ts';
@@ -17,6 +17,7 @@ declare module '../../work/status/observed.ts' {
 
 export const status: StatusPart = {
   facts,
+  required: databaseQuestions,
   summary: (observed) => {
     const [database, secondDatabase] = engineNamesOf(observed.config).map((name) => databaseStatusOf(observed, name));
     return { database, secondDatabase };

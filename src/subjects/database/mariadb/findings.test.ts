@@ -6,10 +6,10 @@ const on = (node: string, state: string, more: Partial<SeenOnNode> = {}): SeenOn
   ...{ node, state, engine: 'mariadb', members: 3, ...more },
 });
 
-const found = (seen: readonly SeenOnNode[], away: readonly string[] = [], isArbiterLost = false) =>
+const found = (seen: readonly SeenOnNode[], away: readonly string[] = [], isArbiterLost = false, silent?: string) =>
   judgeGroup(seen, {
     place: { file: 'relais.yaml', line: 1, column: 1 },
-    ...{ away, arbiter: '192.0.2.30', isArbiterLost, voteUnit: 'relais-garbd-c.service' },
+    ...{ away, silent, arbiter: '192.0.2.30', isArbiterLost, voteUnit: 'relais-garbd-c.service' },
   });
 
 const judge = (seen: readonly SeenOnNode[], away: readonly string[] = []): readonly string[] =>
@@ -112,4 +112,9 @@ it('compares the names of time zones only between nodes that have counted them',
   const filled = on('one', 'ready', { timeZones: 486 });
   expect(judge([filled, on('two', 'ready')])).toEqual([]);
   expect(judge([filled, on('two', 'ready', { timeZones: 0 })])).toEqual([expect.stringContaining('but not on two')]);
+});
+
+it('does not claim that no node accepts writes if one has not answered that question', () => {
+  const codes = (silent?: string) => found([on('two', 'joining')], [], false, silent).map(({ code }) => code);
+  expect([codes(), codes('one')]).toEqual([['status/database-no-writes'], ['status/database-copying']]);
 });

@@ -2,7 +2,7 @@
 import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Find } from '../../../work/status/judged.ts';
-import { databasesOn, type SeenOnNode } from '../judge-database.ts';
+import { databasesOn, findSilentNode, type SeenOnNode } from '../judge-database.ts';
 import { databaseOf } from '../names.ts';
 import { causeFindings } from './cause-findings.ts';
 import { voteUnit } from './configuration.ts';
@@ -14,6 +14,7 @@ export const mariadbFindings: Find = ({ config, answers }, { arbiter }) => {
   return judgeGroup(databasesOn({ answers }, 'mariadb'), {
     place,
     away: [...answers].flatMap(([node, { kind }]) => (kind === 'reached' ? [] : [node])),
+    silent: findSilentNode({ config, answers }, 'mariadb'),
     arbiter: config.arbiter?.address,
     isArbiterLost: arbiter?.nodes.some(({ state }) => state === 'votes') === false,
     voteUnit: voteUnit(config),
@@ -24,6 +25,8 @@ interface Group {
   readonly place: Place;
   /** Names of nodes that did not answer. */
   readonly away: readonly string[];
+  /** A node that answered, but not about its database. */
+  readonly silent?: string | undefined;
   /** Its address; absent where three nodes need none. */
   readonly arbiter: string | undefined;
   /** It has no vote in the cluster either, so the nodes that are left can't be told to go on alone. */
@@ -44,13 +47,12 @@ export const judgeGroup = (seen: readonly SeenOnNode[], group: Group): readonly 
 const judgeStates = (seen: readonly SeenOnNode[], group: Group): readonly Diagnostic[] => {
   const { place } = group;
   const ready = seen.filter(({ state }) => state === 'ready');
-  const [first] = ready;
+  const source = (ready.find(({ serving }) => serving) ?? ready[0])?.node ?? group.silent;
   if (seen.length === 0) return [];
-  if (first === undefined) {
+  if (source === undefined) {
     const known = seen.flatMap((one) => refusal(one, place, fault));
     return known.length > 0 ? known : [noWrites(seen, group)];
   }
-  const source = (ready.find(({ serving }) => serving) ?? first).node;
   const troubles = seen
     .filter(({ state }) => state !== 'ready')
     .flatMap((one) => {

@@ -2,7 +2,7 @@
 import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Find } from '../../../work/status/judged.ts';
-import { databasesOn } from '../judge-database.ts';
+import { databasesOn, findSilentNode } from '../judge-database.ts';
 import { causeFindings } from './cause-findings.ts';
 import { addedByApply, readNeeds, remedyFor } from './check-needs.ts';
 import { patroniUnit, serviceOf } from './configuration.ts';
@@ -13,6 +13,8 @@ interface Nodes {
   readonly names: readonly string[];
   /** Reports of those that answered. */
   readonly seen: ReadonlyMap<string, ServerReport>;
+  /** A node that answered, but not about its database. */
+  readonly silent?: string | undefined;
   readonly place: Place;
   /** Milliseconds since 1970. */
   readonly now: number;
@@ -27,7 +29,8 @@ export const postgresqlFindings: Find = ({ config, answers }) => {
       return data === undefined ? [] : [[report.node, data] as const];
     }),
   );
-  return judgePostgresql({ names: config.nodes.map(({ name }) => name), seen, place: service.place, now: Date.now() });
+  const [names, silent] = [config.nodes.map(({ name }) => name), findSilentNode({ config, answers }, 'postgresql')];
+  return judgePostgresql({ names, seen, silent, place: service.place, now: Date.now() });
 };
 
 export const judgePostgresql = (nodes: Nodes): readonly Diagnostic[] => [
@@ -41,7 +44,7 @@ const judgeRoles = (nodes: Nodes): readonly Diagnostic[] => {
   const leader = names.find((node) => ['ready', 'promoting', 'full'].includes(seen.get(node)?.state ?? ''));
   // A standby follows somebody: a node that did not answer in time.
   const isLedByAnother = names.some((node) => !seen.has(node)) && [...seen.values()].some(isFollowing);
-  if (leader === undefined) return isLedByAnother ? [] : [withoutLeader(nodes)];
+  if (leader === undefined) return isLedByAnother || nodes.silent !== undefined ? [] : [withoutLeader(nodes)];
   const isArbiterAway = ['away', 'stopped'].includes(seen.get(leader)?.arbiter ?? '');
   // Without the arbiter a standby does not know that somebody leads. It gets every write all the same.
   const isUninformed = (node: string): boolean => isArbiterAway && seen.get(node)?.state === 'waiting';
