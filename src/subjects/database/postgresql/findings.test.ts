@@ -132,3 +132,10 @@ it('is not GREEN while the other node could not serve the data', () => {
     },
   ]);
 });
+
+it('does not claim that no node accepts writes if one has not answered that question', () => {
+  const seen = new Map([['two', report('starting')]]);
+  const codes = (silent?: string) =>
+    judgePostgresql({ names: ['one', 'two'], seen, silent, place, now }).map(({ code }) => code);
+  expect([codes(), codes('one')]).toEqual([['status/database-no-writes'], []]);
+});
