@@ -23,11 +23,14 @@ const withSite = async (
 it('notes only rows that were acknowledged, and the longest time without one', async () => {
   const rows: number[] = [];
   let asked = 0;
+  const refusedMs: number[] = [];
   await withSite(
     (path) => {
       const number = Number(/n=(\d+)/.exec(path)?.[1]);
       if (Number.isNaN(number)) return [200, 'ok 1 one'];
       asked += 1;
+      // Not the first refusals: on a busy machine, they come before the last acknowledgement is read.
+      if (asked > 8 && asked <= 15) refusedMs.push(performance.now());
       if (asked > 5 && asked <= 15) return [503, '1047 WSREP has not yet prepared node for application use'];
       // A server that forgets what it acknowledged: the writer has to find that out.
       if (asked !== 3) rows.push(number);
@@ -44,7 +47,7 @@ it('notes only rows that were acknowledged, and the longest time without one', a
       const written = await writeRowsWhile({ ip: '127.0.0.1', port, site: 'rows.test' }, () => until, { everyMs: 20 });
       expect(written.acknowledged).toHaveLength(written.sent - 10);
       expect(written.nodes).toEqual(['one', 'two']);
-      expect(written.writeGapMs).toBeGreaterThan(180);
+      expect(written.writeGapMs).toBeGreaterThan(Math.max(...refusedMs) - Math.min(...refusedMs));
       expect([...written.errors.values()]).toEqual([10]);
       expect(missingIn(rows.join('\n'), written.acknowledged)).toEqual([written.acknowledged[2]]);
     },
