@@ -1,11 +1,11 @@
 /** All database engines. */
 import type { ClusterConfig } from '../config/cluster-config.ts';
-import type { DatabaseStatus } from './database/database-status.ts';
 import type { Engine, UsedEngine } from './database/engine.ts';
 import { mariadb } from './database/mariadb/mariadb.ts';
 import { engineNamesOf, programOf, watchUnitOf } from './database/names.ts';
 import { postgresql } from './database/postgresql/postgresql.ts';
 
+export { databasesIn } from './database/database-status.ts';
 export type { UsedEngine };
 
 export const engines: readonly Engine[] = [mariadb, postgresql];
@@ -33,12 +33,3 @@ export const usedEngine = (config: Pick<ClusterConfig, 'services'>, name: Engine
 /** The field as relais.yaml has it. */
 export const databaseLine = (names: readonly string[]): string =>
   `database: ${names.length === 1 ? names[0] : `[${names.join(', ')}]`}`;
-
-interface Shown {
-  readonly database?: DatabaseStatus | undefined;
-  readonly secondDatabase?: DatabaseStatus | undefined;
-}
-
-/** Those of a status. */
-export const databasesIn = ({ database, secondDatabase }: Shown): readonly DatabaseStatus[] =>
-  [database, secondDatabase].filter((each) => each !== undefined);

@@ -3,6 +3,8 @@ export interface DatabaseStatus {
   readonly engine: string;
   /** The node that visitors' entries go to; absent when no node accepts writes. */
   readonly writesOn?: string;
+  /** A node that was reached, but gave no answer about the database. It may accept writes. */
+  readonly noAnswerFrom?: string;
   /** Each node that answered, in the file's order. */
   readonly nodes: readonly {
     readonly node: string;
@@ -13,16 +15,31 @@ export interface DatabaseStatus {
   }[];
 }
 
+interface Shown {
+  readonly database?: DatabaseStatus | undefined;
+  readonly secondDatabase?: DatabaseStatus | undefined;
+}
+
+/** Those of a status. */
+export const databasesIn = ({ database, secondDatabase }: Shown): readonly DatabaseStatus[] =>
+  [database, secondDatabase].filter((each) => each !== undefined);
+
 /** A row is a list of cells. */
-export const databaseRows = ({ engine, writesOn, nodes }: DatabaseStatus): readonly (readonly string[])[] => {
+export const databaseRows = ({
+  engine,
+  writesOn,
+  noAnswerFrom,
+  nodes,
+}: DatabaseStatus): readonly (readonly string[])[] => {
   // Without an answer nobody knows: visitors may be well served.
   if (nodes.length === 0) return [[engine, 'not known: no node answered']];
   const others = nodes.filter(({ node }) => node !== writesOn);
   const ready = others.filter(({ state }) => state === 'ready').map(({ node }) => node);
   // A standby follows a node that accepts writes, and did not answer in time. One that is closed lets relais not see whether it does.
-  const none = nodes.some(({ state }) => state === 'standby' || state === 'closed')
-    ? 'not known which node accepts writes'
-    : 'no node accepts writes';
+  const none =
+    noAnswerFrom !== undefined || nodes.some(({ state }) => state === 'standby' || state === 'closed')
+      ? 'not known which node accepts writes'
+      : 'no node accepts writes';
   return [
     [engine, writesOn === undefined ? none : `accepts writes on ${writesOn}`],
     ...(ready.length === 0 ? [] : [['', `the same data on ${ready.join(', ')}`]]),

@@ -36,9 +36,11 @@ export const databaseStatusOf = (observed: Observed, engine: EngineName): Databa
   const seen = databasesOn(observed, engine);
   const ready = seen.filter(({ state }) => state === 'ready');
   const writesOn = (ready.find(({ serving }) => serving) ?? ready[0])?.node;
+  const noAnswerFrom = findSilentNode(observed, engine);
   return {
     engine,
     ...(writesOn === undefined ? {} : { writesOn }),
+    ...(noAnswerFrom === undefined ? {} : { noAnswerFrom }),
     nodes: seen.map(({ node, state, since }) => ({
       ...{ node, state },
       ...(since === undefined ? {} : { since: new Date(since * 1000).toISOString() }),

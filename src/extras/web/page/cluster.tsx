@@ -1,8 +1,8 @@
 /** Shows the nodes with their services, links and buttons, and the arbiter. */
 import type { WorkWish } from '../../../actions/planned-work/check-work.ts';
 import { gradeText } from '../../../plan/impact/fencing-grade.ts';
-import { backupsRows } from '../../../subjects/database/backups/backups-status.ts';
-import { databaseRows } from '../../../subjects/database/database-status.ts';
+import { allBackupsRows } from '../../../subjects/database/backups/backups-status.ts';
+import { databaseRows, databasesIn } from '../../../subjects/database/database-status.ts';
 import { jobRows } from '../../../subjects/jobs/job-status.ts';
 import type { ArbiterStatus, ClusterStatus, NodeStatus } from '../../../work/status/cluster-status.ts';
 import { type OnWish, WorkButton } from './work-dialog.tsx';
@@ -97,13 +97,15 @@ const stateText = ({ state, pacemaker }: NodeStatus, { viewOf }: ClusterStatus):
 /** Findings that prevent an online node from taking over. */
 const cold = new Set(['status/instance-missing', 'status/instance-silent', 'status/node-missed-apply']);
 
-const whyNone = ({ name, state, ssh }: NodeStatus, { findings, database }: ClusterStatus): string => {
+const whyNone = ({ name, state, ssh }: NodeStatus, { findings, ...status }: ClusterStatus): string => {
   if (state === 'standby' || state === 'maintenance') return 'not used for services';
   if (state !== 'online') return 'no services';
   // The cluster needs some seconds to notice that a node is lost.
   if (ssh !== 'reached' && ssh !== 'not-asked') return 'does not answer';
-  const data = database?.nodes.find(({ node }) => node === name)?.state ?? 'ready';
-  if (!['ready', 'standby'].includes(data)) return `cannot take over: database ${data}`;
+  const behind = databasesIn(status)
+    .flatMap(({ nodes }) => nodes)
+    .find((each) => each.node === name && !['ready', 'standby'].includes(each.state));
+  if (behind !== undefined) return `cannot take over: database ${behind.state}`;
   return findings.some(({ host, code }) => host === name && cold.has(code)) ? 'cannot take over' : 'ready to take over';
 };
 
@@ -143,8 +145,8 @@ const Facts = ({ status, onWish }: Parts) => {
   const other: WorkWish = { kind: 'maintenance', mode: isMaintained ? 'off' : 'on' };
   return (
     <dl class="facts">
-      {database !== undefined && <Rows title="Database" of={databaseRows(database)} />}
-      {backups !== undefined && <Rows title="Backups" of={backupsRows(backups)} />}
+      {database !== undefined && <Rows title="Database" of={databasesIn(status).flatMap(databaseRows)} />}
+      {backups !== undefined && <Rows title="Backups" of={allBackupsRows(status)} />}
       {jobs !== undefined && (
         <Rows title="Jobs" of={jobRows(jobs).map((cells) => [cells.slice(0, -1).filter(Boolean).join(', ')])} />
       )}
@@ -188,8 +190,8 @@ const Rows = ({ title, of }: RowsParts) => (
     <dt>{title}</dt>
     {of
       .map((cells) => cells.filter((cell) => cell !== '').join(' '))
-      .map((line) => (
-        <dd key={line}>{line}</dd>
+      .map((line, at) => (
+        <dd key={at}>{line}</dd>
       ))}
   </div>
 );

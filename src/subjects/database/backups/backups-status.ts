@@ -24,7 +24,7 @@ export interface BackupsStatus {
 }
 
 /** A row is a list of cells. */
-export const backupsRows = ({
+const backupsRows = ({
   count,
   last,
   away,
@@ -59,3 +59,15 @@ export const ageText = (seconds: number): string => {
 
 export const sizeText = (bytes: number): string =>
   bytes >= 1e9 ? `${(bytes / 1e9).toFixed(1)} GB` : `${(bytes / 1e6).toFixed(1)} MB`;
+
+type Shown = { readonly [key in 'backups' | 'secondBackups']?: BackupsStatus | undefined } & {
+  readonly [key in 'database' | 'secondDatabase']?: { readonly engine: string } | undefined;
+};
+
+/** With two engines, each row names its engine. */
+export const allBackupsRows = (shown: Shown): readonly (readonly string[])[] =>
+  [shown.backups, shown.secondBackups].flatMap((each, at) => {
+    const rows = each === undefined ? [] : backupsRows(each);
+    const engine = shown.secondDatabase && [shown.database, shown.secondDatabase][at]?.engine;
+    return engine === undefined ? rows : rows.map((cells) => [`${engine}: ${cells.join(' ')}`]);
+  });

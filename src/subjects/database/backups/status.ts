@@ -2,7 +2,7 @@
 import type { FactValues } from '../../../facts/fact.ts';
 import type { StatusPart } from '../../status-part.ts';
 import { backups, secondBackups } from './backups-fact.ts';
-import { backupsRows } from './backups-status.ts';
+import { allBackupsRows } from './backups-status.ts';
 import { backupFindings } from './findings.ts';
 import { backupsOn, backupsStatusOf } from './judge-backups.ts';
 
@@ -18,15 +18,7 @@ export const status: StatusPart = {
     backups: backupsStatusOf(backupsOn(observed, 'backups')),
     secondBackups: backupsStatusOf(backupsOn(observed, 'secondBackups')),
   }),
-  rows: {
-    label: 'backups',
-    of: (shown) =>
-      [shown.backups, shown.secondBackups].flatMap((each, at) => {
-        const rows = each === undefined ? [] : backupsRows(each);
-        const engine = shown.secondDatabase && [shown.database, shown.secondDatabase][at]?.engine;
-        return engine === undefined ? rows : rows.map((cells) => [`${engine}: ${cells.join(' ')}`]);
-      }),
-  },
+  rows: { label: 'backups', of: allBackupsRows },
   findings: { database: [backupFindings] },
   meanings: {
     Backups: [
