@@ -1,5 +1,4 @@
-/** The database's part of `relais recover`: a node continues with what it has, or the one with the newest data is found where the arbiter has lost that note. */
-import * as z from 'zod';
+/** The database's part of `relais recover`: the remaining node with the newest data continues, and the others follow it. */
 import { command, withTimeout } from '../command/command.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { arbiterHost } from '../config/cluster-config.ts';
@@ -8,15 +7,13 @@ import { type Host, HostError } from '../hosts/host.ts';
 import { databasesIn, enginesOf, type UsedEngine } from '../subjects/database-engines.ts';
 import type { ClusterStatus } from '../work/status/cluster-status.ts';
 import type { ActionEnvironment } from './action-context.ts';
-import { openHost, openHosts } from './open-hosts.ts';
+import { findNewest } from './newest-data.ts';
+import { openHost } from './open-hosts.ts';
 
 const limitMs = 600_000;
 
 /** Undefined where the arbiter has it, or is not asked. `unprepared`: an apply has to set the arbiter up first. */
 export type LostVote = 'lost' | 'unprepared' | undefined;
-
-const withVote = (config: ClusterConfig): UsedEngine | undefined =>
-  enginesOf(config).find(({ lostVote }) => lostVote !== undefined);
 
 /** Only asked while no node accepts writes. */
 export const askForLostVote = async (
@@ -24,7 +21,7 @@ export const askForLostVote = async (
   config: ClusterConfig,
   context: ActionEnvironment,
 ): Promise<LostVote> => {
-  const engine = withVote(config);
+  const engine = enginesOf(config).find(({ lostVote }) => lostVote !== undefined);
   const [ask, database] = [
     engine?.lostVote?.ask(config),
     databasesIn(status).find((each) => each.engine === engine?.name),
@@ -56,17 +53,39 @@ const onArbiter = async <T>(
   }
 };
 
-/** The remaining node begins a new history. A lost node that comes back after all gets a copy of it, and its own data are kept beside. */
-export const goOnWithData = async (
+interface Remaining {
+  /** All nodes that are not confirmed to be off. */
+  readonly hosts: readonly Host[];
+  readonly vote?: LostVote;
+  /** Called before the change, if there was a choice. */
+  readonly onNewest: (node: string, engine: string) => void;
+}
+
+/** A lost node that comes back after all gets a copy, and its former data are set aside. */
+export const continueDatabase = async (
   engine: UsedEngine,
-  host: Host,
+  { hosts, vote, onNewest }: Remaining,
   config: ClusterConfig,
   context: ActionEnvironment,
 ): Promise<readonly Diagnostic[]> => {
-  const forget = engine.forgetGroup?.(config);
-  // The node continues without the arbiter's vote, too.
-  if (forget !== undefined) await onArbiter(config, context, (arbiter) => arbiter.run(withTimeout(forget, 30_000)));
-  return await beginAlone(host, engine);
+  const newest = await findNewest(engine, hosts);
+  if (newest.kind !== 'found') return newest.kind === 'unknown' ? [newest.fault] : [];
+  const others = hosts.filter((host) => host !== newest.host);
+  if (others.length > 0) onNewest(newest.host.name, engine.title);
+  const beginVote = vote === undefined ? undefined : engine.lostVote?.begin(config);
+  if (beginVote === undefined) {
+    const forget = engine.forgetGroup?.(config);
+    // The node continues without the arbiter's vote, too.
+    if (forget !== undefined) await onArbiter(config, context, (arbiter) => arbiter.run(withTimeout(forget, 30_000)));
+    return await beginAlone(newest.host, engine);
+  }
+  const onOthers = (verb: string) =>
+    Promise.all(others.map((host) => host.run(withTimeout(command(engine.program, verb), limitMs))));
+  await onOthers('stand-aside');
+  const begun = await onArbiter(config, context, (arbiter) => arbiter.run(beginVote));
+  const faults = begun?.exitCode === 0 ? await beginAlone(newest.host, engine) : [notBegun(begun?.stderr ?? '')];
+  await onOthers('follow');
+  return faults;
 };
 
 const beginAlone = async (host: Host, engine: UsedEngine): Promise<readonly Diagnostic[]> => {
@@ -79,53 +98,6 @@ const notStarted = (host: string, { units }: UsedEngine, said: string): Diagnost
     host,
     message: `The database on ${host} did not start alone.`,
     remedy: `See why on ${host}: journalctl -u ${units[0]} -n 30`,
-    detail: said.trim().slice(-500),
-  });
-
-const positionSchema = z.object({ timeline: z.number(), write: z.number() });
-
-interface Position extends z.output<typeof positionSchema> {
-  readonly node: string;
-}
-
-/** The node whose data go furthest has every acknowledged write. */
-export const newestOf = (positions: readonly Position[]): Position | undefined =>
-  positions.toSorted((one, other) => other.timeline - one.timeline || other.write - one.write)[0];
-
-/** Finds the node with the newest data among those that can be reached, and has it begin with a new vote of the arbiter. The others follow it. */
-export const beginVoteAgain = async (
-  config: ClusterConfig,
-  context: ActionEnvironment,
-  onNewest: (node: string) => void,
-): Promise<readonly Diagnostic[]> => {
-  const engine = withVote(config);
-  const begin = engine?.lostVote?.begin(config);
-  if (engine === undefined || begin === undefined) return [];
-  await using open = await openHosts(config, context);
-  const run = (host: Host, verb: string) => host.run(withTimeout(command(engine.program, verb), limitMs));
-  const positions: Position[] = [];
-  for (const [node, host] of open.hosts) {
-    const { exitCode, stdout, stderr } = await run(host, 'position');
-    if (exitCode !== 0) return [noPosition(node, stderr)];
-    positions.push({ node, ...positionSchema.parse(JSON.parse(stdout)) });
-  }
-  const newest = newestOf(positions);
-  const first = open.hosts.get(newest?.node ?? '');
-  if (newest === undefined || first === undefined) return [];
-  onNewest(newest.node);
-  const others = [...open.hosts.values()].filter((host) => host !== first);
-  await Promise.all(others.map((host) => run(host, 'stand-aside')));
-  const begun = await onArbiter(config, context, (arbiter) => arbiter.run(begin));
-  const faults = begun?.exitCode === 0 ? await beginAlone(first, engine) : [notBegun(begun?.stderr ?? '')];
-  await Promise.all(others.map((host) => run(host, 'follow')));
-  return faults;
-};
-
-const noPosition = (host: string, said: string): Diagnostic =>
-  fault('recover/position', {
-    host,
-    message: `The age of the database’s data on ${host} can’t be read. Nothing was changed.`,
-    remedy: `Check the disk of ${host}. If the machine is lost for good, switch it off, and run the same command again.`,
     detail: said.trim().slice(-500),
   });
 

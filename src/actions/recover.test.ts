@@ -2,7 +2,6 @@ import { expect, it } from 'vitest';
 import type { ClusterStatus, ResourceStatus } from '../work/status/cluster-status.ts';
 import type { FailedAction } from '../work/status/queries/cluster-view.ts';
 import { lostNodes, rememberedFailures } from './recover.ts';
-import { newestOf } from './recover-database.ts';
 
 const failed = (resource: string, node: string): FailedAction => ({
   ...{ resource, node, task: 'stop', result: 'error', reason: '', ending: '', when: '' },
@@ -25,13 +24,6 @@ it('has Pacemaker try again what is blocked, and keeps an address that moved liv
     { resource: 'web-ip', node: 'two', cameFrom: [] },
     { resource: 'db', node: 'one', cameFrom: [] },
   ]);
-});
-
-it('takes the node on the latest timeline for the newest, however much another one wrote before', () => {
-  const at = (node: string, timeline: number, write: number) => ({ node, timeline, write });
-  expect(newestOf([at('one', 5, 900), at('two', 6, 700)])?.node).toBe('two');
-  expect(newestOf([at('one', 6, 900), at('two', 6, 700)])?.node).toBe('one');
-  expect(newestOf([])).toBeUndefined();
 });
 
 it('asks about a node that is away where the arbiter can not say any more who has the newest data', () => {

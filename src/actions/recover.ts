@@ -12,7 +12,7 @@ import { waitsForAll } from '../work/status/findings/membership.ts';
 import { type ClusterView, clusterView } from '../work/status/queries/cluster-view.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { hostsOnDemand } from './open-hosts.ts';
-import { askForLostVote, goOnWithData, type LostVote } from './recover-database.ts';
+import { askForLostVote, continueDatabase, type LostVote } from './recover-database.ts';
 import { readStatus } from './status.ts';
 
 /** A lost node. Only an admin can check whether it is off. */
@@ -73,22 +73,41 @@ export const waitingEngines = (status: Pick<ClusterStatus, 'database' | 'secondD
     .map(({ engine }) => engine);
 
 /**
- * Confirms to the cluster that these nodes are off. Refuses when one still answers a ping: then two nodes would have the address.
+ * Confirms to the cluster that the lost nodes are off, and starts the databases that wait.
  * @returns the reasons when it refuses or fails
  */
-export const confirmOff = async (
-  { lost, status, vote }: Recovery,
+export const continueWithRemaining = async (
+  recovery: Recovery,
   config: ClusterConfig,
   context: ActionEnvironment,
+  onNewest: (node: string, engine: string) => void,
 ): Promise<readonly Diagnostic[]> => {
+  const { lost, status, vote } = recovery;
   await using open = hostsOnDemand(config, context);
+  const faults = lost.length === 0 ? [] : [...(await confirmOff(recovery, open.hosts, config))];
+  if (faults.length > 0) return faults;
+  const hosts = [...open.hosts.values()].filter(({ name }) => !lost.some(({ node }) => node === name));
+  const waiting = lost.length === 0 ? [] : waitingEngines(status);
+  for (const engine of enginesOf(config))
+    if (waiting.includes(engine.name) || (vote !== undefined && engine.lostVote !== undefined))
+      faults.push(...(await continueDatabase(engine, { hosts, vote, onNewest }, config, context)));
+  return faults;
+};
+
+/** Refuses when a lost node still answers: then two nodes would have the address. */
+const confirmOff = async (
+  { lost, status }: Recovery,
+  hosts: ReadonlyMap<string, Host>,
+  config: ClusterConfig,
+): Promise<readonly Diagnostic[]> => {
   const on = status.viewOf ?? '';
-  const host = open.hosts.get(on);
-  if (host === undefined) return [];
+  const host = hosts.get(on);
+  if (host === undefined) throw new Error('No node reported the state of the cluster.');
   const stillOn: Diagnostic[] = [];
-  for (const { node } of lost) {
-    const address = config.nodes.find(({ name }) => name === node)?.address;
-    if (address !== undefined && (await answersPing(host, address))) stillOn.push(isOn(node, address, on));
+  for (const { name, address } of config.nodes.filter(({ name }) => lost.some(({ node }) => node === name))) {
+    const [hasPing, hasLogin] = await Promise.all([answersPing(host, address), acceptsLogin(hosts.get(name))]);
+    if (hasPing) stillOn.push(isOn(name, on, `${address} still answers a ping from ${on}`));
+    else if (hasLogin) stillOn.push(isOn(name, name, 'relais can still log in to it'));
   }
   if (stillOn.length > 0) return stillOn;
   const isUnclean = ({ node }: LostNode): boolean =>
@@ -101,12 +120,7 @@ export const confirmOff = async (
     const { exitCode, stdout, stderr } = await host.run(withTimeout(each, 60_000));
     if (exitCode !== 0) return [notTaken(lost.map(({ node }) => node).join(' and '), on, `${stdout}\n${stderr}`)];
   }
-  const faults: Diagnostic[] = [];
-  // With a lost vote, the caller has the arbiter begin again.
-  for (const engine of enginesOf(config).filter(({ name }) => waitingEngines(status).includes(name)))
-    if (vote === undefined || engine.lostVote === undefined)
-      faults.push(...(await goOnWithData(engine, host, config, context)));
-  return faults;
+  return [];
 };
 
 /**
@@ -161,19 +175,23 @@ const goOnAlone = (quorum: QuorumStatus): Command =>
     : command('corosync-quorumtool', '-e', String(quorum.votes));
 
 /** A machine whose programs are frozen still answers. */
-const answersPing = async (host: Host, address: string): Promise<boolean> => {
+const answersPing = async (host: Host, address: string): Promise<boolean> =>
+  (await host.run(command('ping', '-c', '2', '-i', '0.3', '-W', '1', address))).exitCode === 0;
+
+/** If only the cable between the nodes is cut, no ping arrives. */
+const acceptsLogin = async (host: Host | undefined): Promise<boolean> => {
   try {
-    return (await host.run(command('ping', '-c', '2', '-i', '0.3', '-W', '1', address))).exitCode === 0;
+    return (await host?.run(withTimeout(command('true'), 10_000))) !== undefined;
   } catch (error) {
     if (error instanceof HostError) return false;
     throw error;
   }
 };
 
-const isOn = (node: string, address: string, on: string): Diagnostic =>
+const isOn = (node: string, host: string, sign: string): Diagnostic =>
   fault('recover/still-on', {
-    host: on,
-    message: `${node} is not off: ${address} still answers a ping from ${on}. Nothing was changed.`,
+    host,
+    message: `${node} is not off: ${sign}. Nothing was changed.`,
     remedy: `Unplug the power of ${node}, then run the same command again.`,
   });
 

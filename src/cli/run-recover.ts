@@ -1,14 +1,13 @@
 /** Runs `relais recover`: confirms to the cluster that a lost node is off, or clears failures. */
 import { setTimeout as pass } from 'node:timers/promises';
 import {
-  confirmOff,
+  continueWithRemaining,
   findLostNodes,
   type LostNode,
   type Recovery,
   tryAgain,
   waitingEngines,
 } from '../actions/recover.ts';
-import { beginVoteAgain } from '../actions/recover-database.ts';
 import { readStatus } from '../actions/status.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { fault, isFault } from '../diagnostic/diagnostic.ts';
@@ -59,10 +58,10 @@ export const runRecover = async (file: string, { off }: RecoverFlags, cliContext
   }
   sayWhatIsLost(found, cliContext);
   for (const each of lost) if (!(await isOff(each, off, cliContext))) return;
-  const diagnostics = [
-    ...(lost.length === 0 ? [] : await confirmOff(found, config, cliContext)),
-    ...(vote === undefined ? [] : await beginVoteAgain(config, cliContext, (node) => sayNewest(node, cliContext))),
-  ];
+  if (vote === 'lost') cliContext.err('The arbiter has lost its note about the database.\n');
+  const diagnostics = await continueWithRemaining(found, config, cliContext, (node, engine) =>
+    cliContext.err(`${node} has the newest data of ${engine}, and begins; the others follow it.\n`),
+  );
   printDiagnostics(diagnostics, cliContext);
   if (diagnostics.length > 0) return cliContext.exit(1);
   if (lost.length === 0) return await sayWhenServed(config, cliContext);
@@ -78,11 +77,6 @@ const arbiterIsNew = ({ arbiter }: ClusterConfig) =>
     message: 'No node accepts writes, and the arbiter, which knew the node with the newest data, is not set up.',
     remedy: 'Set it up: relais apply. Then run the same command again: relais recover',
   });
-
-const sayNewest = (node: string, cliContext: CliContext): void =>
-  cliContext.err(
-    `The arbiter has lost its note about the database. ${node} has the newest data, and begins; the others follow it.\n`,
-  );
 
 /** With --off, too: nobody gives up data without knowing it. */
 const sayWhatIsLost = ({ lost, status, vote }: Recovery, cliContext: CliContext): void => {

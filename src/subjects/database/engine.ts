@@ -36,6 +36,8 @@ export interface Engine extends Omit<Installation, 'constraints' | 'resources' |
   readonly regroupMs?: number;
   /** Patterns of packages whose upgrade restarts it: `relais upgrade` does that, one node after the other. */
   readonly heldPackages?: readonly string[];
+  /** On a node, while none accepts writes: prints how far its data go. See actions/newest-data.ts. */
+  readonly position: (named: Named) => Command;
   /** Run on the arbiter before a node goes on without those that are lost for good. */
   readonly forgetGroup?: (config: ClusterConfig) => Command;
   readonly lostVote?: LostVote;
@@ -51,7 +53,7 @@ export interface UsedEngine extends Engine, Named {
 }
 
 /**
- * For an engine whose arbiter remembers which node has the newest data. The nodes' program then has the verbs `position`, `stand-aside`, `alone` and `follow`.
+ * For an engine whose arbiter remembers which node has the newest data. The nodes' program then has the verbs `stand-aside` and `follow`.
  */
 export interface LostVote {
   /** On the arbiter: prints `present`, `lost`, or `unprepared` where an apply has to set it up first. */

@@ -1,5 +1,5 @@
 /** `database: mariadb`: Galera on every node, and garbd on the arbiter. */
-import { script } from '../../../command/command.ts';
+import { command, script, withStdin } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { Place } from '../../../diagnostic/diagnostic.ts';
@@ -21,6 +21,7 @@ import {
 import { askMachine, type MachineSeen, nothingSeen, readMachine } from './machine-seen.ts';
 import { namedDatabases } from './named-databases.ts';
 import { newKeys } from './new-keys.ts';
+import { nodeProgram } from './node/program.ts';
 
 const placeOf = ({ services, place }: ClusterConfig): Place =>
   services.flatMap((service) => databaseOf(service, 'mariadb') ?? [])[0]?.place ?? place;
@@ -37,6 +38,8 @@ export const mariadb: Engine = {
   openings: nodeOpenings,
   newKeys: (config) => newKeys(config, placeOf(config)),
   arbiter: { packages: () => votePackages, openings: voteOpenings, elements: voteElements },
+  // The program on the node may be older than this verb, and no apply succeeds while the database waits.
+  position: () => withStdin(command('perl', '-', 'position'), nodeProgram),
   forgetGroup: (config) =>
     script(
       'systemctl stop "$1"; rm -f "/var/lib/relais-garbd/$2/gvwstate.dat"; systemctl start "$1"',

@@ -1,10 +1,11 @@
 /** `database: postgresql`: Patroni on every node, and one etcd on the arbiter. */
 
+import { command } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { DatabaseElement } from '../database-element.ts';
 import type { Engine } from '../engine.ts';
-import { keysFolderOf } from '../names.ts';
+import { keysFolderOf, programOf } from '../names.ts';
 import { backups } from './backups.ts';
 import { memberChanges, uses } from './changes.ts';
 import { serviceOf, storeUnit } from './configuration.ts';
@@ -35,6 +36,7 @@ export const postgresql: Engine = {
   openings: nodeOpenings,
   newKeys: (config) => newKeys(config, placeOf(config)),
   arbiter: { packages: () => storePackages, openings: storeOpenings, elements: storeElements },
+  position: (named) => command(programOf(named), 'position'),
   lostVote: lostStore,
   backups,
   single: { program: ['python3', '-c', programText(import.meta.url, './single-postgresql.py')], hasStop: true },

@@ -24,6 +24,16 @@ sub hand_over {
     }
 }
 
+sub print_position {
+    # A server that finds no group ends, and has a position again with its next start.
+    for (my $until = now() + 60; now() < $until; sleep 1) {
+        my ($history, $write) = split /:/, position_of(look());
+        return print json({ history => $history, write => $write + 0 }) if defined $write;
+    }
+    print STDERR "MariaDB does not run, or has no data of the group: journalctl -u mariadb -n 30\n";
+    exit 1;
+}
+
 sub alone {
     # One that waits for the others ignores a stop.
     system qw(systemctl kill --signal=KILL mariadb.service);

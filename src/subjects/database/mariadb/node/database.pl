@@ -22,6 +22,7 @@
 #   database restart            apply: with other settings, while visitors are on another node
 #   database hand-over [NODE]   planned work: waits until another node, or that one, has all data
 #   database pause, resume      maintenance mode: nothing here needs it
+#   database position           recover: prints how far the data of this node go
 #   database alone              recover: continues with the data that are here, since the other nodes are lost for good
 #
 # It finds MariaDB
@@ -51,7 +52,7 @@
 #   aria          repairing the last node after a power cut
 #   resume        starting the group again when no node accepts writes
 #   watch         watch, leave
-#   apply         begin, join, restart, hand-over, alone
+#   apply         begin, join, restart, hand-over, position, alone
 #   missing       kept
 #   verbs         from the command to its function
 

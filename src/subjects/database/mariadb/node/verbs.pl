@@ -23,6 +23,7 @@ my %verbs = (
     'hand-over' => \&hand_over,
     pause => sub { },
     resume => sub { },
+    position => \&print_position,
     alone => \&alone,
     begin => \&begin,
     join => \&join_group,
