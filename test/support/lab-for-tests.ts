@@ -1,12 +1,13 @@
 /** Labs for tests on real hosts: raised under a name of their own, taken away whatever becomes of the test. */
 import { randomBytes, randomInt } from 'node:crypto';
-import { afterAll, beforeAll } from 'vitest';
+import { afterAll, afterEach, beforeAll } from 'vitest';
 import { needPackage } from '../../src/extras/lab/choose-engine.ts';
 import { takenSubnets } from '../../src/extras/lab/choose-subnets.ts';
 import { downLab } from '../../src/extras/lab/down-lab.ts';
 import type { DebianRelease, HostPlan, Lab } from '../../src/extras/lab/lab.ts';
 import { raiseLab } from '../../src/extras/lab/raise-lab.ts';
 import { overlap, parseSubnet } from '../../src/net/ip.ts';
+import { keepLogs } from '../real/keep-logs.ts';
 import { type HostKind, packagesOf } from './host-kinds.ts';
 
 interface TestLabPlan {
@@ -33,6 +34,8 @@ export const labForTests = ({
   watchdogs,
 }: TestLabPlan): { readonly lab: () => Lab } => {
   let raised: Lab | undefined;
+  // Only for the first failure: the later ones usually follow from it.
+  let hasLogs = false;
   const unique = kept ? `${kept}-${name}` : `test-${name}-${randomBytes(3).toString('hex')}`;
   beforeAll(async () => {
     raised = await raiseLab({
@@ -42,6 +45,12 @@ export const labForTests = ({
       packages: packagesOf(hosts),
       watchdogs,
     });
+  });
+  afterEach(async ({ task: { name: title, result } }) => {
+    if (raised === undefined || result?.state !== 'fail' || hasLogs) return;
+    hasLogs = true;
+    const folder = await keepLogs(raised, (result.startTime ?? 0) - 30_000, {});
+    process.stderr.write(`The logs of "${title}" are in ${folder}\n`);
   });
   afterAll(async () => {
     if (!kept) await downLab(unique);
