@@ -109,7 +109,7 @@ describe.skipIf(impossible !== undefined).each(engines)('faults on the way to De
     await untilServed(old);
     expect(await fails('release/page-fails')).toContain('http://new.test/ answers with 500');
     await untilServed(old);
-    await on(first, 'touch /var/lib/mended');
+    await on(first, 'touch /var/lib/mended && sync -f /var/lib/mended');
     await cutPower(first);
   };
 
