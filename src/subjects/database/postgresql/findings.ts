@@ -13,6 +13,8 @@ interface Nodes {
   readonly names: readonly string[];
   /** Reports of those that answered. */
   readonly seen: ReadonlyMap<string, ServerReport>;
+  /** Names of nodes that were not reached. */
+  readonly away?: readonly string[];
   /** A node that answered, but not about its database. */
   readonly silent?: string | undefined;
   readonly place: Place;
@@ -30,7 +32,8 @@ export const postgresqlFindings: Find = ({ config, answers }) => {
     }),
   );
   const [names, silent] = [config.nodes.map(({ name }) => name), findSilentNode({ config, answers }, 'postgresql')];
-  return judgePostgresql({ names, seen, silent, place: service.place, now: Date.now() });
+  const away = names.filter((node) => answers.get(node)?.kind !== 'reached');
+  return judgePostgresql({ names, seen, away, silent, place: service.place, now: Date.now() });
 };
 
 export const judgePostgresql = (nodes: Nodes): readonly Diagnostic[] => [
@@ -107,10 +110,19 @@ const withoutLeader = ({ names, seen, place }: Nodes): Diagnostic => {
   });
 };
 
-const standbyTrouble = (node: string, leader: string, { seen, place }: Nodes): readonly Diagnostic[] => {
+const standbyTrouble = (node: string, leader: string, { seen, away, silent, place }: Nodes): readonly Diagnostic[] => {
   const report = seen.get(node);
   if (report?.state === 'standby') return [];
   const risk = `If ${leader} fails now, the database stops until ${leader} is back.`;
+  if (report === undefined && (node === silent || away?.includes(node))) {
+    return [
+      warning('status/database-stopped', {
+        ...{ host: node, place },
+        message: `${node} gives no answer about PostgreSQL. If ${leader} fails now, the database may stop until ${leader} is back.`,
+        remedy: `Start ${node}, if it is off; it catches up automatically.`,
+      }),
+    ];
+  }
   if (report?.state === 'copying') {
     return [
       warning('status/database-copying', {
