@@ -90,6 +90,8 @@ describe.skipIf(impossible !== undefined).each(engines)('faults on the way to De
     expect((await stopped.ended).exitCode).toBe(130);
     // Ctrl-C does not wait for apt, and does not end it.
     await on(first, 'systemctl is-active relais-release.service');
+    // While apt replaces its libraries, sshd refuses logins for some seconds.
+    await admin.remedyFor(`${first} is on its way to Debian 13`);
     expect((await status()).findings.filter(({ remedy }) => remedy.includes('relais apply'))).toEqual([]);
     const killApt = () => on(first, 'systemctl kill --signal=KILL relais-release.service');
     await interrupt('apt is killed', first, unpacked(30), killApt);

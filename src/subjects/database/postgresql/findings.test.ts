@@ -139,3 +139,10 @@ it('does not claim that no node accepts writes if one has not answered that ques
     judgePostgresql({ names: ['one', 'two'], seen, silent, place, now }).map(({ code }) => code);
   expect([codes(), codes('one')]).toEqual([['status/database-no-writes'], []]);
 });
+
+it.each([{ away: ['two'] }, { silent: 'two' }])('does not ask for an apply on a node without an answer: %j', (two) => {
+  const seen = new Map([['one', report('ready')]]);
+  expect(judgePostgresql({ names: ['one', 'two'], seen, place, now, ...two })).toMatchObject([
+    { message: expect.stringContaining('two gives no answer'), remedy: expect.not.stringContaining('relais apply') },
+  ]);
+});
