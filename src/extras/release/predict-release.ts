@@ -12,11 +12,12 @@ import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts'
 import type { ReleaseState, ReleaseStep } from '../../facts/releases.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { isEmpty } from '../../plan/plan.ts';
-import { onceItLasts, stream } from '../../progress/progress.ts';
+import { onceItLasts, type Report, stream } from '../../progress/progress.ts';
 import { StepFailed } from '../../progress/run-step.ts';
 import { usedEngine } from '../../subjects/database-engines.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 import { whyUnhealthy } from '../../work/status/take-away.ts';
+import { awaitSshd } from './await-sshd.ts';
 import { judgeMachine } from './judge-machine.ts';
 import { lookAtMachine, type MachineSeen } from './look-at-machine.ts';
 import { notSound, stateOf } from './release-work.ts';
@@ -58,7 +59,7 @@ export const predictRelease = async (
   try {
     const plan = await context.follow(
       stream((report) =>
-        onceItLasts('ask apt on each machine', report, () => lookAtAll(config, open.hosts, wishes, context)),
+        onceItLasts('ask apt on each machine', report, () => lookAtAll(config, open.hosts, wishes, context, report)),
       ),
     );
     const needsPlan =
@@ -85,10 +86,13 @@ const lookAtAll = async (
   hosts: ReadonlyMap<string, Host>,
   wishes: ReleaseWishes,
   context: ActionContext,
+  report: Report,
 ): Promise<ReleasePlan> => {
   const { release, part, without, again } = wishes;
   const asked = [...hosts.values()].filter(({ name }) => name !== arbiterHost || part === 'all');
-  const answers = await Promise.allSettled(asked.map(async (host) => [host.name, await stateOf(host)] as const));
+  const answers = await Promise.allSettled(
+    asked.map(async (host) => [host.name, await awaitSshd(() => stateOf(host), report, context.signal)] as const),
+  );
   const states = new Map(answers.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : [])));
   const begun = [...states].flatMap(([machine, { underWay }]) =>
     underWay === undefined ? [] : [{ machine, changes: ['continues where it stopped'] }],

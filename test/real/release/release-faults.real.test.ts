@@ -66,6 +66,8 @@ describe.skipIf(impossible !== undefined).each(engines)('faults on the way to De
 
   const unpacked = (count: number): string =>
     `[ -e /var/lib/relais/release/switched ] && [ "$(grep -c ^Unpacking /run/relais-release.log)" -ge ${count} ]`;
+  /** The lines of an earlier run of apt would cause the fault before the next one has begun. */
+  const emptyLog = ': >/run/relais-release.log';
   const isInPhase = (phase: string): string => `grep -q ' ${phase}' /var/lib/relais/release/phase`;
 
   it('continues each time', { timeout: 7_200_000 }, async () => {
@@ -99,6 +101,7 @@ describe.skipIf(impossible !== undefined).each(engines)('faults on the way to De
       'To continue: relais upgrade --release 13',
     );
     expect((await run('apply', '--yes')).stderr).toContain('check/release-under-way');
+    await on(first, emptyLog);
     await interrupt(
       'the first node loses its power in apt',
       first,
@@ -138,8 +141,8 @@ describe.skipIf(impossible !== undefined).each(engines)('faults on the way to De
     );
     await on(old, 'mkdir -p /usr/share/php8.4-common && mount -t tmpfs -o size=4k tmpfs /usr/share/php8.4-common');
     expect(await fails('release/packages-failed')).toContain('No space left');
-    await on(old, 'umount /usr/share/php8.4-common');
-    await interrupt('the second node loses its power in apt', old, unpacked(20), () => cutPower(old));
+    await on(old, `umount /usr/share/php8.4-common && ${emptyLog}`);
+    await interrupt('the second node loses its power in apt', old, unpacked(1), () => cutPower(old));
     say('the arbiter loses its power, while that node is away');
     await cutPower('arbiter');
     await untilServed(first);
