@@ -12,9 +12,11 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { arbiterHost } from '../../config/cluster-config.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
+import { stream } from '../../progress/progress.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
 import type { Verdict } from '../../work/status/cluster-status.ts';
 import { whyUnhealthy } from '../../work/status/take-away.ts';
+import { awaitSshd } from './await-sshd.ts';
 import { download } from './look-at-machine.ts';
 import { differencesOf, type ReleasePlan, type ReleaseWishes } from './predict-release.ts';
 import { inStage, type ReleaseWork, type Stage, stateOf, untilSound } from './release-work.ts';
@@ -84,6 +86,9 @@ const upgradeAll = async (
   { mayGiveUp }: Wishes,
   upgraded: string[],
 ): Promise<boolean> => {
+  const { follow, signal } = work.context;
+  for (const { machine } of machines.filter(({ seen }) => seen === undefined))
+    await follow(stream((report) => awaitSshd(() => stateOf(hostOf({ hosts }, machine)), report, signal)));
   const fresh = machines.flatMap(({ seen }) => seen ?? []);
   for (const { machine, seen } of machines) {
     if (seen !== undefined && seen === fresh[0])
