@@ -5,6 +5,7 @@
 export const hostSeconds: Readonly<Record<string, number>> = {
   'test/real/compose/sites.real.test.ts': 2200,
   'test/real/killed-apply.real.test.ts': 1458,
+  'src/subjects/database/three-nodes.real.test.ts': 1150,
   'test/real/jobs-and-moves/jobs-and-moves.real.test.ts': 1090,
   'test/real/packaged.real.test.ts': 964,
   'src/subjects/database/postgresql/postgresql.real.test.ts': 957,

@@ -15,6 +15,12 @@ it.each([
 ])('%s', async (_title, errors, expected) => {
   const left = [...errors];
   const logIn = () => (left.length > 0 ? Promise.reject(left.shift()) : Promise.resolve('in'));
-  const nothing = async (): Promise<void> => {};
-  expect(await awaitSshd(logIn, nothing, new AbortController().signal, nothing).catch((error) => error)).toBe(expected);
+  const { signal } = new AbortController();
+  const waiting = awaitSshd(
+    logIn,
+    () => {},
+    signal,
+    async () => {},
+  );
+  expect(await waiting.catch((error) => error)).toBe(expected);
 });
