@@ -57,11 +57,12 @@ describe.skipIf(impossible !== undefined).each(engines)('faults on the way to De
     return stderr;
   };
 
-  const untilServed = (node?: string): Promise<void> =>
+  const untilServed = (node: string): Promise<void> =>
     vi.waitFor(async () => {
       const { services, database } = await status();
       expect(services[0]?.pages.map(({ answer }) => answer)).toMatchObject([{ status: 200 }, { status: 200 }]);
-      expect(services[0]?.carriers).toEqual([node ?? database?.writesOn]);
+      // These pages answer before the database does.
+      expect([services[0]?.carriers, database?.writesOn]).toEqual([[node], node]);
     }, patiently(300_000));
 
   const unpacked = (count: number): string =>
