@@ -147,6 +147,9 @@ def upgrade_now(version):
             run("systemctl", "stop", "patroni.service")
             complaints = pg_upgrade(old, new)
             if not complaints:
+                # After its sync, pg_upgrade starts the server once more without fsync, to undo wal_level=minimal.
+                # If a power cut loses that, Patroni can never start it: issue_warnings_and_set_wal_level in check.c.
+                run("sync", "--file-system", new.folder, f"{new.folder}/pg_wal", new.configuration)
                 note_upgrade(phase="switched")
     finally:
         # It goes forward or back by settle_upgrade, as after a power cut.
