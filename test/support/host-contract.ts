@@ -239,7 +239,9 @@ export const hostContract = (title: string, subject: ContractSubject): void => {
     });
 
     it('gives up on output without end, and goes on working', async () => {
-      await expect(host.run(command('yes'))).rejects.toMatchObject({ reason: 'output-too-large' });
+      // With lines of one letter, the recorder would need longer for 16 million of them than the command may run.
+      const endless = command('yes', 'y'.repeat(79));
+      await expect(host.run(endless)).rejects.toMatchObject({ reason: 'output-too-large' });
       expect((await host.run(command('echo', 'still here'))).stdout).toBe('still here\n');
     });
 
