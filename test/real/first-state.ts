@@ -13,7 +13,8 @@ systemctl kill --signal=KILL pacemaker corosync apache2 2>/dev/null
 for process in /proc/[0-9]*; do
   case $(cat "$process/comm" 2>/dev/null) in pacemaker* | corosync | apache2) kill -KILL "\${process#/proc/}" ;; esac
 done
-systemctl stop pacemaker corosync apache2 2>/dev/null
+# A unit would go on running without its file.
+systemctl stop pacemaker corosync apache2 'relais-*.timer' 'relais-*.service' 2>/dev/null
 systemctl reset-failed 2>/dev/null
 for address; do ip address del "$address" dev eth0 2>/dev/null; done
 cd /
