@@ -2,10 +2,10 @@
 
 import { randomBytes } from 'node:crypto';
 import { hostname, userInfo } from 'node:os';
-import { command } from '../command/command.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { Diagnostic } from '../diagnostic/diagnostic.ts';
-import { type Host, HostError } from '../hosts/host.ts';
+import { acceptsLogin } from '../hosts/accepts-login.ts';
+import type { Host } from '../hosts/host.ts';
 import type { Observed } from '../plan/observed.ts';
 import { stream } from '../progress/progress.ts';
 import type { LockHolder } from '../work/lock/lock-holder.ts';
@@ -73,19 +73,9 @@ export const lockReached = async <Work extends Doing>(
   context: ActionContext,
 ): Promise<HeldLock<Work> | Diagnostic> => {
   const reached = await Promise.all(
-    [...hosts].map(async ([name, host]) => ((await isReached(host, context.signal)) ? [[name, host] as const] : [])),
+    [...hosts].map(async ([name, host]) => ((await acceptsLogin(host, context.signal)) ? [[name, host] as const] : [])),
   );
   return await holdLock(new Map(reached.flat()), { doing, file, seen: [], waitMs }, context);
-};
-
-const isReached = async (host: Host, signal: AbortSignal): Promise<boolean> => {
-  try {
-    await host.run(command('true'), { signal });
-    return true;
-  } catch (error) {
-    if (error instanceof HostError) return false;
-    throw error;
-  }
 };
 
 /** Returns the admin's login, also under sudo. */

@@ -3,7 +3,8 @@
 import { type Command, command, script, withTimeout } from '../command/command.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
-import { type Host, HostError } from '../hosts/host.ts';
+import { acceptsLogin } from '../hosts/accepts-login.ts';
+import type { Host } from '../hosts/host.ts';
 import { databasesIn, enginesOf } from '../subjects/database-engines.ts';
 import type { Failure } from '../work/forget-failure.ts';
 import { awaitPacemaker, forgetFailures, isStillTried } from '../work/forget-failures.ts';
@@ -105,7 +106,12 @@ const confirmOff = async (
   if (host === undefined) throw new Error('No node reported the state of the cluster.');
   const stillOn: Diagnostic[] = [];
   for (const { name, address } of config.nodes.filter(({ name }) => lost.some(({ node }) => node === name))) {
-    const [hasPing, hasLogin] = await Promise.all([answersPing(host, address), acceptsLogin(hosts.get(name))]);
+    const itself = hosts.get(name);
+    // If only the cable between the nodes is cut, no ping arrives.
+    const [hasPing, hasLogin] = await Promise.all([
+      answersPing(host, address),
+      itself !== undefined && acceptsLogin(itself),
+    ]);
     if (hasPing) stillOn.push(isOn(name, on, `${address} still answers a ping from ${on}`));
     else if (hasLogin) stillOn.push(isOn(name, name, 'relais can still log in to it'));
   }
@@ -177,16 +183,6 @@ const goOnAlone = (quorum: QuorumStatus): Command =>
 /** A machine whose programs are frozen still answers. */
 const answersPing = async (host: Host, address: string): Promise<boolean> =>
   (await host.run(command('ping', '-c', '2', '-i', '0.3', '-W', '1', address))).exitCode === 0;
-
-/** If only the cable between the nodes is cut, no ping arrives. */
-const acceptsLogin = async (host: Host | undefined): Promise<boolean> => {
-  try {
-    return (await host?.run(withTimeout(command('true'), 10_000))) !== undefined;
-  } catch (error) {
-    if (error instanceof HostError) return false;
-    throw error;
-  }
-};
 
 const isOn = (node: string, host: string, sign: string): Diagnostic =>
   fault('recover/still-on', {
