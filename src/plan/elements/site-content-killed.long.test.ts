@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, rmSync, statSync, utimesSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, readlinkSync, rmSync, statSync, utimesSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeEach, expect, it } from 'vitest';
 import { contentHere, filesIn, writeFiles } from '../../../test/content-here.ts';
@@ -65,6 +65,22 @@ it.each([
       expect(filesIn(link), `killed before change ${cut}`).toEqual({ ...wanted, 'index.php': next['index.php'] });
     }
     expect(cut).toBeGreaterThan(8);
+  },
+  300_000,
+);
+
+// Once the link leads to the version, the plan is empty: no later run would delete the copy.
+it.each(['', 'program'])(
+  'has no spare copy left when an earlier version is served again: %j',
+  (program) => {
+    place('aa', first, { program });
+    for (let cut = 1; ; cut += 1) {
+      place('bb', second, { program });
+      const { signal } = place('aa', first, { program, cut });
+      if (readlinkSync(link) === 'versions/aa') break;
+      expect(signal).toBe('SIGKILL');
+    }
+    expect(readdirSync(site).filter((name) => name.startsWith('.'))).toEqual([]);
   },
   300_000,
 );

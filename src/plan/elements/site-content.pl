@@ -123,6 +123,8 @@ sub place {
             write_lines("$versions/$digest.complete");
         }
     }
+    # Once the link is set, the plan is empty, so no later run would delete them.
+    remove($new, $stage);
     point($link, "versions/$digest");
     tidy($digest, $served);
 }
