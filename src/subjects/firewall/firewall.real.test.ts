@@ -35,7 +35,8 @@ for (const debian of releases) {
     const { lab } = labForTests({ name: `firewall-${debian}`, debian, nodes: ['one', 'two'] });
     beforeAll(async () => {
       for (const who of ['two', 'client'] as const) await giveIpv6(lab(), who);
-      await runOn(lab(), 'one', ['apt-get', 'update', '-q'], { timeoutMs: 120_000 });
+      const updated = await runOn(lab(), 'one', ['apt-get', 'update', '-q'], { timeoutMs: 120_000 });
+      expect(updated.exitCode, updated.stderr).toBe(0);
     });
     for (const sample of sampleFirewalls.filter(isTried(debian))) {
       describe(sample.name, () => tries(lab, sample));
@@ -133,6 +134,8 @@ systemd-run --quiet --unit=try-echo perl -e '${echoProgram}'`);
     await eventually(async () => expect(await portProbe('client')).toHaveLength(8));
     await root(`apt-get install -q -y --no-install-recommends ${sample.packages.join(' ')}`);
     await root(sample.setUp);
+    // The admin did this long ago: the power cut below must not take it, nor the lists of apt.
+    await root('sync -f /etc /var/lib/apt');
     unmanaged = await unmanagedLines();
     files = await root(sample.files);
   });
