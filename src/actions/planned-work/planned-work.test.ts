@@ -11,8 +11,10 @@ import { cibInForce, clusterXmlAnswer } from '../../facts/cib.ts';
 import type { Host } from '../../hosts/host.ts';
 import { type ActionContext, reportTo } from '../action-context.ts';
 import { carryOutWork, predictWork } from './planned-work.ts';
+import { unservedFile } from './unserved.ts';
 import { carryOutUpgrade, predictUpgrade } from './upgrade.ts';
 import { findOutdated } from './upgrade-node.ts';
+import { visitorsText } from './work-text.ts';
 
 const cib = `<cib validate-with="pacemaker-3.9" epoch="7" num_updates="0" admin_epoch="0"><configuration>
 <crm_config/><nodes><node id="1" uname="lan-master"/><node id="2" uname="lan-slave"/></nodes><resources/><constraints/>
@@ -69,7 +71,25 @@ test('work is done under the lock of all nodes, and says what visitors saw', asy
   const end = await carryOutWork({ kind: 'maintenance', mode: 'on' }, recordedConfig(), {}, context);
   expect(done).toEqual([...['lock taken', 'lock taken', 'maintenance on', 'lock released', 'lock released']]);
   expect(end).toMatchObject({ kind: 'carried out', result: { outcome: 'done', visitors: [{ failed: 0 }] } });
+  expect(end).not.toHaveProperty('result.unserved');
   expect(structuredClone(end)).toEqual(end);
+});
+
+test('work names the errors that other visitors got meanwhile, on all nodes', async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'relais-unserved-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const { context } = aCluster((line, node) => {
+    if (!line.includes(unservedFile)) return {};
+    const [file, nowS] = [path.join(folder, node), Math.ceil(Date.now() / 1000)];
+    if (node === 'lan-master') writeFileSync(`${file}.1`, `${nowS - 600} 500 500\n${nowS} 1 100\n`);
+    const torn = `17${nowS} 9 9\n${nowS} 1${nowS} 9 9\n`;
+    writeFileSync(file, `${torn}${nowS} 2 10\n`);
+    return { stdout: execFileSync('sh', ['-c', line.replace(unservedFile, file)], { encoding: 'utf8' }) };
+  });
+  const end = await carryOutWork({ kind: 'maintenance', mode: 'on' }, recordedConfig(), {}, context);
+  expect(end.kind === 'carried out' && visitorsText(end.result)).toMatch(
+    /none of \d+ requests failed\. Among the requests of all visitors, 5 got an error and 120 found a full queue\. $/,
+  );
 });
 
 test('a node whose services do not leave it serves again', async () => {

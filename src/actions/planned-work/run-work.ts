@@ -12,6 +12,7 @@ import { inDowntime } from './downtime.ts';
 import { leaveNode, resumeNode, untilWell } from './leave-node.ts';
 import { untilReadyToLeave } from './ready-to-leave.ts';
 import { rebootNode } from './reboot-node.ts';
+import { type Unserved, unservedSince } from './unserved.ts';
 import { type VisitorsSaw, watchVisitors } from './watch-visitors.ts';
 import { hostOf, lookAgain, mustRun, outcomeOf, type WorkContext, type WorkOutcome } from './work-step.ts';
 
@@ -19,6 +20,7 @@ export interface WorkResult extends WorkOutcome {
   readonly work: PlannedWork;
   /** Interruptions of the services whose pages this machine can reach. */
   readonly visitors: readonly VisitorsSaw[];
+  readonly unserved?: Unserved;
   /** For how long no node accepted writes, because the database moved. */
   readonly databasePauseMs?: number;
   readonly verdict: Verdict;
@@ -45,6 +47,7 @@ export const runWork = async (work: PlannedWork, on: WorkContext, context: Actio
   return {
     ...{ work, ...result, visitors: await visitors.end(), verdict: now.verdict, headline: now.headline },
     ...(databasePauseMs === undefined ? {} : { databasePauseMs }),
+    ...(await unservedSince(began, on.hosts, now)),
     elapsedMs: Math.round(performance.now() - began),
   };
 };

@@ -19,6 +19,7 @@ import { inDowntime } from './downtime.ts';
 import { leaveNode, resumeNode, untilWell } from './leave-node.ts';
 import { lookAndPredict } from './planned-work.ts';
 import { awaitMember, rebootNode } from './reboot-node.ts';
+import { type Unserved, unservedSince } from './unserved.ts';
 import {
   askReboot,
   clearMark,
@@ -47,6 +48,7 @@ type UpgradePrediction =
 export interface UpgradeResult extends WorkOutcome {
   readonly nodes: readonly UpgradedNode[];
   readonly visitors: readonly VisitorsSaw[];
+  readonly unserved?: Unserved;
   /** For how long no node accepted writes, in all, because the database moved. */
   readonly databasePauseMs?: number;
   readonly verdict: Verdict;
@@ -219,6 +221,7 @@ const upgradeAll = async (
   return {
     ...{ nodes, ...ended, visitors: await visitors.end(), verdict: now.verdict, headline: now.headline },
     ...(databasePauseMs === undefined ? {} : { databasePauseMs }),
+    ...(await unservedSince(began, on.hosts, now)),
     elapsedMs: Math.round(performance.now() - began),
   };
 };

@@ -6,6 +6,7 @@ import { movesAddress } from '../../plan/impact/service-effect.ts';
 import { impactLines } from '../../plan/plan-text.ts';
 import { stacksOfService } from '../stacks-of-service.ts';
 import type { WorkResult } from './run-work.ts';
+import type { Unserved } from './unserved.ts';
 
 /** The effect on each service, one line each. */
 export const workLines = (
@@ -64,8 +65,20 @@ const doneText = (work: PlannedWork): string => {
   }
 };
 
+const unservedText = ({ errors, refused }: Unserved): string => {
+  const parts = [
+    ...(errors === 0 ? [] : [`${errors} got an error`]),
+    ...(refused === 0 ? [] : [`${refused} found a full queue`]),
+  ];
+  return `Among the requests of all visitors, ${parts.join(' and ')}. `;
+};
+
 /** Ends with a space unless it is empty. */
-export const visitorsText = ({ visitors, databasePauseMs }: Pick<WorkResult, 'visitors' | 'databasePauseMs'>): string =>
+export const visitorsText = ({
+  visitors,
+  unserved,
+  databasePauseMs,
+}: Pick<WorkResult, 'visitors' | 'unserved' | 'databasePauseMs'>): string =>
   visitors
     .map(({ service, site, requests, failed, longestGapMs }) => {
       const count =
@@ -77,6 +90,7 @@ export const visitorsText = ({ visitors, databasePauseMs }: Pick<WorkResult, 'vi
     })
     .join('')
     .concat(
+      unserved === undefined ? '' : unservedText(unserved),
       databasePauseMs === undefined
         ? ''
         : `The database moved: nothing could be entered for ${(databasePauseMs / 1000).toFixed(1)} s. `,

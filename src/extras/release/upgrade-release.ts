@@ -6,6 +6,7 @@ import { machinesOf } from '../../actions/open-arbiter.ts';
 import { hostsOnDemand } from '../../actions/open-hosts.ts';
 import { pageAsker } from '../../actions/page-asker.ts';
 import { resumeNode } from '../../actions/planned-work/leave-node.ts';
+import { type Unserved, unservedSince } from '../../actions/planned-work/unserved.ts';
 import { type VisitorsSaw, watchVisitors } from '../../actions/planned-work/watch-visitors.ts';
 import { hostOf, lookAgain, outcomeOf, type WorkOutcome } from '../../actions/planned-work/work-step.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
@@ -29,6 +30,7 @@ export interface ReleaseResult extends Omit<WorkOutcome, 'outcome'> {
   /** The machines that this run has finished, and `PostgreSQL`. */
   readonly upgraded: readonly string[];
   readonly visitors: readonly VisitorsSaw[];
+  readonly unserved?: Unserved;
   readonly databasePauseMs?: number;
   readonly verdict: Verdict;
   readonly headline: string;
@@ -69,12 +71,13 @@ export const carryOutRelease = async (
   context.leaves?.(undefined);
   const saw = await visitors.end();
   const left = ended.outcome === 'done' && !isStopped ? await differencesOf(config, '', context) : [];
-  const { verdict, headline } = await lookAgain(work);
+  const { verdict, headline, nodes } = await lookAgain(work);
   return {
     outcome: isStopped ? 'stopped' : ended.outcome,
     diagnostics: [...ended.diagnostics, ...left.map((each) => ({ ...each, severity: 'warning' as const }))],
     ...{ upgraded, visitors: saw, verdict, headline, elapsedMs: Math.round(performance.now() - began) },
     ...(databasePauseMs === undefined ? {} : { databasePauseMs }),
+    ...(await unservedSince(began, hosts, { nodes })),
   };
 };
 

@@ -23,6 +23,7 @@ const programFiles: Readonly<Record<string, string>> = {
   'relais_visitors/queues.py': programText(import.meta.url, './node/relais_visitors/queues.py'),
   'relais_visitors/service.py': programText(import.meta.url, './node/relais_visitors/service.py'),
   'relais_visitors/sockets.py': programText(import.meta.url, './node/relais_visitors/sockets.py'),
+  'relais_visitors/unserved.py': programText(import.meta.url, './node/relais_visitors/unserved.py'),
   'relais_visitors/watches.py': programText(import.meta.url, './node/relais_visitors/watches.py'),
   visitors: programText(import.meta.url, './node/count-visitors.py'),
 };

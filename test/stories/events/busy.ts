@@ -10,6 +10,7 @@ import type { StoryEvent } from '../story.ts';
 /** For the folder of the PHP site. They sleep, because the lab's hosts share their processors. */
 export const busyPages = (folder: string): Readonly<Record<string, string>> => ({
   'busy.html': '<meta charset="utf-8"><p>Trop de visiteurs à la fois.</p>\n',
+  [`${folder}/failing.php`]: '<?php http_response_code(500);',
   [`${folder}/slow.php`]: "<?php usleep(800000); echo 'ok';",
   [`${folder}/stuck.php`]:
     "<?php for ($turn = 0; $turn < 100 && file_exists('/run/stuck'); $turn++) { usleep(200000); clearstatcache(); }",

@@ -4,6 +4,8 @@ import { expect, vi } from 'vitest';
 import { openEngine } from '../../../src/extras/lab/choose-engine.ts';
 import { hostOfLab } from '../../../src/extras/lab/log-in.ts';
 import { patiently } from '../../real/admin.ts';
+import { openBrowser } from '../../real/packaged/browser.ts';
+import { siteName } from '../../support/probes/work/work-probe.ts';
 import { limitMs, type Scene, writeFiles } from '../scene.ts';
 import type { Version } from '../site.ts';
 import type { StoryEvent } from '../story.ts';
@@ -22,13 +24,26 @@ export const move: StoryEvent = {
   },
 };
 
+/** One visitor gets an error from a page that relais does not request. */
+const failOnceWithout = (scene: Scene, gone: string, other: string): Promise<void> =>
+  vi.waitFor(async () => {
+    expect(await scene.admin.on(other, 'crm_mon -1')).toMatch(new RegExp(`${gone}: standby|OFFLINE.*${gone}`));
+    expect((await openBrowser(scene.addresses[0] ?? '', siteName)('/failing.php')).status).toBe(500);
+  }, patiently(limitMs));
+
 export const reboot: StoryEvent = {
   name: 'reboot',
   happen: async (scene) => {
-    const { active } = await scene.roles();
+    const { active, spare } = await scene.roles();
     const boots = () => scene.admin.on(active, 'ps -o lstart= 1; cat /proc/sys/kernel/random/boot_id');
     const before = await boots();
-    await scene.unnoticed(() => scene.admin.relais('reboot', active, '--yes'));
+    await scene.unnoticed(async () => {
+      const [said] = await Promise.all([
+        scene.admin.readAll('reboot', active, '--yes'),
+        failOnceWithout(scene, active, spare),
+      ]);
+      expect(said.replace(/\s+/g, ' ')).toMatch(/of all visitors, \d+ got an error/);
+    });
     expect(await boots()).not.toBe(before);
   },
 };

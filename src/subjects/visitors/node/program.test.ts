@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 
 const head = `import json, os, random, socket, tempfile, time
-from relais_visitors import sockets, watches
+from relais_visitors import sockets, unserved, watches
 from relais_visitors.counts import Counts
 from relais_visitors.history import History
 from relais_visitors.logs import Log, read_line
@@ -124,6 +124,18 @@ it('keeps a line for each minute with requests, a day of them, and none that a p
     lines = open(file.name).read().splitlines()
     result = [len(lines), *lines[-2:]]`;
   expect(python(trial)).toEqual([1440, '86340 1 0 0 0 0 0', '120000 12 1 0 0 0 1200']);
+});
+
+it('keeps the seconds in which visitors got no page, in two files of a limited size', () => {
+  const trial = `with tempfile.TemporaryDirectory() as folder:
+    kept, unserved.MOST_BYTES = unserved.Unserved(f"{folder}/unserved"), 100
+    for at, line in (7.1, nginx(502)), (7.5, nginx(503, refusal="full")), (7.9, nginx(500)), (8, nginx()), (9, nginx()):
+        kept.add(at, [(read_line(line), 2)])
+    result = [open(kept.path).read()]
+    for at in range(10, 80):
+        kept.add(at, [(read_line(nginx(502)), 1)])
+    result += [os.path.getsize(f"{folder}/{name}") // 100 for name in sorted(os.listdir(folder))]`;
+  expect(python(trial)).toEqual(['7 4 2\n', 0, 1]);
 });
 
 /** A program that answers so many requests a second, in their order. Both are Python expressions of `now`. */

@@ -22,6 +22,7 @@ from typing import Any
 from relais_visitors.counts import Counts
 from relais_visitors.history import History
 from relais_visitors.logs import Log
+from relais_visitors.unserved import Unserved
 from relais_visitors.watches import PhpWatch, ProgramWatch, Watch
 
 SETTINGS = "/etc/relais/visitors.json"
@@ -36,6 +37,7 @@ class Service:
         self.logs = [Log(path) for path in settings["logs"]]
         self.counts = Counts()
         self.history = History(f"{state}/minutes")
+        self.unserved = Unserved(f"{state}/unserved")
         front = tuple(settings["frontPorts"])
         self.watches: list[Watch] = [
             (ProgramWatch if each["page"] else PhpWatch)(each, front) for each in settings["queues"]
@@ -48,6 +50,7 @@ class Service:
         requests = [each for log in self.logs for each in log.take()]
         self.counts.add(int(now), requests)
         self.history.add(time.time(), requests)
+        self.unserved.add(time.time(), requests)
         answered = [(request, count) for request, count in requests if request.outcome in ("served", "late", "errors")]
         for watch in self.watches:
             # A visitor who left got no answer, and neither did one for whom the web server found no program.
@@ -129,3 +132,4 @@ def main() -> None:
             time.sleep(service.turn(now))
     finally:
         service.history.save()
+        service.unserved.save()
