@@ -186,8 +186,11 @@ stack.run, os.path.isdir = lambda *_: given, lambda _: True`,
   });
 });
 
-describe.skipIf(!hasPython)('a stack that waits for its database', () => {
-  it('has waiting rooms during that time, and none after its visitors are released', async () => {
+describe.skipIf(!hasPython)('a stack that starts and stops slowly', () => {
+  it.each([
+    ['leaves with the address', true, /^held (room ){2,}released held$/],
+    ['restarts', false, /^held (room ){2,}released held( room)+$/],
+  ])('has waiting rooms, but none while visitors are released: it %s', async (_, hasLeft, wanted) => {
     const happened = await python(
       `from unittest import mock
 from relais_stacks import waiting
@@ -196,18 +199,19 @@ own = mock.Mock(service="shop", facts={"containers": [{"ports": [{"published": 6
 own.is_in_docker, own.status_of_page, own.ending.is_set = lambda: False, lambda: 200, lambda: False
 own.hold = lambda is_held: happened.append("held" if is_held else "released")
 own.start = lambda names: rooms.acquire(timeout=10) and rooms.acquire(timeout=10)
+own.containers, own.stop = {}, lambda: given or rooms.acquire(timeout=10)
 own.waiting_room = lambda: Stack.waiting_room(own)
 def open_room(*where):
     rooms.release()
     time.sleep(0.05)
     happened.append("room")
-others = dict.fromkeys(["follower_of", "begin_again", "signal"], mock.DEFAULT)
+others = {"follower_of": lambda _: mock.Mock(has_left=given), "begin_again": mock.DEFAULT, "signal": mock.DEFAULT}
 with mock.patch.multiple(stack, Stack=lambda name: own, **others):
     with mock.patch.multiple(waiting, open_room=open_room, FIRST_ROOM_S=0, NEXT_ROOM_S=0):
         keep_running("shop")
 print(json.dumps(" ".join(happened)))`,
-      null,
+      hasLeft,
     );
-    expect(happened).toMatch(/^held (room ){2,}released held$/);
+    expect(happened).toMatch(wanted);
   });
 });

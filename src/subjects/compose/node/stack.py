@@ -194,8 +194,9 @@ class Stack:
         # For the waiting room, and for relais-visitors, which must not take those who wait for a rush.
         for port in ports if "site" in self.facts else ():
             os.makedirs(RUN, exist_ok=True)
-            with open(f"{RUN}/.held-{port}", "w") as mark:
-                mark.write("held" if is_held else "")
+            # With "w", it would be empty for a moment, and a room would let its visitors go.
+            with open(f"{RUN}/.held-{port}", "a") as mark:
+                mark.truncate(1 if is_held else 0)
 
     def waiting_room(self) -> AbstractContextManager[None]:
         """Takes the place of the rule that holds visitors, until `hold` is called again."""
@@ -322,12 +323,13 @@ def keep_running(service):
         stack.stop()
         begin_again(stack, is_stopping)
         return
-    # A connection that has just been accepted has no request yet.
-    time.sleep(0.5)
-    until = time.monotonic() + REQUESTS_S
-    while time.monotonic() < until and any(each.has_requests() for each in stack.containers.values()):
-        time.sleep(0.1)
-    stack.stop()
+    with stack.waiting_room() if follower else nullcontext():
+        # A connection that has just been accepted has no request yet.
+        time.sleep(0.5)
+        until = time.monotonic() + REQUESTS_S
+        while time.monotonic() < until and any(each.has_requests() for each in stack.containers.values()):
+            time.sleep(0.1)
+        stack.stop()
 
 
 def follower_of(stack: Stack) -> "Follower | None":

@@ -1,4 +1,4 @@
-"""Made by relais: a waiting room for the visitors of a stack that starts slowly, or moves.
+"""Made by relais: a waiting room for the visitors of a stack that stops or starts slowly, or moves.
 
 The kernel tries a held connection again after 7, 11, 19, 35 and 67 seconds. So a start of 12 s would cost 19, and one
 of 36 s an error. In the room, connections are made, and continue in the moment in which the program answers.
@@ -20,7 +20,8 @@ PROXY = "/lib/systemd/systemd-socket-proxyd"
 FIRST_ROOM_S, NEXT_ROOM_S = 3, 60
 
 # $1 is empty when visitors may continue. Nobody waits for longer than a minute, so their requests end with the room.
-PASS_ON = """exec 3<&0 </dev/null
+PASS_ON = """echo open
+exec 3<&0 </dev/null >/dev/null
 for turn in $(seq 375); do
   [ -s "$1" ] || LISTEN_PID=$$ LISTEN_FDS=1 exec "$2" --connections-max=1024 --exit-idle-time=10 "$3"
   sleep 0.2
@@ -33,13 +34,16 @@ def open_room(table: str, mark: str, port: int) -> None:
     The room is outside of the stack's unit, so that its visitors also wait for a further start.
     """
     os.makedirs(os.path.dirname(mark), exist_ok=True)
-    with open(mark, "w") as file:
-        file.write("held")
+    with open(mark, "a") as file:
+        file.truncate(1)
     with socket.create_server(("127.0.0.1", 0), backlog=1024) as room:
         scope = ["systemd-run", "--scope", "--quiet", "--collect", f"--description=Visitors who wait for port {port}"]
         words = [*scope, "sh", "-c", PASS_ON, "sh", mark, PROXY, f"127.0.0.1:{port}"]
-        passing = subprocess.Popen(words, stdin=room.fileno(), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        passing = subprocess.Popen(words, stdin=room.fileno(), stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
         threading.Thread(target=passing.wait, daemon=True).start()
+        # Until then, it would end with the unit. While the machine shuts down, systemd makes no scope.
+        if not (passing.stdout and passing.stdout.readline()):
+            raise Failed("systemd-run has not started the room in which visitors wait")
         rule = f"ip daddr 127.0.0.1 tcp dport {port} dnat to 127.0.0.1:{room.getsockname()[1]}"
         put_table(table, f"type nat hook output priority -110; {rule};")
 
