@@ -67,8 +67,12 @@ const mailer = `<?php pcntl_sigprocmask(SIG_BLOCK, [SIGTERM]); pcntl_sigwaitinfo
 (new PDO('pgsql:host=db', '${databaseName}', getenv('PASSWORD')))->exec('CREATE TEMPORARY TABLE sent ()');
 echo "${lastTask}\\n";`;
 
-/** Visitors wait for this for longer than a queue may stand in a rush. */
-const slowly = (page: string): string => page.replace('<?php', '<?php sleep(7);');
+/**
+ * Visitors wait for some 10 s, twice as long as a queue may stand in a rush. That counts from their last upload, so it is the same on a machine
+ * that needs 8 s to replace a container.
+ */
+const slowly = (page: string): string =>
+  page.replace('<?php', `<?php sleep(max(0, max([0, ...array_map('filemtime', glob('/uploads/*'))]) + 11 - time()));`);
 
 const picture = '89504e470d0a1a0a00c3a9ff';
 const checkPicture = `if (bin2hex(file_get_contents('/pages/logo.png')) != '${picture}') echo ' with a damaged picture';\n`;
