@@ -13,7 +13,7 @@ export interface Unserved {
 /** relais_visitors/unserved.py writes it. */
 export const unservedFile = '/var/lib/relais/visitors/unserved';
 
-/** By the node's clock. After a full disk, a torn line and the next one are one line: it has more words, or is in the future. */
+/** It uses the node's clock. After a full disk, a torn line and the next one are one line: it has more words, or is in the future. */
 const addUp = `cat "$1.1" "$1" 2>/dev/null | awk -v now="$(date +%s)" -v last="$2" '
 NF == 3 && $1 >= now - last && $1 <= now + 1 { errors += $2; refused += $3 }
 END { printf "%d %d\\n", errors, refused }'`;
