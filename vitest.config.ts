@@ -26,6 +26,7 @@ const heavy = [
   'test/real/{cut-during-work,power-cuts,released-with-data}.real.test.ts',
   'test/real/compose/{compose,office}.real.test.ts',
   'test/real/release/*.real.test.ts',
+  'test/real/two-places/hard-places.real.test.ts',
   // Alone for another reason: it shows what was not saved, and a sync(2) in any lab saves the disks of all.
   'src/extras/lab/disks/own-disk.real.test.ts',
 ];
