@@ -48,6 +48,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'subjects/uploads/prepare-copy.sh': onlyMoves,
   'subjects/visitors/node/relais_visitors/history.py': 'figures for a chart, which may have a gap',
   'subjects/visitors/node/relais_visitors/service.py': inMemory,
+  'subjects/visitors/node/relais_visitors/unserved.py': onlyMoves,
   'subjects/valkey/node/relais_valkey/servers.py': 'set-aside syncs it next',
 };
 
