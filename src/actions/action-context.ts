@@ -31,8 +31,8 @@ export interface Labs {
   readonly noteHosts: (config: ClusterConfig) => Promise<readonly Diagnostic[]>;
   /** Finds the login of a lab host by name or address. @param file absolute; if several labs have this host, the lab of this file is chosen */
   readonly loginTo: (host: string, file: string) => Promise<SshConfig | undefined>;
-  /** Starts a lab host that has shut down: a container does not reboot. No effect on real machines. */
-  readonly powerOn: (nodes: readonly Pick<NodeConfig, 'address'>[], address: string) => Promise<void>;
+  /** Makes sure that a lab host boots again, even if an earlier relais has started it. No effect on real machines. */
+  readonly prepareReboot: (nodes: readonly Pick<NodeConfig, 'address'>[], address: string) => Promise<void>;
 }
 
 export interface ActionContext extends ActionEnvironment {

@@ -30,7 +30,7 @@ export const cutOff = async (lab: Lab, folder: string, { cut, step, node, words 
   await apply.says('"kind":"started"', `"id":${JSON.stringify(step)}`);
   if (cut === 'relais killed') apply.kill('SIGKILL');
   if (cut === 'ssh cut') for (const pid of childrenOf(apply.pid, 'ssh')) process.kill(pid, 'SIGKILL');
-  if (cut === 'node off') await cutPower(engine, host);
+  if (cut === 'node off') await cutPower(engine, lab, host);
   const ended = await apply.ended;
   if (cut === 'node off') {
     await givePower(engine, lab, host);

@@ -39,10 +39,10 @@ export const rebootMachine = async (
   await runStep(report, { id: 'reboot', title: `reboot ${host.name}` }, async () => {
     const before = await bootOf(host, context.signal);
     if (before === undefined) throw new StepFailed(notBack(host.name, 'does not say when it booted'));
+    await context.labs?.prepareReboot(config.nodes, address);
     await host.run(withTimeout(command('systemctl', '--no-block', 'reboot'), 10_000)).catch(ignoreLoss);
     await closeAnew(host);
     await until(longestBootMs, context.signal, notBack(host.name, 'has not come back'), async () => {
-      await context.labs?.powerOn(config.nodes, address);
       const now = await bootOf(host, context.signal);
       return now !== undefined && now !== before;
     });

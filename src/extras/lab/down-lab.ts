@@ -14,6 +14,7 @@ import { listInterfaces, tablePrefix } from './lab-names.ts';
 import { restoreMachine } from './machine-settings.ts';
 import { removeNetworks } from './networks.ts';
 import { endProviders } from './provider-host.ts';
+import { endRebootWatcher } from './reboot-watcher.ts';
 import { endDelay } from './sites/routes.ts';
 import { askTool, runTool } from './tool.ts';
 
@@ -35,6 +36,7 @@ const takeAway = async (engine: LabEngine, name: string): Promise<boolean> => {
     const hosts = (await engine.listHosts()).filter((host) => host.lab === name);
     const interfaces = (await listInterfaces()).filter((one) => one.lab === name);
     const found = hosts.length > 0 || interfaces.length > 0 || (await labsWithFolders()).includes(name);
+    await Promise.all(hosts.map(({ host }) => endRebootWatcher(name, host)));
     await endBmcs(name);
     await endProviders(name);
     await endDelay(name);

@@ -18,13 +18,13 @@ export const labsHere: Labs = {
       const lab = labWithHost(host, labs, file);
       return lab && sshOfLab(lab, host);
     }),
-  powerOn: (nodes, address) =>
+  prepareReboot: (nodes, address) =>
     amongLabs(undefined, async () => {
       const { findLabFor } = await import('./find-lab.ts');
       const { LabError } = await import('./lab.ts');
       const { powerOn } = await import('./power.ts');
       const lab = await findLabFor(nodes);
-      // The lab may be busy with this host. The caller looks again whether it runs.
+      // For a running host, this only starts the lab's programs that are missing. The arbiter may be outside the lab.
       await (lab && powerOn(lab, address))?.catch((error: unknown) => {
         if (!(error instanceof LabError)) throw error;
       });

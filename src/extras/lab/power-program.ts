@@ -1,9 +1,10 @@
 /** Shell functions with which a BMC or watchdog controls the power of a lab host. */
-import path from 'node:path';
 import { programText } from '../../command/program-text.ts';
 import { quote } from '../../command/quote.ts';
 import { fileOf } from './disks/own-disk.ts';
 import type { Lab, LabHost } from './lab.ts';
+import { cancelReboot } from './reboot-watcher.ts';
+import { relaisCommand } from './relais-command.ts';
 
 /**
  * The kind of a power cut. `unsynced`: all that is not on the disk at that moment, as a real one. A new file is missing, or empty if the journal
@@ -54,12 +55,13 @@ export const powerFunctions = (
   host: LabHost,
 ): string => `state() { ${lab.engine} container inspect -f '{{.State.Status}} {{.State.Pid}}' ${quote(host.container)}; }
 cut() {
+  ${cancelReboot(lab.name, host.name)}
   set -- $(state)
   [ "\${2:-0}" -gt 1 ] || return
   ${losePower([{ host, pid: '"$2"' }])}
   [ "$1" = paused ] && ${lab.engine} unpause ${quote(host.container)} >&2
 }
 give() {
-  setsid flock give.lock ${[process.execPath, path.resolve(process.argv[1] ?? '')].map(quote).join(' ')} \\
+  setsid flock give.lock ${relaisCommand.map(quote).join(' ')} \\
     lab power on --no-wait ${quote(host.name)} --name ${quote(lab.name)} >>power.log 2>&1 </dev/null &
 }`;

@@ -12,6 +12,7 @@ import { lockPower } from './lab-lock.ts';
 import { aliasOf } from './lab-names.ts';
 import { awaitLogin, hostOfLab } from './log-in.ts';
 import { diskRunsOn, type Loss, losePower, type RunningHost } from './power-program.ts';
+import { endRebootWatcher, startRebootWatcher } from './reboot-watcher.ts';
 import { networkOfProvider } from './route-address.ts';
 import { networkOfSite } from './sites/routes.ts';
 import { askTool, runTool } from './tool.ts';
@@ -21,9 +22,11 @@ import { giveWatchdog } from './watchdog.ts';
  * Cuts the power: loses what was not synced, kills every process without warning, and removes the network namespace, which could still
  * answer for the host's addresses.
  */
-export const cutPower = (engine: LabEngine, host: LabHost): Promise<void> => cutPowerOfAll(engine, [host]);
+export const cutPower = (engine: LabEngine, lab: Lab, host: LabHost): Promise<void> =>
+  cutPowerOfAll(engine, lab, [host]);
 
-const cutPowerOfAll = async (engine: LabEngine, hosts: readonly LabHost[], loss?: Loss): Promise<void> => {
+const cutPowerOfAll = async (engine: LabEngine, lab: Lab, hosts: readonly LabHost[], loss?: Loss): Promise<void> => {
+  await Promise.all(hosts.map(({ name }) => endRebootWatcher(lab.name, name)));
   const pids = await Promise.all(hosts.map(({ container }) => engine.pidOf(container)));
   const running = hosts.flatMap((host, at) => (pids[at] === undefined ? [] : [{ host, pid: String(pids[at]) }]));
   try {
@@ -88,6 +91,7 @@ const endsSoon = async (pid: number): Promise<boolean> => {
 const startPrograms = async (lab: Lab, host: LabHost, pid: number): Promise<void> => {
   if (host.disk !== undefined) await startWriteBack(host.disk, pid);
   await giveWatchdog(lab, host, pid);
+  await startRebootWatcher(lab, host, pid);
 };
 
 /** Connects the cables of a host that waits for them. @param pid its first process */
@@ -150,13 +154,13 @@ const unplug = async (host: LabHost): Promise<void> => {
 
 /** Cuts the power without warning. No effect if the host is off. @throws LabError lab/no-such-host */
 export const powerOff = async (lab: Lab, hostName: string): Promise<void> => {
-  await cutPower(await openEngine(lab.engine), hostOfLab(lab, hostName));
+  await cutPower(await openEngine(lab.engine), lab, hostOfLab(lab, hostName));
 };
 
 /** Like `powerOff`, for several hosts at the same moment. @param loss default: `unsynced`. @throws LabError lab/no-such-host */
 export const powerOffAll = async (lab: Lab, hostNames: readonly string[], loss?: Loss): Promise<void> => {
   const hosts = [...new Set(hostNames)].map((name) => hostOfLab(lab, name));
-  await cutPowerOfAll(await openEngine(lab.engine), hosts, loss);
+  await cutPowerOfAll(await openEngine(lab.engine), lab, hosts, loss);
 };
 
 /** Powers on the host, and returns when it starts to boot. @throws LabError lab/no-such-host */

@@ -12,6 +12,7 @@ import { labFolder } from './lab-folder.ts';
 import { type ProviderKind, type ProviderMode, providerHostVerb, providerModes } from './providers/provider-api.ts';
 import { apiNames, providerApis } from './providers/provider-list.ts';
 import { pathOf } from './providers/provider-server.ts';
+import { relaisCommand } from './relais-command.ts';
 import { movingAddresses, networkOfProvider } from './route-address.ts';
 import { askTool } from './tool.ts';
 
@@ -32,8 +33,11 @@ export const ensureProviders = async (lab: Lab): Promise<void> => {
   if (lab.providers === undefined) return;
   await prepareHosts(lab);
   await mkdir(providerFolder(lab.name), { recursive: true, mode: 0o700 });
-  const relais = [process.execPath, path.resolve(process.argv[1] ?? '')];
-  await startProgram(programOf(lab.name), [...relais, 'lab', providerHostVerb, '--name', lab.name], 'output.log');
+  await startProgram(
+    programOf(lab.name),
+    [...relaisCommand, 'lab', providerHostVerb, '--name', lab.name],
+    'output.log',
+  );
   const until = performance.now() + startMs;
   while (performance.now() < until) {
     if (await answers(lab)) return;

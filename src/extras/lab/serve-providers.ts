@@ -35,7 +35,8 @@ export const serveLabProviders = async (lab: Lab, note: (line: string) => void):
       const process = await firstProcess(name);
       if (process !== undefined) await killAtOnce(host, process.pid);
       for (let count = 0; count < 20 && lives(process); count += 1) await pass(20);
-      if (lives(process)) await cutPower(engine, host);
+      // A host without a process may be in the middle of a reboot.
+      if (process === undefined || lives(process)) await cutPower(engine, lab, host);
     },
     givePower: async (name) => void (await givePower(engine, lab, hostOfLab(lab, name))),
     route: async (ip, name) => {

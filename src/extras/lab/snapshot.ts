@@ -130,7 +130,7 @@ const replaceDisk = async (
 ): Promise<void> => {
   const engine = await openEngine(lab.engine);
   await withoutPowerOn(lab, host, async () => {
-    await cutPower(engine, host);
+    await cutPower(engine, lab, host);
     await replace();
   });
   await givePower(engine, lab, host);

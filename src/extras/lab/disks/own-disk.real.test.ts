@@ -88,12 +88,31 @@ describe.skipIf(impossible !== undefined)('the disks of a lab', () => {
     expect(await read('two', '/root/reset')).toEqual(lost);
   });
 
-  it.each(['poweroff', 'reboot'])('lose nothing at a clean %s', async (verb) => {
-    await runOn(lab(), 'one', ['sh', '-c', `echo whole >/root/${verb}; systemctl --no-block ${verb}`]);
-    await expect.poll(() => pidOf('one'), { timeout: 60_000, interval: 1000 }).toBeUndefined();
-    await powerOff(lab(), 'one');
-    await boot('one');
-    expect(await read('one', `/root/${verb}`)).toBe('whole');
+  it('lose nothing at a reboot, after which the host boots again, nor at a poweroff, after which it stays off', async () => {
+    await runOn(lab(), 'two', ['sh', '-c', 'echo whole >/root/poweroff; systemctl --no-block poweroff']);
+    for (const [at, reboot] of ['systemctl reboot', 'shutdown -r now'].entries()) {
+      const before = await pidOf('one');
+      await runOn(lab(), 'one', ['sh', '-c', `echo whole >/root/reboot-${at}; ${reboot}`]);
+      await expect.poll(() => pidOf('one'), { timeout: 60_000, interval: 1000 }).not.toBeOneOf([before, undefined]);
+      await waitForLogin(lab(), 'one', 60_000);
+      expect(await read('one', `/root/reboot-${at}`)).toBe('whole');
+    }
+    expect(await pidOf('two')).toBeUndefined();
+    await powerOff(lab(), 'two');
+    await boot('two');
+    expect(await read('two', '/root/poweroff')).toBe('whole');
+  });
+
+  it('stay without power after a cut in the middle of a reboot', async () => {
+    await runOn(lab(), 'two', ['sh', '-c', 'systemctl reboot; sleep 60']);
+    await powerOff(lab(), 'two');
+    // The other host begins later, so this one would be back first.
+    const before = await pidOf('one');
+    await runOn(lab(), 'one', ['reboot']);
+    await expect.poll(() => pidOf('one'), { timeout: 60_000, interval: 1000 }).not.toBeOneOf([before, undefined]);
+    await waitForLogin(lab(), 'one', 60_000);
+    expect(await pidOf('two')).toBeUndefined();
+    await boot('two');
   });
 
   it('go back to the snapshot of a running host, which has only what was synced', async () => {
