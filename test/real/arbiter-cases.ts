@@ -10,7 +10,7 @@ import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
 import { adminOf, patiently } from './admin.ts';
 import { cutOff } from './cut-off.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
-import { longestGapMs } from './watch-page.ts';
+import { expectServedWhile } from './visitors.ts';
 
 const nodes = ['one', 'two'] as const;
 
@@ -52,7 +52,7 @@ export const arbiterCases = (lab: () => Lab): void => {
   afterAll(() => rmSync(project.folder, { recursive: true, force: true }));
 
   it('comes to a cluster that runs, goes, and comes back by a rollback, and visitors notice nothing', async () => {
-    const gapMs = await longestGapMs(project.ip, async () => {
+    const gapMs = await expectServedWhile(project.ip, async () => {
       await applied(`arbiter: ${arbiter}\n${without}`);
       await votes(3);
       await applied(without);
@@ -61,7 +61,6 @@ export const arbiterCases = (lab: () => Lab): void => {
       await votes(3);
     });
     process.stderr.write(`arbiter added, taken away, added: longest gap ${Math.round(gapMs)} ms\n`);
-    expect(gapMs).toBeLessThan(3000);
     writeFileSync(path.join(project.folder, 'relais.yaml'), `arbiter: ${arbiter}\n${without}`);
     expect((await run('plan', '--detailed-exitcode')).exitCode).toBe(0);
   });

@@ -5,5 +5,5 @@ import { askPage } from '../../src/hosts/ask-page.ts';
 import { serverName } from './two-nodes.ts';
 
 /** Status, serving node and size, or why there was no answer. */
-export const visit = (ip: string): ReturnType<typeof askPage> =>
-  askPage({ ip, port: 80, site: serverName, path: '/', timeoutMs: 5000, nodeHeader: servedByHeader });
+export const visit = (ip: string, timeoutMs = 5000): ReturnType<typeof askPage> =>
+  askPage({ ip, port: 80, site: serverName, path: '/', timeoutMs, nodeHeader: servedByHeader });

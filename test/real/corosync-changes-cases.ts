@@ -6,7 +6,7 @@ import type { Lab } from '../../src/extras/lab/lab.ts';
 import { adminOf, patiently } from './admin.ts';
 import { runRelais } from './run-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
-import { longestGapMs } from './watch-page.ts';
+import { expectServedWhile } from './visitors.ts';
 
 const names = ['one', 'two'] as const;
 
@@ -34,9 +34,8 @@ export const corosyncChangesCases = (lab: () => Lab, [own, beside]: readonly [st
     expect(exitCode, stderr).toBe(0);
   };
   const measured = async (what: string, work: () => Promise<void>): Promise<void> => {
-    const gapMs = await longestGapMs(project.ip, work);
+    const gapMs = await expectServedWhile(project.ip, work);
     process.stderr.write(`${what}: longest gap ${Math.round(gapMs)} ms\n`);
-    expect(gapMs).toBeLessThan(3000);
   };
   const links = (host: string): Promise<string> => tryOn(host, 'corosync-cfgtool -s');
   const isEmpty = async (): Promise<void> => {

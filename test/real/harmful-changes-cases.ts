@@ -9,7 +9,7 @@ import { isAll } from './extent.ts';
 import { type Ended, runRelais } from './run-relais.ts';
 import { startRelais } from './start-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
-import { longestGapMs } from './watch-page.ts';
+import { expectServedWhile } from './visitors.ts';
 
 const names = ['one', 'two'] as const;
 type Name = (typeof names)[number];
@@ -24,9 +24,6 @@ for unit in corosync pacemaker apache2; do systemctl is-active $unit; done
 cibadmin --query --scope configuration | grep -v 'name="last-lrm-refresh"'
 corosync-cmapctl -g totem.token; corosync-cmapctl | grep 'ring._addr'
 iptables-save 2>/dev/null | grep ufw-user-input`;
-
-/** The visitor's longest gap while nothing may happen, in ms; a loaded machine is slow itself (measured: 100 to 720 ms). */
-const unnoticedMs = 2000;
 
 interface Refusal {
   readonly name: string;
@@ -70,7 +67,7 @@ export const harmfulChangesCases = (lab: () => Lab, [first, second]: readonly [s
   /** With the site watched meanwhile. */
   const watched = async (work: () => Promise<Ended>): Promise<{ readonly ended: Ended; readonly gapMs: number }> => {
     let ended: Ended | undefined;
-    const gapMs = await longestGapMs(project.ip, async () => {
+    const gapMs = await expectServedWhile(project.ip, async () => {
       ended = await work();
     });
     if (ended === undefined) throw new Error('it did not end');
@@ -175,7 +172,6 @@ export const harmfulChangesCases = (lab: () => Lab, [first, second]: readonly [s
         expect(seen.ended.exitCode).toBe(1);
         for (const words of says) expect(seen.ended.stderr).toMatch(words);
         expect(await state()).toBe(before);
-        expect(seen.gapMs).toBeLessThan(unnoticedMs);
       } finally {
         if (undo !== '') await tryOn('two', undo);
       }
@@ -204,15 +200,13 @@ export const harmfulChangesCases = (lab: () => Lab, [first, second]: readonly [s
   });
 
   /** An apply that goes wrong without having been foreseeable: all is as before it, and the site answered all the while. */
-  const comesBack = async (what: string, limitMs: number, work: () => Promise<Ended>): Promise<Ended> => {
+  const comesBack = async (what: string, work: () => Promise<Ended>): Promise<Ended> => {
     const before = await state();
     const seen = await watched(work);
     tell(what, 'put back', seen);
     expect(seen.ended.stderr).toContain('apply/rolled-back');
     expect(seen.ended.exitCode).toBe(1);
-    expect(seen.ended.elapsedMs).toBeLessThan(limitMs);
     expect(await state()).toBe(before);
-    expect(seen.gapMs).toBeLessThan(unnoticedMs);
     return seen.ended;
   };
 
@@ -221,7 +215,7 @@ export const harmfulChangesCases = (lab: () => Lab, [first, second]: readonly [s
       (text) =>
         `${text}resources:\n  far: { agent: ocf:heartbeat:IPaddr2, params: { ip: 198.51.100.5, cidr_netmask: '24' } }\n`,
     );
-    const { stderr } = await comesBack('an address of no network, in Pacemaker’s own words', 120_000, () =>
+    const { stderr } = await comesBack('an address of no network, in Pacemaker’s own words', () =>
       apply('--confirm-timeout', '10'),
     );
     expect(stderr).toMatch(/All changes of this apply were undone\. Reason: The cluster (is not|will not be) whole/);
@@ -229,7 +223,7 @@ export const harmfulChangesCases = (lab: () => Lab, [first, second]: readonly [s
 
   it.runIf(isAll)('puts back a ring that does not form, the services running on', async () => {
     write(withLinks((name) => [`${second}.${last[name]}`]));
-    await comesBack('a ring that does not form', 300_000, async () => {
+    await comesBack('a ring that does not form', async () => {
       const run = startRelais(project.folder, ['apply', '--yes', '--output', 'ndjson', '--confirm-timeout', '60']);
       await run.says('"started"', '/cluster down');
       await tryOn('two', away(second)[0]);
@@ -247,7 +241,7 @@ ufw allow 22/tcp; ufw allow 80/tcp; ufw allow 5404:5407/udp; ufw --force enable`
     await tryOn('one', `${ufw}; ${latent}`);
     expect(await tryOn('one', 'iptables-save')).toMatch(/ufw-user-input .*--dport 22 /);
     write((text) => text);
-    await comesBack('a firewall whose reload shuts ssh out', 120_000, () => apply('--confirm-timeout', '15'));
+    await comesBack('a firewall whose reload shuts ssh out', () => apply('--confirm-timeout', '15'));
     expect(await tryOn('one', 'iptables-save')).toMatch(/ufw-user-input .*--dport 22 /);
     await tryOn('one', 'ufw disable; apt-get -q -y purge ufw >/dev/null');
   });

@@ -12,7 +12,7 @@ import { adminOf, patiently } from './admin.ts';
 import { visit } from './ask-page.ts';
 import { nodeState } from './node-state.ts';
 import { arbiter, nodes, siteWithData } from './site-with-data.ts';
-import { visitWhile } from './visitors.ts';
+import { expectServedWhile } from './visitors.ts';
 
 const impossible = await realHostsImpossible();
 
@@ -57,15 +57,13 @@ describe.skipIf(impossible !== undefined)('from bare hosts to a cluster that liv
     const file = path.join(project.folder, 'relais.yaml');
     const yaml = readFileSync(file, 'utf8');
     writeFileSync(file, `${yaml}        other.test: { root: ./site, php: yes }\n`);
-    const changed = await visitWhile(project.ip, async () => {
+    await expectServedWhile(project.ip, async () => {
       await relais('apply', '--output', 'plain');
     });
-    expect(changed.unserved).toBe(0);
     expect(await visit(project.ip)).toMatchObject({ bytes: project.page.length + '<p>Changed.'.length });
-    const back = await visitWhile(project.ip, async () => {
+    await expectServedWhile(project.ip, async () => {
       await relais('rollback', '--yes', '--output', 'plain');
     });
-    expect(back.unserved).toBe(0);
     expect(await state()).toBe(before);
     expect(await visit(project.ip)).toMatchObject({ bytes: project.page.length });
     writeFileSync(page, project.page);

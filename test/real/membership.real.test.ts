@@ -8,7 +8,7 @@ import { powerOff } from '../../src/extras/lab/power.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
 import { runRelais } from './run-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
-import { longestGapMs } from './watch-page.ts';
+import { expectServedWhile } from './visitors.ts';
 
 const impossible = await realHostsImpossible();
 
@@ -40,9 +40,8 @@ describe.skipIf(impossible !== undefined)('the nodes of a running cluster', () =
 
   it('become three, and a majority counts', async () => {
     write('one');
-    const gapMs = await longestGapMs(project.ip, () => apply());
+    const gapMs = await expectServedWhile(project.ip, () => apply());
     process.stderr.write(`a third node joins: longest gap ${Math.round(gapMs)} ms\n`);
-    expect(gapMs).toBeLessThan(5000);
     const said = await quorum('three');
     expect(said).toMatch(/Total votes: +3/);
     expect(said).toMatch(/Quorum: +2/);
@@ -53,10 +52,8 @@ describe.skipIf(impossible !== undefined)('the nodes of a running cluster', () =
     const unnamed = await runRelais(project.folder, ['apply', '--yes', '--output', 'plain']);
     expect(unnamed.exitCode).toBe(1);
     expect(unnamed.stderr).toContain('relais apply --allow stop:one --yes');
-    const gapMs = await longestGapMs(project.ip, () => apply('--allow', 'stop:one'));
+    const gapMs = await expectServedWhile(project.ip, () => apply('--allow', 'stop:one'));
     process.stderr.write(`the first node leaves: longest gap ${Math.round(gapMs)} ms\n`);
-    // One second where it is quiet; the holder itself leaves, and many may share two cores.
-    expect(gapMs).toBeLessThan(10_000);
     const said = await quorum('two');
     expect(said).toMatch(/Total votes: +2/);
     expect(said).toContain('2Node');

@@ -8,7 +8,7 @@ import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
 import { adminOf } from './admin.ts';
 import { visit } from './ask-page.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
-import { visitWhile } from './visitors.ts';
+import { expectServedWhile } from './visitors.ts';
 
 /** How long a node that is back is watched for a service that it must not take. */
 const watchedMs = 8000;
@@ -53,13 +53,12 @@ export const missingNodeCases = (lab: () => Lab): void => {
   });
 
   it('is put in standby before the others are changed without it, and nobody notices', async () => {
-    const { longestGapMs } = await visitWhile(project.ip, async () => {
+    const longestGapMs = await expectServedWhile(project.ip, async () => {
       const { exitCode, stderr } = await run('apply', '--allow-missing', '--output', 'plain');
       expect(exitCode, stderr).toBe(0);
       expect(stderr).toMatch(/put the missing node one in standby.*copy the content/s);
     });
     process.stderr.write(`an apply without a node: longest gap ${Math.round(longestGapMs)} ms\n`);
-    expect(longestGapMs).toBeLessThan(3000);
     expect(await visit(project.ip)).toMatchObject({ node: 'two', bytes: newPage.length });
     await until('told by the status', async () =>
       /one has missed the apply of .* UTC by \S+ at \S+, and is offline/.test((await run('status')).stdout),
@@ -89,14 +88,12 @@ export const missingNodeCases = (lab: () => Lab): void => {
   });
 
   it('is brought level first, and then let out of standby, which leaves no trace', async () => {
-    const { longestGapMs } = await visitWhile(project.ip, async () => {
+    const longestGapMs = await expectServedWhile(project.ip, async () => {
       const { exitCode, stderr } = await run('apply', '--yes', '--output', 'plain');
       expect(exitCode, stderr).toBe(0);
       expect(stderr).toMatch(/copy the content.*end the standby of one/s);
     });
     process.stderr.write(`the node is level and takes part again: longest gap ${Math.round(longestGapMs)} ms\n`);
-    // The address moves home in it: a fifth of a second, or twenty times that where many share two cores.
-    expect(longestGapMs).toBeLessThan(10_000);
     expect(await visit(project.ip)).toMatchObject({ node: 'one', bytes: newPage.length });
     expect(await tryOn('two', 'cibadmin --query | grep -c "relais-missing\\|standby"; :')).toBe('0');
     expect((await run('plan', '--detailed-exitcode')).exitCode).toBe(0);

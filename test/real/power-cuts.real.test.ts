@@ -274,7 +274,7 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
       `${engine}, run ${one.run}, ${one.event} (${cut.hosts.join(' ')}), ${one.kind}: acknowledged/lost ${counts.join(', ')}; after the power: ${times.join(', ')}; ` +
         `${seconds(Date.now() - fromMs)} in all; load ${loadavg()[0]?.toFixed(0)}\n`,
     );
-    const refused = cut.hosts.length === 1 ? visitors.failures(rows, poweredMs) : [];
+    const refused = cut.hosts.length === 1 ? await visitors.failures(rows, poweredMs) : [];
     const disturbed =
       refused.length === 0 ? [] : [`${refused.length} orders failed after the host's return. First: ${refused[0]}`];
     return [...unhealthy, ...problems, ...disturbed];

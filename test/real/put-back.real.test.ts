@@ -10,7 +10,7 @@ import { releases } from './releases.ts';
 import type { runRelais } from './run-relais.ts';
 import { startRelais } from './start-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
-import { longestGapMs } from './watch-page.ts';
+import { expectServedWhile } from './visitors.ts';
 
 const impossible = await realHostsImpossible();
 const nodes = ['one', 'two'] as const;
@@ -148,7 +148,7 @@ describe.skipIf(impossible !== undefined).each(releases)('an apply and what it r
     for (const node of nodes) await tryOn(node, firewall);
     const before = await state();
     let ended: Awaited<ReturnType<typeof runRelais>> | undefined;
-    const gapMs = await longestGapMs(project.ip, async () => {
+    const gapMs = await expectServedWhile(project.ip, async () => {
       const apply = startRelais(project.folder, ['apply', '--yes', '--output', 'ndjson', '--confirm-timeout', '15']);
       await apply.says('"started"', 'one/firewall');
       await tryOn('one', 'nft insert rule inet filter input tcp dport 22 drop');
@@ -160,7 +160,6 @@ describe.skipIf(impossible !== undefined).each(releases)('an apply and what it r
     expect(ended?.exitCode).toBe(1);
     expect(ended?.stderr).toContain('apply/rolled-back');
     expect(await state()).toBe(before);
-    expect(gapMs).toBeLessThan(3000);
     expect((await run('status')).stdout).toContain('was rolled back');
     await relais('apply', '--yes', '--output', 'plain');
     expect(await tryOn('one', 'nft list ruleset')).toContain('tcp dport 80 accept comment "relais"');

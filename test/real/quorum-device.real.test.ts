@@ -12,7 +12,7 @@ import { isAll } from './extent.ts';
 import { type Ended, runRelais } from './run-relais.ts';
 import { startRelais } from './start-relais.ts';
 import { type Project, twoNodes } from './two-nodes.ts';
-import { longestGapMs } from './watch-page.ts';
+import { expectServedWhile } from './visitors.ts';
 
 const impossible = await realHostsImpossible();
 const nodes = ['one', 'two'] as const;
@@ -53,10 +53,9 @@ describe.skipIf(impossible !== undefined)('a quorum device', () => {
     );
   const measured = async (what: string, work: () => Promise<unknown>): Promise<void> => {
     const began = performance.now();
-    const gapMs = await longestGapMs(project.ip, async () => void (await work()));
+    const gapMs = await expectServedWhile(project.ip, async () => void (await work()));
     const tookS = (performance.now() - began) / 1000;
     process.stderr.write(`${what}: ${tookS.toFixed(1)} s, longest gap ${Math.round(gapMs)} ms\n`);
-    expect(gapMs).toBeLessThan(3000);
   };
   const daemons = (): Promise<readonly string[]> => onBoth('pidof corosync; cat /run/apache2/apache2.pid');
   const devices = (): Promise<readonly string[]> => onBoth('systemctl show --value -p MainPID corosync-qdevice');

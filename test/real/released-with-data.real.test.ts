@@ -106,7 +106,7 @@ describe.skipIf(impossible !== undefined).each(sites)(
         const [sinceMs, before] = [Date.now(), await starts()];
         // The address may move: MariaDB restarts on one node after the other, for its sizes.
         await relais('apply', '--yes', '--output', 'plain');
-        expect(probes.flatMap((probe) => visitors.failures(probe, sinceMs))).toEqual([]);
+        for (const probe of probes) expect(await visitors.failures(probe, sinceMs)).toEqual([]);
         expect(await starts(), 'PostgreSQL keeps running').toEqual(before);
       }, /^(uploads|logins): \d back from the dead/));
 

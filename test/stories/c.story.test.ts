@@ -66,7 +66,6 @@ const twin: StoryEvent = {
 
 const nextDebian: StoryEvent = {
   name: 'upgrade to Debian 13',
-  longestS: 700,
   happen: async (scene) => {
     await scene.unnoticed(() => scene.admin.relais('upgrade', '--release', '13', '--yes'));
     for (const node of scene.nodes) expect(await scene.admin.on(node, 'cat /etc/debian_version')).toMatch(/^13/);

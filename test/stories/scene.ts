@@ -143,7 +143,15 @@ export class Scene implements WatchedSite {
     const sinceMs = Date.now();
     await work();
     await this.untilStored(2);
-    expect(this.#writers.flatMap(({ probe, visitors }) => visitors.failures(probe, sinceMs))).toEqual([]);
+    await this.expectAllServed(sinceMs);
+  }
+
+  /** Each request since then has got its acknowledgement. Waits for those that are still open. */
+  async expectAllServed(sinceMs: number): Promise<void> {
+    const each = await Promise.all(this.#writers.map(({ probe, visitors }) => visitors.failures(probe, sinceMs)));
+    const failures = each.flat().toSorted();
+    if (failures.length > 0)
+      throw new Error([`${failures.length} requests failed. The first ones:`, ...failures.slice(0, 12)].join('\n'));
   }
 
   /** Causes a fault after which the hosts may lack their last two seconds, except rows. */

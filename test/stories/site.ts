@@ -1,5 +1,6 @@
 /** What a story needs to know of its site. */
 import type { DebianRelease } from '../../src/extras/lab/lab.ts';
+import type { HostKind } from '../support/host-kinds.ts';
 import type { Probe } from '../support/probes/probe.ts';
 import type { Engine } from '../support/probes/tables.ts';
 import type { WorkProbe } from '../support/probes/work/work-probe.ts';
@@ -8,6 +9,8 @@ export interface Site {
   /** Of its cluster and its lab. */
   readonly name: string;
   readonly debian: DebianRelease;
+  /** The packages that its machines come with, also after a fire. Default: `bare`. */
+  readonly hosts?: HostKind;
   /** Its machines are in different networks, 20 ms apart. */
   readonly isApart?: true;
   /** In the order of its file. Each has the table of a probe. */

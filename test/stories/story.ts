@@ -1,6 +1,6 @@
 /**
- * Runs the events of a story on one lab of bare hosts, and checks everything after each. It stops at the first failure, and keeps the logs.
- * scripts/story.ts and scripts/test.ts set the variables.
+ * Runs the events of a story on one lab, and checks everything after each. It stops at the first failure, and keeps the logs.
+ * scripts/story.ts sets the variables.
  */
 import { rmSync } from 'node:fs';
 import { loadavg } from 'node:os';
@@ -8,34 +8,23 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { readLab } from '../../src/extras/lab/lab-folder.ts';
+import { planLab } from '../../src/extras/lab/plan-lab.ts';
+import { raiseLab } from '../../src/extras/lab/raise-lab.ts';
 import { keepLogs } from '../real/keep-logs.ts';
 import { runRelais } from '../real/run-relais.ts';
+import { packagesOf } from '../support/host-kinds.ts';
 import { networksForTests } from '../support/lab-for-tests.ts';
 import { folderOf, Scene, writeFiles } from './scene.ts';
 import { networkApart, networkOf, type Site } from './site.ts';
 
 export interface StoryEvent {
   readonly name: string;
-  /** With its checks, on a slow day. CI begins it only if so much time is left. Default: 210. */
-  readonly longestS?: number;
+  /** No request may fail from its start to the end of its checks. */
+  readonly isPlanned?: true;
   readonly happen: (scene: Scene) => Promise<void>;
 }
 
 const { RELAIS_STORY_FROM: from, RELAIS_STORY_UNTIL: until, RELAIS_STORY_KEEP: keep } = process.env;
-
-/** In seconds since 1970. */
-const endsAtS = Number(process.env.RELAIS_STORY_ENDS_AT ?? Number.POSITIVE_INFINITY);
-
-const longestOf = ({ longestS = 210 }: StoryEvent): number => longestS;
-
-/** @param ratios of the events so far: their time, to their `longestS`. Above 1 the machine is overloaded, and times vary more. */
-const isTooLateFor = (event: StoryEvent, ratios: readonly number[]): boolean => {
-  const worst = ratios.length === 0 ? 1.5 : Math.max(...ratios);
-  return Date.now() / 1000 + longestOf(event) * (worst > 1 ? 1.5 * worst : 1) > endsAtS;
-};
-
-const notTried = ({ name }: StoryEvent): string =>
-  `${name}: NOT TRIED, nor the later events, because CI has no time left.`;
 
 const impossible = await realHostsImpossible();
 
@@ -50,7 +39,6 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
   describe.skipIf(impossible !== undefined)(site.name, () => {
     let scene: Scene | undefined;
     let stoppedAt: string | undefined;
-    const ratios: number[] = [];
     const say = (text: string): boolean => process.stdout.write(`${site.name}: ${text}\n`);
     const takeDown = async (): Promise<void> => {
       await runRelais('/', ['lab', 'down', '--name', site.name]);
@@ -58,9 +46,6 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
     };
 
     beforeAll(async () => {
-      // A lab takes a minute or two to start.
-      const [first] = events;
-      if (first !== undefined && isTooLateFor(first, ratios)) return void say(notTried(first));
       if (!from) await takeDown();
       scene = from ? await joinScene(site) : await raiseScene(site);
       await scene.listen();
@@ -76,15 +61,12 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
       if (scene === undefined || stoppedAt !== undefined) return skip(`the story has stopped at "${stoppedAt}"`);
       const fromMs = Date.now();
       stoppedAt = event.name;
-      if (isTooLateFor(event, ratios)) {
-        say(notTried(event));
-        return skip('CI has no time left');
-      }
       try {
         await event.happen(scene);
         const happened = secondsSince(fromMs);
         await scene.welcomeVisitors();
         await scene.expectAllWell();
+        if (event.isPlanned) await scene.expectAllServed(fromMs);
         say(
           `${event.name}: ${happened} s, all is well after ${secondsSince(fromMs)} s, load ${loadavg()[0]?.toFixed(0)}`,
         );
@@ -94,10 +76,9 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
           'status.txt': status.stdout + status.stderr,
           'reports.json': JSON.stringify(scene.reports),
         });
-        say(`${event.name}: FAILED. The logs are in ${logs}`);
+        say(`${event.name}: FAILED. The logs are in ${logs}. relais status:\n${status.stdout}${status.stderr}`);
         throw error;
       }
-      ratios.push(secondsSince(fromMs) / longestOf(event));
       stoppedAt = undefined;
     });
   });
@@ -111,6 +92,14 @@ const raiseScene = async (site: Site): Promise<Scene> => {
   const files = site.files(site.isApart ? networkApart(numbers, '192.0.2.1') : networkOf(numbers[0] ?? ''), '1');
   writeFiles(folder, files);
   const file = 'lab.yaml' in files ? 'lab.yaml' : 'relais.yaml';
+  if (site.hosts !== undefined) {
+    // `lab up` has no option for packages.
+    const environment = { cwd: folder, env: {}, signal: new AbortController().signal };
+    const { plan, diagnostics } = await planLab(file, { debian: site.debian }, environment);
+    if (plan === undefined) throw new Error(JSON.stringify(diagnostics));
+    await raiseLab({ ...plan, packages: packagesOf(site.hosts) });
+    return await joinScene(site);
+  }
   const { exitCode, stderr } = await runRelais(folder, ['lab', 'up', file, '--debian', site.debian]);
   expect(exitCode, stderr).toBe(0);
   return await joinScene(site);

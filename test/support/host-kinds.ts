@@ -1,6 +1,6 @@
 /**
  * The packages that hosts of a test come with. The image of each kind is built once on a machine, and saves each test its installations. That relais installs
- * all that it needs is proven by the tests that begin with less: `journey`, `leave`, `twin`, `fencing`, and every test with RELAIS_TESTS=all.
+ * all that it needs is proven by the tests that begin with less: `journey`, the stories A to C, `leave`, `twin`, `fencing`, and every test with RELAIS_TESTS=all.
  */
 import { clusterPackages } from '../../src/extras/lab/lab.ts';
 import { qdevicePackage, qnetdPackage } from '../../src/subjects/arbiter/arbiter-names.ts';
@@ -14,6 +14,7 @@ const withMariadb = [...withDatabase, ...mariadb.packages, ...mariadb.votePackag
 const withPostgresql = [...withDatabase, ...postgresql.packages, ...postgresql.storePackages, 'php-pgsql'];
 /** Debian 12 has no Valkey. */
 const allOtherData = ['php-sqlite3', 'valkey-server', 'stunnel4', 'restic', 'rclone', 'openssh-client'];
+const forStacks = ['podman', 'runc', 'netavark', 'iptables', 'catatonit', 'dnsmasq-base', 'ca-certificates'];
 
 const kinds = {
   /** As Debian's installer leaves them. */
@@ -26,6 +27,10 @@ const kinds = {
   /** With SQLite, Valkey and a store for backups, on Debian 13. */
   'mariadb-and-all': [...withMariadb, ...allOtherData],
   'postgresql-and-all': [...withPostgresql, ...allOtherData],
+  /** With nginx in place of Apache. */
+  'both-databases-and-stacks': [...new Set([...withMariadb, ...withPostgresql, ...allOtherData, ...forStacks])].map(
+    (name) => (name === 'apache2' ? 'nginx' : name),
+  ),
 } as const;
 
 export type HostKind = keyof typeof kinds;

@@ -1,4 +1,4 @@
-/** The life of a server with three real programs. Story B has the same events with two of them, because CI has no time for the third. */
+/** The life of a server with three real programs. Story B has the same events with two of them. */
 import { allOff, cutLink, powerCut } from '../../stories/events/faults.ts';
 import { fire, machineReplaced } from '../../stories/events/losses.ts';
 import {

@@ -1,5 +1,6 @@
 /** Faults from which the cluster recovers without the admin. */
 import { expect } from 'vitest';
+import { databaseName } from '../../support/probes/tables.ts';
 import { lookUntil } from '../look-until.ts';
 import { limitMs, type Scene } from '../scene.ts';
 import type { StoryEvent } from '../story.ts';
@@ -17,15 +18,33 @@ export const untilTakenOver = async (scene: Scene, lost: string): Promise<void> 
   }, limitMs);
 };
 
-export const powerCut: StoryEvent = {
+const powerCutAfter = (prepare?: (scene: Scene, active: string) => Promise<void>): StoryEvent => ({
   name: 'power cut',
   happen: async (scene) => {
     const { active } = await scene.roles();
-    await scene.fail([active], () => scene.inLab('power', 'off', active));
+    await scene.fail([active], async () => {
+      await prepare?.(scene, active);
+      await scene.inLab('power', 'off', active);
+    });
     await untilTakenOver(scene, active);
     await scene.powerOn(active);
   },
-};
+});
+
+export const powerCut = powerCutAfter();
+
+/** Stops the process that sends the WAL to the standby. Returns when a commit waits for it, or two more rows have come without it. */
+const stallReplication = `set -e; cd /
+ask() { runuser -u postgres -- psql -XAt ${databaseName} -c "$1"; }
+kill -STOP $(ask "SELECT pid FROM pg_stat_replication WHERE application_name = '$1'")
+last=$(ask 'SELECT last_value FROM entries_id_seq')
+until [ "$(ask "SELECT last_value > $last + 1 OR EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep')
+  FROM entries_id_seq")" = t ]; do sleep 0.2; done`;
+
+/** An asynchronous standby is usually only a millisecond behind, so a plain power cut would rarely cost it a row. */
+export const powerCutWithLag = powerCutAfter(async ({ admin, nodes }, active) => {
+  await admin.on(active, stallReplication, nodes.find((node) => node !== active) ?? '');
+});
 
 export const cutLink: StoryEvent = {
   name: 'cut link',

@@ -11,7 +11,6 @@ const storeOf = ({ site }: Scene): string => `/var/lib/relais-store/clusters/${s
 
 export const firstApplyOfA: StoryEvent = {
   name: 'apply',
-  longestS: 400,
   happen: async (scene) => {
     writeVersion(scene, '1');
     writeFiles(scene.folder, { 'ca.pem': (await raisePebble(scene.lab, scene.network.addresses[0])).ca });
@@ -26,11 +25,20 @@ echo 1 >/proc/sys/net/ipv4/ip_nonlocal_bind`;
 
 export const firstApplyOfB: StoryEvent = {
   name: 'apply',
-  longestS: 400,
   happen: async (scene) => {
     writeVersion(scene, '1');
     await scene.admin.on('web1', makeImage, 'miniflux');
     for (const node of ['web1', 'web2']) await scene.admin.on(node, allowAnyBind);
+    await scene.admin.relais(...apply);
+    await quickenStore(scene, storeOf(scene));
+  },
+};
+
+export const firstApplyOfCi: StoryEvent = {
+  name: 'apply',
+  happen: async (scene) => {
+    writeVersion(scene, '1');
+    await scene.admin.on('web1', makeImage);
     await scene.admin.relais(...apply);
     await quickenStore(scene, storeOf(scene));
   },

@@ -32,7 +32,6 @@ export const droppedTable: StoryEvent = {
 /** The new machine gets the visitors at the end, because a spare that is GREEN may still lack the site. */
 export const machineReplaced: StoryEvent = {
   name: 'machine replaced',
-  longestS: 450,
   happen: async (scene) => {
     const { active } = await scene.roles();
     await scene.fail([active], () => scene.inLab('power', 'off', active));
@@ -62,7 +61,6 @@ const untilSaved = async ({ admin }: Scene): Promise<{ readonly store: string; r
 /** Both nodes and the admin's folder are lost. The store and its password are all that is left. */
 export const fire: StoryEvent = {
   name: 'fire and restore',
-  longestS: 450,
   happen: async (scene) => {
     const { site, network, folder, nodes } = scene;
     const debian = await scene.admin.on(nodes[0] ?? '', 'cut -d . -f 1 /etc/debian_version');

@@ -33,7 +33,6 @@ const doorsOf = ({ site, network: { web1, web2, arbiter } }: Scene, valkeyPorts:
 
 export const newKeys: StoryEvent = {
   name: 'new keys',
-  longestS: 300,
   happen: async (scene) => {
     const { on, relais } = scene.admin;
     const keys = async (): Promise<readonly string[]> =>

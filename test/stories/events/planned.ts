@@ -1,8 +1,6 @@
 /** The admin's daily work. Visitors must not notice it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, vi } from 'vitest';
-import { openEngine } from '../../../src/extras/lab/choose-engine.ts';
-import { hostOfLab } from '../../../src/extras/lab/log-in.ts';
 import { patiently } from '../../real/admin.ts';
 import { openBrowser } from '../../real/packaged/browser.ts';
 import { siteName } from '../../support/probes/work/work-probe.ts';
@@ -17,6 +15,7 @@ export const writeVersion = ({ folder, site, network }: Scene, version: Version)
 
 export const move: StoryEvent = {
   name: 'move',
+  isPlanned: true,
   happen: async (scene) => {
     const { spare } = await scene.roles();
     await scene.unnoticed(() => scene.admin.relais('move', 'web', spare, '--yes'));
@@ -31,12 +30,15 @@ const failOnceWithout = (scene: Scene, gone: string, other: string): Promise<voi
     expect((await openBrowser(scene.addresses[0] ?? '', siteName)('/failing.php')).status).toBe(500);
   }, patiently(limitMs));
 
+const bootOf = ({ admin }: Scene, host: string): Promise<string> =>
+  admin.on(host, 'cat /proc/sys/kernel/random/boot_id');
+
 export const reboot: StoryEvent = {
   name: 'reboot',
+  isPlanned: true,
   happen: async (scene) => {
     const { active, spare } = await scene.roles();
-    const boots = () => scene.admin.on(active, 'ps -o lstart= 1; cat /proc/sys/kernel/random/boot_id');
-    const before = await boots();
+    const before = await bootOf(scene, active);
     await scene.unnoticed(async () => {
       const [said] = await Promise.all([
         scene.admin.readAll('reboot', active, '--yes'),
@@ -44,12 +46,13 @@ export const reboot: StoryEvent = {
       ]);
       expect(said.replace(/\s+/g, ' ')).toMatch(/of all visitors, \d+ got an error/);
     });
-    expect(await boots()).not.toBe(before);
+    expect(await bootOf(scene, active)).not.toBe(before);
   },
 };
 
 const failingDeploy = (name: string, version: Version, error: string): StoryEvent => ({
   name,
+  isPlanned: true,
   happen: async (scene) => {
     writeVersion(scene, version);
     await scene.unnoticed(async () => {
@@ -67,6 +70,7 @@ export const undoneDeploy = failingDeploy('undone deploy', 'half', 'this worker 
 
 export const deploy: StoryEvent = {
   name: 'deploy',
+  isPlanned: true,
   happen: async (scene) => {
     writeVersion(scene, '2');
     await scene.unnoticed(() => scene.admin.relais(...apply));
@@ -76,6 +80,7 @@ export const deploy: StoryEvent = {
 
 export const rollback: StoryEvent = {
   name: 'rollback',
+  isPlanned: true,
   happen: async (scene) => {
     await scene.unnoticed(() => scene.admin.relais('rollback', '--yes', '--output', 'plain'));
     writeVersion(scene, '1');
@@ -85,6 +90,7 @@ export const rollback: StoryEvent = {
 
 export const leave: StoryEvent = {
   name: 'leave',
+  isPlanned: true,
   happen: async (scene) => {
     const { active } = await scene.roles();
     await scene.unnoticed(() => scene.admin.relais('leave', '--keep', active, '--yes'));
@@ -92,17 +98,14 @@ export const leave: StoryEvent = {
   },
 };
 
-/** The lab leaves a host off after a reboot. */
 export const rebootAlone: StoryEvent = {
   name: 'reboot of the plain server',
   happen: async (scene) => {
     const [server = ''] = scene.nodes;
     scene.outages.push({ node: 'all', fromMs: Date.now(), untilMs: Number.POSITIVE_INFINITY });
-    await scene.admin.tryOn(server, 'systemctl reboot; sleep 600');
-    const engine = await openEngine(scene.lab.engine);
-    const { container } = hostOfLab(scene.lab, server);
-    await vi.waitFor(async () => expect(await engine.pidOf(container)).toBeUndefined(), patiently(limitMs));
-    await scene.powerOn(server);
+    const before = await bootOf(scene, server);
+    await scene.admin.tryOn(server, 'systemctl reboot');
+    await vi.waitFor(async () => expect(await bootOf(scene, server)).not.toBe(before), patiently(limitMs));
   },
 };
 

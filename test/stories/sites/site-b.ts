@@ -1,7 +1,7 @@
 /** A small company: nginx with WordPress, a PHP site, two stacks and a program that runs once, both databases, a third stack at an address of its own, and a BMC for each node. */
 import { escapeBytes } from '../../../src/formats/bytes-as-text.ts';
 import { logins } from '../../support/probes/logins.ts';
-import { stackPort, stackProbes, stackSite, uploadsAtPort } from '../../support/probes/stack.ts';
+import { stackProbes, stackSite, uploadsAtPort } from '../../support/probes/stack.ts';
 import { databaseName, rowsIn } from '../../support/probes/tables.ts';
 import { valkey } from '../../support/probes/valkey.ts';
 import { noticesUrl } from '../../support/probes/work/listener.ts';
@@ -21,35 +21,17 @@ import {
 import { siteName } from '../../support/probes/work/work-probe.ts';
 import { busyPages } from '../events/busy.ts';
 import { pagesIn, type Site } from '../site.ts';
+import { appService, appVolumes, dataServices } from './php-stack.ts';
 
 const inStack = Object.values(stackProbes);
 const ofMembers = [logins, rowsIn.mariadb, valkey];
 
-const serve = `-d extension=pdo -d extension=pdo_pgsql -d upload_max_filesize=32M -d post_max_size=32M -q -S 0.0.0.0:8080 -t /pages`;
-
-/** A program that can't show its first page ends at once. */
-const app = (php: string, ...volumes: readonly string[]): string => `services:
-  app:
-    image: localhost/php:1
-    command: [dash, -c, "php /pages/index.php >/dev/null && exec ${php} ${serve}"]
-    init: true
-    ports: ["${stackPort}:8080"]
-    environment: { PASSWORD: "\${PASSWORD}", PHP_CLI_SERVER_WORKERS: 6 }
-    volumes: [${['uploads:/uploads', './pages:/pages', '"/etc/hostname:/etc/node:ro"', ...volumes].join(', ')}]
-`;
-
-const album = `${app('php')}    user: "1000"\nvolumes: { uploads: }\n`;
+const album = `${appService('php')}    user: "1000"\nvolumes: { uploads: }\n`;
 
 const asRoot = 'php -d extension=posix -d extension=pdo -d extension=pdo_sqlite /pages/start.php';
 
-const compose = (more: string): string => `${app(asRoot, 'settings:/settings')}    depends_on: [db, cache]
-${more}  db:
-    image: postgres:17
-    environment: { POSTGRES_USER: ${databaseName}, POSTGRES_PASSWORD: "\${PASSWORD}" }
-    volumes: [db:/var/lib/postgresql/data]
-  cache:
-    image: valkey/valkey:8
-volumes: { uploads: , settings: , db: }
+const compose = (more: string): string => `${appService(asRoot, 'settings:/settings')}    depends_on: [db, cache]
+${more}${dataServices}volumes: { uploads: , settings: , db: }
 `;
 
 /** Version 2 does without it. */
@@ -78,8 +60,6 @@ const picture = '89504e470d0a1a0a00c3a9ff';
 const checkPicture = `if (bin2hex(file_get_contents('/pages/logo.png')) != '${picture}') echo ' with a damaged picture';\n`;
 
 const brokenWorker = `\n    workers: { queue: { run: "echo this worker is broken >&2; exit 1", site: ${siteName} } }`;
-
-const volumes = 'uploads: sync, ./pages: copy, /etc/hostname: no';
 
 export const siteB: Site = {
   name: 'story-b',
@@ -119,14 +99,14 @@ services:
       packages: [php-mysql]
       sites:
         ${siteName}: { root: ./members, php: yes, busy: ./busy.html }
-        ${stackSite}: { compose: { file: ./compose.yaml, volumes: { ${volumes}, settings: sync } } }
+        ${stackSite}: { compose: { file: ./compose.yaml, volumes: { ${appVolumes}, settings: sync } } }
         blog.test: { program: wordpress }
         ${minifluxSite}: { compose: ./reader/compose.yaml }
         ${notes.site}: { proxy: "${notes.url}" }
 ${notesService}
   album:
     address: ${addresses[1]}/24
-    compose: { file: ./album.yaml, volumes: { ${volumes} } }
+    compose: { file: ./album.yaml, volumes: { ${appVolumes} } }
 `,
     'bmc-password': 'of-a-story',
     'compose.yaml': compose(version === '2' ? '' : mailerService),

@@ -1,9 +1,9 @@
 /** Visitors who write with probes through the service address all the time, note each answer, and afterwards look for their data on each node. */
-import http from 'node:http';
 import { setTimeout as pass } from 'node:timers/promises';
 import type { Lab } from '../../../src/extras/lab/lab.ts';
 import { type Cut, cutBetween, describeDamages, type Judgement, judge, type Write } from './judge.ts';
-import type { Probe, Sent } from './probe.ts';
+import type { Probe } from './probe.ts';
+import { ask } from './request.ts';
 
 export interface ProbedSite {
   readonly lab: Lab;
@@ -18,8 +18,11 @@ export interface Visitors {
   readonly writes: (probe: Probe) => readonly Write[];
   /** What visitors got instead of the probe's last acknowledgement; '' after one. */
   readonly lastError: (probe: Probe) => string;
-  /** What visitors got instead of an acknowledgement since then, once they had a connection: an error, no answer, or not what they had stored. */
-  readonly failures: (probe: Probe, sinceMs: number) => readonly string[];
+  /**
+   * The requests since then that got no connection, no answer, an error, or not what they had stored. Each text begins with the time of its request.
+   * Waits for the requests that are open now.
+   */
+  readonly failures: (probe: Probe, sinceMs: number) => Promise<readonly string[]>;
   /** Stores one more value, of this size. Returns after the answer. */
   readonly store: (probe: Probe, bytes: number) => Promise<void>;
   /** Deletes the oldest value. Returns after the answer. */
@@ -98,13 +101,16 @@ export const startVisitors = async (site: ProbedSite, probes: readonly Probe[], 
     timer ??= setInterval(() => {
       const probe = probes[turn++ % probes.length];
       if (probe !== undefined) void visit(probe);
-    }, everyMs / probes.length);
+    }, everyMs / Math.max(1, probes.length));
   };
   resume();
   return {
     writes: (probe) => diaryOf(probe).writes,
     lastError: (probe) => diaryOf(probe).error,
-    failures: (probe, sinceMs) => diaryOf(probe).failures.flatMap(({ atMs, text }) => (atMs < sinceMs ? [] : [text])),
+    failures: async (probe, sinceMs) => {
+      await Promise.all(open);
+      return diaryOf(probe).failures.flatMap(({ atMs, text }) => (atMs < sinceMs ? [] : [text]));
+    },
     store: (probe, bytes) => visit(probe, { act: 'store', bytes }),
     deleteOldest: (probe) => visit(probe, { act: 'delete', of: 'oldest' }),
     noteCut: (hosts, fromMs, untilMs) => {
@@ -169,14 +175,22 @@ const write = async (
   const at = diary.writes.lastIndexOf(asked);
   diary.error = answer.kind === 'acknowledged' ? '' : answer.error;
   if (answer.kind === 'not sent' || answer.kind === 'absent') diary.writes.splice(at, 1);
-  if (answer.kind === 'unknown' || answer.kind === 'absent')
-    diary.failures.push({ atMs: asked.sentMs, text: `${probe.name}: ${act} ${asked.key}: ${answer.error}` });
-  if (answer.kind !== 'acknowledged') return undefined;
+  if (answer.kind !== 'acknowledged') {
+    const time = new Date(asked.sentMs).toISOString().slice(11, 23);
+    diary.failures.push({
+      atMs: asked.sentMs,
+      text: `${time} ${titleOf(probe)}: ${act} ${asked.key}: ${answer.error}`,
+    });
+    return undefined;
+  }
   const done = { ...asked, acknowledged: { atMs: Date.now(), node: answer.node } };
   diary.writes[at] = done;
   if (act === 'store') diary.unchanged.push(done);
   return answer.node;
 };
+
+/** Two sites may have a probe of the same name. */
+const titleOf = ({ name, site }: Probe): string => (site === undefined ? name : `${name} of ${site}`);
 
 /** A large value goes first after two minutes, so that comparisons stay quick. */
 const takeOld = (unchanged: Write[], of: 'oldest' | 'newest', from?: string): Write | undefined => {
@@ -187,44 +201,6 @@ const takeOld = (unchanged: Write[], of: 'oldest' | 'newest', from?: string): Wr
   const at = large < 0 ? small : large;
   return at < 0 ? undefined : unchanged.splice(at, 1)[0];
 };
-
-type Answer =
-  | { readonly kind: 'acknowledged'; readonly node: string }
-  | { readonly kind: 'not sent' | 'absent' | 'unknown'; readonly error: string };
-
-/** A visitor gives up after a second without a connection, so that no crowd waits for the site's return. */
-const ask = ({ ip, site }: ProbedSite, { name, port, site: own }: Probe, query: string, sent?: Sent): Promise<Answer> =>
-  new Promise((resolve) => {
-    let isConnected = false;
-    const headers = {
-      host: own ?? site,
-      'content-length': sent?.body.length ?? 0,
-      ...(sent && { 'content-type': sent.type }),
-    };
-    const path = `/${name}.php?${query}`;
-    const request = http.request({ host: ip, port, path, method: 'POST', headers, agent: false, timeout: 1500 });
-    const fail = ({ message }: Error): void => resolve({ kind: isConnected ? 'unknown' : 'not sent', error: message });
-    request.on('socket', (socket) =>
-      socket.once('connect', () => {
-        isConnected = true;
-        request.setTimeout(15_000);
-      }),
-    );
-    request.on('timeout', () => request.destroy(new Error('no answer')));
-    request.on('error', fail);
-    request.on('response', (response) => {
-      let text = '';
-      response.on('data', (part: Buffer) => (text += part.toString()));
-      response.on('error', fail);
-      response.on('end', () => {
-        const node = /^ok (\S+)$/.exec(text)?.[1];
-        const error = `HTTP ${response.statusCode} ${text.trim().slice(0, 200)}`;
-        if (response.statusCode === 200 && node !== undefined) resolve({ kind: 'acknowledged', node });
-        else resolve({ kind: response.statusCode === 410 ? 'absent' : 'unknown', error });
-      });
-    });
-    request.end(sent?.body);
-  });
 
 const check = async (
   { lab, nodes }: ProbedSite,
@@ -252,7 +228,7 @@ const check = async (
     );
     const evidence = { writes: writes.filter(isJudged), cuts, items: new Map(read.flat()), untilMs };
     const { damages, lost } = judge(probe, evidence);
-    const problems = [...unread, ...describeDamages(probe.name, damages, cuts)];
+    const problems = [...unread, ...describeDamages(titleOf(probe), damages, cuts)];
     if (problems.length > 0 && !isLast) continue;
     for (const { key } of damages) reported.add(key);
     // A visitor who changes a value that was rightly lost would count as a failure of a later event.

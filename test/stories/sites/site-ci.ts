@@ -1,0 +1,50 @@
+/** The site of CI's story: nginx with a PHP shop on MariaDB and its uploads, and a stack with PostgreSQL, Valkey and a volume. */
+import { logins } from '../../support/probes/logins.ts';
+import { syncedFolder } from '../../support/probes/probe.ts';
+import { stackProbes, stackSite } from '../../support/probes/stack.ts';
+import { databaseName, rowsIn } from '../../support/probes/tables.ts';
+import { uploads } from '../../support/probes/uploads.ts';
+import { containersOfSite, containersOnce, oneHolder, pageOfVersion, pages } from '../../support/probes/work/served.ts';
+import { siteName } from '../../support/probes/work/work-probe.ts';
+import { pagesIn, type Site } from '../site.ts';
+import { appService, appVolumes, dataServices } from './php-stack.ts';
+
+const ofShop = [rowsIn.mariadb, uploads, logins];
+const ofStack = Object.values(stackProbes);
+
+export const siteCi: Site = {
+  name: 'story-ci',
+  debian: '13',
+  hosts: 'both-databases-and-stacks',
+  engines: ['postgresql', 'mariadb'],
+  services: [[...ofShop, ...ofStack]],
+  work: [oneHolder, pages, containersOfSite, containersOnce],
+  files: ({ web1, web2, arbiter, addresses }, version) => ({
+    'relais.yaml': `cluster: story-ci
+nodes: { web1: ${web1}, web2: ${web2} }
+arbiter: ${arbiter}
+fencing: none
+failover: balanced
+backups: arbiter
+services:
+  web:
+    address: ${addresses[0]}/24
+    database: [postgresql, { engine: mariadb, names: [${databaseName}] }]
+    sync: [${syncedFolder}]
+    nginx:
+      packages: [php-mysql]
+      sites:
+        ${siteName}: { root: ./shop, php: yes }
+        ${stackSite}: { compose: { file: ./compose.yaml, volumes: { ${appVolumes} } } }
+`,
+    'compose.yaml': `${appService('php')}    user: "1000"
+    depends_on: [db, cache]
+${dataServices}volumes: { uploads: , db: }
+`,
+    '.env': 'PASSWORD=of-a-story\n',
+    ...pagesIn('pages', ofStack),
+    'pages/index.php': pageOfVersion(version),
+    ...pagesIn('shop', ofShop),
+    'shop/index.php': pageOfVersion(version),
+  }),
+};
