@@ -11,31 +11,28 @@ const pure = {
   hookTimeout: 30_000,
 };
 const hosts = {
-  // A lab needs half of a processor or more. With more labs, their health checks take the time from the tests.
-  maxWorkers: 3,
+  // One lab may keep two processors busy.
+  maxWorkers: 1,
   // Minutes where the machine is quiet; several times that where others have its processors.
   testTimeout: 900_000,
   hookTimeout: 900_000,
 };
 // The long ones wait for programs more than they compute.
 const withLong = { ...pure, maxWorkers: 4 };
-const journey = 'test/real/journey.real.test.ts';
-const install = 'test/install.real.test.ts';
-// Each keeps most of two processors busy, and fails for lack of time next to other labs.
-const heavy = [
-  'test/real/{cut-during-work,power-cuts,released-with-data}.real.test.ts',
-  'test/real/compose/{compose,office}.real.test.ts',
-  'test/real/release/*.real.test.ts',
-  'test/real/two-places/hard-places.real.test.ts',
-  // Alone for another reason: it shows what was not saved, and a sync(2) in any lab saves the disks of all.
-  'src/extras/lab/disks/own-disk.real.test.ts',
+const exhaustive = [
+  'src/config/injection.test.ts',
+  'src/extras/import/crmsh/parse/parse-crm.test.ts',
+  'src/facts/fact-list.test.ts',
+  'test/fuzz/hostile.test.ts',
+  'test/install.real.test.ts',
 ];
-const exhaustive = ['src/config/injection.test.ts', install];
+// Stories measure no seconds, so an fsync in their labs need not wait for this machine's disk: docs/lab.md.
+const quickDisks = { RELAIS_LAB_FLUSH: process.env.RELAIS_LAB_FLUSH ?? 'no' };
 
 // pure: no root, no network, within minutes. quick: those of them that npm run check and npm test have.
 // long: the others, which CI adds to npm test.
 // exhaustive: every hostile text in every field, and the installation by npm and apt.
-// journey: one lab, what every change has to leave well. hosts and heavy: all else that wants real hosts.
+// hosts and stories: all that needs lab hosts. test/ledger.tsv has their last results.
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
@@ -53,17 +50,8 @@ export default defineConfig({
           env: { RELAIS_FUZZ: '4' },
         },
       },
-      { test: { ...hosts, name: 'journey', include: [journey] } },
-      { test: { ...hosts, name: 'heavy', maxWorkers: 1, include: heavy } },
-      { test: { ...hosts, name: 'stories', maxWorkers: 1, include: ['test/stories/*.story.test.ts'] } },
-      {
-        test: {
-          ...hosts,
-          name: 'hosts',
-          include: ['src/**/*.real.test.ts', 'test/**/*.real.test.ts'],
-          exclude: [journey, install, ...heavy, '**/node_modules/**'],
-        },
-      },
+      { test: { ...hosts, name: 'hosts', include: ['{src,test}/**/*.real.test.ts'] } },
+      { test: { ...hosts, name: 'stories', include: ['test/stories/*.story.test.ts'], env: quickDisks } },
     ],
   },
 });

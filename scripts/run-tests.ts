@@ -1,50 +1,76 @@
 /** Runs a project of vitest, and counts. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { chooseEngine, realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
 
+export const journey = 'test/real/journey.real.test.ts';
+
 export interface Counts {
   readonly passed: number;
   readonly failed: number;
-  readonly skipped: number;
+  /** Their names. */
+  readonly skipped: readonly string[];
+  /** The name and the reason of each failure. */
+  readonly reasons: readonly string[];
 }
 
-/** Files that vitest could not even load count as a failure each. */
-interface Report {
-  readonly numPassedTests: number;
-  readonly numFailedTests: number;
-  readonly numPendingTests: number;
-  readonly testResults: readonly { readonly status: string; readonly assertionResults: readonly unknown[] }[];
+/** For a check that is not a test of vitest. @param failure absent if it has passed */
+export const countOne = (failure?: string): Counts =>
+  failure === undefined
+    ? { passed: 1, failed: 0, skipped: [], reasons: [] }
+    : { passed: 0, failed: 1, skipped: [], reasons: [failure] };
+
+/** From vitest's JSON reporter. */
+interface FileResult {
+  readonly name: string;
+  readonly status: string;
+  readonly message: string;
+  readonly assertionResults: readonly {
+    readonly fullName: string;
+    readonly status: string;
+    readonly failureMessages: readonly string[] | null;
+  }[];
 }
 
 /** @param words further arguments of vitest, such as parts of paths */
 export const runProject = (project: string, words: readonly string[] = []): Counts => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-test-'));
   const file = path.join(folder, 'report.json');
-  const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${file}`];
-  if (['hosts', 'heavy', 'stories'].includes(project)) reporters.push('--reporter=./scripts/file-seconds.ts');
-  const { status } = spawnSync('vitest', ['run', '--project', project, '--passWithNoTests', ...reporters, ...words], {
+  const shown = ['hosts', 'stories'].includes(project) ? ['default', './scripts/failure-reporter.ts'] : ['dot'];
+  const reporters = [...[...shown, 'json'].map((name) => `--reporter=${name}`), `--outputFile.json=${file}`];
+  const { status, signal } = spawnSync('vitest', ['run', '--project', project, ...reporters, ...words], {
     stdio: 'inherit',
   });
+  const ending = `vitest --project ${[project, ...words].join(' ')} ended with ${signal ?? status}: see above`;
   try {
-    const report = JSON.parse(readFileSync(file, 'utf8')) as Report;
-    const broken = report.testResults.filter((one) => one.status === 'failed' && one.assertionResults.length === 0);
-    const failed = report.numFailedTests + broken.length;
-    return {
-      passed: report.numPassedTests,
-      failed: status !== 0 && failed === 0 ? 1 : failed,
-      skipped: report.numPendingTests,
-    };
+    const counts = count((JSON.parse(readFileSync(file, 'utf8')) as { testResults: FileResult[] }).testResults);
+    return status !== 0 && counts.failed === 0 ? { ...counts, failed: 1, reasons: [ending] } : counts;
   } catch {
-    return { passed: 0, failed: 1, skipped: 0 };
+    return countOne(ending);
   } finally {
     rmSync(folder, { recursive: true });
   }
 };
 
-/** Prepares once what several files at a time need: the built program, and the engine. Says why if there can be no hosts. */
+/** A file that fails outside of its tests, at its import or in a hook, counts as one failure. */
+const count = (files: readonly FileResult[]): Counts => {
+  const tests = files.flatMap(({ name, status, message, assertionResults }) => {
+    const file = path.relative('.', name);
+    const own = assertionResults.map((test) => ({
+      status: test.status,
+      text: [`${file} > ${test.fullName}`, ...(test.failureMessages ?? [])].join('\n'),
+    }));
+    const isBroken = status === 'failed' && !own.some((test) => test.status === 'failed');
+    return isBroken ? [...own, { status, text: `${file}\n${message}` }] : own;
+  });
+  const reasons = tests.filter(({ status }) => status === 'failed').map(({ text }) => text);
+  const skipped = tests.filter(({ status }) => status !== 'passed' && status !== 'failed').map(({ text }) => text);
+  return { passed: tests.length - reasons.length - skipped.length, failed: reasons.length, skipped, reasons };
+};
+
+/** Builds relais, and installs the engine. Says why if there can be no hosts. */
 export const prepareHosts = async (): Promise<'ready' | 'impossible'> => {
   const impossible = await realHostsImpossible();
   if (impossible !== undefined) {
@@ -56,17 +82,15 @@ export const prepareHosts = async (): Promise<'ready' | 'impossible'> => {
   return 'ready';
 };
 
-export const stories = readdirSync('test/stories').flatMap((file) => /^(\w+)\.story\.test\.ts$/.exec(file)?.[1] ?? []);
-
-/** For runs that measure no seconds: an fsync in a lab does not wait for this machine's disk. See docs/lab.md. */
-export const useQuickDisks = (): void => {
-  process.env.RELAIS_LAB_FLUSH ??= 'no';
-};
-
-/** Prints the last line, and sets the exit code. */
+/** Names the failures again, because a long log may be cut. Then prints the last line, and sets the exit code. */
 export const endWithCounts = (counts: readonly Counts[]): void => {
-  const sum = (of: keyof Counts): number => counts.reduce((total, each) => total + each[of], 0);
-  const skipped = sum('skipped');
+  for (const reason of counts.flatMap(({ reasons }) => reasons).slice(0, 20)) {
+    const lines = reason.split('\n').filter((line) => !/^\s+at /.test(line));
+    const shown = lines.length > 20 ? [...lines.slice(0, 5), '…', ...lines.slice(-14)] : lines;
+    console.log(`\nFAILED ${shown.map((line) => line.slice(0, 300)).join('\n  ')}`);
+  }
+  const sum = (of: 'passed' | 'failed'): number => counts.reduce((total, each) => total + each[of], 0);
+  const skipped = counts.flatMap((each) => each.skipped).length;
   console.log(`\n${sum('passed')} passed, ${sum('failed')} failed${skipped === 0 ? '' : `, ${skipped} skipped`}`);
   process.exitCode = sum('failed') === 0 && sum('passed') > 0 ? 0 : 1;
 };

@@ -1,6 +1,11 @@
 /** `npm run story`: runs the stories of test/stories, or a part of one. */
+import { readdirSync } from 'node:fs';
+import { ciStory } from './ledger/ledger.ts';
+import { runHostFile } from './ledger/run-host-file.ts';
 import { endWith, invalid, readOptions } from './read-options.ts';
-import { endWithCounts, prepareHosts, runProject, stories, useQuickDisks } from './run-tests.ts';
+import { endWithCounts, prepareHosts, runProject } from './run-tests.ts';
+
+const stories = readdirSync('test/stories').flatMap((file) => /^(\w+)\.story\.test\.ts$/.exec(file)?.[1] ?? []);
 
 const usage = `npm run story -- [${stories.join('|')}] [--until EVENT] [--keep] [--from EVENT]
 
@@ -29,6 +34,7 @@ Object.assign(process.env, {
   RELAIS_STORY_FROM: from,
   RELAIS_STORY_KEEP: keep ? 'yes' : '',
 });
-useQuickDisks();
 const isReady = (await prepareHosts()) === 'ready';
-endWithCounts(isReady ? [runProject('stories', name === undefined ? [] : [`/${name}.story`])] : []);
+const files = (name === undefined ? stories : [name]).map((each) => `test/stories/${each}.story.test.ts`);
+const run = (file: string) => (until || from || file === ciStory ? runProject('stories', [file]) : runHostFile(file));
+endWithCounts(isReady ? files.map(run) : []);

@@ -1,49 +1,25 @@
 /**
- * `npm test`: all but the long pure tests, and the journey on real hosts. `npm run test:hosts [WORD…]`: the other files on real hosts, or those whose path
- * has one of these words. `ci`: what .ci/run has after the linter. Closes with one line that counts, and says what could not run here, and why.
+ * `npm test`: all but the long pure tests, and the journey on lab hosts. `npm run test:hosts [WORD…] [OPTION…]`: the host files, or those whose path has
+ * one of these words. The options go to vitest, and leave the ledger as it is.
  */
-import { execFileSync } from 'node:child_process';
-import { hostSeconds } from '../test/host-seconds.ts';
-import { chooseFiles } from './rotation.ts';
-import { type Counts, endWithCounts, prepareHosts, runProject, stories, useQuickDisks } from './run-tests.ts';
+import { listHostFiles } from './ledger/ledger.ts';
+import { runHostFile } from './ledger/run-host-file.ts';
+import { endWith } from './read-options.ts';
+import { type Counts, endWithCounts, journey, prepareHosts, runProject } from './run-tests.ts';
 
-const [which = 'all', ...words] = process.argv.slice(2);
+const [which, ...words] = process.argv.slice(2);
 const isReady = (await prepareHosts()) === 'ready';
 
-const onHosts = (project: string, only = words): readonly Counts[] => (isReady ? [runProject(project, only)] : []);
-const npmTest = (): readonly Counts[] => [runProject('quick'), ...onHosts('journey')];
-
-/** CI is stopped after 90 minutes, and then says nothing. The times of the files in rotation are only estimates. */
-const [storiesEndAfterS, ciEndsAfterS] = [88 * 60, 80 * 60];
-const beganAtS = Number(process.env.RELAIS_CI_BEGAN);
-
-const turnOfCommit = (): number =>
-  Number.parseInt(execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], { encoding: 'utf8' }), 16);
-
-const inRotation = (): readonly Counts[] => {
-  const leftS = beganAtS + ciEndsAfterS - Date.now() / 1000;
-  const files = isReady ? chooseFiles(hostSeconds, turnOfCommit(), leftS) : [];
-  if (files.length === 0) {
-    console.log('\nNo other file on real hosts fits into the time that is left.');
-    return [];
-  }
-  console.log(`\nIn the ${Math.floor(leftS / 60)} minutes that are left: npm run test:hosts ${files.join(' ')}`);
-  return [runProject('hosts', files)];
+const runHostFiles = (): readonly Counts[] => {
+  if (words.some((word) => word.startsWith('-'))) return [runProject('hosts', words)];
+  const files = listHostFiles().filter((file) => file.endsWith('.real.test.ts'));
+  const unknown = words.find((word) => !files.some((file) => file.includes(word)));
+  if (unknown !== undefined)
+    endWith({ exitCode: 2, text: `No *.real.test.ts has "${unknown}" in its path. For a story: npm run story` });
+  return files
+    .filter((file) => words.length === 0 || words.some((word) => file.includes(word)))
+    .map((file) => runHostFile(file));
 };
 
-/** A slow machine may have no time for the end of the last story. The commit decides which one that is. */
-const allStories = (): readonly Counts[] => {
-  useQuickDisks();
-  process.env.RELAIS_STORY_ENDS_AT = String(beganAtS + storiesEndAfterS);
-  const first = turnOfCommit() % stories.length;
-  return [
-    // Their power cuts prove nothing unless the lab's disks lose what was not synced.
-    ...onHosts('heavy', ['own-disk']),
-    ...[...stories.slice(first), ...stories.slice(0, first)].flatMap((name) => onHosts('stories', [`/${name}.story`])),
-  ];
-};
-
-if (which === 'hosts') endWithCounts([...onHosts('hosts'), ...onHosts('heavy')]);
-else if (which === 'ci')
-  endWithCounts([...npmTest(), runProject('long'), runProject('exhaustive'), ...allStories(), ...inRotation()]);
-else endWithCounts(npmTest());
+if (which === 'hosts') endWithCounts(isReady ? runHostFiles() : []);
+else endWithCounts([runProject('quick'), ...(isReady ? [runProject('hosts', [journey])] : [])]);

@@ -1,6 +1,5 @@
 /** The order of test files: the longest begin first, or one of them would run alone at the end. */
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { hostSeconds } from './host-seconds.ts';
 
 /** Ends of the paths of `*.long.test.ts`. */
 const longest: readonly string[] = [
@@ -18,8 +17,6 @@ const longest: readonly string[] = [
 ];
 
 const rankOf = ({ moduleId }: TestSpecification): number => {
-  const seconds = Object.entries(hostSeconds).find(([file]) => moduleId.endsWith(`/${file}`))?.[1];
-  if (seconds !== undefined) return -seconds;
   const rank = longest.findIndex((end) => moduleId.endsWith(`/${end}.long.test.ts`));
   return rank === -1 ? longest.length : rank;
 };

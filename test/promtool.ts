@@ -2,7 +2,9 @@
 import { spawnSync } from 'node:child_process';
 
 export const noPromtool =
-  spawnSync('promtool', ['--version']).error === undefined ? undefined : 'promtool is missing: apt install prometheus';
+  spawnSync('promtool', ['--version']).error === undefined
+    ? undefined
+    : 'promtool is missing: sh scripts/install-test-programs.sh';
 
 /** '' where it finds nothing. */
 export const faultsOfMetrics = (text: string): string => {

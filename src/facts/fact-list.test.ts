@@ -77,16 +77,17 @@ describe('facts', () => {
     );
   });
 
-  it.runIf(isLongRun)('put up with a megabyte of anything within a second', () => {
-    const ms = processorMs(() => {
-      for (const text of ['a'.repeat(1 << 20), 'a\t'.repeat(1 << 19), '\n'.repeat(1 << 20), '[{'.repeat(1 << 19)]) {
-        for (const fact of Object.values(hostFacts)) {
-          fact.read(saying(text));
+  if (isLongRun)
+    it('put up with a megabyte of anything within a second', () => {
+      const ms = processorMs(() => {
+        for (const text of ['a'.repeat(1 << 20), 'a\t'.repeat(1 << 19), '\n'.repeat(1 << 20), '[{'.repeat(1 << 19)]) {
+          for (const fact of Object.values(hostFacts)) {
+            fact.read(saying(text));
+          }
         }
-      }
+      });
+      expect(ms).toBeLessThan(4000);
     });
-    expect(ms).toBeLessThan(4000);
-  });
 });
 
 describe('answers of real hosts', () => {

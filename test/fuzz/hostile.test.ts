@@ -22,8 +22,10 @@ const refuses = (read: HostileLanguage['read'], text: string): void => {
 
 describe.each(Object.entries(hostileLanguages))('as %s', (_, { read, texts }) => {
   for (const [name, text] of Object.entries(texts)) {
-    test.skipIf(text === undefined)(`${name}: refused with a fault, in no time`, () => {
-      refuses(read, text ?? '');
+    // The largest texts exist only in the project `exhaustive`.
+    if (text === undefined) continue;
+    test(`${name}: refused with a fault, in no time`, () => {
+      refuses(read, text);
     });
   }
 });

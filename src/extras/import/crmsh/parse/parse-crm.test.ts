@@ -265,9 +265,10 @@ describe('hostile texts', () => {
     ]);
   });
 
-  it.runIf(isLongRun)('are refused when they are too long', () => {
-    expect(timed('x'.repeat(50 * 1024 * 1024)).codes).toEqual(['crmsh/too-long']);
-  });
+  if (isLongRun)
+    it('are refused when they are too long', () => {
+      expect(timed('x'.repeat(50 * 1024 * 1024)).codes).toEqual(['crmsh/too-long']);
+    });
 
   it.each([
     ['one long line', `property ${repeated('a=b ', 200_000)}`],

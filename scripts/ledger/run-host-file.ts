@@ -1,0 +1,31 @@
+/** Runs one host test as a whole, and writes its line. */
+import { execFileSync } from 'node:child_process';
+import { type Counts, runProject } from '../run-tests.ts';
+import { formatLine, type Line, ledgerPath, recordLine } from './ledger.ts';
+
+export const runHostFile = (file: string, ledger = ledgerPath): Counts => {
+  const [before, began] = [describeCheckout(), new Date()];
+  const counts = runProject(file.endsWith('.story.test.ts') ? 'stories' : 'hosts', [file]);
+  if (counts.passed + counts.failed === 0 || process.env.RELAIS_KEEP_LAB) {
+    console.log(`${file} keeps its line: ${process.env.RELAIS_KEEP_LAB ? 'a kept lab is not fresh' : 'no test ran'}.`);
+    return counts;
+  }
+  const line: Line = {
+    file,
+    run: {
+      result: counts.failed === 0 ? 'passed' : 'failed',
+      // bin/relais builds again after each edit, also in the middle of a test.
+      commit: describeCheckout() === before ? before : before.replace(/\+?$/, '+'),
+      date: `${began.toISOString().slice(0, 16)}Z`,
+      seconds: Math.round((Date.now() - began.getTime()) / 1000),
+    },
+  };
+  recordLine(ledger, line);
+  console.log(formatLine(line));
+  return counts;
+};
+
+const git = (...words: readonly string[]): string => execFileSync('git', words, { encoding: 'utf8' }).trim();
+
+const describeCheckout = (): string =>
+  git('rev-parse', '--short=8', 'HEAD') + (git('status', '--porcelain', '--', `:!${ledgerPath}`) === '' ? '' : '+');
