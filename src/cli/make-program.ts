@@ -29,8 +29,9 @@ export const makeProgram = (cliContext: CliContext): Command => {
 
 const help = `
 You need two machines with Debian 12 or 13 that you can log in to by ssh with a
-key, as root or with sudo, and a free address in their network. Run relais on any
-machine, in a folder for the cluster.
+key, as root or with sudo, and a free address in their network. A database needs
+a small third machine. Run relais on any Linux machine, in a folder for the
+cluster.
 
 Begin with:
   relais init       write a first relais.yaml

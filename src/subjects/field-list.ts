@@ -35,7 +35,7 @@ export const upkeepFields = {
   ).optional(),
   updates: described(
     z.enum(['unattended']),
-    'Lets unattended-upgrades and needrestart update and restart Corosync and Pacemaker, on all nodes and at any time. Default: updates wait for relais upgrade, which updates one node after the other.',
+    'Lets unattended-upgrades and needrestart update and restart Corosync, Pacemaker, sbd and the database, on all nodes and at any time. Default: updates wait for relais upgrade, which updates one node after the other.',
     'unattended',
   ).optional(),
 };

@@ -126,6 +126,6 @@ export const fencingSchema = described(
       example,
     ),
   ]),
-  'How a node that no longer answers is switched off: node → device. watchdog: its own watchdog resets it; two nodes then need an arbiter. provider: the provider of rented servers cuts its power, see providers. none: nothing switches it off, so both nodes may have the address when they lose their connection. Not needed if resources or properties define it.',
+  'How a node that no longer answers is switched off: node → device; required unless resources or properties define it. watchdog: its own watchdog resets it; two nodes then need an arbiter. provider: the provider of rented servers cuts its power, see providers. none: nothing switches it off, so both nodes may have the address when they lose their connection.',
   'none',
 );
