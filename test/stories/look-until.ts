@@ -2,7 +2,7 @@ import { setTimeout as pass } from 'node:timers/promises';
 
 /**
  * Repeats a look until it does not throw. Unlike `vi.waitFor`, it pauses as long as the last look took: a status of a large site needs all processors for
- * seconds, and the cluster that it waits for needs them, too.
+ * seconds, and the cluster that it waits for needs them, too. Prints what it waits for.
  */
 export const lookUntil = async <T>(look: () => Promise<T>, limitMs: number): Promise<T> => {
   const endMs = Date.now() + limitMs;
@@ -12,6 +12,11 @@ export const lookUntil = async <T>(look: () => Promise<T>, limitMs: number): Pro
       return await look();
     } catch (error) {
       if (Date.now() > endMs) throw error;
+      process.stdout.write(
+        `  not yet: ${String((error as Error).message)
+          .split('\n')[0]
+          ?.slice(0, 160)}\n`,
+      );
       await pass(Math.max(2000, Date.now() - beganMs));
     }
   }

@@ -23,6 +23,12 @@ const copyLimitMs = 60_000;
 /** Copying all that they write takes a good part of a processor, which the events need. */
 const writeEveryMs = 1000;
 
+/**
+ * On a server, pam_systemd puts a login into user.slice, which weighs as much as all services together. Lab hosts lack it, so on a busy machine the
+ * queries of `status` would get the share of one service among some ten that have work.
+ */
+const weighLogins = 'systemctl set-property --runtime ssh.service CPUWeight=1000';
+
 export const folderOf = ({ name }: Site): string => path.join(tmpdir(), `relais-${name}`);
 
 export class Scene implements WatchedSite {
@@ -116,7 +122,7 @@ export class Scene implements WatchedSite {
           return scene.addresses[at] ?? '';
         },
       };
-      const visitors = await startVisitors(place, probes, writeEveryMs);
+      const visitors = await startVisitors(place, probes, this.site.writeEveryMs ?? writeEveryMs);
       this.#writers.push(...probes.map((probe) => ({ probe, visitors })));
     }
     this.#looks.push(...this.site.work.map(({ name, watch }) => ({ name, look: watch(this) })));
@@ -167,7 +173,10 @@ export class Scene implements WatchedSite {
   /** After each event: visitors are served, `status` is GREEN and true, `plan` is empty, and no probe misses anything. */
   async expectAllWell(): Promise<void> {
     await this.untilStored(1);
-    if (this.isCluster) await lookUntil(() => this.#expectGreen(), limitMs);
+    if (this.isCluster) {
+      await Promise.all(this.nodes.map((node) => this.admin.tryOn(node, weighLogins)));
+      await lookUntil(() => this.#expectGreen(), limitMs);
+    }
     if (this.outages.some(({ node, untilMs }) => node === 'all' && untilMs > Date.now())) await this.#renewResolver();
     const checks = await Promise.allSettled([
       this.#expectAllData(),

@@ -17,6 +17,8 @@ export interface Site {
   readonly engines: readonly [Engine, ...Engine[]];
   /** The probes of each address for visitors. The first service is called `web`. */
   readonly services: readonly (readonly Probe[])[];
+  /** Between two writes of each probe. Default: 1000. */
+  readonly writeEveryMs?: number;
   readonly work: readonly WorkProbe[];
   /** The admin's folder, by file name. The version `broken` gives no page, and `half` adds a worker that fails. */
   readonly files: (network: Network, version: Version) => Readonly<Record<string, string>>;

@@ -18,6 +18,8 @@ export const siteCi: Site = {
   hosts: 'both-databases-and-stacks',
   engines: ['postgresql', 'mariadb'],
   services: [[...ofShop, ...ofStack]],
+  // Three requests a second in all, so that one core can carry the lab.
+  writeEveryMs: 2000,
   work: [oneHolder, pages, containersOfSite, containersOnce],
   files: ({ web1, web2, arbiter, addresses }, version) => ({
     'relais.yaml': `cluster: story-ci
