@@ -36,5 +36,5 @@ Object.assign(process.env, {
 });
 const isReady = (await prepareHosts()) === 'ready';
 const files = (name === undefined ? stories : [name]).map((each) => `test/stories/${each}.story.test.ts`);
-const run = (file: string) => (until || from || file === ciStory ? runProject('stories', [file]) : runHostFile(file));
+const run = (file: string) => (file === ciStory ? runProject('stories', [file]) : runHostFile(file));
 endWithCounts(isReady ? files.map(run) : []);

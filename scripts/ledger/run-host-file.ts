@@ -3,11 +3,15 @@ import { execFileSync } from 'node:child_process';
 import { type Counts, runProject } from '../run-tests.ts';
 import { formatLine, type Line, ledgerPath, recordLine } from './ledger.ts';
 
+/** With one of these, a run has only a part of the file, or a lab that is not fresh. */
+const partialRuns = ['RELAIS_CUTS', 'RELAIS_KEEP_LAB', 'RELAIS_SITES', 'RELAIS_STORY_FROM', 'RELAIS_STORY_UNTIL'];
+
 export const runHostFile = (file: string, ledger = ledgerPath): Counts => {
   const [before, began] = [describeCheckout(), new Date()];
   const counts = runProject(file.endsWith('.story.test.ts') ? 'stories' : 'hosts', [file]);
-  if (counts.passed + counts.failed === 0 || process.env.RELAIS_KEEP_LAB) {
-    console.log(`${file} keeps its line: ${process.env.RELAIS_KEEP_LAB ? 'a kept lab is not fresh' : 'no test ran'}.`);
+  const variable = partialRuns.find((name) => process.env[name]);
+  if (counts.passed + counts.failed === 0 || variable !== undefined) {
+    console.log(`${file} keeps its line: ${variable === undefined ? 'no test ran' : `${variable} is set`}.`);
     return counts;
   }
   const line: Line = {

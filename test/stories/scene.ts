@@ -189,7 +189,8 @@ export class Scene implements WatchedSite {
 
   async #expectAllData(): Promise<void> {
     const checked = await Promise.all(this.#writers.map(({ probe, visitors }) => visitors.check(probe, copyLimitMs)));
-    expect(checked.flatMap(({ problems }) => problems)).toEqual([]);
+    const problems = checked.flatMap((each) => each.problems);
+    if (problems.length > 0) throw new Error(problems.join('\n'));
   }
 
   async #expectAllWork(): Promise<void> {
