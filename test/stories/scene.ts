@@ -178,12 +178,10 @@ export class Scene implements WatchedSite {
       await lookUntil(() => this.#expectGreen(), limitMs);
     }
     if (this.outages.some(({ node, untilMs }) => node === 'all' && untilMs > Date.now())) await this.#renewResolver();
-    const checks = await Promise.allSettled([
-      this.#expectAllData(),
-      this.#expectAllWork(),
-      this.isCluster && this.admin.relais('plan', '--detailed-exitcode'),
-    ]);
-    for (const check of checks) if (check.status === 'rejected') throw check.reason;
+    // One after the other: together they would take the processor from the replication that they wait for.
+    await this.#expectAllData();
+    await this.#expectAllWork();
+    if (this.isCluster) await this.admin.relais('plan', '--detailed-exitcode');
     for (const outage of this.outages) outage.untilMs = Math.min(outage.untilMs, Date.now());
   }
 

@@ -211,9 +211,11 @@ const check = async (
   const untilMs = Date.now();
   const isJudged = ({ key }: { readonly key: string }): boolean =>
     !(Number.parseInt(key, 10) < firstKey) && !reported.has(key);
-  for (;;) {
-    await pass(2000);
-    const isLast = Date.now() > untilMs + patienceMs;
+  for (let lastLookMs = 0; ; ) {
+    // Reading all values takes the processor from their replication.
+    await pass(Math.max(2000, lastLookMs));
+    const beganMs = Date.now();
+    const isLast = beganMs > untilMs + patienceMs;
     const unread: string[] = [];
     const read = await Promise.all(
       nodes.map((node) =>
@@ -226,6 +228,7 @@ const check = async (
         ),
       ),
     );
+    lastLookMs = Date.now() - beganMs;
     const evidence = { writes: writes.filter(isJudged), cuts, items: new Map(read.flat()), untilMs };
     const { damages, lost } = judge(probe, evidence);
     const problems = [...unread, ...describeDamages(titleOf(probe), damages, cuts)];
