@@ -1,9 +1,9 @@
 /** `npm run test:due`: runs the host tests that are due, one at a time. */
-import { existsSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { fitsInto, sortByDue, summarizeLedger } from './ledger/due.ts';
-import { type Line, ledgerPath, linesFor, listHostFiles, readLedger, writeLedger } from './ledger/ledger.ts';
+import { type Line, ledgerPath, linesFor, listHostFiles, requireLedger, writeLedger } from './ledger/ledger.ts';
 import { runHostFile } from './ledger/run-host-file.ts';
-import { hasSubjectChanged } from './ledger/subjects.ts';
+import { hasSubjectChanged, sourcesOf } from './ledger/subjects.ts';
 import { endWith, invalid, readOptions } from './read-options.ts';
 import { type Counts, endWithCounts, prepareHosts } from './run-tests.ts';
 
@@ -22,19 +22,16 @@ const read = readOptions(usage, { minutes: { type: 'string' }, ledger: { type: '
 if ('ending' in read) endWith(read.ending);
 const { minutes = '', ledger = ledgerPath } = read.values;
 if (!/^\d+(\.\d+)?$/.test(minutes)) endWith(invalid(usage, '--minutes needs a number, such as: -- --minutes 45'));
-if (!existsSync(ledger)) endWith(invalid(usage, `There is no ledger at ${ledger}.`));
+if (!statSync(ledger, { throwIfNoEntry: false })?.isFile())
+  endWith(invalid(usage, `${ledger} is not a file. Name the ${ledgerPath} of a checkout.`));
 
-const readLines = (): readonly Line[] => {
-  try {
-    return linesFor(listHostFiles(), readLedger(ledger));
-  } catch (error) {
-    return endWith({ exitCode: 2, text: (error as Error).message });
-  }
-};
+const readLines = (): readonly Line[] => linesFor(listHostFiles(), requireLedger(ledger));
 
 // Another checkout may have files that this one lacks.
 if (ledger === ledgerPath) writeLedger(ledger, readLines());
 const due = sortByDue(readLines(), hasSubjectChanged);
+for (const { file } of due)
+  if (sourcesOf(file).length === 0) console.error(`${file} has no subject. Name it in scripts/ledger/subjects.ts.`);
 if (Number(minutes) === 0) {
   const rows = due.map(
     ({ reason, run, file }) => `${reason.padEnd(15)} ${`${run?.seconds ?? '?'}`.padStart(5)} s  ${file}`,
@@ -42,9 +39,10 @@ if (Number(minutes) === 0) {
   endWith({ exitCode: 0, text: rows.join('\n') });
 }
 
+const isReady = (await prepareHosts()) === 'ready';
 const endMs = Date.now() + Number(minutes) * 60_000;
 const counts: Counts[] = [];
-for (const line of (await prepareHosts()) === 'ready' ? due : []) {
+for (const line of isReady ? due : []) {
   const leftS = (endMs - Date.now()) / 1000;
   if (fitsInto(line, leftS)) {
     console.log(`\nDue (${line.reason}): ${line.file}`);

@@ -28,7 +28,7 @@ const ran = (file: string, result: Run['result'], day: number): Line => ({
 });
 
 describe('the file', () => {
-  it('is read as it was written, also with the line ends of Windows', () => {
+  it('is read as it was written, also with a BOM and the line ends of Windows', () => {
     const run = fc.record({
       result: fc.constantFrom('passed', 'failed'),
       commit: fc.stringMatching(/^[0-9a-f]{8}\+?$/),
@@ -41,7 +41,7 @@ describe('the file', () => {
         fc.uniqueArray(line, { selector: ({ file }) => file }),
         fc.constantFrom('\n', '\r\n'),
         (lines, end) => {
-          expect(new Set(parseLedger(formatLedger(lines).replaceAll('\n', end)))).toEqual(new Set(lines));
+          expect(new Set(parseLedger(`\ufeff${formatLedger(lines)}`.replaceAll('\n', end)))).toEqual(new Set(lines));
         },
       ),
       { seed: 76, numRuns: runs(50) },

@@ -1,5 +1,5 @@
 /** Decides which host tests are due first. */
-import { formatLine, type Line, ledgerPath, type Run } from './ledger.ts';
+import { formatLine, type Line, type Run } from './ledger.ts';
 
 const reasons = ['red', 'subject changed', 'never run', 'oldest'] as const;
 
@@ -34,7 +34,7 @@ export const summarizeLedger = (lines: readonly Line[]): string => {
   );
   const { red = [], 'never run': never = [], oldest: green = [] } = byReason;
   return [
-    `${ledgerPath}: ${green.length} green, ${red.length} red, ${never.length} never run. The red and the oldest lines:`,
+    `The ledger: ${green.length} green, ${red.length} red, ${never.length} never run. The red and the oldest lines:`,
     ...[...red, ...never.slice(0, oldestShown), ...green.slice(0, oldestShown)].map((line) => `  ${formatLine(line)}`),
   ].join('\n');
 };

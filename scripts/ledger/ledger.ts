@@ -1,5 +1,6 @@
 /** test/ledger.tsv: the last result of each host test. */
 import { globSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { endWith } from '../read-options.ts';
 
 export const ledgerPath = 'test/ledger.tsv';
 
@@ -31,19 +32,24 @@ const linePattern =
   /^(\S+)\t(?:never run\t-\t-\t-|(passed|failed)\t([0-9a-f]+\+?)\t(\d{4}-\d\d-\d\dT\d\d:\d\dZ)\t(\d+))$/;
 
 /** @throws Error with the number of a line that the runner has not written, such as a merge conflict */
-export const parseLedger = (text: string): readonly Line[] => {
+export const parseLedger = (text: string, path = ledgerPath): readonly Line[] => {
   const seen = new Set<string>();
-  return text.split(/\r?\n/).flatMap((row, at): readonly Line[] => {
-    if (row === '' || row === heading) return [];
-    const [, file, result, commit = '', date = '', seconds] = linePattern.exec(row) ?? [];
-    if (file === undefined || seen.has(file)) {
-      const fault = file === undefined ? 'This line is not a result' : `${file} has two lines`;
-      throw new Error(`${ledgerPath}:${at + 1}: ${fault}. Delete it, then run: npm run test:due -- --minutes 0`);
-    }
-    seen.add(file);
-    if (result !== 'passed' && result !== 'failed') return [{ file }];
-    return [{ file, run: { result, commit, date, seconds: Number(seconds) } }];
-  });
+  return text
+    .split('\n')
+    .map((row) => row.trim())
+    .flatMap((row, at): readonly Line[] => {
+      if (row === '' || row === heading) return [];
+      const [, file, result, commit = '', date = '', seconds] = linePattern.exec(row) ?? [];
+      const fault = (message: string): Error => new Error(`${path}:${at + 1}: ${message}`);
+      if (/^[<=>|]{7}/.test(row))
+        throw fault('A merge conflict. Delete its markers, and keep the newer line of each test.');
+      if (file === undefined)
+        throw fault(`This is not a result, with tabs between its five fields. To undo an edit: git restore ${path}`);
+      if (seen.has(file)) throw fault(`${file} has two lines. Delete the older one.`);
+      seen.add(file);
+      if (result !== 'passed' && result !== 'failed') return [{ file }];
+      return [{ file, run: { result, commit, date, seconds: Number(seconds) } }];
+    });
 };
 
 export const formatLine = ({ file, run }: Line): string =>
@@ -52,7 +58,16 @@ export const formatLine = ({ file, run }: Line): string =>
 export const formatLedger = (lines: readonly Line[]): string =>
   [heading, ...lines.map(formatLine).toSorted(), ''].join('\n');
 
-export const readLedger = (path: string): readonly Line[] => parseLedger(readFileSync(path, 'utf8'));
+export const readLedger = (path: string): readonly Line[] => parseLedger(readFileSync(path, 'utf8'), path);
+
+/** Ends the program if the ledger is damaged. */
+export const requireLedger = (path: string): readonly Line[] => {
+  try {
+    return readLedger(path);
+  } catch (error) {
+    return endWith({ exitCode: 2, text: (error as Error).message });
+  }
+};
 
 export const writeLedger = (path: string, lines: readonly Line[]): void => {
   const draft = `${path}.${process.pid}.tmp`;

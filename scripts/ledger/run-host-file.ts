@@ -1,12 +1,14 @@
 /** Runs one host test as a whole, and writes its line. */
 import { execFileSync } from 'node:child_process';
 import { type Counts, runProject } from '../run-tests.ts';
-import { formatLine, type Line, ledgerPath, recordLine } from './ledger.ts';
+import { formatLine, type Line, ledgerPath, recordLine, requireLedger } from './ledger.ts';
 
 /** With one of these, a run has only a part of the file, or a lab that is not fresh. */
 const partialRuns = ['RELAIS_CUTS', 'RELAIS_KEEP_LAB', 'RELAIS_SITES', 'RELAIS_STORY_FROM', 'RELAIS_STORY_UNTIL'];
 
 export const runHostFile = (file: string, ledger = ledgerPath): Counts => {
+  // Not only after an hour of testing.
+  requireLedger(ledger);
   const [before, began] = [describeCheckout(), new Date()];
   const counts = runProject(file.endsWith('.story.test.ts') ? 'stories' : 'hosts', [file]);
   const variable = partialRuns.find((name) => process.env[name]);
