@@ -12,6 +12,7 @@ import { appService, appVolumes, dataServices } from './php-stack.ts';
 const ofShop = [rowsIn.mariadb, uploads, logins];
 const ofStack = Object.values(stackProbes);
 
+/** `patient` is the manual's profile for overloaded machines, and these three may share one core. The journey has `balanced`. */
 export const siteCi: Site = {
   name: 'story-ci',
   debian: '13',
@@ -26,7 +27,7 @@ export const siteCi: Site = {
 nodes: { web1: ${web1}, web2: ${web2} }
 arbiter: ${arbiter}
 fencing: none
-failover: balanced
+failover: patient
 backups: arbiter
 services:
   web:

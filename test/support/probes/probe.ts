@@ -68,7 +68,8 @@ export const linesOn = async (
   script: string,
   ...words: readonly string[]
 ): Promise<readonly string[]> => {
-  const { exitCode, stdout, stderr } = await runOn(lab, node, ['sh', '-c', script, 'sh', ...words]);
+  // It runs at the top of the host's cgroups, where each process would weigh as much as all services together.
+  const { exitCode, stdout, stderr } = await runOn(lab, node, ['nice', 'sh', '-c', script, 'sh', ...words]);
   if (exitCode !== 0) throw new Error((stderr || stdout).trim().slice(0, 300) || `exit code ${exitCode}`);
   return stdout.split('\n').filter((line) => line !== '');
 };
