@@ -25,9 +25,10 @@ const writeEveryMs = 1000;
 
 /**
  * On a server, pam_systemd puts a login into user.slice, which weighs as much as all services together. Lab hosts lack it, so on a busy machine the
- * queries of `status` would get the share of one service among some ten that have work.
+ * queries of `status` would get the share of one service among some ten that have work. Only for the story's own looks: on one core, the polling
+ * of `relais move` would leave Pacemaker too little.
  */
-const weighLogins = 'systemctl set-property --runtime ssh.service CPUWeight=1000';
+const weighLogins = 'systemctl set-property --runtime ssh.service CPUWeight="$1"';
 
 export const folderOf = ({ name }: Site): string => path.join(tmpdir(), `relais-${name}`);
 
@@ -174,8 +175,9 @@ export class Scene implements WatchedSite {
   async expectAllWell(): Promise<void> {
     await this.untilStored(1);
     if (this.isCluster) {
-      await Promise.all(this.nodes.map((node) => this.admin.tryOn(node, weighLogins)));
+      await Promise.all(this.nodes.map((node) => this.admin.tryOn(node, weighLogins, '1000')));
       await lookUntil(() => this.#expectGreen(), limitMs);
+      await Promise.all(this.nodes.map((node) => this.admin.tryOn(node, weighLogins, '100')));
     }
     if (this.outages.some(({ node, untilMs }) => node === 'all' && untilMs > Date.now())) await this.#renewResolver();
     // One after the other: together they would take the processor from the replication that they wait for.
