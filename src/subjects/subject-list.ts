@@ -21,6 +21,7 @@ import { notify } from './notify/notify.ts';
 import { offsite } from './offsite/offsite.ts';
 import { packaged } from './packaged/packaged.ts';
 import { powerOutage } from './power-outage/power-outage.ts';
+import { priority } from './priority/priority.ts';
 import { programData } from './program-data/program-data.ts';
 import { provider } from './provider/provider.ts';
 import { sessions } from './sessions/sessions.ts';
@@ -46,6 +47,7 @@ const byName = {
   metrics,
   provider,
   powerOutage,
+  priority,
   firewall,
   programData,
   uploads,

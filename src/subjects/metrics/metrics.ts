@@ -29,6 +29,7 @@ Type=oneshot
 ExecStart=${programFile} ${listFile} ${metricsFile}
 TimeoutStartSec=60
 Nice=10
+CPUWeight=30
 LogLevelMax=notice
 `;
 

@@ -141,6 +141,7 @@ Restart=always
 RestartSec=5
 TimeoutStopSec=20
 Nice=15
+CPUWeight=30
 IOSchedulingPriority=7
 
 [Install]
@@ -156,6 +157,7 @@ Type=oneshot
 ExecStart=${offsiteProgram} test
 SuccessExitStatus=143
 Nice=15
+CPUWeight=30
 IOSchedulingClass=idle
 `;
 

@@ -44,6 +44,7 @@ Type=oneshot
 ExecStart=${remindProgram}
 TimeoutStartSec=300
 Nice=10
+CPUWeight=30
 LogLevelMax=notice
 `;
 

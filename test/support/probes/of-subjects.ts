@@ -33,6 +33,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   metrics: 'no data',
   provider: 'no data',
   powerOutage: 'no data',
+  priority: 'no data',
   firewall: 'no data',
   programData: [pages],
   uploads: [uploads],

@@ -115,6 +115,7 @@ ExecStart=${program} nightly
 Restart=on-failure
 RestartSec=15min
 Nice=15
+CPUWeight=30
 IOSchedulingClass=idle
 `;
 
