@@ -164,12 +164,15 @@ export const containerEngine = (quirks: EngineQuirks): LabEngine => {
       const labels = ['--label', `${labLabel}=${lab}`, '--label', `${hostLabel}=${host}`];
       const volumes = mounts.flatMap(({ from, to }) => ['--volume', `${from}:${to}`]);
       const fixed = ['--name', container, '--hostname', host, '--network', 'none', '--shm-size', '256m'];
+      // systemd gives each service 15 % of this, 4,915 as on a machine. With podman's 2,048, Apache gets only 307 threads.
+      const tasks = ['--pids-limit', '32768'];
       // Without an image, podman does not tell systemd that it runs in a container.
       const disk = root === undefined ? [...onImage, image] : ['--env', `container=${kind}`, '--rootfs', root];
       await runTool(
         argv(
           'create',
           ...fixed,
+          ...tasks,
           ...labels,
           ...volumes,
           ...systemd,
