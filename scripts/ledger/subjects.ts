@@ -20,6 +20,10 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'real/compose/': ['subjects/compose'],
   'real/cut-during-work': [...ofRollback, 'subjects/database', 'subjects/offsite', 'subjects/tls'],
   'real/cut-off-upgrade': ['subjects/updates', 'actions/planned-work'],
+  'real/differential/': [
+    ...['subjects/websites', 'subjects/visitors', 'subjects/door', 'subjects/compose/node'],
+    '../test/real/differential',
+  ],
   'real/examples': ['../examples'],
   'real/fencing': ['subjects/fencing'],
   'real/health': ['subjects/websites', 'subjects/address'],

@@ -16,7 +16,8 @@ export interface Interruption {
   readonly signal: 'SIGINT' | 'SIGKILL';
 }
 
-const relais = path.join(import.meta.dirname, '..', '..', 'bin', 'relais');
+/** RELAIS_PROGRAM names the bin/relais of another checkout, to see whether a test finds the faults of that version. */
+const relais = process.env.RELAIS_PROGRAM ?? path.join(import.meta.dirname, '..', '..', 'bin', 'relais');
 
 /** @param env on top of this process's own. @param program that of another version, where it is not this one. */
 export const runRelais = (

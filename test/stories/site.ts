@@ -14,7 +14,7 @@ export interface Site {
   /** Its machines are in different networks, 20 ms apart. */
   readonly isApart?: true;
   /** In the order of its file. Each has the table of a probe. */
-  readonly engines: readonly [Engine, ...Engine[]];
+  readonly engines: readonly Engine[];
   /** The probes of each address for visitors. The first service is called `web`. */
   readonly services: readonly (readonly Probe[])[];
   /** Between two writes of each probe. Default: 1000. */

@@ -40,13 +40,9 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
     let scene: Scene | undefined;
     let stoppedAt: string | undefined;
     const say = (text: string): boolean => process.stdout.write(`${site.name}: ${text}\n`);
-    const takeDown = async (): Promise<void> => {
-      await runRelais('/', ['lab', 'down', '--name', site.name]);
-      rmSync(folderOf(site), { recursive: true, force: true });
-    };
 
     beforeAll(async () => {
-      if (!from) await takeDown();
+      if (!from) await takeDown(site);
       scene = from ? await joinScene(site) : await raiseScene(site);
       await scene.listen();
       if (from) await scene.welcomeVisitors();
@@ -54,7 +50,7 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
     afterAll(async () => {
       await scene?.close();
       if (keep) say(`the lab stays, with ${scene?.folder}. To remove it: relais lab down --name ${site.name}`);
-      else await takeDown();
+      else await takeDown(site);
     });
 
     it.for(events)('$name', { timeout: 3_000_000 }, async (event, { skip }) => {
@@ -86,7 +82,12 @@ export const tell = (site: Site, all: readonly StoryEvent[]): void => {
 
 const secondsSince = (ms: number): number => Math.round((Date.now() - ms) / 1000);
 
-const raiseScene = async (site: Site): Promise<Scene> => {
+export const takeDown = async (site: Site): Promise<void> => {
+  await runRelais('/', ['lab', 'down', '--name', site.name]);
+  rmSync(folderOf(site), { recursive: true, force: true });
+};
+
+export const raiseScene = async (site: Site): Promise<Scene> => {
   const numbers = await networksForTests(site.isApart ? 4 : 1);
   const folder = path.join(folderOf(site), 'lab');
   const files = site.files(site.isApart ? networkApart(numbers, '192.0.2.1') : networkOf(numbers[0] ?? ''), '1');

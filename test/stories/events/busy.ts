@@ -101,7 +101,11 @@ export const lock: StoryEvent = {
   happen: (scene) =>
     withoutMoves(scene, async () => {
       const { active } = await scene.roles();
-      await scene.admin.on(active, 'systemd-run --quiet --unit lunch sh -c "$1"', holdLock[scene.site.engines[0]]);
+      await scene.admin.on(
+        active,
+        'systemd-run --quiet --unit lunch sh -c "$1"',
+        holdLock[scene.site.engines[0] ?? 'mariadb'],
+      );
       const remedy = await untilNamed(scene, 'status/database-lock', 'entries');
       await scene.admin.on(active, `cd /; ${remedy.split(`type on ${active}: `)[1]}`);
       await scene.untilStored(2);

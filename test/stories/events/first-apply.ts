@@ -4,6 +4,7 @@ import { raisePebble } from '../../real/pebble.ts';
 import { makeImage } from '../../support/php-image.ts';
 import { type Scene, writeFiles } from '../scene.ts';
 import type { StoryEvent } from '../story.ts';
+import { liveOrdinaryDay } from './ordinary-day.ts';
 import { apply, writeVersion } from './planned.ts';
 import { quickenStore } from './quick-store.ts';
 
@@ -41,5 +42,6 @@ export const firstApplyOfCi: StoryEvent = {
     await scene.admin.on('web1', makeImage);
     await scene.admin.relais(...apply);
     await quickenStore(scene, storeOf(scene));
+    await liveOrdinaryDay(scene);
   },
 };

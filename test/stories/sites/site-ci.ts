@@ -1,4 +1,5 @@
 /** The site of CI's story: nginx with a PHP shop on MariaDB and its uploads, and a stack with PostgreSQL, Valkey and a volume. */
+import { inFolder, shopPages } from '../../real/differential/sites.ts';
 import { logins } from '../../support/probes/logins.ts';
 import { syncedFolder } from '../../support/probes/probe.ts';
 import { stackProbes, stackSite } from '../../support/probes/stack.ts';
@@ -47,6 +48,7 @@ ${dataServices}volumes: { uploads: , db: }
     '.env': 'PASSWORD=of-a-story\n',
     ...pagesIn('pages', ofStack),
     'pages/index.php': pageOfVersion(version),
+    ...inFolder('shop', shopPages),
     ...pagesIn('shop', ofShop),
     'shop/index.php': pageOfVersion(version),
   }),

@@ -1,0 +1,20 @@
+"""Usage: URL COUNT COMMAND… Runs the command while so many WebSockets are open, and prints how many then echo."""
+
+import asyncio
+import sys
+
+import websockets
+
+
+async def main(url, count, *command):
+    sockets = [await websockets.connect(url, open_timeout=60, ping_interval=None) for _ in range(int(count))]
+    await (await asyncio.create_subprocess_exec(*command)).wait()
+    echoes = 0
+    for number, socket in enumerate(sockets):
+        await socket.send(str(number))
+        echoes += await socket.recv() == str(number)
+    await asyncio.gather(*(socket.close() for socket in sockets))
+    print(echoes, "echoes")
+
+
+asyncio.run(main(*sys.argv[1:]))

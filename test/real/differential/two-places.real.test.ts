@@ -1,0 +1,3 @@
+import { compareWithPlainServer } from './differential.ts';
+
+compareWithPlainServer('two-places');
