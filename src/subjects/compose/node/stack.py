@@ -35,7 +35,8 @@ class Failed(Exception):
 
 
 # Its events would fill the journal between the lines of the programs.
-PODMAN = ("podman", "--events-backend=none")
+# podman prefers crun if that is installed, too, and crun does not run with both kinds of cgroups.
+PODMAN = ("podman", "--events-backend=none", "--runtime=runc")
 os.environ["PODMAN_IGNORE_CGROUPSV1_WARNING"] = "1"
 
 
