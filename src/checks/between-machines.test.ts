@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { configFor } from '../../test/support/sample-cluster.ts';
 import type { Host } from '../hosts/host.ts';
-import { clonedMachines, largePackets } from './between-machines.ts';
+import { clonedMachines, largePackets, sameArchitecture } from './between-machines.ts';
 import type { Check, CheckInput } from './check.ts';
 
 /** @param answers what each node prints */
@@ -26,6 +26,14 @@ it('names machines that are copies of one another', async () => {
     ],
     ['check/same-host-key', expect.stringMatching(/^Type on lan-slave: rm \/etc\/ssh\/ssh_host_\*; ssh-keygen -A/)],
   ]);
+});
+
+it('refuses different processors, but only with containers', async () => {
+  expect(await found(sameArchitecture, 'arm64\n', 'arm64\n')).toEqual([]);
+  expect(await found(sameArchitecture, 'amd64\n', 'arm64\n')).toEqual([
+    ['check/other-architecture', expect.stringContaining('Replace lan-slave with an amd64 machine')],
+  ]);
+  expect(sameArchitecture.isFor?.(configFor)).toBe(false);
 });
 
 it('names the size that passes where large packets get lost', async () => {

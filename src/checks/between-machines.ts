@@ -1,6 +1,6 @@
-/** Checks what goes wrong between machines that are each fine alone: copies of one another, and a network that loses large packets. */
+/** Checks what goes wrong between machines that are each fine alone: copies of one another, different processors, and a network that loses large packets. */
 import { script, withTimeout } from '../command/command.ts';
-import { type Diagnostic, warning } from '../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault, warning } from '../diagnostic/diagnostic.ts';
 import { joinNames } from '../plan/impact/impact.ts';
 import type { Check, CheckedNode } from './check.ts';
 
@@ -42,6 +42,31 @@ export const clonedMachines: Check = {
         }),
       ),
     ];
+  },
+};
+
+const architecture = { ...script('dpkg --print-architecture'), name: 'architecture' };
+
+/** All nodes get the very same images. No container starts on the spare before a takeover, so nothing else would show it. */
+export const sameArchitecture: Check = {
+  id: 'architecture',
+  title: 'all nodes can run the same images',
+  leastNodes: 2,
+  isFor: ({ services, backends }) => [...services, ...backends].some(({ server }) => server?.compose !== undefined),
+  run: async ({ nodes, options }) => {
+    const seen = await Promise.all(
+      nodes.map(async ({ node, host }) => ({ node, kind: (await host.run(architecture, options)).stdout.trim() })),
+    );
+    const [first, ...others] = seen.filter(({ kind }) => /^[\w-]{1,20}$/.test(kind));
+    return others
+      .filter(({ kind }) => kind !== first?.kind)
+      .map(({ node, kind }) =>
+        fault('check/other-architecture', {
+          ...{ host: node.name, place: node.place },
+          message: `${node.name} is an ${kind} machine, and ${first?.node.name} an ${first?.kind} one. All nodes get the same images, so one of them could not take over the containers.`,
+          remedy: `Replace ${node.name} with an ${first?.kind} machine, or ${first?.node.name} with an ${kind} one.`,
+        }),
+      );
   },
 };
 

@@ -4,7 +4,7 @@ import type { ClusterConfig } from '../config/cluster-config.ts';
 import { hostDiagnostic } from '../hosts/host-diagnostic.ts';
 import { nodeAddresses, nodeNames } from '../subjects/address/checks.ts';
 import { subjects } from '../subjects/subject-list.ts';
-import { clonedMachines, largePackets } from './between-machines.ts';
+import { clonedMachines, largePackets, sameArchitecture } from './between-machines.ts';
 import type { Check } from './check.ts';
 import { agents, alertScripts, markedLines, otherCluster } from './cluster.ts';
 import { clusterPorts } from './cluster-ports.ts';
@@ -27,6 +27,7 @@ const checks: readonly Check[] = [
   nodeNames,
   nodeAddresses,
   clonedMachines,
+  sameArchitecture,
   largePackets,
   clocks,
   disk,
