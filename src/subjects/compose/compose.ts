@@ -39,6 +39,7 @@ export const modules = {
   'follow.py': programText(import.meta.url, './node/relais_stacks/follow.py'),
   'images.py': programText(import.meta.url, './node/relais_stacks/images.py'),
   'keys.py': programText(import.meta.url, './node/relais_stacks/keys.py'),
+  'mentions.py': programText(import.meta.url, './node/relais_stacks/mentions.py'),
   'names.py': programText(import.meta.url, './node/relais_stacks/names.py'),
   'owners.py': programText(import.meta.url, './node/relais_stacks/owners.py'),
   'pages.py': programText(import.meta.url, './node/relais_stacks/pages.py'),

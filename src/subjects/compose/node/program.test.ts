@@ -148,6 +148,31 @@ stack.run, os.path.isdir = lambda *_: given, lambda _: True`,
     expect(await check('')).toBeNull();
   });
 
+  it.each([
+    [false, ['gunicorn', '--workers', '3', '--worker-class', 'gevent'], {}],
+    [false, ['/app/worker', 'worker.py', 'worker:app'], { worker: '1', MAIL: 'worker@shop.test', A: 'worker=2' }],
+    [false, [], { URL: 'http://worker.shop.test/worker', KIND: 'my_worker' }],
+    [true, [], { URL: 'http://worker/render' }],
+    [true, [], { URL: 'amqp://me:secret@worker:5672' }],
+    [true, [], { SEARCH: 'worker' }],
+    [true, [], { HOSTS: 'one\nworker,two' }],
+    [true, ['serve', '--backend=worker:9000'], {}],
+  ])(
+    'is tried with another container only if it names that host: %s for %j %j',
+    async (isTried, command, environment) => {
+      const containers = [
+        { name: 'app', names: ['app'], after: {}, command, environment },
+        { name: 'worker', names: ['worker'], after: {}, command: [], environment: {} },
+      ];
+      const tried = await attempt(
+        'with_those_before(Stack("web"), ["app"])',
+        { containers },
+        'stack.read_json = lambda _: given',
+      );
+      expect(tried).toEqual(isTried ? ['app', 'worker'] : ['app']);
+    },
+  );
+
   it('is refused if it would get an empty database', async () => {
     const accounts = ['shop', 'store'].map((database) => ({ engine: 'postgresql', database }));
     const check = (names: string) =>

@@ -153,11 +153,13 @@ def keep_password(old: dict | None, facts: dict) -> None:
 
 def with_those_before(stack, names):
     """No other container is tried: a worker would take real tasks, and its files would be thrown away."""
+    from relais_stacks.mentions import names_host
+
     before = {other for name in names for other in stack.containers[name].facts["after"]}
     # A program may need a container by its name, without saying so.
     for name in names:
-        text = json.dumps([stack.containers[name].facts[part] for part in ("environment", "command")])
-        before |= {each.name for each in stack.containers.values() if any(one in text for one in each.facts["names"])}
+        texts = [stack.containers[name].facts[part] for part in ("environment", "command")]
+        before |= {each.name for each in stack.containers.values() if names_host(*texts, each.facts["names"])}
     return sorted(names) if before <= set(names) else with_those_before(stack, {*names, *before})
 
 
