@@ -24,13 +24,18 @@ def try_next(service, *in_file):
     has_backup = stack.facts.get("account") and os.path.exists(backups[0])
     if has_backup:
         print("makes a backup of the database", flush=True)
-        backup = json.loads(run(backups[0], "now"))["name"]
+        about = json.loads(run(backups[0], "now"))
+        backup = about["name"]
+        for name in about.get("deleted", []):
+            print(f"has deleted the backup {name}, because its disk has no room", flush=True)
     try:
         run_trial(stack)
     except Failed as why:
         kept = f" If it has changed tables, the backup {backup} has them as they were." if has_backup else ""
         again = "To fetch a corrected image with the same tag, change pulled: under compose:"
         raise Failed(f"{why}\nThe old version keeps running.{kept} {again}") from why
+    if has_backup:
+        succeeds(backups[0], "passed", backup, service)
 
 
 def run_trial(stack: Stack) -> None:

@@ -60,8 +60,8 @@ elsif ($text =~ /^SELECT node/) { print $ENV{TURN} || "\\t\\t0\\t0", "\\n" }
   );
 });
 
-const run = (command: 'now' | 'nightly' | 'state', { aheadS = 0, turn = '' } = {}) => {
-  const { status, stdout, stderr } = spawnSync('perl', ['-e', program, '--', command], {
+const run = (command: 'now' | 'nightly' | 'state' | `passed ${string}`, { aheadS = 0, turn = '' } = {}) => {
+  const { status, stdout, stderr } = spawnSync('perl', ['-e', program, '--', ...command.split(' ')], {
     encoding: 'utf8',
     env: {
       ...process.env,
@@ -108,6 +108,22 @@ it('makes one a night, and deletes those that are older than the days that it ke
   expect(run('nightly').stdout).toContain('"name"');
   expect(run('nightly').stdout).toBe('');
   expect(names().length).toBe(4);
+});
+
+it('keeps two backups from before the new versions of each stack, and those before failed ones', () => {
+  const [first, nightly, failed, ofWiki, ...ofShop] = [2, 1, 0.9, 0.8, 0.7, 0.6, 0.5, 0.4].map(backUpOf);
+  run(`passed ${ofWiki} wiki`);
+  for (const name of [first, ...ofShop]) expect(run(`passed ${name} shop`)).toMatchObject({ status: 0, stderr: '' });
+  expect(names()).toEqual([first, nightly, failed, ofWiki, ...ofShop.slice(-2)]);
+  expect(state().backups.every(({ isGood }) => isGood)).toBe(true);
+});
+
+it('deletes these before a nightly one where there is no room, and names them', () => {
+  const [nightly, ofShop] = [2.5, 2, 1].map(backUpOf);
+  run(`passed ${ofShop} shop`);
+  write('size', `${2 ** 30 + 3.9e6}`);
+  expect(JSON.parse(run('now').stdout).deleted).toEqual([ofShop]);
+  expect(names()).toContain(nightly);
 });
 
 it('repeats a killed backup at once on its own node, and within a minute on another one', () => {

@@ -4,6 +4,8 @@
 #   backups nightly   for the timer, on every node: each makes tonight's backup, one after the other,
 #                     those without visitors first
 #   backups now       makes one here
+#   backups passed NAME STACK
+#                     NAME was made before a new version of STACK, which has passed its trial. Only two of these stay
 #   backups state     prints as JSON what is there, and what failed last
 #   backups role      prints standby, serving, or why none can be made here
 #
@@ -48,6 +50,7 @@ my $timer_stamp = "/var/lib/systemd/timers/stamp-relais-backup$suffix.timer";
 my $spare = 1 << 30;
 # A clock is set back by less than that in daily use.
 my $clock_slack_s = 3600;
+my $most_of_stack = 2;
 my $backup_name = qr/^\d{4}-\d\d-\d\d-\d{4}(?:-\d\d)?\z/;
 # Where a failure is noted; the second place is for a disk that is full or gone.
 my @failure_files = ("$folder/.failure", "/run/relais-backup-failure$suffix");
@@ -57,8 +60,8 @@ my $due = '/usr/local/lib/relais/due';
 my $patience_s = 27 * 3600;
 
 umask 0077;
-my %commands = (nightly => \&nightly, now => \&now, state => \&state, role => \&role);
-my $command = $commands{ $ARGV[0] // '' } or die "Usage: backups nightly|now|state|role\n";
+my %commands = (nightly => \&nightly, now => \&now, passed => \&passed, state => \&state, role => \&role);
+my $command = $commands{ $ARGV[0] // '' } or die "Usage: backups nightly|now|passed|state|role\n";
 exit $command->();
 
 # ---- The commands ----
@@ -82,7 +85,7 @@ sub make_when_due {
         my $state = database_state();
         my $turn = has_all_data($state) ? turn() : undef;
         if ($turn) {
-            return 0 if grep { $_->{isGood} && !$_->{isInFuture} && $_->{at} >= $due } backups();
+            return 0 if grep { $_->{isGood} && !$_->{isInFuture} && !$_->{stack} && $_->{at} >= $due } backups();
             my $may_begin = !$state->{serving} || $turn->{good_at} >= $due || $waited_s >= $wait_for_others_s;
             return make_in_turn() if $may_begin && !$turn->{is_taken} && take_turn();
         }
@@ -97,6 +100,20 @@ sub now {
     my $turn = turn() or return refuse('The database does not answer.');
     return refuse(($turn->{node} || $node) . ' is making a backup.') if $turn->{is_taken} || !take_turn();
     return make_in_turn();
+}
+
+# The backup before a failed trial gets no such mark: it alone may have the tables from before a broken migration.
+sub passed {
+    my (undef, $name, $stack) = @ARGV;
+    return refuse('Usage: backups passed NAME STACK') if !length $stack || $name !~ $backup_name || !is_own($name);
+    take_lock() or return refuse('A backup is being made here.');
+    write_file("$folder/$name/.stack", $stack);
+    my @good = grep { $_->{isGood} && is_own($_->{name}) } backups();
+    my @of_stack = grep { ($_->{stack} // '') eq $stack && $_->{name} ne $name } @good;
+    splice @of_stack, 0, $most_of_stack - 1;
+    # Point-in-time recovery begins at the oldest backup.
+    File::Path::remove_tree("$folder/$_->{name}") for grep { $_ != $good[-1] } @of_stack;
+    return 0;
 }
 
 # When tonight's was due, by this node's clock.
@@ -240,7 +257,7 @@ sub make {
     my $name = POSIX::strftime('%Y-%m-%d-%H%M', localtime $at);
     $name .= '-' . POSIX::strftime('%S', localtime $at) if -e "$folder/$name";
     my $data_bytes = data_bytes();
-    make_room($data_bytes);
+    my @deleted = make_room($data_bytes);
     my $making = "$folder/.making-$name";
     mkdir $making or die "$making: $!\n";
     my $about = eval {
@@ -268,7 +285,7 @@ sub make {
         die $why;
     }
     flush($folder);
-    return $about;
+    return { %$about, @deleted ? (deleted => \@deleted) : () };
 }
 
 sub data_bytes {
@@ -285,6 +302,7 @@ sub length_of {
 }
 
 # Deletes the oldest backups if that makes enough room; else none. The last good one always stays.
+# Those before new versions of stacks go first. Returns their names.
 sub make_room {
     my ($data_bytes) = @_;
     my $needed = needed_bytes($data_bytes) + $spare;
@@ -292,6 +310,7 @@ sub make_room {
     my @all = backups();
     my ($last) = grep { $_->{isGood} } @all;
     my @old = grep { !$last || $_->{name} ne $last->{name} } reverse grep { is_own($_->{name}) } @all;
+    @old = ((grep { $_->{stack} } @old), grep { !$_->{stack} } @old);
     my @deleted;
     my $freed = 0;
     while ($free + $freed < $needed && @old) {
@@ -305,7 +324,7 @@ sub make_room {
         File::Path::remove_tree("$folder/$old->{name}");
         print STDERR "$old->{name} is deleted: $folder has no room for another backup beside it.\n";
     }
-    return;
+    return map { $_->{name} } @deleted;
 }
 
 # A database that was backed up here before takes about as much as then; else as much as its data.
@@ -365,6 +384,7 @@ sub backups {
         push @found,
             {
                 %$about,
+                (map { (stack => $_) } read_lines("$folder/$name/.stack")),
                 at => $at,
                 name => $name,
                 isGood => truth($bytes > 0 && $bytes == ($about->{bytes} // -1)),
@@ -391,7 +411,8 @@ sub truth { my ($is_so) = @_; return $is_so ? JSON::PP::true : JSON::PP::false }
 sub remove_old {
     my @all = backups();
     my @good = grep { $_->{isGood} } @all or return;
-    my %stays = map { $_->{name} => 1 } splice @good, 0, $settings{keep};
+    my @nightly = grep { !$_->{stack} } @good;
+    my %stays = map { $_->{name} => 1 } $good[0], splice @nightly, 0, $settings{keep};
     for my $old (grep { !$stays{ $_->{name} } && $_->{at} < time - $settings{keep} * 86400 } @all) {
         File::Path::remove_tree("$folder/$old->{name}") if is_own($old->{name});
     }
