@@ -85,13 +85,15 @@ look_rules() {
     [ -f "$kept" ] || continue
     family=${kept##*/nft.}
     table=${family#*.}
-    nft -s list table "${family%%.*}" "$table" >"$work/now" 2>/dev/null
-    lines "$work/now" "$kept" >>"$work/lines"
+    ! is_of_moment "$table" || continue
+    nft -s list table "${family%%.*}" "$table" 2>/dev/null | without_containers >"$work/now"
+    without_containers <"$kept" >"$work/kept"
+    lines "$work/now" "$work/kept" >>"$work/lines"
   done
   for tool in iptables-nft ip6tables-nft iptables-legacy ip6tables-legacy; do
     [ -s "$id/snapshot/firewall/$tool" ] || continue
-    "$tool-save" 2>/dev/null | grep -v '^#' | plain >"$work/now"
-    plain <"$id/snapshot/firewall/$tool" >"$work/kept"
+    "$tool-save" 2>/dev/null | without_containers >"$work/now"
+    without_containers <"$id/snapshot/firewall/$tool" >"$work/kept"
     lines "$work/now" "$work/kept" >>"$work/lines"
   done
   [ ! -s "$work/lines" ] || { told change; cat "$work/lines"; }

@@ -31,5 +31,12 @@ same() {
 
 # Removes the packet counters from the output of iptables-save or nft.
 plain() { sed 's/\[[0-9]*:[0-9]*\]/[0:0]/'; }
+# $1 a table of nftables. These depend on what runs on the node now, so the saved ones would be wrong after a move.
+is_of_moment() {
+  case $1 in netavark | relais_stack_* | relais_once_* | relais_hold_* | relais_valkey) ;; *) false ;; esac
+}
+# The same for single lines: those of podman, and those that stacks add for their networks.
+of_containers='NETAVARK|comment "relais stack"|^-A FORWARD -[io] podman[0-9]+ (-m conntrack [^ ]+ [^ ]+ )?-j ACCEPT'
+without_containers() { grep -vE "^#|$of_containers" | plain; }
 # A service that its timer starts is `activating` during each run. That is no state to go back to.
 is_timed_run() { [ "$2" = activating ] && systemctl is-enabled --quiet -- "${1%.service}.timer" 2>/dev/null; }

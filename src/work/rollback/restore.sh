@@ -137,13 +137,24 @@ enabling() {
 }
 
 # ---- The firewall ----
+# Prints the saved rules of iptables in $1, but with the containers' lines of the present ones, which are on stdin.
+with_containers() {
+  awk -v own="$of_containers" '
+    /^[*]/ { table = $0 }
+    !is_saved { if ($0 ~ own) present[table] = present[table] $0 "\n"; next }
+    /^(-A|COMMIT)/ { printf "%s", present[table]; present[table] = "" }
+    $0 !~ own' - is_saved=1 "$1"
+}
+
 rules_back() {
   for kept in "$id"/snapshot/firewall/nft.*; do
     [ -f "$kept" ] || continue
     family=${kept##*/nft.}
     table=${family#*.}
     family=${family%%.*}
-    [ "$(nft -s list table "$family" "$table" 2>/dev/null)" != "$(cat "$kept")" ] || continue
+    ! is_of_moment "$table" || continue
+    now=$(nft -s list table "$family" "$table" 2>/dev/null | without_containers)
+    [ "$now" != "$(without_containers <"$kept")" ] || continue
     # One transaction, so that the rules are active all the time.
     { echo "table $family $table"; echo "delete table $family $table"; cat "$kept"; } | nft -f - ||
       fail "nft does not take back the table $family $table"
@@ -151,8 +162,9 @@ rules_back() {
   for tool in iptables-nft ip6tables-nft iptables-legacy ip6tables-legacy; do
     kept=$id/snapshot/firewall/$tool
     [ -s "$kept" ] || continue
-    [ "$("$tool-save" 2>/dev/null | grep -v '^#' | plain)" != "$(plain <"$kept")" ] || continue
-    "$tool-restore" <"$kept" || fail "$tool-restore does not take back its rules"
+    [ "$("$tool-save" 2>/dev/null | without_containers)" != "$(without_containers <"$kept")" ] || continue
+    "$tool-save" 2>/dev/null | with_containers "$kept" | "$tool-restore" ||
+      fail "$tool-restore does not take back its rules"
   done
   if is_active firewalld.service; then
     firewall-cmd --quiet --reload || fail 'firewalld does not read its zones anew'
