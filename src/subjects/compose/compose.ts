@@ -33,10 +33,12 @@ export const tryStack = (service: string, all: readonly string[]) =>
 export const modules = {
   '__init__.py': programText(import.meta.url, './node/relais_stacks/__init__.py'),
   'accounts.py': programText(import.meta.url, './node/relais_stacks/accounts.py'),
+  'activity.py': programText(import.meta.url, './node/relais_stacks/activity.py'),
   'adopt.py': programText(import.meta.url, './node/relais_stacks/adopt.py'),
   'before_move.py': programText(import.meta.url, './node/relais_stacks/before_move.py'),
   'docker.py': programText(import.meta.url, './node/relais_stacks/docker.py'),
   'follow.py': programText(import.meta.url, './node/relais_stacks/follow.py'),
+  'forwarding.py': programText(import.meta.url, './node/relais_stacks/forwarding.py'),
   'images.py': programText(import.meta.url, './node/relais_stacks/images.py'),
   'keys.py': programText(import.meta.url, './node/relais_stacks/keys.py'),
   'mentions.py': programText(import.meta.url, './node/relais_stacks/mentions.py'),
@@ -46,11 +48,14 @@ export const modules = {
   'postgresql.py': programText(import.meta.url, './node/relais_stacks/postgresql.py'),
   'programs.py': programText(import.meta.url, './node/relais_stacks/programs.py'),
   'project.py': programText(import.meta.url, './node/relais_stacks/project.py'),
+  'rules.py': programText(import.meta.url, './node/relais_stacks/rules.py'),
+  'running.py': programText(import.meta.url, './node/relais_stacks/running.py'),
   'servers.py': programText(import.meta.url, './node/relais_stacks/servers.py'),
   'tables.py': programText(import.meta.url, './node/relais_stacks/tables.py'),
   'to_compose.py': programText(import.meta.url, './node/relais_stacks/to_compose.py'),
   'valkey.py': programText(import.meta.url, './node/relais_stacks/valkey.py'),
   'waiting.py': programText(import.meta.url, './node/relais_stacks/waiting.py'),
+  'watch.py': programText(import.meta.url, './node/relais_stacks/watch.py'),
 };
 
 /** Returns the stacks of services and those of sites. */
@@ -69,6 +74,7 @@ After=network-online.target
 Before=pacemaker.service
 
 [Service]
+# It also restores their firewall rules. Behind a site, it restarts those that hang.
 ExecStart=${stackProgram} run ${service}
 ExecStopPost=${stackProgram} down ${service}
 KillMode=mixed

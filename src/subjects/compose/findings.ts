@@ -1,14 +1,20 @@
 /** Findings of `relais status` about containers. */
 
-import { warning } from '../../diagnostic/diagnostic.ts';
+import { fault, note, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
+import type { Observed } from '../../work/status/observed.ts';
 import { stacksOf } from './compose.ts';
 
 export const stackFindings: Find = ({ config, answers }) =>
   stacksOf(config).flatMap(({ name, place }) =>
-    [...answers].flatMap(([host, answer]) => {
-      const { missing = [], failing = {}, isElsewhere } = (answer.kind === 'reached' && answer.stacks?.[name]) || {};
+    [...answers.keys()].flatMap((host) => {
+      const { missing = [], failing = {}, isElsewhere, restarts = 0 } = stateOf(answers, host, name) ?? {};
+      const restarted = note('status/stack-restarted', {
+        ...{ host, place },
+        message: `The stack ${name} hung on ${host}, and was restarted ${restarts === 1 ? 'once' : `${restarts} times`} in the last hour.`,
+        remedy: `To see why: relais logs ${name}`,
+      });
       const inDocker = warning('status/still-in-docker', {
         ...{ host, place },
         message: `${host} can't take over ${name}: only Docker on another node has its data.`,
@@ -16,6 +22,7 @@ export const stackFindings: Find = ({ config, answers }) =>
       });
       return [
         ...(isElsewhere ? [inDocker] : []),
+        ...(restarts > 0 ? [restarted] : []),
         ...missing.map((image) =>
           warning('status/image-missing', {
             host,
@@ -34,3 +41,55 @@ export const stackFindings: Find = ({ config, answers }) =>
       ];
     }),
   );
+
+const stateOf = (answers: Observed['answers'], host: string, stack: string) => {
+  const answer = answers.get(host);
+  return answer?.kind === 'reached' ? answer.stacks?.[stack] : undefined;
+};
+
+/** Explains why the site of a stack fails, and whether a move would help. */
+export const failingStacks: Find = ({ config, answers }, { services, nodes }) =>
+  stacksOf(config).flatMap(({ name, place, front }) => {
+    const { carriers = [], pages = [] } = services.find((each) => each.name === front?.service) ?? {};
+    const expected = config.services.flatMap(({ server }) => server?.sites ?? []).find(({ stack }) => stack === name)
+      ?.expect?.status;
+    // The result on the node may be some seconds old.
+    const stillFails = pages.some(
+      ({ site, answer }) =>
+        site === front?.site && (answer.kind === 'failed' || (answer.status >= 500 && answer.status !== expected)),
+    );
+    const [host = ''] = carriers;
+    const trouble = stateOf(answers, host, name)?.trouble;
+    if (!trouble || !stillFails) return [];
+    const spare = nodes.find((node) => {
+      const there = stateOf(answers, node.name, name);
+      return node.name !== host && node.state === 'online' && there?.missing.length === 0 && !there.isElsewhere;
+    })?.name;
+    const { text = 'The cause is unknown', move } = causes[trouble.cause] ?? {};
+    const how = trouble.status === 0 ? 'gives no answer' : `answers with HTTP ${trouble.status}`;
+    const toSpare = {
+      helps: `The cause is on ${host}, so the stack should run on ${spare}. To move all sites of its address`,
+      'may help': `If ${host} is the cause, as with too little memory, move all sites of its address`,
+    };
+    return fault('status/stack-fails', {
+      ...{ host, place },
+      message: `The stack ${name} ${how} on ${host}. ${text}${trouble.detail && `: ${visible(trouble.detail)}`}.`,
+      remedy: [
+        ...(move && spare ? [`${toSpare[move]}: relais move ${front?.service} ${spare}`] : []),
+        `To see its log: relais logs ${name}`,
+        `To restart it now: relais restart ${name}`,
+      ].join('\n'),
+    });
+  });
+
+/** By the kinds of `Cause` in node/relais_stacks/watch.py. */
+const causes: Readonly<Record<string, { readonly text: string; readonly move?: 'helps' | 'may help' }>> = {
+  podman: { text: "podman can't start a container", move: 'helps' },
+  network: { text: 'Its container answers, but the firewall blocks its published port', move: 'helps' },
+  ends: { text: 'A container ends again and again', move: 'may help' },
+  starting: { text: 'It has not been healthy since its start. It may run migrations, so it is not restarted' },
+  maintenance: { text: 'That may be its maintenance mode, so it is not restarted' },
+  working: { text: 'It is not restarted' },
+  frozen: { text: 'A container is paused or stopped, and will be restarted' },
+  idle: { text: 'It does no work, and will be restarted if that lasts' },
+};

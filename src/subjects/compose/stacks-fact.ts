@@ -1,4 +1,4 @@
-/** Asks a node which images it lacks, and which containers end again and again: `state` in node/trial.py. */
+/** Asks a node which images it lacks, which containers end again and again, and what the health check finds: `state` in node/trial.py. */
 import * as z from 'zod';
 import { script, withTimeout } from '../../command/command.ts';
 import { defineFact } from '../../facts/fact.ts';
@@ -13,6 +13,10 @@ const stateSchema = z.record(
     failing: z.record(z.string(), z.object({ count: z.number(), said: z.string() })),
     /** Docker on another node has it, until `relais adopt`. */
     isElsewhere: z.boolean().optional(),
+    /** Why its page fails: see node/relais_stacks/watch.py. The status is 0 without an answer. */
+    trouble: z.object({ status: z.number(), cause: z.string(), detail: z.string() }).nullish(),
+    /** By the health check, in the last hour. */
+    restarts: z.number().optional(),
   }),
 );
 

@@ -1,7 +1,7 @@
 /** The part of `relais status` about containers and their images. */
 import type { FactValues } from '../../facts/fact.ts';
 import { inMessage, type StatusPart } from '../status-part.ts';
-import { stackFindings } from './findings.ts';
+import { failingStacks, stackFindings } from './findings.ts';
 import { stackStates } from './stacks-fact.ts';
 
 const facts = { stacks: stackStates };
@@ -13,10 +13,12 @@ declare module '../../work/status/observed.ts' {
 export const status: StatusPart = {
   facts,
   preventsTakeover: ['status/image-missing', 'status/still-in-docker'],
-  findings: { work: [stackFindings] },
+  findings: { pages: [failingStacks], work: [stackFindings] },
   meanings: {
     'Jobs and programs': [
       ['status/container-fails', 'a [container](containers.md) ends again and again', inMessage],
+      ['status/stack-fails', 'the [health check](containers.md#health-check) of a stack fails, and why', inMessage],
+      ['status/stack-restarted', 'a stack hung in the last hour, and was restarted', 'read the log in the message'],
       ['status/image-missing', 'a node lacks the image of a [container](containers.md)', '`relais apply`'],
       [
         'status/still-in-docker',

@@ -18,6 +18,8 @@ class Container:
         self.started, self.completed = threading.Event(), threading.Event()
         # The times of its last ends, and its last line.
         self.failures = {}
+        # The health check has stopped it.
+        self.is_restarted = False
 
     def keep_running(self):
         pause, stopped = 0.5, request_at(self.file("stopped"))
@@ -34,6 +36,9 @@ class Container:
                 while stopped.is_open() and not self.stack.ending.wait(0.5):
                     pass
                 continue
+            if self.is_restarted:
+                self.is_restarted = False
+                continue
             if code == 0:
                 self.completed.set()
                 if self.facts["restarts"] != "always" and not self.facts["ports"]:
@@ -44,7 +49,10 @@ class Container:
 
     def note_failure(self, code, why):
         said = why or self.last_lines(1) or f"exit code {code}"
-        self.failures = {"at": [*self.failures.get("at", [])[-99:], time.monotonic()], "said": said[-300:]}
+        # A missing program or user is a fault of the image.
+        is_of_podman = bool(why) and not re.search("exec: |executable file|unable to find (user|group)", why)
+        times = [*self.failures.get("at", [])[-99:], time.monotonic()]
+        self.failures = {"at": times, "said": said[-300:], "isOfPodman": is_of_podman}
         self.stack.note_failures()
         if not self.stack.is_trial:
             say(f"{self.name} has ended with {code}{f' ({why})' if why else ''}, and is started again")
@@ -77,6 +85,10 @@ class Container:
     def is_made(self) -> bool:
         made = self.made
         return bool(made) and made.folders == self.mounted() and not select.select([made.process], [], [], 0)[0]
+
+    def has_network(self) -> bool:
+        made = self.made
+        return bool(made) and os.path.exists(f"/proc/{made.pid}/ns/net")
 
     def keeps_stopping(self) -> bool:
         """The first call asks podman. Returns False once the program has ended, or podman has given up."""

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # Made by relais: runs the containers of a compose.yaml with podman. See docs/containers.md
 #
-#   stack run SERVICE     for its unit: starts them in their order, and starts again those that end
+#   stack run SERVICE     for its unit: starts them in their order, and starts again those that end or hang
 #   stack down SERVICE    removes what a run has left
 #   stack hold SERVICE    visitors wait until a run answers
 #   stack try SERVICE     for relais apply: checks the next version, and starts it next to the running one.
@@ -18,7 +18,7 @@
 import ctypes, glob, ipaddress, json, os, re, select, shutil, signal, socket, subprocess, sys
 import resource, threading, time, urllib.parse
 from collections import namedtuple
-from contextlib import AbstractContextManager, nullcontext, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 
 sys.dont_write_bytecode = True
 
@@ -80,6 +80,9 @@ class Stack:
         self.facts = read_json(f"{DEFINITIONS}/{service}{'.next' if is_trial else ''}.json") or {}
         self.containers = {each["name"]: Container(self, each) for each in self.facts.get("containers", [])}
         self.ending, self.may_start = threading.Event(), threading.Event()
+        self.bridge, self.subnet = "", ""
+        # Visitors wait while the stack does not serve, and during each repair.
+        self.gate, self.is_held, self.repairs = threading.Lock(), False, 0
 
     # ---- Start and end ----
     def set_up(self) -> None:
@@ -130,6 +133,19 @@ class Stack:
         self.await_valkey()
         self.may_start.set()
 
+    def await_answer(self, is_ready=lambda status: 0 < status < 500) -> None:
+        """After a minute, visitors get the program's own error."""
+        until = time.monotonic() + 60
+        while not is_ready(self.status_of_page()) and time.monotonic() < until and not self.ending.wait(0.2):
+            pass
+
+    def finish_requests(self) -> None:
+        # A connection that has just been accepted has no request yet.
+        time.sleep(0.5)
+        until = time.monotonic() + REQUESTS_S
+        while time.monotonic() < until and any(each.has_requests() for each in self.containers.values()):
+            time.sleep(0.1)
+
     def stop(self):
         """Each stops as soon as those that need it have ended. podman cleans up after them meanwhile."""
         self.ending.set()
@@ -157,9 +173,39 @@ class Stack:
         for folder in (self.folder, self.work):
             shutil.rmtree(folder, ignore_errors=True)
 
+    # ---- The health check and its repairs. A server that relais has left has neither ----
+    def keep_rules(self) -> None:
+        from relais_stacks.rules import RuleKeeper
+
+        if has_modules():
+            threading.Thread(target=RuleKeeper(self).keep, daemon=True).start()
+
+    def watch_page(self) -> None:
+        from relais_stacks.watch import Watch
+
+        threading.Thread(target=Watch(self).keep, daemon=True).start()
+
+    def restart(self, names) -> None:
+        with self.holding(), self.waiting_room():
+            for name in names:
+                succeeds("podman", "unpause", self.containers[name].title)
+            self.finish_requests()
+            for name in names:
+                self.containers[name].is_restarted = True
+            run("podman", "stop", "--ignore", *(self.containers[name].title for name in names))
+            # One broken page must not keep visitors from the others for a minute.
+            self.await_answer(lambda status: status not in (0, 502, 503, 504))
+
+    def reload_network(self) -> None:
+        with self.holding():
+            if titles := [each.title for each in self.containers.values() if each.has_network()]:
+                run("podman", "network", "reload", *titles)
+
     # ---- The network ----
     def make_network(self):
         """Each container has a fixed address. Its name server is that of relais_stacks/names.py."""
+        from relais_stacks.forwarding import allow_forwarding
+
         if not succeeds("podman", "network", "exists", self.network):
             run("podman", "network", "create", "--disable-dns", self.network)
         (found,) = json.loads(run("podman", "network", "inspect", self.network))
@@ -167,13 +213,34 @@ class Stack:
         self.gateway = str(subnet[1])
         for at, each in enumerate(self.containers.values()):
             each.ip = str(subnet[10 + at])
-        # Docker and ufw drop all packets that are forwarded.
-        bridge, dnat = found["network_interface"], ("-m", "conntrack", "--ctstate", "DNAT,RELATED,ESTABLISHED")
-        for rule in (("-i", bridge), ("-o", bridge, *dnat)):
-            if not succeeds("iptables", "-w", "-C", "FORWARD", *rule, "-j", "ACCEPT"):
-                succeeds("iptables", "-w", "-I", "FORWARD", *rule, "-j", "ACCEPT")
+        self.bridge, self.subnet = found["network_interface"], str(subnet)
+        allow_forwarding(self.bridge)
 
     def hold(self, is_held):
+        with self.gate:
+            self.is_held = is_held
+            self.put_hold(is_held or self.repairs > 0)
+
+    def restore_hold(self) -> None:
+        with self.gate:
+            if self.is_held or self.repairs:
+                self.put_hold(True)
+
+    @contextmanager
+    def holding(self):
+        with self.gate:
+            if not (self.is_held or self.repairs):
+                self.put_hold(True)
+            self.repairs += 1
+        try:
+            yield
+        finally:
+            with self.gate:
+                self.repairs -= 1
+                if not (self.is_held or self.repairs):
+                    self.put_hold(False)
+
+    def put_hold(self, is_held):
         """A browser tries a new connection again for half a minute. This comes before podman's own rules."""
         if self.is_in_docker():
             return
@@ -308,16 +375,16 @@ def keep_running(service):
         if stack.ending.wait(0.1):
             return
     stack.hold(True)
+    stack.keep_rules()
     follower = follower_of(stack)
     if follower and not follower.await_address(stack.follow_requests):
         return
     with stack.waiting_room() if follower else nullcontext():
         stack.start(stack.containers)
-        # After that time, visitors get the program's own error.
-        until = time.monotonic() + 60
-        while not 0 < stack.status_of_page() < 500 and time.monotonic() < until and not stack.ending.wait(0.2):
-            pass
+        stack.await_answer()
     stack.hold(stack.ending.is_set())
+    if follower:
+        stack.watch_page()
     stack.ending.wait()
     stack.hold(True)
     if follower and follower.has_left:
@@ -325,11 +392,7 @@ def keep_running(service):
         begin_again(stack, is_stopping)
         return
     with stack.waiting_room() if follower else nullcontext():
-        # A connection that has just been accepted has no request yet.
-        time.sleep(0.5)
-        until = time.monotonic() + REQUESTS_S
-        while time.monotonic() < until and any(each.has_requests() for each in stack.containers.values()):
-            time.sleep(0.1)
+        stack.finish_requests()
         stack.stop()
 
 

@@ -266,6 +266,8 @@ def state():
         missing = {each["reference"] for each in read_json(path)["containers"] if each["pin"] not in pins}
         is_elsewhere = Stack(service).is_in_docker() and not os.path.exists(f"/var/lib/relais-stacks/{service}.here")
         found[service] = {"missing": sorted(missing), "failing": failing, "isElsewhere": is_elsewhere}
+        health = read_json(f"{RUN}/{service}/health.json") or {"trouble": None, "restarts": []}
+        found[service] |= {**health, "restarts": sum(time.monotonic() - at < 3600 for at in health["restarts"])}
     print(json.dumps(found))
 
 
