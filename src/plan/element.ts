@@ -164,6 +164,18 @@ export interface CertificateElement extends OnNode {
   readonly cluster: string;
   /** Observed only on an arbiter: addresses of connected nodes from a cluster with that name. */
   readonly clients?: readonly string[];
+  /** Only on an arbiter. A cluster without TLS does not ask for it. */
+  readonly tls?: ArbiterTls | undefined;
+}
+
+/** Whether corosync-qnetd requires certificates: see the facts in src/subjects/arbiter/require-tls.sh. */
+export interface ArbiterTls {
+  readonly state: 'required' | 'optional' | 'stopped' | 'unknown';
+  readonly isWritten: boolean;
+  readonly isChosen: boolean;
+  /** Names of clusters. */
+  readonly plain: readonly string[];
+  readonly needed: readonly string[];
 }
 
 /** A folder of content. Each version has its own folder, and a link is switched to it atomically. */

@@ -65,6 +65,19 @@ export const arbiterCases = (lab: () => Lab): void => {
     expect((await run('plan', '--detailed-exitcode')).exitCode).toBe(0);
   });
 
+  it('requires certificates, also after an earlier relais has set it up, and visitors notice nothing', async () => {
+    const summary = (): Promise<string> => on('arbiter', 'corosync-qnetd-tool', '-s');
+    expect(await summary()).toMatch(/^TLS:\s+Required/m);
+    const asDebian = 'rm -r /etc/systemd/system/$0.d && systemctl daemon-reload && systemctl restart $0';
+    await on('arbiter', 'sh', '-c', asDebian, 'corosync-qnetd.service');
+    await votes(3);
+    const { stdout, stderr } = await run('check');
+    expect(stdout + stderr).toContain('check/arbiter-without-tls');
+    await expectServedWhile(project.ip, () => applied(`arbiter: ${arbiter}\n${without}`));
+    expect(await summary()).toMatch(/^TLS:\s+Required/m);
+    await votes(3);
+  });
+
   it('that an apply was cut off from is there after the next one', async () => {
     await applied(without);
     writeFileSync(path.join(project.folder, 'relais.yaml'), `arbiter: ${arbiter}\n${without}`);

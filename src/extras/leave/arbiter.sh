@@ -17,6 +17,9 @@ others=$(corosync-qnetd-tool -l 2>/dev/null | sed -n 's/^Cluster "\(.*\)":$/\1/p
 if [ -z "$others" ] && [ "$(systemctl is-enabled corosync-qnetd.service 2>/dev/null)" = enabled ]; then
   systemctl --quiet disable corosync-qnetd.service
   systemctl stop corosync-qnetd.service
+  rm -f /etc/systemd/system/corosync-qnetd.service.d/10-relais.conf
+  rmdir /etc/systemd/system/corosync-qnetd.service.d 2>/dev/null
+  systemctl daemon-reload
 fi
 # A node of another cluster, or an arbiter of one, needs its programs. So does a store with backups.
 if ! ls /etc/systemd/system/relais-* >/dev/null 2>&1 && [ ! -e /var/lib/relais/applied.json ] &&

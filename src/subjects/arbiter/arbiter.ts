@@ -11,6 +11,7 @@ import { certificateQuery } from './certificate-kind.ts';
 import { arbiterReached, quorumDevice } from './checks.ts';
 import { handCertificate } from './hand-certificate.ts';
 import { deviceRemoval, reachSteps } from './quorum-device.ts';
+import { arbiterTls, requiredTls, tlsChange } from './require-tls.ts';
 import { arbiterForHalves, arbiterName, oneQuorumDevice } from './rules.ts';
 import { status } from './status.ts';
 
@@ -24,8 +25,8 @@ ExecStartPost=-/usr/bin/renice --priority -20 --pid $MAINPID
 export const arbiter: Subject = {
   name: 'arbiter',
   title: '[`arbiter:`](safety.md#arbiter)',
-  // Certificates are compared for all machines together: see certificateChanges.
-  kinds: [{ ...certificateQuery, change: () => undefined }],
+  // The certificates themselves are compared for all machines together: see certificateChanges.
+  kinds: [{ ...certificateQuery, change: tlsChange }],
   runners: { certificate: handCertificate },
   rules: [arbiterForHalves, arbiterName, oneQuorumDevice],
   packages: (config) => (config.arbiter === undefined ? [] : [qdevicePackage]),
@@ -65,15 +66,17 @@ export const arbiter: Subject = {
         from: [...new Set(nodes.flatMap(({ address, links }) => [address, ...links]))],
       },
     ],
-    elements: ({ arbiter: machine, cluster, place }) => {
+    elements: (config) => {
+      const { arbiter: machine, cluster, place } = config;
+      const tls = usesTls(desiredCorosync(config)) ? requiredTls : undefined;
       const about = { node: arbiterHost, origin: machine?.place ?? place };
       return [
-        { ...about, kind: 'certificate', of: 'arbiter', authority: '', cluster },
+        { ...about, kind: 'certificate', of: 'arbiter', authority: '', cluster, tls },
         { ...about, kind: 'unit', unit: qnetdUnit, enabled: true, active: true },
       ];
     },
   },
-  checks: [quorumDevice, arbiterReached],
+  checks: [quorumDevice, arbiterReached, arbiterTls],
   changes: deviceRemoval,
   proofs: reachSteps,
   inventory: ({ arbiter: machine }) => ({

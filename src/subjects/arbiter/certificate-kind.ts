@@ -5,6 +5,7 @@ import type { CertificateElement } from '../../plan/element.ts';
 import type { Change, ElementKind } from '../../plan/element-kind.ts';
 import type { Step } from '../../plan/step.ts';
 import { authorityFile, nodeCertificates } from './arbiter-names.ts';
+import { readTls, tlsProgram } from './require-tls.ts';
 
 /** corosync-qdevice-net-certutil and corosync-qnetd-certutil use these names. */
 const ofNode = `[ -e "$1/cert9.db" ] || exit 3
@@ -13,7 +14,9 @@ for name in "QNet CA" "Cluster Cert"; do certutil -L -d "$1" -n "$name" -a 2>/de
 
 /** corosync-qnetd-tool(8): the arbiter knows a cluster only by its name. */
 const ofArbiter = `sed -n '/^-----BEGIN/,/^-----END/p' "$1"
-corosync-qnetd-tool -l -c "$2" 2>/dev/null | sed -n 's/^[[:space:]]*Client address:/client/p'`;
+corosync-qnetd-tool -l -c "$2" 2>/dev/null | sed -n 's/^[[:space:]]*Client address:/client/p'
+set -- look
+${tlsProgram}`;
 
 type Read = Pick<ElementKind<CertificateElement>, 'kind' | 'id' | 'question' | 'query' | 'read'>;
 
@@ -30,7 +33,7 @@ export const certificateQuery: Read = {
     );
     if (authority === undefined) return undefined;
     const known = { ...desired, authority: authority.fingerprint256 };
-    if (desired.of === 'arbiter') return { ...known, clients: clientsIn(stdout) };
+    if (desired.of === 'arbiter') return { ...known, clients: clientsIn(stdout), tls: readTls(stdout) };
     if (own === undefined || !own.verify(authority.publicKey)) return undefined;
     return { ...known, cluster: /^CN=(.*)$/m.exec(own.subject)?.[1] ?? '' };
   },
