@@ -54,7 +54,9 @@ const readAnswer = (text: string, decode: typeof import('dns-packet').decode): D
     const records = [...answers, ...authorities].flatMap((each): readonly DnsRecord[] =>
       each.type === 'A' || each.type === 'AAAA' || each.type === 'NS' || each.type === 'CNAME'
         ? [{ name: each.name.toLowerCase(), type: each.type, value: each.data.toLowerCase() }]
-        : [],
+        : each.type === 'MX'
+          ? [{ name: each.name.toLowerCase(), type: each.type, value: each.data.exchange.toLowerCase() }]
+          : [],
     );
     return { kind: 'records', records };
   } catch {

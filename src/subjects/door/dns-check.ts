@@ -7,7 +7,8 @@ import {
   type DnsRecord,
   delegationOf,
   dnsRecordsOf,
-  isBareDomain,
+  isWithin,
+  needsAddresses,
   parentOf,
   printRecords,
   siteNamesOf,
@@ -17,6 +18,7 @@ import { type Diagnostic, note, type Place, warning } from '../../diagnostic/dia
 import { visible } from '../../diagnostic/text-width.ts';
 import { parseIp, sameIp } from '../../net/ip.ts';
 import { type AskDns, type DnsAnswer, dnsAskerOn } from './ask-dns.ts';
+import { domainsAbove, findOtherRecords } from './other-records.ts';
 
 export const dnsRecords: Check = {
   id: 'dns-records',
@@ -48,18 +50,19 @@ const untested = (delegation: Delegation, place: Place, why: string): Diagnostic
   });
 
 /** Asks the servers of the parent zone. A resolver would show old records, and the nodes' own NS records in place of the delegation. */
-export const judgeRecords = async (
-  delegation: Delegation,
-  place: Place,
-  ask: AskDns,
-): Promise<readonly Diagnostic[]> => {
-  const wanted = dnsRecordsOf(delegation);
-  const parent = await findParentServer(delegation.name, ask);
+export const judgeRecords = async (written: Delegation, place: Place, ask: AskDns): Promise<readonly Diagnostic[]> => {
+  const parent = await findParentServer(written.name, ask);
   if (parent === undefined)
-    return [untested(delegation, place, `the arbiter finds no name server of ${parentOf(delegation.name)}`)];
-  const names = [...new Set(wanted.map(({ name }) => name))];
+    return [untested(written, place, `the arbiter finds no name server of ${parentOf(written.name)}`)];
+  const serverFor = (name: string): string => (isWithin(name, parent.zone) ? parent.address : 'resolver');
+  const others = await findOtherRecords(written, serverFor, ask);
+  const delegation = { ...written, others };
+  const wanted = dnsRecordsOf(delegation);
+  const names = [...new Set([...wanted.map(({ name }) => name), ...others.mailServers])];
   const questions = names.flatMap((name) => {
-    const server = `.${name}`.endsWith(`.${parent.zone}`) ? parent.address : 'resolver';
+    // The parent's server only refers to a zone below it.
+    const isBelow = others.zones.some((zone) => isWithin(name, zone) && !isWithin(parent.zone, zone));
+    const server = isBelow ? 'resolver' : serverFor(name);
     const types = name === delegation.name ? (['NS'] as const) : (['CNAME', 'A', 'AAAA'] as const);
     return types.map((type) => ({ server, name, type }));
   });
@@ -69,17 +72,25 @@ export const judgeRecords = async (
     const records = own
       .flatMap(recordsIn)
       .filter((each) => each.name === name && (each.type === 'NS') === (name === delegation.name));
+    const isAnswered =
+      own.every(({ kind }) => kind === 'records') && !others.unknown.some((each) => isWithin(name, each));
     // A resolver fails on a CNAME's target as long as the nodes do not answer.
-    const isKnown = own.every(({ kind }) => kind === 'records') || records.some(({ type }) => type === 'CNAME');
+    const isKnown = isAnswered || records.some(({ type }) => type === 'CNAME');
     return { name, records, isKnown };
   });
   const unknown = found.filter(({ isKnown }) => !isKnown).map(({ name }) => name);
-  const wrong = found.filter((each) => each.isKnown && !isRight(each.name, each.records, wanted, delegation));
+  const ofMail = found.filter(({ name }) => others.mailServers.includes(name));
+  const wrong = found.filter(
+    (each) => each.isKnown && !ofMail.includes(each) && !isRight(each.name, each.records, wanted, delegation),
+  );
   const surplus = wrong.flatMap(({ records }) => records).filter((each) => !wanted.some((one) => isSame(one, each)));
   const toDelete = [...new Set(printRecords(surplus))].map((line) => `  ${visible(line)}`);
   const toEnter = wanted.filter((record) => wrong.some(({ name }) => name === record.name));
   return [
-    ...(unknown.length === 0 ? [] : [untested(delegation, place, `the arbiter gets no answer for ${unknown[0]}`)]),
+    ...(unknown.length === 0 ? [] : [untested(written, place, `the arbiter gets no answer for ${unknown[0]}`)]),
+    ...ofMail
+      .filter(({ records }) => records.some(({ type }) => type === 'CNAME'))
+      .map(({ name }) => mailAtAlias(name, place)),
     ...(wrong.length === 0
       ? []
       : [
@@ -93,6 +104,13 @@ export const judgeRecords = async (
         ]),
   ];
 };
+
+const mailAtAlias = (name: string, place: Place): Diagnostic =>
+  warning('check/dns-mail', {
+    place,
+    message: `An MX record names ${name}, which is a CNAME. Mail may be refused, or arrive on another machine after a move.`,
+    remedy: `At your DNS host, replace the CNAME of ${name} by an A record with the address of your mail server.`,
+  });
 
 const recordsIn = (answer: DnsAnswer | undefined): readonly DnsRecord[] =>
   answer?.kind === 'records' ? answer.records : [];
@@ -108,7 +126,7 @@ const isRight = (
 ): boolean => {
   const own = wanted.filter((each) => each.name === name);
   const isWanted = (record: DnsRecord): boolean => own.some((each) => isSame(each, record));
-  if (!siteNamesOf(delegation).includes(name) || name === delegation.name || !isBareDomain(name, delegation.name))
+  if (!siteNamesOf(delegation).includes(name) || name === delegation.name || !needsAddresses(name, delegation))
     return found.every(isWanted) && own.every((each) => found.some((record) => isSame(each, record)));
   // An ALIAS record shows the address of one node.
   return found.length > 0 && found.every(isWanted);
@@ -118,9 +136,7 @@ const findParentServer = async (
   name: string,
   ask: AskDns,
 ): Promise<{ readonly zone: string; readonly address: string } | undefined> => {
-  const labels = name.split('.');
-  // No top-level domain has the admin's records.
-  const zones = labels.slice(1, -1).map((_, at) => labels.slice(at + 1).join('.'));
+  const zones = domainsAbove(name);
   const listed = (await ask(zones.map((zone) => ({ server: 'resolver', name: zone, type: 'NS' })))).flatMap(recordsIn);
   const zone = zones.find((each) => listed.some((record) => record.type === 'NS' && record.name === each));
   const servers = listed.filter((each) => each.type === 'NS' && each.name === zone && /^[\w.-]+$/.test(each.value));

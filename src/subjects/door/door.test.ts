@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
-import { type Delegation, type DnsRecord, delegationOf, dnsRecordsOf, printRecords } from '../../config/dns-records.ts';
+import {
+  adviseRecords,
+  type Delegation,
+  type DnsRecord,
+  delegationOf,
+  dnsRecordsOf,
+  printRecords,
+} from '../../config/dns-records.ts';
 import { pagesOf } from '../../config/pages.ts';
 import { readConfig } from '../../config/read-config.ts';
 import type { Observed } from '../../plan/observed.ts';
@@ -112,6 +119,37 @@ describe('the check of the records', () => {
 
   it.each(['example.org', 'at.example.org'])('does not take silence about %s for a missing record', async (name) => {
     expect((await judge(dnsWith(all, name))).map(({ code }) => code)).toEqual(['check/dns-not-tested']);
+  });
+
+  const adviceFor = async (site: string, ...records: readonly DnsRecord[]): Promise<string> => {
+    const found = await judgeRecords(
+      { ...delegation, sites: [...delegation.sites, site] },
+      config.place,
+      dnsWith([...all, ...records]),
+    );
+    return found.map(({ code, remedy }) => `${code} ${remedy}`).join('\n');
+  };
+
+  it.each(['NS', 'MX'] as const)('asks for no CNAME next to an %s record', async (type) => {
+    const name = 'shop.region.test';
+    const other = { name, type, value: 'server.host.test' };
+    expect(await adviceFor(name)).toMatch(/shop.region.test. +CNAME/);
+    expect(await adviceFor(name, other)).toMatch(/shop.region.test. +A +198.51.100.20/);
+    expect(await adviceFor(name, other, { name, type: 'A', value: '203.0.113.10' })).toBe('');
+  });
+
+  it('leaves the address of a mail server alone, and warns if it is a CNAME', async () => {
+    const name = 'post.example.org';
+    const mx: DnsRecord = { name: 'example.org', type: 'MX', value: name };
+    expect(await adviceFor(name, mx, { name, type: 'A', value: '203.0.113.10' })).toBe('');
+    expect(await adviceFor(name, mx, { name, type: 'CNAME', value: 'at.example.org' })).toMatch(/^check.dns-mail .*$/);
+    expect(await adviceFor('mail.example.org')).toMatch(/mail.example.org. +CNAME/);
+  });
+
+  it('prints no CNAME for likely domains and mail servers before it has asked', () => {
+    const advice = adviseRecords({ ...delegation, sites: ['shop.co.uk', 'www.shop.co.uk', 'mail.example.org'] });
+    expect(advice.match(/\S+(?=\. +CNAME)/g)).toEqual(['www.shop.co.uk']);
+    expect(advice).toContain('mail.example.org keeps its address');
   });
 
   it('takes a refusal for an open port, and silence for a closed one', async () => {

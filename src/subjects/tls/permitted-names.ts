@@ -1,5 +1,6 @@
 /** Limits the cluster's own authority to the names and networks of its sites. */
 import { addressesOf, type ClusterConfig, type ServiceAddress } from '../../config/cluster-config.ts';
+import { sharedSuffix } from '../../config/dns-records.ts';
 import { maskOf, parseSubnet, printIp } from '../../net/ip.ts';
 
 /**
@@ -32,6 +33,3 @@ const domainAround = (name: string): string => {
     ? name.toLowerCase()
     : rest.join('.');
 };
-
-/** Second levels under which countries register domains (publicsuffix.org). */
-const sharedSuffix = /^(ac|asso|co|com|edu|gob|gouv|gov|govt|gv|id|ltd|me|mil|ne|net|nom|or|org|plc|sch)\.[a-z]{2}$/;
