@@ -99,7 +99,10 @@ const makeNode = () => {
       orders: existsSync(at('asked')) ? readFileSync(at('asked'), 'utf8').trimEnd().split('\n') : [],
     };
   };
-  return { renew, write };
+  /** Moves the clock of the program, which the authority does not share. */
+  const passDays = (days: number): void =>
+    tool('bin/date', `[ "$*" != +%s ] || set -- -d '${days} days' +%s\nexec /bin/date "$@"`);
+  return { renew, write, passDays };
 };
 
 const five = ['a.org', 'b.org', 'c.org', 'd.org', 'e.org'];
@@ -120,9 +123,24 @@ test('one name that does not lead here leaves the others their certificate, and 
   expect(renew(five)).toMatchObject({ certificate: five, orders: [five.join(' ')], status: 0, stderr: '' });
 });
 
-test('a name that the certificate in force has stays in it until it was refused five times in a row', () => {
-  const { renew, write } = makeNode();
+test('a refused name stays in a certificate that is valid for weeks, and is requested again before it would go', () => {
+  const { renew, write, passDays } = makeNode();
   const two = ['a.org', 'c.org'];
+  renew(two);
+  passDays(84);
+  write('refused', 'c.org');
+  for (let turn = 0; turn < 8; turn += 1) expect(renew(two, 'admin').certificate).toEqual(two);
+  expect(renew(two)).toMatchObject({ certificate: two, orders: [] });
+  // Its pause of four days has not ended.
+  passDays(86);
+  write('refused');
+  expect(renew(two)).toMatchObject({ certificate: two, orders: [two.join(' ')], status: 0 });
+});
+
+test('in the last days of a certificate, a name stays in it until it was refused five times in a row', () => {
+  const { renew, write, passDays } = makeNode();
+  const two = ['a.org', 'c.org'];
+  passDays(86);
   expect(renew(two).certificate).toEqual(two);
   write('refused', 'c.org');
   expect(renew(two, 'admin').certificate).toEqual(two);

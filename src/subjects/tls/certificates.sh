@@ -100,12 +100,20 @@ note_refusal() {
 }
 is_due() {
   read -r _ until led 2>/dev/null <"$acme/refused/$1" || return 0
+  # An old refusal must not take a name out of the certificate.
+  if is_covered "$1" && ends_soon; then return 0; fi
   # systemd.exec(5): set where the timer has started this. Somebody who starts it by hand wants an answer.
   [ -z "$TRIGGER_UNIT" ] || [ "$(date +%s)" -ge "$until" ] || { [ "$led" = no ] && leads_here "$1"; }
 }
-# The certificate in force may go on without the name: it does not have it,
-# or the name was refused five times, in 15 hours.
-may_go_without() { [ "$(refusals "$1")" -ge 5 ] || ! echo "$covered" | grep -qxF "DNS:$1"; }
+# A refused name may still have visitors, as when one of its two addresses is dead.
+# So it leaves the certificate only when the other names would expire with it.
+may_go_without() { ! is_covered "$1" || { [ "$(refusals "$1")" -ge 5 ] && ends_soon; }; }
+is_covered() { echo "$covered" | grep -qxF "DNS:$1"; }
+# The last 5 of 90 days, and at least the last day.
+ends_soon() {
+  left_s=$(($(date -d "$(openssl x509 -in "$pem" -noout -enddate | cut -d = -f 2)" +%s) - $(date +%s)))
+  [ $left_s -lt 86400 ] || [ $left_s -lt $(($(days_before_end "$pem") * 14400)) ]
+}
 names_in_force() {
   [ "$(openssl x509 -in "$pem" -noout -issuer_hash 2>&1)" = "$(openssl x509 -in "$pem" -noout -subject_hash 2>&1)" ] ||
     openssl verify -CAfile "$authority/ca.pem" "$pem" >/dev/null 2>&1 ||
@@ -174,7 +182,12 @@ fetch() {
   has_account || { fail "the ACME authority gives no account: $(in_words)"; return; }
   covered=$(names_in_force) wanted=
   for name in $(echo "$names" | tr , '\n' | sed -n 's/^DNS://p'); do
-    if is_due "$name"; then wanted="$wanted $name"; else may_go_without "$name" || return; fi
+    if is_due "$name"; then
+      wanted="$wanted $name"
+    elif ! may_go_without "$name"; then
+      why="the ACME authority has refused $name, so the present certificate stays. Correct that name, or remove it"
+      return
+    fi
   done
   while [ -n "$wanted" ]; do
     # shellcheck disable=SC2086

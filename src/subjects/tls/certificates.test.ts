@@ -47,3 +47,19 @@ it('a certificate of the admin’s own is one file with its key, which no plan s
   const content = 'reveal' in pem.content ? pem.content.reveal() : '';
   expect([more, pem.mode, content]).toEqual([[], 0o400, expect.stringMatching(/^\S*site\.pem\n\S*site\.key\n$/)]);
 });
+
+it.each([
+  ['auto', 50, []],
+  ['auto', 51, ['config/too-many-names 7']],
+  ['own', 51, []],
+  ['{ issuer: auto, directory: "https://ca.test/directory" }', 51, []],
+])('counts the names for tls: %s with %i sites and an alias each', (tls, count, faults) => {
+  const sites = Array.from(
+    { length: count },
+    (_, n) => `s${n}.example.org: { root: ./site, aliases: [a${n}.example.org] }`,
+  );
+  const head = 'cluster: shop\nnodes: { one: 192.0.2.11, two: 192.0.2.12 }\nfencing: none\nservices:\n  web:\n';
+  const text = `${head}    address: 192.0.2.20/24\n    tls: ${tls}\n    nginx: { sites: { ${sites.join(', ')} } }\n`;
+  const errors = readConfig(text, 'relais.yaml').diagnostics.filter(({ severity }) => severity === 'error');
+  expect(errors.map(({ code, place }) => `${code} ${place?.line}`)).toEqual(faults);
+});

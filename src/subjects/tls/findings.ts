@@ -131,6 +131,7 @@ const explain: Readonly<Record<Problem, (about: Explained) => Diagnostic>> = {
       host: node,
       place: tls.place,
       message: `${joinNames(lacking)} ${are} not in the certificate of ${service} on ${nodes}: browsers show a warning there. ${authorityOf(tls)} could not reach the cluster by ${these}.`,
+      ...(certificate.why !== undefined && { detail: certificate.why }),
       remedy: `Point ${them} to the address of ${service} in DNS, or remove ${them} from the file. The nodes try again within an hour. To try now, type on ${node}: systemctl start relais-certificates; journalctl -u relais-certificates`,
     });
   },
@@ -139,6 +140,7 @@ const explain: Readonly<Record<Problem, (about: Explained) => Diagnostic>> = {
       host: about.node,
       place: about.tls.place,
       message: `The certificate of ${about.service} on ${about.nodes} expires in ${daysLeft(about.certificate)} days.`,
+      ...(about.certificate.why !== undefined && { detail: about.certificate.why }),
       remedy: renew(about),
     }),
 };

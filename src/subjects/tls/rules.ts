@@ -46,9 +46,7 @@ export const isPrivateName = (name: string): boolean => privateName.test(name);
 /** A public authority signs no certificates for private names. */
 const publicNames: Rule = ({ services }, yaml) =>
   services.flatMap(({ name, path, sites }) => {
-    const tls = valueAt(yaml.value, [...path, 'tls']) as Readonly<Record<string, unknown>> | string | undefined;
-    const isPublic =
-      tls === 'auto' || (typeof tls === 'object' && tls.issuer === 'auto' && tls.directory === undefined);
+    const isPublic = isLetsEncrypt(valueAt(yaml.value, [...path, 'tls']));
     const site = isPublic ? sites.find((each) => isPrivateName(each.name)) : undefined;
     if (site === undefined) return [];
     return [
@@ -60,4 +58,23 @@ const publicNames: Rule = ({ services }, yaml) =>
     ];
   });
 
-export const tlsRules: readonly Rule[] = [namesKnown, publicNames];
+const isLetsEncrypt = (tls: unknown): boolean =>
+  tls === 'auto' || (valueAt(tls, ['issuer']) === 'auto' && valueAt(tls, ['directory']) === undefined);
+
+/** Let's Encrypt refuses a larger order as a whole. */
+const maxNames = 100;
+
+const fewNames: Rule = ({ services }, yaml) =>
+  services.flatMap(({ name, path, sites }) => {
+    if (!isLetsEncrypt(valueAt(yaml.value, [...path, 'tls']))) return [];
+    const names = sites.flatMap((site) => [site.name, valueAt(yaml.value, [...site.path, 'aliases']) ?? []].flat());
+    const { size } = new Set(names.flatMap((each) => (typeof each === 'string' ? each.toLowerCase() : [])));
+    if (size <= maxNames) return [];
+    return fault('config/too-many-names', {
+      place: yaml.keyPlace([...path, 'tls']),
+      message: `The sites of ${name} have ${size} names and aliases, but Let’s Encrypt signs at most ${maxNames} in one certificate.`,
+      remedy: `Remove ${size - maxNames} of them, or move sites to a second service with its own address. Or use your own certificate: tls: { cert: ./site.pem, key: ./site.key }.`,
+    });
+  });
+
+export const tlsRules: readonly Rule[] = [namesKnown, publicNames, fewNames];
