@@ -64,10 +64,12 @@ export const sitesOnEveryNode = ({ server }: Pick<Served, 'server'>): readonly S
 export const hasSitesOnOneNode = ({ server }: Pick<Served, 'server'>): boolean =>
   server?.sites.some(isOnOneNode) === true;
 
-/** Ports that visitors use: `80`, or `53/udp`. */
+/** Ports that visitors use: `80`, or `53/udp`. With sites, `ports:` adds to the usual ones; otherwise it replaces them. */
 export const portsOf = ({ kind, services }: Server): readonly string[] => [
   ...new Set([
-    ...(services.some(({ server }) => (server?.ports.length ?? 0) === 0) ? kind.ports.map(String) : []),
+    ...(services.some(({ server }) => server === undefined || server.ports.length === 0 || server.sites.length > 0)
+      ? kind.ports.map(String)
+      : []),
     ...services.flatMap(({ server }) => server?.ports ?? []),
     ...(services.some(({ tls }) => tls !== undefined) ? ['443'] : []),
   ]),

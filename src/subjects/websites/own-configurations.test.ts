@@ -27,7 +27,10 @@ it('names the line that answers by https without a certificate', () => {
   const host = '<VirtualHost *:80>\n</VirtualHost>\n<VirtualHost *:443>\n  SSLEngine on\n  MORE\n</VirtualHost>';
   expect(find(apache, host)).toEqual(['site/no-certificate-named 4: SSLCertificateFile /etc/apache2/relais/web.pem']);
   expect(find(apache, host.replace('MORE', 'SSLCertificateFile /etc/a.pem'))).toEqual([]);
-  expect(find(nginx.replace(' tls: own,', ''), secured)).toEqual([expect.stringContaining('tls: auto')]);
+  expect(find(nginx.replace(' tls: own,', ''), secured)).toEqual([
+    expect.stringContaining('tls: auto'),
+    'site/port-not-listed 5: ports: [443]',
+  ]);
 });
 
 it('names lines without a virtual host, which would belong to no site or to all', () => {
@@ -65,4 +68,28 @@ it('warns of a unit that deletes its data whenever it stops', () => {
   ];
   const remedy = 'docker compose down';
   expect(find(unit, lines.join('\n'))).toEqual([1, 3, 5].map((line) => `site/unit-deletes-data ${line}: ${remedy}`));
+});
+
+it('proposes the ports of a configuration, until the file has them', () => {
+  const block =
+    'server { listen 80; listen 127.0.0.1:81; # listen 82;\n listen [::]:8448; listen 8448; listen 443 quic; }';
+  expect(find(nginx, block)).toEqual(['site/port-not-listed 2: ports: [8448, 443/udp]']);
+  expect(find(nginx.replace('tls:', 'ports: [8448, 443/udp], tls:'), block)).toEqual([]);
+  expect(find(apache, 'Listen 81\n<VirtualHost *:80 _default_:82>\n</VirtualHost>')).toEqual([
+    'site/port-not-listed 1: ports: [81, 82]',
+  ]);
+  const haproxy = '  web: { address: 192.0.2.20/24, haproxy: { conf: ./a.cfg } }';
+  expect(find(haproxy, 'listen 1\n  bind :80,:::443\n  bind quic4@:443')).toEqual([
+    'site/port-not-listed 2: ports: [80, 443, 443/udp]',
+  ]);
+});
+
+it('proposes further names as aliases, if a certificate would lack them', () => {
+  const block = 'server {\n server_name A.test b.test .c.test *.a.test ~^x _ localhost 192.0.2.20; }';
+  expect(find(nginx, block)).toEqual(['site/name-not-listed 2: aliases: [b.test, c.test]']);
+  expect(find(nginx.replace('conf:', 'aliases: [b.test, c.test], conf:'), block)).toEqual([]);
+  expect(find(nginx.replace(' tls: own,', ''), block)).toEqual([]);
+  expect(find(apache, '<VirtualHost *:80>\nServerName http://a.test:80\nServerAlias "b.test"\n</VirtualHost>')).toEqual(
+    ['site/name-not-listed 3: aliases: [b.test]'],
+  );
 });

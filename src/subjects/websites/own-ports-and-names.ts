@@ -1,0 +1,85 @@
+/** Finds the ports and names in the admin's own configurations that relais.yaml does not have. */
+import type { ServiceConfig } from '../../config/cluster-config.ts';
+import { portsOf, serverOf } from '../../config/servers.ts';
+import { type Diagnostic, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
+import { joinNames } from '../../plan/impact/impact.ts';
+import { linesOf } from './binding.ts';
+import { blocksNamed, readBlocks } from './nginx/blocks.ts';
+
+type ReadText = (file: string) => string;
+
+interface Found {
+  readonly value: string;
+  readonly place: Place;
+}
+
+/** relais does not open them unasked: the firewall may be all that protects such a port. */
+export const unlistedPorts = (service: ServiceConfig, textOf: ReadText): readonly Diagnostic[] => {
+  const server = serverOf(service);
+  if (server === undefined) return [];
+  const found = ownPorts(service, textOf).filter(({ value }) => !portsOf(server).includes(value));
+  if (found[0] === undefined) return [];
+  const listed = (service.server?.sites.length === 0 ? portsOf(server) : service.server?.ports) ?? [];
+  return [
+    note('site/port-not-listed', {
+      place: found[0].place,
+      message: `${server.kind.title} also listens on ${joinNames(valuesOf(found))}, which relais does not open in the firewalls of the nodes.`,
+      remedy: `To let all visitors in, write next to the address of ${service.name}: ports: [${[...listed, ...valuesOf(found)].join(', ')}]`,
+    }),
+  ];
+};
+
+/** Returns those on all addresses, such as `8448` and `443/udp`. */
+export const ownPorts = ({ server }: ServiceConfig, textOf: ReadText): readonly Found[] =>
+  [server, ...(server?.sites ?? [])]
+    .flatMap((each) => directivesIn(server?.kind, each?.conf, textOf))
+    .flatMap(({ name, values, place }) => {
+      if (!(server?.kind === 'haproxy' ? ['bind'] : ['listen', '<virtualhost']).includes(name)) return [];
+      const addresses = name === '<virtualhost' ? values : (values[0] ?? '').split(',');
+      return addresses.flatMap((address) => {
+        const port = Number(/^(?:(?:\w+[46]@)?(?:\*|_default_|0\.0\.0\.0|\[::\]|::)?:)?(\d+)>?$/.exec(address)?.[1]);
+        const isUdp = values.includes('quic') || address.startsWith('quic');
+        return port >= 1 && port <= 65_535 ? { value: isUdp ? `${port}/udp` : `${port}`, place } : [];
+      });
+    });
+
+export const unlistedNames = ({ server, tls, address }: ServiceConfig, textOf: ReadText): readonly Diagnostic[] => {
+  const lacks = [
+    ...(tls === undefined || tls.issuer === 'files' ? [] : ['the certificate that relais gets']),
+    ...(address.door?.name === undefined ? [] : ['the DNS records that relais prints']),
+  ];
+  if (server === undefined || lacks.length === 0) return [];
+  const known = server.sites.flatMap(({ serverName, aliases }) => [serverName, ...aliases].map(plainName));
+  return server.sites.flatMap(({ serverName, aliases, conf }) => {
+    const found = directivesIn(server.kind, conf, textOf)
+      .filter(({ name }) => ['server_name', 'servername', 'serveralias'].includes(name))
+      .flatMap(({ values, place }) => values.map((each) => ({ value: plainName(each), place })))
+      // Patterns, addresses and names without a domain are in no certificate.
+      .filter(({ value }) => /^([a-z\d][a-z\d-]*\.)+[a-z][a-z\d-]*$/.test(value) && !known.includes(value));
+    if (found[0] === undefined) return [];
+    const names = valuesOf(found);
+    return warning('site/name-not-listed', {
+      place: found[0].place,
+      message: `${joinNames(names)} ${names.length === 1 ? 'is' : 'are'} not in relais.yaml, and so not in ${lacks.join(' or ')}.`,
+      remedy: `Write next to the conf of ${serverName}: aliases: [${[...aliases, ...names].join(', ')}]`,
+    });
+  });
+};
+
+/** Apache accepts `https://example.org:443`. In nginx, `.example.org` includes `example.org`. */
+const plainName = (written: string): string => written.toLowerCase().replaceAll(/^(https?:\/\/|\.)|:\d+$/g, '');
+
+const valuesOf = (found: readonly Found[]): readonly string[] => [...new Set(found.map(({ value }) => value))];
+
+const directivesIn = (kind: string | undefined, file: string | undefined, textOf: ReadText) => {
+  if (file === undefined) return [];
+  const statements =
+    kind === 'nginx'
+      ? blocksNamed('server', readBlocks(textOf(file))).flatMap((block) => block.statements)
+      : linesOf(textOf(file).replaceAll('"', ''));
+  return statements.map(({ line, words: [name = '', ...values] }) => ({
+    name: name.toLowerCase(),
+    values,
+    place: { file, line, column: 1 },
+  }));
+};
