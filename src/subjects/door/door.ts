@@ -8,6 +8,7 @@ import type { Element, Opening, UnitElement } from '../../plan/element.ts';
 import { visitorsWaitProgram } from '../address/hold-visitors.ts';
 import { waitProgram } from '../database/postgresql/configuration.ts';
 import { assistants, emptyInventory, leaveCommand, type Standalone } from '../lifecycle.ts';
+import type { ControllerContent } from '../service-kind.ts';
 import type { Subject } from '../subject.ts';
 import { distances, doorsOfNodes } from './checks.ts';
 import { dnsRecords } from './dns-check.ts';
@@ -16,18 +17,19 @@ import { doorRules } from './rules.ts';
 import { doorProgram, otherNode, settingsFile, settingsOf } from './settings.ts';
 import { status } from './status.ts';
 
-/** The files of the program, by their paths below /usr/local/lib/relais. */
+/** The files of the program, by their paths below /usr/local/lib/relais. Each follows those that it imports, so that it runs all through an upgrade. */
 const doorFiles: Readonly<Record<string, string>> = {
   'relais_door/__init__.py': programText(import.meta.url, './node/relais_door/__init__.py'),
-  'relais_door/commands.py': programText(import.meta.url, './node/relais_door/commands.py'),
-  'relais_door/firewalls.py': programText(import.meta.url, './node/relais_door/firewalls.py'),
-  'relais_door/gate.py': programText(import.meta.url, './node/relais_door/gate.py'),
   'relais_door/machine.py': programText(import.meta.url, './node/relais_door/machine.py'),
+  'relais_door/firewalls.py': programText(import.meta.url, './node/relais_door/firewalls.py'),
   'relais_door/names.py': programText(import.meta.url, './node/relais_door/names.py'),
+  'relais_door/ports.py': programText(import.meta.url, './node/relais_door/ports.py'),
   'relais_door/routes.py': programText(import.meta.url, './node/relais_door/routes.py'),
-  'relais_door/rules.py': programText(import.meta.url, './node/relais_door/rules.py'),
   'relais_door/tunnel.py': programText(import.meta.url, './node/relais_door/tunnel.py'),
+  'relais_door/rules.py': programText(import.meta.url, './node/relais_door/rules.py'),
+  'relais_door/gate.py': programText(import.meta.url, './node/relais_door/gate.py'),
   'relais_door/watch.py': programText(import.meta.url, './node/relais_door/watch.py'),
+  'relais_door/commands.py': programText(import.meta.url, './node/relais_door/commands.py'),
   door: programText(import.meta.url, './node/door.py'),
 };
 
@@ -92,11 +94,11 @@ TasksMax=200
 WantedBy=multi-user.target
 `;
 
-const elements = (config: ClusterConfig, node: NodeConfig): readonly Element[] => {
+const elements = (config: ClusterConfig, node: NodeConfig, content: ControllerContent): readonly Element[] => {
   const service = serviceWithDoor(config);
   if (service === undefined) return [];
   const about = { node: node.name, origin: service.address.place };
-  const settings = settingsOf(config, node, service);
+  const settings = settingsOf(config, node, service, content);
   const delegation = delegationOf(config);
   const families = settings.families.map(({ number }) => number);
   // A unit's file comes before its program, because an apply removes them in this order.
@@ -106,15 +108,16 @@ const elements = (config: ClusterConfig, node: NodeConfig): readonly Element[] =
     ...(delegation === undefined
       ? { [`/etc/systemd/system/${servingUnit}`]: servingUnitText, '/usr/local/lib/relais/serving': servingProgram }
       : nameServerFiles(config, node, delegation, families)),
-    [settingsFile]: `${JSON.stringify(settings, undefined, 2)}\n`,
     ...Object.fromEntries(Object.entries(doorFiles).map(([name, text]) => [`/usr/local/lib/relais/${name}`, text])),
+    // A newer program reads older settings, but not the other way round.
+    [settingsFile]: `${JSON.stringify(settings, undefined, 2)}\n`,
     [waitProgram]: visitorsWaitProgram,
   };
   const unit = (name: string): UnitElement => ({ ...about, kind: 'unit', unit: name, enabled: true, active: true });
   return [
-    ...Object.entries(texts).map(([path, content]): Element => {
-      const mode = content.startsWith('#!') ? 0o755 : 0o644;
-      return { ...about, kind: 'file', path, content, mode, owner: 'root:root', of: 'systemd' };
+    ...Object.entries(texts).map(([path, text]): Element => {
+      const mode = text.startsWith('#!') ? 0o755 : 0o644;
+      return { ...about, kind: 'file', path, content: text, mode, owner: 'root:root', of: 'systemd' };
     }),
     { ...unit(doorUnit), start: 'before databases' },
     ...[watchUnit, ...(delegation === undefined ? [servingUnit] : Object.values(nameUnits))].map(unit),

@@ -3,6 +3,8 @@ import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/clus
 import { addressesOf } from '../../config/cluster-config.ts';
 import { doorOfNode, isIpv6, tunnelNetworks, tunnelPort } from '../../config/door.ts';
 import { portsOf, serverOf } from '../../config/servers.ts';
+import type { ControllerContent } from '../service-kind.ts';
+import { ownPorts } from '../websites/own-ports-and-names.ts';
 
 export const doorProgram = '/usr/local/lib/relais/door';
 export const settingsFile = '/etc/relais/door.json';
@@ -18,11 +20,24 @@ export const arrivalsOf = (node: NodeConfig): readonly string[] =>
 export const endOf = ({ nodes }: ClusterConfig, node: NodeConfig, base: string): string =>
   `${base}${nodes.findIndex(({ name }) => name === node.name) + 1}`;
 
-export const settingsOf = (config: ClusterConfig, node: NodeConfig, service: ServiceConfig) => {
+export const settingsOf = (
+  config: ClusterConfig,
+  node: NodeConfig,
+  service: ServiceConfig,
+  { textOf }: Pick<ControllerContent, 'textOf'>,
+) => {
   const other = otherNode(config, node);
   const name = service.address.door?.name;
   const server = serverOf(service);
-  const ports = [...(server === undefined ? ['80', '443'] : portsOf(server)), ...(name ? ['53', '53/udp'] : [])];
+  // The nodes add other ports when the server really has them, so that a wrong `listen` can't take one from ssh or a database.
+  const https = ownPorts(service, textOf).flatMap(({ value }) => (/^443\b/.test(value) ? value : []));
+  const ports = [
+    ...new Set([
+      ...(server === undefined ? ['80', '443'] : portsOf(server)),
+      ...https,
+      ...(name ? ['53', '53/udp'] : []),
+    ]),
+  ];
   const families = tunnelNetworks
     .filter(({ ip }) => addressesOf(service).some((each) => each.ip === ip))
     .map(({ family, base, prefix, ip }) => {
@@ -34,6 +49,8 @@ export const settingsOf = (config: ClusterConfig, node: NodeConfig, service: Ser
         doors: ofFamily(arrivalsOf(node)),
         other: ofFamily(ofOther),
         peers: ofFamily([...ofOther, ...(config.arbiter === undefined ? [] : [config.arbiter.address])]),
+        public: ofFamily(doorOfNode(node).addresses),
+        other_public: ofFamily(doorOfNode(other).addresses),
       };
     });
   return {
@@ -45,6 +62,8 @@ export const settingsOf = (config: ClusterConfig, node: NodeConfig, service: Ser
     families,
     ports: ports.map((port) => [port.split('/')[1] ?? 'tcp', Number.parseInt(port, 10)] as const),
     name: name ?? null,
+    // The further ports of another program may be for its copy on the other node.
+    unit: server?.kind.configuration === undefined ? null : server.unit,
   };
 };
 

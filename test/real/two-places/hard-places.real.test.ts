@@ -143,12 +143,45 @@ const expectAllDoors = async (scene: Scene): Promise<void> => {
   );
 };
 
+/** Only the health check reaches the spare itself. */
+const expectOwnCalls = async (scene: Scene): Promise<void> => {
+  const { active, spare } = await scene.roles();
+  const ask = 'curl -gs --max-time 20 --output /dev/null --write-out "%header{relais-node}" "$@"';
+  for (const from of scene.nodes)
+    for (const ip of scene.nodes.map((each) => addressOf(scene, each)))
+      for (const host of [ip, `[${ipv6Of(ip)}]`])
+        expect(await scene.admin.on(from, ask, `http://${host}/`), `${from} calls ${host}`).toBe(active);
+  expect(await scene.admin.on(active, ask, '--local-port', '600-1023', addressOf(scene, spare))).toBe(spare);
+};
+
+const portByHand: StoryEvent = {
+  name: 'a port is added by hand',
+  happen: async (scene) => {
+    const { on } = scene.admin;
+    const { active } = await scene.roles();
+    const change = (script: string) =>
+      Promise.all(
+        scene.nodes.map((node) => on(node, `${script} /etc/nginx/conf.d/own.conf; systemctl reload nginx`, node)),
+      );
+    await Promise.all([on('web1', 'ufw allow 8448/tcp'), on('web2', 'firewall-cmd --add-port 8448/tcp')]);
+    await change('echo "server { listen 8448; keepalive_timeout 0; return 200 $1; }" >');
+    for (const node of scene.nodes)
+      await vi.waitFor(
+        async () => expect(await (await fetch(`http://${addressOf(scene, node)}:8448/`)).text()).toBe(active),
+        patiently(limitMs),
+      );
+    await change('rm');
+    await Promise.all([on('web1', 'ufw delete allow 8448/tcp'), on('web2', 'firewall-cmd --remove-port 8448/tcp')]);
+  },
+};
+
 /** Some visitors keep each node's address for ever. */
 const moves: StoryEvent = {
   name: 'moves',
   happen: async (scene) => {
     for (const _ of scene.nodes) {
       await expectAllDoors(scene);
+      await expectOwnCalls(scene);
       const { spare } = await scene.roles();
       const plan = { site: siteName, path: '/', perS: 5 };
       const crowds = scene.nodes.map((node) => startCrowd({ ...plan, ip: addressOf(scene, node) }));
@@ -292,6 +325,7 @@ tell(site, [
   check,
   dockerArrives,
   moves,
+  portByHand,
   firewallsReloaded,
   nameServerHangs,
   phpGone,

@@ -50,6 +50,7 @@ def down() -> None:
     """Needs no settings, because an apply may have removed them."""
     routes.take_down()
     attempt("nft", "flush", "chain", "inet", TABLE, "visitors")
+    attempt("nft", "flush", "chain", "inet", TABLE, "own_calls")
     if os.path.exists(gate.OPEN):
         inside = [each for each in addresses_by_interface().get(TUNNEL, []) if not each.startswith("fe80:")]
         (keep_connections if os.path.exists(watch.ALONE) else end_connections)(inside)

@@ -7,7 +7,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-from relais_door import routes
+from relais_door import ports, routes
 from relais_door.machine import RUN, TABLE, TUNNEL, Failed, Settings, attempt, ensure, remove, run, write
 from relais_door.rules import Stage, table_text
 
@@ -22,7 +22,18 @@ WAITING, STARTED = f"{RUN}/waiting", f"{RUN}/started"
 USED = "/var/lib/relais/door-used"
 # Longer than a web server keeps an idle connection.
 STARTING_S = 15
-OPENING, CLOSING = f"add element inet {TABLE} open {{ original }}\n", f"flush set inet {TABLE} open\n"
+
+
+def set_flags(**flags: bool) -> str:
+    """Returns commands of nft(8) for the sets with these names."""
+    return "".join(
+        f"add element inet {TABLE} {name} {{ original }}\n" if is_set else f"flush set inet {TABLE} {name}\n"
+        for name, is_set in flags.items()
+    )
+
+
+def has_flag(name: str) -> bool:
+    return "original" in run("nft", "list", "set", "inet", TABLE, name)
 
 
 @contextmanager
@@ -34,8 +45,8 @@ def locked() -> Iterator[None]:
 
 def begin(settings: Settings) -> None:
     """A server that ran before the cluster keeps its visitors until a node has the address."""
-    ports = " or ".join(f"sport = :{number}" for _, number in settings.ports if number != 53)
-    if not os.path.exists(USED) and ports and attempt("ss", "-Hltn", ports):
+    wanted = " or ".join(f"sport = :{number}" for _, number in settings.ports if number != 53)
+    if not os.path.exists(USED) and wanted and attempt("ss", "-Hltn", wanted):
         write(WAITING, "")
     else:
         note_used()
@@ -78,15 +89,16 @@ def keep(settings: Settings) -> None:
             write(STARTED, "")
             remove(WAITING)
         is_open = is_held and not os.path.exists(CLOSED)
-        text = table_text(settings, stage(), routes.forwarding_for_door())
+        flags = set_flags(open=is_open, held=is_held)
+        text = table_text(ports.with_noted(settings), stage(), routes.forwarding_for_door())
         ensure(
             "rules",
             text,
             lambda: attempt("nft", "--stateless", "--terse", "list", "table", "inet", TABLE),
-            lambda: run("nft", "-f", "-", text=text + (OPENING if is_open else "")),
+            lambda: run("nft", "-f", "-", text=text + flags),
         )
-        if is_open != ("original" in run("nft", "list", "set", "inet", TABLE, "open")):
-            run("nft", "-f", "-", text=OPENING if is_open else CLOSING)
+        if (is_open, is_held) != (has_flag("open"), has_flag("held")):
+            run("nft", "-f", "-", text=flags)
         note_state(is_open=is_open)
 
 
@@ -106,7 +118,7 @@ def switch(settings: Settings, *, is_open: bool) -> None:
         else:
             write(CLOSED, "")
         if stage() != "waiting":
-            run("nft", "-f", "-", text=OPENING if is_open else CLOSING)
+            run("nft", "-f", "-", text=set_flags(open=True, held=True) if is_open else set_flags(open=False))
             return note_state(is_open=is_open)
     return keep(settings)
 

@@ -6,7 +6,7 @@ import json
 import os
 import subprocess
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 SETTINGS = "/etc/relais/door.json"
@@ -15,6 +15,8 @@ TUNNEL = "relais0"
 TABLE = "relais_door"
 # On packets of connections that came through the tunnel. Podman, Docker and firewalld use lower bits.
 MARK = 0x4000000
+# The source ports with which /usr/local/lib/relais/health asks the other node itself. Only root can use them.
+HEALTH_PORTS = "600-1023"
 
 
 class Failed(Exception):
@@ -37,6 +39,9 @@ class Family:
     other: list[str]
     # These and the arbiter's.
     peers: list[str]
+    # What the DNS has for this node and for the other one.
+    public: list[str] = field(default_factory=list)
+    other_public: list[str] = field(default_factory=list)
 
     @property
     def word(self) -> str:
@@ -58,6 +63,8 @@ class Settings:
     ports: list[tuple[str, int]]
     # The delegated name, if there is one.
     name: str | None
+    # Of the web server, if there is one.
+    unit: str | None = None
 
 
 def parse_settings(text: str) -> Settings:

@@ -2,8 +2,10 @@
 
 import json
 import os
+import re
+from dataclasses import replace
 
-from relais_door.machine import MARK, RUN, TUNNEL, Family, Settings, attempt, ensure, read, run, write
+from relais_door.machine import HEALTH_PORTS, MARK, RUN, TUNNEL, Family, Settings, attempt, ensure, read, run, write
 
 # ip-rule(8): before those of the admin. systemd-networkd deletes rules of others, except with the protocol `kernel`.
 BACK, EXEMPT, GUARD, AFTER = 21, 22, 23, 24
@@ -14,6 +16,18 @@ FORWARDING = f"{RUN}/forwarding"
 def keep(settings: Settings, *, is_guarded: bool) -> None:
     for family in settings.families:
         keep_family(f"-{family.number}", rule_lines(settings, family, is_guarded=is_guarded))
+
+
+def without_ports_in_use(settings: Settings) -> Settings:
+    """Leaves out a new port until the connections that began without the door have ended. The guard would cut them."""
+    guarded = re.findall(r"ipproto (?:tcp|6) sport (\d+) ", " ".join([*own_rules("-4"), *own_rules("-6")]))
+    doors = " or ".join(f"src [{ip}]" if ":" in ip else f"src {ip}" for each in settings.families for ip in each.doors)
+
+    def is_in_use(protocol: str, number: int) -> bool:
+        is_new = protocol == "tcp" and str(number) not in guarded
+        return is_new and attempt("ss", "-Htn", "state", "established", f"sport = :{number} and ( {doors} )") != ""
+
+    return replace(settings, ports=[each for each in settings.ports if not is_in_use(*each)])
 
 
 def keep_family(option: str, lines: list[str]) -> None:
@@ -33,7 +47,7 @@ def rule_lines(settings: Settings, family: Family, *, is_guarded: bool) -> list[
     whose nftables rules are gone serves nobody, instead of serving by itself."""
     guard = [
         f"priority {AFTER} nop",
-        *(f"priority {EXEMPT} to {other} goto {AFTER}" for other in family.other),
+        *(f"priority {EXEMPT} to {other} ipproto tcp dport {HEALTH_PORTS} goto {AFTER}" for other in family.other),
         *(
             f"priority {GUARD} from {door} ipproto {protocol} sport {number} blackhole"
             for door in family.doors

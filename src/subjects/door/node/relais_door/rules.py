@@ -2,7 +2,7 @@
 
 from typing import Literal
 
-from relais_door.machine import MARK, TABLE, TUNNEL, Family, Settings
+from relais_door.machine import HEALTH_PORTS, MARK, TABLE, TUNNEL, Family, Settings
 from relais_door.tunnel import MTU
 
 # `waiting`: a server that ran before the cluster still serves by itself. `starting`: its last connections end.
@@ -17,10 +17,12 @@ def table_text(settings: Settings, stage: Stage, forwarding: dict[str, list[str]
     """Replaces the table in one transaction. `forwarding` has the interfaces that forward only for the door."""
     families = settings.families
     visitors = [] if stage == "waiting" else visitor_rules(settings, stage)
+    own_calls = [] if stage == "waiting" else own_call_rules(settings)
     mark = f"meta mark set meta mark | {MARK:#x}"
     chains = [
         chain("visitors", "nat hook prerouting priority dstnat - 5", [*inbound_nat(settings), *visitors]),
-        chain("behind_nat", "nat hook postrouting priority srcnat - 5", outbound_nat(settings)),
+        chain("own_calls", "nat hook output priority -105", own_calls),
+        chain("sources", "nat hook postrouting priority srcnat - 5", [*tunnel_nat(settings), *outbound_nat(settings)]),
         # For filters of the reverse path, such as firewalld's.
         chain(
             "through_tunnel",
@@ -39,6 +41,7 @@ def table_text(settings: Settings, stage: Stage, forwarding: dict[str, list[str]
 delete table inet {TABLE}
 table inet {TABLE} {{
   set open {{ type ct_dir; comment "not empty while this node serves"; }}
+  set held {{ type ct_dir; comment "not empty while it has the address, also during a move"; }}
   set reached {{ type ct_dir; size 1024; flags dynamic,timeout; timeout {PATIENCE_S}s; }}
   set named {{ type ct_dir; size 1024; flags dynamic,timeout; timeout 1m; }}
 {"".join(chains)}}}
@@ -53,11 +56,14 @@ def listed(values: list[str]) -> str:
     return f"{{ {', '.join(values)} }}"
 
 
-def visitor_rules(settings: Settings, stage: Stage) -> list[str]:
+def skip_other_ports(settings: Settings) -> list[str]:
     ports = listed([f"{protocol} . {number}" for protocol, number in settings.ports])
+    return ["meta l4proto != { tcp, udp } accept", f"meta l4proto . th dport != {ports} accept"]
+
+
+def visitor_rules(settings: Settings, stage: Stage) -> list[str]:
     return [
-        "meta l4proto != { tcp, udp } accept",
-        f"meta l4proto . th dport != {ports} accept",
+        *skip_other_ports(settings),
         # Conntrack takes the next packet of an older connection for a first one.
         *(["tcp flags & syn == 0 accept"] if stage == "starting" else []),
         *(rule for family in settings.families for rule in rules_of_family(settings, family)),
@@ -76,12 +82,13 @@ def rules_of_family(settings: Settings, family: Family) -> list[str]:
         rules.append(f"{asked} ct direction != @named add @named {{ ct direction }} update @reached {{ ct direction }}")
         rules.append(f"{asked} ct direction != @reached update @named {{ ct direction }} accept")
     rules.append(f"{at_end} dnat {word} to {family.address}")
+    # For the containers of this node.
+    rules.extend(stay_here(family))
     if not family.doors:
         return rules
     at_door = f"{word} daddr {listed(family.doors)}"
     if family.other:
-        unless_name = "" if settings.name is None else " th dport != 53"
-        rules.append(f"{at_door} {word} saddr {listed(family.other)}{unless_name} accept")
+        rules.append(f"{at_door} {word} saddr {listed(family.other)} tcp sport {HEALTH_PORTS} accept")
     if settings.name is not None:
         stranger = f" {word} saddr != {listed(family.peers)}" if family.peers else ""
         rules.append(f"{at_door}{stranger} update @reached {{ ct direction }} delete @named {{ ct direction }}")
@@ -89,6 +96,31 @@ def rules_of_family(settings: Settings, family: Family) -> list[str]:
         *rules,
         f"{at_door} ct direction @open dnat {word} to {family.address}",
         f"{at_door} dnat {word} to {family.other_end}",
+    ]
+
+
+def own_call_rules(settings: Settings) -> list[str]:
+    """A site or a job that calls the site's name may get the address of either node."""
+    rules = [*skip_other_ports(settings), f"tcp sport {HEALTH_PORTS} accept", "tcp flags & syn == 0 accept"]
+    for family in settings.families:
+        rules.extend(stay_here(family))
+        if family.public:
+            to_itself = f"{family.word} daddr {listed(family.public)}"
+            rules.append(f"{to_itself} ct direction != @held dnat {family.word} to {family.address}")
+    return rules
+
+
+def stay_here(family: Family) -> list[str]:
+    """The other node can't pass a call back to its sender: the kernel drops a packet with its own address as source."""
+    to_other = f"{family.word} daddr {listed(family.other_public)}"
+    return [f"{to_other} ct direction @held dnat {family.word} to {family.address}"] if family.other_public else []
+
+
+def tunnel_nat(settings: Settings) -> list[str]:
+    """The answer to a call of this node has to come back through the tunnel."""
+    return [
+        f'oifname "{TUNNEL}" {each.word} daddr {each.address} ct status dnat snat {each.word} to {each.own_end}'
+        for each in settings.families
     ]
 
 

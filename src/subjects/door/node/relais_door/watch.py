@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable
 from contextlib import suppress
 
-from relais_door import firewalls, gate, names, routes, tunnel
+from relais_door import firewalls, gate, names, ports, routes, tunnel
 from relais_door.machine import RUN, SETTINGS, TUNNEL, Failed, Settings, addresses_by_interface, attempt, remove, write
 
 # Why the last turn failed, for `relais status`.
@@ -23,12 +23,13 @@ PAUSE_S, TICK_S, LONGEST_S = 0.3, 2, 30
 
 def keep_all(settings: Settings) -> list[str]:
     """Returns the errors. A part that fails does not stop the others, least of all the guard."""
-    parts: list[Callable[[], None]] = [
+    parts: list[Callable[[], object]] = [
         lambda: tunnel.keep(settings, addresses_by_interface()),
         lambda: keep_address_alone(settings),
         lambda: routes.keep_forwarding(settings, addresses_by_interface()),
+        lambda: ports.note(settings),
         lambda: gate.keep(settings),
-        lambda: routes.keep(settings, is_guarded=gate.stage() == "on"),
+        lambda: keep_routes(ports.with_noted(settings)),
         lambda: forget_untranslated(settings),
         firewalls.keep,
         names.keep,
@@ -44,6 +45,19 @@ def keep_all(settings: Settings) -> list[str]:
     else:
         remove(ERROR)
     return errors
+
+
+def keep_routes(settings: Settings) -> None:
+    guarded = routes.without_ports_in_use(settings) if os.path.exists(gate.OPEN) else settings
+    routes.keep(guarded, is_guarded=gate.stage() == "on")
+
+
+def has_new_ports(settings: Settings) -> bool:
+    try:
+        return ports.note(settings)
+    except (Failed, OSError):
+        # keep_all tries again, and reports it.
+        return True
 
 
 def keep_address_alone(settings: Settings) -> None:
@@ -88,9 +102,11 @@ def watch(settings: Settings) -> None:
     sockets = [subscribe(*each) for each in SUBSCRIPTIONS]
     due_at, asked_at = 0.0, time.monotonic()
     before: list[str] = []
+    processes = ""
     while own_files() == files:
         now = time.monotonic()
-        if now >= due_at:
+        former, processes = processes, ports.processes(settings)
+        if now >= due_at or (processes != former and has_new_ports(settings)):
             for events in sockets:
                 drain(events)
             errors = keep_all(settings)
