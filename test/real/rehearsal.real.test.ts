@@ -112,6 +112,9 @@ echo '* * * * * root touch /var/tmp/mailed' >/etc/cron.d/mail`,
       const acting =
         'ls -d /var/tmp/mailed /etc/relais/offsite* /etc/systemd/system/relais-job*; systemctl is-active cron';
       expect(await tryOn(spare, acting)).toBe('inactive');
+      const asService = 'systemd-run --quiet --wait curl -s --max-time 20 "http://$1/"; echo $?';
+      // curl(1): 7 is no connection.
+      expect([await on(spare, asService, site().ip), await on(spare, asService, free(101))]).toEqual(['7', '0']);
     }
     await on('try1', 'grep mailed /etc/cron.d/mail');
     const snapshots = await on('one', `${offsiteProgram} restic all snapshots --json`);

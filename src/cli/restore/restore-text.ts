@@ -6,7 +6,7 @@ import { visitedAt } from '../../config/door.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { variablesFor } from '../../extras/restore/admin-folder.ts';
 import type { Prepared } from '../../extras/restore/prepare-restore.ts';
-import { isRehearsal } from '../../extras/restore/rehearsal.ts';
+import { firewallProgram, isRehearsal } from '../../extras/restore/rehearsal.ts';
 import { type Found, restoreHome, sizeOfDatabases } from '../../extras/restore/restore-program.ts';
 import type { PreparedServer } from '../../extras/restore/single-server.ts';
 import { sizeText } from '../../extras/twin/describe-server.ts';
@@ -42,7 +42,8 @@ export const whatComesBack = (prepared: Prepared): string => {
 
 const aboutRehearsal = [
   'This is a rehearsal: it only reads the store. Cron jobs and timers come back, and do not run.',
-  'The site’s own programs have their real settings, so they can send mail or use other services.',
+  'The site’s own programs have their real settings, so their connections to the outside are blocked.',
+  `To allow them, type on each machine: ${firewallProgram} off`,
 ];
 
 const rehearsed = (cluster: string, machines: readonly { readonly name: string }[]): readonly string[] => [

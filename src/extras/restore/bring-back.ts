@@ -20,7 +20,7 @@ import type { NewMachine } from './new-machines.ts';
 import { setGroupAside } from './old-machines.ts';
 import { bringFurtherPackages, bringJobsAndFirewall, type LogIn, settingsOrder } from './old-setup.ts';
 import type { Prepared } from './prepare-restore.ts';
-import { isRehearsal, stopCron } from './rehearsal.ts';
+import { blockOutgoing, isRehearsal, stopCron } from './rehearsal.ts';
 import { endRestore, installPackages, order, packContent } from './restore-program.ts';
 import { runStep, together, type Watched } from './steps.ts';
 
@@ -83,6 +83,7 @@ const fill = async (
     await step('install packages', installPackages(packagesIn(elements)));
     notes.push(...(await bringFurtherPackages(machine, prepared, watched)));
   }
+  if (isRehearsal(prepared.run)) await step('block outgoing connections', ...blockOutgoing(config));
   const settings = { keep: keptPaths(config, elements), users: usersOf(prepared), addresses: rewritten.moved };
   await step('restore accounts, keys and settings', settingsOrder(prepared), order('settings', settings));
   const database = isFirst && found.database !== null ? step('restore the database', order('database')) : undefined;

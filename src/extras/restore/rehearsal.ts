@@ -1,11 +1,14 @@
 /** `relais restore --rehearse`: a copy of the site on spare machines, while the real one runs. It gets nothing by which it could act in that one's name. */
-import { script } from '../../command/command.ts';
+import { type Command, command, script, withTimeout } from '../../command/command.ts';
+import { writeFile } from '../../command/file.ts';
+import { programText } from '../../command/program-text.ts';
 import { addressesOf, type ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { sameIp } from '../../net/ip.ts';
 import type { NewFile } from './new-file.ts';
 import type { NewMachine } from './new-machines.ts';
+import { installPackages, restoreHome } from './restore-program.ts';
 
 /** Begins the name of a run, which each machine notes: node/head.py reads it, too. */
 export const rehearsalPrefix = 'rehearsal-';
@@ -16,6 +19,24 @@ export const isRehearsal = (run: string): boolean => run.startsWith(rehearsalPre
 export const stopCron = script(
   'systemctl --quiet mask cron.service && { systemctl stop cron.service 2>/dev/null; true; }',
 );
+
+export const firewallProgram = `${restoreHome}/rehearsal-firewall`;
+
+const firewallText = programText(import.meta.url, './rehearsal-firewall.sh');
+
+/** Comes before any real setting: no list of names knows all workers and tunnels. @param config absent for a single server */
+export const blockOutgoing = (config?: ClusterConfig): readonly Command[] => {
+  const addresses = [
+    ...(config?.nodes ?? []).flatMap((node) => [node.address, ...node.links, ...(node.public ?? [])]),
+    ...(config?.services ?? []).flatMap(addressesOf).map(({ ip }) => ip),
+    ...(config?.arbiter === undefined ? [] : [config.arbiter.address]),
+  ];
+  return [
+    installPackages(['nftables']),
+    writeFile(firewallProgram, firewallText, { mode: 0o755, owner: 'root:root' }),
+    withTimeout(command(firewallProgram, 'install', ...new Set(addresses)), 300_000),
+  ];
+};
 
 /** A rehearsal must not continue as a real restore, nor the other way round. */
 export const whyOtherRun = (machines: readonly NewMachine[], rehearse: boolean): readonly Diagnostic[] =>

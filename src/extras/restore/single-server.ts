@@ -12,7 +12,7 @@ import { runStart } from '../single-server/start-backups.ts';
 import { askServer } from '../twin/look-at-server.ts';
 import { addressesOf, type NewMachine } from './new-machines.ts';
 import { bringPackages } from './old-packages.ts';
-import { isRehearsal, stopCron } from './rehearsal.ts';
+import { blockOutgoing, isRehearsal, stopCron } from './rehearsal.ts';
 import { type Access, endRestore, type Found, lastLineOf, order } from './restore-program.ts';
 import { runStep, type Watched } from './steps.ts';
 
@@ -51,6 +51,7 @@ export const bringServerBack = async (
     about.packages.filter((each) => !ofFirewall.test(each)),
     watched,
   );
+  if (rehearses) await step('block outgoing connections', ...blockOutgoing());
   const [[old], [own]] = [about.ownAddresses, addressesOf(machine)];
   const addresses = old === undefined || own === undefined ? {} : { [old]: own.ip };
   await step(
