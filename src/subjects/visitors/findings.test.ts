@@ -57,6 +57,21 @@ it('is YELLOW for the last forms of a quiet site, which may have been repaired s
   ]);
 });
 
+it('is YELLOW for a quiet site whose last visitors all gave up', () => {
+  expect(found({ troubles: [{ ...orders, kind: 'pages', what: 'waits', failed: 5, isRare: true }] })).toEqual([
+    expect.stringMatching(/^warning status\/visitors-wait: .* the last 5 requests got no page/),
+  ]);
+});
+
+it('is never GREEN next to a line with many refusals, or with mostly failures', () => {
+  const after = (figures: object, node = serving) => found({ minute: { ...minute, requests: 110, ...figures } }, node);
+  expect(after({ refused: 70, abandoned: 3, late: 30 })).toEqual([
+    `warning status/visitors-lost: 73 of 110 requests got no page on ${serving} in the last minute.`,
+  ]);
+  expect([after({ refused: 6 }, spare), after({ errors: 30, abandoned: 25 })].flat()).toHaveLength(2);
+  expect([after({ errors: 20, refused: 1 }), after({ late: 100 }), after({ errors: 99 }, spare)].flat()).toEqual([]);
+});
+
 it('leaves out errors on a node that the visitors have left', () => {
   expect(found({ troubles: [orders] }, spare)).toEqual([]);
 });

@@ -17,12 +17,32 @@ export const visitorsNotServed: Find = ({ config, answers }, { services }) =>
     const { visited } = answer;
     const hasVisitors = services.some(({ carriers }) => carriers.includes(host));
     if (visited === 'stopped') return hasVisitors ? [notCounted(host)] : [];
-    if (!hasVisitors) return visited.queues.flatMap((queue) => stillHeld(host, queue));
     const crowded = crowdedSites({ config, answers }, [host]);
-    return [
-      ...visited.queues.map((queue) => fullQueue(config, host, queue, visited)),
-      ...visited.troubles.filter(({ site }) => !crowded.includes(site)).map((each) => failing(config, host, each)),
-    ];
+    const present = hasVisitors
+      ? [
+          ...visited.queues.map((queue) => fullQueue(config, host, queue, visited)),
+          ...visited.troubles.filter(({ site }) => !crowded.includes(site)).map((each) => failing(config, host, each)),
+        ]
+      : visited.queues.flatMap((queue) => stillHeld(host, queue));
+    if (present.length > 0) return present;
+    const { minute } = visited;
+    return areManyRefused(minute) || (hasVisitors && areMostLost(minute)) ? [lostLately(config, host, minute)] : [];
+  });
+
+type Minute = Visited['minute'];
+
+const countLost = ({ errors, refused, abandoned }: Minute): number => errors + refused + abandoned;
+
+const areManyRefused = ({ refused, requests }: Minute): boolean => refused >= Math.max(5, requests / 20);
+
+const areMostLost = (minute: Minute): boolean => countLost(minute) >= Math.max(10, minute.requests / 2);
+
+/** Trouble comes in waves, and `status` may look between two of them. These are the figures of its own line. */
+const lostLately = (config: ClusterConfig, host: string, minute: Minute): Diagnostic =>
+  warning('status/visitors-lost', {
+    host,
+    message: `${countText(countLost(minute))} of ${countText(minute.requests)} requests got no page on ${host} in the last minute.`,
+    remedy: `If the cause is gone, this warning ends within a minute. If it returns, this names it: relais status --watch\nTo see the last errors, type on ${host}: tail ${logFolder(config)}/*error.log`,
   });
 
 /** Sites with a full queue on these nodes. Its finding explains why their pages are late or refused. */
@@ -116,6 +136,12 @@ const failing = (config: ClusterConfig, host: string, trouble: Trouble): Diagnos
   const about = { host, place: ofFile?.place };
   const share = `${countText(failed)} of ${countText(requests)} ${kinds[kind]} in the last ${seconds} s`;
   const whose = `Visitors of ${visible(site) || 'a site'}`;
+  if (what === 'waits' && trouble.isRare)
+    return warning('status/visitors-wait', {
+      ...about,
+      message: `${whose} wait in vain on ${host}: the last ${failed} requests got no page, and the newest was abandoned${path === '' ? '' : ` (${visible(path)})`}.`,
+      remedy: `${othersFirst}The application may hang. To see its last messages: relais logs\nIts next answer ends this warning.`,
+    });
   if (what === 'waits')
     return (kind === 'forms' ? fault : warning)('status/visitors-wait', {
       ...about,
@@ -126,16 +152,12 @@ const failing = (config: ClusterConfig, host: string, trouble: Trouble): Diagnos
   if (trouble.isRare)
     return warning('status/visitors-get-errors', {
       ...about,
-      message: `${whose} get errors on ${host}: the last ${failed} forms failed, the newest with ${answer}.`,
-      remedy: `${othersFirst}To see the reason, type on ${host}: tail ${log}\nThe next form that the site accepts ends this warning.`,
+      message: `${whose} get errors on ${host}: the last ${failed} ${kinds[kind]} failed, the newest with ${answer}.`,
+      remedy: `${othersFirst}To see the reason, type on ${host}: tail ${log}\nThe next ${kind === 'forms' ? 'form that the site accepts' : 'page that the site serves'} ends this warning.`,
     });
-  const isCrowd = status === 503 && serverKind?.name === 'apache' && ofFile?.proxy !== undefined;
-  const hint = isCrowd
-    ? '\n“failed to acquire connection” means that the program runs, but is too slow for so many visitors.'
-    : '';
   return (2 * failed >= requests ? fault : warning)('status/visitors-get-errors', {
     ...about,
     message: `${whose} get errors on ${host}: ${share} failed, most often with ${answer}.`,
-    remedy: `${othersFirst}To see the reason, type on ${host}: tail ${log}${hint}`,
+    remedy: `${othersFirst}To see the reason, type on ${host}: tail ${log}`,
   });
 };

@@ -21,12 +21,18 @@ export const status: StatusPart = {
   },
   rows: { label: 'visitors', of: ({ visitors = [] }) => visitorRows(visitors) },
   findings: { writes: [visitorsNotServed] },
+  afterApply: { lasts: ['status/visitors-lost'] },
   meanings: {
     Services: [
       ['status/rush', 'more visitors come than the node can serve, and some are [refused](rush.md)', inMessage],
       ['status/queue-blocked', 'all workers of PHP, or a program, wait for something', inMessage],
       ['status/visitors-get-errors', 'real requests keep [failing](rush.md#the-last-minute)', inMessage],
       ['status/visitors-wait', 'nearly all requests of one kind are abandoned or late', inMessage],
+      [
+        'status/visitors-lost',
+        'many requests of the last minute were refused, or most failed',
+        'check again in a minute',
+      ],
       ['status/visitors-not-counted', 'the node that serves does not count what visitors get', '`relais apply`'],
     ],
   },

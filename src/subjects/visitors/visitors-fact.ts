@@ -26,7 +26,7 @@ const trouble = z.object({
   /** These two are of the most frequent failure. The path may be ''. */
   status: count,
   path: z.string(),
-  /** The last forms of a quiet site. Too few come to know that it lasts. */
+  /** The last requests of a quiet site. Too few come to know that it lasts. */
   isRare: z.boolean().optional(),
 });
 

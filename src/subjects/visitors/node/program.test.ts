@@ -1,28 +1,5 @@
-import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-
-const head = `import json, os, random, socket, tempfile, time
-from relais_visitors import sockets, unserved, watches
-from relais_visitors.counts import Counts
-from relais_visitors.history import History
-from relais_visitors.logs import Log, read_line
-from relais_visitors.programs import read_workers
-from relais_visitors.queues import Queue
-def nginx(status=200, method="GET", to="unix:/run/php/php-fpm.sock", took="0.020", refusal="-", path=""):
-    total = "0.000" if took == "-" else took
-    return f"n\\ta.test\\t{status}\\t{method}\\t{to}\\t{'-' if status == 499 else took}\\t{total}\\t{refusal}\\t{path}".encode()
-def apache(status=200, by="proxy:unix:/run/php/php-fpm.sock|fcgi://localhost", ms=20, sizes="2 -", refusal="-"):
-    return f"a\\ta.test\\t{status}\\tGET\\t{by}\\t{ms}\\t{sizes}\\t{refusal}\\t-".encode()
-picture = nginx(to="-", took="-")
-`;
-
-/** @returns the value of `result` */
-const python = (text: string): unknown => {
-  const options = { cwd: import.meta.dirname, encoding: 'utf8' } as const;
-  const { stdout, stderr } = spawnSync('python3', ['-B', '-c', `${head}${text}\nprint(json.dumps(result))`], options);
-  expect(stderr).toBe('');
-  return JSON.parse(stdout);
-};
+import { python } from '../../../../test/support/visitors-program.ts';
 
 it('tells from a line of the log what the visitor got', () => {
   const cases = {
@@ -104,6 +81,15 @@ it.each([
 });
 
 it.each([
+  ['only gets errors', '[nginx(502, to="127.0.0.1:3000")]', [['pages', 'errors', 5, 5, '']]],
+  ['is always abandoned', '[nginx(499, to="127.0.0.1:3000", took="30.0"), picture]', [['pages', 'waits', 5, 5, '']]],
+  ['has a broken page among others', '[nginx(500 if at % 240 else 404)]', []],
+  ['has visitors who click on at once', '[nginx(499, took="0.2")]', []],
+])('judges a site with one request a minute that %s', (_, lines, troubles) => {
+  expect(troublesAfter(600, `[(line, 1) for line in ${lines} if at % 60 == 0]`)).toEqual(troubles);
+});
+
+it.each([
   ['a scanner', '[(nginx(404), 200), (nginx(500), 2), (nginx(404, to="-", took="-"), 500)]'],
   ['a restart of three seconds', '[(nginx(502), 100)] if at > 116 else [(nginx(), 100)]'],
   ['errors that are over', '[(nginx(500), 9)] if at < 116 else [(nginx(), 9)]'],
@@ -136,94 +122,6 @@ it('keeps the seconds in which visitors got no page, in two files of a limited s
         kept.add(at, [(read_line(nginx(502)), 1)])
     result += [os.path.getsize(f"{folder}/{name}") // 100 for name in sorted(os.listdir(folder))]`;
   expect(python(trial)).toEqual(['7 4 2\n', 0, 1]);
-});
-
-/** A program that answers so many requests a second, in their order. Both are Python expressions of `now`. */
-const crowd = (arriving: string, capacity: string) =>
-  python(`queue, waiting, waits, refused, due, can = Queue(1), [], [], 0, 0, 0
-for tick in range(1, 1400):
-    now = tick / 20
-    due, can = due % 1 + (${arriving}) / 20, can % 1 + (${capacity}) / 20
-    if queue.is_full:
-        refused += int(due)
-    else:
-        waiting += [now] * int(due)
-    served, waiting = waiting[: int(can)], waiting[int(can) :]
-    waits += [now - at for at in served]
-    queue.note_answers(now, len(served))
-    queue.look(now, len(waiting), now if waiting else None)
-    if waiting:
-        last = now
-result = {"served": len(waits), "refused": refused, "longestS": max(waits), "lastS": last}`) as Record<
-    'served' | 'refused' | 'longestS' | 'lastS',
-    number
-  >;
-
-it.each([5, 75, 300])('keeps a program for %i requests a second at work in a rush, and nobody waits in vain', (can) => {
-  const { served, longestS, lastS } = crowd(`${5 * can} if now < 60 else 0`, String(can));
-  expect(served).toBeGreaterThanOrEqual(60 * can);
-  expect(longestS).toBeLessThan(7);
-  expect(lastS).toBeLessThan(64);
-});
-
-it.each([
-  ['a burst of 300 visitors', '6000 if now == 9 else 20', '400'],
-  ['a stop of 2 s on a busy site', '100', '0 if 9 < now < 11 else 300'],
-  ['a stop of 4 s on a quiet site', '5', '0 if 9 < now < 13 else 300'],
-])('refuses nobody in %s', (_, arriving, capacity) => {
-  expect(crowd(arriving, capacity).refused).toBe(0);
-});
-
-it('refuses visitors while a program answers nothing, and takes them again afterwards', () => {
-  const { served, refused } = crowd('2', '0 if 10 < now < 40 else 50');
-  expect([served > 85, refused > 45]).toEqual([true, true]);
-});
-
-it('counts the waiting requests as the kernel has them', () => {
-  const trial = `with tempfile.TemporaryDirectory() as folder:
-    php = socket.socket(socket.AF_UNIX)
-    php.bind(f"{folder}/sock")
-    php.listen(9)
-    visitors = [socket.socket(socket.AF_UNIX) for _ in range(3)]
-    for each in visitors:
-        each.connect(f"{folder}/sock")
-    program = socket.create_server(("127.0.0.1", 0))
-    port = program.getsockname()[1]
-    asked = [socket.create_connection(("127.0.0.1", port)) for _ in range(5)]
-    for each in asked:
-        each.send(b"GET")
-    answered = program.accept()[0]
-    answered.send(b"ok")
-    asked[0].recv(2)
-    result = [sockets.unix_queue(f"{folder}/sock"), sockets.unix_queue("/none"), sockets.accept_queue((port,))]
-    result.append(sockets.unanswered(port))`;
-  expect(python(trial)).toEqual([3, 0, 4, [4, 0]]);
-});
-
-it.each([
-  ['wait for a stack that starts', 'held', 3600, 40, 0, false],
-  ['are in its waiting room', 'held', 3600, 40, 99, false],
-  ['are about to try again after its start', '', 10, 40, 0, false],
-  ["would take Apache's threads from its other sites", 'held', 10, 110, 0, true],
-  ['get no answer after its start', '', 10, 40, 99, true],
-  ['find a running program with a short backlog', '', 3600, 40, 0, true],
-])('refuses further visitors or not, after 10 s in which others %s', (_, mark, ageS, count, backlog, isFull) => {
-  const trial = `with tempfile.TemporaryDirectory() as folder:
-    program = socket.create_server(("127.0.0.1", 0), backlog=${backlog})
-    port = program.getsockname()[1]
-    watches.HELD = folder + "/{port}"
-    with open(f"{folder}/{port}", "w") as file:
-        file.write("${mark}")
-    os.utime(file.name, (0, time.time() - ${ageS}))
-    asked = [socket.socket() for _ in range(${count})]
-    for each in asked:
-        each.setblocking(False)
-        each.connect_ex(("127.0.0.1", port))
-    watch = watches.ProgramWatch({"name": str(port), "sites": ["a.test"], "page": f"http://127.0.0.1:{port}/"}, (1,))
-    for tick in range(40):
-        watch.look(100 + tick / 4)
-    result = watch.queue.is_full`;
-  expect(python(trial)).toBe(isFull);
 });
 
 it("names the script that holds PHP's workers, and nothing that a visitor sent", () => {

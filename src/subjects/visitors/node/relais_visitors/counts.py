@@ -12,8 +12,10 @@ FEWEST_SECONDS = 5
 JUDGED_S = 30
 # It is over after so long without a failure, or after a shorter time in which others were served.
 QUIET_S, SERVED_S, FEWEST_SERVED = 10, 3, 5
-# A quiet site never has so many. It is in trouble if so many forms in a row fail, so far apart, within that time.
-IN_A_ROW, APART_S, ROW_S = 3, 5, 3600
+# A quiet site never has so many. It is in trouble if so many requests in a row fail, so far apart, within that time.
+# The row `pages` has all requests for its program, and `forms` only those that change something.
+IN_A_ROW: dict[Kind, int] = {"forms": 3, "pages": 5}
+APART_S, ROW_S = 5, 3600
 
 
 @dataclass
@@ -88,8 +90,8 @@ Group = tuple[str, Kind, bool]
 class Counts:
     def __init__(self) -> None:
         self.seconds: deque[tuple[int, dict[Group, Tally]]] = deque()
-        # Those of each site since the last form that it has accepted.
-        self.failed_forms: dict[str, deque[tuple[int, Request]]] = {}
+        # The failures of each site since its last success.
+        self.rows: dict[tuple[str, Kind], deque[tuple[int, Request]]] = {}
 
     def add(self, second: int, requests: Iterable[tuple[Request, int]]) -> None:
         """`second` does not jump when the clock is set."""
@@ -100,18 +102,25 @@ class Counts:
             if group not in groups:
                 groups[group] = Tally()
             groups[group].add(request, count)
-            if request.kind == "forms":
-                self.note_form(second, request)
+            if request.kind != "files":
+                self.note_in_rows(second, request)
         while self.seconds and self.seconds[0][0] <= second - 60:
             self.seconds.popleft()
 
-    def note_form(self, second: int, form: Request) -> None:
-        if form.status < 400:
-            self.failed_forms.pop(form.site, None)
-        elif form.outcome == "errors":
-            row = self.failed_forms.setdefault(form.site, deque(maxlen=IN_A_ROW))
-            if not row or second - row[-1][0] >= APART_S:
-                row.append((second, form))
+    def note_in_rows(self, second: int, request: Request) -> None:
+        if request.outcome in ("errors", "abandoned"):
+            self.extend_row("pages", second, request)
+        elif request.status < 499:
+            self.rows.pop((request.site, "pages"), None)
+        if request.kind == "forms" and request.outcome == "errors":
+            self.extend_row("forms", second, request)
+        elif request.kind == "forms" and request.status < 400:
+            self.rows.pop((request.site, "forms"), None)
+
+    def extend_row(self, kind: Kind, second: int, request: Request) -> None:
+        row = self.rows.setdefault((request.site, kind), deque(maxlen=IN_A_ROW[kind]))
+        if not row or second - row[-1][0] >= APART_S:
+            row.append((second, request))
 
     def figures(self, since: int = 0) -> Figures:
         return figures_of(tally for at, groups in self.seconds if at >= since for tally in groups.values())
@@ -129,20 +138,21 @@ class Counts:
             trouble = judge(group, seconds, now, "errors") or (group[2] and judge(group, seconds, now, "waits"))
             if trouble:
                 found.append(trouble)
-        named = {each["site"] for each in found}
-        rows = (row for site, row in sorted(self.failed_forms.items()) if site not in named)
-        return found + [rare for row in rows if (rare := judge_row(row, now))]
+        for (site, kind), row in sorted(self.rows.items()):
+            if all(each["site"] != site for each in found) and (rare := judge_row(kind, row, now)):
+                found.append(rare)
+        return found
 
 
-def judge_row(row: deque[tuple[int, Request]], now: int) -> Trouble | None:
-    """It ends when the next form is long overdue: the visitors may have gone to another node."""
+def judge_row(kind: Kind, row: deque[tuple[int, Request]], now: int) -> Trouble | None:
+    """It ends when the next request is long overdue: the visitors may have gone to another node."""
     (first_at, _), (last_at, last) = row[0], row[-1]
-    if len(row) < IN_A_ROW or last_at - first_at > ROW_S or now - last_at > 2 * (last_at - first_at):
+    if len(row) < IN_A_ROW[kind] or last_at - first_at > ROW_S or now - last_at > 2 * (last_at - first_at):
         return None
     return {
         "site": last.site,
-        "kind": "forms",
-        "what": "errors",
+        "kind": kind,
+        "what": "errors" if last.outcome == "errors" else "waits",
         "failed": len(row),
         "requests": len(row),
         "seconds": now - first_at + 1,

@@ -26,6 +26,8 @@ class Question(Generic[Answer]):
         self.asked_at = float("-inf")
         self.answer: Answer | None = None
         self.took_s = 0.0
+        # When the last question that got an answer was asked.
+        self.passed_at = float("-inf")
 
     def is_open(self) -> bool:
         return self.thread is not None and self.thread.is_alive()
@@ -43,6 +45,7 @@ class Question(Generic[Answer]):
         began, answer = time.monotonic(), None
         with contextlib.suppress(OSError, ValueError, KeyError, http.client.HTTPException):
             answer = self.ask()
+            self.passed_at = self.asked_at
         self.answer, self.took_s = answer, time.monotonic() - began
 
     def waited_s(self, now: float) -> float:

@@ -29,6 +29,8 @@ SETTINGS = "/etc/relais/visitors.json"
 CALM_S, BUSY_S = 0.25, 0.05
 # A queue is reported for so long after it was full: it is full and not full many times in a second.
 REPORTED_S = 3
+# An alert lasts longer: workers that a slow script holds become free together, and are all held again soon after.
+ALERTED_S = 30
 
 
 class Service:
@@ -67,10 +69,10 @@ class Service:
         if int(now) != self.reported_at:
             self.reported_at = int(now)
             self.report(now)
-        return BUSY_S if any(watch.queue.stands_since for watch in self.watches) else CALM_S
+        return BUSY_S if any(watch.is_busy(now) for watch in self.watches) else CALM_S
 
     def report(self, now: float) -> None:
-        full = [watch for watch in self.watches if now - watch.queue.full_at < REPORTED_S]
+        full = self.overloaded_since(now - REPORTED_S)
         minute, troubles = self.counts.figures(), self.counts.troubles(int(now))
         queues = [
             {
@@ -84,8 +86,13 @@ class Service:
         recent = self.counts.figures(int(now) - 5) if full else None
         self.write("state", json.dumps({"minute": minute, "recent": recent, "troubles": troubles, "queues": queues}))
         self.write("figures", " ".join(str(figure) for figure in minute.values()) + "\n")
-        sites = {trouble["site"] for trouble in troubles} | {site for each in full for site in each.settings["sites"]}
+        sites = {trouble["site"] for trouble in troubles}
+        sites.update(site for each in self.overloaded_since(now - ALERTED_S) for site in each.settings["sites"])
         self.write("trouble", " ".join(sorted(sites)) + "\n" if sites else None)
+
+    def overloaded_since(self, since: float) -> list[Watch]:
+        """A queue that does not move is reported, too, although nobody may be refused."""
+        return [watch for watch in self.watches if max(watch.queue.full_at, watch.queue.stuck_at) > since]
 
     def write(self, name: str, text: str | None) -> None:
         """Changes the file in one moment. None removes it."""

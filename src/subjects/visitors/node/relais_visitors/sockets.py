@@ -2,8 +2,8 @@
 
 import socket
 import struct
-from collections import Counter
 from collections.abc import Iterator
+from typing import NamedTuple
 
 NETLINK_SOCK_DIAG, SOCK_DIAG_BY_FAMILY, DUMP_REQUEST, NLMSG_ERROR, NLMSG_DONE = 4, 20, 0x301, 2, 3
 ESTABLISHED, SYN_SENT, LISTEN = 1, 2, 10
@@ -34,20 +34,43 @@ def accept_queue(ports: tuple[int, ...]) -> int:
     )
 
 
-def unanswered(port: int) -> tuple[int, int]:
+def active_connections(ports: tuple[int, ...], within_s: float) -> int:
+    """Returns the connections at these TCP ports on which the other end has sent something within that time."""
+    return sum(
+        each.own_port in ports and each.has_received and each.received_ms < 1000 * within_s for each in connections(0)
+    )
+
+
+class Connection(NamedTuple):
+    own_port: int
+    is_made: bool
+    has_received: bool
+    # The times since the last data.
+    sent_ms: int
+    received_ms: int
+
+
+def unanswered(port: int) -> list[Connection]:
     """Returns the connections to this TCP port on which this machine has spoken last, and those not made yet."""
-    states: Counter[int] = Counter()
-    for message in tcp_sockets(1 << ESTABLISHED | 1 << SYN_SENT, port):
+    return [each for each in connections(port) if not each.has_received or each.sent_ms < each.received_ms]
+
+
+def connections(to_port: int) -> Iterator[Connection]:
+    for message in tcp_sockets(1 << ESTABLISHED | 1 << SYN_SENT, to_port):
         info = attributes(message, INET_HEAD).get(INET_DIAG_INFO, b"")
         if len(info) >= BYTES_RECEIVED + 8:
-            sent_ms, received_ms = (struct.unpack_from("=I", info, at)[0] for at in (LAST_SENT, LAST_RECEIVED))
-            states[message[STATE]] += struct.unpack_from("=Q", info, BYTES_RECEIVED)[0] == 0 or sent_ms < received_ms
-    return states[ESTABLISHED], states[SYN_SENT]
+            yield Connection(
+                own_port=struct.unpack_from("!H", message, OWN_PORT)[0],
+                is_made=message[STATE] == ESTABLISHED,
+                has_received=struct.unpack_from("=Q", info, BYTES_RECEIVED)[0] > 0,
+                sent_ms=struct.unpack_from("=I", info, LAST_SENT)[0],
+                received_ms=struct.unpack_from("=I", info, LAST_RECEIVED)[0],
+            )
 
 
 def tcp_sockets(states: int, to_port: int) -> Iterator[bytes]:
     """The kernel leaves out sockets that lead to another port, unless it is 0."""
-    extensions = 1 << (INET_DIAG_INFO - 1) if to_port else 0
+    extensions = 1 << (INET_DIAG_INFO - 1) if states & 1 << ESTABLISHED else 0
     for family in (socket.AF_INET, socket.AF_INET6):
         head = struct.pack("=BBBxI", family, socket.IPPROTO_TCP, extensions, states)
         yield from dump(head + struct.pack("!HH44x", 0, to_port))

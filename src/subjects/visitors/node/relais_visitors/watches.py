@@ -7,9 +7,10 @@ from typing import TypedDict
 from relais_visitors import sockets
 from relais_visitors.logs import Request
 from relais_visitors.programs import Question, Workers, ask_page, ask_workers
-from relais_visitors.queues import BURST_S, MOST_WAITING, STOP_S, Queue
+from relais_visitors.queues import BURST_S, MOST_WAITING, PATIENCE_S, STOP_S, Queue
 
 PHP_SOCKET = "/run/php/php-fpm.sock"
+WEB_PORTS = (80, 443)
 # A program is asked whether it is late when so many requests wait for it.
 SUSPECT = 10
 # A stack holds new connections to its port while its containers start. This file is empty when it has released them.
@@ -18,6 +19,8 @@ HELD = "/run/relais-stacks/.held-{port}"
 NEXT_TRY_S = 35
 # Debian's Apache has 150 threads, and its other sites need some.
 MOST_HELD_THREADS = 100
+# A program that has answered nothing for so many seconds gets only so many. Apache can't take them back.
+THREADS_OF_A_SILENT_PROGRAM = ((BURST_S, MOST_HELD_THREADS), (STOP_S, 30))
 
 
 class Settings(TypedDict):
@@ -34,7 +37,7 @@ class Watch:
     def __init__(self, settings: Settings, front_ports: tuple[int, ...]) -> None:
         """Apache needs a thread for each request that waits. Further ones wait at its own ports: `front_ports`."""
         self.settings, self.front_ports = settings, front_ports
-        self.queue = Queue(self.fewest)
+        self.queue = Queue(self.fewest, lambda: sockets.active_connections(WEB_PORTS, PATIENCE_S))
         # Visitors are the reason if a page is late. They would be just as many on another node.
         self.is_crowded = False
         # Scripts hold all workers, and none ends. That may or may not be the fault of this node.
@@ -48,6 +51,9 @@ class Watch:
 
     def workers(self) -> Workers | None:
         return None
+
+    def is_busy(self, now: float) -> bool:
+        return self.queue.stands_since is not None or self.queue.has_crowd(now)
 
     def in_front(self) -> int:
         return sockets.accept_queue(self.front_ports) if self.front_ports else 0
@@ -72,6 +78,9 @@ class PhpWatch(Watch):
         # A php-fpm that hangs has a queue, too, but does not tell of its workers.
         workers = self.workers()
         is_at_work = stands and workers is not None and workers["inScript"] > 0
+        if stands and workers is None:
+            # PHP 7 has no status socket. Answers that come while the queue stands show that it works.
+            is_at_work = now - self.queue.answered_at < min(BURST_S, self.queue.stood_s(now) - BURST_S)
         self.is_crowded = is_at_work and self.queue.is_moving(now)
         self.is_blocked = is_at_work and not self.is_crowded
 
@@ -89,28 +98,46 @@ class ProgramWatch(Watch):
         self.page = Question(lambda: ask_page(settings["page"], settings["sites"][0]))
         self.looked_at = float("-inf")
         self.held = 0
+        # nginx makes a connection for each request. Without TLS, its first byte from the program is the answer.
+        self.is_first_byte_answer = not front_ports and settings["page"].startswith("http:")
 
     def answers(self, request: Request) -> bool:
         return request.kind != "files" and request.site in self.settings["sites"]
 
     def look(self, now: float) -> None:
         # The kernel goes through all connections for this, which takes a millisecond.
-        every_s = 0 if self.queue.stands_since else 0.25 if self.held or now - self.queue.answered_at < 5 else 2
-        if now - self.looked_at < every_s:
+        every_s = 0.25 if self.held or now - self.queue.answered_at < 5 else 2
+        if not self.is_busy(now) and now - self.looked_at < every_s:
             return
         self.looked_at = now
-        accepted, knocking = sockets.unanswered(int(self.settings["name"]))
+        accepted, knocking = self.count_waiting(now)
         # Those who wait for a start are no rush: a move or a new version would cost the requests of the others.
         age_s = self.since_start_s() if accepted + knocking else NEXT_TRY_S
         self.held = (accepted if age_s < STOP_S else 0) + (knocking if age_s < NEXT_TRY_S else 0)
         waiting = accepted + knocking - self.held
         if waiting >= SUSPECT:
             self.page.repeat(now, 1)
-        is_late = waiting >= SUSPECT and self.page.waited_s(now) >= BURST_S
+        is_late = waiting >= SUSPECT and (self.page.waited_s(now) >= BURST_S or self.queue.has_crowd(now))
         self.queue.look(now, waiting + (self.in_front() if is_late else 0), now - BURST_S if is_late else None)
         self.is_crowded = waiting >= SUSPECT and now - self.queue.answered_at < 5
         if self.held > (MOST_HELD_THREADS if self.front_ports else MOST_WAITING):
             self.queue.refuse(now)
+        if self.front_ports and is_late:
+            silent_s = min(self.page.waited_s(now), now - self.queue.answered_at)
+            if any(silent_s >= after_s and waiting > most for after_s, most in THREADS_OF_A_SILENT_PROGRAM):
+                self.queue.refuse(now)
+
+    def count_waiting(self, now: float) -> tuple[int, int]:
+        """Returns the requests in the queue, and the connections that are not made yet.
+
+        A request that the page has overtaken is in no queue: it is a long poll, or a message on a WebSocket.
+        """
+        unanswered = sockets.unanswered(int(self.settings["name"]))
+        newer = [each for each in unanswered if each.is_made and now - each.sent_ms / 1000 > self.page.passed_at]
+        return (
+            sum(not (each.has_received and self.is_first_byte_answer) for each in newer),
+            sum(not each.is_made for each in unanswered),
+        )
 
     def since_start_s(self) -> float:
         """Returns 0 while a stack starts."""
