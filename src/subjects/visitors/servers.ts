@@ -104,15 +104,11 @@ ${indented(limit).join('\n')}
 `;
 };
 
-/** For the virtual host of a `proxy:`. Apache also gives up a request that finds no free connection to the program. */
+/** For the virtual host of a `proxy:`. An application's own 503 passes unchanged. */
 export const apacheLimit = (site: Limited, queue: string | undefined): readonly string[] =>
   queue === undefined || site.waitsWhenBusy === true
     ? []
-    : [
-        ...pageLines(pageName(site)),
-        `Header always set Retry-After ${retryAfterS} "expr=%{REQUEST_STATUS} == 503 && -z resp('Retry-After')"`,
-        ...[ifFull(queue), ...indented(['Redirect 503', ...headerLines]), '</If>'],
-      ];
+    : [...pageLines(pageName(site)), ...[ifFull(queue), ...indented(['Redirect 503', ...headerLines]), '</If>']];
 
 // ---- By the name of the server ----
 interface Counted {

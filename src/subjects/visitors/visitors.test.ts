@@ -36,8 +36,12 @@ it.each(['Désolé', '\ufeffDésolé'])('marks the page %j as UTF-8, once', (pag
   expect(textOf('./busy.html', 'busy/a.test.html', page)).toBe('\ufeffDésolé');
 });
 
-it('lets Apache give up no request of a site with busy: wait', () => {
+it('lets Apache refuse only while the queue is full, and never with busy: wait', () => {
   const gives = (busy: string) =>
-    textOf(busy, 'sites-available/relais-a.test.conf').match(/ProxyPass |acquire=|Redirect 503/g);
-  expect([gives('./busy.html'), gives('wait')]).toEqual([['ProxyPass ', 'acquire=', 'Redirect 503'], ['ProxyPass ']]);
+    textOf(busy, 'sites-available/relais-a.test.conf').match(/ProxyPass |max=|acquire=|REQUEST_STATUS|Redirect 503/g);
+  expect([gives('./busy.html'), gives('wait')]).toEqual([['ProxyPass ', 'Redirect 503'], ['ProxyPass ']]);
+});
+
+it('has Apache send the length of a chunked upload to PHP', () => {
+  expect(textOf('wait', 'conf-enabled/relais.conf')).toContain('SetEnv proxy-sendcl 1');
 });

@@ -355,7 +355,7 @@ sub read_answers {
         $took{$page} = [$seconds, @{ $took{$page} // [0, 0] }[0, 1]];
         my $was = $found{$page} // '';
         $found{$page} = judge($page, $code, $body);
-        # Apache gives up a request that has waited a second for a program.
+        # A server may give up a request that has waited for a program, as Apache does with acquire=.
         $found{$page} = 'silent' if $found{$page} eq 'unavailable' && $seconds > 0.9 && is_crowded($page);
         $is_worse = 1 if $was eq 'well' && $found{$page} ne 'well';
         $answered{$page} = $code;

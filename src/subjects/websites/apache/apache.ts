@@ -113,6 +113,13 @@ const serverLines = `LimitRequestFieldSize 32768
 
 # Visitors never get PHP's source. Where no module and no line of a site runs these files, php-fpm does, or they are an error (503).
 AddHandler "${phpFpm}" .php .phtml
+
+# php-fpm takes a chunked upload for empty, and answers 200. With this, Apache reads it first and sends its length.
+<IfModule env_module>
+    <FilesMatch "\\.ph(?:p|tml)$">
+        SetEnv proxy-sendcl 1
+    </FilesMatch>
+</IfModule>
 `;
 
 const clusterConf = (node: string): string => `${headOf('relais')}Header always set ${servedByHeader} ${node}
@@ -172,7 +179,6 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig, form: Form): re
   if (redirect !== undefined) return [`Redirect permanent / ${withSlash(redirect)}`];
   if (proxy !== undefined) {
     const to = withSlash(proxy);
-    const most = site.waitsWhenBusy === true ? '' : 'max=16 acquire=1000 ';
     // Only a new connection waits while the program restarts.
     const fresh = isOnOneNode(site) ? 'disablereuse=On ' : '';
     return [
@@ -182,8 +188,8 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig, form: Form): re
       // The program gets a path as the visitor sent it: /a%2Fb.
       'AllowEncodedSlashes NoDecode',
       // Without retry=0, mod_proxy would not use a restarted program for a minute.
-      // `max` counts in each process. Without it, a program that hangs could block all 25 threads, and with them the other sites.
-      `ProxyPass / ${to} retry=0 ${most}${fresh}upgrade=websocket timeout=${slowestAnswerS} responsefieldsize=65536 nocanon`,
+      // No `max`: WebSockets and long polls would use it up. See docs/decisions/visitors.md.
+      `ProxyPass / ${to} retry=0 ${fresh}upgrade=websocket timeout=${slowestAnswerS} responsefieldsize=65536 nocanon`,
       `ProxyPassReverse / ${to}`,
       ...inCluster(form, ...apacheLimit(site, portOfProxy(proxy))),
     ];
