@@ -248,18 +248,24 @@ it('does the same for nginx', async () => {
         listen 443 ssl http2;
         ssl_certificate /etc/nginx/site/app.pem;
         ssl_certificate_key /etc/nginx/site/app.pem;
+        proxy_http_version 1.1;
+        proxy_set_header Host $host;
+        proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;
+        proxy_set_header X-Forwarded-Proto $scheme;
+        proxy_set_header Upgrade $http_upgrade;
+        proxy_set_header Connection $site_connection;
+        proxy_read_timeout 600s;
+        proxy_buffer_size 64k;
+        proxy_buffers 8 64k;
         location / {
+            if ($site_stream) { error_page 418 = @stream; return 418; }
             proxy_pass http://127.0.0.1:3000;
-            proxy_http_version 1.1;
-            proxy_set_header Host $host;
-            proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;
-            proxy_set_header X-Forwarded-Proto $scheme;
-            proxy_set_header Upgrade $http_upgrade;
-            proxy_set_header Connection $site_connection;
-            proxy_read_timeout 600s;
+        }
+        location @stream {
+            internal;
             proxy_buffering off;
-            proxy_buffer_size 64k;
-            proxy_buffers 8 64k;
+            proxy_pass http://127.0.0.1:3000;
+            proxy_redirect http://127.0.0.1:3000/ /;
         }
     }
     "
@@ -269,6 +275,9 @@ it('does the same for nginx', async () => {
     map $http_upgrade $site_connection {
         "" "";
         default upgrade;
+    }
+    map "$http_upgrade $http_accept" $site_stream {
+        "~*^websocket |text/event-stream" 1;
     }
     "
   `);

@@ -13,21 +13,14 @@ import { type Form, inCluster, type PlainFile, rendered } from '../../plain-serv
 import type { ConfigurationFault, ConfiguredKind, ElementContext, ServerContext } from '../../service-kind.ts';
 import { nginxBusyLocation, nginxCount, nginxLimit, portOfProxy } from '../../visitors/servers.ts';
 import { toBinding } from '../binding.ts';
-import {
-  configurationOn,
-  headOf,
-  healthUserAgent,
-  pemFile,
-  plainSites,
-  servedFolder,
-  siteElements,
-  slowestAnswerS,
-} from '../sites.ts';
+import { configurationOn, headOf, healthUserAgent, pemFile, plainSites, servedFolder, siteElements } from '../sites.ts';
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
 import { blocksNamed, readBlocks } from './blocks.ts';
 import { asBrought, headerFile, hiddenPath, largestBody, ownSiteConf, refuseHidden, serverFile } from './own-site.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
-import { phpLocation, programLines } from './php-site.ts';
+import { phpLines, programLines } from './php-site.ts';
+import { proxyLines } from './proxy-site.ts';
+import { streamMap } from './streams.ts';
 
 const etc = '/etc/nginx';
 const unit = 'nginx.service';
@@ -36,6 +29,7 @@ const unit = 'nginx.service';
 const drillConf = `${etc}/relais-drill.conf`;
 const acmeConf = (form: Form): string => `${etc}/${form}/acme.conf`;
 const httpFile = (form: Form): string => `${etc}/conf.d/${form}.conf`;
+const longNamesFile = (form: Form): string => `${etc}/conf.d/${form}-long-names.conf`;
 const defaultSite = `${etc}/sites-enabled/default`;
 
 /** systemd.unit(5): units that are ordered before Pacemaker stop after it. */
@@ -50,6 +44,7 @@ const elements = (context: ElementContext): readonly Element[] => {
   return [
     { ...file(`/etc/systemd/system/${unit}.d/relais.conf`, unitOrder, server.place), of: 'systemd' },
     file(httpFile('relais'), clusterHttpConf, server.place),
+    ...(hasLongName(server.sites) ? [file(longNamesFile('relais'), longNamesConf('relais'), server.place)] : []),
     file(headerFile, headerConf(node.name), server.place),
     file(serverFile('relais'), clusterServerConf(node.name), server.place),
     // Debian's page would answer for unknown names. The link is not removed but made empty, because a later installation would create it again.
@@ -61,6 +56,7 @@ const elements = (context: ElementContext): readonly Element[] => {
 const plainFiles = (context: ServerContext): readonly PlainFile[] => [
   rendered(httpFile, `${headOf('site')}${connectionMap('site')}`),
   rendered(serverFile, `${headOf('site')}${serverLines('site')}`),
+  ...(hasLongName(context.server.sites) ? [rendered(longNamesFile, longNamesConf('site'))] : []),
   ...plainSites(
     context,
     nginx,
@@ -71,12 +67,23 @@ const plainFiles = (context: ServerContext): readonly PlainFile[] => [
   { kind: 'gone', path: defaultSite, target: '/dev/null' },
 ];
 
+/**
+ * nginx's usual bucket of 64 bytes holds a name of 46. It refuses a second setting, so there is none without need, and none for a `conf:`,
+ * whose server may have its own.
+ */
+const hasLongName = (sites: readonly SiteConfig[]): boolean =>
+  sites.some(
+    ({ serverName, aliases, conf }) => conf === undefined && [serverName, ...aliases].some(({ length }) => length > 46),
+  );
+
+const longNamesConf = (form: Form): string => `${headOf(form)}server_names_hash_bucket_size 512;\n`;
+
 /** Programs behind nginx get the browser's headers for WebSockets. */
 const connectionMap = (form: Form): string => `map $http_upgrade $${form}_connection {
     "" "";
     default upgrade;
 }
-`;
+${streamMap(form)}`;
 
 /** Health checks are not logged. */
 const clusterHttpConf = `${headOf('relais')}map "$remote_addr $http_user_agent" $relais_logged {
@@ -161,8 +168,7 @@ const answerOf = (site: SiteConfig, form: Form): readonly string[] => {
   const { proxy, redirect, php } = site;
   const limitOf = (queue: string | undefined): readonly string[] => inCluster(form, ...nginxLimit(site, queue));
   if (redirect !== undefined) return [`location / { return 301 ${redirect.replace(/\/$/, '')}$request_uri; }`];
-  if (proxy !== undefined)
-    return proxyTo(proxy, limitOf(portOfProxy(proxy)), site.stack === undefined ? visitorAdded : visitorAlone, form);
+  if (proxy !== undefined) return proxyLines(proxy, site, limitOf(portOfProxy(proxy)), form);
   const program = programNamed(site.program);
   if (program !== undefined) return programLines(program, limitOf('php'), form);
   return [
@@ -172,43 +178,9 @@ const answerOf = (site: SiteConfig, form: Form): readonly string[] => {
     php === true
       ? 'location / { try_files $uri $uri/ /index.php?$args; }'
       : 'location / { try_files $uri $uri/ =404; }',
-    ...(php === true ? phpLocation(limitOf('php')) : []),
+    ...(php === true ? phpLines(limitOf('php'), form) : []),
   ];
 };
-
-/**
- * The program gets a path as the visitor sent it. Slow answers, silent WebSockets and long cookies are no errors. If the URL has its own path, nginx
- * can only add the decoded path to it.
- */
-const proxyTo = (url: string, limit: readonly string[], visitor: readonly string[], form: Form): readonly string[] => [
-  'location / {',
-  ...limit.map((line) => `    ${line}`),
-  `    proxy_pass ${isBare(url) ? url.replace(/\/$/, '') : `${url.replace(/\/$/, '')}/`};`,
-  '    proxy_http_version 1.1;',
-  '    proxy_set_header Host $host;',
-  ...visitor.map((header) => `    proxy_set_header ${header};`),
-  '    proxy_set_header X-Forwarded-Proto $scheme;',
-  '    proxy_set_header Upgrade $http_upgrade;',
-  `    proxy_set_header Connection $${form}_connection;`,
-  `    proxy_read_timeout ${slowestAnswerS}s;`,
-  // With buffers, server-sent events would all arrive at the end.
-  '    proxy_buffering off;',
-  '    proxy_buffer_size 64k;',
-  '    proxy_buffers 8 64k;',
-  '}',
-];
-
-const visitorAdded = ['X-Forwarded-For $proxy_add_x_forwarded_for'];
-
-/** Programs in containers believe the proxy in front of them, so these headers must not be the visitor's own. */
-const visitorAlone = [
-  'X-Forwarded-For $remote_addr',
-  'X-Real-IP $remote_addr',
-  'X-Forwarded-Host $host',
-  'Forwarded ""',
-];
-
-const isBare = (url: string): boolean => /^https?:\/\/[^/?#]+\/?$/.test(url);
 
 /** @param words what `nginx -t` printed: `… [emerg] 12#12: unknown directive "x" in FILE:3`. */
 const readFault = (words: string): ConfigurationFault => {
