@@ -33,7 +33,7 @@ export const sizesChanges = ({ config, actual }: Pick<Compared, 'config' | 'actu
         {
           ...{ id: `${node}/sizes`, node, wave: 'sizes', title: 'set the sizes of the servers', origin },
           action: { kind: 'run', commands: [withTimeout(command(sizesProgram, 'set', ...lines), 300_000)] },
-          backupTargets: writtenFiles.map((path) => ({ kind: 'path', path })),
+          backupTargets: writtenFiles(seen.php).map((path) => ({ kind: 'path', path })),
         },
       ],
     }));

@@ -8,6 +8,7 @@ sub stored_file { return in_root('/var/lib/relais/sizes') }
 # It exists while the servers may not have the stored sizes yet.
 sub unfinished_file { return in_root('/run/relais-sizes.unfinished') }
 sub pool_file { return in_root("/etc/php/$_[0]/fpm/pool.d/zz-relais.conf") }
+sub php_drop_in { return in_root("/etc/systemd/system/php$_[0]-fpm.service.d/relais-sizes.conf") }
 sub mariadb_file { return in_root('/etc/mysql/conf.d/relais-sizes.cnf') }
 
 sub text_of {
@@ -18,9 +19,22 @@ sub text_of {
 
 sub memory_mb { return int(((text_of(in_root('/proc/meminfo')) =~ /^MemTotal:\s*(\d+)/m)[0] // 0) / 1024) }
 
-# Those of Debian 13 and 12. Only one can have the status socket.
-sub php_versions { return qw(8.4 8.2) }
-sub php_version { return (grep { -x in_root("/usr/sbin/php-fpm$_") } php_versions())[0] }
+# Returns the versions of php-fpm that have settings here, the newest first.
+sub php_versions {
+    my @versions = map { m{/(\d+\.\d)/fpm$} } glob in_root('/etc/php/*/fpm');
+    return reverse sort { $a <=> $b } @versions;
+}
+
+# Returns the version behind /run/php/php-fpm.sock. Only that one has the status socket.
+# Unless the admin has chosen one, the link leads to the newest that runs, and so is wrong while that one starts.
+sub php_version {
+    my @installed = grep { -x in_root("/usr/sbin/php-fpm$_") } php_versions();
+    my $link = readlink(in_root('/etc/alternatives/php-fpm.sock')) // '';
+    my %is_linked = map { $_ => 1 } $link =~ /php([\d.]+)-fpm/;
+    my $is_chosen = text_of(in_root('/var/lib/dpkg/alternatives/php-fpm.sock')) =~ /^manual/;
+    my $enabled = in_root('/etc/systemd/system/multi-user.target.wants');
+    return ((grep { $is_linked{$_} || (!$is_chosen && -l "$enabled/php$_-fpm.service") } @installed), @installed)[0];
+}
 
 # Returns the settings of php-fpm by section and name, without those of relais. The last one counts.
 sub php_settings {

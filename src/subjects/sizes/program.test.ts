@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -37,7 +37,8 @@ const written = (files: Readonly<Record<string, string>>) => {
   onTestFinished(() => rmSync(root, { recursive: true }));
   for (const [path, text] of Object.entries({ ...debian, ...files, sizes: sizesText })) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
-    writeFileSync(join(root, path), text, { mode: 0o755 });
+    if (text.startsWith('-> ')) symlinkSync(text.slice(3), join(root, path));
+    else writeFileSync(join(root, path), text, { mode: 0o755 });
   }
   const env = { RELAIS_ROOT: root, PATH: `${root}/bin:/usr/bin:/bin` };
   for (const _ of [1, 2]) execFileSync('perl', [join(root, 'sizes'), 'write'], { env, stdio: 'pipe' });
@@ -106,6 +107,30 @@ describe('the settings that a node writes', () => {
     const old = 'etc/php/8.2/fpm/pool.d/zz-relais.conf';
     const read = written({ ...php('8.2'), [old]: '[www]\n' });
     expect([read(old), read(pool)]).toEqual([undefined, expect.arrayContaining(always)]);
+  });
+
+  const linked = { 'etc/alternatives/php-fpm.sock': '-> /run/php/php8.3-fpm.sock' };
+  const enabled = (version: string) => ({
+    [`etc/systemd/system/multi-user.target.wants/php${version}-fpm.service`]: '-> unit',
+  });
+
+  it.each([
+    ['8.3', 'is behind php-fpm.sock', linked],
+    ['8.3', 'will be there after the boot', enabled('8.3')],
+    ['8.4', 'will be there after its restart', { ...linked, ...enabled('8.4') }],
+    [
+      '8.3',
+      'the admin has chosen',
+      { ...linked, ...enabled('8.4'), 'var/lib/dpkg/alternatives/php-fpm.sock': 'manual\n' },
+    ],
+  ])('go to PHP %s, which %s', (version, _, files) => {
+    const read = written({ ...php('8.3'), ...files });
+    expect(['8.3', '8.4'].filter((each) => read(pool.replace('8.4', each)))).toEqual([version]);
+  });
+
+  it('have workers but no status socket for PHP 7', () => {
+    const lines = written({ ...php('7.4'), ...enabled('7.4') })(pool.replace('8.4', '7.4'));
+    expect(lines?.filter((line) => /children|status/.test(line))).toEqual(['pm.max_children = 16']);
   });
 
   it('are removed if php-fpm refuses them', () => {

@@ -17,15 +17,18 @@ export const sizesText = [
   programText(import.meta.url, './sizes.pl'),
 ].join('\n');
 
-/** Those of Debian 12 and 13, as in present.pl. */
+/** Those of Debian 12 and 13. sizes.pl copies the drop-in of 8.4 for any other. */
 export const phpVersions = ['8.2', '8.4'] as const;
 
-/** All files that the program writes. */
-export const writtenFiles = [
+/** All files that the program writes. @param php the node's version */
+export const writtenFiles = (php: string | undefined): readonly string[] => [
   '/var/lib/relais/sizes',
   '/etc/mysql/conf.d/relais-sizes.cnf',
   ...[15, 17].map((version) => `/etc/postgresql/${version}/main/conf.d/relais-sizes.conf`),
   ...phpVersions.map((version) => `/etc/php/${version}/fpm/pool.d/zz-relais.conf`),
+  ...(php === undefined || phpVersions.some((version) => version === php)
+    ? []
+    : [`/etc/php/${php}/fpm/pool.d/zz-relais.conf`, `/etc/systemd/system/php${php}-fpm.service.d/relais-sizes.conf`]),
 ];
 
 const query = { ...look(`${present}\n${programText(import.meta.url, './look.pl')}`), name: 'sizes' };
@@ -45,7 +48,8 @@ export const sizesKind: ElementKind<SizesElement> = {
     const pool = lines.includes('pool') ? 'there' : lines.includes('no-pool') ? 'removed' : 'unknown';
     const own = Object.fromEntries(after('own').map((line) => [line.replace(/ .*/, ''), line.replace(/^\S+ /, '')]));
     const isUnfinished = lines.includes('unfinished');
-    return { ...desired, seen: { memoryMb, processors, stored: after('stored'), isUnfinished, pool, own } };
+    const php = after('php').find((version) => /^\d+\.\d$/.test(version));
+    return { ...desired, seen: { memoryMb, processors, stored: after('stored'), isUnfinished, php, pool, own } };
   },
   change: () => undefined,
 };

@@ -14,8 +14,10 @@ sub write_all {
     # A machine that was made smaller has Debian's sizes until the next apply.
     delete @sizes{qw(workers database connections buffers)} if memory_mb() < 0.7 * ($sizes{memory} // 0);
     my $version = php_version() // '';
-    unlink pool_file($_) for grep { $_ ne $version } php_versions();
-    write_pool($version, %sizes ? pool_text(php_settings($version), $sizes{workers}) : '') if $version;
+    my $former = unlink map { pool_file($_) } grep { $_ ne $version } php_versions();
+    # php-fpm ends at a reload while another version listens there.
+    unlink in_root($status_socket) if $former;
+    write_pool($version, %sizes ? pool_text($version, $sizes{workers}) : '') if $version;
     write_file(mariadb_file(), mariadb_text(%sizes)) if -d in_root('/etc/mysql/conf.d');
     write_postgresql($sizes{buffers});
     return;
@@ -40,12 +42,23 @@ sub write_pool {
     return;
 }
 
+# An apply brings the drop-ins for Debian's versions. Another version gets a copy.
+sub copy_drop_in {
+    my ($version) = @_;
+    my $text = text_of(php_drop_in('8.4')) or return;
+    mkdir php_drop_in($version) =~ s{/[^/]+$}{}r, 0755;
+    write_file(php_drop_in($version), $text =~ s/before-php \K\S+/$version/r);
+    return;
+}
+
 sub accepts_settings { return system(in_root("/usr/sbin/php-fpm$_[0]") . ' -t >/dev/null 2>&1') == 0 }
 
 sub pool_text {
-    my ($settings, $workers) = @_;
+    my ($version, $workers) = @_;
+    my $settings = php_settings($version);
     my $pool = $settings->{www} // return '';
-    my %lines = ('pm.status_listen' => $status_socket, 'pm.status_path' => '/relais-status');
+    # PHP 7 does not know pm.status_listen.
+    my %lines = $version < 8 ? () : ('pm.status_listen' => $status_socket, 'pm.status_path' => '/relais-status');
     delete @lines{ keys %$pool };
     if ($workers && !defined own_workers($pool)) {
         $lines{'pm.max_children'} = $workers;
@@ -195,6 +208,7 @@ elsif ($verb eq 'set') {
     -d in_root('/var/lib/relais') or mkdir in_root('/var/lib/relais'), 0700;
     write_file(stored_file(), join '', map { "$_\n" } @words);
     write_all();
+    copy_drop_in($_) for grep { defined } php_version();
     system(qw(systemctl daemon-reload)) == 0 or die "systemctl daemon-reload has failed.\n";
     # First the connections that further workers need.
     grow_mariadb();
