@@ -27,6 +27,13 @@ it('waits for a warning only for a short time', () => {
   expect(judgeLook(lookWith([late], 15_000), firstLook, expected)).toEqual({ kind: 'settled' });
 });
 
+it('asks once more for a late page, which may have waited for a restart by this apply', () => {
+  const late = [warning('status/late-page', about)];
+  const first = judgeLook(lookWith(late, 20_000), firstLook, expected);
+  expect(first.kind === 'wait' && judgeLook(lookWith(late), first.before, expected)).toEqual({ kind: 'settled' });
+  expect(judgeLook(lookWith(late, 89_000), firstLook, expected)).toEqual({ kind: 'settled' });
+});
+
 it('gives up on a resource that will run nowhere, but only after a second look', () => {
   const look = lookWith([fault(keptFromServing, about)]);
   const first = judgeLook(look, firstLook, expected);

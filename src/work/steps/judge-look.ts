@@ -28,6 +28,8 @@ export interface UnderWay {
 export interface Before {
   readonly wasIdle: boolean;
   readonly wasHopeless: boolean;
+  /** Whether a late page has had its second look. */
+  readonly wasPageLate?: boolean | undefined;
   /** Since when a page has been broken. */
   readonly brokenSinceMs?: number | undefined;
 }
@@ -63,7 +65,7 @@ export const judgeLook = (look: Look, before: Before, expected: Expected): Verdi
     ...(endedMs < Math.min(patienceMs, limitMs) ? warningsToWaitFor(look, before, expected) : []),
   ];
   const [first] = open;
-  if (first === undefined) return { kind: 'settled' };
+  if (first === undefined) return askLatePageAgain(look, before, expected) ?? { kind: 'settled' };
   const giveUp = (why: string, about: Diagnostic): Verdict => ({ kind: 'given up', why, about, open });
   const hopeless = hopelessIn(faults, pending);
   if (hopeless !== undefined && before.wasHopeless)
@@ -76,7 +78,16 @@ export const judgeLook = (look: Look, before: Before, expected: Expected): Verdi
   if (endedMs > limitMs) return giveUp(`The cluster is not whole after ${Math.round(limitMs / 1000)} s`, first);
   // The status was read at the same time, so it may be older than the answer that Pacemaker has finished.
   const now = { wasIdle: pending.idle === 'yes', wasHopeless: hopeless !== undefined, brokenSinceMs };
-  return { kind: 'wait', message: first.message, before: now };
+  return { kind: 'wait', message: first.message, before: { ...before, ...now } };
+};
+
+/** The request may have waited for an application that this apply has restarted. Only the next one shows what visitors get. */
+const askLatePageAgain = ({ status, endedMs }: Look, before: Before, { limitMs }: Expected): Verdict | undefined => {
+  const isLate = status.findings.some(({ code }) => code === 'status/late-page');
+  // Near the limit, a further look on a slow machine could undo a good apply.
+  if (!isLate || before.wasPageLate || endedMs > limitMs / 2) return undefined;
+  const now = { ...firstLook, wasIdle: before.wasIdle, wasPageLate: true };
+  return { kind: 'wait', message: 'A page is requested once more.', before: now };
 };
 
 const findingsOf = ({ status, pending, silent }: Look): readonly Diagnostic[] => [
