@@ -41,6 +41,7 @@ Restart=always
 RestartSec=1
 # It is needed most when the processors are busy.
 Nice=-10
+CPUWeight=1000
 # Without this folder nobody is refused, so a program that ends or hangs costs no visitor.
 RuntimeDirectory=relais-visitors
 WatchdogSec=30
