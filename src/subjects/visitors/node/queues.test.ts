@@ -33,11 +33,12 @@ it.each([20, 75, 300])(
   },
 );
 
-it.each([
-  ['a slow page', '25', '5', 5],
-  ['workers that become free together, so that the queue is empty for a moment', '185', '80 * (tick % 5 == 0)', 16],
-])('serves three quarters of the capacity in a traffic spike with %s', (_, arriving, capacity, perS) => {
-  expect(crowd(arriving, capacity).served).toBeGreaterThan(0.75 * 70 * perS);
+it('serves three quarters of the capacity in a traffic spike on a slow page', () => {
+  expect(crowd('25', '5').served).toBeGreaterThan(0.75 * 70 * 5);
+});
+
+it('lets no new burst in when workers become free together, and the queue is empty for a moment', () => {
+  expect(crowd('185', '240 * (tick % 20 == 0)').served).toBeGreaterThan(0.9 * 70 * 12);
 });
 
 it('lets one browser wait for all its pictures, however long that takes, but not for any number at once', () => {
