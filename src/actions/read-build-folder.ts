@@ -24,7 +24,7 @@ export const readBuildFolder = (folder: string, ignored: string, secrets: readon
     return { digest: digestOf(folder, entries), archive: (texts) => archiveOf(folder, entries, texts) };
   } catch (error) {
     if (!(error instanceof Error && 'path' in error && 'code' in error)) throw error;
-    throw new BadText(`is built from ${error.path}, which can't be read (${error.code}). Name it in .dockerignore`);
+    throw new BadText(`is built from ${error.path}, which can't be read (${error.code})`, `Name it in .dockerignore`);
   }
 };
 
@@ -49,7 +49,8 @@ const listEntries = (folder: string, ignored: string): readonly Entry[] => {
       bytes += stats.isFile() ? stats.size : 0;
       if (entries.push({ name, stats }) > mostFiles || bytes > mostBytes)
         throw new BadText(
-          'is built from more than 100,000 files or 1 GiB. Name what it does not need in .dockerignore',
+          'is built from more than 100,000 files or 1 GiB',
+          'Name what it does not need in .dockerignore',
         );
     }
   return entries.toSorted((one, other) => (one.name < other.name ? -1 : 1));

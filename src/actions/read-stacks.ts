@@ -1,10 +1,12 @@
 /** Reads the compose files that a relais.yaml names. Their faults wait in each stack for the commands that need it: `status` does not. */
+
 import { isUtf8 } from 'node:buffer';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { quote } from '../command/quote.ts';
 import { addressesOf, type ClusterConfig, type ServerConfig, type ServiceConfig } from '../config/cluster-config.ts';
 import { portsOf, serversOf } from '../config/servers.ts';
-import { escapeBytes } from '../formats/bytes-as-text.ts';
+import { bytesOf, escapeBytes } from '../formats/bytes-as-text.ts';
 import {
   BadText,
   type Claimant,
@@ -25,18 +27,38 @@ const statOf = (file: string) => {
   }
 };
 
+const bytesIn = (file: string): Buffer => {
+  try {
+    return readFileSync(file);
+  } catch {
+    throw new BadText(
+      `needs ${file}, which can't be read`,
+      `Let your user read it. To see its owner and mode: ls -l ${quote(file)}`,
+    );
+  }
+};
+
 export const disk: Disk = {
   textOf: (file, or) => {
     const stats = statOf(file);
     if (stats?.isFile() !== true) return undefined;
-    if (stats.size > mostBytes) throw new BadText(`needs ${file}, which is larger than 1 MiB`);
-    try {
-      const bytes = readFileSync(file);
-      if (or === 'bytes' && !isUtf8(bytes)) return escapeBytes(bytes);
-      return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-    } catch {
-      throw new BadText(`needs ${file}, which can't be read${or === 'bytes' ? '' : ' as a text in UTF-8'}`);
-    }
+    if (stats.size > mostBytes)
+      throw new BadText(
+        `needs ${file}, which is larger than 1 MiB`,
+        'Put large files into the image, or into a volume with “sync”.',
+      );
+    const bytes = bytesIn(file);
+    if (isUtf8(bytes)) return new TextDecoder().decode(bytes);
+    if (or === 'bytes') return escapeBytes(bytes);
+    const line =
+      1 +
+      escapeBytes(bytes)
+        .split('\n')
+        .findIndex((each) => !isUtf8(bytesOf(each)));
+    throw new BadText(
+      `needs ${file}, which is not UTF-8 in line ${line}`,
+      'Save it with the encoding UTF-8, in your editor.',
+    );
   },
   hasContent: (folder) => statOf(folder)?.isDirectory() === true && readdirSync(folder).length > 0,
   filesIn: (folder) =>

@@ -177,7 +177,7 @@ const walkFolder = async (walk: Walk, below: string, above: ReadonlySet<string>)
     walk.refuse(
       'unreadable',
       `${join(walk.root, below)} can't be read: ${entries.message}.`,
-      'Correct the permissions.',
+      'Let your user read it (chmod u+rx, or chown), or move it out of the site.',
     );
     return;
   }
@@ -249,7 +249,11 @@ const takeFile = async (
 ): Promise<void> => {
   const wrong = await access(real, constants.R_OK).catch((error: Error) => error);
   if (wrong instanceof Error) {
-    walk.refuse('unreadable', `${shown} can't be read: ${wrong.message}.`, 'Correct its permissions.');
+    walk.refuse(
+      'unreadable',
+      `${shown} can't be read: ${wrong.message}.`,
+      'Let your user read it (chmod u+r, or chown), or move it out of the site.',
+    );
     return;
   }
   const isOwnersOnly = (mode & 0o044) === 0;

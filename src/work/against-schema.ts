@@ -53,7 +53,8 @@ export const againstSchema = async (
     return [
       fault(first.each.code, {
         message: first.each.message,
-        remedy: 'Correct it. Pacemaker does not accept the configuration as it is.',
+        remedy:
+          'Remove what the message names, or write it as in docs/reference.md. To see the XML that Pacemaker gets: relais render --as cib',
         place: first.place ?? config.place,
         ...(rest.length === 0 ? {} : { detail: rest.map(({ each }) => each.message).join('\n') }),
       }),

@@ -85,7 +85,7 @@ test('what nobody asked for in the file has no line, and is told all the same', 
   ).toMatchObject({
     place: { line: 1 },
     detail: 'Ignoring constraint theirs',
-    remedy: 'Correct what crm_verify reports here. Nothing.',
+    remedy: 'To find the object, type on that node: crm_verify --live-check -V. Nothing.',
   });
 });
 

@@ -155,7 +155,7 @@ export const refusedByPacemaker = (
       placed === undefined
         ? 'Pacemaker would refuse the new configuration. The cause is not in the file.'
         : 'Pacemaker refuses the configuration that the file describes.',
-    remedy: `${placed === undefined ? 'Correct what crm_verify reports here.' : 'Correct it in the file.'} ${changed}`,
+    remedy: `${placed === undefined ? 'To find the object, type on that node: crm_verify --live-check -V.' : 'Change or remove the setting that Pacemaker names, at this line.'} ${changed}`,
     place: placed ?? origin,
     ...(complaints.length === 0 ? {} : { detail: complaints.map(lineOf).join('\n') }),
   });

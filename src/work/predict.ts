@@ -107,7 +107,7 @@ const warned = ({ text, place }: Complaint): readonly Diagnostic[] =>
         warning('plan/pacemaker-warns', {
           place,
           message: `Pacemaker accepts this, but warns: ${text}`,
-          remedy: 'Correct it in the file, or leave it.',
+          remedy: 'Change or remove the setting that the warning names. An apply also works with it.',
         }),
       ];
 

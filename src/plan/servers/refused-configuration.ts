@@ -14,7 +14,7 @@ export const remedyForRefusal = (
   const rule = rules.find(({ words }) => words.test(said));
   return (
     rule?.remedy({ said, kind, beside, pem }) ??
-    `Correct it. If a package is missing, add it ${beside}: packages: [NAME]`
+    `Compare that line with the manual of ${kind.title}, for Debian’s version. If a package is missing, add it ${beside}: packages: [NAME]`
   );
 };
 

@@ -57,10 +57,11 @@ const ofPostgresql = (setting: Setting, programs: readonly ServiceRead[]): Accou
   const password = setting('PASSWORD') ?? (isTrusting ? trusted : undefined);
   if (password !== undefined)
     return { engine: 'postgresql', user, password, database: setting('DB', 'DATABASE') ?? user };
+  const remedy = 'Give it POSTGRES_PASSWORD, and the programs the same.';
+  if (!isTrusting) throw new BadText('names no account with a password', remedy);
   throw new BadText(
-    isTrusting
-      ? `lets ${user} log in without a password, and PostgreSQL of the nodes does not. Give it POSTGRES_PASSWORD, and the programs the same. If they read it from DB_PASS or DB_PASSWORD, that is enough`
-      : 'names no account with a password. Give it POSTGRES_PASSWORD, and the programs the same',
+    `lets ${user} log in without a password, and PostgreSQL of the nodes does not`,
+    `${remedy} If they read it from DB_PASS or DB_PASSWORD, that is enough.`,
   );
 };
 
@@ -71,7 +72,8 @@ const ofMariadb = (setting: Setting, programs: readonly ServiceRead[], prefix: s
   const [user, password] = isForRoot ? [database, setting('ROOT_PASSWORD')] : [named, setting('PASSWORD')];
   if (user === undefined || password === undefined || database === undefined || /^(root|mysql)$/.test(user))
     throw new BadText(
-      `names no account with a password. Give it ${prefix}_USER, ${prefix}_PASSWORD and ${prefix}_DATABASE, and the programs the same`,
+      `names no account with a password`,
+      `Give it ${prefix}_USER, ${prefix}_PASSWORD and ${prefix}_DATABASE, and the programs the same`,
     );
   return { engine: 'mariadb', user, password, database, ...(isForRoot && { inDocker: 'root' }) };
 };
@@ -98,7 +100,8 @@ export const accountOf = (
     /^relais/.test(user)
   )
     throw new BadText(
-      `has the user “${user}” and the database “${database}”. Use other names, of letters, digits, - and _`,
+      `has the user “${user}” and the database “${database}”`,
+      `Use other names, of letters, digits, - and _`,
     );
   return account;
 };

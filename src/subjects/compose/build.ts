@@ -30,7 +30,7 @@ export const imageOf = (service: string, fields: Fields, reading: Reading): Imag
   if (fields.image !== undefined) {
     const image = pinnedImage(stack, scalar(fields.image), wishes.pulled);
     const recipe = recipeOf(fields, reading);
-    return typeof recipe === 'string'
+    return recipe instanceof BadText
       ? image
       : { ...image, build: buildOf(recipe, 'if missing', () => readFolder(recipe, reading)) };
   }
@@ -42,7 +42,7 @@ export const imageOf = (service: string, fields: Fields, reading: Reading): Imag
   const mark = disk.textOf(path.join(compose.folder, builtMark(service)))?.trim();
   if (mark !== undefined && /^[0-9a-f]{64}$/.test(mark)) return named(mark);
   const recipe = recipeOf(fields, reading);
-  if (typeof recipe === 'string') throw new BadText(recipe);
+  if (recipe instanceof BadText) throw recipe;
   const folder = readFolder(recipe, reading);
   const digest = createHash('sha256')
     .update(JSON.stringify([recipe.texts, folder.digest]))
@@ -58,19 +58,33 @@ interface Recipe {
   readonly texts: Readonly<Record<string, string>>;
 }
 
-/** @returns a text that completes a sentence about the service, if it can't be built. @throws BadText */
-const recipeOf = ({ build }: Fields, { compose, disk, wishes }: Reading): Recipe | string => {
-  if (build == null) return 'has neither image nor build';
+/** @returns the reason, if it can't be built. @throws BadText */
+const recipeOf = ({ build }: Fields, { compose, disk, wishes }: Reading): Recipe | BadText => {
+  if (build == null)
+    return new BadText(
+      'has neither image nor build',
+      'Add image: NAME. If this file only adds to another one, name that one in relais.yaml.',
+    );
   const { context = '.', dockerfile = 'Dockerfile', dockerfile_inline: inline, args, target } = fieldsOf(build);
   if (/^(\w+:\/\/|git@|github\.com\/)/.test(scalar(context)))
-    return `is built from ${scalar(context)}, and relais builds only from a folder. Clone it, and name that folder`;
+    return new BadText(
+      `is built from ${scalar(context)}, and relais builds only from a folder`,
+      'Clone it, and name that folder.',
+    );
   const folder = path.resolve(compose.folder, scalar(context));
   const file = path.resolve(folder, scalar(dockerfile));
   const text = inline === undefined ? disk.textOf(file) : scalar(inline);
-  if (text === undefined) return `is built from ${path.relative(compose.folder, file)}, which is not there`;
+  if (text === undefined)
+    return new BadText(
+      `is built from ${path.relative(compose.folder, file)}, which is not there`,
+      'Put the sources of the program there, or write image: NAME in place of build.',
+    );
   const values = pairsOf(args).flatMap(([name, value = compose.lookUp(name)]) => {
     if (!/^[A-Za-z_]\w*$/.test(name))
-      throw new BadText(`has “${name}” under args, which is not the name of a variable`);
+      throw new BadText(
+        `has “${name}” under args, which is not the name of a variable`,
+        'Use letters, digits and _, as after ARG in the Dockerfile.',
+      );
     return value === undefined ? [] : [[`args/${name}`, value] as const];
   });
   return {

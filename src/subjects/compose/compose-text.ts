@@ -8,8 +8,8 @@ import { BadText } from './variables.ts';
 export class BadLine extends BadText {
   readonly place: Place;
 
-  constructor(message: string, place: Place) {
-    super(message);
+  constructor(message: string, remedy: string, place: Place) {
+    super(message, remedy);
     this.place = place;
   }
 }
@@ -31,13 +31,23 @@ export const parseCompose = (text: string, shown: string): ComposeText => {
     return { file: shown, line, column: col };
   };
   const [error] = document.errors;
-  if (error !== undefined) throw new BadLine(`is not valid YAML (${error.code})`, placeAt(error.pos[0]));
+  if (error !== undefined)
+    throw new BadLine(
+      `is not valid YAML (${error.code})`,
+      'Indent with spaces, like the lines next to it. Put a value in quotes if it has “: ” or begins with a sign.',
+      placeAt(error.pos[0]),
+    );
   visit(document, {
     Map: (_, { items }) => {
       const seen = new Set<unknown>();
       for (const { key, value } of items) {
         if (!isScalar(key)) continue;
-        if (seen.has(key.value)) throw new BadLine(`has the key ${key.source} twice`, placeAt(key.range?.[0]));
+        if (seen.has(key.value))
+          throw new BadLine(
+            `has the key ${key.source} twice`,
+            'Join both under one key, or remove one.',
+            placeAt(key.range?.[0]),
+          );
         seen.add(key.value);
         if (isNode(value) && tags.includes(value.tag ?? '')) key.value = `${value.tag} ${key.source}`;
       }
@@ -60,6 +70,10 @@ export const parseCompose = (text: string, shown: string): ComposeText => {
     return { top: fieldsOf(document.toJS({ maxAliasCount: 1000 })), find };
   } catch (failure) {
     if (!(failure instanceof Error)) throw failure;
-    throw new BadLine('has too many aliases, or one without a fitting anchor', placeAt());
+    throw new BadLine(
+      'has too many aliases, or one without a fitting anchor',
+      'Write &NAME above each *NAME, or the values in its place. Put other text that begins with * in quotes.',
+      placeAt(),
+    );
   }
 };

@@ -45,7 +45,8 @@ const deploy: Translate = (value) => {
   const { limits, reservations } = mapFields(fieldsOf(resources), fieldsOf) as Readonly<
     Record<string, Fields | undefined>
   >;
-  if (scalar(replicas) !== '1') throw new BadText('has replicas under deploy, and relais runs each service once');
+  if (scalar(replicas) !== '1')
+    throw new BadText('has replicas under deploy, and relais runs each service once', 'Remove replicas.');
   return [
     ...each('memory')(limits?.memory),
     ...each('cpus')(limits?.cpus),
@@ -166,10 +167,10 @@ const readPorts = (entry: unknown): readonly Port[] => {
   const count = Number(innerLast) - Number(inner) + 1;
   const isSound = count === 1 || count === Number(last) - Number(first) + 1;
   if (!(isSound && count > 0 && count <= mostPorts && Number(last) < 65_536 && Number(innerLast) < 65_536))
-    throw new BadText(`has the port “${text}”. Write the node's port and the container's, such as 8080:80`);
+    throw new BadText(`has the port “${text}”`, `Write the node's port and the container's, such as 8080:80`);
   const ip = addresses[written] ?? written;
   if (!/^(|127\.[\d.]+)$/.test(ip))
-    throw new BadText(`publishes a port on ${ip}, which only one machine has. Leave the address out`);
+    throw new BadText(`publishes a port on ${ip}, which only one machine has`, `Leave the address out`);
   return Array.from({ length: count }, (_, at): Port => {
     return { ip, published: Number(first) + at, target: Number(inner) + at, protocol: kind === 'udp' ? 'udp' : 'tcp' };
   });

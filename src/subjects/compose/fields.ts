@@ -13,7 +13,11 @@ export const listOf = (value: unknown): readonly unknown[] =>
 
 /** @throws BadText for a list or a map */
 export const scalar = (value: unknown): string => {
-  if (typeof value === 'object' && value !== null) throw new BadText('has a list or a map where a text belongs');
+  if (typeof value === 'object' && value !== null)
+    throw new BadText(
+      'has a list or a map where a text belongs',
+      'Put the value in quotes if it has “: ” or begins with a bracket: - "NAME=a: b"',
+    );
   return String((value as string | number | boolean | null | undefined) ?? '');
 };
 

@@ -14,9 +14,9 @@ export const setUpOf = (service: ServiceRead, account: Account, reading: Reading
   const extensions = [...new Set([...ofImage, ...reading.wishes.extensions])];
   const timeZone = environment.PGTZ || environment.TZ || undefined;
   if (scripts.length > 0 && account.database === 'postgres')
-    throw new BadText('has scripts for the database postgres, which is never new. Give it another POSTGRES_DB');
+    throw new BadText('has scripts for the database postgres, which is never new', 'Give it another POSTGRES_DB');
   if (scripts.length > 0 && account.password === '')
-    throw new BadText('has scripts, which need a password. Give it POSTGRES_PASSWORD, and the programs the same');
+    throw new BadText('has scripts, which need a password', 'Give it POSTGRES_PASSWORD, and the programs the same');
   if (Object.keys(options).length + scripts.length + extensions.length === 0 && timeZone === undefined)
     return undefined;
   return { options, timeZone, extensions, scripts, environment: scripts.length === 0 ? {} : environment };
@@ -91,14 +91,18 @@ const scriptsOf = ({ volumes }: ServiceRead, { compose, disk, wishes }: Reading)
       }));
       if (!key.startsWith('.') || files.some(({ name }) => /\.sql\.(gz|xz|zst)$/.test(name)))
         throw new BadText(
-          `runs ${key} at its first start, and relais runs only .sql and .sh files next to compose.yaml. Load it by hand, and add to volumes: ${key}: no`,
+          `runs ${key} at its first start, and relais runs only .sql and .sh files next to compose.yaml`,
+          `Load it by hand, and add to volumes: ${key}: no`,
         );
       return files.filter(({ name }) => /^[^/]+\.(sql|sh)$/.test(name));
     })
     .map(({ file, name }) => {
       const text = disk.textOf(file);
       if (text === undefined)
-        throw new BadText(`runs ${path.relative(compose.folder, file)} at its first start, which is not there`);
+        throw new BadText(
+          `runs ${path.relative(compose.folder, file)} at its first start, which is not there`,
+          'Put the file there, or remove its line from volumes.',
+        );
       return { name, text };
     })
     .toSorted((one, other) => (one.name < other.name ? -1 : 1));

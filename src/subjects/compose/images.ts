@@ -6,7 +6,10 @@ import { BadText } from './variables.ts';
 /** Completes a name as Docker does. podman would ask which registry is meant. @throws BadText */
 export const pinnedImage = (service: string, image: string, pulled: string): PinnedImage => {
   if (!/^[A-Za-z0-9][\w.:/@-]{0,299}$/.test(image))
-    throw new BadText(`has “${image}”, which is not the name of an image`);
+    throw new BadText(
+      `has “${image}”, which is not the name of an image`,
+      'Write it as for docker pull: image: nginx:1',
+    );
   const hasRegistry = /^(localhost|[^/]*[.:][^/]*)\//.test(image);
   const named = (hasRegistry ? image : `docker.io/${image}`).replace(/^docker\.io\/(?=[^/]+$)/, 'docker.io/library/');
   // podman refuses a tag next to a digest.

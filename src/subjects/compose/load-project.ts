@@ -8,7 +8,7 @@ import { inLongForm, merge, rebase, withoutTag, withPathsFrom } from './merge.ts
 import { BadText, interpolate, type Lookup, readVariables } from './variables.ts';
 
 /** Keys that the loader adds to a service. They count only if its profile is active. */
-export const notes = { failure: 'x-relais-failure', unset: 'x-relais-unset' } as const;
+export const notes = { failure: 'x-relais-failure', remedy: 'x-relais-remedy', unset: 'x-relais-unset' } as const;
 
 const mostFiles = 50;
 const mostDepth = 20;
@@ -19,22 +19,35 @@ export type Loader = ReturnType<typeof loaderOf>;
 export const loaderOf = (folder: string, shown: string, disk: Disk) => {
   const texts = new Map<string, ComposeText>();
   const nameOf = (file: string): string => path.join(shown, path.relative(folder, file));
+  const shortened = new Map<string, Set<string>>();
   let [current, includes] = ['', 0];
   const reads = (file: string): void => {
     current = nameOf(file);
   };
   return {
-    ...{ folder, reads, reading: () => current, files: () => [...texts.keys()].map(nameOf) },
+    ...{ folder, shortened, reads, reading: () => current, files: () => [...texts.keys()].map(nameOf) },
     isThere: (file: string): boolean => disk.textOf(file) !== undefined,
     countInclude: (): void => {
-      if (++includes > mostFiles) throw new BadText(`includes itself, or more than ${mostFiles} files`);
+      if (++includes > mostFiles)
+        throw new BadText(
+          `includes itself, or more than ${mostFiles} files`,
+          'Remove the include: that points back, or join some of the files.',
+        );
     },
     parse: (file: string): Fields => {
       reads(file);
       if (!texts.has(file)) {
         const text = disk.textOf(file);
-        if (text === undefined) throw new BadText("is not there, or can't be read");
-        if (texts.size >= mostFiles) throw new BadText(`is one of more than ${mostFiles} files`);
+        if (text === undefined)
+          throw new BadText(
+            "is not there, or can't be read",
+            'Put it there, or change its path under include:, extends: or COMPOSE_FILE.',
+          );
+        if (texts.size >= mostFiles)
+          throw new BadText(
+            `is one of more than ${mostFiles} files`,
+            'Join them, and name the new file: docker compose config >joined.yaml',
+          );
         texts.set(file, parseCompose(text, current));
       }
       return texts.get(file)?.top ?? {};
@@ -44,7 +57,9 @@ export const loaderOf = (folder: string, shown: string, disk: Disk) => {
       const values = new Map<string, string>();
       for (const file of files) {
         reads(file);
-        const read = readVariables(disk.textOf(file) ?? '', (name) => outer(name) ?? values.get(name));
+        const names = new Set<string>();
+        shortened.set(file, names);
+        const read = readVariables(disk.textOf(file, 'bytes') ?? '', (name) => outer(name) ?? values.get(name), names);
         for (const [name, value] of read) values.set(name, value);
       }
       return (name) => outer(name) ?? values.get(name);
@@ -105,8 +120,13 @@ interface Source {
 const loadService = (name: string, source: Source, loader: Loader, depth: number): Fields => {
   const { file, folder, lookUp } = source;
   const written = fieldsOf(loader.parse(file).services);
-  if (depth > mostDepth) throw new BadText(`has the service ${name}, which extends itself`);
-  if (!Object.hasOwn(written, name)) throw new BadText(`has no service ${name}, which another one extends`);
+  if (depth > mostDepth)
+    throw new BadText(`has the service ${name}, which extends itself`, 'Remove the extends: that points back.');
+  if (!Object.hasOwn(written, name))
+    throw new BadText(
+      `has no service ${name}, which another one extends`,
+      `Write one of these under extends: ${Object.keys(written).join(', ')}`,
+    );
   const { extends: base, ...own } = withNotes(fieldsOf(written[name]), path.relative(loader.folder, folder), lookUp);
   if (base == null) return own;
   const { service = base, file: other } = fieldsOf(base);
@@ -123,13 +143,13 @@ const withNotes = (service: Fields, folder: string, lookUp: Lookup): Fields => {
   } catch (error) {
     if (!(error instanceof BadText)) throw error;
     const profiles = listOf(service.profiles).filter((each) => typeof each === 'string');
-    return { profiles, [notes.failure]: error.message };
+    return { profiles, [notes.failure]: error.message, [notes.remedy]: error.remedy };
   }
 };
 
 /** @param unset gets the names of variables without a value */
 const withValues = (value: unknown, lookUp: Lookup, unset?: Set<string>, depth = 0): unknown => {
-  if (depth > mostDepth) throw new BadText('contains itself');
+  if (depth > mostDepth) throw new BadText('contains itself', 'Remove the *NAME inside the value that has &NAME.');
   if (typeof value === 'string') return interpolate(value, lookUp, unset);
   if (Array.isArray(value)) return value.map((each) => withValues(each, lookUp, unset, depth + 1));
   return isFields(value) ? mapFields(value, (each) => withValues(each, lookUp, unset, depth + 1)) : value;

@@ -380,7 +380,7 @@ it('copies files that are no texts, but no single one that a container may write
   };
   const faultsWith = (volume: string, volumes: ComposeConfig['volumes'] = {}): string =>
     stackOf(app(`volumes: ["${volume}"]`), { volumes }, files)
-      .diagnostics.map(({ message }) => message)
+      .diagnostics.map(({ message, remedy }) => `${message} ${remedy}`)
       .join();
   expect(faultsWith('./a.db:/a.db:ro')).toBe('');
   expect(faultsWith('./a.db:/a.db')).toContain('add to volumes in relais.yaml: ./a.db: copy.');

@@ -63,7 +63,13 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
     };
   const diagnostics: Diagnostic[] = [];
   const refuse: Reading['refuse'] = (code, message, remedy, at = place) =>
-    diagnostics.push(fault(`compose/${code}`, { place: at, message: visible(message), remedy }));
+    diagnostics.push(
+      fault(`compose/${code}`, {
+        place: at,
+        message: visible(message),
+        remedy: remedy.split('\n').map(visible).join('\n'),
+      }),
+    );
   const reading: Reading = { name, wishes, compose, disk, refuse };
   const services = readServices(reading);
   checkServices(services, asked, reading);

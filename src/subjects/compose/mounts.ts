@@ -1,6 +1,8 @@
 /** Decides what becomes of the volumes and secrets of a service in compose.yaml. */
+
 import path from 'node:path';
 import type { ComposeConfig } from './compose-schema.ts';
+import { BadLine } from './compose-text.ts';
 import type { Disk } from './disk.ts';
 import { type Fields, fieldsOf, isFields, isYes, listOf, scalar } from './fields.ts';
 import type { ComposeFile } from './read-compose.ts';
@@ -25,8 +27,13 @@ type Answers = Pick<ComposeConfig, 'volumes'>;
 /** Those of the file, those that relais.yaml adds for the image, and those of `volumes_from`. @throws BadText */
 export const volumesOf = (name: string, compose: ComposeFile, wishes: Answers, depth = 0): readonly Volume[] => {
   const service = compose.services.get(name);
-  if (service === undefined || depth > 5) throw new BadText(`has volumes_from with ${name}, which is no other service`);
-  if (listOf(service.volumes).length > mostVolumes) throw new BadText(`has more than ${mostVolumes} volumes`);
+  if (service === undefined || depth > 5)
+    throw new BadText(
+      `has volumes_from with ${name}, which is no other service`,
+      'Write the volumes themselves under its volumes: instead.',
+    );
+  if (listOf(service.volumes).length > mostVolumes)
+    throw new BadText(`has more than ${mostVolumes} volumes`, 'Put them into one folder, and mount that.');
   const written = listOf(service.volumes).flatMap((entry) => readVolume(entry, name, compose, wishes));
   const added = Object.keys(wishes.volumes)
     .filter((key) => key.startsWith(`${name}:/`) && !written.some((each) => each.key === key))
@@ -44,7 +51,10 @@ const readVolume = (entry: unknown, service: string, compose: ComposeFile, wishe
   const { type = 'volume', source, target, read_only, volume } = fieldsOf(entry);
   if (type === 'tmpfs') return [];
   if (type !== 'volume' && type !== 'bind')
-    throw new BadText(`has a volume of the type ${scalar(type)}, which relais does not know`);
+    throw new BadText(
+      `has a volume of the type ${scalar(type)}, which relais does not know`,
+      'Use the type volume, bind or tmpfs.',
+    );
   const { subpath, nocopy } = fieldsOf(volume);
   const parts = isFields(entry)
     ? [scalar(source), scalar(target), [isYes(read_only) && 'ro', isYes(nocopy) && 'nocopy'].filter(Boolean).join()]
@@ -52,9 +62,15 @@ const readVolume = (entry: unknown, service: string, compose: ComposeFile, wishe
   const [from = '', inner = '', mode = ''] = parts.length === 1 ? ['', ...parts] : parts;
   const below = path.posix.join(scalar(subpath)).replace(/^\.$|\/$/, '');
   if (!/^\/[^:,]*$/.test(inner) || /[:,]/.test(from))
-    throw new BadText(`has the volume “${parts.join(':')}”, which is not SOURCE:/FOLDER`);
+    throw new BadText(
+      `has the volume “${parts.join(':')}”, which is not SOURCE:/FOLDER`,
+      'Write a name or a path, a colon, and the whole path in the container: ./data:/data',
+    );
   if (/^\/|^\.\.(\/|$)|[:,]/.test(below))
-    throw new BadText(`has the subpath “${below}”, which is not inside its volume`);
+    throw new BadText(
+      `has the subpath “${below}”, which is not inside its volume`,
+      'Write a path without / or .. at its start: subpath: public',
+    );
   const to = path.posix.resolve(inner);
   const key = from === '' ? `${service}:${to}` : keyOf(from.replace(/(?<=.)\/+$/, ''), compose, wishes);
   const modes = mode.split(',');
@@ -144,12 +160,14 @@ export const mountOf = (
   // It may be a database.
   if (single?.isWellFormed() === false && !isReadOnly && answer !== 'copy')
     throw new BadText(
-      `may write ${key}, but a single file is read-only on the nodes. If it only reads it, add to volumes in relais.yaml: ${key}: copy. Otherwise give it a folder`,
+      `may write ${key}, but a single file is read-only on the nodes`,
+      `If it only reads it, add to volumes in relais.yaml: ${key}: copy. Otherwise give it a folder`,
     );
   const inside = disk.filesIn(source) ?? (single === undefined ? undefined : ['']);
   if (!isPath(key) || inside === undefined || inside.length === 0 || inside.length > mostFiles)
     throw new BadText(
       `has the volume ${key}, which can't be “copy”: that is for a folder with 1 to ${mostFiles} files on this machine`,
+      `For data, write ${key}: sync. Put a large folder of settings into the image.`,
     );
   for (const file of inside) texts.set(path.join(from, file), disk.textOf(path.join(source, file), 'bytes') ?? '');
   return [{ kind: 'file', from: path.join(from, below ?? ''), to, isReadOnly: true }];
@@ -165,11 +183,24 @@ export const filesOf = (
   new Map(
     listOf(service[section]).map((entry) => {
       const { source = entry, target = source } = fieldsOf(entry);
-      const { file, environment, content } = fieldsOf(fieldsOf(compose.top[section])[scalar(source)]);
+      const { file, environment, content, external } = fieldsOf(fieldsOf(compose.top[section])[scalar(source)]);
       const inFile = file === undefined ? undefined : disk.textOf(path.resolve(compose.folder, scalar(file)), or);
       const text = content === undefined ? (inFile ?? compose.lookUp(scalar(environment))) : scalar(content);
-      if (text === undefined || /[:,]/.test(scalar(target)))
-        throw new BadText(`needs ${scalar(source)} of ${section}, whose file or variable is not there`);
+      const name = scalar(source);
+      const asFile = `Put its value into a file, and write under ${section}: ${name}: { file: ./${name}.txt }`;
+      if (text === undefined && external)
+        throw new BadLine(
+          `${name} of ${section} is external, and only Docker Swarm has its value`,
+          asFile,
+          compose.placeOf(section, name, 'external'),
+        );
+      if (text === undefined)
+        throw new BadText(
+          `needs ${name} of ${section}, whose file or variable is not there`,
+          file === undefined ? asFile : `Put its value into ${scalar(file)}.`,
+        );
+      if (/[:,]/.test(scalar(target)))
+        throw new BadText(`has the target “${scalar(target)}” under ${section}`, 'Use a path without colon and comma.');
       return [path.posix.resolve(section === 'secrets' ? '/run/secrets' : '/', scalar(target)), text];
     }),
   );

@@ -17,6 +17,8 @@ export interface ComposeFile {
   readonly files: readonly string[];
   /** Variables without a value and without a default, with the services that use them. */
   readonly unset: readonly { readonly variable: string; readonly service: string }[];
+  /** By the path of each file like .env that was read so far: variables in whose value a `$NAME` became empty. */
+  readonly shortened: Map<string, Set<string>>;
   readonly lookUp: Lookup;
   readonly placeOf: (...keys: readonly string[]) => Place;
 }
@@ -34,16 +36,22 @@ export const readCompose = (
   try {
     loader.reads(file);
     if (disk.textOf(file) === undefined && disk.hasContent(file))
-      throw new BadText('is a folder, and not the compose.yaml in it');
-    if (disk.textOf(file) === undefined) throw new BadText("is not there, or can't be read");
+      throw new BadText(
+        'is a folder, and not the compose.yaml in it',
+        `Name the file, such as ${path.join(shown, 'compose.yaml')}. If .env lists the files as COMPOSE_FILE, an empty one is enough.`,
+      );
+    if (disk.textOf(file) === undefined)
+      throw new BadText(
+        "is not there, or can't be read",
+        'Write the path of the compose file, from the folder of relais.yaml.',
+      );
     return readProject(file, loader);
   } catch (error) {
     if (!(error instanceof BadText)) throw error;
-    const variables = `Variables come from ${path.join(path.dirname(shown), '.env')} only.`;
     return fault('compose/unreadable', {
       place: error instanceof BadLine ? error.place : asked,
-      message: visible(`${loader.reading()} ${error.message}.`),
-      remedy: /variable/.test(error.message) ? `Correct it. ${variables}` : 'Correct it.',
+      message: visible(`${loader.reading()} ${error.message.replace(/^needs \/.*?, which /, '')}.`),
+      remedy: visible(error.remedy),
     });
   }
 };
@@ -63,19 +71,23 @@ const readProject = (file: string, loader: Loader): ComposeFile => {
   const services = new Map(all.filter(([, fields]) => isActive(fields)));
   loader.reads(file);
   if (services.size === 0 && all.length > 0)
-    throw new BadText('has only services with profiles. Choose yours by the variable COMPOSE_PROFILES');
+    throw new BadText('has only services with profiles', 'Choose yours. Write into .env: COMPOSE_PROFILES=NAME');
   if (services.size === 0 || services.size > mostServices)
-    throw new BadText(`has ${services.size} services, and 1 to ${mostServices} are possible`);
+    throw new BadText(
+      `has ${services.size} services, and 1 to ${mostServices} are possible`,
+      services.size === 0 ? 'Name the file that has them under services:' : 'Split it into several stacks.',
+    );
   for (const [service, fields] of services)
     if (fields[notes.failure] !== undefined)
       throw new BadLine(
         `has the service ${service}, which ${scalar(fields[notes.failure])}`,
+        scalar(fields[notes.remedy]),
         placeOf('services', service),
       );
   const unset = [...services].flatMap(([service, fields]) =>
     listOf(fields[notes.unset]).map((variable) => ({ variable: scalar(variable), service })),
   );
-  return { services, top, folder, files: loader.files(), unset, lookUp, placeOf };
+  return { services, top, folder, files: loader.files(), unset, shortened: loader.shortened, lookUp, placeOf };
 };
 
 const usualNames = /^(docker-)?compose\.ya?ml$/;

@@ -1,6 +1,8 @@
 /** The state of the reading of a stack, and one of its services. */
+
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { ComposeConfig } from './compose-schema.ts';
+import { BadLine } from './compose-text.ts';
 import type { Disk } from './disk.ts';
 import type { Fields } from './fields.ts';
 import type { Role } from './images.ts';
@@ -30,20 +32,22 @@ export interface ServiceRead extends ImageRead {
   readonly role: Role | undefined;
 }
 
-/** Turns BadText into a fault of this service. */
+/** Turns BadText into a fault of this service. A BadLine is about a part that services share, so it is reported once. */
 export const within = <T>({ refuse, compose }: Reading, service: string, read: () => T): readonly T[] => {
   try {
     return [read()];
   } catch (error) {
     if (!(error instanceof BadText)) throw error;
-    refuse(
-      'bad-value',
-      `The service ${service} ${error.message}.`,
-      compose.unset.some((each) => each.service === service)
-        ? 'Correct it. A $NAME that .env does not have is empty.'
-        : 'Correct it.',
-      compose.placeOf('services', service),
-    );
+    if (error instanceof BadLine) refuse('bad-value', `${error.message}.`, error.remedy, error.place);
+    else
+      refuse(
+        'bad-value',
+        `The service ${service} ${error.message}.`,
+        compose.unset.some((each) => each.service === service)
+          ? `${error.remedy}\nA $NAME that .env does not have is empty.`
+          : error.remedy,
+        compose.placeOf('services', service),
+      );
     return [];
   }
 };

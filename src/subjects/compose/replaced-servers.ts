@@ -54,7 +54,7 @@ export const ownValkeyOf = (
   const { environment, reference } = service;
   const [text, number] = [settingsOf(service, reading), portOfName - 61_000];
   if (/aclfile|(^|--)user /m.test(text))
-    throw new BadText('has accounts, and a Valkey of relais has only a password. Use requirepass');
+    throw new BadText('has accounts, and a Valkey of relais has only a password', 'Use requirepass');
   const found = valkeySettings.flatMap((name) => {
     const [, ...forms] =
       new RegExp(`(?:^[ \\t]*|--)${name}[ \\t]+(?:"([^"]*)"|'([^']*)'|(?!--)(\\S+))`, 'm').exec(text) ?? [];
@@ -63,7 +63,7 @@ export const ownValkeyOf = (
       .find((each) => each !== undefined)
       ?.replace(/^\$\{?(\w+)\}?$/, (whole, variable: string) => environment[variable] ?? whole);
     if (value?.startsWith('$('))
-      throw new BadText(`gets ${name} from a command, which relais does not run. Write the value, or a variable`);
+      throw new BadText(`gets ${name} from a command, which relais does not run`, `Write the value, or a variable`);
     return value ? [[name, value] as const] : [];
   });
   const ofBitnami = reference.includes('bitnami')

@@ -34,7 +34,10 @@ export const readServices = (reading: Reading): readonly ServiceRead[] => {
           ...pairsOf(links, /:/).flatMap(([target, alias = '']) => (target === name ? [alias] : [])),
         ].filter(Boolean);
         if (!names.every((each) => /^[A-Za-z0-9][\w.-]{0,200}$/.test(each)))
-          throw new BadText('has a name that no host can have');
+          throw new BadText(
+            'has a name that no host can have',
+            'Use letters, digits, - and _ in its name, container_name, hostname and aliases.',
+          );
         const [environment, volumes] = [environmentOf(fields, compose, disk), volumesOf(name, compose, wishes)];
         const command = [...wordsOf(fields.entrypoint), ...wordsOf(fields.command)].join(' ');
         const folders = volumes

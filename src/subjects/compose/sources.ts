@@ -7,7 +7,7 @@ import { BadText } from './variables.ts';
 /** As JSON, they take four times the room. */
 const mostBytes = 4 << 20;
 
-const largeFiles = 'put them into the image, or into a volume with “sync”';
+const largeFiles = 'Put them into the image, or into a volume with “sync”.';
 
 const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, each) => total + each, 0);
 
@@ -25,7 +25,7 @@ export const notingSources = (
   const textOf: Disk['textOf'] = (file, or) => {
     const text = disk.textOf(file, or);
     if (text?.isWellFormed() === false && sum(others.set(file, text.length).values()) > mostBytes)
-      throw new BadText(`needs ${file}. With it, the files that are no texts have more than 4 MiB: ${largeFiles}`);
+      throw new BadText(`needs ${file}. With it, the files that are no texts have more than 4 MiB`, largeFiles);
     const below = file === composeFile ? '' : `/${path.relative(path.dirname(composeFile), file)}`;
     if (text !== undefined) texts.set(`${positionOf(service)}${below}`, text);
     return text;

@@ -30,6 +30,7 @@ export const findRisks = (sorted: Sorted, reading: Reading): readonly Diagnostic
     ...[
       overrides,
       unsetVariables,
+      shortenedValues,
       volumeRisks,
       databaseSettings,
       databaseCommands,
@@ -69,6 +70,18 @@ const unsetVariables: Find = ({ programs, replaced }, { compose }) => {
     }),
   ];
 };
+
+/** The word after the $ may be a part of a password, so neither it nor its line is shown. */
+const shortenedValues: Find = ({ place }, { compose }) =>
+  [...compose.shortened].flatMap(([file, [...names]]) =>
+    names.length === 0
+      ? []
+      : warning('compose/unset', {
+          place,
+          message: `The value of ${names.join(', ')} in ${path.relative(compose.folder, file)} loses a part: a $ in it begins a variable that has no value.`,
+          remedy: `If the $ belongs to the value, use single quotes: ${names[0]}='…'. Otherwise set that variable above.\nDocker drops that part, too. If the shorter value is in use already, write that.`,
+        }),
+  );
 
 const volumeRisks: Find = ({ programs }, reading) => {
   const { name: stack, compose, wishes, disk } = reading;

@@ -59,7 +59,9 @@ const judge = (
   const login = `Look at ${title} whether the login under providers has expired, or lacks one of these rights: ${rights}. If you make a new one, choose no expiry, set it in your environment, then: ${apply}`;
   const isLogin = /^the login /.test(refused ?? error ?? '');
   if (refused !== undefined) {
-    const repair = isLogin ? login : `Correct this at ${title}, or in the file.`;
+    const repair = isLogin
+      ? login
+      : `Look at ${title} whether the address and the servers of the file are in this account, and whether one is locked.`;
     return [
       warning('status/provider-refused', {
         place: ofProvider,

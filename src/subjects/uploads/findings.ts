@@ -157,7 +157,7 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
       : {
           severity: 'red',
           message: `${folder} is not copied to ${host}: ${visible(said)}.`,
-          remedy: `Correct this on ${host}. relais tries again within a minute.`,
+          remedy: `Check the free space and the owner on ${host}: df -h ${folder}; ls -ld ${folder}\nrelais tries again within a minute.`,
         },
   'not-copied': ({ folder, folders, host, user, count, names }) => ({
     severity: 'yellow',
