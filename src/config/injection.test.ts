@@ -207,6 +207,7 @@ const files: readonly File[] = [
         compose: {
           ...{ file: './compose.yaml', volumes: { media: 'sync' }, 'writes-as': { web: '33' } },
           ...{ without: ['watchtower'], keep: ['cache'], extensions: ['hstore'], pulled: '2027-01-31' },
+          accept: ['access-rules:web'],
         },
       },
       app: {

@@ -72,7 +72,7 @@ export const checkAnswers = (
       refuse(
         'database-script',
         `The service ${name} runs ${key} at its first start, and relais does not.`,
-        `Do by hand what it does: docs/containers.md\n${addVolumes(wishes, [[key, 'no']])}`,
+        `Run it by hand on the node with the address: mariadb DATABASE <FILE. In place of USER@'%', write USER@localhost, USER@'127.0.0.1'\n${addVolumes(wishes, [[key, 'no']])}`,
         compose.placeOf('services', name, 'volumes'),
       );
   if (wishes.extensions.length > 0 && !replaced.some(({ role }) => role?.kind === 'postgresql'))

@@ -24,6 +24,24 @@ const service = word(
   'Write it as in compose.yaml: web',
 );
 
+/** Each is the code of a diagnostic: see accepted.ts. */
+const differences = [
+  'access-rules',
+  'proxy-labels',
+  'internal-network',
+  'separate-networks',
+  'external-network',
+  'network-driver',
+  'left-out',
+  'ignored',
+  'replicas',
+  'https-port',
+  'database-login',
+  'first-start',
+] as const;
+
+export type Difference = (typeof differences)[number];
+
 const longForm = z.strictObject({
   file,
   volumes: described(
@@ -58,6 +76,19 @@ const longForm = z.strictObject({
     z.array(service).min(1),
     'Databases of the file that stay containers, such as a cache. Their data are lost at a takeover.',
     ['redis'],
+  ).optional(),
+  accept: described(
+    z
+      .array(
+        word(
+          `^(${differences.join('|')}):[A-Za-z0-9_.-]{1,200}$`,
+          'a difference from Docker with the name of its service or network',
+          'Write it as relais check prints it: access-rules:app',
+        ),
+      )
+      .min(1),
+    'Differences from Docker that you know and accept. relais check prints the word for each, and no longer reports those that are here.',
+    ['access-rules:app'],
   ).optional(),
   extensions: described(
     z
@@ -127,6 +158,7 @@ export interface ComposeConfig {
   readonly writesAs: Readonly<Record<string, string>>;
   readonly without: readonly string[];
   readonly keep: readonly string[];
+  readonly accept?: readonly string[] | undefined;
   readonly extensions: readonly string[];
   readonly pulled: string;
   /** Absent if visitors come to the ports of the containers themselves. */
@@ -153,7 +185,16 @@ export const composeConfigOf = (content: ComposeContent, absolute: (file: string
   const written = typeof content === 'string' ? { file: content } : content;
   const { volumes = {}, 'writes-as': writesAs = {}, without = [], keep = [], extensions = [], pulled = '' } = written;
   const users = Object.fromEntries(Object.entries(writesAs).map(([name, user]) => [name, String(user)]));
-  return { file: absolute(written.file), volumes, writesAs: users, without, keep, extensions, pulled };
+  return {
+    file: absolute(written.file),
+    volumes,
+    writesAs: users,
+    without,
+    keep,
+    extensions,
+    pulled,
+    accept: written.accept,
+  };
 };
 
 export const stackProgram = '/usr/local/lib/relais/stack';

@@ -41,12 +41,10 @@ const healthcheck: Translate = (value) => {
 };
 
 const deploy: Translate = (value) => {
-  const { resources, replicas = '1' } = fieldsOf(value);
+  const { resources } = fieldsOf(value);
   const { limits, reservations } = mapFields(fieldsOf(resources), fieldsOf) as Readonly<
     Record<string, Fields | undefined>
   >;
-  if (scalar(replicas) !== '1')
-    throw new BadText('has replicas under deploy, and relais runs each service once', 'Remove replicas.');
   return [
     ...each('memory')(limits?.memory),
     ...each('cpus')(limits?.cpus),
@@ -68,7 +66,7 @@ const translations: Readonly<Record<string, Translate>> = {
     [
       // Read elsewhere.
       ...['image', 'build', 'command', 'environment', 'env_file', 'volumes', 'secrets', 'ports', 'depends_on', 'links'],
-      ...['container_name', 'networks', 'restart', 'profiles', 'configs', 'volumes_from'],
+      ...['container_name', 'networks', 'restart', 'profiles', 'configs', 'volumes_from', 'scale'],
       // The cluster decides these.
       ...[
         'expose',
@@ -143,22 +141,57 @@ export const optionsOf = (service: Fields): readonly string[] =>
 
 const mostPorts = 200;
 
-/** @throws BadText */
-export const portsOf = (service: Fields): readonly Port[] => {
-  const all = listOf(service.ports).flatMap(readPorts);
+/** Behind a site, a range is not published, so it may have any length. */
+export const allPorts = 65_535;
+
+/** @param mostInRange podman makes rules and a socket for each port. @throws BadText */
+export const portsOf = (service: Fields, mostInRange = mostPorts): readonly Port[] => {
+  let count = 0;
+  const all = listOf(service.ports).flatMap((entry) => {
+    const ports = readPorts(entry);
+    count += ports.length;
+    if (ports.length > mostInRange || count > 2 * allPorts)
+      throw new BadText(
+        `publishes a range of ${ports.length} ports, and relais at most ${mostPorts}`,
+        'Choose a shorter range, here and in the settings of the program.',
+      );
+    return ports;
+  });
   // The same port for IPv4 and for IPv6 is one.
   return [...new Map(all.map((port) => [`${port.ip} ${port.published} ${port.protocol}`, port])).values()];
 };
 
 export const portText = ({ published, protocol }: Port): string => `${published}${protocol === 'udp' ? '/udp' : ''}`;
 
+/** `22, 5000-5100/udp` */
+export const rangesText = (ports: readonly Port[]): string => {
+  const follows = (port?: Port, next?: Port): boolean =>
+    port !== undefined && port.protocol === next?.protocol && port.published + 1 === next.published;
+  const parts = ports.map((port, at) => {
+    if (!follows(port, ports[at + 1])) return `${portText(port)}, `;
+    return follows(ports[at - 1], port) ? '' : `${port.published}-`;
+  });
+  return parts.join('').slice(0, -2);
+};
+
+/** Returns the TCP ports of the container for which Docker chooses a port of the machine: `ports: ["80"]`. */
+export const unnumberedPorts = (service: Fields): readonly number[] =>
+  listOf(service.ports).flatMap((entry) => {
+    const [, port] = /^(?:(?:[\d.]*:)?0?:)?(\d+)(?:\/tcp)?$/.exec(shortFormOf(entry)) ?? [];
+    return Number(port) > 0 && Number(port) <= allPorts ? [Number(port)] : [];
+  });
+
 const addresses: Readonly<Record<string, string>> = { '0.0.0.0': '', '::': '', '::1': '127.0.0.1' };
 
-const readPorts = (entry: unknown): readonly Port[] => {
+const shortFormOf = (entry: unknown): string => {
   const { host_ip = '', published = '', target, protocol = 'tcp' } = fieldsOf(entry);
-  const text = isFields(entry)
+  return isFields(entry)
     ? `${scalar(host_ip)}:${scalar(published)}:${scalar(target)}/${scalar(protocol)}`
     : scalar(entry);
+};
+
+const readPorts = (entry: unknown): readonly Port[] => {
+  const text = shortFormOf(entry);
   const [whole, written = '', first, last = first, inner, innerLast = inner, kind] =
     /^(?:(?:\[?([\da-f:.]*)\]?:)?(?:(\d+)(?:-(\d+))?)?:)?(\d+)(?:-(\d+))?(?:\/(tcp|udp))?$/i.exec(text) ?? [];
   // Docker chooses a port by chance, so no visitor knows it.
@@ -166,7 +199,7 @@ const readPorts = (entry: unknown): readonly Port[] => {
   // Docker takes the first free port of a range that points to one port of the container.
   const count = Number(innerLast) - Number(inner) + 1;
   const isSound = count === 1 || count === Number(last) - Number(first) + 1;
-  if (!(isSound && count > 0 && count <= mostPorts && Number(last) < 65_536 && Number(innerLast) < 65_536))
+  if (!(isSound && count > 0 && Number(last) < 65_536 && Number(innerLast) < 65_536))
     throw new BadText(`has the port “${text}”`, `Write the node's port and the container's, such as 8080:80`);
   const ip = addresses[written] ?? written;
   if (!/^(|127\.[\d.]+)$/.test(ip))

@@ -79,7 +79,7 @@ export const readInitdb = (environment: ServiceRead['environment']) => {
 
 // ---- Scripts ----
 /** A volume with the answer `no` is left out. @throws BadText */
-const scriptsOf = ({ volumes }: ServiceRead, { compose, disk, wishes }: Reading): DatabaseSetUp['scripts'] =>
+export const scriptsOf = ({ volumes }: ServiceRead, { compose, disk, wishes }: Reading): DatabaseSetUp['scripts'] =>
   volumes
     .filter((each) => each.to.startsWith(scriptsFolder) && wishes.volumes[each.key] !== 'no')
     .flatMap(({ key, to }) => {

@@ -72,6 +72,8 @@ export const roleOf = ({ reference, command, environment, folders }: Signs): Rol
   if (/[-_]exporter$/.test(repositoryOf(reference))) return undefined;
   const named = roles.find(([name]) => name.test(repositoryOf(reference)))?.[1];
   if (named !== undefined) return clients.test(command) && !servers.test(command) ? undefined : named;
+  const other = otherFolders.find(([folder]) => folders.some((each) => folder.test(each)));
+  if (other !== undefined) return otherDatabase(other[1]);
   const [, kind, password] = dataFolders.find(([folder]) => folders.some((each) => folder.test(each))) ?? [];
   if (kind === undefined) return undefined;
   const isPlain = Object.keys(environment).some((name) => password?.test(name));
@@ -85,6 +87,11 @@ const servers = /^(postgres\b|-)|\b((redis|valkey)-server|mysqld|mariadbd|docker
 const dataFolders = [
   [/^\/(var\/lib|bitnami)\/postgresql(\/(\d+\/)?(data|docker))?$/, 'postgresql', /^POSTGRES(QL)?_PASSWORD/],
   [/^\/(var\/lib\/mysql|bitnami\/(mariadb|mysql))$/, 'mariadb', /^(MARIADB|MYSQL)_(ROOT_)?PASSWORD/],
+] as const;
+
+const otherFolders = [
+  [/^\/(var\/solr(\/data)?|usr\/share\/(elastic|open)search\/data|meili_data|qdrant\/storage)$/, 'a search index'],
+  [/^\/(var\/lib\/(clickhouse|rabbitmq|cassandra|influxdb2?|ldap|mongodb)|opt\/couchdb\/data)$/, 'a database server'],
 ] as const;
 
 /** From the Dockerfiles and entry points of these images. */

@@ -69,7 +69,7 @@ secrets: { password: { file: ./password } }`,
     { '.env': 'TAG=2', 'app.env': 'PIN=1\nKEY=007', 'site.conf': 'x', password: 'hidden\n' },
   );
   expect(stack).toMatchObject({
-    diagnostics: [{ code: 'compose/not-as-root', severity: 'note' }],
+    diagnostics: [{ code: 'compose/read-only-file' }, { code: 'compose/not-as-root', severity: 'note' }],
     owner: 33,
     ports: ['2222', '5353/udp'],
     page: 'http://127.0.0.1:8080/',
@@ -158,7 +158,7 @@ it.each<[string, string, Partial<ComposeConfig>?, Partial<StackWishes>?]>([
   ['not-twice', `${app()}  d: { image: all-in-one, volumes: [d:/var/lib/postgresql/data] }`],
   [
     'fixed-address',
-    `${app('environment: [API=http://10.5.0.6:80]')}  b: { image: b, networks: { n: { ipv4_address: 10.5.0.6 } } }`,
+    `${app('environment: [API=http://10.5.0.6:80]')}  b: { image: b, networks: { default: { ipv4_address: 10.5.0.6 } } }`,
   ],
   [
     'routes-from-docker',

@@ -9,7 +9,7 @@ import { builtMark } from './build.ts';
 import { checkAnswers, checkProject, checkWhole } from './check-stack.ts';
 import { type Claimant, clashesWith } from './clashes.ts';
 import { type ComposeConfig, volumesFolder } from './compose-schema.ts';
-import { optionsOf, portsOf, portText, wordsOf } from './container-options.ts';
+import { allPorts, optionsOf, portsOf, portText, wordsOf } from './container-options.ts';
 import type { Disk } from './disk.ts';
 import { type Fields, fieldsOf, listOf, scalar } from './fields.ts';
 import { packagesFor } from './first-start.ts';
@@ -66,8 +66,8 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
     diagnostics.push(
       fault(`compose/${code}`, {
         place: at,
-        message: visible(message),
-        remedy: remedy.split('\n').map(visible).join('\n'),
+        message,
+        remedy,
       }),
     );
   const reading: Reading = { name, wishes, compose, disk, refuse };
@@ -109,6 +109,7 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
     ...ofServers.claims,
   ];
   diagnostics.push(...clashesWith(asked.earlier, { name, claims }, place));
+  const risks = findRisks({ programs, replaced, containers, account, place }, reading);
   const page = asked.page ?? pageOf(ports);
   const definition: StackDefinition = {
     ...{ format: 1, addresses, owner, page, account, database, containers, files: Object.fromEntries(texts) },
@@ -142,9 +143,15 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
           : `${key}: ${answer === 'no' ? 'not copied' : 'copied by each apply'}`,
       ),
     ],
-    diagnostics: eachOnce([...diagnostics, ...notes, ...findRisks({ programs, replaced, account, place }, reading)]),
+    diagnostics: eachOnce([...diagnostics, ...notes, ...risks]).map(inVisibleText),
   };
 };
+
+const inVisibleText = (found: Diagnostic): Diagnostic => ({
+  ...found,
+  message: visible(found.message),
+  remedy: found.remedy.split('\n').map(visible).join('\n'),
+});
 
 const conditions: Readonly<Record<string, Container['after'][string]>> = {
   service_healthy: 'healthy',
@@ -174,7 +181,15 @@ const containerOf = (
     .map(fieldsOf)
     .filter(({ type }) => type === 'tmpfs');
   return {
-    ...{ name, names, pin, reference, environment, command: wordsOf(fields.command), ports: portsOf(fields) },
+    ...{
+      name,
+      names,
+      pin,
+      reference,
+      environment,
+      command: wordsOf(fields.command),
+      ports: portsOf(fields, wishes.front && allPorts),
+    },
     options: [
       ...optionsOf(fields),
       ...inMemory.map(({ target, tmpfs }) => `--tmpfs=${scalar(target)}${sizeOf(tmpfs)}`),

@@ -1,6 +1,6 @@
 /** The state of the reading of a stack, and one of its services. */
 
-import type { Place } from '../../diagnostic/diagnostic.ts';
+import type { Diagnostic, Place } from '../../diagnostic/diagnostic.ts';
 import type { ComposeConfig } from './compose-schema.ts';
 import { BadLine } from './compose-text.ts';
 import type { Disk } from './disk.ts';
@@ -8,7 +8,7 @@ import type { Fields } from './fields.ts';
 import type { Role } from './images.ts';
 import type { Volume } from './mounts.ts';
 import type { ComposeFile } from './read-compose.ts';
-import type { ImageRead } from './stack.ts';
+import type { Account, Container, ImageRead } from './stack.ts';
 import { BadText } from './variables.ts';
 
 export interface Reading {
@@ -31,6 +31,18 @@ export interface ServiceRead extends ImageRead {
   /** Absent for a program. */
   readonly role: Role | undefined;
 }
+
+/** A stack whose services have got their parts. */
+export interface Sorted {
+  readonly programs: readonly ServiceRead[];
+  readonly replaced: readonly ServiceRead[];
+  readonly containers: readonly Container[];
+  readonly account: Account | undefined;
+  /** `compose:` in relais.yaml. */
+  readonly place: Place | undefined;
+}
+
+export type Find = (sorted: Sorted, reading: Reading) => readonly Diagnostic[];
 
 /** Turns BadText into a fault of this service. A BadLine is about a part that services share, so it is reported once. */
 export const within = <T>({ refuse, compose }: Reading, service: string, read: () => T): readonly T[] => {

@@ -3,7 +3,7 @@
 import { accountOf } from './account.ts';
 import { setUpOf } from './first-start.ts';
 import { type Reading, type ServiceRead, within } from './reading.ts';
-import { ownValkeyOf, type ServerKind, serverOf } from './replaced-servers.ts';
+import { collationOf, ownValkeyOf, type ServerKind, serverOf } from './replaced-servers.ts';
 import { titles } from './sort-services.ts';
 import type { Account, Claim, DatabaseSetUp, OwnValkey, Server } from './stack.ts';
 
@@ -31,6 +31,9 @@ export const replaceServers = (
   };
 };
 
+/** A collation that the server lacks, such as one of MySQL 8, would fail each start of the stack. */
+const inEachMariadb = /^utf8mb4_(bin|(general|unicode|unicode_520)_ci)$/;
+
 /** @throws BadText */
 const replace = (service: ServiceRead, programs: readonly ServiceRead[], reading: Reading): Replacement => {
   const [kind, { front }] = [service.role?.kind as ServerKind, reading.wishes];
@@ -48,7 +51,11 @@ const replace = (service: ServiceRead, programs: readonly ServiceRead[], reading
     `${service.name}: ${titles[kind]} of the nodes takes its place`,
   ];
   if (kind === 'valkey') return { servers, claims: [{ kind: 'server', name: 'Valkey' }], lines: [line] };
-  const account = accountOf(service, kind, programs, reading);
+  const collation = collationOf(service, reading) ?? '';
+  const account = {
+    ...accountOf(service, kind, programs, reading),
+    ...(inEachMariadb.test(collation) && { collation }),
+  };
   const database = kind === 'postgresql' ? setUpOf(service, account, reading) : undefined;
   const { extensions = [], scripts = [] } = database ?? {};
   return {

@@ -36,6 +36,12 @@ export const serverOf = (service: ServiceRead, kind: ServerKind, reading: Readin
   return { port, names: service.names, ...(inside > 0 && inside < 65_536 && inside !== port && { inside }) };
 };
 
+/** The one that MariaDB's image gives to its database. @throws BadText */
+export const collationOf = (service: ServiceRead, reading: Reading): string | undefined =>
+  [...settingsOf(service, reading).matchAll(/(?:^[ \t]*|--)collation[-_]server[ \t=]+["']?(\w+)/gm)]
+    .at(-1)?.[1]
+    ?.toLowerCase();
+
 /** Only the images of Bitnami read that variable themselves. @throws BadText */
 export const hasRedisPassword = (service: ServiceRead, reading: Reading): boolean =>
   /requirepass|aclfile/.test(settingsOf(service, reading)) ||

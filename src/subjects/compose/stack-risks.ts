@@ -1,26 +1,19 @@
-/** Warns where a stack runs otherwise than with Docker, and may still be right. */
+/** Reports where a stack runs otherwise than with Docker, and may still be right. */
 
 import path from 'node:path';
 import { quote } from '../../command/quote.ts';
 import { type Diagnostic, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
-import { visible } from '../../diagnostic/text-width.ts';
 import { builtMark } from './build.ts';
 import { volumesFolder } from './compose-schema.ts';
 import { longestStopS, secondsOf } from './container-options.ts';
+import { databaseDifferences } from './database-differences.ts';
 import { fieldsOf } from './fields.ts';
-import { readInitdb } from './first-start.ts';
+import { ignoredKeys } from './ignored-keys.ts';
 import { folderOf, needsAnswer, outerOf } from './mounts.ts';
-import { type Reading, type ServiceRead, within } from './reading.ts';
-import type { Account } from './stack.ts';
+import { networkDifferences } from './networks.ts';
+import { proxyLabels } from './proxy-labels.ts';
+import { type Find, type Reading, type Sorted, within } from './reading.ts';
 import { ownersOf } from './volume-owner.ts';
-
-interface Sorted {
-  readonly programs: readonly ServiceRead[];
-  readonly replaced: readonly ServiceRead[];
-  readonly account: Account | undefined;
-  /** `compose:` in relais.yaml. */
-  readonly place: Place | undefined;
-}
 
 export const findRisks = (sorted: Sorted, reading: Reading): readonly Diagnostic[] => {
   const { account, place } = sorted;
@@ -28,22 +21,22 @@ export const findRisks = (sorted: Sorted, reading: Reading): readonly Diagnostic
     ...notCopied(reading, place),
     ...(account?.user === 'postgres' ? [asSuperuser(place)] : []),
     ...[
+      proxyLabels,
+      networkDifferences,
+      ignoredKeys,
       overrides,
       unsetVariables,
       shortenedValues,
       volumeRisks,
-      databaseSettings,
-      databaseCommands,
+      databaseDifferences,
       longStops,
       restoredImages,
       keptDatabases,
       demoted,
       ownProxies,
     ].flatMap((find) => find(sorted, reading)),
-  ].map((each) => ({ ...each, message: visible(each.message) }));
+  ];
 };
-
-type Find = (sorted: Sorted, reading: Reading) => readonly Diagnostic[];
 
 /** It often has settings for the developer's machine. */
 const overrides: Find = ({ place }, { compose: { files, lookUp } }) =>
@@ -93,16 +86,21 @@ const volumeRisks: Find = ({ programs }, reading) => {
         warning(code, { place: compose.placeOf('services', name, 'volumes'), message, remedy });
       const [isFolder = true] = within(reading, name, () => needsAnswer(volume, reading));
       const [outer, folder] = [outerOf(volume, all), `${volumesFolder(stack)}/${folderOf(key)}`];
-      if (!isFolder)
-        return isReadOnly ||
-          !key.startsWith('.') ||
-          disk.textOf(path.resolve(compose.folder, key), 'bytes')?.trim() !== ''
-          ? []
-          : risk(
-              'compose/written-file',
-              `${key} is empty, so ${name} probably writes it, but a single file is read-only on the nodes.`,
-              'Put it into a folder, and give the container that folder.',
-            );
+      if (!isFolder) {
+        if (isReadOnly || !key.startsWith('.') || wishes.volumes[key] === 'copy') return [];
+        const remedy = 'put it into a folder, and give the container that folder.';
+        if (disk.textOf(path.resolve(compose.folder, key), 'bytes')?.trim() === '')
+          return risk(
+            'compose/written-file',
+            `${key} is empty, so ${name} probably writes it, but a single file is read-only on the nodes.`,
+            `To let it write, ${remedy}`,
+          );
+        return note('compose/read-only-file', {
+          place: compose.placeOf('services', name, 'volumes'),
+          message: `${name} may write ${key} with Docker, but a single file is read-only on the nodes.`,
+          remedy: `If it writes it, ${remedy}\nOtherwise add :ro here, or to volumes in relais.yaml: ${key}: copy`,
+        });
+      }
       if (outer !== undefined && wishes.volumes[key] === 'sync' && wishes.volumes[outer] === 'sync')
         return risk(
           'compose/folder-apart',
@@ -122,31 +120,6 @@ const volumeRisks: Find = ({ programs }, reading) => {
     }),
   );
 };
-
-const databaseSettings: Find = ({ replaced }, reading) =>
-  replaced.flatMap(({ name, environment }) => {
-    const others = within(reading, name, () => readInitdb(environment).others).flat();
-    if (others.length === 0) return [];
-    return warning('compose/database-locale', {
-      place: reading.compose.placeOf('services', name, 'environment'),
-      message: `${others.join(' ')} in POSTGRES_INITDB_ARGS of ${name} does not count: the server of the nodes is there already.`,
-      remedy: 'If the program needs it, set it for its database: ALTER DATABASE … SET',
-    });
-  });
-
-const databaseCommands: Find = ({ replaced }, { compose }) =>
-  replaced
-    .filter(({ role, fields }) => role?.kind !== 'valkey' && /["\s]-/.test(JSON.stringify(fields.command ?? '')))
-    .map(({ name, role }) =>
-      note('compose/database-command', {
-        place: compose.placeOf('services', name, 'command'),
-        message: `The settings in the command of ${name} do not count: the server of the nodes takes its place.`,
-        remedy:
-          role?.kind === 'postgresql'
-            ? 'If the program needs them, type on a node: patronictl -c /etc/patroni/config.yml edit-config'
-            : 'If the program needs them, write them under [mysqld] into /etc/mysql/mariadb.conf.d/80-own.cnf, on each node.',
-      }),
-    );
 
 const longStops: Find = ({ programs }, reading) =>
   programs

@@ -114,6 +114,8 @@ export interface Account {
   /** Empty for postgres, if the containers have none. */
   readonly password: string;
   readonly database: string;
+  /** For a new database of MariaDB. */
+  readonly collation?: string;
   /** The user that compose.yaml has in its place. */
   readonly inDocker?: 'root';
 }

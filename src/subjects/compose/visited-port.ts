@@ -1,8 +1,10 @@
 /** Chooses the port of a stack at which visitors get pages. */
+
 import { type Diagnostic, note } from '../../diagnostic/diagnostic.ts';
 import { nearest } from '../../diagnostic/nearest.ts';
+import { unlessAccepted } from './accepted.ts';
 import type { Front } from './compose-schema.ts';
-import { portsOf, portText } from './container-options.ts';
+import { allPorts, portsOf, rangesText, unnumberedPorts } from './container-options.ts';
 import { listOf, pairsOf, scalar } from './fields.ts';
 import { withoutSite } from './own-proxy.ts';
 import type { Reading, ServiceRead } from './reading.ts';
@@ -44,16 +46,29 @@ export const behindFront = (containers: readonly Container[], front: Front, read
     if (closed.length === 0) return [];
     return note('compose/port-closed', {
       place: reading.compose.placeOf('services', each.name, 'ports'),
-      message: `Port ${closed.map(portText).join(', ')} of ${each.name} is not published: visitors reach only ${front.site}.`,
-      remedy: 'If they need it, give the stack a separate service and address. Otherwise you may remove it from ports:',
+      message: `Port ${rangesText(closed)} of ${each.name} is not published: visitors reach only ${front.site}.`,
+      remedy: `If they need it, move compose: to a service ${reading.name} with a second address. The site keeps its HTTPS with proxy: in its place: docs/containers.md#https-and-a-second-port`,
     });
   });
   return {
     containers: containers.map((each) => ({ ...each, ports: each.name === name ? [visited] : [] })),
     lines: [`${front.site}: visitors get port ${target} of ${name}`],
-    notes,
+    notes: [...notes, ...(isSecured(visited) ? withTls(chosen, reading) : [])],
   };
 };
+
+const toPlainPort =
+  'Name a port with plain http, of this service or of the program behind it. Write under compose: port: SERVICE:PORT';
+
+/** Some programs speak plain http at 8443. The admin's own `conf:` may speak https, and has `published:`. */
+const withTls = ({ name, target }: Target, reading: Reading): readonly Diagnostic[] =>
+  unlessAccepted(reading, 'https-port', name, {
+    severity: target === 443 && reading.wishes.front?.port === reading.wishes.front?.portOfName ? 'error' : 'warning',
+    place: reading.compose.placeOf('services', name, 'ports'),
+    message: `Port ${target} of ${name} is usually for HTTPS, but the web server speaks plain http to it.`,
+    remedy: toPlainPort,
+    otherwise: 'If they do understand each other',
+  });
 
 interface Target {
   readonly name: string;
@@ -77,7 +92,9 @@ export const labelledPort = (programs: readonly ServiceRead[]): string | undefin
         .map(([, port]) => `${name}:${port}`),
     ),
   );
-  const published = programs.flatMap(({ name, fields }) => portsOf(fields).map((port) => textOf({ ...port, name })));
+  const published = programs.flatMap(({ name, fields }) =>
+    portsOf(fields, allPorts).map((port) => textOf({ ...port, name })),
+  );
   return others.length === 0 && /:[1-9]\d{0,4}$/.test(labelled ?? '') && published.join() !== labelled
     ? labelled
     : undefined;
@@ -90,9 +107,14 @@ const chooseTarget = (
   { refuse, compose }: Reading,
 ): Target | undefined => {
   const names = containers.map(({ name }) => name);
-  const found = containers.flatMap(({ name, ports }) =>
-    ports.filter((port) => mayHavePage(port) && !isSecured(port)).map((port) => ({ ...port, name })),
+  const isPlain = (port: Port): boolean => mayHavePage(port) && !isSecured(port);
+  const numbered = containers.flatMap(({ name, ports }) => ports.map((port) => ({ ...port, name })));
+  const unnumbered = names.flatMap((name) =>
+    unnumberedPorts(compose.services.get(name) ?? {}).map(
+      (port): Published => ({ name, ip: '', published: 0, target: port, protocol: 'tcp' }),
+    ),
   );
+  const found = (numbered.some(isPlain) ? numbered : unnumbered).filter(isPlain);
   if (target !== undefined) {
     const [name = '', port] = target.split(':');
     const written = { name, target: Number(port) };
@@ -117,9 +139,14 @@ const chooseTarget = (
     return undefined;
   }
   const example = [...choices, ...exposed].find((choice) => !isForAdmin(choice));
+  const secured = numbered.find(isSecured);
+  if (example === undefined && secured !== undefined) {
+    refuse('no-port', `${textOf(secured)} is a port for HTTPS, and ${site} needs one for http.`, toPlainPort);
+    return undefined;
+  }
   refuse(
     choices.length === 0 ? 'no-port' : 'several-ports',
-    `compose.yaml publishes ${choices.join(', ') || 'no port for http'}, so relais does not know which one is for ${site}.`,
+    `compose.yaml publishes ${choices.slice(0, 20).join(', ') || 'no port for http'}, so relais does not know which one is for ${site}.`,
     example === undefined
       ? `Find in the manual of the program on which port it listens. Then write under compose: port: ${names[0] ?? 'app'}:PORT`
       : `Write under compose the service and the port on which its program listens, such as: port: ${example}`,

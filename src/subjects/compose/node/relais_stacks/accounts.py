@@ -18,11 +18,12 @@ SELECT format('ALTER ROLE "{user}" PASSWORD %L', convert_from('\\x{password.enco
 """
 
 
-def for_mariadb(user: str, password: str, database: str) -> str:
+def for_mariadb(user: str, password: str, database: str, collation: str = "") -> str:
     quoted = password.replace("\\", "\\\\").replace("'", "''")
     # In a grant, _ stands for any character.
     pattern = database.replace("_", "\\_")
-    text = f"SET sql_mode = ''; CREATE DATABASE IF NOT EXISTS `{database}` CHARACTER SET utf8mb4;\n"
+    collate = f" COLLATE `{collation}`" if collation else ""
+    text = f"SET sql_mode = ''; CREATE DATABASE IF NOT EXISTS `{database}` CHARACTER SET utf8mb4{collate};\n"
     for account in (f"'{user}'@'localhost'", f"'{user}'@'127.0.0.1'"):
         text += f"CREATE USER IF NOT EXISTS {account} IDENTIFIED BY '{quoted}';\n"
         text += f"ALTER USER {account} IDENTIFIED BY '{quoted}'; GRANT ALL ON `{pattern}`.* TO {account};\n"
