@@ -205,7 +205,11 @@ const files: readonly File[] = [
         address: '192.0.2.32/24',
         jobs: { clean: { at: '03:00', run: 'clean', container: 'stack-web' } },
         compose: {
-          ...{ file: './compose.yaml', volumes: { media: 'sync' }, 'writes-as': { web: '33' } },
+          ...{
+            file: './compose.yaml',
+            volumes: { media: 'sync', data: { as: 'sync', except: ['cache'], name: 'files' } },
+            'writes-as': { web: '33' },
+          },
           ...{ without: ['watchtower'], keep: ['cache'], extensions: ['hstore'], pulled: '2027-01-31' },
           accept: ['access-rules:web'],
         },

@@ -4,7 +4,14 @@ import path from 'node:path';
 import type { Place } from '../diagnostic/diagnostic.ts';
 import { familyOf, parseIp, printIp } from '../net/ip.ts';
 import type { ComposeContent } from '../subjects/compose/compose-schema.ts';
-import { makeSiteStack, makeStackServer, type SiteStack, syncedOf } from '../subjects/compose/stack-config.ts';
+import {
+  exceptedOf,
+  makeSiteStack,
+  makeStackServer,
+  type SiteStack,
+  stackPortsOf,
+  syncedOf,
+} from '../subjects/compose/stack-config.ts';
 import { makeDataAndWork } from '../subjects/field-list.ts';
 import { programNamed } from '../subjects/packaged/program-list.ts';
 import { withPrograms } from '../subjects/packaged/program-sites.ts';
@@ -21,6 +28,7 @@ import type {
   TlsConfig,
 } from './cluster-config.ts';
 import { doorOfNode, tunnelAddresses } from './door.ts';
+import { draftOf } from './draft.ts';
 import { isProxyTo } from './local-url.ts';
 import { isYes } from './schema/fields.ts';
 import type { FileContent } from './schema/file-schema.ts';
@@ -47,6 +55,7 @@ export const makeService = (
   const folders = copiedFolders(service.sync?.map(pathOf), server);
   const stacks = [...siteStacksOf(name, service, yaml, file).values()].map(({ backend }) => backend);
   const volumes = [{ name, server }, ...stacks].flatMap((each) => syncedOf(each.name, each.server?.compose));
+  const excepted = [{ name, server }, ...stacks].flatMap((each) => exceptedOf(each.name, each.server?.compose));
   return withPrograms({
     name,
     address,
@@ -55,7 +64,7 @@ export const makeService = (
     server,
     tls: makeTls(service.tls, file, yaml.keyPlace([...at, 'tls'])),
     sync: volumes.length === 0 ? folders : [...new Set([...(folders ?? []), ...volumes])],
-    syncOptions: syncOptionsOf(optionsOf(service.sync), server),
+    syncOptions: syncOptionsOf(joinOptions([...optionsOf(service.sync), ...excepted]), server),
     ...makeDataAndWork(service, { name, server, backends }, (...below) => yaml.keyPlace([...at, ...below])),
     replaces: service.replaces,
     place: yaml.keyPlace(at),
@@ -84,10 +93,28 @@ export const siteStacksOf = (
       return Object.entries(sites).flatMap(([site, { compose }]) => {
         if (compose === undefined) return [];
         const place = yaml.keyPlace(['services', name, kind, 'sites', site, 'compose']);
-        return [[site, makeSiteStack(compose, { service: name, site, place }, (to) => besideFile(file, to))] as const];
+        return [
+          [
+            site,
+            makeSiteStack(compose, { service: name, site, place, ports: stackPortsIn(yaml) }, (to) =>
+              besideFile(file, to),
+            ),
+          ] as const,
+        ];
       });
     }),
   );
+
+/** Caches them for each file, since each of its stacks asks. */
+const stackPorts = new WeakMap<YamlText, ReadonlyMap<string, number>>();
+
+const stackPortsIn = (yaml: YamlText): ReadonlyMap<string, number> => {
+  const kinds = serviceKinds.map(({ name }) => name);
+  const draft = () => draftOf(yaml.value, () => true, kinds);
+  const ports = stackPorts.get(yaml) ?? stackPortsOf(draft(), yaml);
+  stackPorts.set(yaml, ports);
+  return ports;
+};
 
 /** Returns the folders in the file, and those of sites with `writable: yes`. */
 const copiedFolders = (named: readonly string[] | undefined, server: ServerConfig | undefined) => {
@@ -96,6 +123,14 @@ const copiedFolders = (named: readonly string[] | undefined, server: ServerConfi
     ? undefined
     : [...new Set([...(named ?? []), ...written.map(({ serverName }) => writtenFolder(serverName))])];
 };
+
+/** The folder of a stack may have options under `sync:`, and at its volumes. */
+const joinOptions = (all: readonly SyncOptions[]): readonly SyncOptions[] =>
+  [...Map.groupBy(all, ({ folder }) => folder)].map(([folder, same]) => ({
+    ...same[0],
+    folder,
+    except: same.flatMap(({ except }) => except),
+  }));
 
 /** Symfony and Laravel write these on every node, also for health checks. Copies of them would be in conflict. */
 const ownOfEachNode = ['/var/cache', '/var/log', '/storage/logs/*.log'];

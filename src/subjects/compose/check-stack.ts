@@ -8,7 +8,7 @@ import { portText } from './container-options.ts';
 import { fieldsOf } from './fields.ts';
 import { scriptsFolder } from './first-start.ts';
 import { unknownAtTop } from './known-keys.ts';
-import { folderOf, isEngineSocket, needsAnswer } from './mounts.ts';
+import { isEngineSocket, needsAnswer } from './mounts.ts';
 import { type Reading, type ServiceRead, within } from './reading.ts';
 import { leaveOut } from './sort-services.ts';
 import type { Container } from './stack.ts';
@@ -84,10 +84,6 @@ export const checkAnswers = (
       `compose.yaml has no service ${name}.`,
       `Use one of these: ${[...compose.services.keys()].join(', ')}`,
     );
-  const all = [...new Set(programs.flatMap(({ volumes }) => volumes.map(({ key }) => key)))];
-  for (const [first, second] of Map.groupBy(all, folderOf).values())
-    if (second !== undefined)
-      refuse('volumes-alike', `${first} and ${second} would be the same folder on the nodes.`, 'Rename one of them.');
 };
 
 /** Finds what Docker gives a project, and the nodes do not. */

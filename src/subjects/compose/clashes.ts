@@ -15,8 +15,7 @@ const words: Readonly<Record<Claim['kind'], { readonly effect: string; readonly 
   },
   'inner port': {
     effect: 'Without published:, it follows from their names.',
-    remedy:
-      'Give the one that is new another name. Write under compose: name: NAME. Or give it another port under published:',
+    remedy: 'Write another port under published:, such as one from 8000 to 8999.',
   },
   server: {
     effect: 'They would use the same keys, and take each other’s tasks.',

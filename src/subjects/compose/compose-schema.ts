@@ -1,7 +1,9 @@
 /** The field `compose:` of a service. */
+
 import * as z from 'zod';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described, path } from '../../config/schema/fields.ts';
+import { exceptSchema } from '../uploads/synced-folder-schema.ts';
 import type { Stack } from './stack.ts';
 
 const file = described(
@@ -42,16 +44,34 @@ const differences = [
 
 export type Difference = (typeof differences)[number];
 
+const answer = z.enum(['sync', 'no', 'copy']);
+
+const longAnswer = z
+  .strictObject({
+    as: described(z.enum(answer.options), 'sync, no or copy. Default: sync.', 'sync').optional(),
+    except: exceptSchema.optional(),
+    name: described(
+      word('^[A-Za-z0-9_][A-Za-z0-9_-]{0,219}$', 'the name of a folder', 'Use letters, digits, - and _: data-2'),
+      'The name of its folder on the nodes. Default: the letters and digits of the volume.',
+      'data-2',
+    ).optional(),
+  })
+  .check(({ value, issues }) => {
+    if (value.except === undefined || (value.as ?? 'sync') === 'sync') return;
+    const params = { code: 'config/bad-except', remedy: 'Remove except, or write as: sync.' };
+    issues.push({ code: 'custom', input: value, path: ['except'], message: 'is only for a volume with sync.', params });
+  });
+
 const longForm = z.strictObject({
   file,
   volumes: described(
     z.record(
       word(
-        '^[A-Za-z0-9_./][A-Za-z0-9_./:-]{0,199}$',
+        '^[A-Za-z0-9_./~][A-Za-z0-9À-ɏ_./:@+-]{0,199}$',
         'a volume or a path',
-        'Write it as in compose.yaml: media, or ./data',
+        'Write it as in compose.yaml: media, or ./data. If its path has spaces or other signs, rename it there',
       ),
-      z.enum(['sync', 'no', 'copy']),
+      z.union([answer, longAnswer]),
     ),
     'An answer for each volume. sync: it is copied between the nodes. no: it may be lost, like a cache. copy: a folder of settings next to the file, which an apply copies to the nodes.',
     { media: 'sync', cache: 'no' },
@@ -155,6 +175,8 @@ export interface ComposeConfig {
   /** An absolute path on the controller. */
   readonly file: string;
   readonly volumes: Readonly<Record<string, 'sync' | 'no' | 'copy'>>;
+  /** Of the volumes that have more than a word. */
+  readonly volumeOptions?: Readonly<Record<string, z.output<typeof longAnswer>>>;
   readonly writesAs: Readonly<Record<string, string>>;
   readonly without: readonly string[];
   readonly keep: readonly string[];
@@ -185,15 +207,11 @@ export const composeConfigOf = (content: ComposeContent, absolute: (file: string
   const written = typeof content === 'string' ? { file: content } : content;
   const { volumes = {}, 'writes-as': writesAs = {}, without = [], keep = [], extensions = [], pulled = '' } = written;
   const users = Object.fromEntries(Object.entries(writesAs).map(([name, user]) => [name, String(user)]));
+  const answers = Object.entries(volumes);
   return {
-    file: absolute(written.file),
-    volumes,
-    writesAs: users,
-    without,
-    keep,
-    extensions,
-    pulled,
-    accept: written.accept,
+    ...{ file: absolute(written.file), writesAs: users, without, keep, extensions, pulled, accept: written.accept },
+    volumes: Object.fromEntries(answers.map(([key, one]) => [key, typeof one === 'string' ? one : (one.as ?? 'sync')])),
+    volumeOptions: Object.fromEntries(answers.flatMap(([key, one]) => (typeof one === 'string' ? [] : [[key, one]]))),
   };
 };
 
@@ -206,5 +224,17 @@ export const stackUnit = (service: string): string => `compose-${service}.servic
 /** Has a folder for each volume that is copied. */
 export const volumesFolder = (service: string): string => `/srv/volumes/${service}`;
 
-/** The owner of that folder. A name has at most 32 characters. */
+/** The name of a volume's folder on the nodes. */
+export const folderOf = (key: string, { volumeOptions = {} }: Pick<ComposeConfig, 'volumeOptions'> = {}): string =>
+  (Object.hasOwn(volumeOptions, key) ? volumeOptions[key]?.name : undefined) ??
+  (key.replaceAll(/[^\w-]+/g, '-').replaceAll(/^-|-$/g, '') || 'top');
+
+/** Returns a name for the folder of a volume that none of `taken` has. */
+export const freeFolder = (key: string, taken: readonly string[]): string => {
+  let number = 2;
+  while (taken.includes(`${folderOf(key)}-${number}`)) number += 1;
+  return `${folderOf(key)}-${number}`;
+};
+
+/** The owner of the folder of all volumes. A name has at most 32 characters. */
 export const stackUser = (service: string): string => `compose-${service.toLowerCase().slice(0, 24)}`;

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { stringify } from 'yaml';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { isBuiltFrom } from './build.ts';
-import type { ComposeConfig } from './compose-schema.ts';
+import { type ComposeConfig, folderOf, freeFolder } from './compose-schema.ts';
 import type { Disk } from './disk.ts';
 import { keepsFilesOfRoot } from './images.ts';
 import { isEngineSocket, needsAnswer } from './mounts.ts';
@@ -75,18 +75,33 @@ export const firstLines = (file: string, shown: string, disk: Disk, newStack?: N
       : [`database: ${database} # instead of the one in ${path.basename(file)}: the same data on every node`]),
     ...(kinds.includes('valkey') ? ['valkey: yes # instead of its Redis'] : []),
   ];
+  const names = otherNames(Object.keys(volumes));
+  const written = (key: string, answer: string): string =>
+    names.has(key) ? `{ as: ${answer}, name: ${names.get(key)} }` : answer;
   const own = [
     'compose:',
     `  file: ${plain(shown)}`,
     ...(port === undefined ? [] : [`  port: ${plain(port)} # as in its labels for Traefik`]),
     ...(Object.keys(volumes).length === 0 ? [] : ['  volumes:']),
-    ...Object.entries(volumes).map(([key, answer]) => `    ${plain(key)}: ${answer} # ${meanings[answer]}`),
+    ...Object.entries(volumes).map(
+      ([key, answer]) => `    ${plain(key)}: ${written(key, answer)} # ${meanings[answer]}`,
+    ),
     ...(asAny.length === 0 ? [] : ['  writes-as: # any: it may run as root. That needs Debian 13']),
     ...asAny.map((name) => `    ${plain(name)}: any`),
   ];
   const inOneLine =
-    port === undefined && asAny.length === 0 ? oneLine(shown, volumes, kinds.includes('valkey')) : undefined;
+    port === undefined && asAny.length + names.size === 0
+      ? oneLine(shown, volumes, kinds.includes('valkey'))
+      : undefined;
   return { engine: database, ofService, own, ...(inOneLine && { inOneLine }) };
+};
+
+/** `data` and `./data` need two folders. */
+const otherNames = (keys: readonly string[]): ReadonlyMap<string, string> => {
+  const [folders, names] = [keys.map((key) => folderOf(key)), new Map<string, string>()];
+  for (const [at, key] of keys.entries())
+    if (folders.indexOf(folderOf(key)) < at) names.set(key, freeFolder(key, [...folders, ...names.values()]));
+  return names;
 };
 
 const oneLine = (file: string, volumes: ComposeConfig['volumes'], hasValkey: boolean): string | undefined => {

@@ -8,12 +8,12 @@ import { withAccount } from './account.ts';
 import { builtMark } from './build.ts';
 import { checkAnswers, checkProject, checkWhole } from './check-stack.ts';
 import { type Claimant, clashesWith } from './clashes.ts';
-import { type ComposeConfig, volumesFolder } from './compose-schema.ts';
+import { type ComposeConfig, folderOf, volumesFolder } from './compose-schema.ts';
 import { allPorts, optionsOf, portsOf, portText, wordsOf } from './container-options.ts';
 import type { Disk } from './disk.ts';
 import { type Fields, fieldsOf, listOf, scalar } from './fields.ts';
 import { packagesFor } from './first-start.ts';
-import { filesOf, folderOf, mountOf } from './mounts.ts';
+import { filesOf, mountOf } from './mounts.ts';
 import { checkRedirect } from './own-proxy.ts';
 import { readCompose } from './read-compose.ts';
 import { type Reading, type ServiceRead, within } from './reading.ts';
@@ -139,12 +139,17 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
       ...lines,
       ...Object.entries(wishes.volumes).map(([key, answer]) =>
         answer === 'sync'
-          ? `${key}: copied between the nodes${keepsOwners ? ' with the owners of its files' : ''}, as ${volumesFolder(name)}/${folderOf(key)}`
+          ? `${key}: copied between the nodes${keepsOwners ? ' with the owners of its files' : ''}, as ${volumesFolder(name)}/${folderOf(key, wishes)}${exceptText(key, wishes)}`
           : `${key}: ${answer === 'no' ? 'not copied' : 'copied by each apply'}`,
       ),
     ],
     diagnostics: eachOnce([...diagnostics, ...notes, ...risks]).map(inVisibleText),
   };
+};
+
+const exceptText = (key: string, { volumeOptions }: ComposeConfig): string => {
+  const except = volumeOptions?.[key]?.except;
+  return except === undefined ? '' : `, except ${except.join(', ')}`;
 };
 
 const inVisibleText = (found: Diagnostic): Diagnostic => ({
@@ -195,7 +200,7 @@ const containerOf = (
       ...inMemory.map(({ target, tmpfs }) => `--tmpfs=${scalar(target)}${sizeOf(tmpfs)}`),
       ...(demoted.includes(name) ? [`--user=${owner}:${owner}`] : []),
     ],
-    mounts: [...volumes.flatMap((each) => mountOf(each, wishes.volumes[each.key], { ...reading, texts })), ...secrets],
+    mounts: [...volumes.flatMap((each) => mountOf(each, wishes, { ...reading, texts })), ...secrets],
     after: Object.fromEntries(
       needs
         .filter(([other]) => programs.some((each) => each.name === other))

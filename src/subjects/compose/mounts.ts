@@ -1,7 +1,7 @@
 /** Decides what becomes of the volumes and secrets of a service in compose.yaml. */
 
 import path from 'node:path';
-import type { ComposeConfig } from './compose-schema.ts';
+import { type ComposeConfig, folderOf } from './compose-schema.ts';
 import { BadLine } from './compose-text.ts';
 import type { Disk } from './disk.ts';
 import { type Fields, fieldsOf, isFields, isYes, listOf, scalar } from './fields.ts';
@@ -130,22 +130,17 @@ export const needsAnswer = (volume: Volume, { compose, disk }: Omit<Files, 'text
   !isOfNode(volume) &&
   !(volume.key.startsWith('.') && disk.textOf(path.resolve(compose.folder, volume.key), 'bytes') !== undefined);
 
-export const folderOf = (key: string): string => key.replaceAll(/[^\w-]+/g, '-').replaceAll(/^-|-$/g, '') || 'top';
-
 const mostFiles = 500;
 
 /** @returns nothing for a volume that is left out. @throws BadText */
-export const mountOf = (
-  volume: Volume,
-  answer: ComposeConfig['volumes'][string] | undefined,
-  files: Files,
-): readonly Mount[] => {
+export const mountOf = (volume: Volume, wishes: ComposeConfig, files: Files): readonly Mount[] => {
   const { key, below, to, isReadOnly, staysEmpty } = volume;
   const { compose, disk, texts } = files;
+  const answer = wishes.volumes[key];
   if (isEngineSocket(volume)) return [];
   if (isOfNode(volume) || (answer === 'no' && key.startsWith('/')))
     return [{ kind: 'node', from: path.posix.join(key, below ?? ''), to, isReadOnly }];
-  const [from, source] = [folderOf(key), path.resolve(compose.folder, key)];
+  const [from, source] = [folderOf(key, wishes), path.resolve(compose.folder, key)];
   if (needsAnswer(volume, files) && answer !== 'copy')
     return [
       {

@@ -17,6 +17,7 @@ import { copiedFolders } from '../uploads/copied-folder.ts';
 import { stackValkeysOf } from '../valkey/of-stacks.ts';
 import { stacksOf } from './compose.ts';
 import type { StackDefinition } from './stack.ts';
+import { choosePorts, portOf } from './stack-ports.ts';
 import { ownersNeedDebian13 } from './volume-owner.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-site-stack-'));
@@ -195,4 +196,32 @@ it("puts a stack at the port to which the admin's own configuration sends the vi
   expect(config.services[0]?.server?.sites).toMatchObject([{ stack: 'git', proxy: undefined }]);
   for (const site of [own(''), 'git.test: { compose: { file: ./git/compose.yaml, replaces: git } }'])
     expect(read([site]).diagnostics).toMatchObject([{ code: 'config/no-published-port', place: { line: 10 } }]);
+});
+
+it('finds a free port for two names with the same one, and leaves a running stack its own', () => {
+  const site = (name: string, more = ''): string => `${name}.test: { compose: { file: ./a/compose.yaml, ${more} } }`;
+  const portsWith = (...sites: readonly string[]) => {
+    const config = configOf(sites, { a: '  app: { image: a, ports: ["80:80"] }\n  cache: { image: redis }' });
+    expect(faultsOf(config)).toEqual([]);
+    const ports = portsOf(config).map(({ published }) => published);
+    expect(config.services[0]?.server?.sites.map(({ proxy }) => proxy)).toEqual(
+      ports.map((port) => `http://127.0.0.1:${port}`),
+    );
+    expect(stackValkeysOf(config).map(({ linkPort }) => linkPort + 35_000)).toEqual(ports);
+    const isWarned = readConfig(fileWith(sites), 'relais.yaml').diagnostics.some(
+      ({ code }) => code === 'compose/other-port',
+    );
+    return [...ports, isWarned];
+  };
+  expect(portsWith(site('booking'))).toEqual([63_948, false]);
+  expect(portsWith(site('booking'), site('dashboard'))).toEqual([63_948, 63_949, true]);
+  expect(portsWith(site('dashboard', 'published: 63949'), site('booking'))).toEqual([63_949, 63_948, false]);
+});
+
+it('gives 1,000 stacks different ports, and the first with each port keeps it', () => {
+  const stacks = Array.from({ length: 1000 }, (_, at) => ({ name: `shop-${at}` }));
+  const ports = choosePorts(stacks);
+  expect(new Set(ports.values()).size).toBe(1000);
+  for (const [port, [first]] of Map.groupBy(stacks, ({ name }) => portOf(name)))
+    expect(ports.get(first?.name ?? '')).toBe(port);
 });

@@ -4,15 +4,16 @@ import path from 'node:path';
 import { quote } from '../../command/quote.ts';
 import { type Diagnostic, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { builtMark } from './build.ts';
-import { volumesFolder } from './compose-schema.ts';
+import { folderOf, volumesFolder } from './compose-schema.ts';
 import { longestStopS, secondsOf } from './container-options.ts';
 import { databaseDifferences } from './database-differences.ts';
 import { fieldsOf } from './fields.ts';
 import { ignoredKeys } from './ignored-keys.ts';
-import { folderOf, needsAnswer, outerOf } from './mounts.ts';
+import { needsAnswer, outerOf } from './mounts.ts';
 import { networkDifferences } from './networks.ts';
 import { proxyLabels } from './proxy-labels.ts';
 import { type Find, type Reading, type Sorted, within } from './reading.ts';
+import { volumeAnswers } from './volume-answers.ts';
 import { ownersOf } from './volume-owner.ts';
 
 export const findRisks = (sorted: Sorted, reading: Reading): readonly Diagnostic[] => {
@@ -28,6 +29,7 @@ export const findRisks = (sorted: Sorted, reading: Reading): readonly Diagnostic
       unsetVariables,
       shortenedValues,
       volumeRisks,
+      volumeAnswers,
       databaseDifferences,
       longStops,
       restoredImages,
@@ -85,7 +87,7 @@ const volumeRisks: Find = ({ programs }, reading) => {
       const risk = (code: string, message: string, remedy: string): Diagnostic =>
         warning(code, { place: compose.placeOf('services', name, 'volumes'), message, remedy });
       const [isFolder = true] = within(reading, name, () => needsAnswer(volume, reading));
-      const [outer, folder] = [outerOf(volume, all), `${volumesFolder(stack)}/${folderOf(key)}`];
+      const [outer, folder] = [outerOf(volume, all), `${volumesFolder(stack)}/${folderOf(key, wishes)}`];
       if (!isFolder) {
         if (isReadOnly || !key.startsWith('.') || wishes.volumes[key] === 'copy') return [];
         const remedy = 'put it into a folder, and give the container that folder.';
@@ -199,7 +201,7 @@ const notCopied = ({ name, wishes, compose, disk }: Reading, place: Place | unde
       warning('compose/not-copied', {
         place,
         message: `${key} has files on this machine, and relais does not copy them to the nodes.`,
-        remedy: `If they are settings that no container changes, write ${key}: copy. If they are data, put them into ${volumesFolder(name)}/${folderOf(key)} on the node with the address, and rename the folder here.`,
+        remedy: `If they are settings that no container changes, write ${key}: copy. If they are data, put them into ${volumesFolder(name)}/${folderOf(key, wishes)} on the node with the address, and rename the folder here.`,
       }),
     );
 

@@ -11,7 +11,7 @@ import { bringImages } from './bring-images.ts';
 import { definitionFile, imagesFolder, saveImagesProgram, stacksOf, tryStack } from './compose.ts';
 import { stackUnit } from './compose-schema.ts';
 import { positionOf } from './sources.ts';
-import { stackNamesOnce } from './stack-config.ts';
+import { stackNamesOnce, stackPortsStay, volumesSyncedOnce } from './stack-config.ts';
 import { stackChanges, stackKind } from './stack-kind.ts';
 import { standalone } from './standalone.ts';
 import { status } from './status.ts';
@@ -69,7 +69,7 @@ const loadImages = 'for file in "$1"/*.tar; do [ ! -e "$file" ] || podman load -
 export const stacks: Subject = {
   name: 'stacks',
   title: '[`compose:`](containers.md)',
-  rules: [stackNamesOnce],
+  rules: [stackNamesOnce, stackPortsStay, volumesSyncedOnce],
   packages: (config) =>
     stacksOf(config).flatMap(({ stack, front }) => [...(stack?.packages ?? []), ...(front?.replaces ? ['rsync'] : [])]),
   checks: [ownersNeedDebian13],

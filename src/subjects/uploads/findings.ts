@@ -213,7 +213,8 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
   store: ({ folder, host }) => ({
     severity: 'note',
     message: `${folder} on ${host} has a database of LevelDB or RocksDB. Its files are copied one by one, so after a takeover it may be damaged.`,
-    remedy: 'Leave the folder out with except:, and have its program make copies in a folder that is copied.',
+    remedy:
+      'Leave the folder out with except:, under sync: or at its volume. Have its program make copies in a folder that is copied.',
   }),
   unwatched: ({ folder, host, said }) => ({
     severity: 'yellow',

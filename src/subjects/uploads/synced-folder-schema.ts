@@ -25,6 +25,12 @@ const pattern = textOf({
   remedy: 'Write names in the folder, with * for any characters: except: [cache, "*.log"].',
 });
 
+export const exceptSchema = described(
+  z.array(pattern).min(1).max(50),
+  'Names that are not copied, such as caches and logs, with * for any characters.',
+  ['cache', '*.log'],
+);
+
 const days = textOf({
   code: 'config/bad-keep-deleted',
   why: (text) => (/^[1-9]\d{0,3} days?$/.test(text) ? undefined : 'is not a number of days'),
@@ -34,11 +40,7 @@ const days = textOf({
 
 const longForm = z.strictObject({
   folder: described(folder(), 'The path of the folder on the nodes.', '/srv/nextcloud/data'),
-  except: described(
-    z.array(pattern).min(1).max(50),
-    'Names that are not copied, such as caches and logs, with * for any characters.',
-    ['cache', '*.log'],
-  ).optional(),
+  except: exceptSchema.optional(),
   'keep-deleted': described(
     days,
     'How long the other nodes keep deleted and replaced files. Default: 30 days.',
