@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { siteAsFound } from './site-as-found.ts';
+import { siteAsFound, withVirtualHosts } from './site-as-found.ts';
 
 it.each([
   [['index.html', 'public/a.png'], {}],
@@ -18,4 +18,22 @@ it.each([
   }
   const site = { name: 'shop.test', root: './app' };
   expect(siteAsFound(site, folder)).toEqual({ ...site, ...more });
+});
+
+it('takes a file in the place of a folder as a virtual host of its web server', () => {
+  const top = mkdtempSync(path.join(tmpdir(), 'relais-init-'));
+  onTestFinished(() => rmSync(top, { recursive: true }));
+  writeFileSync(path.join(top, 'n.conf'), '# <VirtualHost *>\nserver\n{ listen 80; }');
+  writeFileSync(path.join(top, 'a'), '<VirtualHost *:80>');
+  const found = (...roots: readonly string[]) =>
+    withVirtualHosts(
+      { cluster: 'c', nodes: [], failover: '', address: '', sites: roots.map((root) => ({ name: 'a.test', root })) },
+      top,
+    );
+  expect(found('n.conf', 'new')).toMatchObject({ server: 'nginx', sites: [{ conf: 'n.conf' }, { root: 'new' }] });
+  expect(found('a')).toMatchObject({ server: 'apache', sites: [{ conf: 'a' }] });
+  expect([found('a', 'n.conf'), found('gone.conf')]).toMatchObject([
+    { code: 'init/two-servers' },
+    { code: 'init/no-virtual-host' },
+  ]);
 });

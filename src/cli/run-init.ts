@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import { disk } from '../actions/read-stacks.ts';
-import { siteAsFound } from '../actions/site-as-found.ts';
+import { siteAsFound, withVirtualHosts } from '../actions/site-as-found.ts';
 import { type TakenOver, takeOverSites } from '../actions/take-over-sites.ts';
 import { writeFirstFile } from '../actions/write-first-file.ts';
 import { seemApart } from '../config/door.ts';
@@ -60,7 +60,9 @@ export const runInit = async (flags: InitFlags, cliContext: CliContext): Promise
   if (served !== undefined && 'code' in served) return stop(1, [served], cliContext);
   const answers = await completed({ ...known, ...served }, takeOver, cliContext);
   if (answers === undefined) return;
-  const whole = withSiteStacks(answers, flags, cliContext);
+  const typed = withVirtualHosts(answers, path.dirname(path.resolve(cliContext.cwd, flags.output)));
+  if ('code' in typed) return stop(1, [typed], cliContext);
+  const whole = withSiteStacks(typed, flags, cliContext);
   if ('code' in whole) return stop(1, [whole], cliContext);
   const left = faultsOfParts(whole).map(withOption);
   if (left.length > 0) return stop(2, left, cliContext);

@@ -229,7 +229,7 @@ const ofPacemaker = new Set([...Object.keys(sectionShape), ...Object.keys(nodeSh
 const takesAnyPath =
   /(?<!backups)\.(root|conf|busy|cert|key|ca|file|environment|folder|identityFile|knownHostsFile)(\.|$)/;
 
-/** A line for the shell on the nodes. */
+/** Lines for the shell on the nodes. */
 const takesCommand = /\.(jobs|workers)\.\w+\.run$/;
 
 /** Words on a page: plain ones will do there. */
@@ -331,7 +331,8 @@ describe('hostile text', () => {
       if (takesBase64.test(name) && taken) expect(payload).toMatch(/^[\w.~+/=-]+$/);
       else if (takesPatterns.test(name) && taken) expect(payload).toMatch(/^\/?[\w*?.][\w*?./ -]*$/);
       else if (takesWords.test(name) && taken) expect(payload).toMatch(/^[\p{L}\p{N}][\p{L}\p{N} .,:!?/_=()-]*$/u);
-      else if (takesCommand.test(name) && taken) expect(payload).toMatch(/^[^\p{C}\p{Zl}\p{Zp}]+$/u);
+      else if (takesCommand.test(name) && taken)
+        expect(payload.replaceAll('\n', ' ')).toMatch(/^[^\p{C}\p{Zl}\p{Zp}]+$/u);
       else if (!takesAnyPath.test(name)) expect([payload.slice(0, 60), taken]).toEqual([payload.slice(0, 60), false]);
       else if (taken) expect(payload).toMatch(/^[^-\p{C}\p{Zl}\p{Zp}][^\p{C}\p{Zl}\p{Zp}]*$/u);
     }

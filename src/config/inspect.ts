@@ -26,7 +26,14 @@ export const inspect = (yaml: YamlText): Inspection => {
   const kinds = serviceKinds.map(({ name }) => name);
   const draft = draftOf(yaml.value, isSound, kinds);
   const advice = rules.flatMap((rule) => rule(draft, yaml));
-  return { ...(parsed.success && { content: parsed.data }), draft, faults, advice };
+  return { ...(parsed.success && { content: parsed.data }), draft, faults: withoutEffects(faults), advice };
+};
+
+/** A rule about a whole map does not see a misspelt field, and would report it as missing. */
+const withoutEffects = (faults: readonly SchemaFault[]): readonly SchemaFault[] => {
+  const unknown = faults.filter(({ diagnostic }) => diagnostic.code === 'config/unknown-key');
+  const maps = new Set(unknown.map(({ path }) => keyOf(path.slice(0, -1))));
+  return faults.filter(({ path }) => !maps.has(keyOf(path)));
 };
 
 const keyOf = (path: YamlPath): string => JSON.stringify(path);

@@ -1,7 +1,9 @@
 /** Reads YAML text: its value, and the places of everything in it. */
+
 import { type Document, isScalar, LineCounter, parseDocument, visit, type YAMLError, type YAMLMap } from 'yaml';
 import { type Diagnostic, fault, type Place } from '../diagnostic/diagnostic.ts';
 import { findGluedKey } from './glued-keys.ts';
+import { encodeSiteNames, mergeKeys } from './spell-out.ts';
 import { type PlaceOf, type Range, YamlNodes } from './yaml-node.ts';
 import type { YamlPath } from './yaml-path.ts';
 
@@ -51,6 +53,7 @@ const readDocument = (text: string, top: Place): YamlText => {
     return { file: top.file, line, column: col, ...(length > 0 && { length }) };
   };
 
+  encodeSiteNames(document);
   const keys = keyFaults(document, placeOf);
   // After the first syntax error, the parser guesses, and its other errors are misleading.
   const [fault] = [...document.errors, ...document.warnings];
@@ -67,6 +70,8 @@ const readDocument = (text: string, top: Place): YamlText => {
   if (aliases !== undefined) return broken([aliases], top);
 
   keepWords(document);
+  const [unmerged] = /<< *:/.test(text) ? mergeKeys(document) : [];
+  if (unmerged !== undefined) return broken([badMerge(placeOf(unmerged.range ?? undefined))], top);
   const nodes = new YamlNodes(document);
   return {
     value: document.toJS({ maxAliasCount: -1 }) as unknown,
@@ -118,6 +123,13 @@ const unknownAlias = (document: Document, placeOf: PlaceOf): Diagnostic | undefi
     remedy: "Put text that starts with * in quotes: '*…'.",
   });
 };
+
+const badMerge = (place: Place): Diagnostic =>
+  fault('config/bad-merge', {
+    place,
+    message: '<< takes the fields of another map, but its value is not a map.',
+    remedy: 'Write &NAME before the fields that you want to repeat, and here: <<: *NAME',
+  });
 
 /** Finds a code fence that was copied from a chat or a README. */
 const codeFence = (text: string, placeOf: PlaceOf): Diagnostic | undefined => {
@@ -302,7 +314,7 @@ const tooManyAliases = (document: Document, placeOf: PlaceOf): Diagnostic | unde
   if (count <= mostAliases && !nested) return undefined;
   return fault('config/too-many-aliases', {
     place: placeOf(range),
-    message: nested ? 'An alias is inside of its own anchor.' : `There are more than ${mostAliases} aliases.`,
+    message: nested ? 'An alias is inside a value that has an anchor.' : `There are more than ${mostAliases} aliases.`,
     remedy: 'Write the values instead of aliases.',
   });
 };

@@ -10,12 +10,15 @@ interface Grammar {
   readonly remedy: string | ((text: string) => string);
   /** For editors, in the JSON Schema: matches every valid text, and few others. */
   readonly pattern?: string;
+  /** The text may have line breaks. */
+  readonly hasLines?: true;
 }
 
 /** Returns a schema for this grammar. Invisible characters (NUL, line breaks, other controls) are rejected first. */
 export const textOf = (grammar: Grammar): z.ZodString => {
   const schema = z.string().check((context) => {
-    const why = whyHidden(context.value) ?? grammar.why(context.value);
+    const why =
+      whyHidden(grammar.hasLines ? context.value.replaceAll('\n', ' ') : context.value) ?? grammar.why(context.value);
     if (why === undefined) return;
     context.issues.push({
       code: 'custom',

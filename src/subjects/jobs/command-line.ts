@@ -10,11 +10,12 @@ import type { CommandLine } from './job-config.ts';
 
 export const runSchema = textOf({
   code: 'config/bad-job-command',
+  hasLines: true,
   why: (text) => {
     if (text.trim() === '') return 'is empty';
     return text.length > 2000 ? 'is longer than 2000 characters' : undefined;
   },
-  remedy: 'Write one line as in a shell. For more, write a script, and run it: run: sh bin/report.sh.',
+  remedy: 'Write a few lines as in a shell, without tabs. For more, write a script, and run it: run: sh bin/report.sh.',
 });
 
 const userSchema = textOf({
@@ -27,10 +28,10 @@ const userSchema = textOf({
 const folderSchema = textOf({
   code: 'config/bad-job-folder',
   why: (text) =>
-    /^(\/[\w.@+-]+)+$/.test(text) && text.length < 200 && !/\/\.\.?(\/|$)/.test(text)
+    /^(\/|(\/[\w.@+-]+)+)$/.test(text) && text.length < 200 && !/\/\.\.?(\/|$)/.test(text)
       ? undefined
       : 'is not the whole path of a folder on the nodes',
-  pattern: '^/[^/]+',
+  pattern: '^/',
   remedy: 'Write a path such as /srv/app.',
 });
 
@@ -90,7 +91,18 @@ export const commandLineOf = (run: string, { site, user, folder }: RunAs, around
   const [named] = all.filter((each) => (site === undefined ? each.folder === folder : each.site === site));
   // Among several programs, only `folder:` can say which one is meant.
   const own = named ?? (all[0]?.site !== undefined || all.length === 1 ? all[0] : undefined);
-  return { run, user: user ?? 'www-data', folder: folder ?? own?.folder ?? '/', environment: own?.environment };
+  return {
+    run: scriptOf(run),
+    user: user ?? 'www-data',
+    folder: folder ?? own?.folder ?? '/',
+    environment: own?.environment,
+  };
+};
+
+/** Several lines end at the first that fails. Otherwise only the last one would count, and the run would seem fine. */
+export const scriptOf = (run: string): string => {
+  const text = run.replace(/\n+$/, '');
+  return text.includes('\n') ? `set -e\n${text}` : text;
 };
 
 /** The lines of a unit's section [Service] that run it. */
@@ -102,4 +114,4 @@ export const environmentLine = (environment: string | undefined): string =>
 
 /** systemd.service(5), "COMMAND LINES"; systemd.syntax(7), "QUOTING"; systemd.unit(5), "SPECIFIERS". */
 const quoteInUnit = (text: string): string =>
-  `"${text.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('$', '$$$$').replaceAll('%', '%%')}"`;
+  `"${text.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('$', '$$$$').replaceAll('%', '%%').replaceAll('\n', '\\n')}"`;

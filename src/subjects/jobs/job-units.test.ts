@@ -6,7 +6,10 @@ import { serviceText } from './job-units.ts';
 /** Reads a command line as systemd does: systemd.service(5), "COMMAND LINES". */
 const argumentsIn = (line: string): readonly string[] =>
   [...line.matchAll(/"((?:[^"\\]|\\.)*)"|(\S+)/g)].map(([, quoted, plain = '']) =>
-    (quoted ?? plain).replaceAll(/\\(.)|\$\$|%%/g, (same, escaped?: string) => escaped ?? same.slice(1)),
+    (quoted ?? plain).replaceAll(
+      /\\(.)|\$\$|%%/g,
+      (same, escaped?: string) => escaped?.replace('n', '\n') ?? same.slice(1),
+    ),
   );
 
 it('gives the shell each command as it is in the file', () => {
@@ -20,7 +23,8 @@ it('gives the shell each command as it is in the file', () => {
     if (web === undefined || job === undefined) continue;
     const lines = serviceText(web, job, 'relais').split('\n');
     const [command = ''] = lines.filter((line) => line.startsWith('ExecStart='));
-    expect(argumentsIn(command.replace('ExecStart=', ''))).toEqual(['/bin/sh', '-c', `cd /srv/app || exit; ${run}`]);
+    const script = run.includes('\n') ? `set -e\n${run.trimEnd()}` : run;
+    expect(argumentsIn(command.replace('ExecStart=', ''))).toEqual(['/bin/sh', '-c', `cd /srv/app || exit; ${script}`]);
     expect(lines).toHaveLength(23);
   }
 });

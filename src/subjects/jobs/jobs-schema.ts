@@ -42,7 +42,11 @@ const job = z
       '*/10 8-18 * * 1-5',
     ).optional(),
     every: described(every, 'How often it runs, instead of at.', '5 minutes').optional(),
-    run: described(runSchema, 'The command, as in a shell.', 'php bin/reminders.php'),
+    run: described(
+      runSchema,
+      'The command, as in a shell. Several lines end at the first that fails.',
+      'php bin/reminders.php',
+    ),
     repeat: described(
       yesOrNo(),
       'Runs it again if a failure cut it off. Only for jobs that do no harm when they do their work twice. Default: no, and relais status reports it.',

@@ -2,7 +2,7 @@
 import { quote } from '../../command/quote.ts';
 import { isYes } from '../../config/schema/fields.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
-import { commandLineOf, type Surroundings } from './command-line.ts';
+import { commandLineOf, type Surroundings, scriptOf } from './command-line.ts';
 import type { CommandLine, JobConfig } from './job-config.ts';
 import { calendarOfAt, calendarOfEvery } from './job-times.ts';
 import type { JobsContent } from './jobs-schema.ts';
@@ -35,6 +35,6 @@ const inContainer = (
     ...(user === undefined ? [] : [`--user=${user}`]),
     ...(folder === undefined ? [] : [`--workdir=${folder}`]),
   ];
-  const words = ['podman', '--events-backend=none', 'exec', ...options, container, 'sh', '-c', run];
+  const words = ['podman', '--events-backend=none', 'exec', ...options, container, 'sh', '-c', scriptOf(run)];
   return { run: `${wait}; exec ${words.map(quote).join(' ')}`, user: 'root', folder: '/' };
 };
