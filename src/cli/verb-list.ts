@@ -31,6 +31,7 @@ import { rollback } from './verbs/rollback.ts';
 import { rotateKey } from './verbs/rotate-key.ts';
 import { schema } from './verbs/schema.ts';
 import { status } from './verbs/status.ts';
+import { tables } from './verbs/tables.ts';
 import { twin } from './verbs/twin.ts';
 import { upgrade } from './verbs/upgrade.ts';
 import { web } from './verbs/web.ts';
@@ -64,6 +65,7 @@ export const verbs: readonly Verb[] = [
   backup,
   restore,
   files,
+  tables,
   history,
   notify,
   rotateKey,

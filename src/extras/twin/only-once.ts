@@ -59,7 +59,7 @@ const remedyForEngine = (engine: string): string => {
   return `If it only holds caches, leave it as it is. Otherwise ${otherwise}.`;
 };
 
-/** The first apply refuses some of them, and the admin may need time for a change. */
+/** The admin may need time for a change. */
 const unsafeTables = ({ databases: all }: RunningServer): readonly Diagnostic[] =>
   all.flatMap(({ engine, unsafeTables: tables = [] }) => {
     if (engine !== 'mariadb' || tables.length === 0) return [];
@@ -67,7 +67,8 @@ const unsafeTables = ({ databases: all }: RunningServer): readonly Diagnostic[] 
     const more = tables.length > 5 ? ` and ${tables.length - 5} more` : '';
     return warning('twin/tables', {
       message: `These tables are not safe while two machines copy them: ${printableLine(named.join(', '))}${more}.`,
-      remedy: 'Each table needs InnoDB and a primary key. relais plan prints the statement that changes each one.',
+      remedy:
+        'The apply converts tables to InnoDB, after a backup. relais plan prints the statements that add primary keys.',
     });
   });
 

@@ -43,7 +43,7 @@ const inventory = (config: ClusterConfig): Inventory => {
   return {
     ...emptyInventory,
     data: [{ what: 'all rows and accounts, up to any second', kind: 'rows' }],
-    units: used.flatMap(unitsOf),
+    units: used.flatMap((engine) => [...unitsOf(engine), ...assistants(...(engine.otherUnits ?? []))]),
     secrets,
     logs: config.services.flatMap((service) => {
       const units = enginesOfService(config, service).flatMap((engine) => unitsOf(engine).map(({ name }) => name));

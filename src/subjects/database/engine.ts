@@ -14,6 +14,8 @@ export interface Engine extends Omit<Installation, 'constraints' | 'resources' |
   readonly title: string;
   /** Debian's units that must not start before their configuration is there. */
   readonly units: readonly string[];
+  /** Units of relais next to its watcher. */
+  readonly otherUnits?: readonly string[];
   /** One question for a node or the arbiter; its answer is kept as it was read. */
   readonly ask: (element: DatabaseElement) => Command;
   readonly read: (answer: CommandResult) => unknown;

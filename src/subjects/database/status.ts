@@ -23,10 +23,18 @@ export const status: StatusPart = {
     return { database, secondDatabase };
   },
   rows: { label: 'database', of: (shown) => databasesIn(shown).flatMap(databaseRows) },
-  preventsTakeover: ['status/database-disk-full', 'status/database-silent', 'status/database-stopped'],
+  preventsTakeover: [
+    'status/database-disk-full',
+    'status/database-silent',
+    'status/database-stopped',
+    'status/database-tables',
+  ],
   preventsFailover: ['status/database-vote-missing'],
   findings: { database: [mariadbFindings, postgresqlFindings] },
-  afterApply: { lasts: ['status/database-kept'] },
+  afterApply: {
+    lasts: ['status/database-kept', 'status/database-tables', 'status/database-memory-tables'],
+    harmless: ['status/database-differs'],
+  },
   meanings: {
     Database: [
       [
@@ -37,6 +45,16 @@ export const status: StatusPart = {
       ['status/database-refuses', 'the database runs, but refuses writes', inMessage],
       ['status/database-lock', 'statements wait for a lock that another connection holds', inMessage],
       ['status/database-behind', 'a node needs long for a statement of the other one, and rows wait', inMessage],
+      [
+        'status/database-tables status/database-memory-tables',
+        'a table is [not InnoDB](databases.md#myisam-aria-and-memory-tables), so rows may be on one node only',
+        '`relais tables convert`',
+      ],
+      [
+        'status/database-differs',
+        'the [comparison](databases.md#compare-the-nodes) found different rows on the nodes',
+        inMessage,
+      ],
       ['status/database-time-zones', 'MariaDB knows the names of time zones on one node only', inMessage],
       ['status/database-memory', 'the database was killed, because memory ran out', inMessage],
       ['status/database-copying', 'a node is catching up, and can’t take over yet', 'wait; leave the other node on'],

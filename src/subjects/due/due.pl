@@ -57,7 +57,7 @@ sub note {
 }
 
 # Sends one message when something goes wrong on this node, and one when it is over.
-# Both count once two looks in a row have found it so.
+# Both count once two looks in a row have found it so, unless a trouble is certain at once.
 sub watch {
     # Each user may add notes here, and change only its own.
     mkdir $others, 0700 and chmod 01733, $others;
@@ -67,12 +67,13 @@ sub watch {
     my %found = map { $_->[0] => $_ } troubles($own, $others);
     my %now;
     for my $key (keys %found) {
-        my (undef, $message, $end) = @{ $found{$key} };
-        my $state = $known{$key} ? $known{$key}[0] : '';
+        my (undef, $message, $end, $is_certain) = @{ $found{$key} };
+        my $state = $known{$key} ? $known{$key}[0] : $is_certain ? 'seen' : '';
         $now{$key} = [$state eq '' || $state eq 'seen' && !send_notice($message) ? 'seen' : 'told', $end];
     }
     for my $key (grep { !$found{$_} } keys %known) {
         my ($state, $end) = @{ $known{$key} };
+        if ($found{'tables unknown'} && $key =~ /^tables /) { $now{$key} = $known{$key}; next }
         # A job that nobody wants any more does not work again.
         next if $state eq 'seen' || $end eq '' || $key =~ /\.(service|timer|path)(:|$)/ && !is_wanted($key);
         $now{$key} = ['over', $end] if $state eq 'told' || !send_notice($end);

@@ -71,6 +71,7 @@ const env = (): NodeJS.ProcessEnv => ({
   PATH: `${folder}:${process.env.PATH}`,
   RELAIS_NOTIFY: at('notify'),
   RELAIS_TROUBLE: at('trouble'),
+  RELAIS_TABLES: at('tables'),
   RELAIS_DOOR: at('door'),
 });
 
@@ -188,6 +189,17 @@ it('sends one message when the visitors of a site are not served, and one when t
   expect(messages()).toEqual([
     'No further requests to shop.test have failed. If it has few visitors, try it yourself.',
   ]);
+});
+
+it('names a table that is not replicated at the first look, and does not take a failed look for its end', () => {
+  tool('tables', "printf 'unsafe\\tshop.notes (MyISAM)\\n'");
+  call('watch');
+  expect(readFileSync(at('messages'), 'utf8')).toContain('shop.notes (MyISAM). Run: relais tables convert');
+  messages();
+  tool('tables', 'exit 1');
+  expect(messages()).toEqual([expect.stringContaining("can't be listed")]);
+  tool('tables', ':');
+  expect(messages()).toEqual(['Tables of MariaDB on one are replicated safely again.']);
 });
 
 it.each([

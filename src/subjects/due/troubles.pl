@@ -1,5 +1,5 @@
 # Finds troubles that need a message although the cluster goes on: troubles returns [key, message,
-# message when it is over] for each.
+# message when it is over, whether one look is enough] for each.
 # $_[0] and $_[1] are the folders with the notes of root and of other users.
 # Above this text stand late_jobs and disk_rooms.
 sub troubles {
@@ -46,7 +46,26 @@ sub troubles {
                 "Visitors who come to $host are served again."
             ] } door_fault()
         ),
+        table_troubles($host, $more),
     );
+}
+
+# As `relais status` judges them: src/subjects/database/mariadb/tables/findings.ts.
+sub table_troubles {
+    my ($host, $more) = @_;
+    my $tables = $ENV{RELAIS_TABLES} // '/usr/local/lib/relais/tables';
+    return if !-x $tables;
+    my %found = qx($tables troubles 2>/dev/null) =~ /^(\w+)\t(.+)$/mg;
+    return ['tables unknown', "The tables of MariaDB on $host can't be listed. $more", ''] if $?;
+    my %texts = (
+        unsafe => ['are not replicated safely', 'Run: relais tables convert', 'are replicated safely again'],
+        differ => ['differ from those of another node', $more, 'are the same as on the other nodes again'],
+    );
+    return map {
+        my ($trouble, $remedy, $end) = @{ $texts{$_} };
+        my $subject = "Tables of MariaDB on $host";
+        ["tables $_", "$subject $trouble: $found{$_}. $remedy", "$subject $end.", !is_worked_on()]
+    } sort keys %found;
 }
 
 sub is_worked_on { return text_of('/run/relais/lock') =~ /^(\d+)/ && kill 0, $1 }

@@ -18,6 +18,7 @@ const works = [
   'level',
   'restart',
   'adopt',
+  'tables',
 ] as const;
 
 /** The holder of the lock on a cluster's nodes. */

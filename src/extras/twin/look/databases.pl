@@ -9,6 +9,7 @@ LEFT JOIN (SELECT DISTINCT table_schema, table_name FROM information_schema.colu
   ON k.table_schema = t.table_schema AND k.table_name = t.table_name
 WHERE t.table_type = 'BASE TABLE' AND (t.engine <> 'InnoDB' OR k.table_name IS NULL)
   AND t.table_schema NOT IN ('mysql', 'sys', 'performance_schema', 'information_schema', 'relais')
+  AND t.engine NOT IN ('MRG_MyISAM', 'FEDERATED', 'BLACKHOLE') AND t.table_comment NOT LIKE '%relais: local%'
 ORDER BY 1
 SQL
 if (-x '/usr/sbin/mariadbd' || -x '/usr/sbin/mysqld') {

@@ -87,3 +87,27 @@ it('has the arbiter vote before the second node gets its copy', () => {
   const inOrder = steps.flatMap((change) => change.steps).filter(({ wave }) => wave === 'database');
   expect(inOrder.map(({ node }) => node)).toEqual(['one', 'arbiter', 'two']);
 });
+
+const stepsOf = (...machines: readonly Machine[]) =>
+  groupChanges(machines, { isIncomplete: false }).flatMap(({ steps }) =>
+    steps.filter(({ wave }) => wave === 'database'),
+  );
+
+it('converts the tables that it has named before they are replicated, with consent, and never on a member', () => {
+  const old = { ...shop, isRunning: true, unsafeTables: ['shop/old@002dstats'] };
+  expect(stepsOf(machine('one'), machine('two', old))).toMatchObject([
+    {
+      node: 'two',
+      action: { commands: [{ argv: [expect.any(String), 'convert-alone', 'shop/old@002dstats'] }] },
+      serviceImpact: { effect: 'interrupted' },
+    },
+    { id: 'two/database' },
+    { id: 'one/database' },
+  ]);
+  expect(stepsOf(machine('one', { ...member, ...old }), machine('two', member))).toEqual([]);
+});
+
+it('loads the time zones on a member that lacks them', () => {
+  const steps = stepsOf(machine('one', member), machine('two', { ...member, lacksTimeZones: true }));
+  expect(steps.map(({ id }) => id)).toEqual(['two/database time zones']);
+});

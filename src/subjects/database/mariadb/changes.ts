@@ -7,10 +7,12 @@ import type { ServiceImpact, Step } from '../../../plan/step.ts';
 import { whileVisitorsWait } from '../../address/hold-visitors.ts';
 import type { DatabaseElement } from '../database-element.ts';
 import { keysFolderOf, type Named, programOf } from '../names.ts';
+import { count, list } from './checks/names.ts';
 import { chooseFirst, type GroupState, isMember, ownersOf, writtenApart } from './choose-first.ts';
 import { voteUnit } from './configuration.ts';
 import { describeData } from './describe-data.ts';
 import type { MachineSeen } from './machine-seen.ts';
+import { tablesProgram } from './tables/program.ts';
 
 export interface Machine {
   readonly element: DatabaseElement;
@@ -28,7 +30,7 @@ export const groupChanges = (machines: readonly Machine[], state: GroupState): r
   const source = nodes.find((node) => node === first || isMember(node.seen));
   return [
     ...(keys === undefined ? [] : [keys]),
-    ...(first === undefined ? [] : [beginChange(first, nodes)]),
+    ...(first === undefined ? [] : [...convertChanges(first), beginChange(first, nodes)]),
     ...machines
       .filter(({ element, seen }) => element.part === 'vote' && !isCurrent(element, seen))
       .map((arbiter) => voteChange(arbiter, nodes)),
@@ -40,6 +42,7 @@ export const groupChanges = (machines: readonly Machine[], state: GroupState): r
         if (!isMember(node.seen)) return [joinChange(node, source)];
         return isCurrent(node.element, node.seen) ? [] : [restartChange(node)];
       }),
+    ...nodes.filter(({ seen }) => seen.state === 'ready' && isMember(seen) && seen.lacksTimeZones).map(timeZonesChange),
   ];
 };
 
@@ -115,6 +118,8 @@ done`;
 const enable = command('systemctl', '--quiet', 'enable', 'mariadb.service');
 
 interface Act {
+  /** Ends the id of a step that is not the node's main one. */
+  readonly part?: string;
   readonly change: 'add' | 'change';
   readonly says: string;
   readonly title: string;
@@ -123,24 +128,60 @@ interface Act {
   readonly movesServices?: true;
 }
 
-const changeOf = ({ element }: Machine, { change, says, title, commands, ...effects }: Act): Change => {
+const changeOf = ({ element }: Machine, { part, change, says, title, commands, ...effects }: Act): Change => {
   const { node, origin, suffix = '' } = element;
   return {
     difference: { node, change, title: says, origin },
     steps: [
       {
-        id: `${node}/database${suffix}`,
+        id: `${node}/database${suffix}${part === undefined ? '' : ` ${part}`}`,
         node,
         wave: 'database',
         title,
         action: { kind: 'run', commands },
-        // Nothing on an arbiter is rolled back.
-        ...(node === arbiterHost ? {} : { backupTargets: [{ kind: 'unit', unit: 'mariadb.service' }] }),
+        // Nothing on an arbiter is rolled back, and neither are tables.
+        ...(node === arbiterHost || part !== undefined
+          ? {}
+          : { backupTargets: [{ kind: 'unit', unit: 'mariadb.service' }] }),
         ...effects,
         origin,
       },
     ],
   };
+};
+
+const loadTimeZones = withTimeout(script(programText(import.meta.url, './time-zones.sh')), 600_000);
+
+const timeZonesChange = (node: Machine): Change =>
+  changeOf(node, {
+    part: 'time zones',
+    change: 'add',
+    says: 'MariaDB: the names of time zones',
+    title: 'load the time zones into MariaDB',
+    commands: [loadTimeZones],
+  });
+
+/** While the server is still alone, there is only one version of each row. */
+const convertChanges = (first: Machine): readonly Change[] => {
+  const { unsafeTables: files = [], isRunning, started } = first.seen;
+  if (files.length === 0 || !isRunning || started.configuration !== '') return [];
+  const names = files.map((file) =>
+    file.replace('/', '.').replace(/@([\da-f]{4})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 16))),
+  );
+  return [
+    changeOf(first, {
+      part: 'tables',
+      change: 'change',
+      says: `MariaDB: InnoDB for ${list(names)}, after a backup`,
+      title: `convert ${count(files.length, 'table')} to InnoDB`,
+      commands: [withTimeout(command(tablesProgram, 'convert-alone', ...files), longestMs)],
+      serviceImpact: {
+        of: 'cluster',
+        effect: 'interrupted',
+        says: `visitors wait while MariaDB converts ${list(names)} to InnoDB`,
+      },
+    }),
+  ];
 };
 
 const beginChange = (first: Machine, nodes: readonly Machine[]): Change => {
@@ -153,7 +194,7 @@ const beginChange = (first: Machine, nodes: readonly Machine[]): Change => {
     change: databases.length === 0 ? 'add' : 'change',
     says: `MariaDB: ${has}; the same on ${others.join(', ')} from now on`,
     title: databases.length === 0 ? 'start MariaDB' : 'start MariaDB again as the first node with these data',
-    commands: [enable, isInUse ? whileVisitorsWait(['80', '443'], begin, uses) : begin],
+    commands: [enable, isInUse ? whileVisitorsWait(['80', '443'], begin, uses) : begin, loadTimeZones],
     ...(isInUse
       ? {
           serviceImpact: {
@@ -176,7 +217,7 @@ const joinChange = (node: Machine, source: Machine | undefined): Change => {
     change: 'add',
     says: `MariaDB: a copy of what ${from} has${hasOwn ? `; ${describeData(node.seen)}, which it has now, ${databases.length === 1 ? 'is' : 'are'} kept next to it` : ''}`,
     title: `start MariaDB, and wait until it has all data of ${from}`,
-    commands: [enable, run(node.element, 'join', ...known)],
+    commands: [enable, run(node.element, 'join', ...known), loadTimeZones],
   });
 };
 

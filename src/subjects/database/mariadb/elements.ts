@@ -22,6 +22,7 @@ import {
   watchUnitText,
 } from './configuration.ts';
 import { nodeProgram } from './node/program.ts';
+import { compareServiceText, compareTimerText, compareUnit, tablesProgram, tablesText } from './tables/program.ts';
 
 /** mariadb-server only recommends galera-4, and relais installs no recommendations. */
 export const packages = ['mariadb-server', 'mariadb-backup', 'galera-4', 'socat', 'openssl', 'perl'] as const;
@@ -50,6 +51,10 @@ export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Pl
     file('/etc/systemd/system/mariadb.service.d/relais.conf', dropInText(program)),
     file(`/etc/systemd/system/${watchUnit}`, watchUnitText(program)),
     { kind: 'unit', node: node.name, unit: watchUnit, enabled: true, active: true, origin },
+    file(tablesProgram, tablesText, 0o755),
+    file(`/etc/systemd/system/${compareUnit}.service`, compareServiceText),
+    file(`/etc/systemd/system/${compareUnit}.timer`, compareTimerText),
+    { kind: 'unit', node: node.name, unit: `${compareUnit}.timer`, enabled: true, active: true, origin },
     elementOf(config, node, 'data', digestOf(text), origin),
   ];
 };

@@ -3,15 +3,17 @@ import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Find } from '../../../work/status/judged.ts';
 import { databasesOn, findSilentNode, type SeenOnNode } from '../judge-database.ts';
-import { databaseOf } from '../names.ts';
+import { databaseOf, programOf } from '../names.ts';
 import { causeFindings } from './cause-findings.ts';
-import { voteUnit } from './configuration.ts';
+import { named, voteUnit } from './configuration.ts';
 import { notArriving, refusal } from './refusals.ts';
+import { tableFindings } from './tables/findings.ts';
 
 export const mariadbFindings: Find = ({ config, answers }, { arbiter }) => {
   const place = config.services.flatMap((service) => databaseOf(service, 'mariadb') ?? [])[0]?.place;
   if (place === undefined) return [];
-  return judgeGroup(databasesOn({ answers }, 'mariadb'), {
+  const seen = databasesOn({ answers }, 'mariadb');
+  const ofGroup = judgeGroup(seen, {
     place,
     away: [...answers].flatMap(([node, { kind }]) => (kind === 'reached' ? [] : [node])),
     silent: findSilentNode({ config, answers }, 'mariadb'),
@@ -19,6 +21,7 @@ export const mariadbFindings: Find = ({ config, answers }, { arbiter }) => {
     isArbiterLost: arbiter?.nodes.some(({ state }) => state === 'votes') === false,
     voteUnit: voteUnit(config),
   });
+  return [...ofGroup, ...tableFindings(seen, place, programOf(named(config)))];
 };
 
 interface Group {

@@ -1,4 +1,5 @@
-# Prints what a machine has of a database. The functions of node/data-folder.pl stand before it.
+# Prints what a machine has of a database. The functions of node/data-folder.pl and node/unsafe-tables.pl
+# stand before it.
 # Parameters: data or vote, the cluster's name, the folder of its keys, the configuration that MariaDB reads.
 my ($part, $cluster, $keys, $conf) = @ARGV;
 my $text = sub { open my $file, "<", $_[0] or return ""; local $/; <$file> // "" };
@@ -43,4 +44,8 @@ my $changed = 0;
 for (@databases) { $changed = $_->{changed} if $_->{changed} > $changed }
 print "changed $changed\n" if $changed;
 print "alone\n" if has_run_alone($data, @databases);
+print "unsafe $_->{file}\n" for @databases ? unsafe_tables($data) : ();
+# An empty table of Aria has one page.
+my $lacks_zones = ((-s "$data/mysql/time_zone_name.MAD") || 0) == 8192 || -e "/var/lib/relais/time-zones-loading";
+print "no-zones\n" if $lacks_zones && -e "/usr/share/zoneinfo/UTC";
 print "database $_->{bytes} $_->{name}\n" for @databases;

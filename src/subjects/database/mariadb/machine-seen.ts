@@ -4,7 +4,7 @@ import { programText } from '../../../command/program-text.ts';
 import type { DatabaseElement } from '../database-element.ts';
 import { keysFolderOf } from '../names.ts';
 import { configurationFile } from './configuration.ts';
-import { dataFolder } from './node/program.ts';
+import { dataFolder, unsafeTables } from './node/program.ts';
 
 export interface MachineSeen {
   /** Digest of the group's key and certificate; '' where there are none. */
@@ -30,6 +30,9 @@ export interface MachineSeen {
   readonly changedAt: number;
   /** Somebody's databases: what every server has is none. One without tables has 0 bytes. */
   readonly databases: readonly { readonly name: string; readonly bytes: number }[];
+  /** Tables that are not InnoDB, by their files: `shop/old@002dstats`. */
+  readonly unsafeTables?: readonly string[];
+  readonly lacksTimeZones?: boolean;
 }
 
 /** Nothing is installed there yet. */
@@ -39,7 +42,7 @@ export const nothingSeen: MachineSeen = {
   ...{ hasRunAlone: false, changedAt: 0 },
 };
 
-const program = `${dataFolder}\n${programText(import.meta.url, './machine-seen.pl')}`;
+const program = `${dataFolder}\n${unsafeTables}\n${programText(import.meta.url, './machine-seen.pl')}`;
 
 export const askMachine = (machine: Pick<DatabaseElement, 'part' | 'cluster' | 'suffix'>): Command => ({
   ...look(program, machine.part, machine.cluster, keysFolderOf(machine), configurationFile),
@@ -63,6 +66,8 @@ export const readMachine = ({ stdout }: Pick<CommandResult, 'stdout'>): MachineS
     position: Number(wordsOf('position')[0] ?? -1),
     hasRunAlone: has('alone'),
     changedAt: Number(wordsOf('changed')[0] ?? 0),
+    unsafeTables: lines.flatMap(([kind, file = '']) => (kind === 'unsafe' ? [file] : [])),
+    lacksTimeZones: has('no-zones'),
     databases: lines.flatMap(([kind, bytes, ...name]) =>
       kind === 'database' ? [{ name: name.join(' '), bytes: Number(bytes) }] : [],
     ),

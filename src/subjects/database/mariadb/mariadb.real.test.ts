@@ -110,7 +110,7 @@ services:
     await type(await remedyFor(/table relais_rows\.log for .* no primary key/), other);
     expect(await on(serving, `mariadb -N relais_rows -e 'SELECT COUNT(row_id) FROM log'`)).toBe('12000');
 
-    await on(serving, 'mariadb-tzinfo-to-sql /usr/share/zoneinfo | mariadb mysql');
+    await on(other, `mariadb -e 'SET wsrep_on = OFF; TRUNCATE mysql.time_zone_name'`);
     await type(await remedyFor(`but not on ${other}`), other);
     const convert = `mariadb -N -e "SELECT CONVERT_TZ('2026-01-01 12:00', 'UTC', 'Europe/Paris')"`;
     for (const node of nodes) expect(await on(node, convert), node).toBe('2026-01-01 13:00:00');

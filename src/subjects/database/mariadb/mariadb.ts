@@ -22,6 +22,7 @@ import { askMachine, type MachineSeen, nothingSeen, readMachine } from './machin
 import { namedDatabases } from './named-databases.ts';
 import { newKeys } from './new-keys.ts';
 import { nodeProgram } from './node/program.ts';
+import { compareUnit } from './tables/program.ts';
 
 const placeOf = ({ services, place }: ClusterConfig): Place =>
   services.flatMap((service) => databaseOf(service, 'mariadb') ?? [])[0]?.place ?? place;
@@ -30,6 +31,7 @@ export const mariadb: Engine = {
   name: 'mariadb',
   title: 'MariaDB',
   units: ['mariadb.service', 'garb.service'],
+  otherUnits: [`${compareUnit}.*`],
   // A page waited for 1.2 s when a node returned, on an idle machine.
   regroupMs: 1500,
   heldPackages: ['(mariadb|galera)'],

@@ -37,7 +37,8 @@ case $1 in
     [ ! -e $data.relais-before ] || mv $data.relais-before "$data.kept-$(date +%Y-%m-%d-%H%M)"
     # The nodes agreed there whose turn it was to make a backup, and wrote rows to see whether entries arrive.
     [ "$(ask "SELECT COUNT(*) FROM information_schema.tables
-      WHERE table_schema = 'relais' AND table_name NOT IN ('arriving', 'backup_turn', 'events', 'given_numbers')")" \
+      WHERE table_schema = 'relais'
+      AND table_name NOT IN ('arriving', 'backup_turn', 'events', 'exchange', 'given_numbers')")" \
       != 0 ] || ask 'DROP DATABASE IF EXISTS relais'
     rm -f $note ;;
 esac

@@ -116,7 +116,7 @@ it('prints the statements for tables that are not safe, all of a kind together',
   ];
   const found = judge(filled(...tables)).filter(({ code }) => /engine|key/.test(code));
   expect(found.map(({ severity, remedy }) => [severity, ...remedy.split('\n').slice(1)])).toEqual([
-    ['error', "mariadb -e 'ALTER TABLE `shop`.`old-stats` ENGINE=InnoDB'"],
+    ['warning'],
     [
       'warning',
       "mariadb -e 'ALTER TABLE `shop`.`groups` ADD COLUMN row_id BIGINT UNSIGNED NOT NULL AUTO_INCREMENT INVISIBLE PRIMARY KEY'",
@@ -125,9 +125,10 @@ it('prints the statements for tables that are not safe, all of a kind together',
   ]);
 });
 
-it('only warns of a MyISAM table that came into a group that runs', () => {
+it('proposes no ALTER TABLE, which would keep different rows, for a MyISAM table that came into a group that runs', () => {
   const member = filled('ours', 'group 7da5', 'table shop stats MyISAM keyed');
   expect(codes(member, member)).toEqual(['warning check/database-engine']);
+  expect(judge(member, member)[0]?.remedy).toMatch(/: relais tables convert$/);
 });
 
 it('names sizes, dates and the node with the address where only the admin can choose', () => {

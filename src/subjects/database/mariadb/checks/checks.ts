@@ -1,7 +1,7 @@
 /** Checks before databases that exist become one: data that would be lost, and settings that would break. */
 
 import { type Check, type CheckInput, linkWith } from '../../../../checks/check.ts';
-import { type Diagnostic, fault, note, type Place, warning } from '../../../../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault, note, type Place } from '../../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../../diagnostic/text-width.ts';
 import { databaseOf, usersOf } from '../../names.ts';
 import { askExistingData, type ExistingData, readExistingData } from './existing-data.ts';
@@ -62,7 +62,6 @@ const placeOf = (services: CheckInput['config']['services']): Place | undefined 
 
 type SeenByNode = ReadonlyMap<string, ExistingData>;
 
-/** Tables that came into a group that runs are warnings, since its data are one already. */
 export const judgeExistingData = (
   seen: SeenByNode,
   place: Place,
@@ -78,7 +77,7 @@ export const judgeExistingData = (
     ...judgeOwners(seen, place, serving),
     ...versionsDiffer(seen, place),
     ...roomForCopy(seen, place),
-    ...judgeTables(seen, place, isSetUp ? warning : fault),
+    ...judgeTables(seen, place, isSetUp ? 'replicated' : 'before the first apply'),
     ...(isSetUp ? [] : judgeSequences(seen, place)),
   ];
 };

@@ -117,6 +117,7 @@ LEFT JOIN information_schema.columns c
   ON c.table_schema = t.table_schema AND c.table_name = t.table_name AND c.extra LIKE '%auto_increment%'
 WHERE t.table_type = 'BASE TABLE'
   AND t.table_schema NOT IN ('mysql', 'sys', 'performance_schema', 'information_schema', 'relais')
+  AND t.engine NOT IN ('MRG_MyISAM', 'FEDERATED', 'BLACKHOLE') AND t.table_comment NOT LIKE '%relais: local%'
 AND (t.engine <> 'InnoDB' OR k.table_name IS NULL) ORDER BY 1, 2
 SQL
 # Galera refuses one that keeps numbers in reserve, as CREATE SEQUENCE makes it.

@@ -1,16 +1,15 @@
 /** Tables and sequences that are not safe while nodes copy each other's rows, each with the statement that changes it. */
 import { quote } from '../../../../command/quote.ts';
-import { type Diagnostic, type fault, type Place, warning } from '../../../../diagnostic/diagnostic.ts';
+import { type Diagnostic, type Place, warning } from '../../../../diagnostic/diagnostic.ts';
+import { convertRemedy } from '../tables/findings.ts';
 import type { ExistingData, ExistingTable } from './existing-data.ts';
 import { count, list, sqlName } from './names.ts';
-
-type Severe = typeof fault;
 
 /** All of a kind in one message: an old site has dozens. */
 export const judgeTables = (
   seen: ReadonlyMap<string, ExistingData>,
   place: Place,
-  severe: Severe,
+  stage: 'before the first apply' | 'replicated',
 ): readonly Diagnostic[] => {
   // Members of one group have the same tables.
   const hosts = new Map(
@@ -23,10 +22,13 @@ export const judgeTables = (
     ...(others.length === 0
       ? []
       : [
-          severe('check/database-engine', {
+          warning('check/database-engine', {
             place,
-            message: `${count(others.length, 'table')} ${others.length === 1 ? 'is' : 'are'} not InnoDB, and can differ between the nodes after a failure: ${list(others.map(({ table }) => `${table.database}.${table.table} (${table.engine})`))}.`,
-            remedy: statements(others, () => 'ENGINE=InnoDB'),
+            message: `${count(others.length, 'table')} ${others.length === 1 ? 'is' : 'are'} not InnoDB, so rows can stay on one node, and transactions can fail: ${list(others.map(({ table }) => `${table.database}.${table.table} (${table.engine})`))}.`,
+            remedy:
+              stage === 'replicated'
+                ? convertRemedy
+                : 'The apply converts them to InnoDB, after a backup. To see that: relais plan',
           }),
         ]),
     ...(keyless.length === 0

@@ -8,6 +8,7 @@ sub hand_over {
     my ($to) = @_;
     my ($said, $since) = ('', now());
     return if !grep { $_ ne own_name() } listed('node');
+    refuse_unsafe_tables();
     while (1) {
         return if grep { !defined $to || $_ eq $to } ready_elsewhere();
         # This node does not have all data either, so nothing is lost when it leaves.
@@ -22,6 +23,27 @@ sub hand_over {
         }
         select undef, undef, undef, 0.5;
     }
+}
+
+# Equal checksums would not help: visitors write until the address has moved.
+sub refuse_unsafe_tables {
+    return if !serves() || state()->{state} ne 'ready';
+    my @tables = grep { has_lasting_rows($_) } map { unsafe_tables($_) } data_folder() or return;
+    print STDERR 'rows of ', describe_tables(@tables), ' may be on ', own_name(),
+        " only. First run: relais tables convert\n";
+    exit 1;
+}
+
+sub copy_again {
+    if (serves() || !ready_elsewhere()) {
+        print STDERR "Nothing was changed: another node has to serve, and to accept writes. See: relais status\n";
+        exit 1;
+    }
+    replace_all('An admin has asked for a full copy', '')
+        or give_up("The data can't be kept beside a copy, so nothing was replaced");
+    await(180);
+    write_out_copy() or give_up("The copy can't be written to the disk");
+    return;
 }
 
 sub print_position {

@@ -12,6 +12,7 @@ sub causes {
     my $killed_at = first_line(run_file('.memory')) // 0;
     my %found = abs(time - $killed_at) < $show_kill_s ? (killedForMemory => $killed_at + 0) : ();
     return %found if $state !~ /^(?:ready|refusing)$/;
+    %found = (%found, table_report()) if $> == 0;
     # The client ends at the first error, so the list of connections is first.
     my @rows = rows_of(<<'END');
 SELECT 'connection', id, user, COALESCE(db, ''), command, time, COALESCE(state, '')
@@ -24,6 +25,19 @@ END
     $found{applying} = $_ for applying(@connections);
     my @locks = locks(@connections);
     return (%found, @locks ? (locks => \@locks) : ());
+}
+
+# See ../tables/findings.ts.
+sub table_report {
+    my @unsafe = map { unsafe_tables($_) } data_folder();
+    my @lasting = grep { has_lasting_rows($_) } @unsafe;
+    my @in_memory = grep { !has_lasting_rows($_) } @unsafe;
+    my @differing = differing_tables();
+    return (
+        @lasting ? (unsafeTables => describe_tables(@lasting)) : (),
+        @in_memory ? (memoryTables => describe_tables(@in_memory)) : (),
+        @differing ? (differingTables => \@differing) : (),
+    );
 }
 
 # Returns the rows that came in time. The client writes a tab or a newline in a value with a backslash.

@@ -6,6 +6,7 @@
 #   database state              prints how MariaDB is here, as JSON, and what makes visitors wait
 #   database sql TEXT           runs statements, whatever password MariaDB's root has
 #   database kept FOLDER        prints as SQL the rows of data that were kept, and that the database does not have
+#   database copy-again         sets the data of this node aside, and gets a full copy from another node
 #
 # For systemd:
 #   database watch              looks every second, for as long as it runs. Keeps the node attribute database-ready,
@@ -43,6 +44,7 @@
 #   database      files, notes and node attributes
 #   data-folder   where the data are, and whose they are
 #   log-in        how relais logs in
+#   unsafe-tables which tables are not InnoDB
 #   server        how MariaDB is: the words above
 #   entries       whether entries arrive
 #   causes        why visitors wait: locks, and statements of another node
@@ -52,7 +54,7 @@
 #   aria          repairing the last node after a power cut
 #   resume        starting the group again when no node accepts writes
 #   watch         watch, leave
-#   apply         begin, join, restart, hand-over, position, alone
+#   apply         begin, join, restart, hand-over, position, alone, copy-again
 #   missing       kept
 #   verbs         from the command to its function
 

@@ -7,10 +7,14 @@ export const dataFolder = programText(import.meta.url, './data-folder.pl');
 /** Perl functions by which relais logs in to MariaDB. */
 export const logIn = programText(import.meta.url, './log-in.pl');
 
+/** Perl functions that find the tables which are not InnoDB. */
+export const unsafeTables = programText(import.meta.url, './unsafe-tables.pl');
+
 export const nodeProgram = [
   programText(import.meta.url, './database.pl'),
   dataFolder,
   logIn,
+  unsafeTables,
   programText(import.meta.url, './server.pl'),
   programText(import.meta.url, './entries.pl'),
   programText(import.meta.url, './causes.pl'),

@@ -25,6 +25,7 @@ my %verbs = (
     resume => sub { },
     position => \&print_position,
     alone => \&alone,
+    'copy-again' => \&copy_again,
     begin => \&begin,
     join => \&join_group,
     restart => \&start_again,
