@@ -648,6 +648,8 @@ sub has_error {
         qw(curl --silent --insecure --globoff --noproxy * --user-agent relais),
         '--max-time'   => $limit,
         '--connect-to' => "::$address:",
+        # In two places, only these ports reach the other node itself: relais_door/machine.py
+        -e '/etc/relais/door.json' ? ('--local-port' => '600-1023') : (),
         '--write-out'  => "$mark %{http_code} %{time_connect}",
         $secured{$page} // $page,
     );
