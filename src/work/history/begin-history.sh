@@ -47,7 +47,7 @@ rules() {
     # Tables of a firewall manager are restored by the manager. nft cannot restore rules of iptables.
     if grep -qsE 'managed by iptables|^[[:space:]]*flags .*owner|[[:space:]]xt (match|target)|# xt_' \
       "snapshot/firewall/nft.$family.$table" "snapshot/firewall/said" || [ "$table" = firewalld ] ||
-      [ "$table" = relais_door ]; then
+      [ "$table" = relais_door ] || [ "$table" = relais_rehearsal ]; then
       rm "snapshot/firewall/nft.$family.$table"
     fi
   done
