@@ -1,5 +1,7 @@
 /** Reads and changes a relais.yaml by paths, so that its comments and all other lines stay. */
+
 import { type Document, isMap, isScalar, isSeq, type Scalar, visit } from 'yaml';
+import { mergeKeys } from '../../config/spell-out.ts';
 
 export type Path = readonly (string | number)[];
 
@@ -48,4 +50,5 @@ export const set = (file: Document, at: Path, value: string | object): void => {
 export const expandAliases = (file: Document): void => {
   visit(file, { Alias: (_, alias) => alias.resolve(file)?.clone() as Scalar | undefined });
   visit(file, { Value: (_, node) => void delete node.anchor });
+  mergeKeys(file);
 };

@@ -81,7 +81,7 @@ export const makeFile = async (
   if (tooNear.length > 0) return tooNear;
   if (config === undefined) {
     await beginFolder(folder, mark, text);
-    const remedy = 'Correct it there, and run the same command again.';
+    const remedy = 'Edit that file as the errors above say, and run the same command again.';
     return [...diagnostics.filter(isFault), ...refuse('file', `${file} does not fit the new machines yet.`, remedy)];
   }
   const differs = whereDiffers(config, machines, wishes);

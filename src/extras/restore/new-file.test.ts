@@ -48,6 +48,11 @@ const rewritten = (text: string, wishes: Partial<Wishes> = {}) => {
 };
 
 describe('the file for new machines', () => {
+  it('also rewrites the fields that come by <<', () => {
+    const sites = '&a { root: /srv/site }\n        b.test: { <<: *a }';
+    expect(rewritten(shop.replace('{ root: ./site, php: yes }', sites)).text).not.toContain('/srv/site');
+  });
+
   it('stays as it is for the same names and addresses, in any order', () => {
     const made = rewritten(shop, { machines: same.machines.toReversed() });
     expect(made).toMatchObject({ text: shop, notes: [], moved: {} });

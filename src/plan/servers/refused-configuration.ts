@@ -80,6 +80,10 @@ const rules: readonly Rule[] = [
     remedy: () => 'Keep only the port and ssl behind listen here: another site has its further options already.',
   },
   {
+    words: /"server_names_hash_bucket_size" directive is duplicate/,
+    remedy: () => 'Remove your own line on each node, usually in /etc/nginx/nginx.conf: relais sets it for long names.',
+  },
+  {
     words: /directive is duplicate|duplicate (upstream|location)/,
     remedy: () => 'Remove one of the two. An included file may have it, too.',
   },

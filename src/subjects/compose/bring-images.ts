@@ -212,7 +212,7 @@ const buildOnOne = async (
     }
   } catch (error) {
     if (!(error instanceof BadText)) throw error;
-    said.push(`It ${error.message}.`);
+    said.push(`It ${error.message}. ${error.remedy}`);
   }
   return fault('apply/not-built', {
     ...{ place, detail: said.join('\n') },

@@ -190,8 +190,11 @@ class Container:
 
     def create(self):
         stack, facts = self.stack, self.facts
-        # Values stay out of the process list. The file has a line for each.
-        long = {name: value for name, value in facts["environment"].items() if "\n" in value or "\r" in value}
+        # Values stay out of the process list. The file has a line for each, and podman reads none over 64 KiB.
+        long = {
+            name: value for name, value in facts["environment"].items()
+            if "\n" in value or "\r" in value or len(value.encode()) > 60_000
+        }
         with open(self.file("env"), "w") as file:
             file.writelines(f"{name}={value}\n" for name, value in facts["environment"].items() if name not in long)
         ports = [] if stack.is_trial else facts["ports"]

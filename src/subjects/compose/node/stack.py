@@ -358,7 +358,7 @@ def make_account(account: dict) -> None:
         as_postgres = ("runuser", "-u", "postgres", "--", "psql", "-XAtq", "-v", "ON_ERROR_STOP=1")
         run(*as_postgres, input=accounts.for_postgresql(*names))
         return
-    text = accounts.for_mariadb(*names)
+    text = accounts.for_mariadb(*names, account.get("collation", ""))
     as_mysql = ("runuser", "-u", "mysql", "--", "mariadb", "--no-defaults", "--user=mysql")
     if not succeeds(*as_mysql, input=text):
         run("mariadb", "--no-defaults", "--skip-print-query-on-error", input=text)
