@@ -16,9 +16,9 @@ import { choresWith } from './chores.ts';
 import { enterNames, expectSame, expectStackBack, visitorHost } from './compare.ts';
 import {
   addPlainSites,
-  allowMoreConnections,
   install,
   plainHost,
+  raiseLimits,
   servePlainWith,
   startPlainShop,
   writeOn,
@@ -104,7 +104,7 @@ const prepareHosts = async ({ lab, admin }: Scene): Promise<void> => {
     admin.on('web1', makeImage).then(() => install(lab, 'web1', sitePackages)),
     install(lab, 'web2', sitePackages),
   ]);
-  for (const host of [plainHost, ...nodes]) await admin.on(host, allowMoreConnections);
+  for (const host of [plainHost, ...nodes]) await admin.on(host, raiseLimits);
   for (const node of nodes)
     await admin.on(node, `install -d -o www-data -g www-data ${storedFolder} && systemctl start fcgiwrap.socket`);
 };
@@ -121,7 +121,8 @@ const openSites = async ({ lab, site, network, admin }: Scene, serving: string):
 };
 
 const expectSameFiles = async ({ admin }: Scene): Promise<void> => {
-  const list = `cd ${storedFolder} && find ./* -type f -exec md5sum {} + | sort -k 2`;
+  // litmus hangs up right after it has sent expect100, so any server may or may not store that.
+  const list = `cd ${storedFolder} && find ./* -type f ! -name expect100 -exec md5sum {} + | sort -k 2`;
   const ofPlain = await admin.on(plainHost, list);
   expect(ofPlain).toMatch(/code\.git\/refs\/heads\/main.*\/upload/s);
   for (const node of nodes)

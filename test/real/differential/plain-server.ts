@@ -53,11 +53,11 @@ export const addPlainSites = async (lab: Lab): Promise<void> => {
   await on(lab, plainHost, start, ...applications.map(({ name }) => name));
 };
 
-/** sh, for the plain server and the nodes alike: Debian's defaults are too low for 1,000 WebSockets. */
-export const allowMoreConnections = `set -e
+/** sh, for the plain server and the nodes alike: Debian's defaults are too low for 1,000 WebSockets, and for a long export. */
+export const raiseLimits = `set -e
 sed -i 's/^events/worker_rlimit_nofile 8192; &/; s/worker_connections .*/worker_connections 4096;/' /etc/nginx/nginx.conf
 mkdir -p /etc/apache2/conf-enabled
-printf 'ServerLimit 64\nMaxRequestWorkers 1600\n' >/etc/apache2/conf-enabled/limits.conf`;
+printf 'ServerLimit 64\nMaxRequestWorkers 1600\nProxyTimeout 600\n' >/etc/apache2/conf-enabled/limits.conf`;
 
 export const servePlainWith = async (lab: Lab, server: WebServer): Promise<void> => {
   const git = gitConf(server, `git.${plainDomain}`, pem);
@@ -118,7 +118,6 @@ const apacheSite = (name: string, lines: string): string => `<VirtualHost *:80>
 `;
 
 const apacheSites = [
-  'ProxyTimeout 600\n',
   apacheSite(
     'shop',
     String.raw`ServerAlias ${longName}.${plainDomain}

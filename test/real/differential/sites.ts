@@ -71,7 +71,7 @@ export const gitConf = (server: WebServer, name: string, pem: string): string =>
     ssl_certificate_key ${pem};
     client_max_body_size 0;
     location = /machine { alias /etc/hostname; }
-    location = / { return 200; }
+    location = / { return 200 git; }
     location /git/ {
         include fastcgi_params;
         fastcgi_split_path_info ^(/git)(.*)$;

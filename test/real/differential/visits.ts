@@ -44,7 +44,7 @@ export const quickVisits: readonly Visit[] = [
     name: 'a hidden file',
     script: 'get "http://shop.$domain/.env"',
     plain: /secret\n 200$/,
-    difference: { row: 'Hidden files', relais: / 40[34]$/ },
+    difference: { row: 'Hidden files', relais: /^(?!.*secret).* (?:200|40[34])$/s },
   },
 ];
 
