@@ -145,6 +145,13 @@ fencing:
     address: 192.168.78.139/24
     compose: { file: ./compose.yaml, volumes: { media: sync, cache: no } }`,
   },
+  'NAME.compose.volumes.NAME': {
+    page: 'containers.md',
+    example: `services:
+  web:
+    address: 192.168.78.139/24
+    compose: { file: ./compose.yaml, volumes: { data: { except: [cache] } } }`,
+  },
   'sites.NAME.compose': {
     page: 'containers.md#several-programs-at-one-address-with-https',
     example: `services:

@@ -34,6 +34,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'plan/gone-changes.ts': onlyMoves,
   'plan/leave-database.sh': onlyMoves,
   'plan/removed-nodes.ts': onlyMoves,
+  'subjects/compose/node/relais_stacks/running.py': inMemory,
   'subjects/compose/node/stack.py': inMemory,
   'subjects/database/postgresql/closer-look.py': 'empty files, of which only the name counts',
   'subjects/door/node/relais_door/routes.py': inMemory,
