@@ -53,7 +53,12 @@ export const convertTables = async (
     const lock = await lockReached(hosts, config, { doing: 'tables', waitMs: 0 }, context);
     if (!('release' in lock)) return { diagnostics: [lock] };
     const words = [from ?? '', ...tables.map(({ file }) => file)];
-    const [result] = await runOnAll(hosts, 'convert', words, context).finally(() => lock.release());
+    let result: TablesAnswers['convert'] | undefined;
+    try {
+      [result] = await runOnAll(hosts, 'convert', words, context);
+    } finally {
+      await lock.release();
+    }
     if (result === undefined) return { diagnostics: [] };
     // A trigger of such a table may have written to InnoDB tables on one node only.
     const compared = result.tables.some(({ why }) => why === undefined)

@@ -91,8 +91,12 @@ describe.skipIf(impossible !== undefined).each(releases)('SQL on Debian %s', (de
     await onPlainAndPair((server) => on(server, `${sysbench} --events=200 --time=0 run`));
     await expectSameRows();
     const pid = await on('one', `${sysbench} --threads=4 --time=600 run >/tmp/sysbench 2>&1 & echo $!`);
-    const [compared] = await onNodes('compare').finally(() => on('one', `kill ${pid}`));
-    expect(readTablesAnswer('compare', compared)).toEqual({ tables: 1, differing: [], undecided: [] });
+    try {
+      const [compared] = await onNodes('compare');
+      expect(readTablesAnswer('compare', compared)).toEqual({ tables: 1, differing: [], undecided: [] });
+    } finally {
+      await on('one', `kill ${pid}`);
+    }
   });
 
   it.each(knownDifferences)('fails with error %i, as the manual says: %s', async (error, text) => {

@@ -42,7 +42,11 @@ describe.skipIf(impossible !== undefined).each(releases)('the tables of MariaDB 
   const writeWhile = async (writer: Server, work: () => Promise<void>): Promise<string> => {
     const writing = tryOn(writer, 'rm -f /tmp/stop; php', visitor);
     await vi.waitFor(async () => expect(await shop('one', 'SELECT COUNT(*) > 9 FROM notes')).toBe('1'), 60_000);
-    await work().finally(() => on(writer, 'touch /tmp/stop'));
+    try {
+      await work();
+    } finally {
+      await on(writer, 'touch /tmp/stop');
+    }
     expect(await writing).toMatchObject({ exitCode: 0, stderr: '' });
     return (await writing).stdout;
   };
