@@ -107,17 +107,26 @@ def remove(path: str) -> None:
         os.unlink(path)
 
 
-def ensure(name: str, wanted: str, inspect: Callable[[], str], install: Callable[[], object]) -> None:
-    """Installs a part again if `wanted` has changed, or if the part is not as it was after its last installation."""
+def ensure(
+    name: str,
+    wanted: str,
+    inspect: Callable[[], str],
+    install: Callable[[], object],
+    is_whole: Callable[[str], bool] = bool,
+) -> None:
+    """Installs a part again if `wanted` has changed, or if the part is not as it was after its last installation.
 
-    def digest() -> str:
-        return hashlib.sha256(f"{wanted}\0{inspect()}".encode()).hexdigest()
+    Somebody may have removed it right after that, as a firewall does that reloads twice. So it also has to be whole.
+    """
 
-    before = read(f"{RUN}/{name}")
-    if before == digest():
+    def digest(state: str) -> str:
+        return hashlib.sha256(f"{wanted}\0{state}".encode()).hexdigest()
+
+    before, state = read(f"{RUN}/{name}"), inspect()
+    if before == digest(state) and is_whole(state):
         return
     install()
-    write(f"{RUN}/{name}", digest())
+    write(f"{RUN}/{name}", digest(inspect()))
     if before:
         print(f"{name}: installed again", flush=True)
 

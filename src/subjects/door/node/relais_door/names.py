@@ -19,7 +19,8 @@ def keep() -> None:
         if os.path.exists(f"{RUN}/names"):
             attempt("systemctl", "try-restart", "--no-block", *UNITS)
 
-    ensure("names", "".join(map(read, sorted(glob.glob(f"{FOLDER}/*")))), lambda: "", restart_if_changed)
+    files = "".join(map(read, sorted(glob.glob(f"{FOLDER}/*"))))
+    ensure("names", files, lambda: "", restart_if_changed, is_whole=lambda _: True)
 
 
 def answers(server: str, name: str) -> bool:

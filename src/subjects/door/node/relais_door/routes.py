@@ -39,7 +39,10 @@ def keep_family(option: str, lines: list[str]) -> None:
         run("ip", option, "-batch", "-", text="".join(f"rule add protocol kernel {line}\n" for line in lines))
         run("ip", option, "route", "replace", "default", "dev", TUNNEL, "table", ROUTES)
 
-    ensure(f"routes{option}", "\n".join(lines), inspect, install)
+    def is_whole(state: str) -> bool:
+        return f"default dev {TUNNEL}" in state and len(own_rules(option)) >= len(lines)
+
+    ensure(f"routes{option}", "\n".join(lines), inspect, install, is_whole)
 
 
 def rule_lines(settings: Settings, family: Family, *, is_guarded: bool) -> list[str]:
