@@ -69,7 +69,8 @@ export const compareWithPlainServer = (places: Places): void => {
 
       beforeAll(async () => {
         writeFiles(scene.folder, clusterFiles(places, server, scene.network));
-        await Promise.all([scene.admin.relais(...apply), servePlainWith(scene.lab, server)]);
+        const consent = server === 'apache' ? ['--allow', 'stop:nginx'] : [];
+        await Promise.all([scene.admin.relais(...apply, ...consent), servePlainWith(scene.lab, server)]);
         serving = await scene.admin.serving();
         await openSites(scene, serving);
         slowResults = slow.map((visit) => expectSame(scene.lab, visit));

@@ -7,12 +7,14 @@ import websockets
 
 
 async def main(url, count, *command):
-    sockets = [await websockets.connect(url, open_timeout=60, ping_interval=None) for _ in range(int(count))]
+    sockets = []
+    while len(sockets) < int(count):
+        opening = (websockets.connect(url, open_timeout=60, ping_interval=None) for _ in range(5))
+        sockets += await asyncio.gather(*opening)
     await (await asyncio.create_subprocess_exec(*command)).wait()
-    echoes = 0
     for number, socket in enumerate(sockets):
         await socket.send(str(number))
-        echoes += await socket.recv() == str(number)
+    echoes = sum([await socket.recv() == str(number) for number, socket in enumerate(sockets)])
     await asyncio.gather(*(socket.close() for socket in sockets))
     print(echoes, "echoes")
 
