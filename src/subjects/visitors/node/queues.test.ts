@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { python } from '../../../../test/support/visitors-program.ts';
 
 /** A program that answers so many requests a second, in their order. Only answers within 10 s count as served. All are Python expressions of `now`. */
-const crowd = (arriving: string, capacity: string, connections = 'len(waiting)') =>
+const crowd = (arriving: string, capacity: string, connections = '[1] * len(waiting)') =>
   python(`queue, waiting, waits, refused, due, can = Queue(1, lambda: ${connections}), [], [], 0, 0, 0
 for tick in range(1, 1400):
     now = tick / 20
@@ -42,8 +42,15 @@ it('lets no new burst in when workers become free together, and the queue is emp
 });
 
 it('lets one browser wait for all its pictures, however long that takes, but not for any number at once', () => {
-  expect(crowd('40 if len(waiting) < 128 else 0', '4', '1').refused).toBe(0);
-  expect(crowd('40', '4', '1').refused).toBeGreaterThan(0);
+  expect(crowd('40 if len(waiting) < 128 else 0', '4', '[1]').refused).toBe(0);
+  expect(crowd('40', '4', '[1]').refused).toBeGreaterThan(0);
+});
+
+it('waits for the burst of one address on a slow machine, but refuses a crowd behind one proxy', () => {
+  const screens = '800 if now in (9, 12, 15) else 0';
+  expect(crowd(screens, '4', '[len(waiting), 3]').refused).toBe(0);
+  expect(crowd(screens, '4').refused).toBeGreaterThan(0);
+  expect(crowd('185', '37', '[len(waiting)]').served).toBeGreaterThan(0.9 * 70 * 37);
 });
 
 it.each([
@@ -78,7 +85,7 @@ it('counts the waiting requests as the kernel has them', () => {
     asked[0].recv(2)
     result = [sockets.unix_queue(f"{folder}/sock"), sockets.unix_queue("/none"), sockets.accept_queue((port,))]
     result += [len(sockets.unanswered(port)), sockets.active_connections((port,), 60), sockets.active_connections((port,), 0)]`;
-  expect(python(trial)).toEqual([3, 0, 4, 4, 5, 0]);
+  expect(python(trial)).toEqual([3, 0, 4, 4, [5], []]);
 });
 
 it.each([

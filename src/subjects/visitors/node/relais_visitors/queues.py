@@ -26,8 +26,8 @@ STILL_S = 30.0
 
 
 class Queue:
-    def __init__(self, fewest: int, count_connections: Callable[[], int]) -> None:
-        """`fewest` may always wait. `count_connections` returns those on which visitors have just asked."""
+    def __init__(self, fewest: int, count_connections: Callable[[], list[int]]) -> None:
+        """`fewest` may always wait. `count_connections` returns those on which visitors have just asked, by address."""
         self.fewest, self.count_connections = fewest, count_connections
         self.answers: deque[tuple[float, int]] = deque()
         self.waiting = 0
@@ -87,7 +87,12 @@ class Queue:
             harmless = max(LARGEST_BURST, LONGEST_WAIT_S * self.rate_before)
         else:
             harmless = min(LARGEST_BURST, PATIENCE_S * self.rate(now))
-        return self.waiting > harmless and self.count_connections() > max(CONNECTIONS_OF_A_VISITOR, most)
+        if self.waiting <= harmless:
+            return False
+        counts = self.count_connections()
+        # One client's burst may take longer to arrive. A crowd behind a proxy has one address, too, but keeps coming.
+        is_burst = self.waiting <= LARGEST_BURST and stood_s < PATIENCE_S and self.rate(now) > 0
+        return sum(counts) - (max(counts, default=0) if is_burst else 0) > max(CONNECTIONS_OF_A_VISITOR, most)
 
     def refuse(self, now: float) -> None:
         """Until the next look."""

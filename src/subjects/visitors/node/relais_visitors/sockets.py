@@ -2,6 +2,7 @@
 
 import socket
 import struct
+from collections import Counter
 from collections.abc import Iterator
 from typing import NamedTuple
 
@@ -10,7 +11,7 @@ ESTABLISHED, SYN_SENT, LISTEN = 1, 2, 10
 UDIAG_SHOW_NAME, UDIAG_SHOW_RQLEN, UNIX_DIAG_NAME, UNIX_DIAG_RQLEN = 0x1, 0x10, 0, 4
 INET_DIAG_INFO = 2
 # Positions in struct inet_diag_msg, and in struct tcp_info.
-STATE, OWN_PORT, READ_QUEUE, INET_HEAD = 1, 4, 56, 72
+STATE, OWN_PORT, PEER, READ_QUEUE, INET_HEAD = 1, 4, 24, 56, 72
 LAST_SENT, LAST_RECEIVED, BYTES_RECEIVED = 44, 52, 128
 
 
@@ -34,15 +35,15 @@ def accept_queue(ports: tuple[int, ...]) -> int:
     )
 
 
-def active_connections(ports: tuple[int, ...], within_s: float) -> int:
-    """Returns the connections at these TCP ports on which the other end has sent something within that time."""
-    return sum(
-        each.own_port in ports and each.has_received and each.received_ms < 1000 * within_s for each in connections(0)
-    )
+def active_connections(ports: tuple[int, ...], within_s: float) -> list[int]:
+    """Returns for each client address its connections at these TCP ports that have sent something within that time."""
+    active = (each for each in connections(0) if each.has_received and each.received_ms < 1000 * within_s)
+    return list(Counter(each.peer for each in active if each.own_port in ports).values())
 
 
 class Connection(NamedTuple):
     own_port: int
+    peer: bytes
     is_made: bool
     has_received: bool
     # The times since the last data.
@@ -61,6 +62,7 @@ def connections(to_port: int) -> Iterator[Connection]:
         if len(info) >= BYTES_RECEIVED + 8:
             yield Connection(
                 own_port=struct.unpack_from("!H", message, OWN_PORT)[0],
+                peer=message[PEER : PEER + 16],
                 is_made=message[STATE] == ESTABLISHED,
                 has_received=struct.unpack_from("=Q", info, BYTES_RECEIVED)[0] > 0,
                 sent_ms=struct.unpack_from("=I", info, LAST_SENT)[0],
