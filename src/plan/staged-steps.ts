@@ -48,6 +48,8 @@ while [ $# -gt 0 ]; do
   esac
   shift 3
 done
+# apache2ctl makes /run/apache2, where www-data needs the sockets of mod_cgid and mod_wsgi.
+umask 022
 unshare --mount true 2>/dev/null || exit 0
 unshare --mount sh -c 'mount --bind "$1" "$2" || exit 0; eval "$3"' relais "$dir" "$etc" "$test" >&2`;
 
