@@ -385,6 +385,15 @@ esac
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
 };
 
+it('keeps its visitors if Apache leaves one connection waiting, and answers a new one', async () => {
+  await watchServing();
+  answers = { '/': 0 };
+  await once(server, 'request');
+  answers = {};
+  await untilRounds(5);
+  expect(ready()).toEqual(['1']);
+});
+
 it('keeps its visitors through a restart of PHP, but not when PHP is stopped', async () => {
   await watchServing();
   writeFileSync(path.join(folder, 'jobs'), '71 php8.4-fpm.service restart running\n');

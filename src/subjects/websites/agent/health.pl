@@ -540,6 +540,7 @@ sub lead {
     elsif ($is !~ /^(starting|away)$/) {
         if (has_visitors()) {
             return if $found eq 'unavailable' && $for_s < 15 && was_restart_of_php();
+            return if $found eq 'unavailable' && answers_new_connections();
             return if $found =~ /^(?:errors|unavailable)$/ && fails_everywhere();
             return if $found eq 'unavailable' && is_blocked() && was_blocked_before();
         }
@@ -555,6 +556,17 @@ sub was_restart_of_php {
     return 1 if qx(timeout 1 systemctl list-jobs --no-legend 'php*-fpm.service' 2>/dev/null) =~ /\b(?:re)?start\b/;
     my $started_s = time - max(0, map { changed_at($_) } glob '/run/php/php*-fpm.pid');
     return $started_s < 2 + now() - max(0, map { $_->[1] } values %bad);
+}
+
+# A connection stays with one process of Apache. WebSockets may take all threads of that one, while the others serve.
+sub answers_new_connections {
+    return 0 if $unit !~ /^apache2\b/ || %refused;
+    my @bad = grep { ($found{$_} // 'well') ne 'well' || $bad{$_} && now() - $bad{$_}[1] < 3 } @pages;
+    return 0 if !@bad || grep { $bad{$_} && $bad{$_}[0] ne 'silent' && now() - $bad{$_}[1] < 3 } @bad;
+    for my $page (@bad) {
+        return 0 if has_error('127.0.0.1', $page);
+    }
+    return 1;
 }
 
 # Whether all bad pages wait for PHP's workers, which scripts hold.
