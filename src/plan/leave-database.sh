@@ -6,7 +6,12 @@ patroni=/etc/patroni/config.yml environment=/etc/relais/database/patroni.env
 
 case $1 in
   hand-over)
-    # Each node of MariaDB has all data already.
+    # It refuses while rows of a MyISAM table may be here only. It asks Pacemaker about the other nodes.
+    program=/usr/local/lib/relais/database-mariadb
+    [ -x $program ] || program=/usr/local/lib/relais/database
+    if [ -x /usr/local/lib/relais/tables ] && systemctl --quiet is-active pacemaker.service; then
+      $program hand-over || { echo "Until that is solved, keep this node in relais.yaml." >&2; exit 1; }
+    fi
     program=/usr/local/lib/relais/database-postgresql
     [ -x $program ] || program=/usr/local/lib/relais/database
     [ ! -e $patroni ] || ! systemctl --quiet is-active patroni.service || $program hand-over

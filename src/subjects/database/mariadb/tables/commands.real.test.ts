@@ -1,5 +1,5 @@
 /** Tables that are not InnoDB, as an admin meets them: at the first apply, in status, and before a move. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
@@ -45,7 +45,7 @@ services:
     expect(await sql('two', "SELECT HOUR(CONVERT_TZ('2026-01-01 12:00', 'UTC', 'Europe/Paris'))")).toBe('13');
   });
 
-  it('does not move before the other node has the row of a prepared statement', async () => {
+  it('does not move or lose a node before the other node has the row of a prepared statement', async () => {
     const from = await serving();
     const insert = "PREPARE s FROM 'INSERT INTO notes VALUES (?)'; EXECUTE s USING 7";
     await sql(from, `CREATE TABLE notes (id INT PRIMARY KEY) ENGINE=MyISAM; ${insert}`);
@@ -53,7 +53,10 @@ services:
       exitCode: 1,
       stderr: expect.stringMatching(/shop\.notes.*relais\s+tables\s+convert/s),
     });
+    const leave = readFileSync(new URL('../../../../plan/leave-database.sh', import.meta.url), 'utf8');
+    await expect(on(from, leave, 'hand-over')).rejects.toThrow('First run: relais tables convert');
     expect(await relais('tables', 'convert', '--yes')).toContain('shop.notes is InnoDB');
+    for (const node of ['one', 'two']) await on(node, leave, 'hand-over');
     await relais('move', '--yes');
     expect(await sql(from === 'one' ? 'two' : 'one', 'SELECT id FROM notes')).toBe('7');
   });
