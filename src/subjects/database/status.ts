@@ -32,7 +32,12 @@ export const status: StatusPart = {
   preventsFailover: ['status/database-vote-missing'],
   findings: { database: [mariadbFindings, postgresqlFindings] },
   afterApply: {
-    lasts: ['status/database-kept', 'status/database-tables', 'status/database-memory-tables'],
+    lasts: [
+      'status/database-kept',
+      'status/database-tables',
+      'status/database-memory-tables',
+      'status/database-unlogged-tables',
+    ],
     harmless: ['status/database-differs'],
   },
   meanings: {
@@ -45,6 +50,11 @@ export const status: StatusPart = {
       ['status/database-refuses', 'the database runs, but refuses writes', inMessage],
       ['status/database-lock', 'statements wait for a lock that another connection holds', inMessage],
       ['status/database-behind', 'a node needs long for a statement of the other one, and rows wait', inMessage],
+      [
+        'status/database-unlogged-tables',
+        'a table of PostgreSQL is [unlogged](databases.md#unlogged-tables), so it is empty after a move or a failover',
+        '`ALTER TABLE … SET LOGGED`',
+      ],
       [
         'status/database-tables status/database-memory-tables',
         'a table is [not InnoDB](databases.md#myisam-aria-and-memory-tables), so rows may be on one node only',

@@ -72,6 +72,7 @@ const env = (): NodeJS.ProcessEnv => ({
   RELAIS_NOTIFY: at('notify'),
   RELAIS_TROUBLE: at('trouble'),
   RELAIS_TABLES: at('tables'),
+  RELAIS_POSTGRESQL_REPORT: at('report'),
   RELAIS_DOOR: at('door'),
 });
 
@@ -200,6 +201,13 @@ it('names a table that is not replicated at the first look, and does not take a 
   expect(messages()).toEqual([expect.stringContaining("can't be listed")]);
   tool('tables', ':');
   expect(messages()).toEqual(['Tables of MariaDB on one are replicated safely again.']);
+});
+
+it('names unlogged tables of PostgreSQL once, and does not take a move for their end', () => {
+  writeFileSync(at('report'), String.raw`{"needs": ["locale C", "unlogged shop public.\"\u00e9t\u00e9\""]}`);
+  expect(messages()).toEqual([expect.stringContaining('on one are not replicated: shop.public."été". ')]);
+  writeFileSync(at('report'), '{"lacks": []}');
+  expect(messages()).toEqual([]);
 });
 
 it.each([

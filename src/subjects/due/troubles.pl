@@ -47,6 +47,7 @@ sub troubles {
             ] } door_fault()
         ),
         table_troubles($host, $more),
+        unlogged_tables($host, $more),
     );
 }
 
@@ -66,6 +67,19 @@ sub table_troubles {
         my $subject = "Tables of MariaDB on $host";
         ["tables $_", "$subject $trouble: $found{$_}. $remedy", "$subject $end.", !is_worked_on()]
     } sort keys %found;
+}
+
+# The node that accepts writes has them in its report: src/subjects/database/postgresql/closer-look.py.
+# A move ends this trouble here and begins it on the other node, so its end gets no message.
+sub unlogged_tables {
+    my ($host, $more) = @_;
+    my $report = text_of($ENV{RELAIS_POSTGRESQL_REPORT} // '/run/relais-database/closer.json');
+    return if $report !~ /"unlogged /;
+    require JSON::PP;
+    my @names = map { /^unlogged ((?:"[^"]*")+|\S+) (.+)/ ? "$1.$2" : () } @{ JSON::PP::decode_json($report)->{needs} };
+    splice @names, 5, @names, '...' if @names > 5;
+    utf8::encode(my $names = join ', ', @names);
+    return ['unlogged', "Unlogged tables of PostgreSQL on $host are not replicated: $names. $more", '', 1];
 }
 
 sub is_worked_on { return text_of('/run/relais/lock') =~ /^(\d+)/ && kill 0, $1 }

@@ -96,18 +96,3 @@ export const remedyFor = (missing: readonly Need[], node: string, source: string
       : [`Set up on ${node} as on ${source}: ${others.map(({ name }) => visible(name)).join(', ')}`]),
   ].join('\n');
 };
-
-/** Sessions, queues and caches are often kept so. */
-export const judgeUnlogged = (needs: readonly Need[], node: string, place: Place): readonly Diagnostic[] => {
-  const tables = needs.filter(({ kind }) => kind === 'unlogged');
-  const [first] = tables;
-  if (first === undefined) return [];
-  const names = tables.map(({ name, package: table }) => `${name}.${table}`);
-  return [
-    warning('check/postgresql-unlogged', {
-      ...{ host: node, place },
-      message: `PostgreSQL does not copy unlogged tables: ${names.slice(0, 8).map(visible).join(', ')}${names.length > 8 ? `, … (${names.length} in all)` : ''} will be empty whenever the other node takes over.`,
-      remedy: `Where the rows matter, type on ${node} for each: runuser -u postgres -- psql ${quote(first.name)} -c ${quote(`ALTER TABLE ${first.package} SET LOGGED`)}`,
-    }),
-  ];
-};

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { judgeAccess } from './check-access.ts';
 import { judgeHaproxy } from './check-haproxy.ts';
-import { judgeMissing, judgeUnlogged, readNeeds } from './check-needs.ts';
+import { judgeMissing, readNeeds } from './check-needs.ts';
 import { judgeReleases } from './check-releases.ts';
 import { judgeServers } from './checks.ts';
 import { nothingSeen, type ServerSeen } from './machine-seen.ts';
@@ -55,12 +55,6 @@ it('names the package of an extension that another node lacks, and leaves locale
   expect(found?.message).toContain('library vector, dictionary own.dict');
   expect(found?.remedy).toBe('Type on two: apt-get install postgresql-17-pgvector\nSet up on two as on one: own.dict');
   expect(judgeMissing(missing.slice(0, 1), { node: 'two', source: 'one', as: 'new' }, place)).toEqual([]);
-});
-
-it('names tables that are empty after a takeover, with a statement that changes them', () => {
-  const [found] = judgeUnlogged(readNeeds(['unlogged shop public.sessions']), 'one', place);
-  expect(found?.message).toContain('shop.public.sessions');
-  expect(found?.remedy).toContain("psql shop -c 'ALTER TABLE public.sessions SET LOGGED'");
 });
 
 it('refuses nodes with different releases', () => {

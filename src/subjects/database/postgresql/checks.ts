@@ -7,12 +7,13 @@ import { askServer } from './ask-server.ts';
 import { describeServer } from './changes.ts';
 import { accessQuery, judgeAccess } from './check-access.ts';
 import { judgeHaproxy } from './check-haproxy.ts';
-import { askMissing, askNeeds, judgeMissing, judgeUnlogged, readNeeds } from './check-needs.ts';
+import { askMissing, askNeeds, judgeMissing } from './check-needs.ts';
 import { judgeReleases } from './check-releases.ts';
 import { judgeUnsafe, unsafeQuery } from './check-sessions.ts';
 import { ownedBy } from './choose-first.ts';
 import { keysFolder, serverPort, serviceOf } from './configuration.ts';
 import { askMachine, type MachineSeen, readMachine, type ServerSeen } from './machine-seen.ts';
+import { judgeUnlogged } from './unlogged-tables.ts';
 
 interface Seen {
   readonly node: CheckedNode;
@@ -77,7 +78,7 @@ const judgeSource = async (
   return [
     ...judgeAccess(access, { node: name, by: seen.isRunning ? 'Patroni' : 'Debian' }, place),
     ...missing.flat(),
-    ...judgeUnlogged(readNeeds(needs), name, place),
+    ...judgeUnlogged('check/postgresql-unlogged', needs, { node: name, place }),
     ...judgeUnsafe(unsafe, name, place),
   ];
 };

@@ -18,6 +18,17 @@ it('has nothing to report of a leader and a standby with every write', () => {
   expect(judge({ one: report('ready'), two: report('standby') })).toEqual([]);
 });
 
+it('names unlogged tables, with a command that changes the first', () => {
+  const needs = ['locale C', 'unlogged "my ""shop""" public."a cart"', 'unlogged wiki public.sessions'];
+  const seen = new Map(Object.entries({ one: report('ready', { needs }), two: report('standby') }));
+  expect(judgePostgresql({ names: ['one', 'two'], seen, place, now })).toMatchObject([
+    {
+      message: expect.stringContaining(': my "shop".public."a cart", wiki.public.sessions will be empty'),
+      remedy: expect.stringContaining(`PGDATABASE='my "shop"' psql -c 'ALTER TABLE public."a cart" SET LOGGED'`),
+    },
+  ]);
+});
+
 it('does not take a leader that did not answer in time for none', () => {
   expect(judge({ two: report('standby') })).toEqual([]);
   expect(judge({ one: report('starting'), two: report('standby') })[0]).toContain('accepts writes on no node');

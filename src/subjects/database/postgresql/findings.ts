@@ -8,6 +8,7 @@ import { addedByApply, readNeeds, remedyFor } from './check-needs.ts';
 import { patroniUnit, serviceOf } from './configuration.ts';
 import { leaderTrouble, timeOf } from './leader-findings.ts';
 import { type ServerReport, serverReport } from './server-report.ts';
+import { judgeUnlogged } from './unlogged-tables.ts';
 
 interface Nodes {
   readonly names: readonly string[];
@@ -57,6 +58,7 @@ const judgeRoles = (nodes: Nodes): readonly Diagnostic[] => {
     ...names.flatMap((node) => (node === leader ? [] : couldNotServe(node, leader, nodes))),
     ...names.flatMap((node) => (node === leader ? [] : onlyReads(node, leader, nodes))),
     ...names.flatMap((node) => closedTo(node, nodes)),
+    ...judgeUnlogged('status/database-unlogged-tables', seen.get(leader)?.needs ?? [], { node: leader, place }),
     ...(isArbiterAway ? [arbiterAway(place)] : []),
     ...([...seen.values()].some(({ paused }) => paused) ? [isPaused(place)] : []),
   ];

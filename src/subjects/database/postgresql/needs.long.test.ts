@@ -52,6 +52,7 @@ afterAll(() => {
 it.skipIf(!canRun)('names what each database uses of its machine, and what is not there', () => {
   sql('postgres', `CREATE DATABASE "it's"`);
   sql("it's", 'CREATE UNLOGGED TABLE sessions (id int)');
+  sql("it's", "CREATE UNLOGGED TABLE cache (); COMMENT ON TABLE cache IS 'relais: local'");
   sql(
     "it's",
     `CREATE TEXT SEARCH DICTIONARY english_own (TEMPLATE = snowball, LANGUAGE = english, STOPWORDS = english)`,

@@ -30,7 +30,8 @@ in_each="SELECT 'locale ' || collcollate FROM pg_collation
     WHERE pg_ts_dict.oid >= 16384
   UNION SELECT format('unlogged %I %I.%I', current_database(), nspname, relname)
     FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
-    WHERE relpersistence = 'u' AND relkind = 'r'"
+    WHERE relpersistence = 'u' AND relkind = 'r'
+      AND coalesce(obj_description(pg_class.oid, 'pg_class'), '') NOT LIKE '%relais: local%'"
 
 archive="SELECT setting FROM pg_settings
   WHERE name = 'archive_command' AND current_setting('archive_mode') <> 'off' AND setting <> '(disabled)'"
