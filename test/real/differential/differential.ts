@@ -1,6 +1,6 @@
 /**
  * The same sites on a plain server and behind relais, first with nginx and then with Apache. Each difference in what a client prints, or in the files
- * of either node, fails unless docs/differences.md lists it.
+ * and rows of either node, fails unless docs/differences.md lists it.
  */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { programText } from '../../../src/command/program-text.ts';
@@ -35,6 +35,7 @@ import {
   unitText,
   type WebServer,
 } from './sites.ts';
+import { makeUnloggedTable, moveWithMyisam, playRandomStatements, runPgbench } from './sql.ts';
 import { clientPackages, firstPages, otherVisits, quickVisits, slowDownload, slowVisits } from './visits.ts';
 
 type Places = 'one-place' | 'two-places';
@@ -79,6 +80,11 @@ export const compareWithPlainServer = (places: Places): void => {
       });
 
       it.for([...quickVisits, ...otherVisits])('$name', (visit) => expectSame(scene.lab, visit));
+      if (server === 'nginx') {
+        it('random statements in MariaDB', () => playRandomStatements(scene, serving));
+        it('pgbench', () => runPgbench(scene, serving));
+        it('an unlogged table', () => makeUnloggedTable(scene, serving));
+      }
       for (const [at, { name }] of slow.entries()) it(name, () => slowResults[at]);
       it('both nodes have the files of the plain server', () => expectSameFiles(scene));
       it('nothing has moved, and status is GREEN', async () => {
@@ -94,6 +100,8 @@ export const compareWithPlainServer = (places: Places): void => {
       });
       it("status is GREEN after the admin's day", () => expectGreen(scene));
     });
+
+    it('a planned move keeps the rows of MyISAM and Aria tables', () => moveWithMyisam(scene));
   });
 };
 
@@ -146,6 +154,7 @@ services:
   web:
     address: ${places === 'two-places' ? '{ name: at.shop.test }' : `${network.addresses[0]}/24`}
     tls: { issuer: own, redirect: no }
+    database: [postgresql, mariadb]
     sync: [${storedFolder}]
     ${server}:
       ${server === 'apache' ? 'modules: [cgid]' : ''}
