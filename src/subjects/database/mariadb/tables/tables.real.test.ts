@@ -9,7 +9,10 @@ import { readTablesAnswer, tablesProgram } from './program.ts';
 
 const impossible = await realHostsImpossible();
 
-/** Gives its first number a parameter. Galera does not replicate such a statement, unless its table is InnoDB. */
+/**
+ * Gives its first number a parameter. Unless the table is InnoDB, the other node gets the text with its `?`, and ignores the syntax error.
+ * That holds for `one` only: a server with a binary log puts the values into the text.
+ */
 const prepared = (statement: string): string =>
   `PREPARE s FROM "${statement.replace(/\b\d+\b(?!`)/, '$& + ?')}"; EXECUTE s USING 0;`;
 
@@ -80,12 +83,13 @@ describe.skipIf(impossible !== undefined).each(releases)('the tables of MariaDB 
     ['two', 'two'],
   ] as const)('converts a table while a visitor writes on %s: no error, and no row is lost', async (writer, from) => {
     await shop('one', 'CREATE TABLE notes (id INT PRIMARY KEY) ENGINE=MyISAM');
+    await shop(writer, 'SET wsrep_on = OFF; INSERT INTO notes VALUES (0)');
     const written = await writeWhile(writer, async () => {
       const [table] = (await convert('shop/notes', from)).tables;
       expect(table?.why).toBeUndefined();
       expect(table?.rows.two).not.toBe(table?.rows.one);
     });
-    expect(await onBoth((server) => shop(server, 'SELECT COUNT(*) FROM notes'))).toEqual([written, written]);
+    expect(await onBoth((server) => shop(server, 'SELECT COUNT(*) - 1 FROM notes'))).toEqual([written, written]);
   });
 
   it('finishes a conversion that only one node has done', async () => {
@@ -117,7 +121,7 @@ describe.skipIf(impossible !== undefined).each(releases)('the tables of MariaDB 
 
   it('lets the admin choose if the other node has rows of its own, and keeps the rows that it replaces', async () => {
     await shop('one', `CREATE TABLE t (n INT) ENGINE=MyISAM; ${prepared('INSERT INTO t VALUES (1)')}`);
-    await shop('two', prepared('INSERT INTO t VALUES (2), (3)'));
+    await shop('two', 'SET wsrep_on = OFF; INSERT INTO t VALUES (2), (3)');
     const rows = () => onBoth((server) => shop(server, 'SELECT GROUP_CONCAT(n ORDER BY n) FROM t'));
     expect((await convert('shop/t')).tables).toMatchObject([{ why: 'undecided', ownRows: { two: 2 } }]);
     expect(await rows()).toEqual(['1', '2,3']);
