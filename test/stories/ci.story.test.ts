@@ -3,8 +3,18 @@
 import { powerCutWithLag } from './events/faults.ts';
 import { firstApplyOfCi } from './events/first-apply.ts';
 import { fire } from './events/losses.ts';
+import { withSameRows } from './events/ordinary-day.ts';
 import { badDeploy, deploy, leave, move, rebootAlone } from './events/planned.ts';
 import { siteCi } from './sites/site-ci.ts';
 import { tell } from './story.ts';
 
-tell(siteCi, [firstApplyOfCi, move, powerCutWithLag, badDeploy, deploy, fire, leave, rebootAlone]);
+tell(siteCi, [
+  firstApplyOfCi,
+  move,
+  powerCutWithLag,
+  badDeploy,
+  deploy,
+  withSameRows(fire),
+  withSameRows(leave),
+  rebootAlone,
+]);

@@ -1,16 +1,33 @@
-/** The quick part of the comparison with a plain server: test/real/differential. The site needs its `shopPages`, and a stack. */
+/** The quick part of the comparison with a plain server: test/real/differential. The site needs its `shopPages`, MariaDB, and a stack. */
 import { enterNames, expectSame, expectStackBack, visitorHost } from '../../real/differential/compare.ts';
 import { startPlainShop } from '../../real/differential/plain-server.ts';
+import { expectSameRows, insertIntoMyisam, playRandomStatements } from '../../real/differential/sql.ts';
 import { quickVisits } from '../../real/differential/visits.ts';
 import { stackSite } from '../../support/probes/stack.ts';
 import type { Scene } from '../scene.ts';
+import type { StoryEvent } from '../story.ts';
 
 export const liveOrdinaryDay = async (scene: Scene): Promise<void> => {
   const { lab, admin, network } = scene;
   await Promise.all([startPlainShop(lab), enterNames(lab, visitorHost, network.addresses[0])]);
   for (const visit of quickVisits) await expectSame(lab, visit);
 
+  const { active } = await scene.roles();
+  await playRandomStatements(scene, active);
+  await insertIntoMyisam(scene, active);
+  await admin.relais('tables', 'convert', '--yes');
+  await expectSameRows(scene);
+
   // What `systemctl reload nftables` runs. Debian's file deletes all rules, podman's included.
-  await admin.on((await scene.roles()).active, 'nft -f /etc/nftables.conf');
+  await admin.on(active, 'nft -f /etc/nftables.conf');
   await expectStackBack(lab, stackSite);
 };
+
+/** After the event, each node still has the rows of that day. */
+export const withSameRows = (event: StoryEvent): StoryEvent => ({
+  ...event,
+  happen: async (scene) => {
+    await event.happen(scene);
+    await expectSameRows(scene);
+  },
+});
