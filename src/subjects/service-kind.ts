@@ -73,8 +73,20 @@ export interface ServerConfiguration {
   readonly ownSiteFaults?: (text: string, site: OwnSite) => readonly OwnSiteFault[];
   /** Reads what the admin's own configuration of a site serves. Absent for servers without sites. */
   readonly readSite?: (text: string) => VirtualHost;
+  /** Absent for servers without sites. */
+  readonly dump?: ConfigurationDump;
   /** The effect of a reload on visitors, as the end of "HAProxy is reloaded …": `gracefully (no request is lost)`. */
   readonly reload: string;
+}
+
+/** The words of each of its directives. */
+export type DumpedHost = readonly (readonly string[])[];
+
+/** The configuration as the server itself has read it. */
+export interface ConfigurationDump {
+  /** A shell command that prints it. */
+  readonly command: string;
+  readonly virtualHostsIn: (output: string) => readonly DumpedHost[];
 }
 
 export interface OwnSite {

@@ -5,7 +5,7 @@ import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts'
 import { programPorts } from '../../formats/virtual-hosts.ts';
 import type { ConfiguredKind } from '../service-kind.ts';
 import { configuredKinds } from '../service-kinds.ts';
-import { unlistedNames, unlistedPorts } from './own-ports-and-names.ts';
+import { unlistedInFiles } from './own-ports-and-names.ts';
 import { pemFile } from './sites.ts';
 import { deletedVolumes } from './unit/deleted-volumes.ts';
 
@@ -17,7 +17,7 @@ export const ownConfigurations = (config: ClusterConfig, textOf: (file: string) 
       ...unknownPrograms(config, site, { file: conf, text: textOf(conf) }),
     ]),
   ),
-  ...config.services.flatMap((service) => [...unlistedPorts(service, textOf), ...unlistedNames(service, textOf)]),
+  ...config.services.flatMap((service) => unlistedInFiles(service, textOf)),
   ...serversIn(config).flatMap(({ files, unit = '' }) =>
     files?.unit === undefined ? [] : deletedVolumes(unit, files.unit, textOf(files.unit)),
   ),

@@ -3,6 +3,7 @@ import type { ServiceConfig } from '../../config/cluster-config.ts';
 import { portsOf, serverOf } from '../../config/servers.ts';
 import { type Diagnostic, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
+import type { DumpedHost } from '../service-kind.ts';
 import { linesOf } from './binding.ts';
 import { blocksNamed, readBlocks } from './nginx/blocks.ts';
 
@@ -13,11 +14,55 @@ interface Found {
   readonly place: Place;
 }
 
+interface Directive {
+  /** In lower case. */
+  readonly name: string;
+  readonly values: readonly string[];
+  readonly place: Place;
+}
+
+type ReadDirectives = (conf: string | undefined) => readonly Directive[];
+
+export const unlistedInFiles = (service: ServiceConfig, textOf: ReadText): readonly Diagnostic[] =>
+  unlisted(service, fromFiles(service, textOf));
+
+/** Returns only what the files alone do not show. A virtual host belongs to the site whose name it has. */
+export const unlistedByServer = (
+  service: ServiceConfig,
+  textOf: ReadText,
+  hosts: readonly DumpedHost[],
+): readonly Diagnostic[] => {
+  const named = hosts.flatMap((host) =>
+    host.flatMap(([name = '', ...values]) =>
+      namingDirectives.includes(name.toLowerCase()) ? values.map((value) => ({ host, value })) : [],
+    ),
+  );
+  const byName = Map.groupBy(named, ({ value }) => plainName(value));
+  const fromServer = (file: string): readonly Directive[] =>
+    (service.server?.sites ?? [])
+      .flatMap(({ conf, serverName }) => (conf === file ? (byName.get(plainName(serverName)) ?? []) : []))
+      .flatMap(({ host }) => host.map((words) => toDirective(file, 1, words)));
+  const inFiles = fromFiles(service, textOf);
+  const told = new Set(unlisted(service, inFiles).map(({ message }) => message));
+  return unlisted(service, (conf) => (conf === undefined ? [] : [...inFiles(conf), ...fromServer(conf)])).filter(
+    ({ message }) => !told.has(message),
+  );
+};
+
+/** Returns those on all addresses, such as `8448` and `443/udp`. */
+export const ownPorts = (service: ServiceConfig, textOf: ReadText): readonly Found[] =>
+  portsIn(service, fromFiles(service, textOf));
+
+const unlisted = (service: ServiceConfig, read: ReadDirectives): readonly Diagnostic[] => [
+  ...unlistedPorts(service, read),
+  ...unlistedNames(service, read),
+];
+
 /** relais does not open them unasked: the firewall may be all that protects such a port. */
-export const unlistedPorts = (service: ServiceConfig, textOf: ReadText): readonly Diagnostic[] => {
+const unlistedPorts = (service: ServiceConfig, read: ReadDirectives): readonly Diagnostic[] => {
   const server = serverOf(service);
   if (server === undefined) return [];
-  const found = ownPorts(service, textOf).filter(({ value }) => !portsOf(server).includes(value));
+  const found = portsIn(service, read).filter(({ value }) => !portsOf(server).includes(value));
   if (found[0] === undefined) return [];
   const listed = (service.server?.sites.length === 0 ? portsOf(server) : service.server?.ports) ?? [];
   return [
@@ -29,10 +74,9 @@ export const unlistedPorts = (service: ServiceConfig, textOf: ReadText): readonl
   ];
 };
 
-/** Returns those on all addresses, such as `8448` and `443/udp`. */
-export const ownPorts = ({ server }: ServiceConfig, textOf: ReadText): readonly Found[] =>
+const portsIn = ({ server }: ServiceConfig, read: ReadDirectives): readonly Found[] =>
   [server, ...(server?.sites ?? [])]
-    .flatMap((each) => directivesIn(server?.kind, each?.conf, textOf))
+    .flatMap((each) => read(each?.conf))
     .flatMap(({ name, values, place }) => {
       if (!(server?.kind === 'haproxy' ? ['bind'] : ['listen', '<virtualhost']).includes(name)) return [];
       const addresses = name === '<virtualhost' ? values : (values[0] ?? '').split(',');
@@ -43,7 +87,9 @@ export const ownPorts = ({ server }: ServiceConfig, textOf: ReadText): readonly 
       });
     });
 
-export const unlistedNames = ({ server, tls, address }: ServiceConfig, textOf: ReadText): readonly Diagnostic[] => {
+const namingDirectives = ['server_name', 'servername', 'serveralias'];
+
+const unlistedNames = ({ server, tls, address }: ServiceConfig, read: ReadDirectives): readonly Diagnostic[] => {
   const lacks = [
     ...(tls === undefined || tls.issuer === 'files' ? [] : ['the certificate that relais gets']),
     ...(address.door?.name === undefined ? [] : ['the DNS records that relais prints']),
@@ -51,8 +97,8 @@ export const unlistedNames = ({ server, tls, address }: ServiceConfig, textOf: R
   if (server === undefined || lacks.length === 0) return [];
   const known = server.sites.flatMap(({ serverName, aliases }) => [serverName, ...aliases].map(plainName));
   return server.sites.flatMap(({ serverName, aliases, conf }) => {
-    const found = directivesIn(server.kind, conf, textOf)
-      .filter(({ name }) => ['server_name', 'servername', 'serveralias'].includes(name))
+    const found = read(conf)
+      .filter(({ name }) => namingDirectives.includes(name))
       .flatMap(({ values, place }) => values.map((each) => ({ value: plainName(each), place })))
       // Patterns, addresses and names without a domain are in no certificate.
       .filter(({ value }) => /^([a-z\d][a-z\d-]*\.)+[a-z][a-z\d-]*$/.test(value) && !known.includes(value));
@@ -71,15 +117,19 @@ const plainName = (written: string): string => written.toLowerCase().replaceAll(
 
 const valuesOf = (found: readonly Found[]): readonly string[] => [...new Set(found.map(({ value }) => value))];
 
-const directivesIn = (kind: string | undefined, file: string | undefined, textOf: ReadText) => {
-  if (file === undefined) return [];
-  const statements =
-    kind === 'nginx'
-      ? blocksNamed('server', readBlocks(textOf(file))).flatMap((block) => block.statements)
-      : linesOf(textOf(file).replaceAll('"', ''));
-  return statements.map(({ line, words: [name = '', ...values] }) => ({
-    name: name.toLowerCase(),
-    values,
-    place: { file, line, column: 1 },
-  }));
-};
+const fromFiles =
+  ({ server }: ServiceConfig, textOf: ReadText): ReadDirectives =>
+  (file) => {
+    if (file === undefined) return [];
+    const statements =
+      server?.kind === 'nginx'
+        ? blocksNamed('server', readBlocks(textOf(file))).flatMap((block) => block.statements)
+        : linesOf(textOf(file).replaceAll('"', ''));
+    return statements.map(({ line, words }) => toDirective(file, line, words));
+  };
+
+const toDirective = (file: string, line: number, [name = '', ...values]: readonly string[]): Directive => ({
+  name: name.toLowerCase(),
+  values,
+  place: { file, line, column: 1 },
+});

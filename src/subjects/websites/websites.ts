@@ -17,6 +17,7 @@ import {
   serverUnits,
   startedPrograms,
 } from './checks/servers.ts';
+import { ownVirtualHosts } from './checks/virtual-hosts.ts';
 import { inventory } from './inventory.ts';
 import { serverResource } from './server-resource.ts';
 import { status } from './status.ts';
@@ -53,6 +54,7 @@ export const websites: Subject = {
     serverPorts,
     serverConfigurations,
     plannedConfigurations,
+    ownVirtualHosts,
     siteFolders,
     apacheAgent,
   ],

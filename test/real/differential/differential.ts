@@ -2,6 +2,8 @@
  * The same sites on a plain server and behind relais, first with nginx and then with Apache. Each difference in what a client prints, or in the files
  * and rows of either node, fails unless docs/differences.md lists it.
  */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { programText } from '../../../src/command/program-text.ts';
 import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
@@ -85,6 +87,7 @@ export const compareWithPlainServer = (places: Places): void => {
         it('pgbench', () => runPgbench(scene, serving));
         it('an unlogged table', () => makeUnloggedTable(scene, serving));
       }
+      it('check names a name that only the server knows', () => expectIncludedName(scene, server));
       for (const [at, { name }] of slow.entries()) it(name, () => slowResults[at]);
       it('both nodes have the files of the plain server', () => expectSameFiles(scene));
       it('nothing has moved, and status is GREEN', async () => {
@@ -136,6 +139,19 @@ const expectSameFiles = async ({ admin }: Scene): Promise<void> => {
   expect(ofPlain).toMatch(/code\.git\/refs\/heads\/main.*\/upload/s);
   for (const node of nodes)
     await vi.waitFor(async () => expect(await admin.on(node, list), node).toBe(ofPlain), patiently(60_000));
+};
+
+const expectIncludedName = async ({ admin, folder }: Scene, server: WebServer): Promise<void> => {
+  const [added, include] =
+    server === 'nginx'
+      ? ['server_name more.test;', 'include /run/names;']
+      : ['ServerAlias more.test', 'Include /run/names'];
+  const conf = readFileSync(path.join(folder, 'git.conf'), 'utf8');
+  for (const node of nodes) await admin.on(node, 'echo "$1" >/run/names', added);
+  writeFiles(folder, { 'git.conf': conf.replace(/git\.test;?/, `$&\n${include}\n`) });
+  const { stdout, stderr } = await admin.run('check');
+  writeFiles(folder, { 'git.conf': conf });
+  expect(stdout + stderr).toMatch(/aliases:\s+\[more\.test\]/);
 };
 
 const expectGreen = ({ admin }: Scene): Promise<void> =>

@@ -32,6 +32,7 @@ import {
   withSlash,
 } from '../sites.ts';
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
+import { dump } from './dump.ts';
 import { moduleFiles, modulesFor } from './modules.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
 import { programLines } from './program-site.ts';
@@ -295,6 +296,7 @@ export const apache: ConfiguredKind = {
         /^listen$/i.test(name) ? toBinding(line, address, (port) => `Listen ${port}`) : [],
       ),
     ownSiteFaults,
+    dump,
     readSite: (text) => readVirtualHost('apache', text),
     // Apache starts new processes as the old ones end, or after a second if none ends (event.c, server_main_loop). Visitors who come
     // meanwhile wait in the kernel's queue. This happened in 2 of 25 reloads at 100 requests per second. No request was lost.

@@ -16,6 +16,7 @@ import { toBinding } from '../binding.ts';
 import { configurationOn, headOf, healthUserAgent, pemFile, plainSites, servedFolder, siteElements } from '../sites.ts';
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
 import { blocksNamed, readBlocks } from './blocks.ts';
+import { dump } from './dump.ts';
 import { asBrought, headerFile, hiddenPath, largestBody, ownSiteConf, refuseHidden, serverFile } from './own-site.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
 import { phpLines, programLines } from './php-site.ts';
@@ -227,6 +228,7 @@ export const nginx: ConfiguredKind = {
         ),
       ),
     ownSiteFaults,
+    dump,
     readSite: (text) => readVirtualHost('nginx', asBrought(text)),
     reload: 'gracefully (no request is lost)',
   },
