@@ -11,6 +11,7 @@ import { notifyKinds } from '../subjects/notify/notify-schema.ts';
 import { makeOffsite } from '../subjects/offsite/make-offsite.ts';
 import { slowestMoveMs } from '../subjects/provider/move-time.ts';
 import { providerKind, providerNames } from '../subjects/provider-kinds.ts';
+import { besideFile } from './beside-file.ts';
 import type {
   ArbiterConfig,
   BackendConfig,
@@ -24,7 +25,7 @@ import type {
 } from './cluster-config.ts';
 import { readFailover } from './failover.ts';
 import { watchdogTimings } from './lost-node-timings.ts';
-import { besideFile, makeServer, makeService, siteStacksOf } from './make-service.ts';
+import { makeServer, makeService, siteStacksOf } from './make-service.ts';
 import type { FileContent } from './schema/file-schema.ts';
 import type { YamlText } from './yaml-text.ts';
 

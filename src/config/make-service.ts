@@ -1,6 +1,5 @@
-/** Makes the services of a ClusterConfig: their addresses, certificates, servers and sites. */
+/** Makes the services of a ClusterConfig: their addresses, certificates and servers. */
 
-import path from 'node:path';
 import type { Place } from '../diagnostic/diagnostic.ts';
 import { familyOf, parseIp, printIp } from '../net/ip.ts';
 import type { ComposeContent } from '../subjects/compose/compose-schema.ts';
@@ -13,12 +12,12 @@ import {
   syncedOf,
 } from '../subjects/compose/stack-config.ts';
 import { makeDataAndWork } from '../subjects/field-list.ts';
-import { programNamed } from '../subjects/packaged/program-list.ts';
 import { withPrograms } from '../subjects/packaged/program-sites.ts';
 import { serviceKinds } from '../subjects/service-kinds.ts';
 import type { TlsContent } from '../subjects/tls/tls-schema.ts';
 import { optionsOf, pathOf, type SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
 import type { SitesContent } from '../subjects/websites/sites-schema.ts';
+import { besideFile } from './beside-file.ts';
 import type {
   ClusterConfig,
   NodeConfig,
@@ -30,9 +29,9 @@ import type {
 import { doorOfNode, tunnelAddresses } from './door.ts';
 import { draftOf } from './draft.ts';
 import { isProxyTo } from './local-url.ts';
+import { makeSite } from './make-site.ts';
 import { isYes } from './schema/fields.ts';
 import type { FileContent } from './schema/file-schema.ts';
-import type { DrillPage, SiteConfig } from './site-config.ts';
 import { writtenFolder } from './site-names.ts';
 import type { YamlText } from './yaml-text.ts';
 
@@ -251,53 +250,3 @@ interface ServerContent {
   readonly environment?: string;
   readonly folder?: string;
 }
-
-const makeSite = (
-  serverName: string,
-  {
-    root,
-    public: shown,
-    php,
-    proxy,
-    redirect,
-    conf,
-    replaces,
-    aliases = [],
-    program,
-    expect = programNamed(program)?.healthPath,
-    writable,
-    drill,
-    busy,
-  }: SitesContent[string],
-  nodes: readonly NodeConfig[],
-  file: string,
-  place: Place,
-): SiteConfig => ({
-  serverName,
-  aliases,
-  roots: new Map(
-    root === undefined
-      ? []
-      : nodes.map(({ name }) => [name, besideFile(file, typeof root === 'string' ? root : (root[name] ?? ''))]),
-  ),
-  public: shown,
-  program,
-  php: isYes(php) || program !== undefined ? true : undefined,
-  writable: isYes(writable) ? true : undefined,
-  drill: drill === undefined ? undefined : makeDrillPage(drill),
-  proxy,
-  redirect,
-  conf: conf === undefined ? undefined : besideFile(file, conf),
-  replaces,
-  busyPage: busy === undefined || busy === 'wait' ? undefined : besideFile(file, busy),
-  waitsWhenBusy: busy === 'wait' ? true : undefined,
-  expect: typeof expect === 'string' ? { path: expect } : expect && { ...expect, path: expect.path ?? '/' },
-  place,
-});
-
-const makeDrillPage = (drill: NonNullable<SitesContent[string]['drill']>): DrillPage =>
-  typeof drill === 'string' ? { path: drill, form: 'entry=' } : { path: drill.page, form: drill.form ?? 'entry=' };
-
-/** Paths are relative to the folder of the file, or to the current folder if the file is standard input. ssh resolves ~. */
-export const besideFile = (file: string, to: string): string =>
-  to.startsWith('~/') ? to : path.resolve(file === '-' ? '.' : path.dirname(file), to);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { processorMs } from '../../test/processor-time.ts';
-import { readYaml, whyUnread } from './yaml-text.ts';
+import { whyUnread } from './yaml-limits.ts';
+import { readYaml } from './yaml-text.ts';
 
 const place = { file: 'relais.yaml', line: 1, column: 1 };
 

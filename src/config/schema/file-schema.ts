@@ -12,7 +12,7 @@ import { dataAndWorkFields, doorFields, nameSchema, quorumFields, upkeepFields }
 import { providerNameSchema } from '../../subjects/provider/provider-schema.ts';
 import { serviceKinds } from '../../subjects/service-kinds.ts';
 import { tlsSchema } from '../../subjects/tls/tls-schema.ts';
-import { expectUrlSchema } from '../../subjects/websites/sites-schema.ts';
+import { expectUrlSchema } from '../../subjects/websites/expect-schema.ts';
 import { nameOf, textOf } from '../grammar/grammar.ts';
 import {
   described,

@@ -1,0 +1,54 @@
+/** Makes a site of a ClusterConfig. */
+import type { Place } from '../diagnostic/diagnostic.ts';
+import { programNamed } from '../subjects/packaged/program-list.ts';
+import type { SitesContent } from '../subjects/websites/sites-schema.ts';
+import { besideFile } from './beside-file.ts';
+import type { NodeConfig } from './cluster-config.ts';
+import { isYes } from './schema/fields.ts';
+import type { DrillPage, SiteConfig } from './site-config.ts';
+
+export const makeSite = (
+  serverName: string,
+  {
+    root,
+    public: shown,
+    php,
+    proxy,
+    redirect,
+    conf,
+    replaces,
+    aliases = [],
+    program,
+    expect = programNamed(program)?.healthPath,
+    writable,
+    drill,
+    busy,
+  }: SitesContent[string],
+  nodes: readonly NodeConfig[],
+  file: string,
+  place: Place,
+): SiteConfig => ({
+  serverName,
+  aliases,
+  roots: new Map(
+    root === undefined
+      ? []
+      : nodes.map(({ name }) => [name, besideFile(file, typeof root === 'string' ? root : (root[name] ?? ''))]),
+  ),
+  public: shown,
+  program,
+  php: isYes(php) || program !== undefined ? true : undefined,
+  writable: isYes(writable) ? true : undefined,
+  drill: drill === undefined ? undefined : makeDrillPage(drill),
+  proxy,
+  redirect,
+  conf: conf === undefined ? undefined : besideFile(file, conf),
+  replaces,
+  busyPage: busy === undefined || busy === 'wait' ? undefined : besideFile(file, busy),
+  waitsWhenBusy: busy === 'wait' ? true : undefined,
+  expect: typeof expect === 'string' ? { path: expect } : expect && { ...expect, path: expect.path ?? '/' },
+  place,
+});
+
+const makeDrillPage = (drill: NonNullable<SitesContent[string]['drill']>): DrillPage =>
+  typeof drill === 'string' ? { path: drill, form: 'entry=' } : { path: drill.page, form: drill.form ?? 'entry=' };
