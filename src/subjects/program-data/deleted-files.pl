@@ -78,7 +78,11 @@ if ($what eq 'list') {
 
 # ---- restore ----
 my $began = time;
-my ($back, $temp, $former) = (0, map { "$folder/.syncthing.relais-$_-$$.tmp" } qw(new former));
+my $back = 0;
+
+# Syncthing ignores such a name. Only next to its target is it certainly in the same mount.
+sub temporary_for { return $_[0] =~ s{[^/]*\z}{.syncthing.relais-$_[1]-$$.tmp}r }
+
 sub make_folders {
     my ($file) = @_;
     my $at = '';
@@ -97,15 +101,21 @@ sub give_owner {
     POSIX::lchown(@like[4, 5], $version) if @like;
 }
 
-# If the versions are on another disk, the file is copied, with a name that Syncthing ignores until it is complete.
+# Between two mounts the file is copied, and gets its name when it is complete. It never replaces a file.
 sub fetch {
     my ($from, $to) = @_;
     return 1 if link $from, $to;
     return 0 unless $!{EXDEV} || $!{EPERM};
+    my $temp = temporary_for($to, 'new');
     unlink $temp;
-    system('cp', '-p', '--', $from, $temp) == 0 && system('sync', '--', $temp) == 0 && link($temp, $to) or return 0;
-    return unlink $temp;
+    my $is_done = system('cp', '-p', '--', $from, $temp) == 0 && system('sync', '--', $temp) == 0 && link($temp, $to);
+    discard($temp);
+    return $is_done;
 }
+
+# $! keeps the reason of the failure before it.
+sub discard { local $! = 0; return unlink $_[0] }
+
 while (my $line = <STDIN>) {
     my ($kind, $time, $path) = $line =~ /^(deleted|replaced) (\d+) (\S+)$/ or next;
     $path = bytes($path);
@@ -117,8 +127,10 @@ while (my $line = <STDIN>) {
     if ($kind eq 'replaced' && lstat $to) {
         my $now = version_of($path, tag(time));
         make_folders($now);
+        my $former = temporary_for($to, 'former');
         unlink $former;
         $done = fetch($from, $former) && fetch($to, $now) && rename $former, $to;
+        discard($former);
     }
     else { $done = fetch($from, $to) }
     if ($done) { unlink $from; $back++ }

@@ -86,7 +86,19 @@ it('writes nowhere else, whatever it is asked for', () => {
   expect(existsSync(path.join(root, 'x.txt'))).toBe(false);
 });
 
-it.skipIf(spawnSync('unshare', ['--mount', 'true']).status !== 0)(
+const canMount = spawnSync('unshare', ['--mount', 'true']).status === 0;
+
+it.skipIf(!canMount)('restores a replaced file in a folder that is a separate mount, and keeps the present one', () => {
+  writeFiles(versions, { 'there~20261222-110500.txt': 'as it was at eleven' });
+  const restore = restoreDeleted(folder, [{ kind: 'replaced', time: at('11:05:00'), bytes: 19, path: 'there.txt' }]);
+  const mount = 'mount --bind "$0" "$0" && exec "$@"';
+  const { stdout } = run({ ...restore, argv: ['unshare', '--mount', 'sh', '-c', mount, folder, ...restore.argv] });
+  expect(stdout).toBe('back 1\n');
+  expect(filesIn(folder)).toEqual({ 'there.txt': 'as it was at eleven' });
+  expect(Object.values(filesIn(versions))).toEqual(['newer']);
+});
+
+it.skipIf(!canMount)(
   'finds the files of a stack whose user has the number of another account',
   () => {
     const volumes = path.join(root, 'srv/volumes/Blog');
