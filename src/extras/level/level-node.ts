@@ -215,7 +215,7 @@ const bringFiles = async (
   const units = added.units.added.flatMap(({ name, isEnabled, starts }) =>
     isEnabled && !(starts !== undefined && held.has(guardOf(starts))) ? [name] : [],
   );
-  await run('prepare the start of programs', settleSecond(target.name, units));
+  await run('prepare the start of programs', settleSecond(work.isNew ? target.name : '', units));
   return [
     ...(held.size === 0 ? [] : [jobsLeft(work, compared.jobs)]),
     ...emptiedOnSource(work, compared),

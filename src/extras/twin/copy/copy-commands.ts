@@ -89,7 +89,10 @@ export const undoCopy = withTimeout(
   30 * minutesMs,
 );
 
-/** @param units start as soon as the machine has their data */
+/**
+ * @param name of a new machine; '' for a member, on which nothing is renamed or switched off
+ * @param units start as soon as the machine has their data
+ */
 export const settleSecond = (name: string, units: readonly string[]): Command =>
   withTimeout(
     script(

@@ -1,4 +1,5 @@
 # After a copy. $1 is this machine's name, $2 a program, the others are units that it starts later: start-programs.sh.
+# The name is empty for a member of the cluster: its certbot may be the only one, and its mail server has its name.
 name=$1 program=$2
 shift 2
 # Whatever is written here from now on is this machine's own.
@@ -14,9 +15,9 @@ systemctl daemon-reload
 # A database has the order of words of these languages in it.
 [ ! -s /etc/locale.gen ] || ! command -v locale-gen >/dev/null || locale-gen --keep-existing >/dev/null
 # relais renews the certificates.
-systemctl disable --quiet --now certbot.timer 2>/dev/null
+[ -z "$name" ] || systemctl disable --quiet --now certbot.timer 2>/dev/null
 # Each mail server has a name of its own.
-if [ -f /etc/postfix/main.cf ] && command -v postconf >/dev/null; then
+if [ -n "$name" ] && [ -f /etc/postfix/main.cf ] && command -v postconf >/dev/null; then
   domain=$(hostname --domain 2>/dev/null)
   postconf -e "myhostname=$name${domain:+.$domain}"
   ! systemctl is-active --quiet postfix || systemctl restart postfix

@@ -19,13 +19,14 @@ const put = (name: string, text: string): void => {
 const running = ['php8.4-fpm', 'memcached', 'nginx', 'ssh', 'relais-own', 'dbus'];
 
 /** @returns what systemctl was asked to start again */
-const settle = (): readonly string[] => {
+const settle = (name = 'second'): readonly string[] => {
   put(
     'bin/systemctl',
     `#!/bin/sh
 case "$*" in
   list-units*) printf '%s.service loaded active running\\n' ${running.join(' ')} ;;
   list-unit-files*) echo 'php8.4-fpm.service enabled enabled' ;;
+  disable*) echo "$*" >>${root}/changed ;;
   restart* | reload-or-restart*) echo "$*" >>${root}/asked ;;
 esac
 `,
@@ -47,7 +48,7 @@ esac
     `${root}/`,
   );
   const env = { PATH: `${root}/bin:${process.env.PATH ?? ''}` };
-  const { status, stderr } = spawnSync('sh', ['-c', text, 'sh', 'second', 'true'], { encoding: 'utf8', env });
+  const { status, stderr } = spawnSync('sh', ['-c', text, 'sh', name, 'true'], { encoding: 'utf8', env });
   expect([status, stderr]).toEqual([0, '']);
   return readFileSync(path.join(root, 'asked'), 'utf8').trim().split('\n');
 };
@@ -61,4 +62,15 @@ it('starts PHP for a new pool alone, where the machine is in a cluster', () => {
   expect(settle()).toEqual(['']);
   put('etc/php/8.4/fpm/pool.d/guestbook.conf', '[guestbook]\nlisten = /run/php/guestbook-of-a-test.sock\n');
   expect(settle()).toEqual(['reload-or-restart php8.4-fpm.service']);
+});
+
+it('leaves certbot and the mail server of a member as they are', () => {
+  put('etc/postfix/main.cf', '');
+  put('bin/postconf', `#!/bin/sh\necho "$*" >>${root}/changed\n`);
+  put('changed', '');
+  const changed = (): string => readFileSync(path.join(root, 'changed'), 'utf8');
+  settle('');
+  expect(changed()).toBe('');
+  settle('second');
+  expect(changed()).toMatch(/certbot\.timer\n-e myhostname=second/);
 });
