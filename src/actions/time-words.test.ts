@@ -5,6 +5,8 @@ import { timeWords } from './time-words.ts';
 it.each([
   ['11:00', ['today 11:00', 'yesterday 11:00']],
   ['yesterday 11:00', ['yesterday 11:00']],
+  ['11:00:45', ['today 11:00:45', 'yesterday 11:00:45']],
+  ['yesterday 11:00:45', ['yesterday 11:00:45']],
   ['yesterday', ['yesterday 00:00']],
   ['2026-12-22 11:00', ['2026-12-22 11:00']],
   ['2026-12-22T11:00', ['2026-12-22 11:00']],
