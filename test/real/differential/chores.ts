@@ -20,7 +20,9 @@ fail2ban-client set sshd banip 192.0.2.7; systemctl restart fail2ban`,
 };
 
 export const choresWith = (server: WebServer): Readonly<Record<string, string>> => ({
-  'rotate the logs': `${aptInstall} logrotate; logrotate --force /etc/logrotate.conf`,
+  // Debian names Pacemaker's old logs by their date, so they rotate only once on one day.
+  'rotate the logs': `${aptInstall} logrotate; rm -f /var/log/pacemaker/*.log-*
+logrotate --force /etc/logrotate.conf`,
   'upgrade PHP': `${upgrade} "php$(ls /etc/php)-fpm"`,
   'upgrade the web server': `${upgrade} ${server === 'nginx' ? 'nginx nginx-common' : 'apache2 apache2-bin'}`,
   ...(server === 'nginx' ? ofMachine : {}),
