@@ -4,7 +4,7 @@ import { linesOf } from '../binding.ts';
 
 export const dump: ConfigurationDump = {
   // The module is loaded for this command only.
-  command: `. /etc/apache2/envvars && apache2 -t -D DUMP_CONFIG -C 'LoadModule info_module /usr/lib/apache2/modules/mod_info.so'`,
+  command: `apache2ctl -t -D DUMP_CONFIG -C 'LoadModule info_module /usr/lib/apache2/modules/mod_info.so'`,
   virtualHostsIn: (output) =>
     output
       .replaceAll('"', '')
