@@ -5,6 +5,7 @@ import { cibInForce } from '../../facts/cib.ts';
 import { parseCib, printCib } from '../../formats/cib/cib-xml.ts';
 import type { Host } from '../../hosts/host.ts';
 import { withDatabaseMove } from '../../plan/impact/database-move.ts';
+import { withFormerAddress } from '../../plan/impact/former-address.ts';
 import type { Impact } from '../../plan/impact/impact.ts';
 import { cibAfterWork, impactOfWork, type PlannedWork } from '../../plan/impact/planned-work.ts';
 import { onceItLasts, type Report, stream } from '../../progress/progress.ts';
@@ -134,7 +135,7 @@ const predictWorkImpact = async (
     predict({ kind: 'ask', node, cib: printCib(after) }, config, hosts, signal),
     drilledGaps(config, env),
   ]);
-  const impact = impactOfWork({ config, before, after, predicted, drilled });
+  const impact = withFormerAddress(impactOfWork({ config, before, after, predicted, drilled }), work, config);
   return { impact: withDatabaseMove(impact, work, config, { database, secondDatabase }), diagnostics };
 };
 

@@ -207,18 +207,21 @@ const nextSteps = (
     ({ name }) =>
       `\n     ${`relais adopt ${name}`.padEnd(29)} moves its data out of Docker; it says how long visitors will wait`,
   );
+  const drill = 'relais drill stop-cluster     measures a failure';
   return `
 ${to} has a copy of ${from}. Next:
   1. relais plan, relais apply     the two become a cluster; visitors keep using ${visitors === 'stay' ? address : own}${adoptions.join('')}
   2. relais twin --compare ${compared.join(' ')}
-  3. relais drill stop-cluster     measures a failure
 ${
   visitors === 'stay'
-    ? `To log in to ${from} itself, use ${own}. ${address} leads to the machine that serves.`
+    ? `  3. ${drill}
+To log in to ${from} itself, use ${own}. ${address} leads to the machine that serves.`
     : visitors === 'are delegated'
-      ? `  4. Change the DNS or your load balancer: docs/two-places.md. Until then, only ${from} gets visitors.`
-      : `  4. Lead visitors to ${address}: set the TTL of ${named} to 300 seconds in the DNS. A day later, change the address there.
-     Until then they come to ${own} as before, and nothing protects them.`
+      ? `  3. Change the DNS or your load balancer: docs/two-places.md. Until then, only ${from} gets visitors.
+  4. ${drill}`
+      : `  3. Lead visitors to ${address}: set the TTL of ${named} to 300 seconds in the DNS. A day later, change the address there.
+     Until then they come to ${own} as before: a failure, standby or drill of ${from} cuts them off.
+  4. ${drill}`
 }
 `;
 };
