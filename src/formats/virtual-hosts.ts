@@ -97,3 +97,9 @@ export const programPorts = (text: string): readonly ProgramPort[] => {
   });
   return [...Map.groupBy(found, ({ port }) => port).values()].flatMap(([first]) => first ?? []);
 };
+
+export const namingDirectives = ['server_name', 'servername', 'serveralias'];
+
+/** @param host the words of each of its directives */
+export const namesOfHost = (host: readonly (readonly string[])[]): readonly string[] =>
+  host.flatMap(([name = '', ...values]) => (namingDirectives.includes(name.toLowerCase()) ? values : []));

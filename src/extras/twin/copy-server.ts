@@ -95,7 +95,14 @@ const runCopy = async (
     const addresses = exchanged(first.address === address ? [] : [first.address], [second.address]);
     const from = { host: first.host, root: '' };
     notes.push(...(await copyFirewall({ kind, from, to: second.host, addresses, logInAgain }, on(second))));
-  }
+  } else if ((kind === 'nftables' || kind === 'iptables') && second.server.firewall.kind === 'none')
+    notes.push(
+      warning('twin/no-firewall', {
+        host: second.host.name,
+        message: `The rules of ${kind} were not switched on there: they may come from any file or program.`,
+        remedy: `If nftables.service or netfilter-persistent loads them, type after the apply: relais level --from ${first.server.machine.name} --only firewall`,
+      }),
+    );
   for (const machine of [first, second]) await on(machine).run('wait for the disk', saveToDisk);
   return notes;
 };

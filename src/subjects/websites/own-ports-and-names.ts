@@ -2,6 +2,7 @@
 import type { ServiceConfig } from '../../config/cluster-config.ts';
 import { portsOf, serverOf } from '../../config/servers.ts';
 import { type Diagnostic, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
+import { namesOfHost, namingDirectives } from '../../formats/virtual-hosts.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
 import type { DumpedHost } from '../service-kind.ts';
 import { linesOf } from './binding.ts';
@@ -32,11 +33,7 @@ export const unlistedByServer = (
   textOf: ReadText,
   hosts: readonly DumpedHost[],
 ): readonly Diagnostic[] => {
-  const named = hosts.flatMap((host) =>
-    host.flatMap(([name = '', ...values]) =>
-      namingDirectives.includes(name.toLowerCase()) ? values.map((value) => ({ host, value })) : [],
-    ),
-  );
+  const named = hosts.flatMap((host) => namesOfHost(host).map((value) => ({ host, value })));
   const byName = Map.groupBy(named, ({ value }) => plainName(value));
   const fromServer = (file: string): readonly Directive[] =>
     (service.server?.sites ?? [])
@@ -86,8 +83,6 @@ const portsIn = ({ server }: ServiceConfig, read: ReadDirectives): readonly Foun
         return port >= 1 && port <= 65_535 ? { value: isUdp ? `${port}/udp` : `${port}`, place } : [];
       });
     });
-
-const namingDirectives = ['server_name', 'servername', 'serveralias'];
 
 const unlistedNames = ({ server, tls, address }: ServiceConfig, read: ReadDirectives): readonly Diagnostic[] => {
   const lacks = [

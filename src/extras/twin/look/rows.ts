@@ -12,11 +12,19 @@ export const rowsProgram = programText(import.meta.url, './rows.pl');
 /** The rows of one kind, in the order of the answer. Each has `width` fields; missing ones are ''. */
 export type Rows = (kind: string, width: number) => readonly (readonly string[])[];
 
-/** @param program prints rows. It reads only, and needs nothing but perl-base. */
-export const lookBy = <T>(name: string, program: string, read: (rows: Rows) => T): Fact<T> =>
+/** @param program prints rows. It reads only, and needs nothing but perl-base. @param words its arguments */
+export const lookBy = <T>(
+  name: string,
+  program: string,
+  read: (rows: Rows) => T,
+  words: readonly string[] = [],
+): Fact<T> =>
   defineFact({
     name,
-    ask: withTimeout({ ...command('perl', '-e', `${rowsProgram}${program}`), name: `look at ${name}` }, patienceMs),
+    ask: withTimeout(
+      { ...command('perl', '-e', `${rowsProgram}${program}`, ...words), name: `look at ${name}` },
+      patienceMs,
+    ),
     read: ({ stdout }) => read(readRows(stdout)),
   });
 

@@ -1,7 +1,8 @@
 /** Web servers, their sites, and PHP. */
 import { programText } from '../../../command/program-text.ts';
-import { readVirtualHost, type VirtualHost } from '../../../formats/virtual-hosts.ts';
-import { lookBy } from './rows.ts';
+import { namesOfHost, readVirtualHost, type VirtualHost } from '../../../formats/virtual-hosts.ts';
+import { configuredKinds } from '../../../subjects/service-kinds.ts';
+import { lookBy, type Rows } from './rows.ts';
 import { hideSecrets } from './secrets.ts';
 
 export interface WebSite extends VirtualHost {
@@ -18,7 +19,20 @@ interface Web {
   readonly sites: readonly WebSite[];
 }
 
-export const web = lookBy('web servers', programText(import.meta.url, './web.pl'), (rows): Web => {
+const dumps = new Map(configuredKinds.flatMap(({ name, configuration: { dump } }) => (dump ? [[name, dump]] : [])));
+
+const readWeb = (rows: Rows): Web => {
+  const ofServers = rows('dump', 2).flatMap(([server = '', output = '']) =>
+    (dumps.get(server)?.virtualHostsIn(output) ?? []).map(namesOfHost),
+  );
+  const byName = Map.groupBy(
+    ofServers.flatMap((names) => names.map((name) => ({ name, names }))),
+    ({ name }) => name,
+  );
+  const withIncluded = (own: readonly string[]): readonly string[] => {
+    const hosts = new Set(own.flatMap((name) => byName.get(name) ?? []).map(({ names }) => names));
+    return [...new Set([own, ...hosts].flat())].filter((name) => name !== '_' && name !== '');
+  };
   return {
     servers: rows('server', 3).map(([name = '', version = '', state]) => {
       return { name: name === 'apache2' ? 'apache' : name, version, isRunning: state === 'active' };
@@ -29,10 +43,26 @@ export const web = lookBy('web servers', programText(import.meta.url, './web.pl'
       const host = readVirtualHost(server, text);
       // A file of nginx without a server block has settings for all sites.
       if (server === 'nginx' && !/^\s*server\b/m.test(text)) return [];
-      return [{ ...host, server, file, text, ...(certificate !== undefined && { certificate }) }];
+      return [
+        {
+          ...host,
+          names: withIncluded(host.names),
+          server,
+          file,
+          text,
+          ...(certificate !== undefined && { certificate }),
+        },
+      ];
     }),
   };
-});
+};
+
+export const web = lookBy(
+  'web servers',
+  programText(import.meta.url, './web.pl'),
+  readWeb,
+  [...dumps].flatMap(([name, { command }]) => [name, command]),
+);
 
 interface Php {
   readonly version: string;
