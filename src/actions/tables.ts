@@ -1,7 +1,7 @@
 /** Converts MariaDB's tables to InnoDB, and compares them between the nodes. The nodes do the work together. */
 import { fileWord } from '../command/quote.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
-import { type Diagnostic, fault, note } from '../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault, note, warning } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import type { Host } from '../hosts/host.ts';
 import { stream } from '../progress/progress.ts';
@@ -70,7 +70,15 @@ export const convertTables = async (
 
 /** @throws HostError when a node is lost */
 export const compareTables = (config: ClusterConfig, context: ActionContext): Promise<TablesEnd<'compare'>> =>
-  withAllNodes<'compare'>(config, context, (hosts, program) => compareOn(hosts, program, context));
+  withAllNodes<'compare'>(config, context, async (hosts, program) => {
+    const { result, diagnostics } = await compareOn(hosts, program, context);
+    const names = [...new Set((await runOnAll(hosts, 'list', [], context)).flat().map(({ name }) => name))];
+    const leftOut = warning('tables/not-compared', {
+      message: `These tables are not InnoDB, so they were not compared, and may differ: ${visible(names.slice(0, 20).join(', '))}${names.length > 20 ? `, … (${names.length} in all)` : ''}.`,
+      remedy: `Convert them, after a backup: relais tables convert${fileWord(config.file)}`,
+    });
+    return { result, diagnostics: [...diagnostics, ...(names.length === 0 ? [] : [leftOut])] };
+  });
 
 const compareOn = async (hosts: Hosts, program: string, context: ActionContext): Promise<TablesEnd<'compare'>> => {
   const [result] = await runOnAll(hosts, 'compare', [], context);
@@ -158,14 +166,18 @@ const judgeConversion = ({ tables, backup }: TablesAnswers['convert'], file: str
       return owners.map(([node, count]) =>
         fault('tables/which-node', {
           message: `${visible(name)} was not changed: ${count} of its ${rows[node]} rows on ${node} are not among the ${rows[source]} on ${source}, which serves.`,
-          remedy: `If visitors have changed or deleted them on ${source}: ${again} ${source}\nIf they are missing since ${source} took over: ${again} ${node}\nThe rows that only the other node has are then saved as SQL.`,
+          remedy: [
+            `To keep the ${rows[source]} rows that visitors see now: ${again} ${source}`,
+            `To replace them with the ${rows[node]} rows of ${node}: ${again} ${node}`,
+            'Either way, the rows that leave the table are saved as SQL. If you need those of both nodes, choose the first, and load the saved ones.',
+          ].join('\n'),
         }),
       );
     const kept = owners.map(([host, count]) =>
       note('tables/rows-kept', {
         host,
         message: `${visible(name)} has the rows of ${source}. Rows that only ${host} had: ${count}.`,
-        remedy: `Read them on ${host}, and load those that you need: less ${backup}/*/*.only-here.sql`,
+        remedy: `Read them on ${host}, and load those that you need: less ${backup}/*/*.only-here.sql\nBoth nodes may have given the same AUTO_INCREMENT number. Write NULL in its place, and the row gets a new one.`,
       }),
     );
     if (why === undefined) return kept;

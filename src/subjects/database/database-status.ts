@@ -24,13 +24,29 @@ interface Shown {
 export const databasesIn = ({ database, secondDatabase }: Shown): readonly DatabaseStatus[] =>
   [database, secondDatabase].filter((each) => each !== undefined);
 
+/** With one of these findings, a node that has all that was replicated can still have other rows. */
+const ofOtherRows: Readonly<Record<string, string>> = {
+  'status/database-differs': 'mariadb',
+  'status/database-tables': 'mariadb',
+  'status/database-memory-tables': 'mariadb',
+  'status/database-unlogged-tables': 'postgresql',
+};
+
 /** A row is a list of cells. */
-export const databaseRows = ({
-  engine,
-  writesOn,
-  noAnswerFrom,
-  nodes,
-}: DatabaseStatus): readonly (readonly string[])[] => {
+export const databaseRows = (
+  status: Shown & { readonly findings: readonly { readonly code: string }[] },
+): readonly (readonly string[])[] =>
+  databasesIn(status).flatMap((each) =>
+    rowsOf(
+      each,
+      status.findings.some(({ code }) => ofOtherRows[code] === each.engine) ? ', except in some tables' : '',
+    ),
+  );
+
+const rowsOf = (
+  { engine, writesOn, noAnswerFrom, nodes }: DatabaseStatus,
+  exception: string,
+): readonly (readonly string[])[] => {
   // Without an answer nobody knows: visitors may be well served.
   if (nodes.length === 0) return [[engine, 'not known: no node answered']];
   const others = nodes.filter(({ node }) => node !== writesOn);
@@ -42,7 +58,7 @@ export const databaseRows = ({
       : 'no node accepts writes';
   return [
     [engine, writesOn === undefined ? none : `accepts writes on ${writesOn}`],
-    ...(ready.length === 0 ? [] : [['', `the same data on ${ready.join(', ')}`]]),
+    ...(ready.length === 0 ? [] : [['', `the same data on ${ready.join(', ')}${exception}`]]),
     ...others.filter(({ state }) => state !== 'ready').map(({ node, state }) => ['', `${state} on ${node}`]),
   ];
 };

@@ -12,5 +12,13 @@ it.each([
     config: { services: [{ databases: [{ engine: 'mariadb' }] }] },
     answers: new Map(Object.entries({ one, two })),
   };
-  expect(databaseRows(databaseStatusOf(observed as unknown as Observed, 'mariadb'))[0]).toEqual(['mariadb', row]);
+  const database = databaseStatusOf(observed as unknown as Observed, 'mariadb');
+  expect(databaseRows({ database, findings: [] })[0]).toEqual(['mariadb', row]);
+});
+
+it('does not claim the same data next to a table that is not replicated', () => {
+  const of = (engine: string) => ({ engine, writesOn: 'one', nodes: [{ node: 'two', state: 'ready' }] });
+  const findings = [{ code: 'status/database-tables' }];
+  const rows = databaseRows({ database: of('postgresql'), secondDatabase: of('mariadb'), findings });
+  expect([rows[1]?.[1], rows[3]?.[1]]).toEqual(['the same data on two', 'the same data on two, except in some tables']);
 });

@@ -22,4 +22,10 @@ export const keptDatabases: readonly Kept[] = [
     // It starts a second server on that folder, beside the one that runs: mariadb/node/missing.pl, postgresql/kept-rows.py.
     remedy: (path) => `/usr/local/lib/relais/database kept ${path}`,
   },
+  {
+    code: 'status/database-kept',
+    what: 'rows that relais tables convert has taken out of a table',
+    patterns: ['/var/backups/relais-tables/*/*/*.only-here.sql'],
+    remedy: (path) => `less ${path}`,
+  },
 ];

@@ -1,6 +1,5 @@
 /** The part of `relais status` about MariaDB and PostgreSQL. */
 import type { FactValues } from '../../facts/fact.ts';
-import { databasesIn } from '../database-engines.ts';
 import { inMessage, type StatusPart } from '../status-part.ts';
 import { databaseState, secondDatabaseState } from './database-fact.ts';
 import { databaseRows } from './database-status.ts';
@@ -22,7 +21,7 @@ export const status: StatusPart = {
     const [database, secondDatabase] = engineNamesOf(observed.config).map((name) => databaseStatusOf(observed, name));
     return { database, secondDatabase };
   },
-  rows: { label: 'database', of: (shown) => databasesIn(shown).flatMap(databaseRows) },
+  rows: { label: 'database', of: databaseRows },
   preventsTakeover: [
     'status/database-disk-full',
     'status/database-silent',

@@ -145,7 +145,7 @@ const Facts = ({ status, onWish }: Parts) => {
   const other: WorkWish = { kind: 'maintenance', mode: isMaintained ? 'off' : 'on' };
   return (
     <dl class="facts">
-      {database !== undefined && <Rows title="Database" of={databasesIn(status).flatMap(databaseRows)} />}
+      {database !== undefined && <Rows title="Database" of={databaseRows(status)} />}
       {backups !== undefined && <Rows title="Backups" of={allBackupsRows(status)} />}
       {jobs !== undefined && (
         <Rows title="Jobs" of={jobRows(jobs).map((cells) => [cells.slice(0, -1).filter(Boolean).join(', ')])} />

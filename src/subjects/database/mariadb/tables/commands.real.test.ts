@@ -53,12 +53,23 @@ services:
       exitCode: 1,
       stderr: expect.stringMatching(/shop\.notes.*relais\s+tables\s+convert/s),
     });
+    expect(await readAll('tables', 'compare')).toMatch(/not compared.*shop\.notes/s);
     const leave = readFileSync(new URL('../../../../plan/leave-database.sh', import.meta.url), 'utf8');
     await expect(on(from, leave, 'hand-over')).rejects.toThrow('First run: relais tables convert');
     expect(await relais('tables', 'convert', '--yes')).toContain('shop.notes is InnoDB');
     for (const node of ['one', 'two']) await on(node, leave, 'hand-over');
     await relais('move', '--yes');
     expect(await sql(from === 'one' ? 'two' : 'one', 'SELECT id FROM notes')).toBe('7');
+  });
+
+  it('names the rows that a conversion has set aside, until they are deleted', async () => {
+    const [from, other] = [await serving(), await spare()];
+    await sql(other, 'CREATE TABLE lost (n INT) ENGINE=MyISAM; SET wsrep_on = OFF; INSERT INTO lost VALUES (1)');
+    expect((await run('tables', 'convert', '--yes')).stderr).toContain(`relais tables convert --from ${from}`);
+    await relais('tables', 'convert', '--from', from, '--yes');
+    const [typed = 'false'] = /rm -r .*/.exec(await remedyFor('lost.only-here.sql')) ?? [];
+    await on(other, typed);
+    expect((await run('status')).stdout).not.toContain('only-here');
   });
 
   it('names a table that differs at the weekly comparison, with a remedy that works', async () => {
@@ -68,7 +79,7 @@ services:
     await Promise.all([on('one', week), on('two', week)]);
     const [typed = 'false'] = /\/usr\/local.*/.exec(await remedyFor('different rows in shop.old')) ?? [];
     await on(other, typed);
-    expect(await relais('tables', 'compare')).toContain('2 of 2 InnoDB tables are the same');
+    expect(await relais('tables', 'compare')).toContain('3 of 3 InnoDB tables are the same');
     await vi.waitFor(() => on(other, 'ls /var/lib/mysql*.kept-*/shop/old.ibd'), patiently(60_000));
   });
 });

@@ -22,7 +22,7 @@ const obstacle = (report: object) =>
 it('prevents a planned move while a table is not InnoDB, and names the table and the command', () => {
   expect(found({})).toEqual([]);
   expect(obstacle({ unsafeTables: 'shop.notes (MyISAM)' })).toEqual({
-    why: 'two may lack rows, because only InnoDB is replicated safely: shop.notes (MyISAM)',
+    why: 'two and the serving node may have different rows, because only InnoDB is replicated safely: shop.notes (MyISAM)',
     remedy: expect.stringMatching(/: relais tables convert$/),
   });
 });

@@ -25,7 +25,7 @@ export const tableFindings = (seen: readonly SeenOnNode[], place: Place, program
   const notReplicated = (host: string | undefined): Diagnostic =>
     warning('status/database-tables', {
       ...{ host, place },
-      message: `${host ?? 'A node'} may lack rows, because only InnoDB is replicated safely: ${visible(unsafe ?? '')}.`,
+      message: `${host === undefined ? 'The nodes' : `${host} and the serving node`} may have different rows, because only InnoDB is replicated safely: ${visible(unsafe ?? '')}.`,
       remedy: convertRemedy,
     });
   return [
