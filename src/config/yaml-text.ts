@@ -234,7 +234,7 @@ const faultsOf = (map: YAMLMap, placeOf: PlaceOf): Diagnostic[] => {
       fault('config/duplicate-key', {
         place: place(),
         message: 'This key is repeated.',
-        remedy: 'Remove one of them.',
+        remedy: 'Write it once. If both have a list, join them: [one, other].',
       }),
     ];
   });

@@ -56,6 +56,12 @@ it('names the second program of a site, which no unit of the file answers for', 
   ).toEqual([{ port: '3', line: 3 }]);
 });
 
+it('warns of a configuration that leads past the containers of its site', () => {
+  const site = nginx.replace('conf:', 'compose: { file: ./compose.yaml, published: 3000 }, conf:');
+  const leadsTo = (port: number) => find(site, `server {\n location / { proxy_pass http://127.0.0.1:${port}; } }`);
+  expect([leadsTo(8080), leadsTo(3000)]).toEqual([['site/other-port 2: published: 8080'], []]);
+});
+
 it('warns of a unit that deletes its data whenever it stops', () => {
   const unit =
     '  wiki: { address: 192.0.2.20/24, unit: { name: wiki, file: ./wiki.service }, once: yes, ports: [8080] }';

@@ -14,6 +14,7 @@ export const ownConfigurations = (config: ClusterConfig, textOf: (file: string) 
   ...config.services.flatMap((service) =>
     ownSites(service).flatMap(({ kind, site, conf }) => [
       ...faultsIn(service, kind, site, { file: conf, text: textOf(conf) }),
+      ...missedStack(config, site, { file: conf, text: textOf(conf) }),
       ...unknownPrograms(config, site, { file: conf, text: textOf(conf) }),
     ]),
   ),
@@ -52,6 +53,25 @@ const faultsIn = (
   return (kind.configuration.ownSiteFaults?.(text, { serverName, remedyForCertificate }) ?? []).map(
     ({ code, line, ...found }) => fault(code, { ...found, place: { file, line, column: 1 } }),
   );
+};
+
+/** Only a warning: an included file may lead to the right port. */
+const missedStack = (
+  { backends }: ClusterConfig,
+  { serverName, stack }: SiteConfig,
+  { file, text }: OwnFile,
+): readonly Diagnostic[] => {
+  const published = backends.find(({ name }) => name === stack)?.server.compose?.front?.port;
+  const named = programPorts(text);
+  const [first] = named;
+  if (published === undefined || first === undefined || named.some(({ port }) => port === `${published}`)) return [];
+  return [
+    warning('site/other-port', {
+      place: { file, line: first.line, column: 1 },
+      message: `${serverName} leads to port ${first.port}, but its containers answer at ${published}.`,
+      remedy: `Use ${published} in this line, or write under compose: published: ${first.port}`,
+    }),
+  ];
 };
 
 /** The address leaves a node whose program does not answer only if a service of the file names the program's port. */

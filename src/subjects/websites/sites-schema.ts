@@ -163,7 +163,7 @@ const portIsKnown = ({ value, issues }: SitePayload): void => {
   const { published, replaces } = typeof value.compose === 'object' ? value.compose : ({} as Record<string, never>);
   if (value.compose === undefined || published !== undefined || (value.conf ?? replaces) === undefined) return;
   const message = `needs its port, because ${replaces === undefined ? 'conf sends the visitors' : 'Docker serves'} there.`;
-  const remedy = 'Write the port that compose.yaml publishes: compose: { file: ./compose.yaml, published: 8080 }';
+  const remedy = `Write the port ${replaces === undefined ? 'at 127.0.0.1 that your conf names' : 'that compose.yaml publishes'}: compose: { file: ./compose.yaml, published: 8080 }`;
   issues.push({
     code: 'custom',
     input: value.compose,
