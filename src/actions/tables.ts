@@ -167,8 +167,8 @@ const judgeConversion = ({ tables, backup }: TablesAnswers['convert'], file: str
         fault('tables/which-node', {
           message: `${visible(name)} was not changed: ${count} of its ${rows[node]} rows on ${node} are not among the ${rows[source]} on ${source}, which serves.`,
           remedy: [
-            `To keep the ${rows[source]} rows that visitors see now: ${again} ${source}`,
-            `To replace them with the ${rows[node]} rows of ${node}: ${again} ${node}`,
+            `To keep the rows that visitors see now (${rows[source]}): ${again} ${source}`,
+            `To replace them with those of ${node} (${rows[node]}): ${again} ${node}`,
             'Either way, the rows that leave the table are saved as SQL. If you need those of both nodes, choose the first, and load the saved ones.',
           ].join('\n'),
         }),
