@@ -8,6 +8,7 @@ export const timeWords = (text: string): readonly string[] | undefined => {
   const [, count, unit = ''] = /^(\d{1,6}) ?(s|m|min|h|d|seconds?|minutes?|hours?|days?)(?: ago)?$/.exec(typed) ?? [];
   if (count !== undefined) return [`${count} ${units[unit] ?? unit} ago`];
   if (/^\d{1,2}(:\d{2}){1,2}$/.test(typed)) return [`today ${typed}`, `yesterday ${typed}`];
-  if (/^(today|yesterday)( \d{1,2}(:\d{2}){1,2})?$/.test(typed)) return [typed.includes(':') ? typed : `${typed} 00:00`];
+  if (/^(today|yesterday)( \d{1,2}(:\d{2}){1,2})?$/.test(typed))
+    return [typed.includes(':') ? typed : `${typed} 00:00`];
   return /^\d{4}-\d{2}-\d{2}([ T]\d{1,2}:\d{2}(:\d{2})?)?$/.test(typed) ? [typed.replace('T', ' ')] : undefined;
 };

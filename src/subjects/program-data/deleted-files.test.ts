@@ -98,22 +98,19 @@ it.skipIf(!canMount)('restores a replaced file in a folder that is a separate mo
   expect(Object.values(filesIn(versions))).toEqual(['newer']);
 });
 
-it.skipIf(!canMount)(
-  'finds the files of a stack whose user has the number of another account',
-  () => {
-    const volumes = path.join(root, 'srv/volumes/Blog');
-    writeFiles(root, {
-      passwd: 'www-data:x:33:33:::\ncompose-blog:x:33:33:::\n',
-      'srv/volumes/Blog/there.txt': '',
-      'state/compose-blog/versions/gone~20261222-110900.txt': 'text',
-    });
-    spawnSync('chown', ['33:33', volumes]);
-    spawnSync('chmod', ['755', root]);
-    const words = listDeleted(volumes, 0).argv.map((word) =>
-      word.startsWith('/var/lib/relais-files/USER/') ? path.join(root, 'state/USER/versions') : word,
-    );
-    const withAccounts = ['sh', '-c', 'mount --bind "$0" /etc/passwd && exec "$@"', path.join(root, 'passwd')];
-    const { stdout } = spawnSync('unshare', ['--mount', ...withAccounts, ...words], { encoding: 'utf8' });
-    expect(readDeleted(stdout).map((each) => each.path)).toEqual(['gone.txt']);
-  },
-);
+it.skipIf(!canMount)('finds the files of a stack whose user has the number of another account', () => {
+  const volumes = path.join(root, 'srv/volumes/Blog');
+  writeFiles(root, {
+    passwd: 'www-data:x:33:33:::\ncompose-blog:x:33:33:::\n',
+    'srv/volumes/Blog/there.txt': '',
+    'state/compose-blog/versions/gone~20261222-110900.txt': 'text',
+  });
+  spawnSync('chown', ['33:33', volumes]);
+  spawnSync('chmod', ['755', root]);
+  const words = listDeleted(volumes, 0).argv.map((word) =>
+    word.startsWith('/var/lib/relais-files/USER/') ? path.join(root, 'state/USER/versions') : word,
+  );
+  const withAccounts = ['sh', '-c', 'mount --bind "$0" /etc/passwd && exec "$@"', path.join(root, 'passwd')];
+  const { stdout } = spawnSync('unshare', ['--mount', ...withAccounts, ...words], { encoding: 'utf8' });
+  expect(readDeleted(stdout).map((each) => each.path)).toEqual(['gone.txt']);
+});
