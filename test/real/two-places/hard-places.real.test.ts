@@ -147,9 +147,10 @@ const expectAllDoors = async (scene: Scene): Promise<void> => {
 const expectOwnCalls = async (scene: Scene): Promise<void> => {
   const { active, spare } = await scene.roles();
   const ask = 'curl -gs --max-time 20 --output /dev/null --write-out "%header{relais-node}" "$@"';
+  // Only the spare's call to the other node leaves outside of the tunnel, where the lab routes no IPv6.
   for (const from of scene.nodes)
     for (const ip of scene.nodes.map((each) => addressOf(scene, each)))
-      for (const host of [ip, `[${ipv6Of(ip)}]`])
+      for (const host of from === spare && ip === addressOf(scene, active) ? [ip] : [ip, `[${ipv6Of(ip)}]`])
         expect(await scene.admin.on(from, ask, `http://${host}/`), `${from} calls ${host}`).toBe(active);
   expect(await scene.admin.on(active, ask, '--local-port', '600-1023', addressOf(scene, spare))).toBe(spare);
 };
