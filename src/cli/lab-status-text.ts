@@ -18,9 +18,10 @@ export const distanceText = ({ roundTripMs, jitterMs, lossPercent }: LabDistance
 export const providerText = ({ kind, mode, url, addresses }: LabProviderStatus): string =>
   `${[`provider ${kind}: ${mode}, at ${url}`, ...addresses.map(({ ip, holder }) => `${ip} goes to ${holder ?? 'no host'}`)].join('; ')}\n`;
 
-const stateText = ({ state, role, cutLinks, isolated, cutFrom = [], bmc = 'ok' }: LabHostStatus): string =>
+const stateText = ({ state, role, cutLinks, isolated, cutFrom = [], bmc = 'ok', vm }: LabHostStatus): string =>
   [
     state === 'new' ? 'off' : state,
+    ...(vm === undefined ? [] : [`virtual machine (${vm.kind}, ${vm.memoryMb} MB)`]),
     ...(role === 'client' ? ['client, not a node'] : []),
     ...cutLinks.map((link) => `cable of link ${link} cut`),
     ...cutFrom.map((other) => `cut off from ${other}`),

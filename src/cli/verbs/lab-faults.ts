@@ -34,6 +34,9 @@ export const labPower: Verb = (group, cliContext) => {
         const { hostOfLab } = await import('../../extras/lab/log-in.ts');
         const lab = await meantLab(name, cliContext);
         const names = [...new Set(named)];
+        const virtual = names.find((host) => hostOfLab(lab, host).vm !== undefined);
+        if (emptyFiles && virtual !== undefined)
+          command.error(`error: --empty-files is for containers, and ${virtual} is a virtual machine`, { exitCode: 2 });
         const limit = limitOfPowerCuts(names.map((host) => hostOfLab(lab, host)));
         const beganAt = performance.now();
         if (what !== 'on') {

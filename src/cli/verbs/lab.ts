@@ -21,6 +21,13 @@ const labUp: Verb = (group, cliContext) => {
     .option('--name <name>', "name of the lab; default: the cluster's name")
     .option('--debian <release>', 'Debian 13 (the default) or 12')
     .option('--nodes <count>', 'create this many nodes instead of those in a file')
+    .option(
+      '--vm <host[=kind]>',
+      "make this host a virtual machine with Debian's kernel: installer (the default) or cloud; repeat it for more hosts",
+      (word: string, earlier: readonly string[] = []) => [...earlier, word],
+    )
+    .option('--vm-memory <MB>', 'memory of each virtual machine; default: 2048')
+    .option('--packages <names>', 'Debian packages that all hosts come with, separated by commas')
     .addOption(
       new Option('--engine <engine>', 'container engine; default: the one that is installed').choices([
         'podman',
@@ -168,7 +175,7 @@ export const lab: Verb = (program, cliContext) => {
     .command('lab')
     .summary('create Debian hosts on this machine to try a cluster and its faults')
     .description(
-      'Creates Debian hosts in containers on this machine. Use them to try a cluster and to see the effect of a fault.',
+      'Creates Debian hosts in containers or virtual machines on this machine. Use them to try a cluster and to see the effect of a fault.',
     );
   for (const verb of verbs) verb(group, cliContext);
 };

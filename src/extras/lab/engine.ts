@@ -12,6 +12,10 @@ export interface HostCreation {
   readonly root?: string;
   /** Folders of this machine, mounted in the host. */
   readonly mounts: readonly { readonly from: string; readonly to: string }[];
+  /** Devices of this machine that the host may use. */
+  readonly devices?: readonly string[];
+  /** The command that runs once the host has its cables. Default: /sbin/init. */
+  readonly init?: readonly string[];
 }
 
 export interface EngineHost {

@@ -46,7 +46,7 @@ export const ensureImage = async (
 };
 
 /** Waits if another relais is building the same image. */
-const ensureTag = async (engine: LabEngine, tag: string, make: () => Promise<void>): Promise<string> => {
+export const ensureTag = async (engine: LabEngine, tag: string, make: () => Promise<void>): Promise<string> => {
   if (await engine.imageExists(tag)) return tag;
   const lock = await lockImage(tag);
   try {

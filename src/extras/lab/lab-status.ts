@@ -3,10 +3,11 @@ import { bmcMode } from './bmc.ts';
 import { openEngine } from './choose-engine.ts';
 import { cutCables, isolatedCables } from './cut-cable.ts';
 import type { EngineHost } from './engine.ts';
-import type { BmcMode, Lab, LabHost } from './lab.ts';
+import { type BmcMode, isVm, type Lab, type LabHost } from './lab.ts';
 import { providerMode, providerUrl, readHolders } from './provider-host.ts';
 import type { ProviderKind, ProviderMode } from './providers/provider-api.ts';
 import { readCutLinks } from './sites/routes.ts';
+import { isGuestFrozen } from './vm/in-guest.ts';
 
 export interface LabStatus {
   readonly lab: Lab;
@@ -35,6 +36,7 @@ export interface LabHostStatus {
   readonly cutFrom?: readonly string[];
   /** Mode of its BMC, if it has one. */
   readonly bmc?: BmcMode;
+  readonly vm?: LabHost['vm'];
 }
 
 /** @throws LabError */
@@ -51,11 +53,12 @@ export const labStatus = async (lab: Lab): Promise<LabStatus> => {
     name: host.name,
     role,
     address: host.address,
-    state: states.get(host.container) ?? 'missing',
+    state: stateOf(host, states.get(host.container)),
     cutLinks: host.links.flatMap((link, index) => (cut.has(link.outside) ? [index] : [])),
     isolated: host.links.some((link) => isolated.has(link.outside)),
     ...(lab.sites !== undefined && { cutFrom: cutFrom(host) }),
     bmc: bmcs.get(host.name),
+    vm: host.vm,
   });
   return {
     lab,
@@ -63,6 +66,9 @@ export const labStatus = async (lab: Lab): Promise<LabStatus> => {
     hosts: [...lab.hosts.map((host) => statusOf(host, 'node')), statusOf(lab.client, 'client')],
   };
 };
+
+const stateOf = (host: LabHost, ofContainer: EngineHost['state'] | undefined): LabHostStatus['state'] =>
+  ofContainer === 'running' && isVm(host) && isGuestFrozen(host) ? 'frozen' : (ofContainer ?? 'missing');
 
 export const providerStatuses = async (lab: Lab): Promise<readonly LabProviderStatus[]> => {
   const holders = await readHolders(lab.name);

@@ -70,7 +70,25 @@ export interface LabHost {
   readonly links: readonly LabLink[];
   /** The folder with its own disk. A host without one keeps what it has not synced over a power cut. */
   readonly disk?: string;
+  /** Makes it a virtual machine, which has no `disk`. */
+  readonly vm?: LabVm;
 }
+
+/** `installer`: as Debian's installer leaves a machine. `cloud`: as a provider's image. */
+export const vmKinds = ['installer', 'cloud'] as const;
+
+export type VmKind = (typeof vmKinds)[number];
+
+interface LabVm {
+  readonly kind: VmKind;
+  readonly memoryMb: number;
+  /** With its disk, and the logs of its console and of QEMU. */
+  readonly folder: string;
+}
+
+export type VmHost = LabHost & { readonly vm: LabVm };
+
+export const isVm = (host: LabHost): host is VmHost => host.vm !== undefined;
 
 export interface LabService {
   readonly name: string;
@@ -132,6 +150,7 @@ export interface HostPlan {
   /** The address that the lab translates to the first one. */
   readonly outside?: string | undefined;
   readonly ipv6?: string | undefined;
+  readonly vm?: { readonly kind: VmKind; readonly memoryMb?: number };
 }
 
 /** A BMC, which switches a host on and off from outside. */

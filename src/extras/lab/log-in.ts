@@ -9,35 +9,48 @@ import { type Diagnostic, fault, note } from '../../diagnostic/diagnostic.ts';
 import { nearest } from '../../diagnostic/nearest.ts';
 import { openEngine } from './choose-engine.ts';
 import { hasAddress, placeInLabs } from './find-lab.ts';
-import { type Lab, LabError, type LabHost } from './lab.ts';
+import { isVm, type Lab, LabError, type LabHost, type VmHost } from './lab.ts';
 import { providerUrl } from './provider-host.ts';
 import { askTool, type ToolOptions } from './tool.ts';
+import { throughContainer } from './vm/in-guest.ts';
 
-/** @throws LabError lab/no-login after `limitMs` */
+/** An emulated machine needs minutes to boot, and seconds to greet. */
+const slownessOf = ({ vm }: LabHost): number => (vm === undefined ? 1 : 15);
+
+/** @param limitMs for a container. @throws LabError lab/no-login */
 export const awaitLogin = async (lab: Lab, host: LabHost, limitMs: number, signal?: AbortSignal): Promise<void> => {
-  const until = performance.now() + limitMs;
+  const slowness = slownessOf(host);
+  const until = performance.now() + limitMs * slowness;
   let last = 'nothing answers on its ssh port';
   while (performance.now() < until) {
     signal?.throwIfAborted();
-    if (await greets(host.address, lab.ssh.port)) {
-      const answer = await askTool(['ssh', ...sshWords(lab, host), 'true'], { timeoutMs: 10_000, signal });
+    if (await greets(host.address, lab.ssh.port, 500 * slowness)) {
+      const answer = await askTool(['ssh', ...sshWords(lab, host), 'true'], { timeoutMs: 10_000 * slowness, signal });
       if (answer.exitCode === 0) return;
       last = answer.stderr.trim();
-    }
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    } else if (isVm(host)) await refuseEnded(lab, host);
+    await new Promise((resolve) => setTimeout(resolve, 50 * slowness));
   }
   throw new LabError('lab/no-login', {
-    message: `${host.name} did not accept an ssh login within ${Math.round(limitMs / 1000)} s.`,
-    remedy: `To see its journal: ${lab.engine} exec -it ${host.container} journalctl -b`,
+    message: `${host.name} did not accept an ssh login within ${Math.round((limitMs * slowness) / 1000)} s.`,
+    remedy: isVm(host) ? readLogs(host) : `To see its journal: ${lab.engine} exec -it ${host.container} journalctl -b`,
     host: host.name,
     detail: last,
   });
 };
 
+const readLogs = ({ vm }: VmHost): string => `To see its console and QEMU's messages: tail ${quote(vm.folder)}/*.log`;
+
+/** QEMU starts after its container, so the engine does not notice when it fails. */
+const refuseEnded = async (lab: Lab, host: VmHost): Promise<void> => {
+  if ((await (await openEngine(lab.engine)).pidOf(host.container)) !== undefined) return;
+  throw new LabError('lab/host-ended', { message: `${host.name} went off while it booted.`, remedy: readLogs(host) });
+};
+
 /** Whether an ssh server answers. */
-const greets = (address: string, port: number): Promise<boolean> =>
+const greets = (address: string, port: number, timeoutMs: number): Promise<boolean> =>
   new Promise((resolve) => {
-    const socket = connect({ host: address, port, timeout: 500 });
+    const socket = connect({ host: address, port, timeout: timeoutMs });
     const end = (outcome: boolean) => (): void => {
       socket.destroy();
       resolve(outcome);
@@ -56,7 +69,8 @@ export const sshOfLab = (lab: Lab, hostName: string): SshConfig => ({
 export const sshWords = (lab: Lab, host: LabHost): readonly string[] => [
   ...['-F', 'none', '-i', lab.ssh.identityFile, '-p', String(lab.ssh.port)],
   ...['-o', `UserKnownHostsFile=${lab.ssh.knownHostsFile}`, '-o', 'GlobalKnownHostsFile=none'],
-  ...['-o', 'StrictHostKeyChecking=yes', '-o', 'IdentitiesOnly=yes', '-o', 'BatchMode=yes', '-o', 'ConnectTimeout=5'],
+  ...['-o', 'StrictHostKeyChecking=yes', '-o', 'IdentitiesOnly=yes', '-o', 'BatchMode=yes'],
+  ...['-o', `ConnectTimeout=${5 * slownessOf(host)}`],
   `${lab.ssh.user}@${host.address}`,
 ];
 
@@ -81,7 +95,8 @@ export const runOn = async (
   options: ToolOptions = {},
 ): Promise<CommandResult> => {
   const engine = await openEngine(lab.engine);
-  return engine.exec(hostOfLab(lab, hostName).container, argv, options);
+  const host = hostOfLab(lab, hostName);
+  return engine.exec(host.container, throughContainer(host, argv), options);
 };
 
 /** Returns the command line that runs a command on a host with the terminal or streams of this process. @throws LabError lab/no-such-host */
@@ -92,7 +107,8 @@ export const wordsOn = async (
   streams: 'terminal' | 'pipes',
 ): Promise<readonly string[]> => {
   const engine = await openEngine(lab.engine);
-  return engine.execWords(hostOfLab(lab, hostName).container, argv, streams);
+  const host = hostOfLab(lab, hostName);
+  return engine.execWords(host.container, throughContainer(host, argv, streams), streams);
 };
 
 /**

@@ -7,29 +7,34 @@ import { copyDisk, mountDisk, rootOf, unmountDisk } from './disks/own-disk.ts';
 import { prepareImage } from './disks/prepared-image.ts';
 import type { LabEngine } from './engine.ts';
 import { labUser } from './image-recipe.ts';
-import type { Lab, LabHost } from './lab.ts';
+import { isVm, type Lab, type LabHost } from './lab.ts';
 import { clientKeyPath, hostKeyFiles } from './lab-folder.ts';
 import { apiNames } from './providers/provider-list.ts';
 import { runTool } from './tool.ts';
+import { makeVm } from './vm/make-vm.ts';
 
 /**
  * Its container must not exist. An earlier disk is replaced.
  * @param prepared the result of `prepareImage` for the lab's image, if the caller has it. @throws LabError
  */
 export const makeHost = async (engine: LabEngine, lab: Lab, host: LabHost, prepared?: string): Promise<void> => {
+  // The client needs this machine's until it has installed the lab's own.
+  const hasOwnDns = lab.sites?.delegation !== undefined && host.name !== lab.client.name;
+  const resolvers = hasOwnDns ? [lab.client.address] : await nameServersHere();
+  const files = await firstFiles(lab, host, resolvers);
+  if (isVm(host)) return await makeVm(engine, lab, host, { files, resolvers });
   const { container, disk } = host;
   const mounts = [{ from: await openArchives(lab.debian, container), to: archivesPath }];
   const creation = { container, lab: lab.name, host: host.name, image: lab.image, mounts };
-  const files = await firstDisk(lab, host);
   if (disk === undefined) {
     await engine.createHost(creation);
-    return await engine.unpack(container, files);
+    return await engine.unpack(container, packTar(files));
   }
   await unmountDisk(disk);
   await copyDisk(prepared ?? (await prepareImage(lab.image, () => {})), disk);
   await mountDisk(disk);
   // The engine's own `cp` would write into a layer that the host never sees. The mount at power-on writes these files to the disk.
-  await runTool(['tar', '--extract', '--numeric-owner', '--directory', rootOf(disk)], { stdin: files });
+  await runTool(['tar', '--extract', '--numeric-owner', '--directory', rootOf(disk)], { stdin: packTar(files) });
   await engine.createHost({ ...creation, root: rootOf(disk) });
 };
 
@@ -37,14 +42,11 @@ export const makeHost = async (engine: LabEngine, lab: Lab, host: LabHost, prepa
 const labUserId = 1000;
 
 /** Files that are different on each host, written before its first boot. */
-const firstDisk = async (lab: Lab, host: LabHost): Promise<Uint8Array> => {
+const firstFiles = async (lab: Lab, host: LabHost, resolvers: readonly string[]): Promise<readonly SmallFile[]> => {
   const keys = await hostKeyFiles(lab.name, host.name);
   const authorized = await readFile(`${clientKeyPath(lab.name)}.pub`, 'utf8');
-  // The client needs this machine's until it has installed the lab's own.
-  const hasOwnDns = lab.sites?.delegation !== undefined && host.name !== lab.client.name;
-  const resolvers = hasOwnDns ? [lab.client.address] : await nameServersHere();
   const home = `home/${labUser}`;
-  const entries: readonly SmallFile[] = [
+  return [
     { path: 'etc/hostname', mode: 0o644, content: `${host.name}\n` },
     { path: 'etc/hosts', mode: 0o644, content: hostsFile(host.name, lab) },
     { path: 'etc/resolv.conf', mode: 0o644, content: resolvers.map((server) => `nameserver ${server}\n`).join('') },
@@ -58,7 +60,6 @@ const firstDisk = async (lab: Lab, host: LabHost): Promise<Uint8Array> => {
     { path: `${home}/.ssh/authorized_keys`, mode: 0o600, uid: labUserId, content: authorized },
     ...(host.disk === undefined ? [] : [{ path: 'usr/local/bin/sync', mode: 0o755, content: syncOfOneHost }]),
   ];
-  return packTar(entries);
 };
 
 const syncOfOneHost = `#!/bin/sh

@@ -9,6 +9,7 @@ import { type Outline, readOutline } from '../../config/read-outline.ts';
 import { type Diagnostic, note } from '../../diagnostic/diagnostic.ts';
 import { rememberSource } from '../../diagnostic/source-texts.ts';
 import { findLabOfFile } from './find-lab.ts';
+import { furnishedTag } from './image-recipe.ts';
 import {
   type BmcPlan,
   type DebianRelease,
@@ -21,13 +22,16 @@ import {
 import { readLab } from './lab-folder.ts';
 import { isLabName } from './lab-names.ts';
 import { planFromOutline } from './lay-out.ts';
+import { planVms, type VmWishes } from './vm/choose-vms.ts';
 
-export interface LabWishes {
+export interface LabWishes extends VmWishes {
   readonly name?: string;
   readonly debian?: string;
   /** Number of plain nodes, instead of those in a file. */
   readonly nodes?: string;
   readonly engine?: EngineKind;
+  /** Debian packages for the image, with commas. */
+  readonly packages?: string;
 }
 
 interface PlannedLab {
@@ -38,6 +42,35 @@ interface PlannedLab {
 
 /** @param file default: relais.yaml in the folder, if it exists. @throws LabError */
 export const planLab = async (
+  file: string | undefined,
+  wishes: LabWishes,
+  context: ActionEnvironment,
+): Promise<PlannedLab> => {
+  const { plan, diagnostics } = await planHosts(file, wishes, context);
+  if (plan === undefined) return { diagnostics };
+  const hosts = planVms(plan.hosts, wishes);
+  if (wishes.packages === undefined) return { plan: { ...plan, hosts }, diagnostics };
+  return { plan: { ...plan, hosts, packages: await readPackages(wishes.packages, plan.name) }, diagnostics };
+};
+
+const readPackages = async (text: string, lab: string): Promise<readonly string[]> => {
+  const packages = text.split(',').map((name) => name.trim());
+  // Debian Policy, 5.6.1.
+  const wrong = packages.find((name) => !/^[a-z0-9][a-z0-9+.-]+$/.test(name));
+  if (wrong !== undefined)
+    throw new LabError('lab/bad-package', {
+      message: `'${wrong}' is not the name of a Debian package.`,
+      remedy: 'Separate the names by commas: --packages pacemaker,apache2',
+    });
+  const known = await readLab(lab);
+  if (known === undefined || known.image.endsWith(furnishedTag('', packages))) return packages;
+  throw new LabError('lab/other-lab', {
+    message: `There is already a lab ${lab}, but with other packages.`,
+    remedy: `Leave out --packages, or remove it first: relais lab down --name ${lab}`,
+  });
+};
+
+const planHosts = async (
   file: string | undefined,
   { name, debian: release, nodes, engine }: LabWishes,
   context: ActionEnvironment,

@@ -7,7 +7,7 @@ import { cutCables } from './cut-cable.ts';
 import { mountDisk } from './disks/own-disk.ts';
 import { startWriteBack } from './disks/write-back.ts';
 import type { LabEngine } from './engine.ts';
-import { type Lab, LabError, type LabHost } from './lab.ts';
+import { isVm, type Lab, LabError, type LabHost } from './lab.ts';
 import { lockPower } from './lab-lock.ts';
 import { aliasOf } from './lab-names.ts';
 import { awaitLogin, hostOfLab } from './log-in.ts';
@@ -16,6 +16,7 @@ import { endRebootWatcher, startRebootWatcher } from './reboot-watcher.ts';
 import { networkOfProvider } from './route-address.ts';
 import { networkOfSite } from './sites/routes.ts';
 import { askTool, runTool } from './tool.ts';
+import { freezeGuest, thawGuest } from './vm/in-guest.ts';
 import { giveWatchdog } from './watchdog.ts';
 
 /**
@@ -89,6 +90,8 @@ const endsSoon = async (pid: number): Promise<boolean> => {
 
 /** Starts the programs that run on this machine as long as the host does. @param pid its first process */
 const startPrograms = async (lab: Lab, host: LabHost, pid: number): Promise<void> => {
+  // Its kernel and QEMU do all of this.
+  if (isVm(host)) return;
   if (host.disk !== undefined) await startWriteBack(host.disk, pid);
   await giveWatchdog(lab, host, pid);
   await startRebootWatcher(lab, host, pid);
@@ -104,26 +107,33 @@ const plugIn = async (lab: Lab, host: LabHost, pid: number): Promise<void> => {
   await runTool(['ip', '-batch', '-'], { stdin: outside.join('\n') });
   await attachToSwitches(lab, host);
   await startPrograms(lab, host, pid);
-  const gateway = lab.networks[0]?.gateway ?? '';
   // The values of a Debian server. Without the second one, hosts would inherit this machine's forwarding, and a node that has released the
   // address would forward visitors to the next holder, which hides the interruption.
   await inNetworkOf(pid, ['sysctl', '-q', 'net.ipv4.ping_group_range=0 2147483647', 'net.ipv4.ip_forward=0']);
   const inside = [
     'link set dev lo up',
-    ...host.links.flatMap((link, index) => [
-      `link set dev relais${index} name ${link.interface} address ${link.mac}`,
-      ...link.addresses.map((address) => `addr add ${address} brd + dev ${link.interface}`),
-      `link set dev ${link.interface} up`,
-    ]),
-    ...(lab.sites === undefined && host.links[0]?.bridge === lab.networks[0]?.bridge
-      ? [`route add default via ${gateway} dev eth0`, ...networkOfProvider(lab, host)]
-      : []),
-    ...(lab.sites === undefined ? [] : networkOfSite(lab, host)),
+    ...(isVm(host) ? bareCables(host) : networkOfContainer(lab, host)),
     // The host boots when it sees this (container-engine.ts).
     'link set dev eth0 alias plugged-in',
   ];
   await inNetworkOf(pid, ['ip', '-batch', '-'], inside.join('\n'));
 };
+
+/** A virtual machine has its own network cards, and sets their addresses itself. */
+const bareCables = ({ links }: LabHost): readonly string[] =>
+  links.map((link, index) => `link set dev relais${index} name ${link.interface} up`);
+
+const networkOfContainer = (lab: Lab, host: LabHost): readonly string[] => [
+  ...host.links.flatMap((link, index) => [
+    `link set dev relais${index} name ${link.interface} address ${link.mac}`,
+    ...link.addresses.map((address) => `addr add ${address} brd + dev ${link.interface}`),
+    `link set dev ${link.interface} up`,
+  ]),
+  ...(lab.sites === undefined && host.links[0]?.bridge === lab.networks[0]?.bridge
+    ? [`route add default via ${lab.networks[0]?.gateway} dev eth0`, ...networkOfProvider(lab, host)]
+    : []),
+  ...(lab.sites === undefined ? [] : networkOfSite(lab, host)),
+];
 
 /** Connects the outside ends to their switches. Cut cables stay down. */
 const attachToSwitches = async (lab: Lab, host: LabHost): Promise<void> => {
@@ -174,10 +184,12 @@ export const waitForLogin = async (lab: Lab, hostName: string, limitMs: number, 
 
 /** @throws LabError lab/no-such-host */
 export const freeze = async (lab: Lab, hostName: string): Promise<void> => {
-  await (await openEngine(lab.engine)).freezeHost(hostOfLab(lab, hostName).container);
+  const [engine, host] = [await openEngine(lab.engine), hostOfLab(lab, hostName)];
+  await (isVm(host) ? freezeGuest(engine, host) : engine.freezeHost(host.container));
 };
 
 /** @throws LabError lab/no-such-host */
 export const thaw = async (lab: Lab, hostName: string): Promise<void> => {
-  await (await openEngine(lab.engine)).thawHost(hostOfLab(lab, hostName).container);
+  const [engine, host] = [await openEngine(lab.engine), hostOfLab(lab, hostName)];
+  await (isVm(host) ? thawGuest(engine, host) : engine.thawHost(host.container));
 };

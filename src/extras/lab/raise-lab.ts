@@ -14,7 +14,7 @@ import type { LabEngine } from './engine.ts';
 import { growLab, isNamed } from './grow-lab.ts';
 import { ensureImage } from './image.ts';
 import { labUser } from './image-recipe.ts';
-import { type Lab, LabError, type LabHost, type LabPlan, usualDistance } from './lab.ts';
+import { isVm, type Lab, LabError, type LabHost, type LabPlan, usualDistance, type VmHost } from './lab.ts';
 import { clientKeyPath, ensureKeys, knownHostsPath, readLab, writeLab } from './lab-folder.ts';
 import { lockLab, lockNetworks } from './lab-lock.ts';
 import { listInterfaces } from './lab-names.ts';
@@ -26,6 +26,9 @@ import { givePower } from './power.ts';
 import { ensureProviders, refuseMovingAddresses } from './provider-host.ts';
 import { ensureNameServers } from './sites/name-servers.ts';
 import { layRoutes } from './sites/routes.ts';
+import { limitOfEmulation, refuseVms, withVms } from './vm/choose-vms.ts';
+import { thawGuest } from './vm/in-guest.ts';
+import { ensureVmImages } from './vm/vm-images.ts';
 
 /**
  * Creates the hosts of the plan, and adds missing ones to an existing lab. Other hosts of the lab stay unchanged. After an interruption,
@@ -36,6 +39,7 @@ export const raiseLab = async (plan: LabPlan, report: Report = () => {}, signal?
   const known = await readLab(plan.name);
   const kind = known?.engine ?? plan.engine;
   const engine = kind === undefined ? await chooseEngine(report, signal) : await openEngine(kind);
+  refuseVms(plan, engine.kind, known);
   for (const [program, name] of programs) await needPackage(program, name, report, signal);
   // Time::HiRes is in the same package.
   if (plan.sites !== undefined) await needPackage('prove', 'perl', report, signal);
@@ -49,11 +53,13 @@ export const raiseLab = async (plan: LabPlan, report: Report = () => {}, signal?
     const isMissing = ({ container }: LabHost): boolean => (states.get(container) ?? 'new') === 'new';
     const needsDisk = hosts.some((host) => isMissing(host) && host.disk !== undefined);
     const prepared = needsDisk ? await prepareImage(lab.image, report, signal) : undefined;
+    await prepareVms(engine, lab, hosts.filter(isMissing).filter(isVm), report, signal);
     await Promise.all(
       hosts.map((host) =>
         step(report, host, async () => {
           const state = states.get(host.container);
           if (state === 'frozen') await engine.thawHost(host.container);
+          if (isVm(host)) await thawGuest(engine, host);
           if (state === 'new') await engine.removeHost(host.container);
           if (isMissing(host)) await makeHost(engine, lab, host, prepared);
           const outcome = await givePower(engine, lab, host);
@@ -72,6 +78,20 @@ export const raiseLab = async (plan: LabPlan, report: Report = () => {}, signal?
   } finally {
     await lock.release();
   }
+};
+
+const prepareVms = async (
+  engine: LabEngine,
+  lab: Lab,
+  hosts: readonly VmHost[],
+  report: Report,
+  signal?: AbortSignal,
+): Promise<void> => {
+  if (hosts.length === 0) return;
+  const limit = limitOfEmulation();
+  if (limit !== undefined) report({ kind: 'said', text: limit });
+  await needPackage('mkfs.ext4', 'e2fsprogs', report, signal);
+  for (const { vm } of hosts) await ensureVmImages(engine, lab, vm.kind, report, signal);
 };
 
 const programs = [
@@ -93,12 +113,10 @@ const prepare = async (
   // New hosts use the same image, even if a newer relais would build another one.
   const kept = known !== undefined && (await engine.imageExists(known.image));
   const image = kept ? known.image : await ensureImage(engine, plan.debian, plan.packages ?? [], report, signal);
-  return lay(async () =>
-    withDisks(
-      grown === undefined ? await newLab(plan, engine, image) : { ...grown, ...wishesOf(plan, grown), image },
-      known,
-    ),
-  );
+  return lay(async () => {
+    const lab = grown === undefined ? await newLab(plan, engine, image) : { ...grown, ...wishesOf(plan, grown), image };
+    return withDisks(withVms(lab, plan), known);
+  });
 };
 
 /** Chooses addresses and creates the networks, under a lock, so that two labs never choose the same. */

@@ -8,11 +8,12 @@ import { needForDisks } from './disks/choose-disks.ts';
 import { copyDisk, fileOf, loopDeviceOf, moveDisk, unmountDisk } from './disks/own-disk.ts';
 import type { LabEngine } from './engine.ts';
 import { ensureImage } from './image.ts';
-import { type Lab, LabError, type LabHost } from './lab.ts';
+import { isVm, type Lab, LabError, type LabHost } from './lab.ts';
 import { lockPower } from './lab-lock.ts';
 import { awaitLogin, hostOfLab } from './log-in.ts';
 import { makeHost } from './make-host.ts';
 import { cutPower, givePower } from './power.ts';
+import { copyVmDisk } from './vm/make-vm.ts';
 
 /**
  * Saves the host's disk, in place of its earlier snapshot. Like a provider's snapshot, that of a running host lacks what the host has not
@@ -28,6 +29,12 @@ export const snapshotHost = async (lab: Lab, hostName: string, signal?: AbortSig
   let frozenMs = 0;
   await withoutPowerOn(lab, host, async () => {
     const state = (await engine.listHosts()).find(({ container }) => container === host.container)?.state;
+    if (isVm(host)) {
+      const copy = (): Promise<void> => copyVmDisk(disk, snapshotOf(disk));
+      if (state === 'running') frozenMs = await whileFrozen(engine, host, copy);
+      else await copy();
+      return;
+    }
     // After a clean shutdown, the last writes are still in memory.
     if (state !== 'running' && state !== 'frozen') await unmountDisk(disk);
     if (state === 'running') frozenMs = await copyWhileRunning(engine, host, disk, unfinished, signal);
@@ -46,10 +53,15 @@ const copyWhileRunning = async (
   signal?: AbortSignal,
 ): Promise<number> => {
   for (let tries = 0; tries < 2; tries += 1) if (await copyAtOneMoment(disk, to)) return 0;
+  return await whileFrozen(engine, host, () => copyWhenStill(disk, to, signal));
+};
+
+/** @returns for how many milliseconds */
+const whileFrozen = async (engine: LabEngine, host: LabHost, work: () => Promise<void>): Promise<number> => {
   const beganMs = performance.now();
   await engine.freezeHost(host.container);
   try {
-    await copyWhenStill(disk, to, signal);
+    await work();
   } finally {
     await engine.thawHost(host.container);
   }
@@ -96,6 +108,7 @@ export const revertHost = async (lab: Lab, hostName: string, signal?: AbortSigna
     });
   }
   await replaceDisk(lab, host, signal, async () => {
+    if (isVm(host)) return await copyVmDisk(snapshotOf(disk), disk);
     await unmountDisk(disk);
     await copyDisk(snapshotOf(disk), disk);
   });
@@ -149,7 +162,8 @@ const withoutPowerOn = async (lab: Lab, host: LabHost, work: () => Promise<void>
 
 const snapshotOf = (disk: string): string => join(disk, 'snapshot');
 
-const ownDiskOf = ({ name, disk }: LabHost): string => {
+const ownDiskOf = ({ name, disk, vm }: LabHost): string => {
+  if (vm !== undefined) return vm.folder;
   if (disk !== undefined) return disk;
   throw new LabError('lab/no-own-disk', {
     message: `${name} does not have its own disk, so it can't have a snapshot.`,

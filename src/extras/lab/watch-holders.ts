@@ -1,10 +1,11 @@
-/** Watches from outside which hosts have an address, by kernel events. All lab hosts share one kernel, and so one clock. */
+/** Watches from outside which hosts have an address, by kernel events. All times are those of this machine. */
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { setTimeout as pass } from 'node:timers/promises';
 import { openEngine } from './choose-engine.ts';
 import type { LabEngine } from './engine.ts';
-import type { Lab } from './lab.ts';
+import type { Lab, LabHost } from './lab.ts';
+import { throughContainer } from './vm/in-guest.ts';
 
 export interface HoldersWatched {
   /** Longest time in which two hosts had the address. */
@@ -29,14 +30,13 @@ export interface HolderEvent {
 const everyMs = 20;
 /** Interval for asking the engine whether a host without power is back. */
 const lookAgainMs = 200;
+const lookAgainAtVmMs = 2000;
 
 export const watchHolders = async (lab: Lab, ip: string): Promise<HolderWatch> => {
   const engine = await openEngine(lab.engine);
   const events: HolderEvent[] = [];
   const watchers = await Promise.all(
-    lab.hosts.map(({ name, container }) =>
-      watchHost(engine, container, ip, (atMs, has) => events.push({ host: name, atMs, has })),
-    ),
+    lab.hosts.map((host) => watchHost(engine, host, ip, (atMs, has) => events.push({ host: host.name, atMs, has }))),
   );
   return {
     stop: async () => {
@@ -48,23 +48,23 @@ export const watchHolders = async (lab: Lab, ip: string): Promise<HolderWatch> =
 
 const watchHost = async (
   engine: LabEngine,
-  container: string,
+  host: LabHost,
   ip: string,
   note: (atMs: number, has: HolderEvent['has']) => void,
 ): Promise<() => Promise<void>> => {
-  let watched = await watchNetwork(await engine.pidOf(container), ip, note);
+  let watched = await watchNetwork(engine, host, ip, note);
   let isOver = false;
   const following = (async () => {
     while (!isOver) {
-      if (hasPower(watched.pid)) {
+      if (watched.isUp()) {
         await pass(everyMs);
         continue;
       }
       // A host without power has lost its network and the address. It gets a new network when it is back.
       note(Date.now(), 'no');
       await watched.close();
-      watched = await watchNetwork(await engine.pidOf(container), ip, note);
-      if (!hasPower(watched.pid)) await pass(lookAgainMs);
+      watched = await watchNetwork(engine, host, ip, note);
+      if (!watched.isUp()) await pass(host.vm === undefined ? lookAgainMs : lookAgainAtVmMs);
     }
   })();
   return async () => {
@@ -75,23 +75,31 @@ const watchHost = async (
 };
 
 /** @param pid its first process; a zombie has no root folder */
-const hasPower = (pid: number | undefined): boolean => pid !== undefined && existsSync(`/proc/${pid}/root`);
+const hasPower = (pid: number): boolean => existsSync(`/proc/${pid}/root`);
 
 interface WatchedNetwork {
-  readonly pid: number | undefined;
+  readonly isUp: () => boolean;
   readonly close: () => Promise<void>;
 }
 
+const inContainer = 'ip -o address show; echo seen; exec ip -ts -o monitor address';
+
+/** Its clock is another one, so a line counts from its arrival. No signal reaches it, so it ends with its input. */
+const inVm = 'ip -o monitor address & ip -o address show; echo seen; read -r _; kill $!';
+
 const watchNetwork = async (
-  pid: number | undefined,
+  engine: LabEngine,
+  host: LabHost,
   ip: string,
   note: (atMs: number, has: HolderEvent['has']) => void,
 ): Promise<WatchedNetwork> => {
-  if (pid === undefined) return { pid, close: async () => {} };
-  const text = 'ip -o address show; echo seen; exec ip -ts -o monitor address';
-  const child = spawn('nsenter', ['--target', String(pid), '--net', 'sh', '-c', text], {
-    stdio: ['ignore', 'pipe', 'ignore'],
-  });
+  const pid = await engine.pidOf(host.container);
+  if (pid === undefined) return { isUp: () => false, close: async () => {} };
+  const enter =
+    host.vm === undefined
+      ? ['--net', 'sh', '-c', inContainer]
+      : ['--mount', '--pid', ...throughContainer(host, ['sh', '-c', inVm])];
+  const child = spawn('nsenter', ['--target', String(pid), ...enter], { stdio: ['pipe', 'pipe', 'ignore'] });
   const gone = new Promise<void>((resolve) => child.once('close', () => resolve()));
   const seen = Promise.withResolvers<void>();
   let rest = '';
@@ -106,8 +114,11 @@ const watchNetwork = async (
   });
   await Promise.race([seen.promise, gone]);
   return {
-    pid,
+    // The reset of a virtual machine ends only the connection to it.
+    isUp: () => hasPower(pid) && (host.vm === undefined || child.exitCode === null),
     close: async () => {
+      child.stdin.destroy();
+      child.stdout.destroy();
       child.kill();
       await gone;
     },

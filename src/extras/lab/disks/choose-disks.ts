@@ -11,7 +11,7 @@ import { formatDisk } from './prepared-image.ts';
  */
 export const withDisks = async (lab: Lab, known: Lab | undefined): Promise<Lab> => {
   const old = known === undefined ? [] : [...known.hosts, known.client];
-  const isNew = (host: LabHost): boolean => !old.includes(host);
+  const isNew = (host: LabHost): boolean => !old.includes(host) && host.vm === undefined;
   if (![...lab.hosts, lab.client].some(isNew) || !(await canHaveDisks(lab.name, lab.engine))) return lab;
   const withDisk = (host: LabHost): LabHost => (isNew(host) ? { ...host, disk: diskOf(lab.name, host.name) } : host);
   return { ...lab, hosts: lab.hosts.map(withDisk), client: withDisk(lab.client) };
@@ -38,7 +38,7 @@ const canHaveDisks = async (lab: string, engine: EngineKind): Promise<boolean> =
 
 /** One line on what a power cut of these hosts does not show; undefined if all have their own disk. */
 export const limitOfPowerCuts = (hosts: readonly LabHost[]): string | undefined => {
-  const names = hosts.filter(({ disk }) => disk === undefined).map(({ name }) => name);
+  const names = hosts.filter(({ disk, vm }) => disk === undefined && vm === undefined).map(({ name }) => name);
   if (names.length === 0) return undefined;
   return `A power cut of ${names.join(', ')} keeps what was not synced, unlike a real one. To lose it, ${needForDisks}.`;
 };

@@ -74,7 +74,7 @@ const powerOnScript = (beforeInit: readonly string[]): string =>
     'mkdir -p /dev/net && mknod /dev/net/tun c 10 200 2>/dev/null',
     ...beforeInit,
     'until read -r plugged < /sys/class/net/eth0/ifalias; do sleep 0.02; done 2>/dev/null',
-    'exec /sbin/init',
+    'exec "$@"',
   ].join('\n');
 
 /** 128 and the number of SIGKILL. */
@@ -160,7 +160,16 @@ export const containerEngine = (quirks: EngineQuirks): LabEngine => {
       await runTool(argv('rmi', tag));
     },
 
-    createHost: async ({ container, lab, host, image, root, mounts }: HostCreation) => {
+    createHost: async ({
+      container,
+      lab,
+      host,
+      image,
+      root,
+      mounts,
+      devices = [],
+      init = ['/sbin/init'],
+    }: HostCreation) => {
       const labels = ['--label', `${labLabel}=${lab}`, '--label', `${hostLabel}=${host}`];
       const volumes = mounts.flatMap(({ from, to }) => ['--volume', `${from}:${to}`]);
       const fixed = ['--name', container, '--hostname', host, '--network', 'none', '--shm-size', '256m'];
@@ -175,12 +184,11 @@ export const containerEngine = (quirks: EngineQuirks): LabEngine => {
           ...tasks,
           ...labels,
           ...volumes,
+          ...devices.flatMap((device) => ['--device', device]),
           ...systemd,
           ...rights,
           ...disk,
-          'sh',
-          '-c',
-          powerOnScript(beforeInit),
+          ...['sh', '-c', powerOnScript(beforeInit), 'sh', ...init],
         ),
       );
     },

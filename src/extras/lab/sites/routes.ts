@@ -53,7 +53,8 @@ const ownAddressOf = ({ links }: LabHost): string => links[0]?.addresses[0]?.spl
 const isBehindNat = (host: LabHost): boolean => host.address !== ownAddressOf(host);
 
 /** The last address of its network. IPv6 is not routed between the sites, so only this machine visits by it. */
-const ipv6GatewayOf = (address: string): string => `${printIp((parseSubnet(`${address}/64`) as Subnet).base)}fffe`;
+export const ipv6GatewayOf = (address: string): string =>
+  `${printIp((parseSubnet(`${address}/64`) as Subnet).base)}fffe`;
 
 /** Hosts keep their addresses towards each other, and have this machine's towards others. */
 const siteRules = ({ name, networks, hosts }: Pick<Lab, 'name' | 'networks' | 'hosts'>): string => {
