@@ -12,7 +12,7 @@ export interface Command {
   readonly as: 'root' | 'login';
   /** Additional environment. The locale is always C.UTF-8. */
   readonly env?: Readonly<Record<string, string>>;
-  /** The host kills the command after this time. The default is 30 000. */
+  /** The host kills the command after this time, multiplied by its slowness, which scripts find in $RELAIS_SLOWNESS. The default is 30 000. */
   readonly timeoutMs?: number;
   /** Identifies the command in recordings and models of hosts if its text can change. The default is its words. */
   readonly name?: string;
@@ -52,6 +52,10 @@ export interface CommandResult {
   readonly stderr: string;
   readonly elapsedMs: number;
 }
+
+/** For messages about a command that failed. */
+export const describeExit = (exitCode: number): string =>
+  exitCode === 124 ? 'it timed out, exit code 124' : `exit code ${exitCode}`;
 
 /**
  * Shell code that creates a temporary folder, stores its name in the variable, and deletes it when the script ends, also after a

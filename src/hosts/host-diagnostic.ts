@@ -3,6 +3,7 @@ import { quote } from '../command/quote.ts';
 import { type Diagnostic, fault, type Place } from '../diagnostic/diagnostic.ts';
 import type { HostError, HostErrorReason } from './host.ts';
 import { printable } from './printable.ts';
+import { isSlowLogin } from './slow-login.ts';
 import { type SshTarget, sshByHand } from './ssh.ts';
 
 interface HostContext {
@@ -13,7 +14,7 @@ interface HostContext {
 }
 
 export const hostDiagnostic = (error: HostError, context: HostContext = {}): Diagnostic => {
-  const { message, remedy } = words[error.reason](wordsOf(error, context));
+  const { message, remedy } = (isSlowLogin(error) ? slowLogin : words[error.reason])(wordsOf(error, context));
   const detail = detailOf(error);
   return fault(`host/${error.reason}`, {
     message,
@@ -46,6 +47,11 @@ interface Words {
   readonly knownHostsFile: string;
   readonly detail: string;
 }
+
+const slowLogin = ({ node, where, byHand }: Words): Pick<Diagnostic, 'message' | 'remedy'> => ({
+  message: `${node} accepts connections at ${where}, but the ssh login timed out: the machine is overloaded, or hangs.`,
+  remedy: `To see its load: ${byHand} uptime\nTo wait longer, write ConnectTimeout 120 into ~/.ssh/config.`,
+});
 
 const words: Readonly<Record<HostErrorReason, (of: Words) => Pick<Diagnostic, 'message' | 'remedy'>>> = {
   'bad-destination': ({ node }) => ({

@@ -48,6 +48,8 @@ export interface Host {
   write(path: string, content: Uint8Array | string | Secret, options: WriteOptions): Promise<void>;
   /** Number of round trips so far. */
   readonly roundTrips: number;
+  /** The factor for time limits: 1 for an ordinary server, and more while the host is slow. See slowness.ts. */
+  readonly slowness?: number;
   close(): Promise<void>;
 }
 
@@ -88,6 +90,8 @@ export interface LoginAttempt {
   /** Keys in ssh-agent, such as `ED25519 anna@desk`. */
   readonly agentKeys: readonly string[];
   readonly knownHostsFile: string;
+  /** Whether ssh has a ProxyJump or ProxyCommand for it. */
+  readonly isProxied?: boolean;
 }
 
 export class HostError extends Error {

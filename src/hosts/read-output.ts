@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { shellLine } from '../command/quote.ts';
 import { HostError } from './host.ts';
 import { printableLine } from './printable.ts';
+import { patientConnectMs } from './slow-login.ts';
 import { type SshTarget, sshWords } from './ssh.ts';
 
 /** Runs a shell program as root: $1 is its text, the others are its parameters. */
@@ -24,7 +25,10 @@ export async function* readOutput(
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   const line = shellLine({ argv: ['sh', '-c', asRoot, 'relais', text, 'relais', ...parameters] });
-  const ssh = spawn('ssh', [...sshWords(name, target, 5000), line], { stdio: ['pipe', 'pipe', 'pipe'], signal });
+  const ssh = spawn('ssh', [...sshWords(name, target, patientConnectMs), line], {
+    stdio: ['pipe', 'pipe', 'pipe'],
+    signal,
+  });
   const ended = once(ssh, 'close') as Promise<[number | null]>;
   ended.catch(() => {});
   let said = '';

@@ -25,6 +25,10 @@ export class ReopeningHost implements Host {
     return this.#tripsBefore + (this.#current?.roundTrips ?? 0);
   }
 
+  get slowness(): number {
+    return this.#current?.slowness ?? 1;
+  }
+
   run(command: Command, options?: RunOptions): Promise<CommandResult> {
     return this.#with(options?.signal, (host) => host.run(command, options));
   }

@@ -16,15 +16,24 @@ const mostAtOnce = 4;
 
 export class RunnerHost implements Host {
   readonly name: string;
-  /** Id of the local process with the connection. */
-  readonly pid: number;
   roundTrips = 0;
   readonly #process: RunnerProcess;
+  readonly #patience: number;
 
-  constructor(name: string, process: RunnerProcess) {
+  /** @param patience multiplies the time limit of each command */
+  constructor(name: string, process: RunnerProcess, patience = 1) {
     this.name = name;
-    this.pid = process.pid;
+    this.#patience = patience;
     this.#process = process;
+  }
+
+  /** Id of the local process with the connection. */
+  get pid(): number {
+    return this.#process.pid;
+  }
+
+  get slowness(): number {
+    return this.#process.runner.slowness;
   }
 
   async run(command: Command, options: RunOptions = {}): Promise<CommandResult> {
@@ -76,7 +85,7 @@ export class RunnerHost implements Host {
       this.roundTrips += 1;
     });
     if (order !== 'side by side') await counted;
-    const jobs = commands.map((command) => toJob(command, onLine, input));
+    const jobs = commands.map((command) => toJob(command, this.#patience, onLine, input));
     const atOnce = order === 'side by side' ? mostAtOnce : 1;
     const [results] = await Promise.all([runner.run(jobs, { signal, whenLost, maxOutputBytes, atOnce }), counted]);
     return results;
@@ -88,11 +97,11 @@ export class RunnerHost implements Host {
   }
 }
 
-const toJob = (command: Command, onLine: RunOptions['onLine'], input: RunOptions['input']): Job => ({
+const toJob = (command: Command, patience: number, onLine: RunOptions['onLine'], input: RunOptions['input']): Job => ({
   argv: command.argv,
   env: command.env ?? {},
   stdin: input ?? stdinBytes(command.stdin),
-  timeoutMs: command.timeoutMs ?? defaultTimeoutMs,
+  timeoutMs: Math.min(Math.round(patience * (command.timeoutMs ?? defaultTimeoutMs)), 2 ** 32 - 1),
   as: command.as,
   onOutput: onLine === undefined ? undefined : lineReader(command, onLine),
 });

@@ -24,7 +24,7 @@ export class RunnerNotReady extends Error {
 
 export interface RunnerProcess {
   /** Accepts jobs even before the runner is ready. They fail with the same error as `ready`. */
-  readonly runner: Runner;
+  readonly runner: Readonly<Pick<Runner, 'run' | 'slowness'>>;
   readonly pid: number;
   /** Rejects with a HostError. */
   readonly ready: Promise<void>;

@@ -1,5 +1,6 @@
 /** Starts runner.pl on a host. It is Perl, because perl-base is essential on every Debian. docs/decisions/connections.md says why there is one. */
 import { programText } from '../command/program-text.ts';
+import { mostSlowness } from './slowness.ts';
 
 const program = programText(import.meta.url, './runner.pl');
 
@@ -17,7 +18,7 @@ export interface RunnerStart {
 /** How to start the runner: by ssh as root, through `sudo -n` where the login is someone else. */
 export const startRunner = (nonce: string, { silenceMs }: { readonly silenceMs: number }): RunnerStart => {
   const bytes = new TextEncoder().encode(
-    `($relais::ready, $relais::silence) = ('${nonce}', ${silenceMs / 1000});\n${program}`,
+    `($relais::ready, $relais::silence, $relais::slowest) = ('${nonce}', ${silenceMs / 1000}, ${mostSlowness});\n${program}`,
   );
   // No quote, backslash or `!` in here: it stands between single quotes for shells of any kind.
   const receive = `while(length($s)<${bytes.length}){sysread(STDIN,$s,${bytes.length}-length($s),length($s))||exit(97)}eval($s);die($@)if($@)`;

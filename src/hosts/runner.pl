@@ -1,11 +1,12 @@
 # The runner: runs commands on a host for relais.
 # It comes over the stdin of the connection, leaves no file, and ends with the connection.
 # Above this text stand $relais::ready, the line that it prints when it is ready, and $relais::silence:
-# after so many seconds without a word the connection is lost.
+# after so many seconds without a word the connection is lost. The time limit of each job is multiplied by the
+# slowness of this machine, which is at most $relais::slowest.
 #
 # Frames both ways: type (1 byte), id (4), length (4), payload; integers are big-endian.
 # To the host:   R run, I stdin bytes, Z end of stdin, K end it, P still here
-# From the host: O stdout, E stderr, A n bytes of stdin were taken, X exit
+# From the host: O stdout, E stderr, A n bytes of stdin were taken, X exit, S its slowness
 #
 # It loads no module: POSIX alone would cost a host two thirds of what the runner does. So the few numbers of
 # the kernel that it needs stand here for each machine (asm/unistd.h), and POSIX is for the others.
@@ -16,7 +17,7 @@ sub perl { eval shift }
 
 package relais;
 use strict;
-our ($ready, $silence);
+our ($ready, $silence, $slowest);
 
 # Bytes to send and received ones; whether the connection is lost; when it was last heard; the runner's user; the jobs.
 my ($TX, $RX, $LOST, $HEARD, $SELF, %J) = ('', '', 0, 0);
@@ -122,6 +123,45 @@ sub take {
     }
 }
 
+# ---- Slowness ----
+# The factor for time limits, and when it was measured.
+my ($SLOWNESS, $MEASURED) = (1, 0);
+
+# Times a fixed piece of work by the clock, so that emulation, a quota and other load all count. A core of 2 GHz needs
+# 0.18 ms for a round. The factor falls only step by step, because load comes in bursts.
+sub measure {
+    my ($began, $rounds, $text) = (now(), 0);
+    while ($rounds < 150 && now() - $began < 0.5) { $text = "$_" x 2 for 1 .. 1000; $rounds++ }
+    $MEASURED = now();
+    my $found = int(($MEASURED - $began) / ($rounds || 1) / 0.0003);
+    $found = $SLOWNESS - 1 if $found < $SLOWNESS;
+    $SLOWNESS = $found < 1 ? 1 : $found > $slowest ? $slowest : $found;
+    frame('S', 0, pack('N', $SLOWNESS));
+    stretch($_) for grep { $_->{pid} } values %J;
+}
+
+# Sets the deadline of a job. It never becomes earlier.
+sub stretch {
+    my ($j) = @_;
+    my $deadline = $j->{start} + $SLOWNESS * $j->{ms} / 1000;
+    $j->{deadline} = $deadline if $deadline > ($j->{deadline} // 0);
+}
+
+# Quick jobs cause no measurement. Nor do those that only wait for hours, such as a lock.
+sub needs_measurement {
+    my ($j) = @_;
+    my $now = now();
+    return 0 if $j->{kill} || $j->{ms} > 3_600_000 || $now - $j->{start} < 0.7;
+    $now - $MEASURED > ($now >= $j->{deadline} ? 1 : 15);
+}
+
+# Returns the age of this process in seconds: starttime in proc_pid_stat(5).
+sub age {
+    open(my $stat, '<', '/proc/self/stat') or return 0;
+    open(my $uptime, '<', '/proc/uptime') or return 0;
+    (split ' ', <$uptime>)[0] - (split ' ', <$stat>)[21] / 100;
+}
+
 # ---- Jobs ----
 sub start {
     my ($id, $j) = @_;
@@ -151,6 +191,7 @@ sub start {
             HOME => $who->{home},
             USER => $who->{name},
             LOGNAME => $who->{name},
+            RELAIS_SLOWNESS => $SLOWNESS,
             SHELL => '/bin/sh'
         );
         for (@{ $j->{env} }) { my ($k, $v) = split /=/, $_, 2; $ENV{$k} = $v }
@@ -174,7 +215,7 @@ sub start {
     nonblock($er);
     nonblock($iw) if $j->{stdin};
     @$j{qw(pid out err inw start)} = ($pid, $or, $er, $j->{stdin} ? $iw : undef, now());
-    $j->{deadline} = $j->{start} + $j->{ms} / 1000;
+    stretch($j);
 }
 
 # Sends the next piece of a job's stdout or stderr. Returns whether there was one.
@@ -215,6 +256,7 @@ nonblock(*STDOUT);
 $HEARD = now();
 $SELF = who($>);
 $TX = "\n$ready\n";
+measure() if age() > 0.15;
 while (1) {
     # Starts the jobs that wait for no other.
     for my $id (sort { $a <=> $b } keys %J) {
@@ -270,6 +312,7 @@ while (1) {
             }
         }
         $now = now();
+        measure() if needs_measurement($j);
         if ($now >= $j->{deadline} && !$j->{timeout} && !$j->{kill}) { $j->{timeout} = 1; stop($j, 2) }
         if ($j->{kill} && $now >= $j->{kill}) { kill('KILL', -$j->{pid}); $j->{kill} = $now + 1 }
         reap($id, $j);

@@ -2,6 +2,7 @@
 import type { Readable, Writable } from 'node:stream';
 import { encodeFrame, type Frame, frameReader } from './frame.ts';
 import { HostError } from './host.ts';
+import { mostSlowness, startLimit } from './slowness.ts';
 import { feedStdin, type StdinFeed } from './stdin-feed.ts';
 
 export interface Job {
@@ -51,10 +52,13 @@ const answerPatienceMs = 60_000;
 const flag = { timedOut: 1, tooLarge: 2, cancelled: 4 };
 
 export class Runner {
+  /** See Host. */
+  slowness = 1;
   readonly #host: string;
   readonly #to: Writable;
   readonly #pending = new Map<number, Pending>();
   #heartbeat: NodeJS.Timeout | undefined;
+  readonly #slowest = { slowness: 1 };
   #lastId = 0;
   #lost: HostError | undefined;
 
@@ -124,7 +128,8 @@ export class Runner {
     options.signal?.addEventListener('abort', cancel, { once: true });
     // The host itself ends slow commands, but not if its runner hangs.
     const limitMs = jobs.reduce((sum, job) => sum + job.timeoutMs, answerPatienceMs);
-    const limit = setTimeout(() => this.#giveUp(ids, limitMs), Math.min(limitMs, 2 ** 31 - 1)).unref();
+    // A job keeps its longer limit when the host recovers.
+    const endLimit = startLimit(limitMs, this.#slowest, (waitedMs) => this.#giveUp(ids, waitedMs));
     try {
       const settled = await Promise.all(outcomes);
       return settled.map((outcome) => {
@@ -134,7 +139,7 @@ export class Runner {
         return outcome;
       });
     } finally {
-      clearTimeout(limit);
+      endLimit();
       options.signal?.removeEventListener('abort', cancel);
     }
   }
@@ -198,6 +203,11 @@ export class Runner {
   }
 
   #take(frame: Frame): void {
+    if (frame.type === 'S') {
+      this.slowness = Math.min(Math.max(1, Buffer.from(frame.payload).readUInt32BE()), mostSlowness);
+      this.#slowest.slowness = Math.max(this.#slowest.slowness, this.slowness);
+      return;
+    }
     const pending = this.#pending.get(frame.id);
     if (pending === undefined) {
       return;

@@ -1,5 +1,6 @@
 /** Runs a program with the streams of this process: for commands that an admin types into. */
 import { spawn } from 'node:child_process';
+import { patientConnectMs } from './slow-login.ts';
 import { type SshTarget, sshWords } from './ssh.ts';
 
 /** No quote, backslash or `!` in here: it is between single quotes for login shells of any kind. */
@@ -15,7 +16,7 @@ export const asRootBySsh = (
 ): readonly string[] => [
   'ssh',
   ...(streams === 'terminal' ? ['-t'] : []),
-  ...sshWords(node, target, 5000),
+  ...sshWords(node, target, patientConnectMs),
   `exec perl -e '${decodeAndRun}' ${argv.map((word) => `x${Buffer.from(word).toString('hex')}`).join(' ')}`,
 ];
 

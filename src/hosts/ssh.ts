@@ -8,15 +8,23 @@ import { HostError, type HostErrorReason, type LoginAttempt } from './host.ts';
 import { printable } from './printable.ts';
 import { RunnerHost } from './runner-host.ts';
 import { type RunnerNotReady, startRunnerProcess } from './runner-process.ts';
+import { logInPatiently, unfinishedLogin } from './slow-login.ts';
 
 export interface SshHostOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Limit for TCP and ssh's greeting; default: 5000. */
+  /** Limit for TCP and ssh's greeting at the first attempt: see slow-login.ts. Default: 5000. */
   readonly connectTimeoutMs?: number;
+  /** Multiplies the time limit of each command; default: 1. */
+  readonly patience?: number;
+  /** `give up`: a host that accepts no connection gets no second attempt, whatever the admin's ConnectTimeout is. */
+  readonly whenSilent?: 'give up';
 }
 
-/** Additional time for login, PAM and sudo. */
-const loginPatienceMs = 10_000;
+/** Additional time for login, PAM and sudo. ssh itself notices a host that dies meanwhile. */
+const loginPatienceMs = 60_000;
+
+/** The same time as the runner's silence limit: a host that is busy for some seconds is not lost. */
+const leastSilenceMs = 15_000;
 
 /** A host during its login. Parallel queries are sent together with the login, and fail with it. */
 interface StartedHost {
@@ -29,15 +37,23 @@ interface StartedHost {
 export const startSshHost = (
   name: string,
   target: SshTarget,
-  { signal, connectTimeoutMs = 5000 }: SshHostOptions = {},
+  { signal, connectTimeoutMs = 5000, patience, whenSilent }: SshHostOptions = {},
 ): StartedHost => {
-  const process = startRunnerProcess(name, {
-    timeoutMs: connectTimeoutMs + loginPatienceMs,
-    signal,
-    start: ({ line }) => ['ssh', ...sshWords(name, target, connectTimeoutMs), line],
-    explain: (error) => explained(name, target, error),
+  const beganMs = performance.now();
+  const start = (connectMs: number) =>
+    startRunnerProcess(name, {
+      timeoutMs: connectMs + loginPatienceMs,
+      signal,
+      start: ({ line }) => ['ssh', ...sshWords(name, target, connectMs), line],
+      explain: (error) => explained(name, target, error, performance.now() - beganMs),
+    });
+  const process = logInPatiently({
+    start,
+    firstMs: connectTimeoutMs,
+    whenSilent,
+    readConfiguredMs: () => configuredConnectMs(name, target),
   });
-  return { host: new RunnerHost(name, process), ready: process.ready };
+  return { host: new RunnerHost(name, process, patience), ready: process.ready };
 };
 
 /** Waits for the login. @throws HostError when it fails */
@@ -47,12 +63,19 @@ export const openSshHost = async (name: string, target: SshTarget, options?: Ssh
   return host;
 };
 
-const explained = async (name: string, target: SshTarget, error: RunnerNotReady): Promise<HostError> => {
+const explained = async (
+  name: string,
+  target: SshTarget,
+  error: RunnerNotReady,
+  elapsedMs: number,
+): Promise<HostError> => {
   const reason = sshFailure(error);
   const said = printable(error.stderr).trim();
-  const silent = error.why === 'timeout' ? 'The connection was accepted, but the login did not finish.' : '';
+  // With LogLevel ERROR, ssh prints nothing when sshd has greeted and then stays silent.
+  const hasStalled = reason === 'unreachable' && said === '' && elapsedMs >= leastSilenceMs;
+  const silent = error.why === 'timeout' || hasStalled ? unfinishedLogin : '';
   const login = reason === 'cancelled' || reason === 'no-ssh-client' ? undefined : await loginAttempt(name, target);
-  return new HostError(name, reason, said === '' ? silent : said, login);
+  return new HostError(name, reason, `${said}\n${silent}`.trim(), login);
 };
 
 /** Errors of ssh itself (exit code 255). For other errors, ssh returns the exit code of the remote command. */
@@ -113,6 +136,7 @@ const loginAttempt = async (node: string, target: SshTarget): Promise<LoginAttem
     user: values('user')[0] ?? '',
     address: values('hostname')[0] ?? target.host,
     port: Number(values('port')[0] ?? 22),
+    isProxied: /^proxy(jump|command) /m.test(printed),
     keys: keys.flat(),
     agentKeys: target.identityFile === undefined ? await agentKeys() : [],
     knownHostsFile: target.knownHostsFile ?? values('userknownhostsfile')[0]?.split(' ')[0] ?? '~/.ssh/known_hosts',
@@ -122,6 +146,11 @@ const loginAttempt = async (node: string, target: SshTarget): Promise<LoginAttem
 /** The port of sshd in the admin's own configuration, or 22. */
 export const configuredPort = async (node: string, target: SshTarget): Promise<number> =>
   Number(/^port (\d+)$/m.exec(await textOf('ssh', ['-G', ...sshWords(node, target, 5000)]))?.[1] ?? 22);
+
+const configuredConnectMs = async (node: string, target: SshTarget): Promise<number | undefined> => {
+  const seconds = /^connecttimeout ([1-9]\d*)$/m.exec(await textOf('ssh', ['-G', ...sshWords(node, target)]))?.[1];
+  return seconds === undefined ? undefined : 1000 * Math.min(Number(seconds), 3600);
+};
 
 /** Lines of `ssh-add -l`: bits, fingerprint, comment, (TYPE). */
 const agentKeys = async (): Promise<string[]> =>
@@ -166,9 +195,10 @@ const login = /^[A-Za-z_][A-Za-z0-9._@-]*$/;
  * Options and destination for ssh(1); a command may follow. The admin's ProxyCommand and `Match exec` pass host and user to a shell (%h, %r
  * in ssh_config(5)). So this refuses characters that a shell would interpret, whether they come from the file, a lab or a node.
  * @param node name for the error
+ * @param connectTimeoutMs without it, the admin's own setting applies
  * @throws HostError `bad-destination`
  */
-export const sshWords = (node: string, target: SshTarget, connectTimeoutMs: number): readonly string[] => {
+export const sshWords = (node: string, target: SshTarget, connectTimeoutMs?: number): readonly string[] => {
   const { host, user } = target;
   if (!destination.test(host)) throw new HostError(node, 'bad-destination', `host: ${host}`);
   if (user !== undefined && !login.test(user)) throw new HostError(node, 'bad-destination', `user: ${user}`);
@@ -179,16 +209,17 @@ export const sshWords = (node: string, target: SshTarget, connectTimeoutMs: numb
  * Options for ssh(1) without an admin at the terminal. The admin's own configuration applies, except that ssh asks nothing, accepts no
  * unknown host key, forwards nothing, and detects a dead host.
  */
-const sshOptions = (target: SshTarget, connectTimeoutMs: number): readonly string[] => [
+const sshOptions = (target: SshTarget, connectTimeoutMs: number | undefined): readonly string[] => [
   ...Object.entries({
     BatchMode: 'yes',
     StrictHostKeyChecking: 'yes',
     UpdateHostKeys: 'no',
-    ConnectTimeout: String(Math.max(1, Math.ceil(connectTimeoutMs / 1000))),
+    ...(connectTimeoutMs === undefined
+      ? {}
+      : { ConnectTimeout: String(Math.max(1, Math.ceil(connectTimeoutMs / 1000))) }),
     ConnectionAttempts: '1',
-    // The same time as the runner's silence limit: a host that is busy for some seconds is not lost.
     ServerAliveInterval: '3',
-    ServerAliveCountMax: '5',
+    ServerAliveCountMax: String(Math.ceil(Math.max(leastSilenceMs, connectTimeoutMs ?? 0) / 3000)),
     LogLevel: 'ERROR',
     RequestTTY: 'no',
     RemoteCommand: 'none',
