@@ -584,6 +584,33 @@ describe('preflight', () => {
     expect(events.find((event) => event.kind === 'failed' && event.id === 'check/clocks')).toBeDefined();
   });
 
+  const withSlave = (slave: Host) =>
+    preflight(
+      config,
+      new Map([
+        ['lan-master', answering('lan-master', '192.0.2.1', 0)],
+        ['lan-slave', slave],
+      ]),
+      [],
+      () => {},
+    );
+
+  const changing = (host: Host, change: Partial<CommandResult>): Host => ({
+    ...host,
+    ask: async (queries) => (await host.ask(queries)).map((answer) => ({ ...answer, ...change })),
+  });
+
+  it('does not take a late answer for a wrong clock', async () => {
+    const late = (aheadMs: number) => changing(answering('lan-slave', '192.0.2.2', aheadMs), { elapsedMs: 6000 });
+    expect(codes(await withSlave(late(5000)))).not.toContain('warning check/clock');
+    expect(codes(await withSlave(late(20_000)))).toContain('warning check/clock');
+  });
+
+  it('reports a query that timed out, and draws no conclusion from it', async () => {
+    const found = await withSlave(changing(answering('lan-slave', '192.0.2.2', 0), { exitCode: 124, stdout: '' }));
+    expect(codes(found.filter(({ host }) => host === 'lan-slave'))).toEqual(['error host/no-answer']);
+  });
+
   it('has no check pass that had nobody to look at', async () => {
     const events: Progress[] = [];
     const unreachable = [

@@ -1,10 +1,12 @@
 /** Checks that Corosync's packets reach the other nodes on every link. */
 import { randomBytes } from 'node:crypto';
-import { readHeard, udpProbe } from '../command/udp-probe.ts';
+import type { Command } from '../command/command.ts';
+import { readHeard, udpProbe, udpStages } from '../command/udp-probe.ts';
 import { type Diagnostic, fault, note, warning } from '../diagnostic/diagnostic.ts';
 import { corosyncConfFile } from '../facts/corosync.ts';
 import { isRunning } from '../facts/units.ts';
-import type { RunOptions } from '../hosts/host.ts';
+import { type Host, HostError, type RunOptions } from '../hosts/host.ts';
+import { runInStep } from '../hosts/run-in-step.ts';
 import { sameIp } from '../net/ip.ts';
 import { type Check, type CheckedNode, type CheckInput, linkWith } from './check.ts';
 
@@ -22,12 +24,9 @@ export const clusterPorts: Check = {
     const tried = input.nodes.map(triedNode);
     const pairs = tried.flatMap((one, at) => tried.slice(at + 1).map((other) => [one, other] as const));
     if (pairs.every(([one, other]) => linksToTry(one, other).length === 0)) return [];
-    const token = randomBytes(8).toString('hex');
-    const heard = new Map(
-      await Promise.all(tried.map(async (one) => [one, await listen(one, tried, token, input.options)] as const)),
-    );
+    const heard = await listen(tried, input.options);
     const ways = (from: TriedNode, to: TriedNode): readonly Way[] => {
-      const names = heard.get(to);
+      const names = heard.get(to.host);
       // A missing address has its own finding.
       if (names === undefined) return [];
       return linksToTry(from, to).map((link) => {
@@ -83,12 +82,24 @@ const linksToTry = (one: TriedNode, other: TriedNode): readonly number[] =>
     return one.takesPart && other.takesPart && use === 'known' && theirs === 'known' ? [] : [link];
   });
 
+/** @throws HostError after a timeout, which says nothing about the port */
 const listen = async (
-  one: TriedNode,
   all: readonly TriedNode[],
-  token: string,
   options: RunOptions,
-): Promise<ReadonlySet<string> | undefined> => {
+): Promise<ReadonlyMap<Host, ReadonlySet<string> | undefined>> => {
+  const token = randomBytes(8).toString('hex');
+  const results = [...(await runInStep(new Map(all.flatMap((one) => probeOf(one, all, token))), udpStages, options))];
+  const [late] = results.find(([, { exitCode }]) => exitCode === 124) ?? [];
+  if (late !== undefined)
+    throw new HostError(
+      late.name,
+      'no-answer',
+      `whether UDP ${port} is open\nThe test timed out: one of the nodes is overloaded.`,
+    );
+  return new Map(results.map(([host, result]) => [host, readHeard(result)]));
+};
+
+const probeOf = (one: TriedNode, all: readonly TriedNode[], token: string): readonly (readonly [Host, Command])[] => {
   const { node, host } = one;
   const links = node.links.map((own, link) => ({
     own,
@@ -98,8 +109,8 @@ const listen = async (
       return isTried ? [{ name: other.node.name, address }] : [];
     }),
   }));
-  if (links.every(({ others }) => others.length === 0)) return undefined;
-  return readHeard(await host.run(udpProbe({ port, token, name: node.name, links }), options));
+  if (links.every(({ others }) => others.length === 0)) return [];
+  return [[host, udpProbe({ port, token, name: node.name, links })]];
 };
 
 /** Without a plan, assume that the apply will open any firewall. */

@@ -62,6 +62,9 @@ const askAgents = ({ agents, library }: AgentsToCheck): AgentsAsked => {
   return { ask, seen: (answer) => seen(read(answer)) };
 };
 
+/** A host that answers late only seems to have a wrong clock. */
+const mostClockErrorMs = 500;
+
 const askNode = async (
   node: NodeConfig,
   host: Host,
@@ -74,9 +77,18 @@ const askNode = async (
     const started = performance.now();
     const answers = await host.ask([...queries, ...(agents === undefined ? [] : [agents.ask])], options);
     const awayMs = performance.now() - started - answers.reduce((sum, { elapsedMs }) => sum + elapsedMs, 0);
+    // Most facts would read a timeout as "there is none". Only the addresses of a cluster that hangs may stay unknown.
+    const late = Object.values(hostFacts).find(
+      (fact, at) => fact !== hostFacts.claimedAddresses && answers[at]?.exitCode === 124,
+    );
+    if (late !== undefined)
+      return new HostError(host.name, 'no-answer', `its state\nThe query ${late.name} timed out.`);
     const facts = valuesOf(hostFacts, answers);
     // The clock is the first query, so it was read half a round trip after the start.
-    const clockAheadMs = facts.clock && facts.clock.epochMs - (sentAtMs + Math.max(0, awayMs) / 2);
+    const errorMs = (Math.max(0, awayMs) + (answers[0]?.elapsedMs ?? 0)) / 2;
+    const aheadMs = facts.clock && facts.clock.epochMs - (sentAtMs + errorMs);
+    const clockAheadMs =
+      errorMs > mostClockErrorMs && Math.abs(aheadMs ?? 0) <= errorMs + mostClockErrorMs ? undefined : aheadMs;
     const ofAgents = answers[queries.length];
     const seen: AgentsSeen = agents === undefined || ofAgents === undefined ? new Map() : agents.seen(ofAgents);
     return { node, host, facts, agents: seen, clockAheadMs };

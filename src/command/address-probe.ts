@@ -50,9 +50,12 @@ sub run {
   for (1 .. $probes) {
     $ask->();
     my $until = now(1) + $every;
-    while ((my $left = $until - now(1)) > 0) {
+    # A slow host may get here after the time, and still reads what has arrived.
+    for (my $late = 0; $late < 1000;) {
+      my $left = $until - now(1);
+      if ($left <= 0) { $left = 0; $late++ }
       my $r = ''; vec($r, fileno $socket, 1) = 1;
-      next unless select($r, undef, undef, $left) > 0;
+      if (select($r, undef, undef, $left) < 1) { $late ? last : next }
       defined recv($socket, my $got, 2048, 0) or next;
       my $who = $holder->($got) or next;
       printf "%d %s\n", now(0) * 1000, join(':', unpack('(H2)6', $who)) if $who ne $mac;

@@ -1,9 +1,10 @@
-import { spawn } from 'node:child_process';
 import { createSocket, type Socket } from 'node:dgram';
 import { getuid } from 'node:process';
 import { afterAll, expect, it } from 'vitest';
-import type { Command, CommandResult } from './command.ts';
-import { readHeard, udpProbe } from './udp-probe.ts';
+import { openLocalHost } from '../hosts/local.ts';
+import { runInStep } from '../hosts/run-in-step.ts';
+import { type Command, script } from './command.ts';
+import { readHeard, udpProbe, udpStages } from './udp-probe.ts';
 
 const addresses = { one: '127.0.0.1', two: '127.0.0.2' } as const;
 type Name = keyof typeof addresses;
@@ -21,28 +22,24 @@ const hold = (address: string, port: number): Promise<number> =>
     socket.bind({ address, port, exclusive: true }, () => resolve(socket.address().port));
   });
 
-const run = ({ argv: [program = '', ...words] }: Command): Promise<CommandResult> =>
-  new Promise((resolve) => {
-    const process = spawn(program, words);
-    const said = { stdout: '', stderr: '' };
-    process.stdout.on('data', (text) => (said.stdout += text));
-    process.stderr.on('data', (text) => (said.stderr += text));
-    process.on('close', (exitCode) => resolve({ ...said, exitCode: exitCode ?? 255, elapsedMs: 1 }));
+const probe = (name: Name, other: Name, port: number): Command =>
+  udpProbe({
+    ...{ port, token: 'abc', name },
+    links: [{ own: addresses[name], others: [{ name: other, address: addresses[other] }] }],
   });
 
-const probe = (name: Name, other: Name, port: number): Promise<CommandResult> =>
-  run(
-    udpProbe({
-      ...{ port, token: 'abc', name },
-      links: [{ own: addresses[name], others: [{ name: other, address: addresses[other] }] }],
-    }),
-  );
-
-const both = async (port: number) =>
-  (await Promise.all([probe('one', 'two', port), probe('two', 'one', port)])).map((answer) => {
+const both = async (port: number, second = probe('two', 'one', port)) => {
+  const [one, two] = await Promise.all([openLocalHost('one'), openLocalHost('two')]);
+  const probes = new Map([
+    [one, probe('one', 'two', port)],
+    [two, second],
+  ]);
+  const answers = await runInStep(probes, udpStages, {}).finally(() => Promise.all([one.close(), two.close()]));
+  return [...answers.values()].map((answer) => {
     expect(answer.stderr).toBe('');
     return [...(readHeard(answer) ?? [])];
   });
+};
 
 // They only wait, so they wait together.
 it('hears whom it reaches', { concurrent: true }, async () => {
@@ -58,3 +55,13 @@ it.runIf(getuid?.() === 0)(
     expect(await both(port)).toEqual([['0 two'], ['0 one']]);
   },
 );
+
+it('hears a host that starts 4 s later', { concurrent: true }, async () => {
+  const port = await hold('127.0.0.3', 0);
+  const late = script('sleep 4; exec "$@"', ...probe('two', 'one', port).argv);
+  expect(await both(port, late)).toEqual([['0 two'], ['0 one']]);
+});
+
+it('hears nothing, and does not wait, if the other host has given up', { concurrent: true }, async () => {
+  expect(await both(await hold('127.0.0.3', 0), script('exit 69'))).toEqual([[], []]);
+});

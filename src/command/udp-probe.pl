@@ -2,6 +2,7 @@
 # by Corosync), a raw socket gets a copy of all packets that the firewall of this host accepts (raw(7)).
 # Parameters: port of link 0, token, own name, rounds at most, rounds after all others were received,
 # ms between two rounds; then `LINK OWN-ADDRESS NAME ADDRESS` for each other host.
+# It prints `listening`, and later `sent`. After each, it waits for a byte on stdin.
 use strict;
 use Errno qw(EADDRINUSE);
 use Socket qw(inet_pton pack_sockaddr_in pack_sockaddr_in6 AF_INET AF_INET6);
@@ -41,10 +42,8 @@ sub payload {
     length $got > 8 && unpack('x2n', $got) == $port + $link ? substr($got, 8) : '';
 }
 
-# Each round sends all packets, waits, and reads what has arrived.
-while ($most-- > 0 && $last > 0) {
-    $last-- if keys %heard == @send;
-    send($_->[0], $_->[1], 0, $_->[2]) for @send;
+# Waits for a moment, and reads what has arrived.
+sub receive {
     select(undef, undef, undef, $every / 1000);
     for my $turn (1 .. 500) {
         my $r = '';
@@ -58,3 +57,21 @@ while ($most-- > 0 && $last > 0) {
         }
     }
 }
+
+# Reports a stage, and receives until all hosts have reached it.
+sub await_all {
+    print "$_[0]\n";
+    my $stdin = '';
+    vec($stdin, fileno STDIN, 1) = 1;
+    receive() until select(my $ready = $stdin, undef, undef, $every / 1000) > 0;
+    sysread(STDIN, my $byte, 1);
+}
+
+await_all('listening');
+while ($most-- > 0 && $last > 0) {
+    $last-- if keys %heard == @send;
+    send($_->[0], $_->[1], 0, $_->[2]) for @send;
+    receive();
+}
+await_all('sent');
+receive() if keys %heard < @send;

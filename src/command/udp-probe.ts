@@ -1,6 +1,6 @@
 /**
  * Tests a UDP port between hosts. Each host listens on its addresses, sends to all others from another port (so that no
- * firewall takes the packet for an answer), and prints which hosts it received. All hosts must run it at the same time. If the port is in use
+ * firewall takes the packet for an answer), and prints which hosts it received. The hosts wait for each other at each stage: see hosts/run-in-step.ts. If the port is in use
  * (usually by Corosync), a raw socket gets a copy of all packets that the host's firewall accepts (raw(7)).
  */
 import { type Command, type CommandResult, command, withTimeout } from './command.ts';
@@ -22,7 +22,12 @@ interface UdpPeer {
   readonly address: string;
 }
 
-/** Busy hosts start later than the others. */
+/** No host sends before all listen, and none stops listening before all have sent. */
+export const udpStages: readonly string[] = ['listening', 'sent'];
+
+/** A quick host waits for the slowest one. */
+const timeoutMs = 120_000;
+/** The first packets may get lost while ARP finds the other host. */
 const mostRounds = 30;
 /** Rounds after all others were received, so that they receive this host too. */
 const lastRounds = 5;
@@ -35,12 +40,12 @@ export const udpProbe = ({ port, token, name, links }: UdpProbe): Command => {
   );
   return withTimeout(
     command('perl', '-e', program, ...[port, token, name, mostRounds, lastRounds, intervalMs].map(String), ...words),
-    mostRounds * intervalMs + 5000,
+    timeoutMs,
   );
 };
 
 /** Returns `LINK NAME` of all received hosts, or undefined if no test was possible: an address is missing, or the port is in use and the user is not root. */
 export const readHeard = ({ exitCode, stdout }: CommandResult): ReadonlySet<string> | undefined =>
-  exitCode === 0 ? new Set(stdout.split('\n').filter((line) => line !== '')) : undefined;
+  exitCode === 0 ? new Set(stdout.split('\n').filter((line) => /^\d+ /.test(line))) : undefined;
 
 const program = programText(import.meta.url, './udp-probe.pl');
