@@ -5,6 +5,7 @@ import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { rememberedSource } from '../diagnostic/source-texts.ts';
 import { archiveFolder, type ControllerFolder } from '../hosts/folder-content.ts';
 import { type Host, HostError } from '../hosts/host.ts';
+import { followSlowness, mostSlowness, startDeadline } from '../hosts/slowness.ts';
 import { makePlan } from '../plan/make-plan.ts';
 import { namesUnreachable, type Observed } from '../plan/observed.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -66,6 +67,10 @@ const editedSinceShown = async (
 
 /** How long the nodes wait for relais before they undo everything; see --confirm-timeout. */
 const confirmTimeoutMs = 90_000;
+
+/** It must outlast a new login, which may take 90 s on a very slow host. No more: it is also how long a lockout lasts. */
+const confirmTimeoutFor = (hosts: ReadonlyMap<string, Host>): number =>
+  followSlowness(hosts.values())() > mostSlowness / 2 ? 2 * confirmTimeoutMs : confirmTimeoutMs;
 
 interface CarryOutWork {
   readonly plan: Plan;
@@ -137,7 +142,7 @@ const carryOut = async (work: CarryOutWork, context: ActionContext): Promise<App
       const node = [...config.nodes, ...(work.removedNodes ?? [])].find((each) => each.name === name);
       return node && openHost(name, node.ssh, context, { connectTimeoutMs: 3000 });
     },
-    confirmTimeoutMs: work.confirmTimeoutMs ?? confirmTimeoutMs,
+    confirmTimeoutMs: work.confirmTimeoutMs ?? confirmTimeoutFor(hosts),
     unconfirmed: cutOff,
     notAsBefore: () => lookAfterUndo(work, context),
     leaves: (text) => context.leaves?.(text && inWords(text)),
@@ -197,9 +202,9 @@ const lookAfterUndo = async (
       for (const [name, host] of nodes) if (host !== hosts.get(name)) await host.close();
     }
   };
-  for (const began = performance.now(); ; ) {
+  for (const isOver = startDeadline(afterUndoMs, hosts.values()); ; ) {
     const left = await look();
-    if (left.length === 0 || performance.now() - began > afterUndoMs) return left;
+    if (left.length === 0 || isOver()) return left;
     await new Promise((resolve) => setTimeout(resolve, 1000));
   }
 };

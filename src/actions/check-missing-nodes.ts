@@ -3,6 +3,7 @@
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import type { HostError } from '../hosts/host.ts';
+import { isSlowLogin } from '../hosts/slow-login.ts';
 import type { Adoption } from '../plan/unmanaged-objects.ts';
 import { hostFault, type OpenHosts } from './open-hosts.ts';
 
@@ -37,7 +38,8 @@ const waysBack = (
   missing: 'refuse' | 'needed',
 ): readonly string[] => {
   const notMadeYet = failures.every(({ host }) => nodes.find(({ name }) => name === host)?.absence !== undefined);
-  const first = notMadeYet ? 'Create the node as described above' : 'Start the node';
+  const revive = failures.every(isSlowLogin) ? 'Wait until the node answers' : 'Start the node';
+  const first = notMadeYet ? 'Create the node as described above' : revive;
   return [
     `${first} and run the same command again${missing === 'needed' ? '; this command needs all nodes' : ''}.`,
     ...(missing === 'needed' || failures.length === nodes.length

@@ -42,15 +42,18 @@ interface HostsOnDemand extends AsyncDisposable {
   readonly hosts: ReadonlyMap<string, Host>;
 }
 
-/** Opens each host when it is first used, and again after its connection was lost. */
+/** Opens each host when it is first used, and again after its connection was lost. @param patience multiplies its time limits */
 export const hostsOnDemand = (
   config: ClusterConfig,
   { startHost = startSshHost }: ActionEnvironment,
+  patience = 1,
 ): HostsOnDemand => {
   const hosts = new Map(
     config.nodes.map(({ name, ssh }) => [
       name,
-      new ReopeningHost(name, (signal) => startHost(name, ssh, { signal, connectTimeoutMs: 3000 })),
+      new ReopeningHost(name, (signal) =>
+        startHost(name, ssh, { signal, patience, connectTimeoutMs: 3000 * patience, whenSilent: 'give up' }),
+      ),
     ]),
   );
   return {

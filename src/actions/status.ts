@@ -9,7 +9,7 @@ import { hostFault, hostsOnDemand } from './open-hosts.ts';
 import { type PageAsker, pageAsker } from './page-asker.ts';
 
 interface StatusWishes {
-  /** After this time, a silent node counts as not reached, and one that has let relais log in after three times as long. Default: 10000. */
+  /** After this time, a silent node counts as not reached, and one that has let relais log in after three times as long. Default: 10000, and more for a slow node. */
   readonly limitMs?: number;
   /** Requests a page as a visitor does; default: from this machine. */
   readonly askPage?: PageAsker;
@@ -21,6 +21,8 @@ interface WatchWishes extends StatusWishes {
   /** Interval between checks; default: 2000. */
   readonly everyMs?: number;
 }
+
+const usualLimitMs = 10_000;
 
 const pageTimeoutMs = 1500;
 
@@ -40,17 +42,18 @@ export const readStatus = async (
 /** Reads the status repeatedly on the same connections, until the caller stops iterating or the action is aborted. */
 export async function* watchStatus(
   config: ClusterConfig,
-  { everyMs = 2000, limitMs = 10_000, askPage = pageAsker(pageTimeoutMs), red = 'confirmed' }: WatchWishes,
+  { everyMs = 2000, limitMs, askPage, red = 'confirmed' }: WatchWishes,
   context: ActionEnvironment,
 ): AsyncGenerator<ClusterStatus, void, void> {
   const { signal } = context;
-  await using open = hostsOnDemand(config, context);
+  const patience = Math.max(1, (limitMs ?? 0) / usualLimitMs);
+  await using open = hostsOnDemand(config, context, patience);
   let wasRed = red === 'first';
   for (;;) {
     const status = await observeStatus(config, open.hosts, {
-      askPage,
+      askPage: askPage ?? pageAsker(patience * pageTimeoutMs),
       explain: (error) => hostFault(error, config.nodes),
-      limits: limitsFor(limitMs),
+      limits: { ...limitsFor(limitMs ?? usualLimitMs), isFixed: limitMs !== undefined },
       signal,
     }).catch((error: unknown) => {
       if (signal.aborted) return undefined;

@@ -32,7 +32,7 @@ export const runStatus = async (
       tellPlugin(nagiosUnknown(`${file} can’t be read, or has faults: relais check`), cliContext);
     return;
   }
-  const limitMs = timeout * 1000;
+  const limitMs = timeout === undefined ? undefined : timeout * 1000;
   const tell = (status: ClusterStatus): void => {
     if (output === 'nagios') tellPlugin(nagiosResult(status), cliContext);
     else if (output === 'prometheus') cliContext.out(prometheusText(status));
@@ -307,6 +307,6 @@ export interface StatusOptions {
   /** Seconds between two updates; true when the option has no value. */
   readonly watch?: number | true;
   readonly checklist?: true;
-  /** Seconds after which a silent node counts as not reached. */
-  readonly timeout: number;
+  /** Seconds after which a silent node counts as not reached. Without it, a slow node gets more time. */
+  readonly timeout: number | undefined;
 }

@@ -4,6 +4,7 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, note, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
+import { limitSignal } from '../../hosts/slowness.ts';
 import type { ActionEnvironment } from '../action-context.ts';
 import { hostFault, hostsOnDemand } from '../open-hosts.ts';
 import { joinSources, type LogSources, logSourcesOf } from './log-sources.ts';
@@ -122,7 +123,7 @@ const readerOf = (host: Host, sources: LogSources, { nodes }: ClusterConfig, end
   const slow = { message: `${host.name} does not answer in time.`, remedy: 'To see its problem: relais status' };
   return async (limits) => {
     sinceMs = limits === undefined ? sinceMs : limits.sinceMs;
-    const signal = AbortSignal.any([ended, AbortSignal.timeout(answerMs)]);
+    const signal = AbortSignal.any([ended, limitSignal(answerMs, host)]);
     try {
       const query = logQuery(sources, { lines: limits?.lines ?? mostNewLines, sinceMs }, positions);
       const { exitCode, stdout, stderr } = await host.run(query, { signal });

@@ -3,6 +3,7 @@
 import { command, withTimeout } from '../../command/command.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
+import { startDeadline } from '../../hosts/slowness.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
 import { subjects } from '../../subjects/subject-list.ts';
 import { clusterView } from '../../work/status/queries/cluster-view.ts';
@@ -42,7 +43,7 @@ export const rebootMachine = async (
     await context.labs?.prepareReboot(config.nodes, address);
     await host.run(withTimeout(command('systemctl', '--no-block', 'reboot'), 10_000)).catch(ignoreLoss);
     await closeAnew(host);
-    await until(longestBootMs, context.signal, notBack(host.name, 'has not come back'), async () => {
+    await until(startDeadline(longestBootMs, []), context.signal, notBack(host.name, 'has not come back'), async () => {
       const now = await bootOf(host, context.signal);
       return now !== undefined && now !== before;
     });
@@ -52,13 +53,18 @@ export const rebootMachine = async (
 /** Waits until the node is a member again. Its services may return only then. */
 export const awaitMember = (node: string, on: WorkContext, context: ActionContext): Promise<void> =>
   runStep(on.report, { id: 'join', title: `wait until ${node} is back in the cluster` }, () =>
-    until(longestJoinMs, context.signal, notBack(node, 'runs, but has not rejoined the cluster'), async () => {
-      if ((await isMemberFor(hostOf(on, node), node, context.signal)) !== true) return false;
-      // Without its link, it would be the only member of a separate cluster.
-      const others = on.config.nodes.flatMap(({ name }) => (name === node ? [] : (on.hosts.get(name) ?? [])));
-      const seen = await Promise.all(others.map((host) => isMemberFor(host, node, context.signal)));
-      return seen.includes(true) || !seen.includes(false);
-    }),
+    until(
+      startDeadline(longestJoinMs, on.hosts.values()),
+      context.signal,
+      notBack(node, 'runs, but has not rejoined the cluster'),
+      async () => {
+        if ((await isMemberFor(hostOf(on, node), node, context.signal)) !== true) return false;
+        // Without its link, it would be the only member of a separate cluster.
+        const others = on.config.nodes.flatMap(({ name }) => (name === node ? [] : (on.hosts.get(name) ?? [])));
+        const seen = await Promise.all(others.map((host) => isMemberFor(host, node, context.signal)));
+        return seen.includes(true) || !seen.includes(false);
+      },
+    ),
   );
 
 /**
@@ -67,8 +73,7 @@ export const awaitMember = (node: string, on: WorkContext, context: ActionContex
  */
 const isMemberFor = async (host: Host, node: string, signal: AbortSignal): Promise<boolean | undefined> => {
   try {
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(15_000)]);
-    const view = clusterView.read(await host.run(clusterView.ask, { signal: limit }));
+    const view = clusterView.read(await host.run(clusterView.ask, { signal }));
     return view?.nodes.some(
       ({ name, flags }) => name === node && flags.has('online') && !flags.has('pending') && !flags.has('unclean'),
     );
@@ -93,11 +98,10 @@ const ignoreLoss = (error: unknown): void => {
 const closeAnew = (host: Host): Promise<void> =>
   Promise.race([host.close().catch(ignoreLoss), new Promise<void>((resolve) => setTimeout(resolve, 2000))]);
 
-/** @returns the id of the current boot; undefined when the host does not answer within 5 s */
+/** @returns the id of the current boot; undefined when the host does not answer. ssh itself tells a slow host from one that is down. */
 const bootOf = async (host: Host, signal: AbortSignal): Promise<string | undefined> => {
   try {
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(5000)]);
-    const { stdout, exitCode } = await host.run(command('cat', '/proc/sys/kernel/random/boot_id'), { signal: limit });
+    const { stdout, exitCode } = await host.run(command('cat', '/proc/sys/kernel/random/boot_id'), { signal });
     return exitCode === 0 ? stdout.trim() : undefined;
   } catch (error) {
     ignoreLoss(error);
@@ -107,15 +111,14 @@ const bootOf = async (host: Host, signal: AbortSignal): Promise<string | undefin
 };
 
 const until = async (
-  limitMs: number,
+  isOver: () => boolean,
   signal: AbortSignal,
   otherwise: StepFailed['diagnostic'],
   isSo: () => Promise<boolean>,
 ): Promise<void> => {
-  const endMs = performance.now() + limitMs;
   while (!(await isSo())) {
     signal.throwIfAborted();
-    if (performance.now() > endMs) throw new StepFailed(otherwise);
+    if (isOver()) throw new StepFailed(otherwise);
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }
   signal.throwIfAborted();

@@ -1,6 +1,7 @@
 /** The context of planned work, and its errors as results. */
 
 import type { Command } from '../../command/command.ts';
+import { describeExit } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
@@ -73,7 +74,7 @@ export const mustRun = async (host: Host, what: Command, signal?: AbortSignal): 
   await runCommands(host, [what], { signal }, ({ exitCode, stderr }) =>
     fault('work/step-failed', {
       host: host.name,
-      message: `${program} failed on ${host.name} (exit code ${exitCode}).`,
+      message: `${program} failed on ${host.name} (${describeExit(exitCode)}).`,
       remedy: 'To see the current state: relais status',
       detail: stderr.trim().split('\n').slice(-5).join('\n'),
     }),

@@ -1,5 +1,5 @@
 /** `relais status`: shows the state of the cluster, as its nodes and a visitor see it. */
-import { InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { answerPrograms } from '../answer-programs.ts';
 import type { StatusOptions } from '../run-status.ts';
 import type { Verb } from '../verb.ts';
@@ -30,12 +30,15 @@ export const status: Verb = (program, cliContext) => {
       readSeconds,
       10,
     )
-    .action(async (file: string, options: StatusOptions) => {
+    .action(async (file: string, options: StatusOptions, verb: Command) => {
+      // A monitoring system ends a plugin that takes too long.
+      const isFixed =
+        verb.getOptionValueSource('timeout') !== 'default' || ['nagios', 'prometheus'].includes(options.output);
       const { runStatus } = await import('../run-status.ts');
       await answerPrograms(
         { format: 'relais.status/1', output: options.output === 'json' ? 'json' : 'text' },
         cliContext,
-        (heard) => runStatus(file, options, heard),
+        (heard) => runStatus(file, { ...options, timeout: isFixed ? options.timeout : undefined }, heard),
       );
     });
 };

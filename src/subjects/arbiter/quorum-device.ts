@@ -154,7 +154,7 @@ export const deviceRemoval = ({
   });
 };
 
-const reach = `timeout 3 bash -c 'exec 3<>"/dev/tcp/$1/$2"' relais "$1" "$2" 2>/dev/null && exit
+const reach = `timeout $((3 * \${RELAIS_SLOWNESS:-1})) bash -c 'exec 3<>"/dev/tcp/$1/$2"' relais "$1" "$2" 2>/dev/null && exit
 [ $? = 124 ] && why='there is no answer. A firewall probably blocks it' || why='the connection is refused. corosync-qnetd does not run there, or a firewall blocks it'
 echo "This node cannot reach TCP port $2 of the arbiter $1: $why." >&2
 exit 1`;

@@ -20,7 +20,7 @@ export interface Backend {
  * another command: https://docs.haproxy.org/3.0/management.html#9.4
  */
 const ask = `socket=/run/haproxy-master.sock
-[ ! -S "$socket" ] || exec timeout 2 perl -MSocket -e '
+[ ! -S "$socket" ] || exec perl -MSocket -e '
   socket my $haproxy, PF_UNIX, SOCK_STREAM, 0 or die;
   connect $haproxy, pack_sockaddr_un($ARGV[0]) or die "$ARGV[0]: $!\\n";
   syswrite $haproxy, "\\@1 show stat\\nquit\\n";
@@ -29,7 +29,7 @@ const ask = `socket=/run/haproxy-master.sock
 /** Undefined on a node where HAProxy does not run, or does not answer this. */
 export const haproxyBackends = defineFact<readonly Backend[] | undefined>({
   name: 'haproxy-backends',
-  ask: withTimeout(script(ask), 5000),
+  ask: withTimeout(script(ask), 2000),
   read: ({ exitCode, stdout }) => (exitCode === 0 ? readBackends(stdout) : undefined),
 });
 

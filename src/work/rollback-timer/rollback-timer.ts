@@ -5,6 +5,7 @@
  */
 import type { CommandResult } from '../../command/command.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
+import { followSlowness, startDeadline } from '../../hosts/slowness.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Report } from '../../progress/progress.ts';
 import { askHealth, askHealthPatiently, type Health, parseHealth, printHealth, worseThan } from './health.ts';
@@ -172,8 +173,10 @@ export const openRollbackTimer = ({
     },
     set: async (report) => (isTimerSet ? undefined : await arm(report)),
     wayIn: () =>
-      within(wayInLimitMs, async () => lockedOut(await everywhere((host) => anew(host, async () => {})), hosts)),
-    worse: () => within(patienceMs, async () => worseThan(health, await askHealth(hosts.values()))),
+      within(wayInLimitMs, hosts.values(), async () =>
+        lockedOut(await everywhere((host) => anew(host, async () => {})), hosts),
+      ),
+    worse: () => within(patienceMs, hosts.values(), async () => worseThan(health, await askHealth(hosts.values()))),
     confirm: async () => {
       close();
       await beating;
@@ -191,7 +194,11 @@ export const openRollbackTimer = ({
       close();
       const answers = await everywhere((host) => host.run(rollBackNow(id, why), { whenLost: 'finish' }));
       const lost = [...hosts.values()].filter((_, at) => answers[at] instanceof HostError);
-      const came = await waitForTimers(lost, { id, openAnew, limitMs: confirmTimeoutMs + patienceMs }, report);
+      const came = await waitForTimers(
+        lost,
+        { id, openAnew, limitMs: confirmTimeoutMs + patienceMs * followSlowness(lost)() },
+        report,
+      );
       const failed = [...hosts.keys()].flatMap((node, at) => {
         const answer = answers[at];
         const isBad = answer !== undefined && !(answer instanceof HostError) && answer.exitCode !== 0;
@@ -201,7 +208,7 @@ export const openRollbackTimer = ({
       const worse =
         rest.length === 0
           ? undefined
-          : await within(2 * patienceMs, async () => worseThan(health, await askHealth(rest)));
+          : await within(2 * patienceMs, rest, async () => worseThan(health, await askHealth(rest)));
       const inState = (state: TimerState): readonly string[] =>
         lost.flatMap(({ name }, at) => (came[at] === state ? [name] : []));
       return { takenOver: inState('taken over'), unknown: inState('waiting'), failed, worse };
@@ -225,11 +232,15 @@ const lockedOut = (answers: readonly unknown[], hosts: ReadonlyMap<string, Host>
 };
 
 /** Asks again until there is no problem, or until the time is over. @returns the remaining problem */
-const within = async (limitMs: number, ask: () => Promise<string | undefined>): Promise<string | undefined> => {
-  const deadline = performance.now() + limitMs;
+const within = async (
+  limitMs: number,
+  hosts: Iterable<Host>,
+  ask: () => Promise<string | undefined>,
+): Promise<string | undefined> => {
+  const isOver = startDeadline(limitMs, hosts);
   for (;;) {
     const wrong = await ask();
-    if (wrong === undefined || performance.now() > deadline) return wrong;
+    if (wrong === undefined || isOver()) return wrong;
     await pause();
   }
 };

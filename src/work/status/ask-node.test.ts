@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { type RecordedEntry, recordedHost } from '../../../test/support/recorded-host.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { type Host, HostError, type RunOptions } from '../../hosts/host.ts';
+import { askNode } from './ask-node.ts';
 import { observeStatus } from './observe-status.ts';
 
 const { config } = readConfig('cluster: c\nnodes: { one: 192.0.2.1, two: 192.0.2.2 }\nfencing: none\n', 'relais.yaml');
@@ -52,6 +53,24 @@ describe('a node that does not answer in time', () => {
     expect(await codes('not connected')).toContainEqual(
       expect.stringContaining('status/not-reached The login to two (192.0.2.2) took too long'),
     );
+  });
+
+  it.each([
+    [false, 'No answer within 0.06 s.'],
+    [true, 'No answer within 0.02 s.'],
+  ])('gets more time if it is slow, unless the limit is fixed: %s', async (isFixed, detail) => {
+    const host = Object.assign(silent('one', 'connected'), { slowness: 3 });
+    const options = { config: config!, explain: undefined, signal: undefined };
+    expect(await askNode(host, { loginMs: 10, answerMs: 20, isFixed }, options)).toMatchObject({ detail });
+  });
+
+  it('is named with the query that timed out', async () => {
+    const entries = (healthy['lan-master'] ?? []).filter(({ asked }) => asked !== 'quorum');
+    const { findings } = await observeStatus(
+      config!,
+      new Map([['one', recordedHost('one', [...entries, { asked: 'quorum', exitCode: 124, stdout: '' }])]]),
+    );
+    expect(findings.find(({ code }) => code === 'status/not-answered')?.message).toContain('whether it has quorum');
   });
 
   it('is said not to be reached where it had not', async () => {

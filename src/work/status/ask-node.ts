@@ -7,6 +7,7 @@ import { visible } from '../../diagnostic/text-width.ts';
 import type { Fact } from '../../facts/fact.ts';
 import { queriesOf, valuesOf } from '../../facts/fact.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
+import { startLimit } from '../../hosts/slowness.ts';
 import { deviceHostIn } from '../../plan/corosync-device.ts';
 import { corosyncMembers } from '../../plan/corosync-members.ts';
 import { withoutMaintenanceMode } from '../../plan/maintenance-mode.ts';
@@ -49,10 +50,21 @@ const alwaysAnswered: Readonly<Record<string, string>> = {
   ...Object.fromEntries(statusParts.flatMap(({ required = {} }) => Object.entries(required))),
 };
 
+/** These fail where the cluster is stopped, which is an answer. A timeout is none. */
+const answeredInTime: Readonly<Record<string, string>> = {
+  view: 'what Pacemaker runs',
+  quorum: 'whether it has quorum',
+  deviceState: 'whether it reaches the arbiter',
+  links: 'whether its links are up',
+  interfaces: 'which addresses it has',
+  units: 'which units run',
+};
+
 /** 127: the recording of a node, or a model of one, is older than the query. */
 const unansweredIn = (names: readonly string[], answers: readonly CommandResult[]): readonly string[] =>
   names.flatMap((name, at) => {
     const code = answers[at]?.exitCode ?? 127;
+    if (code === 124) return answeredInTime[name] ?? alwaysAnswered[name] ?? [];
     return code === 0 || code === 127 ? [] : (alwaysAnswered[name] ?? []);
   });
 
@@ -114,20 +126,28 @@ export interface AskLimits {
   readonly loginMs: number;
   /** After this time, every node does. An overloaded one needs longer to answer, and nothing can be repaired without its answer. */
   readonly answerMs: number;
+  /** Whether a slow node gets no more time than this. */
+  readonly isFixed?: boolean;
 }
 
 /** Never rejects because of the host: that it can't be reached is an answer, too. */
 export const askNode = async (
   host: Host,
-  { loginMs, answerMs }: AskLimits,
+  { loginMs, answerMs, isFixed }: AskLimits,
   { config, explain, signal, lately }: AskOptions,
 ): Promise<NodeAnswers> => {
   const tripsBefore = host.roundTrips;
   const limit = new AbortController();
   const tooLate = limit.signal;
-  const timers = [
-    setTimeout(() => host.roundTrips === tripsBefore && limit.abort(), loginMs),
-    setTimeout(() => limit.abort(), answerMs),
+  let waitedMs = 0;
+  const giveUp = (afterMs: number): void => {
+    waitedMs ||= afterMs;
+    limit.abort();
+  };
+  const measured = isFixed === true ? {} : host;
+  const cancels = [
+    startLimit(loginMs, measured, (afterMs) => host.roundTrips === tripsBefore && giveUp(afterMs)),
+    startLimit(answerMs, measured, giveUp),
   ];
   try {
     const query = unlessShuttingDown(lately?.kind === 'reached' ? queryAfter(lately) : queryWith(config, host.name));
@@ -137,7 +157,6 @@ export const askNode = async (
     if (tooLate.aborted && signal?.aborted !== true) {
       // Questions are sent only after the login.
       const reason = host.roundTrips > tripsBefore ? 'slow' : 'no-answer';
-      const waitedMs = reason === 'slow' ? answerMs : loginMs;
       return { kind: 'not-reached', reason, detail: `No answer within ${waitedMs / 1000} s.` };
     }
     const said = explain?.(error);
@@ -148,6 +167,6 @@ export const askNode = async (
       said,
     };
   } finally {
-    for (const timer of timers) clearTimeout(timer);
+    for (const cancel of cancels) cancel();
   }
 };

@@ -1,6 +1,7 @@
 /** The step before resources are deleted. */
 
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
+import { followSlowness } from '../../hosts/slowness.ts';
 import type { AwaitStoppedAction, Step } from '../../plan/step.ts';
 import type { ResourceStatus } from '../status/cluster-status.ts';
 import { clusterView } from '../status/queries/cluster-view.ts';
@@ -18,6 +19,7 @@ export const awaitStopped = async (
 ): Promise<Diagnostic | undefined> => {
   const began = performance.now();
   const host = hostOf(step, context);
+  const slowness = followSlowness(context.hosts.values());
   let said = '';
   for (;;) {
     const view = clusterView.read(await host.run(clusterView.ask, { signal: context.signal }));
@@ -33,8 +35,9 @@ export const awaitStopped = async (
         ...notStopped(step, left, 'is not managed (maintenance mode?)'),
         remedy: 'End maintenance mode: relais maintenance off. Then run relais apply again.',
       };
-    if (performance.now() - began > action.timeoutMs) {
-      const after = `after ${action.timeoutMs / 1000} s`;
+    const limitMs = action.timeoutMs * slowness();
+    if (performance.now() - began > limitMs) {
+      const after = `after ${limitMs / 1000} s`;
       return view === undefined ? notTold(step, action, after) : notStopped(step, active, `is still active ${after}`);
     }
     const now = view === undefined ? 'Pacemaker does not answer' : `still active: ${active.map(placeOf).join(', ')}`;

@@ -21,6 +21,7 @@ import { parseCib } from '../../formats/cib/cib-xml.ts';
 import { type CibEdit, editConfiguration } from '../../formats/cib/edit/edit-cib.ts';
 import type { Cib } from '../../formats/cib/model/cib.ts';
 import type { Host } from '../../hosts/host.ts';
+import { startDeadline } from '../../hosts/slowness.ts';
 import { nextCib } from '../../plan/cib-steps.ts';
 import { configurationDigest, nodesPut } from '../../plan/live-cib.ts';
 import { maintenanceModeId, withoutMaintenanceMode } from '../../plan/maintenance-mode.ts';
@@ -131,11 +132,11 @@ export const commit = async (
   const host: Host = hostOf(step, context);
   const keepIn = context.history === undefined ? '' : `${historyFolder}/${context.history}`;
   const put = nodesPut(action.edits);
-  const began = performance.now();
+  const isOver = startDeadline(limitMs, context.hosts.values());
   /** Set if the answer to a patch was lost. The patch may have been applied. */
   let open: CommandResult | undefined;
   for (;;) {
-    const isLate = performance.now() - began > limitMs;
+    const isLate = isOver();
     const query = await host.run(cibInForce.ask, { signal: context.signal });
     const before = cibInForce.read(query);
     const { cib } = parseCib(before);

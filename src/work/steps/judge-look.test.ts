@@ -27,6 +27,11 @@ it('waits for a warning only for a short time', () => {
   expect(judgeLook(lookWith([late], 15_000), firstLook, expected)).toEqual({ kind: 'settled' });
 });
 
+it('waits longer for a slow node to join', () => {
+  const look = lookWith([warning('status/node-offline', about)], 60_000);
+  expect(judgeLook(look, firstLook, { ...expected, slowness: 5 })).toMatchObject({ kind: 'wait' });
+});
+
 it('asks once more for a late page, which may have waited for a restart by this apply', () => {
   const late = [warning('status/late-page', about)];
   const first = judgeLook(lookWith(late, 20_000), firstLook, expected);

@@ -42,6 +42,8 @@ interface Expected {
   readonly absent: ReadonlySet<string>;
   readonly quorum: SettleAction['quorum'];
   readonly limitMs: number;
+  /** That of the slowest host. `limitMs` already allows for it. */
+  readonly slowness?: number;
 }
 
 export type Verdict =
@@ -58,11 +60,11 @@ export type Verdict =
 
 export const judgeLook = (look: Look, before: Before, expected: Expected): Verdict => {
   const { status, pending, endedMs } = look;
-  const { absent, limitMs } = expected;
+  const { absent, limitMs, slowness = 1 } = expected;
   const faults = faultsIn(look, expected);
   const open = [
     ...faults,
-    ...(endedMs < Math.min(patienceMs, limitMs) ? warningsToWaitFor(look, before, expected) : []),
+    ...(endedMs < Math.min(patienceMs * slowness, limitMs) ? warningsToWaitFor(look, before, expected) : []),
   ];
   const [first] = open;
   if (first === undefined) return askLatePageAgain(look, before, expected) ?? { kind: 'settled' };
@@ -73,7 +75,8 @@ export const judgeLook = (look: Look, before: Before, expected: Expected): Verdi
   const broken = pending.idle === 'yes' ? brokenPageIn(faults, status, expected) : undefined;
   const brokenSinceMs = broken && (before.brokenSinceMs ?? look.beganMs);
   if (broken !== undefined && endedMs - (brokenSinceMs ?? endedMs) >= errorStaysMs) return giveUp('', broken);
-  const waits = absent.size === 0 || endedMs < absentMs ? undefined : faults.find(({ code }) => code === noWrites);
+  const waits =
+    absent.size === 0 || endedMs < absentMs * slowness ? undefined : faults.find(({ code }) => code === noWrites);
   if (waits !== undefined) return giveUp('', waits);
   if (endedMs > limitMs) return giveUp(`The cluster is not whole after ${Math.round(limitMs / 1000)} s`, first);
   // The status was read at the same time, so it may be older than the answer that Pacemaker has finished.

@@ -6,6 +6,7 @@ import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts'
 import { parseTransition } from '../../formats/transition/parse-transition.ts';
 import type { TransitionOperation } from '../../formats/transition/transition.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
+import { followSlowness } from '../../hosts/slowness.ts';
 import { lastWords } from '../../plan/servers/unit-agent.ts';
 import type { SettleAction, Step } from '../../plan/step.ts';
 import { failuresToForget, forgetFailures } from '../forget-failures.ts';
@@ -27,6 +28,15 @@ const programsLimitMs = 240_000;
 
 const longestOf = ({ config }: Pick<StepContext, 'config'>): number =>
   serversOf(config).some(({ kind }) => kind.unit === '') ? programsLimitMs : usualLimitMs;
+
+/** The change itself may be what overloads the nodes, and visitors wait for its rollback. */
+const mostAddedMs = 270_000;
+
+const limitOf = (context: StepContext, slowness: number): number => {
+  if (context.mostWaitMs === undefined) return longestOf(context) * slowness;
+  const usualMs = Math.min(longestOf(context), context.mostWaitMs);
+  return Math.min(usualMs * slowness, usualMs + mostAddedMs);
+};
 
 const pauseMs = 200;
 
@@ -91,7 +101,7 @@ export const settle = async (
   const { nodes, arbiter } = context.config;
   const asked = [...nodes.map(({ name }) => name), ...(arbiter?.ssh === undefined ? [] : [arbiterHost])];
   const absent = new Set(asked.filter((name) => !context.hosts.has(name)));
-  const limitMs = Math.min(longestOf(context), context.mostWaitMs ?? Number.POSITIVE_INFINITY);
+  const readSlowness = followSlowness(context.hosts.values());
   let before: Before = firstLook;
   let said = '';
   let lookMs = firstLookMs;
@@ -105,7 +115,15 @@ export const settle = async (
     }
     if (context.signal.aborted) return undefined;
     const times = { beganMs: lookedAt - began, endedMs: performance.now() - began };
-    const verdict = judgeLook({ ...look, ...times }, before, { config: context.config, absent, quorum, limitMs });
+    const slowness = readSlowness();
+    const limitMs = limitOf(context, slowness);
+    const verdict = judgeLook({ ...look, ...times }, before, {
+      config: context.config,
+      absent,
+      quorum,
+      limitMs,
+      slowness,
+    });
     if (verdict.kind === 'settled') {
       const untold = new Set([...absent, ...leaving]);
       for (const finding of look.status.findings) if (!untold.has(finding.host ?? '')) context.onNotice(finding);

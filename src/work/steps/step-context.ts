@@ -1,5 +1,6 @@
 /** Gives a step its hosts and files, and reports a failed command. */
 import type { CommandResult } from '../../command/command.ts';
+import { describeExit } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { PageQuery } from '../../config/pages.ts';
 import { type Diagnostic, fault, type Place } from '../../diagnostic/diagnostic.ts';
@@ -13,7 +14,7 @@ const lastLines = (text: string, count: number): string => text.trimEnd().split(
 
 export const stepFailed = (step: Step, answer: CommandResult, remedy: string): Diagnostic =>
   fault('apply/step-failed', {
-    message: `${step.node}: could not ${step.title} (exit code ${answer.exitCode}).`,
+    message: `${step.node}: could not ${step.title} (${describeExit(answer.exitCode)}).`,
     remedy,
     ...about(step, answer),
   });

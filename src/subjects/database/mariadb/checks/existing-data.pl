@@ -13,7 +13,7 @@ sub tell_fact {
 
 sub lines_of {
     my @command = @_;
-    open my $out, '-|', 'timeout', '-s', 'KILL', '10', @command or return;
+    open my $out, '-|', 'timeout', '-s', 'KILL', 10 * ($ENV{RELAIS_SLOWNESS} // 1), @command or return;
     my @lines = <$out>;
     close $out;
     chomp @lines;
