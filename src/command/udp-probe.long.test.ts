@@ -34,7 +34,8 @@ const both = async (port: number, second = probe('two', 'one', port)) => {
     [one, probe('one', 'two', port)],
     [two, second],
   ]);
-  const answers = await runInStep(probes, udpStages, {}).finally(() => Promise.all([one.close(), two.close()]));
+  const answers = await runInStep(probes, udpStages, {});
+  await Promise.all([one.close(), two.close()]);
   return [...answers.values()].map((answer) => {
     expect(answer.stderr).toBe('');
     return [...(readHeard(answer) ?? [])];

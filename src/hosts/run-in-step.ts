@@ -16,7 +16,7 @@ export const runInStep = async (
   });
   async function* release(): AsyncGenerator<Uint8Array> {
     for (const stage of stages) {
-      await Promise.all(runs.map(({ reached }) => reached.get(stage)?.promise));
+      for (const { reached } of runs) await reached.get(stage)?.promise;
       yield new Uint8Array(1);
     }
   }

@@ -1,7 +1,7 @@
 /** A node with a tenth of a core needs longer for everything. No command may take that for a fault. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { command, withTimeout } from '../../src/command/command.ts';
 import { sshOfLab } from '../../src/extras/lab/log-in.ts';
 import { openSshHost } from '../../src/hosts/ssh.ts';
@@ -37,13 +37,18 @@ describe('a cluster in which one node has a tenth of a core', () => {
   /** The login of a virtual machine under emulation takes so long. */
   const withSlowLogin = async (work: () => Promise<void>): Promise<void> => {
     await on('two', 'echo sleep 13 >/etc/ssh/sshrc');
-    await work().finally(() => on('two', 'rm /etc/ssh/sshrc'));
+    try {
+      await work();
+    } finally {
+      await on('two', 'rm /etc/ssh/sshrc');
+    }
   };
 
   it('gives a command on the slow node more time, and still ends one that hangs', async () => {
     const host = await openSshHost('two', sshOfLab(lab(), 'two'));
+    onTestFinished(() => host.close());
     const sleep = (seconds: string) => host.run(withTimeout(command('sleep', seconds), 1000));
-    const results = await Promise.all([sleep('1.5'), sleep('60')]).finally(() => host.close());
+    const results = await Promise.all([sleep('1.5'), sleep('60')]);
     expect(results.map(({ exitCode }) => exitCode)).toEqual([0, 124]);
   });
 
@@ -51,7 +56,8 @@ describe('a cluster in which one node has a tenth of a core', () => {
     const pause = 'pid=$(cat /run/sshd.pid); kill -STOP $pid; (sleep 10; kill -CONT $pid) >/dev/null 2>&1 &';
     await on('two', pause);
     const host = await openSshHost('two', sshOfLab(lab(), 'two'));
-    expect(await host.run(command('true')).finally(() => host.close())).toMatchObject({ exitCode: 0 });
+    onTestFinished(() => host.close());
+    expect(await host.run(command('true'))).toMatchObject({ exitCode: 0 });
   });
 
   it('passes the checks', async () => {
