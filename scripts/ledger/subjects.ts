@@ -49,6 +49,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'real/scheduler-cibs': ['formats/cib', 'pacemaker', 'extras/import'],
   'real/secrets': ['command', 'subjects/fencing'],
   'real/sites': ['subjects/websites'],
+  'real/slow-node': ['hosts', 'checks', 'work/steps', 'actions/planned-work'],
   'real/soak/': ['actions/planned-work', 'work/status'],
   'real/twin/': ['extras/twin'],
   'real/two-at-once': ['work/lock', 'work/steps'],

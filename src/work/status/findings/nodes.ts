@@ -55,7 +55,7 @@ const slow = (name: string, address: string | undefined) => ({
 /** The host exists: otherwise ssh would have reported an error after 3 s. */
 const late = (name: string, address: string | undefined) => ({
   message: `The login to ${name} (${address}) took too long: the node is overloaded, or DNS or a jump host is slow.`,
-  remedy: 'To see how long it takes: relais check. Then check again: relais status',
+  remedy: 'To see how long it takes: relais check. To wait longer: relais status --timeout 60',
 });
 
 /** Nodes that could not take over after the next failure. */
@@ -174,6 +174,12 @@ const describe = ({ name, state, ssh, pacemaker, corosync }: NodeStatus, mend: s
       return undefined;
     case 'offline':
     case 'unknown': {
+      if (ssh === 'slow') {
+        return {
+          message: `${name} is offline. Its answer by ssh timed out: it is overloaded, or hangs.`,
+          remedy: 'To wait longer: relais status --timeout 60. To see what the other nodes noticed: relais why',
+        };
+      }
       if (ssh !== 'reached') {
         return {
           message: `${name} is offline.`,
