@@ -113,6 +113,26 @@ networkd_keeps() {
   printf '[Network]\nKeepConfiguration=static\n' >"$dropins/${file##*/}.d/relais-$ip.conf"
 }
 
+# After a lost carrier, the systemd-networkd of Debian 12 adds the node's own address behind this one. The node's
+# connections then come from this one, which the firewalls and databases of the other machines do not let in.
+stay_secondary() {
+  [ "$family" = -4 ] && [ -e /run/systemd/netif/state ] && [ ! -e "$leaving" ] && held || return 0
+  case $line in 32\ * | *\ secondary\ *) return 0 ;; esac
+  # Two service addresses would change places for ever.
+  ip -o -4 address show dev "$nic" to "$ip/$prefix" secondary | sed -n "s|.* inet \(.*\)/$prefix .*|_addr: \1\$|p" |
+    grep -qsf - /etc/corosync/corosync.conf || return 0
+  # Without this, the kernel deletes all addresses of a network with its first one.
+  promote=/proc/sys/net/ipv4/conf/$nic/promote_secondaries
+  grep -qs 1 "$promote" || { echo 1 >"$promote"; } 2>/dev/null || return 0
+  # The node has the address at every moment.
+  ip -force -batch - <<END
+address replace $ip/32 dev $nic
+address delete $ip/$prefix dev $nic
+address add $ip/$prefix $how dev $nic
+address delete $ip/32 dev $nic
+END
+}
+
 # $1 is a further option of ip(8) for IPv6. IPv4 is announced at once, and does not wait for IPv6.
 add() {
   find_nic || return
@@ -289,6 +309,7 @@ renew() {
   if is_local || held; then
     [ "$address" != "$first" ] || [ -e "$interface_file" ] || { held && echo "$nic" >"$interface_file"; }
     has_link || return
+    in_tunnel || stay_secondary
     # One process announces it for ten seconds, because a monitor runs every two.
     in_tunnel || announcing || { held && announce 5 2000; }
     return 0
