@@ -127,6 +127,10 @@ export const phpUnits = ['php8.2-fpm.service', 'php8.4-fpm.service'];
 const phpUnitOrder = `# Made by relais: the web server and its address leave first at a shutdown, or visitors would get errors.
 [Unit]
 Before=pacemaker.service
+
+[Service]
+# When memory runs out, the kernel kills a worker. The others continue.
+OOMPolicy=continue
 `;
 
 /** @param root on the controller, of this node. */
