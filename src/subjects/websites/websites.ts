@@ -9,14 +9,9 @@ import type { Subject } from '../subject.ts';
 import { unitAccounts } from './checks/accounts.ts';
 import { apacheAgent } from './checks/apache-agent.ts';
 import { siteFolders } from './checks/folders.ts';
+import { serverPorts } from './checks/ports.ts';
 import { requiredUnits } from './checks/required-units.ts';
-import {
-  plannedConfigurations,
-  serverConfigurations,
-  serverPorts,
-  serverUnits,
-  startedPrograms,
-} from './checks/servers.ts';
+import { plannedConfigurations, serverConfigurations, serverUnits, startedPrograms } from './checks/servers.ts';
 import { ownVirtualHosts } from './checks/virtual-hosts.ts';
 import { inventory } from './inventory.ts';
 import { serverResource } from './server-resource.ts';

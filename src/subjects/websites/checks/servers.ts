@@ -1,23 +1,19 @@
-/** Checks what a server needs on a node: its systemd unit, free ports, and a valid configuration. */
+/** Checks what a server needs on a node: its systemd unit, its program, and a valid configuration. */
 
 import type { Check, CheckedNode, CheckInput } from '../../../checks/check.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
-import { addressesOf } from '../../../config/cluster-config.ts';
-import { portsOf, type Server, serverId, serversOf } from '../../../config/servers.ts';
+import { type Server, serversOf } from '../../../config/servers.ts';
 import { type Diagnostic, fault, note } from '../../../diagnostic/diagnostic.ts';
 import { packageStates } from '../../../facts/packages.ts';
 import { missingUnits } from '../../../facts/units.ts';
-import { printableLine } from '../../../hosts/printable.ts';
-import { sameIp } from '../../../net/ip.ts';
 import { type Element, textOf } from '../../../plan/element.ts';
-import { primitivesOf } from '../../../plan/impact/parts.ts';
 import { remedyForRefusal } from '../../../plan/servers/refused-configuration.ts';
 import { readerOf } from '../../../plan/servers/server-reload.ts';
 import { findProgram, packagesField, startedProgram } from '../../../plan/servers/started-program.ts';
 import { sourcesOf, testAsPlanned } from '../../../plan/staged-steps.ts';
 import type { State } from '../../../plan/state.ts';
 import { type ConfigurationFault, type ConfiguredKind, describeConfigurationFault } from '../../service-kind.ts';
-import { configuredKinds, serviceKinds } from '../../service-kinds.ts';
+import { configuredKinds } from '../../service-kinds.ts';
 
 /** Units that the file only names exist on every node, or a package in the file may install them. */
 export const serverUnits: Check = {
@@ -131,53 +127,6 @@ const missingProgram = (
     host: nodes[0],
     place: server.services[0]?.server?.place,
   });
-
-/** No other program listens on the ports of the servers. */
-export const serverPorts: Check = {
-  id: 'server-ports',
-  title: 'ports of the servers are free',
-  run: ({ config, nodes }) =>
-    serversOf(config).flatMap((server) => nodes.flatMap((checked) => takenPorts(server, checked, config))),
-};
-
-const takenPorts = (server: Server, { node, facts }: CheckedNode, config: ClusterConfig): readonly Diagnostic[] => {
-  const { kind, services } = server;
-  const kept = new Set([
-    ...primitivesOf(config.pacemaker?.configuration.resources ?? []).keys(),
-    ...serversOf(config).map(serverId),
-  ]);
-  // The apply stops resources that it removes before it starts the server.
-  const leaving = new Set(
-    facts.madePrimitives.flatMap(({ id, type }) =>
-      kept.has(id) ? [] : [type, ...serviceKinds.flatMap((each) => (serverId(each) === id ? each.process : []))],
-    ),
-  );
-  const addresses = services.flatMap(addressesOf).map(({ ip }) => ip);
-  // An admin's own program can have any process name, and may already listen.
-  if (kind.process === '') return [];
-  return portsOf(server).flatMap((port) => {
-    const [number, protocol = 'tcp'] = port.split('/');
-    const taken = facts.sockets.find(
-      (socket) =>
-        socket.protocol === protocol &&
-        socket.port === Number(number) &&
-        (['*', '0.0.0.0', '::'].includes(socket.address) || addresses.some((ip) => sameIp(socket.address, ip))) &&
-        socket.process?.name !== kind.process &&
-        !leaving.has(socket.process?.name ?? ''),
-    );
-    if (taken === undefined) return [];
-    const by =
-      taken.process === undefined ? 'A process' : `${printableLine(taken.process.name)} (process ${taken.process.pid})`;
-    return [
-      fault('check/port-taken', {
-        message: `${by} on ${node.name} already listens on ${protocol.toUpperCase()} ${number}, which ${kind.title} needs.`,
-        remedy: `Stop and disable it on ${node.name} (systemctl disable --now …), or remove its package.`,
-        host: node.name,
-        place: services[0]?.server?.place,
-      }),
-    ];
-  });
-};
 
 /** The existing configuration of each server is valid. */
 export const serverConfigurations: Check = {
