@@ -32,16 +32,14 @@ const corosyncPorts = ({ links }: NodeConfig): string => `5404-${5404 + Math.max
 const nodeElements = (config: ClusterConfig, node: NodeConfig, expansion: Expansion): readonly Element[] => {
   const about = { node: node.name, origin: node.place };
   const peers = config.nodes.filter((other) => other.name !== node.name).flatMap((other) => other.links);
+  const lines = config.nodes.map((each) => `${each.address} ${each.name}`);
+  const names = { ...about, kind: 'block', label: config.cluster, lines } as const;
   return [
     { ...about, kind: 'packages', names: [...clusterPackages, ...expansion.packages] },
     { ...about, kind: 'clock', service: 'any' },
-    {
-      ...about,
-      kind: 'block',
-      path: '/etc/hosts',
-      label: config.cluster,
-      lines: config.nodes.map((each) => `${each.address} ${each.name}`),
-    },
+    { ...names, path: '/etc/hosts' },
+    // With `manage_etc_hosts: true`, cloud-init writes /etc/hosts from this template at each boot.
+    { ...names, path: '/etc/cloud/templates/hosts.debian.tmpl', only: 'where installed' },
     {
       ...about,
       kind: 'firewall',

@@ -88,6 +88,8 @@ export interface BlockElement extends OnNode {
   /** Part of the markers, so that several clusters can have blocks in the same file. */
   readonly label: string;
   readonly lines: readonly string[];
+  /** Ignored on machines without this file. */
+  readonly only?: 'where installed';
 }
 
 /** A systemd unit: whether it starts at boot, and whether it runs now. */

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
@@ -24,6 +24,7 @@ it('finds its own lines between its marks, and nobody else’s', () => {
   const others = ['# relais: begin other', '192.0.2.9 nine', '# relais: end other'];
   expect(seen('127.0.0.1 localhost', ...others, marks[0], ...wanted, marks[1], '::1 localhost')?.lines).toEqual(wanted);
   expect(seen(marks[0], '192.0.2.1 uno', marks[1], ...wanted)?.lines).toEqual(['192.0.2.1 uno']);
+  expect(seen(marks[0], '192.0.2.1\tone', marks[1])?.lines).toEqual(['192.0.2.1 one']);
   expect(seen(marks[0], marks[1])?.lines).toEqual([]);
   expect(seen(marks[0], ...wanted)?.lines).toEqual(wanted);
 });
@@ -64,4 +65,14 @@ it('takes its lines away, and leaves those of others', () => {
   );
   expect(askHere(takeBlockAway(file, 'web')).exitCode).toBe(0);
   expect(readFileSync(file, 'utf8')).toBe('127.0.0.1 localhost\n::1 six\n');
+});
+
+it('writes into cloud-init’s template only where there is one, and never creates it', () => {
+  const template = { ...desired, only: 'where installed' } as const;
+  const plan = () => blockKind.change(template, blockKind.read(answerIn(askHere(blockKind.query(template))), template));
+  writeFileSync(file, '## template:jinja\n127.0.1.1 {{fqdn}} {{hostname}}\n');
+  expect(plan()?.difference.detail).toEqual(wanted.map((line) => `+${line}`));
+  rmSync(file);
+  expect(plan()).toBeUndefined();
+  expect([askHere(takeBlockAway(file, 'web')).exitCode, existsSync(file)]).toEqual([0, false]);
 });

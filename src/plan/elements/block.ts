@@ -55,7 +55,7 @@ const replace = rewrite(`{ printf '%s\\n' "$2"; cat; printf '%s\\n' "$3"; } >> "
 
 /** Removes the block with its markers. */
 export const takeBlockAway = (path: string, label: string): Command =>
-  script(rewrite(':'), path, beginMark(label), endMark(label));
+  script(`[ -e "$1" ] || exit 0\n${rewrite(':')}`, path, beginMark(label), endMark(label));
 
 export const blockKind: ElementKind<BlockElement> = {
   kind: 'block',
@@ -63,12 +63,18 @@ export const blockKind: ElementKind<BlockElement> = {
   id: (element) => `block ${element.path} ${element.label}`,
   query: (desired) => look(body, desired.path, beginMark(desired.label), endMark(desired.label)),
   read: (answer, desired) => {
-    const lines = answer.stdout.split('\n').filter((line) => line !== '');
+    // With `manage_etc_hosts: localhost`, cloud-init writes tabs for the blanks in /etc/hosts.
+    const lines = answer.stdout
+      .replaceAll('\t', ' ')
+      .split('\n')
+      .filter((line) => line !== '');
     if (answer.exitCode === 0) return { ...desired, lines };
     const isThere = answer.exitCode === withoutMarkers && desired.lines.every((line) => isWritten(line, lines));
-    return isThere ? desired : undefined;
+    if (isThere) return desired;
+    return desired.only !== undefined && answer.exitCode === withoutMarkers ? { ...desired, lines: [] } : undefined;
   },
   change: (desired, actual) => {
+    if (actual === undefined && desired.only === 'where installed') return undefined;
     if (actual !== undefined && actual.lines.join('\n') === desired.lines.join('\n')) {
       return undefined;
     }
