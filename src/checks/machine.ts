@@ -1,10 +1,9 @@
 /** Checks each machine: Debian release, clock, disk space, memory and the state of dpkg. */
-import type { ClusterConfig } from '../config/cluster-config.ts';
-import { serversOf } from '../config/servers.ts';
 import { type Diagnostic, fault, note, warning } from '../diagnostic/diagnostic.ts';
 import { takesPackages, timeService } from '../facts/machine.ts';
 import { installMarker, installUnit } from '../facts/packages.ts';
 import { printableLine } from '../hosts/printable.ts';
+import { lockWaitMinutes } from '../plan/elements/packages.ts';
 import type { Check, CheckedNode } from './check.ts';
 
 /** Every node runs a supported Debian release. */
@@ -145,10 +144,10 @@ export const memoryRoom: Check = {
 export const packageState: Check = {
   id: 'package-state',
   title: 'packages can be installed',
-  run: ({ config, nodes }) => nodes.flatMap((checked) => [...locked(checked, config), ...broken(checked)]),
+  run: ({ nodes }) => nodes.flatMap((checked) => [...locked(checked), ...broken(checked)]),
 };
 
-const locked = ({ node, facts }: CheckedNode, config: ClusterConfig): readonly Diagnostic[] => {
+const locked = ({ node, facts }: CheckedNode): readonly Diagnostic[] => {
   const [holder] = facts.dpkgLock;
   if (holder === undefined) {
     return [];
@@ -162,13 +161,11 @@ const locked = ({ node, facts }: CheckedNode, config: ClusterConfig): readonly D
       }),
     ];
   }
-  const wanted = ['corosync', 'pacemaker', ...serversOf(config).flatMap(({ kind }) => kind.packages[0] ?? [])];
-  const say = wanted.every((name) => facts.packages.get(name)?.status === 'installed') ? warning : fault;
   const by = printableLine(holder.command, 80);
   return [
-    say('check/dpkg-locked', {
+    warning('check/dpkg-locked', {
       message: `${by === '' ? 'A process' : by} (process ${holder.pid}) holds dpkg's lock ${holder.path} on ${node.name}, so no package can be installed now.`,
-      remedy: `Wait until it has finished. To see what it does, type on ${node.name}: ps -fp ${holder.pid}`,
+      remedy: `relais apply waits up to ${lockWaitMinutes} minutes for it. To see what it does, type on ${node.name}: ps -fp ${holder.pid}`,
       host: node.name,
       place: node.place,
     }),

@@ -1,8 +1,9 @@
 /** Finds missing Debian packages, and installs them without starting their daemons. */
-import { look, script } from '../../command/command.ts';
+import { type Command, look, script } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
+import { shellLine } from '../../command/quote.ts';
 import { sbdUnit } from '../../facts/cluster-units.ts';
-import { installLog, installMarker, installUnit, packageSub } from '../../facts/packages.ts';
+import { dpkgLock, installLog, installMarker, installUnit, packageSub } from '../../facts/packages.ts';
 import { databaseUnits } from '../../subjects/database-engines.ts';
 import { serviceKinds } from '../../subjects/service-kinds.ts';
 import type { PackagesElement } from '../element.ts';
@@ -91,6 +92,28 @@ const quiet = [
 const inside = `marker=${installMarker} quiet="${quiet}"
 ${programText(import.meta.url, './install-packages.sh')}`;
 
+/** unattended-upgrades takes minutes at the first boot of an image. */
+export const lockWaitMinutes = 10;
+
+/**
+ * Shell lines that wait for another apt. DPkg::Lock::Timeout covers only dpkg's own locks, so `apt-get update` would fail at once.
+ * @param findHolders prints them as `dpkgLock` does
+ */
+export const awaitLocks = (findHolders: Command, limitS: number): string => `find_holder() {
+  ${shellLine(findHolders)} | awk -F '\\t' 'NR == 1 { print $1 ", held by " $3 "(process " $2 ")" }'
+}
+read_uptime() { cut -d . -f 1 /proc/uptime; }
+until=$(($(read_uptime) + ${limitS})) named=
+# The locks are free for a moment between the update and the upgrade, so the first look without a holder does not count.
+while holder=$(find_holder); [ -n "$holder$named" ]; do
+  if [ -n "$holder" ]; then
+    [ "$(read_uptime)" -lt "$until" ] || { printf 'Could not get lock %s\\n' "$holder" >&2; exit 100; }
+    [ "$holder" = "$named" ] || printf 'waiting for %s\\n' "$holder"
+  fi
+  named=$holder
+  sleep 1
+done`;
+
 /**
  * Runs a script with apt in its own systemd unit, so that it continues if the connection is lost. Waits for one that already runs. Prints its output, and the
  * end of it again if it fails.
@@ -102,6 +125,7 @@ while systemctl is-active --quiet "$unit"; do
   [ -n "$told" ] || { echo "waiting for the installation that is under way ($unit)"; told=yes; }
   sleep 0.3
 done
+${awaitLocks(dpkgLock.ask, lockWaitMinutes * 60)}
 systemctl reset-failed "$unit" 2>/dev/null
 : > "$log"
 # Without a description, systemd would take the whole script for it, and complain about its lines. Visitors of a busy machine come first.
@@ -117,7 +141,7 @@ wait "$waiting" || {
   exit "$code"
 }`;
 
-export const installTimeoutMs = 15 * 60_000;
+export const installTimeoutMs = (lockWaitMinutes + 15) * 60_000;
 
 /** $@ are the packages. */
 export const installScript = aptScript(inside);
