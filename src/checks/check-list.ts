@@ -8,6 +8,7 @@ import { clonedMachines, largePackets, sameArchitecture } from './between-machin
 import type { Check } from './check.ts';
 import { agents, alertScripts, markedLines, otherCluster } from './cluster.ts';
 import { clusterPorts } from './cluster-ports.ts';
+import { leases } from './leases.ts';
 import { clocks, disk, memoryRoom, packageState, release } from './machine.ts';
 
 /** ssh and sudo work on every node. */
@@ -26,6 +27,7 @@ const checks: readonly Check[] = [
   release,
   nodeNames,
   nodeAddresses,
+  leases,
   clonedMachines,
   sameArchitecture,
   largePackets,
