@@ -4,7 +4,8 @@ import { takesPackages, timeService } from '../facts/machine.ts';
 import { installMarker, installUnit } from '../facts/packages.ts';
 import { printableLine } from '../hosts/printable.ts';
 import { lockWaitMinutes } from '../plan/elements/packages.ts';
-import type { Check, CheckedNode } from './check.ts';
+import { askClockOffset, type ClockOffset, describeGap, gapMs, medianClock } from '../work/clock-offset.ts';
+import type { Check, CheckedNode, CheckInput } from './check.ts';
 
 /** Every node runs a supported Debian release. */
 export const release: Check = {
@@ -38,22 +39,34 @@ const faultMs = 60_000;
 export const clocks: Check = {
   id: 'clocks',
   title: 'clocks agree',
-  run: ({ nodes }) => {
-    const ahead = nodes.flatMap(({ clockAheadMs }) => clockAheadMs ?? []);
-    const median = medianOf([0, ...ahead]);
-    return nodes.flatMap((checked) => [...offset(checked, median), ...service(checked)]);
+  run: async ({ nodes, options }) => {
+    const offsets = await Promise.all(nodes.map((checked) => confirmOffset(checked, options)));
+    const median = medianClock(offsets.flatMap((each) => each ?? []));
+    return nodes.flatMap((checked, at) => [
+      ...offset(checked, gapMs(offsets[at] ?? median, median)),
+      ...service(checked),
+    ]);
   },
 };
 
-const offset = ({ node, clockAheadMs }: CheckedNode, medianMs: number): readonly Diagnostic[] => {
-  const offMs = (clockAheadMs ?? medianMs) - medianMs;
+/** The first estimate includes the delays of a slow host, so one that would matter is measured again. */
+const confirmOffset = async (
+  { host, clockAheadMs }: CheckedNode,
+  options: CheckInput['options'],
+): Promise<ClockOffset | undefined> => {
+  if (clockAheadMs === undefined) return undefined;
+  const measured = Math.abs(clockAheadMs) > warnMs / 2 ? await askClockOffset(host, options) : undefined;
+  return measured ?? { leastMs: clockAheadMs, mostMs: clockAheadMs };
+};
+
+const offset = ({ node }: CheckedNode, offMs: number): readonly Diagnostic[] => {
   if (Math.abs(offMs) <= warnMs) {
     return [];
   }
   const say = Math.abs(offMs) > faultMs ? fault : warning;
   return [
     say('check/clock', {
-      message: `The clock of ${node.name} is ${duration(Math.abs(offMs))} ${offMs > 0 ? 'ahead of' : 'behind'} the others.`,
+      message: `The clock of ${node.name} is ${describeGap(offMs)} the others.`,
       remedy: `Install a time service. Type on ${node.name}: apt install chrony; chronyc makestep`,
       host: node.name,
       place: node.place,
@@ -72,21 +85,6 @@ const service = ({ node, facts }: CheckedNode): readonly Diagnostic[] =>
           place: node.place,
         }),
       ];
-
-const medianOf = (values: readonly number[]): number => {
-  const sorted = values.toSorted((a, b) => a - b);
-  const middle = Math.floor(sorted.length / 2);
-  const upper = sorted[middle] ?? 0;
-  return sorted.length % 2 === 1 ? upper : (upper + (sorted[middle - 1] ?? upper)) / 2;
-};
-
-const duration = (ms: number): string => {
-  const seconds = ms / 1000;
-  if (seconds < 120) {
-    return `${seconds.toFixed(1)} s`;
-  }
-  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${(seconds / 3600).toFixed(1)} h`;
-};
 
 const mib = 1 << 20;
 

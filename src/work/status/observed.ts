@@ -5,6 +5,7 @@ import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import type { FactValues } from '../../facts/fact.ts';
 import type { Member } from '../../plan/corosync-members.ts';
 import type { Applied } from '../../plan/record/applied.ts';
+import type { ClockOffset } from '../clock-offset.ts';
 import type { DoorStatus, PageStatus } from './cluster-status.ts';
 import type { ClusterView } from './queries/cluster-view.ts';
 import type { clusterFacts } from './queries/query-list.ts';
@@ -17,6 +18,8 @@ export interface Observed {
   readonly pages: ReadonlyMap<string, readonly PageStatus[]>;
   /** The first page at each door, if the file has doors. */
   readonly doors?: readonly DoorStatus[];
+  /** Absent if the arbiter was not asked, or did not answer in time. */
+  readonly arbiterClock?: ClockOffset | undefined;
   /** Ids of primitives that Pacemaker intentionally does not run. */
   readonly resting?: ReadonlySet<string>;
 }
@@ -49,6 +52,7 @@ export type NodeAnswers =
       readonly unknown?: readonly string[];
       /** Firewall rules and units that somebody has changed; absent where nobody asked for them. */
       readonly byHand?: ByHand;
+      readonly clockOffset?: ClockOffset | undefined;
     })
   | {
       readonly kind: 'not-reached';

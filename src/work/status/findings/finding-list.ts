@@ -7,6 +7,7 @@ import { statusParts } from '../../../subjects/subject-list.ts';
 import type { Find } from '../judged.ts';
 import { halfApplied, lastApplyFindings, notApplied } from './applied.ts';
 import { changedAndNeeded, changedCib, changedFiles } from './changed-by-hand.ts';
+import { wrongClocks } from './clocks.ts';
 import { fullDisks } from './disk.ts';
 import { interfacesWithoutLink } from './interfaces.ts';
 import { keptData } from './kept.ts';
@@ -43,6 +44,7 @@ export const findingList: readonly Find[] = [
   unknownNodes,
   unknownMembers,
   notAtBoot,
+  wrongClocks,
   changedAndNeeded,
   ...ofSubjects('copies'),
   ...ofSubjects('work'),

@@ -21,6 +21,7 @@ export const clusterMeanings: Meanings = {
       'a disk has no inodes for more files, or only a few',
       'delete small files',
     ],
+    ['status/clock', 'the clocks of two machines differ by more than 5 s', 'run the command in the message'],
     ['status/not-at-boot', 'the cluster does not start when the node boots', '`relais apply`'],
     [
       'status/unknown-node',
