@@ -5,6 +5,7 @@ import type { Diagnostic } from '../diagnostic/diagnostic.ts';
 import type { ClusterStatus } from '../work/status/cluster-status.ts';
 import { limitsFor, observeStatus } from '../work/status/observe-status.ts';
 import type { ActionEnvironment } from './action-context.ts';
+import { openArbiterClock } from './arbiter-clock.ts';
 import { hostFault, hostsOnDemand } from './open-hosts.ts';
 import { type PageAsker, pageAsker } from './page-asker.ts';
 
@@ -49,12 +50,14 @@ export async function* watchStatus(
   const patience = Math.max(1, (limitMs ?? 0) / usualLimitMs);
   await using open = hostsOnDemand(config, context, patience);
   let wasRed = red === 'first';
+  await using arbiterClock = openArbiterClock(config, context);
   for (;;) {
     const status = await observeStatus(config, open.hosts, {
       askPage: askPage ?? pageAsker(patience * pageTimeoutMs),
       explain: (error) => hostFault(error, config.nodes),
       limits: { ...limitsFor(limitMs ?? usualLimitMs), isFixed: limitMs !== undefined },
       signal,
+      askArbiterClock: arbiterClock.ask,
     }).catch((error: unknown) => {
       if (signal.aborted) return undefined;
       throw error;

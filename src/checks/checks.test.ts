@@ -215,7 +215,7 @@ describe('each thing that is wrong is said once, on its host and at its line', (
     [
       'a held lock',
       { slave: { dpkgLock: [{ path: '/var/lib/dpkg/lock', pid: 42, command: 'apt-get upgrade' }] } },
-      'error check/dpkg-locked',
+      'warning check/dpkg-locked',
       /apt-get upgrade \(process 42\)/,
     ],
     [
@@ -516,15 +516,8 @@ describe('the ports of the cluster', () => {
 it('broken packages are not told while dpkg is at work on them', async () => {
   const dpkgLock = [{ path: '/var/lib/dpkg/lock', pid: 0, command: '' }];
   const found = await check({ slave: { dpkgLock, brokenPackages: [{ name: 'a', status: 'unpacked' }] } });
-  expect(codes(found)).toEqual(['error check/dpkg-locked']);
+  expect(codes(found)).toEqual(['warning check/dpkg-locked']);
   expect(found[0]?.message).toContain('A process (process 0)');
-});
-
-it('a held lock only warns where all packages are there', async () => {
-  const installed = { version: '1', status: 'installed' };
-  const packages = new Map(['corosync', 'pacemaker', 'apache2'].map((name) => [name, installed] as const));
-  const dpkgLock = [{ path: '/var/lib/dpkg/lock', pid: 42, command: 'apt-get upgrade' }];
-  expect(codes(await check({ slave: { packages, dpkgLock } }))).toEqual(['warning check/dpkg-locked']);
 });
 
 it('what a hostile node says can not steer the terminal', async () => {

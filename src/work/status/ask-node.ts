@@ -15,6 +15,7 @@ import { parseApplied } from '../../plan/record/applied.ts';
 import { statusParts } from '../../subjects/subject-list.ts';
 import { type Query, runQuery } from '../observe.ts';
 import type { NodeAnswers } from './observed.ts';
+import { withClock } from './queries/clock.ts';
 import { keptThings } from './queries/kept.ts';
 import { neededLater } from './queries/needed-later.ts';
 import { clusterFacts, textFacts } from './queries/query-list.ts';
@@ -151,7 +152,7 @@ export const askNode = async (
   ];
   try {
     const query = unlessShuttingDown(lately?.kind === 'reached' ? queryAfter(lately) : queryWith(config, host.name));
-    return await runQuery(host, query, signal === undefined ? tooLate : AbortSignal.any([signal, tooLate]));
+    return await runQuery(host, withClock(query), signal === undefined ? tooLate : AbortSignal.any([signal, tooLate]));
   } catch (error) {
     if (!(error instanceof HostError)) throw error;
     if (tooLate.aborted && signal?.aborted !== true) {

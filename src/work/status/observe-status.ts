@@ -13,7 +13,7 @@ import { sameNetwork } from '../../net/ip.ts';
 import { type AskLimits, askNode } from './ask-node.ts';
 import type { ClusterStatus, DoorStatus, PageAnswer, PageStatus } from './cluster-status.ts';
 import { judgeStatus } from './judge-status.ts';
-import type { NodeAnswers } from './observed.ts';
+import type { NodeAnswers, Observed } from './observed.ts';
 
 interface ObserveOptions {
   /** Requests a page from this machine; without it, no page is requested. */
@@ -25,6 +25,7 @@ interface ObserveOptions {
   readonly signal?: AbortSignal;
   /** Answers that are already known, by node name. */
   readonly asked?: ReadonlyMap<string, NodeAnswers>;
+  readonly askArbiterClock?: (nodesAnswered: Promise<unknown>) => Promise<Observed['arbiterClock']>;
   /** Ids of primitives that Pacemaker intentionally does not run. */
   readonly resting?: ReadonlySet<string>;
 }
@@ -36,7 +37,7 @@ export const limitsFor = (loginMs: number): AskLimits => ({ loginMs, answerMs: 3
 export const observeStatus = async (
   config: ClusterConfig,
   hosts: ReadonlyMap<string, Host>,
-  { askPage, explain, limits = limitsFor(5000), signal, asked, resting }: ObserveOptions = {},
+  { askPage, explain, limits = limitsFor(5000), signal, asked, resting, askArbiterClock }: ObserveOptions = {},
 ): Promise<ClusterStatus> => {
   const asking = config.nodes.map(async ({ name }): Promise<[string, NodeAnswers]> => {
     const [host, answers] = [hosts.get(name), asked?.get(name)];
@@ -45,6 +46,7 @@ export const observeStatus = async (
     return [name, await askNode(host, limits, { config, explain, signal })];
   });
   const gathered = Promise.all(asking).then((answers) => new Map(answers));
+  const arbiterClock = askArbiterClock?.(gathered);
   const doors = askPage === undefined ? [] : askAtDoors(config, askPage);
   const pages = await Promise.all(
     config.services.map(async (service): Promise<[string, readonly PageStatus[]]> => {
@@ -63,6 +65,7 @@ export const observeStatus = async (
     answers: await gathered,
     pages: new Map(pages),
     doors: await Promise.all(doors),
+    arbiterClock: await arbiterClock,
     resting,
   });
 };

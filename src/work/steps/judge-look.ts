@@ -127,7 +127,7 @@ const codesOf = (kind: AfterApply): readonly string[] =>
 const lasting = new Set([
   ...['status/failed-action', 'status/unmanaged', 'status/disabled', 'status/unknown-node', 'status/unknown-member'],
   ...['status/left-over-move', 'status/maintenance', 'status/node-maintenance', 'status/node-standby'],
-  ...['apply/unconfirmed', 'apply/was-rolled-back', 'status/disk-scarce', 'status/inodes-scarce'],
+  ...['apply/unconfirmed', 'apply/was-rolled-back', 'status/disk-scarce', 'status/inodes-scarce', 'status/clock'],
   ...codesOf('lasts'),
   ...codesOf('harmless'),
 ]);
