@@ -41,6 +41,7 @@ export const modules = {
   'forwarding.py': programText(import.meta.url, './node/relais_stacks/forwarding.py'),
   'images.py': programText(import.meta.url, './node/relais_stacks/images.py'),
   'keys.py': programText(import.meta.url, './node/relais_stacks/keys.py'),
+  'last_error.py': programText(import.meta.url, './node/relais_stacks/last_error.py'),
   'mentions.py': programText(import.meta.url, './node/relais_stacks/mentions.py'),
   'names.py': programText(import.meta.url, './node/relais_stacks/names.py'),
   'owners.py': programText(import.meta.url, './node/relais_stacks/owners.py'),

@@ -9,7 +9,7 @@ const stateSchema = z.record(
   z.object({
     /** References of the images that the node lacks. */
     missing: z.array(z.string()),
-    /** Containers that have ended with an error in the last two minutes, with their last line. */
+    /** Containers that have ended with an error in the last two minutes, with that error. */
     failing: z.record(z.string(), z.object({ count: z.number(), said: z.string() })),
     /** Docker on another node has it, until `relais adopt`. */
     isElsewhere: z.boolean().optional(),

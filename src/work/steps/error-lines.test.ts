@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
+import { warning } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { PageAnswer, ServiceStatus } from '../status/cluster-status.ts';
 import { errorLines, phpErrorIn } from './error-lines.ts';
@@ -44,6 +45,12 @@ it('prints the end of the log where a page is an error, with the node and the pa
     'PHP Fatal error: no database',
   ]);
   expect(await linesFor(404)).toEqual([]);
+});
+
+it('quotes the error of a container that keeps ending', async () => {
+  const findings = [warning('status/container-fails', { message: 'It ends.', detail: '[F] No index', remedy: '' })];
+  const context = { config: config!, hosts: new Map(), signal: new AbortController().signal };
+  expect(await errorLines({ services: [], findings }, context)).toEqual(['It ends.', '[F] No index']);
 });
 
 it.each([

@@ -16,7 +16,7 @@ export const phpErrorIn = (lines: readonly string[]): string | undefined =>
 
 /** @returns lines to print, each log after its path; none if every page answers, or its server does not log to a file */
 export const errorLines = async (
-  { services }: Pick<ClusterStatus, 'services'>,
+  { services, findings = [] }: Pick<ClusterStatus, 'services'> & Partial<Pick<ClusterStatus, 'findings'>>,
   { config, hosts, signal }: Pick<StepContext, 'config' | 'hosts' | 'signal'>,
 ): Promise<readonly string[]> => {
   const logs = services.flatMap(({ name, carriers, pages }) => {
@@ -34,7 +34,11 @@ export const errorLines = async (
       const said = await lastLines(log, hosts.get(node), signal);
       return said.length === 0 ? [] : [`${node}, ${log}:`, ...said];
     });
-  return (await Promise.all(asked)).flat();
+  // The web server only knows that a container gives no answer.
+  const ofContainers = findings.flatMap(({ code, message, detail = '' }) =>
+    code === 'status/container-fails' ? [message, detail] : [],
+  );
+  return [...ofContainers, ...(await Promise.all(asked)).flat()];
 };
 
 const lastLines = async (

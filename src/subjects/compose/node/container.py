@@ -16,7 +16,7 @@ class Container:
         # From before the start of its program until its end was seen.
         self.may_run, self.made, self.stopping = False, None, None
         self.started, self.completed = threading.Event(), threading.Event()
-        # The times of its last ends, and its last line.
+        # The times of its last ends, and its last error.
         self.failures = {}
         # The health check has stopped it.
         self.is_restarted = False
@@ -43,12 +43,15 @@ class Container:
                 self.completed.set()
                 if self.facts["restarts"] != "always" and not self.facts["ports"]:
                     return
-            self.note_failure(code, why)
+            # An error of an earlier run, or of a request long ago, is not the cause.
+            self.note_failure(code, why, min(int(time.monotonic() - began) + 2, 60))
             pause = 0.5 if time.monotonic() - began > 30 else min(2 * pause, 15)
             self.stack.ending.wait(pause)
 
-    def note_failure(self, code, why):
-        said = why or self.last_lines(1) or f"exit code {code}"
+    def note_failure(self, code, why, within_s=600):
+        from relais_stacks.last_error import find_error
+
+        said = why or find_error(self.last_lines(50, within_s)) or f"exit code {code}"
         # A missing program or user is a fault of the image.
         is_of_podman = bool(why) and not re.search("exec: |executable file|unable to find (user|group)", why)
         times = [*self.failures.get("at", [])[-99:], time.monotonic()]
@@ -57,8 +60,8 @@ class Container:
         if not self.stack.is_trial:
             say(f"{self.name} has ended with {code}{f' ({why})' if why else ''}, and is started again")
 
-    def last_lines(self, count):
-        words = ("journalctl", "--quiet", "--output=cat", "--since=-10min", f"CONTAINER_NAME={self.title}")
+    def last_lines(self, count, within_s=600):
+        words = ("journalctl", "--quiet", "--output=cat", f"--since=-{within_s}s", f"CONTAINER_NAME={self.title}")
         return "\n".join(run(*words, "--lines=50").replace("\n\n", "\n").splitlines()[-count:])
 
     def make(self) -> None:

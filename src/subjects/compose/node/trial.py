@@ -175,7 +175,9 @@ def watch_trial(stack, tried):
         time.sleep(0.5)
         ended = next((each for each in tried if len(each.failures.get("at", [])) > 1), None)
         if ended:
-            said = ended.last_lines(8) or ended.failures["said"]
+            said = ended.last_lines(8)
+            if ended.failures["said"] not in said:
+                said = f"{ended.failures['said']}\n{said}".strip()
             raise Failed(f"{said}\nThe new version of {ended.name} ends at once.")
         status = stack.status_of_page()
         are_running = all(each.pid or each.completed.is_set() and not each.failures for each in tried)
