@@ -21,6 +21,12 @@ export interface CopyingNode {
   readonly state: string;
   /** Starts the programs as after a boot. */
   readonly boot: () => Promise<void>;
+  /** Starts `flush`, too, until the next crash. */
+  readonly startFlush: () => void;
+  /** Does the part of hand-over.pl that is about stores. */
+  readonly handOver: (step: 'leave' | 'arrive') => Promise<void>;
+  /** Ends or allows its connections to the other node. */
+  readonly setLink: (state: 'pause' | 'resume') => Promise<void>;
   /** Kills them. Its checkpoint then says that files up to this moment are on the disk. */
   readonly crash: (flushedUntilMs?: number) => Promise<void>;
   /** Whether it has the service's address from its next boot on. */
@@ -44,6 +50,16 @@ from relais_files.boot import Boot
 from relais_files.settings import read_settings
 from relais_files.start import start_syncthing
 start_syncthing(read_settings(Path(sys.argv[1]), Path(sys.argv[2])), Boot(sys.argv[3], float(sys.argv[4])))`;
+
+/** Both nodes have this machine's name and addresses, so each is told its own. */
+const commandProgram = `import os, sys, types
+from pathlib import Path
+from relais_files import __main__ as program, boot, settings
+root = Path(sys.argv[3]).parent
+os.uname = lambda: types.SimpleNamespace(nodename=root.name)
+settings.Folder.has_visitors = lambda _: (root / "addresses").stat().st_size > 0
+program.current_boot = lambda: boot.Boot(sys.argv[1].split()[0], float(sys.argv[1].split()[1]))
+program.main(sys.argv[2:])`;
 
 /** Neither runs yet. @returns both nodes, and the function that ends and removes them */
 export const syncthingPair = async (): Promise<readonly [CopyingNode, CopyingNode, () => Promise<void>]> => {
@@ -101,7 +117,31 @@ const nodeAt = (root: string): CopyingNode => {
         .filter(([entry, name]) => entry.isFile() && !/^\.st|\.syncthing\./.test(name))
         .map(([, name]) => [name, readFileSync(path.join(top, name), 'utf8')]),
     );
+  let flush: ChildProcess | undefined;
+  let bootedAt = 0;
+  const run = (verb: string, ...more: readonly string[]): ChildProcess => {
+    const words = [`boot-${boots} ${bootedAt}`, verb, path.join(root, 'test.xml'), ...more];
+    const child = spawn('python3', ['-B', '-c', commandProgram, ...words], { env: { ...env, STATE_DIRECTORY: state } });
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (text: Buffer) => (log += text));
+    return child;
+  };
+  const post = async (what: string): Promise<void> => {
+    const asked = request({
+      socketPath: path.join(root, 'api.sock'),
+      method: 'POST',
+      path: `/rest/${what}`,
+      headers: { 'X-API-Key': 'relais' },
+    }).end();
+    const [answer] = await once(asked, 'response');
+    await once(answer.resume(), 'end');
+  };
+  writeFileSync(path.join(root, 'addresses'), '');
   return {
+    startFlush: () => {
+      flush = run('flush');
+    },
+    handOver: async (step) => void (await once(run(step, uploads), 'close')),
+    setLink: (wanted) => post(`system/${wanted}`),
     uploads,
     state,
     files,
@@ -109,8 +149,9 @@ const nodeAt = (root: string): CopyingNode => {
       // The times of files advance in steps.
       await sleep(30);
       boots += 1;
+      bootedAt = Date.now() / 1000 - 0.01;
       rmSync(path.join(root, 'api.sock'), { force: true });
-      const words = [path.join(root, 'test.xml'), state, `boot-${boots}`, String(Date.now() / 1000 - 0.01)];
+      const words = [path.join(root, 'test.xml'), state, `boot-${boots}`, String(bootedAt)];
       running = spawn('python3', ['-B', '-c', startProgram, ...words], {
         env: { ...env, STNOUPGRADE: '1', STNODEFAULTFOLDER: '1', STHASHING: 'standard', STMONITORED: 'yes' },
         detached: true,
@@ -122,6 +163,7 @@ const nodeAt = (root: string): CopyingNode => {
       }
     },
     crash: async (flushedUntilMs = Number.POSITIVE_INFINITY) => {
+      flush?.kill('SIGKILL');
       if (running?.pid === undefined) return;
       const closed = running.exitCode === null ? once(running, 'close') : undefined;
       if (closed !== undefined) process.kill(-running.pid, 'SIGKILL');
@@ -145,16 +187,7 @@ c.write_checkpoint(pathlib.Path(sys.argv[1]), sys.argv[2], c.Checkpoint(float(sy
         cpSync(saved, index, { recursive: true });
       };
     },
-    scan: async () => {
-      const asked = request({
-        socketPath: path.join(root, 'api.sock'),
-        method: 'POST',
-        path: '/rest/db/scan',
-        headers: { 'X-API-Key': 'relais' },
-      }).end();
-      const [answer] = await once(asked, 'response');
-      await once(answer.resume(), 'end');
-    },
+    scan: () => post('db/scan'),
     aside: () =>
       Object.fromEntries(
         Object.entries(files(path.join(state, 'kept'))).map(([name, text]) => [name.split('/uploads/')[1], text]),

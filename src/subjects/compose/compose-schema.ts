@@ -3,7 +3,7 @@
 import * as z from 'zod';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described, path } from '../../config/schema/fields.ts';
-import { exceptSchema } from '../uploads/synced-folder-schema.ts';
+import { exceptSchema, storesSchema } from '../uploads/synced-folder-schema.ts';
 import type { Stack } from './stack.ts';
 
 const file = described(
@@ -50,6 +50,7 @@ const longAnswer = z
   .strictObject({
     as: described(z.enum(answer.options), 'sync, no or copy. Default: sync.', 'sync').optional(),
     except: exceptSchema.optional(),
+    stores: storesSchema.optional(),
     name: described(
       word('^[A-Za-z0-9_][A-Za-z0-9_-]{0,219}$', 'the name of a folder', 'Use letters, digits, - and _: data-2'),
       'The name of its folder on the nodes. Default: the letters and digits of the volume.',
@@ -57,9 +58,12 @@ const longAnswer = z
     ).optional(),
   })
   .check(({ value, issues }) => {
-    if (value.except === undefined || (value.as ?? 'sync') === 'sync') return;
-    const params = { code: 'config/bad-except', remedy: 'Remove except, or write as: sync.' };
-    issues.push({ code: 'custom', input: value, path: ['except'], message: 'is only for a volume with sync.', params });
+    for (const field of ['except', 'stores'] as const) {
+      if (value[field] === undefined || (value.as ?? 'sync') === 'sync') continue;
+      const code = field === 'except' ? 'config/bad-except' : 'config/bad-store';
+      const params = { code, remedy: `Remove ${field}, or write as: sync.` };
+      issues.push({ code: 'custom', input: value, path: [field], message: 'is only for a volume with sync.', params });
+    }
   });
 
 const longForm = z.strictObject({

@@ -14,8 +14,7 @@ sub read_exceptions {
     return { map { my $all = join '|', @{ $parts{$_} }; $_ => qr{^\Q$_\E/(?:$all)\z}s } keys %parts };
 }
 
-# Returns what the folders have, by path: `database`; `other` for a file or folder that only has the name of one;
-# `store` for a folder of LevelDB or RocksDB, whose files are copied one by one.
+# Returns what the folders have, by path: `database`; `other` for a file or folder that only has the name of one.
 sub find_databases {
     my (@folders) = @_;
     my %found;
@@ -34,10 +33,6 @@ sub find_databases {
                     my $is_named = /\.$usual\z/i;
                     if (-d _) { $found{$_} = 'other' if $is_named }
                     elsif (!-f _) { return }
-                    elsif (m{^(.*)/CURRENT\z}s) {
-                        my $store = $1;
-                        $found{$store} = 'store' if grep { m{/MANIFEST-\d+\z} } names($store);
-                    }
                     elsif (is_database($_)) { $found{$_} = 'database' }
                     elsif ($is_named && -s _) { $found{$_} = 'other' }
                 }
@@ -95,7 +90,7 @@ sub write_ignores {
     # With (?d), what is left out does not keep a folder that was deleted on another node.
     my @lines = map { /^\Q$folder\E\t(.+)/ ? "(?d)$1" : () } split /\n/, slurp("$etc/files/except") // '';
     # Files that wait for a comparison with another node's: see docs/decisions/copied-files.md.
-    unshift @lines, '#include .stfolder/held' if -e "$folder/.stfolder/held";
+    unshift @lines, map { "#include .stfolder/$_" } grep { -e "$folder/.stfolder/$_" } qw(held stores);
     push @lines, '// Written by relais: SQLite databases are copied as snapshots, never as live files.';
     for my $path (grep { $paths->{$_} eq 'database' } @own) {
         push @lines, map { pattern_of($path, $folder, $_) } '', '-wal', '-shm', '-journal';

@@ -8,11 +8,7 @@ export const status: StatusPart = {
     'Files that programs write': [
       ['status/entries-kept', 'an SQLite database lacks rows that only one node had', inMessage],
       ['status/database-not-copied', 'an SQLite database is no longer copied', inMessage],
-      [
-        'status/database-in-files',
-        'a copied folder has a database that copies may damage',
-        'leave it out with `except:`',
-      ],
+      ['status/database-in-files', 'a copied folder has a database that copies may damage', 'answer with `stores:`'],
     ],
   },
 };

@@ -50,6 +50,30 @@ const moment = async (): Promise<number> => {
 describe.concurrent('after a boot', { timeout: 240_000 }, () => {
   beforeAll(() => needPackage('syncthing', 'syncthing', () => {}), 600_000);
 
+  it('or a split, the old pieces of an index stay out of the one that was begun at the takeover', async (test) => {
+    const index = (text: string, ...names: readonly string[]): Files => ({
+      'issues.bleve/index_meta.json': '{"storage":"boltdb","index_type":"scorch"}',
+      'issues.bleve/rupture_meta.json': '{"version":5}',
+      ...Object.fromEntries(names.map((name) => [`issues.bleve/store/${name}`, text])),
+    });
+    const [one, two] = await pairWith(index('old', 'root.bolt', '1.zap', '2.zap'), test);
+    for (const node of [one, two]) node.startFlush();
+    await vi.waitFor(() => readFileSync(path.join(two.state, 'stores.json')), patience);
+    await one.setLink('pause');
+    await two.handOver('arrive');
+    expect(two.files()).toEqual({});
+    two.setVisitors('here');
+    write(two, index('new', 'root.bolt', '1.zap'));
+    await moment();
+    write(one, { ...index('later, but old', 'root.bolt', '3.zap'), upload: 'last' });
+    remove(one, 'issues.bleve/store/1.zap');
+    await one.scan();
+    one.setVisitors('elsewhere');
+    await one.setLink('resume');
+    await allHave([one, two], { ...index('new', 'root.bolt', '1.zap'), upload: 'last' });
+    expect(Object.values(one.files(path.join(one.uploads, '.stfolder/kept')))).toContain('later, but old');
+  });
+
   it('of a node that lost its power, no empty, short or missing file reaches the other one', async (test) => {
     const [one, two] = await pairWith({ old: 'old', gone: 'gone' }, test);
     const loseIndex = one.saveIndex();

@@ -87,6 +87,8 @@ const codes: Readonly<Record<string, string>> = {
   'rows-away': 'status/entries-away',
   'no-snapshot': 'status/database-not-copied',
   store: 'status/database-in-files',
+  'store-claimed': 'status/copy-incomplete',
+  'store-kept': 'status/files-kept',
   unwatched: 'status/copied-late',
   late: 'status/copied-late',
   incomplete: 'status/copy-incomplete',
@@ -202,7 +204,7 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
   }),
   conflicts: ({ folder, names }) => ({
     severity: 'yellow',
-    message: `${folder} has files that were changed on two nodes: ${names}. Visitors get the newer version. The older one is next to it.`,
+    message: `${folder} has files that were changed on two nodes: ${names}. Visitors get the newer version. The older one is next to it for three minutes, and is then set aside.`,
     remedy: `Compare both versions, and keep the better one under the normal name. Then delete the file with “sync-conflict” in its name.`,
   }),
   deleted: ({ folder, folders, count, at }) => ({
@@ -210,11 +212,21 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     message: `${count} files of ${folder} were deleted at ${timeOf(at)}. The other nodes still have them.`,
     remedy: `If this was a mistake, restore them: relais files restore ${quote(folders[0] ?? '')} --since ${timeOf(at)}`,
   }),
+  // From a node that an earlier version has set up. store-findings.ts has the words for the others.
   store: ({ folder, host }) => ({
     severity: 'note',
     message: `${folder} on ${host} has a database of LevelDB or RocksDB. Its files are copied one by one, so after a takeover it may be damaged.`,
-    remedy:
-      'Leave the folder out with except:, under sync: or at its volume. Have its program make copies in a folder that is copied.',
+    remedy: 'To learn whether it can be protected: relais apply, then relais status',
+  }),
+  'store-claimed': ({ folder, host, user, names }) => ({
+    severity: 'yellow',
+    message: `${host} does not copy ${names} of ${folder} before the other nodes have set their old copies aside.`,
+    remedy: `${waitAMinute}. If this stays, see why on each node: journalctl -u ${flushUnit(user)} -n 20`,
+  }),
+  'store-kept': ({ folder, folders, host }) => ({
+    severity: 'note',
+    message: `${folder}/.stfolder/kept on ${host} has indexes or queues from before a takeover. Their program makes new ones.`,
+    remedy: `The last three of each are kept. To free their space, type on ${host}: rm -r ${quote(`${folders[0]}/.stfolder/kept`)}`,
   }),
   unwatched: ({ folder, host, said }) => ({
     severity: 'yellow',

@@ -29,7 +29,7 @@ sub prepare {
                 "no other node is connected by TCP port 22000 and up, or relais-files\@$user.service does not run there"
             ) if !%$peers;
             my $end = time + 60;
-            sleep 0.5 while is_holding(@folders) && time < $end;
+            sleep 0.5 while (is_holding(@folders) || is_claimed($user)) && time < $end;
             $refuse->('files from before the last boot are not compared with those of another node yet')
                 if is_holding(@folders);
             scan_changed($user, $_) for @folders;
@@ -141,6 +141,13 @@ sub refused_names {
 # Whether files wait for a comparison with another node's. Syncthing counts them as neither there nor missing.
 sub is_holding { return scalar grep { -s "$_/.stfolder/held" } @_ }
 
+# Whether a store that was begun again at a takeover is not copied yet. After a move, it would be begun once more.
+sub is_claimed {
+    my ($user) = @_;
+    open my $note, '<', "/var/lib/relais-files/$user/stores.json" or return 0;
+    return scalar grep { /"claimed": \["/ } <$note>;
+}
+
 sub has_all {
     my ($user, @folders) = @_;
     return 0 if -e "/var/lib/relais-files/$user/behind";
@@ -199,7 +206,7 @@ my $work = $work{ $what // '' }
     or die "usage: hand-over first NODE... | leave | left | arrive | prepare SERVICE... | watch\n";
 # Seconds.
 # Whatever hangs, Pacemaker gets its answer: these are less than the limits in src/subjects/address/address-resource.ts.
-my $limit = { leave => 200, left => 60, arrive => 60 }->{$what};
+my $limit = { leave => 200, left => 60, arrive => 120 }->{$what};
 if ($limit && (my $pid = fork)) {
     local $SIG{ALRM} =
         sub { kill 'TERM', $pid; note("hand-over $what took more than $limit s: it was given up"); exit 0 };

@@ -33,6 +33,7 @@ beforeEach(async () => {
   const tools = {
     log: `echo "$*" >>${at('log')}`,
     databases: `echo "databases $1" >>${at('log')}`,
+    python3: `echo "stores $4" >>${at('log')}`,
     setpriv: 'shift 6; exec "$@"',
     crm_resource: `cat ${at('holders')} 2>/dev/null`,
   };
@@ -41,6 +42,7 @@ beforeEach(async () => {
     readFileSync(path.join(import.meta.dirname, name), 'utf8')
       .replaceAll('/etc/relais/hand-over', at('list'))
       .replaceAll('/usr/local/lib/relais/databases', at('bin/databases'))
+      .replaceAll('/var/lib/', `${folder}/`)
       .replaceAll('/run/', `${folder}/`)
       .replace('time + 90', 'time + 3'),
   );
@@ -130,6 +132,13 @@ it('a node leaves at once where another one has the address, too', async () => {
 
 it('the newest databases are in place before visitors come', async () => {
   expect((await handOver('arrive')).done).toEqual(['visitors go on', 'databases place']);
+});
+
+it('stores are noted before the last files go over, and checked before visitors come', async () => {
+  mkdirSync(at(`relais-files/${user}/databases/two`), { recursive: true });
+  writeFileSync(at(`relais-files/${user}/databases/two/stores`), '{}');
+  expect((await handOver('leave')).done.slice(-4)).toEqual(['databases last', 'stores leave', ...goesOver]);
+  expect((await handOver('arrive')).done).toEqual(['visitors go on', 'databases place', 'stores arrive']);
 });
 
 it('relais waits before a planned move until the others have all, or learns why they can not', async () => {

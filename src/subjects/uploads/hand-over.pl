@@ -4,7 +4,8 @@
 #   hand-over leave                before the address leaves this node:
 #                                  new visitors wait, last snapshots and files go over
 #   hand-over left                 after it has left: what late requests wrote goes over
-#   hand-over arrive               before it comes to this node: the newest snapshots are put in place
+#   hand-over arrive               before it comes to this node: the newest snapshots are put in place,
+#                                  half stores are set aside, and git repositories are repaired
 #   hand-over first NODE...        before the address starts for the first time:
 #                                  the other nodes, these, get the databases that only this one has
 #   hand-over prepare SERVICE...   for relais: waits until the other nodes have all, while visitors are served;
@@ -138,6 +139,19 @@ sub run_databases {
     return system(as($user, 'timeout', $words[0] eq 'first' ? 3600 : 60, $databases, @words)) == 0;
 }
 
+# Search indexes, git repositories and the like: relais_files/takeover.py. Most users have none, and do not wait.
+sub run_stores {
+    my ($user, $what, @folders) = @_;
+    my $state = "/var/lib/relais-files/$user";
+    return if !grep { -e } "$state/stores.json", glob "$state/databases/*/stores";
+    local @ENV{qw(STATE_DIRECTORY PYTHONPATH)} = ($state, '/usr/local/lib/relais');
+    my @command = (qw(timeout 50 python3 -BP -m relais_files), $what, "/etc/relais/files/$user.xml", @folders);
+    open my $lines, '-|', as($user, @command) or return note("the stores of $user were not checked: $!");
+    while (my $line = <$lines>) { note($line) }
+    close $lines or note("not all stores of $user were checked");
+    return;
+}
+
 # Returns what the others lack of these folders, by node: files and bytes.
 sub missing {
     my ($user, $peers, @folders) = @_;
@@ -201,6 +215,7 @@ sub hand_over_user {
     my @folders = @{ $service->{folders}{$user} };
     my $peers = $limit_s ? peers($user, $ENV{OCF_RESKEY_CRM_meta_migrate_target}) : {};
     run_databases($user, $what, @folders) or note("$service->{name}: not all SQLite databases of $user went over");
+    run_stores($user, 'leave', @folders) if $what eq 'last';
     return if !%$peers;
     api($user, 'POST', "db/scan?folder=$snapshots");
     scan_changed($user, $_) for @folders;
@@ -262,6 +277,7 @@ sub arrive {
     release($ips[0]);
     for my $service (@services) {
         run_databases($_, 'place', @{ $service->{folders}{$_} }) for sort keys %{ $service->{folders} };
+        run_stores($_, 'arrive', @{ $service->{folders}{$_} }) for sort keys %{ $service->{folders} };
     }
     return;
 }

@@ -9,3 +9,20 @@ export const doubtfulFiles: Kept = {
   remedy: (path) => `find ${path} ! -type d -ls`,
   isNote: true,
 };
+
+/** See node/relais_files/store_watch.py. */
+export const conflictCopies: Kept = {
+  patterns: ['/var/lib/relais-files/*/kept/conflicts.kept-*'],
+  code: 'status/changed-twice',
+  what: 'the older versions of files that were changed on two nodes',
+  remedy: (path) => `find ${path} ! -type d -ls`,
+};
+
+/** See node/relais_files/repositories.py. Each file has the name of a ref, and the id of a commit. */
+export const formerBranches: Kept = {
+  patterns: ['/var/lib/relais-files/*/kept/branches.kept-*'],
+  code: 'status/files-kept',
+  what: 'the commit ids of the last pushes before a takeover, which their git branches may lack',
+  remedy: (path) => `grep -r . ${path}`,
+  isNote: true,
+};

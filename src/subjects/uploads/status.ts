@@ -3,6 +3,7 @@ import type { FactValues } from '../../facts/fact.ts';
 import { inMessage, type StatusPart } from '../status-part.ts';
 import { copies } from './copies-fact.ts';
 import { copiedFolders } from './findings.ts';
+import { unprotectedStores } from './store-findings.ts';
 
 const facts = { copies };
 
@@ -13,8 +14,8 @@ declare module '../../work/status/observed.ts' {
 export const status: StatusPart = {
   facts,
   required: { copies: 'whether files are copied' },
-  findings: { copies: [copiedFolders] },
-  afterApply: { lasts: ['status/set-aside'] },
+  findings: { copies: [copiedFolders, unprotectedStores] },
+  afterApply: { lasts: ['status/set-aside', 'status/database-in-files'] },
   meanings: {
     'Files that programs write': [
       ['status/not-copied', 'a folder or a file is not copied', inMessage],

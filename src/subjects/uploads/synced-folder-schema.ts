@@ -31,6 +31,22 @@ export const exceptSchema = described(
   ['cache', '*.log'],
 );
 
+const storePath = textOf({
+  code: 'config/bad-store',
+  why: (text) =>
+    /^(\/|(\/(?!\.\.?(\/|$))[^/\p{C}\p{Zl}\p{Zp}]+)+)$/u.test(text) && text.length <= 1000
+      ? undefined
+      : 'is not a path from the top of the folder',
+  pattern: '^/',
+  remedy: 'Write it as relais status prints it: stores: { /search/index: rebuilt }.',
+});
+
+export const storesSchema = described(
+  z.record(storePath, z.enum(['rebuilt', 'unprotected'])),
+  'An answer for each embedded store, such as a search index. rebuilt: its program makes it again, so it is set aside at an unplanned takeover. unprotected: you accept that a power cut may damage it.',
+  { '/search/index': 'rebuilt' },
+);
+
 const days = textOf({
   code: 'config/bad-keep-deleted',
   why: (text) => (/^[1-9]\d{0,3} days?$/.test(text) ? undefined : 'is not a number of days'),
@@ -38,15 +54,28 @@ const days = textOf({
   remedy: 'Write a number and “days”: keep-deleted: 30 days.',
 });
 
-const longForm = z.strictObject({
-  folder: described(folder(), 'The path of the folder on the nodes.', '/srv/nextcloud/data'),
-  except: exceptSchema.optional(),
-  'keep-deleted': described(
-    days,
-    'How long the other nodes keep deleted and replaced files. Default: 30 days.',
-    '90 days',
-  ).optional(),
-});
+const longForm = z
+  .strictObject({
+    folder: described(folder(), 'The path of the folder on the nodes.', '/srv/nextcloud/data'),
+    except: exceptSchema.optional(),
+    stores: storesSchema.optional(),
+    'keep-deleted': described(
+      days,
+      'How long the other nodes keep deleted and replaced files. Default: 30 days.',
+      '90 days',
+    ).optional(),
+  })
+  .check(({ value, issues }) => {
+    if (value.stores?.['/'] !== 'rebuilt') return;
+    const params = { code: 'config/bad-store', remedy: 'Move the store into a subfolder, and name that: /index.' };
+    issues.push({
+      code: 'custom',
+      input: value,
+      path: ['stores'],
+      message: "can't set the whole folder aside.",
+      params,
+    });
+  });
 
 export const syncSchema = described(
   z
@@ -62,6 +91,7 @@ export type SyncContent = z.output<typeof syncSchema>;
 export interface SyncOptions {
   readonly folder: string;
   readonly except: readonly string[];
+  readonly stores?: Readonly<z.output<typeof storesSchema>>;
   /** The default is 30. */
   readonly keepDays?: number;
 }
@@ -73,5 +103,12 @@ export const optionsOf = (content: SyncContent = []): readonly SyncOptions[] =>
   content.flatMap((one) => {
     if (typeof one === 'string') return [];
     const keepDays = Number.parseInt(one['keep-deleted'] ?? '', 10);
-    return [{ folder: one.folder, except: one.except ?? [], ...(keepDays > 0 ? { keepDays } : {}) }];
+    return [
+      {
+        folder: one.folder,
+        except: one.except ?? [],
+        ...(one.stores && { stores: one.stores }),
+        ...(keepDays > 0 ? { keepDays } : {}),
+      },
+    ];
   });

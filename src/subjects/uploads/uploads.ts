@@ -17,7 +17,7 @@ import { copyChanges } from './copy-changes.ts';
 import { copyElements, copyOpenings, copyPackages } from './copy-unit.ts';
 import { handDeviceIds } from './hand-device-ids.ts';
 import { handOverElements, handOverPackages } from './hand-over.ts';
-import { doubtfulFiles } from './kept-files.ts';
+import { conflictCopies, doubtfulFiles, formerBranches } from './kept-files.ts';
 import { newKeys } from './new-keys.ts';
 import { status } from './status.ts';
 
@@ -74,7 +74,7 @@ export const uploads: Subject = {
   kinds: [copiedFoldersKind],
   runners: { 'device-ids': handDeviceIds },
   rules: [syncedOnce],
-  kept: [doubtfulFiles],
+  kept: [doubtfulFiles, conflictCopies, formerBranches],
   packages: (config) => [...copyPackages(config), ...handOverPackages(config)],
   elements: (config, node, content) => [...copyElements(config, node, content), ...handOverElements(config, node)],
   openings: copyOpenings,

@@ -20,6 +20,7 @@ PERIOD = 30
 # What may pass by itself, and within how many seconds: Syncthing starts and connects, and a lost node boots.
 PASSING = {"stopped": 60, "unconnected": 60, "missing": 300, "held": 120}
 MANY = 100
+WITHOUT_ALERT = ("unprotected", "store-claimed", "store-kept")
 
 
 # ---- Syncthing and its folders ----
@@ -298,7 +299,7 @@ def look_at_user(user, folders, peers, record):
         # Visitors may have come since the last look.
         if written and time.time() - written["at"] < DAY and not holds(folder):
             troubles.append({"kind": "written-here", "folders": [folder], **written})
-    troubles += after_power_cut(user, folders, away) + databases(user, away)
+    troubles += after_power_cut(user, folders, away) + databases(user, away) + stores(user, folders, away)
     if os.path.exists(f"/etc/relais/files/{user}.owners"):
         troubles = [{**each, "keepsOwners": True} for each in troubles]
     return {"troubles": troubles, "folders": seen}
@@ -316,6 +317,23 @@ def after_power_cut(user: str, folders: list[str], away: list[str]) -> list[dict
             troubles.append({"kind": "held", **about, "count": len(names), "names": names[:3]})
     if records and subprocess.run(["systemctl", "is-active", "--quiet", f"relais-files-flush@{user}"]).returncode:
         troubles.append({"kind": "unflushed", "user": user, "folders": folders})
+    return troubles
+
+
+def stores(user: str, folders: list[str], away: list[str]) -> list[dict[str, object]]:
+    """Stores that nothing protects, and those that were set aside: see relais_files/store_notes.py."""
+    troubles: list[dict[str, object]] = []
+    notes = read_json(f"/var/lib/relais-files/{user}/stores.json")
+    for folder in folders:
+        note, about = notes.get(folder, {}), {"user": user, "folders": [folder]}
+        rebuilt = tuple(f"{name}/" for name in note.get("rebuilt", []))
+        for name, kind in note.get("stores", {}).items():
+            if kind != "git" and not f"{name}/".startswith(rebuilt):
+                troubles.append({"kind": "unprotected", **about, "names": [name], "said": kind})
+        if (claimed := note.get("claimed")) and not away:
+            troubles.append({"kind": "store-claimed", **about, "count": len(claimed), "names": claimed[:3]})
+        if os.path.isdir(f"{folder}/.stfolder/kept"):
+            troubles.append({"kind": "store-kept", **about})
     return troubles
 
 
@@ -340,9 +358,6 @@ def databases(user, away):
             troubles.append(
                 {"kind": "rows-kept", "user": user, "folders": [path], "peer": peer, "count": count, "names": [file]}
             )
-    stores = [line[6:].rstrip("\n") for line in lines_of(f"{own}/databases/{HERE}/list") if line.startswith("store ")]
-    if stores:
-        troubles.append({"kind": "store", "folders": stores})
     try:
         with open(f"{own}/databases.json", errors="surrogateescape") as file:
             known = json.load(file)
@@ -364,14 +379,6 @@ def databases(user, away):
                 }
             )
     return troubles
-
-
-def lines_of(file):
-    try:
-        with open(file, errors="replace") as lines:
-            return list(lines)
-    except OSError:
-        return []
 
 
 def read_entries(file):
@@ -609,7 +616,7 @@ def sentence(trouble):
 
 def tell(troubles, record):
     """What lasts for two looks is told once, and again only after it was gone."""
-    seen = {key_of(each): each for each in troubles if each["kind"] != "store" and not each.get("passing")}
+    seen = {key_of(each): each for each in troubles if each["kind"] not in WITHOUT_ALERT and not each.get("passing")}
     told = record.get("told", {})
     there = members()
     for key, trouble in seen.items():

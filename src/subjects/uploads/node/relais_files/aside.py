@@ -1,6 +1,7 @@
 """Takes files out of a copied folder without losing them."""
 
 import os
+import re
 import time
 from collections.abc import Callable
 from contextlib import suppress
@@ -12,6 +13,9 @@ from relais_files.disk import inspect, move_file
 from relais_files.settings import Settings
 from relais_files.syncthing import Announced
 
+# Syncthing's names for a conflict copy, with the beginning of a node's id, and for a file that it is fetching.
+CONFLICT = re.compile(r"\.sync-conflict-\d{8}-\d{6}-([A-Z2-7]{7})")
+DRAFT = re.compile(r"\.syncthing\..*\.tmp", re.DOTALL)
 _BEGAN = time.strftime("%Y-%m-%d-%H%M%S")
 _BLOCK = 1 << 20
 
@@ -21,6 +25,18 @@ def set_aside(settings: Settings, path: Path, found: os.stat_result) -> bool:
     below = path.relative_to("/")
     target = _first_free(lambda n: settings.state / "kept" / f"files.kept-{_BEGAN}{f'-{n + 1}' if n else ''}" / below)
     return move_file(path, target, found)
+
+
+def keep_as(settings: Settings, kind: str, path: Path) -> None:
+    """Moves a file to `kept_path`, unless it changes meanwhile."""
+    if found := inspect(path):
+        move_file(path, kept_path(settings, kind, path), found)
+
+
+def kept_path(settings: Settings, kind: str, path: Path) -> Path:
+    """Returns a free name in the folder of this minute. The kinds are those of kept-files.ts."""
+    top = f"{kind}.kept-{time.strftime('%Y-%m-%d-%H%M00')}"
+    return _first_free(lambda n: settings.state / "kept" / f"{top}{f'-{n + 1}' if n else ''}" / path.relative_to("/"))
 
 
 def keep_as_version(settings: Settings, path: Path, found: os.stat_result, name: str = "") -> bool:

@@ -14,9 +14,11 @@ from pathlib import Path
 from relais_files.aside import drop_conflict_copies, drop_redundant, keep_as_version, set_aside
 from relais_files.decide import HeldFile, Verdict, decide, is_same
 from relais_files.disk import inspect, is_unchanged, walk
+from relais_files.git_objects import is_whole_object
 from relais_files.record import MAX_HELD, FolderRecord, write_held, write_records
 from relais_files.settings import Folder, Settings
 from relais_files.sqlite import is_sqlite_file
+from relais_files.store_notes import read_own
 from relais_files.syncthing import Announced, Syncthing
 
 STEP_S = 0.5
@@ -125,7 +127,9 @@ class CatchUp:
             raise OSError(message)
         # Files come before their folders.
         names = [name for name, _ in walk(folder)][::-1] if record.holds_all else record.held
-        for name in names:
+        # A program here has begun these stores again, and takeover.py settles them.
+        claimed = tuple(f"{name}/" for name in read_own(self._settings, folder).claimed)
+        for name in (name for name in names if not f"{name}/".startswith(claimed)):
             while not self._settle_name(folder, record, name):
                 time.sleep(STEP_S)
         self._hold(folder, [], holds_all=False)
@@ -170,7 +174,7 @@ class CatchUp:
             is_link=is_link,
             size=found.st_size,
             modified_at=found.st_mtime,
-            is_suspect=record.suspects.get(name) == found.st_ctime_ns,
+            is_suspect=record.suspects.get(name) == found.st_ctime_ns and not is_whole_object(path),
             is_restored=record.restored_at is not None and found.st_ctime < record.restored_at,
             may_be_unsent=record.had_visitors and announced_at < int(found.st_mtime),
             should_stay=record.holds_all or folder.has_snapshots or folder.has_visitors(),

@@ -15,8 +15,10 @@ from relais_files.announce import Announcer
 from relais_files.boot import Boot
 from relais_files.checkpoint import MAX_UNFINISHED, Checkpoint, write_checkpoint
 from relais_files.disk import inspect, sync_path, walk
+from relais_files.git_objects import OBJECT_FILE
 from relais_files.owners import Owners, Waiting
 from relais_files.settings import Folder, Settings
+from relais_files.store_watch import StoreWatch
 
 # Changes within this time are written together.
 PAUSE_S = 0.2
@@ -38,6 +40,9 @@ def flush_forever(settings: Settings, boot: Boot) -> None:
     version = [path.stat().st_mtime_ns for path in sources]
     watchers = [Watcher(folder) for folder in settings.folders if not folder.has_snapshots]
     announcers = [Announcer(settings, watcher.folder) for watcher in watchers]
+    store_watches = [StoreWatch(settings, watcher.folder, boot, os.uname().nodename) for watcher in watchers]
+    for stores in store_watches:
+        stores.start()
     # Under `as-owner`, the user has one folder.
     owners = Owners(settings, watchers[0].folder, os.uname().nodename) if "RELAIS_OWNER" in os.environ else None
     waiting = None if owners is None else Waiting(settings)
@@ -68,8 +73,9 @@ def flush_forever(settings: Settings, boot: Boot) -> None:
         if is_last:
             return
         was_busy = is_busy
-        for watcher, announcer in zip(watchers, announcers, strict=True):
+        for watcher, announcer, stores in zip(watchers, announcers, store_watches, strict=True):
             announcer.add(watcher.take_finished())
+            stores.add(watcher.take_seen())
         index_sizes = _sync_index(settings.state, index_sizes)
         if not is_busy:
             events = [watcher.inotify for watcher in watchers if watcher.inotify is not None]
@@ -125,6 +131,7 @@ class Watcher:
         self._fetched: set[str] = set()
         self._doubted_at = -math.inf
         self._is_fetching = False
+        self._drafts: set[str] = set()
 
     def flush(self) -> bool:
         """Writes all changes up to now to the disk. Returns whether there were any."""
@@ -139,6 +146,8 @@ class Watcher:
             return True
         names, self._changed = self._changed, set()
         self._flushed = names
+        # git links its objects into place, so they are never closed. They must not be sent later than their ref.
+        self._finished.update(filter(OBJECT_FILE.search, names))
         if self._is_blind or len(names) > MAX_SINGLE_FILES or not self._sync_files(names):
             kernel.sync_file_system(self.folder.path)
         return bool(names) or self._is_blind
@@ -152,6 +161,11 @@ class Watcher:
         """Returns the files that were closed, renamed or deleted since the last call."""
         names, self._finished = self._finished, set()
         return {name for name in names if name not in self._open_since}
+
+    def take_seen(self) -> set[str] | None:
+        """Returns the names of the last `flush` and of new temporary files, or None if they are unknown."""
+        drafts, self._drafts = self._drafts, set()
+        return None if self._flushed is None else self._flushed | drafts
 
     def take_changed(self) -> tuple[set[str] | None, set[str]]:
         """Returns the names of the last `flush`, or None if they are unknown, and those that came from another node."""
@@ -209,6 +223,8 @@ class Watcher:
             # Syncthing and `copy-database` rename a file when it is whole.
             is_draft = base.startswith(".syncthing.") or base.endswith(".relais-new")
             self._is_fetching = bool(mask & kernel.MOVED_FROM) and is_draft
+            if is_draft and parent is not None:
+                self._drafts.add(name)
         return True
 
     def _note(self, parent: str, name: str, mask: int) -> None:
@@ -228,6 +244,8 @@ class Watcher:
     def _add_folder(self, top: str) -> None:
         """Files may have arrived in it before its watch."""
         self._watch(top)
+        with suppress(OSError):
+            self._drafts.update(f"{top}/{each.name}" for each in (self.folder.path / top).glob(".syncthing.*"))
         for name, entry in walk(self.folder, top):
             self._changed.add(name)
             if entry.is_dir(follow_symlinks=False):

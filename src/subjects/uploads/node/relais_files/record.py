@@ -8,8 +8,6 @@ from pathlib import Path
 from relais_files.disk import replace_text
 from relais_files.settings import Folder
 
-# databases.pl writes the same line.
-INCLUDE = "#include .stfolder/held"
 # Syncthing compares each file with each pattern. For more names, the whole folder is held.
 MAX_HELD = 2000
 
@@ -64,11 +62,17 @@ def write_records(state: Path, records: dict[str, FolderRecord]) -> None:
 def write_held(folder: Folder, record: FolderRecord | None) -> None:
     """Lets Syncthing ignore what is held, from its next scan on."""
     patterns = [] if record is None else ["*"] if record.holds_all else [pattern_of(name) for name in record.held]
-    _replace_if_other(folder.marker / "held", "".join(f"{pattern}\n" for pattern in patterns))
+    write_patterns(folder, "held", patterns)
+
+
+def write_patterns(folder: Folder, name: str, patterns: list[str]) -> None:
+    """Writes a file in the marker, and includes it in .stignore. databases.pl writes the same line."""
+    include = f"#include .stfolder/{name}"
+    replace_if_other(folder.marker / name, "".join(f"{pattern}\n" for pattern in patterns))
     ignore_file = folder.path / ".stignore"
     text = _read(ignore_file) or ""
-    if INCLUDE not in text.split("\n"):
-        replace_text(ignore_file, f"{INCLUDE}\n{text}")
+    if include not in text.split("\n"):
+        replace_text(ignore_file, f"{include}\n{text}")
 
 
 def pattern_of(name: str) -> str:
@@ -80,6 +84,7 @@ def _read(file: Path) -> str | None:
     return file.read_text(encoding="utf-8", errors="surrogateescape") if file.exists() else None
 
 
-def _replace_if_other(file: Path, text: str) -> None:
+def replace_if_other(file: Path, text: str) -> None:
+    """An unchanged file keeps its time."""
     if _read(file) != text:
         replace_text(file, text)

@@ -43,13 +43,14 @@ class Announced:
 class Syncthing:
     """One running Syncthing. Each method raises OSError if it does not answer, or answers with an error."""
 
-    def __init__(self, api_socket: Path) -> None:
-        self._socket = api_socket
+    def __init__(self, api_socket: Path, timeout_s: float | None = None) -> None:
+        self._socket, self._timeout_s = api_socket, timeout_s
 
     def ask(self, method: str, path: str, text: str | None = None, **query: str | int | list[str]) -> Any:
-        """Returns the JSON of the answer. A scan takes as long as its folder needs, so there is no timeout."""
+        """Returns the JSON of the answer. A scan takes as long as its folder needs, so the default is no timeout."""
         connection = http.client.HTTPConnection("localhost")
         connection.sock = socket.socket(socket.AF_UNIX)
+        connection.sock.settimeout(self._timeout_s)
         try:
             connection.sock.connect(str(self._socket))
             url = f"/rest/{path}?{urlencode(query, doseq=True, errors='surrogateescape')}"
@@ -108,6 +109,12 @@ class Syncthing:
         changed = [{**each, "type": "sendreceive"} if each["id"] in folders else each for each in configured]
         if changed != configured:
             self.ask("PUT", "config/folders", json.dumps(changed))
+
+    def is_offered(self, folder: str, name: str) -> bool:
+        """Returns whether any node offers this name, or one below it."""
+        found = self.announced(folder, name)
+        is_there = found is not None and found.kind != "deleted"
+        return is_there or bool(self.ask("GET", "db/browse", folder=folder, prefix=name))
 
     def announced(self, folder: str, name: str) -> Announced | None:
         """Returns None if no node offers or has deleted the name."""

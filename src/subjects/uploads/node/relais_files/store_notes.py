@@ -1,0 +1,91 @@
+"""What a node knows about the stores of its folders. The other nodes get a copy, with the snapshots of SQLite."""
+
+import fcntl
+import json
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import asdict, dataclass, field, fields
+from pathlib import Path
+
+from relais_files.disk import make_folders
+from relais_files.record import pattern_of, replace_if_other, write_patterns
+from relais_files.settings import Folder, Settings
+from relais_files.stores import GIT
+
+# These belong to a process of one node, or would be taken for branches.
+_NOT_COPIED_OF_GIT = (
+    "{HEAD,config,index,packed-refs,shallow}.lock",
+    "refs/**.lock",
+    "refs/**.sync-conflict-*",
+    "objects/tmp_objdir-*",
+)
+
+
+@dataclass
+class StoreNote:
+    """The stores of one folder on one node. Names are relative to the folder."""
+
+    # Name → kind.
+    stores: dict[str, str] = field(default_factory=dict)
+    rebuilt: list[str] = field(default_factory=list)
+    # Stores that are neither sent nor fetched, until all other nodes have set their old copies aside.
+    claimed: list[str] = field(default_factory=list)
+    # The number of this node's last claim, or of the last one that it has given way to.
+    turn: int = 0
+    # When the address last left in order, in ns, and the fingerprints of the stores that were closed then.
+    left_at: int = 0
+    closed: dict[str, str] = field(default_factory=dict)
+    # Each `left_at` of another node counts for one arrival.
+    used: list[int] = field(default_factory=list)
+    # Refs that wait for their objects: the fields of `Rewound` in repositories.py.
+    rewound: list[list[str]] = field(default_factory=list)
+
+
+def read_own(settings: Settings, folder: Folder) -> StoreNote:
+    """hand-over.pl and watch-copies.py look for this file, too. A user who never had a store has none."""
+    return _read(settings.state / "stores.json").get(folder.id, StoreNote())
+
+
+def read_others(settings: Settings, folder: Folder, node: str) -> dict[str, StoreNote]:
+    """Returns a note for each other node of the cluster."""
+    return {
+        each: _read(settings.state / "databases" / each / "stores").get(folder.id, StoreNote())
+        for each in settings.nodes
+        if each != node
+    }
+
+
+def _read(file: Path) -> dict[str, StoreNote]:
+    known = {each.name for each in fields(StoreNote)}
+    with suppress(FileNotFoundError, ValueError):
+        notes = json.loads(file.read_bytes()).items()
+        return {folder: StoreNote(**{key: note[key] for key in known & note.keys()}) for folder, note in notes}
+    return {}
+
+
+@contextmanager
+def locked(settings: Settings) -> Iterator[None]:
+    """Surrounds each change of a note, from its reading on."""
+    with (settings.state / "stores.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
+
+
+def write_own(settings: Settings, folder: Folder, node: str, note: StoreNote) -> None:
+    """Syncthing ignores the claimed stores from its next scan on."""
+    file, copy = settings.state / "stores.json", settings.state / "databases" / node / "stores"
+    notes = _read(file)
+    if folder.id not in notes and note == StoreNote():
+        return
+    text = json.dumps({name: asdict(each) for name, each in {**notes, folder.id: note}.items()}, sort_keys=True)
+    replace_if_other(file, text)
+    write_patterns(folder, "stores", [*map(pattern_of, note.claimed), *_git_patterns(note)])
+    make_folders(copy.parent)
+    replace_if_other(copy, text)
+
+
+def _git_patterns(note: StoreNote) -> list[str]:
+    """Syncthing compares each file with each pattern, so the usual names share theirs."""
+    names = [name for name, kind in note.stores.items() if kind == GIT]
+    tops = {"*.git" if name.endswith(".git") else pattern_of(name).rstrip("/") for name in names}
+    return [f"(?d){top}/{pattern}" for top in sorted(tops) for pattern in _NOT_COPIED_OF_GIT]

@@ -1,0 +1,161 @@
+"""Keeps a program from starting on half a store, and the old files of another node out of its new one.
+
+1. A node that hands over in order notes a fingerprint of each closed store.
+2. Without a matching one, the next node sets the store aside, and claims its name: Syncthing ignores it there.
+3. Each other node that learns of the claim ignores it, too, sets its own copy aside, and notes the claim's number.
+4. When all have, the claim ends, and they fetch the new store.
+"""
+
+import hashlib
+import os
+import secrets
+import shutil
+import time
+from contextlib import suppress
+from dataclasses import replace
+
+from relais_files.disk import make_folders, sync_path
+from relais_files.repositories import repair_repositories
+from relais_files.settings import SNAPSHOTS, Folder, Settings
+from relais_files.store_notes import StoreNote, locked, read_others, read_own, write_own
+from relais_files.stores import GIT, fingerprint, is_open
+from relais_files.syncthing import Syncthing
+
+# Of each store, so many copies stay set aside.
+MAX_KEPT = 3
+# Visitors wait while repositories are checked.
+PLANNED_CHECK_S, UNPLANNED_CHECK_S = 1, 20
+# A scan waits for a download from a dead node, for minutes.
+ANSWER_S = 5
+
+
+class Takeover:
+    """The steps for one folder. Each can be repeated."""
+
+    def __init__(self, settings: Settings, folder: Folder, node: str) -> None:
+        self._settings, self._folder, self._node = settings, folder, node
+        self._syncthing = Syncthing(settings.api_socket, ANSWER_S)
+
+    def leave(self) -> None:
+        """Runs after the programs have stopped, and before the last files are sent."""
+        with locked(self._settings):
+            note = read_own(self._settings, self._folder)
+            closed = [name for name in note.rebuilt if not is_open(self._folder, name)]
+            note.left_at, note.closed = time.time_ns(), {name: fingerprint(self._folder, name) for name in closed}
+            self._write(note)
+        # The hand-over itself does not look for deleted files.
+        with suppress(OSError):
+            self._scan(closed)
+
+    def arrive(self) -> None:
+        """Runs before the address comes, and so before the programs start."""
+        with locked(self._settings):
+            note, others = read_own(self._settings, self._folder), self._others()
+            handed = [each for each in others if each.left_at and each.left_at not in note.used]
+            try:
+                self._renew_stores(note, others, handed)
+            finally:
+                names = {name for each in (note, *others) for name, kind in each.stores.items() if kind == GIT}
+                paths = [self._folder.path / name for name in names if not name or self._is_inside(name)]
+                rewound = repair_repositories(self._settings, paths, PLANNED_CHECK_S if handed else UNPLANNED_CHECK_S)
+                note.rewound += map(list, rewound)
+                self._write(note)
+
+    def _renew_stores(self, note: StoreNote, others: list[StoreNote], handed: list[StoreNote]) -> None:
+        names = {name for each in (note, *others) for name in each.rebuilt + each.claimed if self._may_move(name)}
+        prints = {name: fingerprint(self._folder, name) for name in names if not is_open(self._folder, name)}
+        doubted = [name for name in prints if not any(each.closed.get(name) == prints[name] for each in handed)]
+        # One that this node has closed itself is whole. But another node may have written its copy since.
+        halves = [name for name in doubted if note.closed.get(name) != prints[name]]
+        note.used, note.closed = [each.left_at for each in others], {}
+        if doubted:
+            self._claim(note, others, doubted)
+        for name in halves:
+            self._set_aside(name)
+
+    def follow(self) -> None:
+        """Does steps 3 and 4, if they are due. Raises OSError while Syncthing does not answer."""
+        with locked(self._settings):
+            note, others = read_own(self._settings, self._folder), self._others()
+            newest = max((each for each in others if each.claimed), key=lambda each: each.turn, default=None)
+            if newest is not None and newest.turn > note.turn:
+                names = [name for name in newest.claimed if self._may_move(name)]
+                if self._folder.has_visitors():
+                    # The nodes were apart, and the address has stayed here.
+                    self._claim(note, others, names)
+                elif not any(is_open(self._folder, name) for name in names):
+                    self._give_way(note, names, newest.turn)
+            elif note.claimed and all(each.turn >= note.turn and not each.claimed for each in others):
+                self._release(note)
+            elif newest is not None:
+                # Another node gives way, and waits until this one has withdrawn its old files.
+                self._scan(note.claimed)
+
+    def _claim(self, note: StoreNote, others: list[StoreNote], names: list[str]) -> None:
+        note.claimed = sorted({*note.claimed, *names})
+        note.turn = max(time.time_ns(), *(each.turn + 1 for each in (note, *others)))
+        self._write(note)
+        # This request reads the patterns again. A Syncthing that does not run reads them at its start.
+        with suppress(OSError):
+            self._syncthing.ask("GET", "db/ignores", folder=self._folder.id)
+
+    def _give_way(self, note: StoreNote, names: list[str], turn: int) -> None:
+        """A name that is ignored and then missing has no version, so this deletes nothing on other nodes."""
+        ignored = sorted({*note.claimed, *names})
+        self._write(replace(note, claimed=ignored))
+        self._scan(ignored)
+        # Folders and empty files would be fetched again.
+        if self._is_offered(names):
+            return
+        for name in names:
+            self._set_aside(name)
+        self._write(replace(note, claimed=[]))
+        self._scan(ignored)
+        self._write(replace(note, claimed=[], turn=turn))
+        self._syncthing.ask("POST", "db/scan", folder=SNAPSHOTS, sub=self._node)
+
+    def _release(self, note: StoreNote) -> None:
+        """The note of another node may arrive before the news that its files are gone."""
+        self._scan(note.claimed)
+        if not self._is_offered([name for name in note.claimed if self._may_move(name)]):
+            self._write(replace(note, claimed=[]))
+            self._scan(note.claimed)
+
+    def _is_offered(self, names: list[str]) -> bool:
+        return any(self._syncthing.is_offered(self._folder.id, name) for name in names)
+
+    def _set_aside(self, name: str) -> None:
+        """The marker is on the same disk and is not copied, so a store of any size gets there in one step."""
+        path = self._folder.path / name
+        if not path.exists():
+            return
+        kept = self._folder.marker / "kept" / f"{path.name[:50]}-{hashlib.sha256(os.fsencode(name)).hexdigest()[:8]}"
+        make_folders(kept)
+        former = sorted(kept.glob("[0-9]" * 6 + "-*"))
+        # A web server may serve this folder, so nobody must guess the name.
+        target = kept / f"{int(former[-1].name[:6]) + 1 if former else 1:06}-{secrets.token_hex(8)}"
+        make_folders(target)
+        shutil.move(path, target)
+        sync_path(target)
+        sync_path(path.parent)
+        print(f"{path} may be incomplete or old after a takeover. It was moved to {target}.", flush=True)
+        for each in former[: 1 - MAX_KEPT]:
+            shutil.rmtree(each, ignore_errors=True)
+
+    def _may_move(self, name: str) -> bool:
+        """The note of a dead node may be older than relais.yaml."""
+        return self._is_inside(name) and self._folder.answers.get(name, "rebuilt") == "rebuilt"
+
+    def _is_inside(self, name: str) -> bool:
+        top = self._folder.path.resolve()
+        return os.path.realpath(top / name) == f"{top}/{name}" and self._folder.is_copied(name)
+
+    def _others(self) -> list[StoreNote]:
+        return list(read_others(self._settings, self._folder, self._node).values())
+
+    def _write(self, note: StoreNote) -> None:
+        write_own(self._settings, self._folder, self._node, note)
+
+    def _scan(self, names: list[str]) -> None:
+        if names:
+            self._syncthing.ask("POST", "db/scan", folder=self._folder.id, sub=names)
