@@ -62,7 +62,12 @@ export const runFilesRestore = async (
       cliContext.err(
         `${count(newer, 'file')} ${newer === 1 ? 'stays' : 'stay'} unchanged: no node has a version from before that time.\n`,
       );
-    const others = allOf(found).length - files.length - newer;
+    const later = allOf(found).filter(({ kind }) => kind === 'later').length;
+    if (later > 0)
+      cliContext.err(
+        `${count(later, 'file')} written after that time ${later === 1 ? 'stays' : 'stay'} deleted. To restore such files, leave out --replaced.\n`,
+      );
+    const others = allOf(found).length - files.length - newer - later;
     if (others > 0)
       cliContext.err(
         `${count(others, 'file')} replaced since then ${others === 1 ? 'stays' : 'stay'} unchanged. To restore earlier versions, add --replaced.\n`,
@@ -80,7 +85,8 @@ export const runFilesRestore = async (
     cliContext.exit(cliContext.signal.aborted ? 130 : 1);
     return undefined;
   };
-  const { found, restored, diagnostics } = await restoreFiles({ folder, since }, config, cliContext, choose);
+  const wishes = { folder, since, version: replaced === true ? 'of that time' : 'last' } as const;
+  const { found, restored, diagnostics } = await restoreFiles(wishes, config, cliContext, choose);
   printDiagnostics(diagnostics, cliContext);
   if (found === undefined || diagnostics.some(isFault)) cliContext.exit(1);
   if (found !== undefined && restored !== undefined)

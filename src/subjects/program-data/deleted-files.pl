@@ -4,6 +4,8 @@
 #   list FOLDER VERSIONS SINCE   prints `deleted|replaced|newer TIME SIZE PATH`, with times in s since the epoch:
 #                                the last version of a deleted file, or that of a replaced file at the time SINCE.
 #                                `newer`: that one is not kept any more, or the file did not exist at that time
+#   list-at FOLDER VERSIONS SINCE   the same, but a deleted file has its version of that time, too.
+#                                `later`: it has none, because it was made afterwards
 #   restore FOLDER VERSIONS      restores the files on stdin, lines `deleted|replaced TIME PATH`.
 #                                The current version of a replaced file is kept as another version.
 #                                If there is a new file in place of a deleted one, it stays
@@ -12,6 +14,7 @@
 # The name of a version is NAME~YYYYMMDD-HHMMSS.EXT, in the node's local time: lib/versioner/util.go of Syncthing.
 use strict;
 use warnings;
+use JSON::PP ();
 use POSIX ();
 
 my ($what, $folder, $versions, $since) = @ARGV;
@@ -47,9 +50,19 @@ sub version_of {
 }
 
 # ---- list ----
-if ($what eq 'list') {
+# Old pieces would damage the search index or the queue that a program has now: relais_files/store_notes.py.
+sub rebuilt_stores {
+    open my $in, '<', $versions =~ s{/versions(?:/.*)?\z}{/stores.json}sr or return;
+    my @names = eval { @{ JSON::PP::decode_json(scalar <$in>)->{$folder}{rebuilt} } };
+    utf8::encode($_) for @names;
+    return @names;
+}
+
+if ($what =~ /^list/) {
+    my %is_rebuilt = map { ("$_/" => 1) } rebuilt_stores();
     my @folders = ('');
     while (defined(my $at = shift @folders)) {
+        next if $is_rebuilt{$at};
         opendir my $all, "$versions/$at" or next;
         my %found;
         for my $name (readdir $all) {
@@ -62,15 +75,15 @@ if ($what eq 'list') {
             my $time = POSIX::mktime($second, $minute, $hour, $day, $month - 1, $year - 1900, 0, 0, -1);
             push @{ $found{"$stem$ext"} }, [$time, $seen[7], $seen[9]] if $time >= $since;
         }
-        for my $name (sort keys %found) {
+        for my $name (sort grep { !$is_rebuilt{"$at$_/"} } keys %found) {
             my @all = sort { $a->[0] <=> $b->[0] } @{ $found{$name} };
             my $is_there = lstat "$folder/$at$name";
-            my ($time, $size, $written) = @{ $all[$is_there ? 0 : -1] };
+            my $is_of_then = $is_there || $what eq 'list-at';
+            my ($time, $size, $written) = @{ $all[$is_of_then ? 0 : -1] };
             # A version has the time at which its content was written.
-            print join(' ',
-                !$is_there ? 'deleted' : $written <= $since ? 'replaced' : 'newer',
-                $time, $size, plain("$at$name")),
-                "\n";
+            my ($kept, $not_kept) = $is_there ? qw(replaced newer) : qw(deleted later);
+            my $kind = $is_of_then && $written > $since ? $not_kept : $kept;
+            print join(' ', $kind, $time, $size, plain("$at$name")), "\n";
         }
     }
     exit 0;

@@ -79,6 +79,26 @@ it('does not pass off a later version as that of the asked time', () => {
   expect(listed('11:06:00')).toMatchObject([{ kind: 'replaced' }]);
 });
 
+it('going back to a time restores a deleted file as it was then, and none that was made later', () => {
+  const written = { 'a~20261222-110500': '10:00:00', 'a~20261222-110900': '11:05:00', 'b~20261222-110900': '11:05:00' };
+  writeFiles(versions, written);
+  for (const [name, time] of Object.entries(written)) utimesSync(path.join(versions, name), at(time), at(time));
+  const files = readDeleted(run(listDeleted(folder, at('11:00:00'), 'of that time')).stdout);
+  expect(files.map(({ kind }) => kind)).toEqual(['deleted', 'later']);
+  run(restoreDeleted(folder, files));
+  expect(filesIn(folder)).toEqual({ a: '10:00:00', 'there.txt': 'newer' });
+});
+
+it('puts no old piece into an index that its program rebuilds', () => {
+  writeFiles(root, { 'stores.json': JSON.stringify({ [folder]: { rebuilt: ['índex', 'one.bolt'] } }) });
+  writeFiles(versions, {
+    'índex/a/1~20261222-110900.zap': '',
+    'one~20261222-110900.bolt': '',
+    'b~20261222-110900': '',
+  });
+  expect(listed('11:00:00').map((each) => each.path)).toEqual(['b']);
+});
+
 it('writes nowhere else, whatever it is asked for', () => {
   writeFiles(root, { 'x~20261222-110900.txt': 'outside' });
   const file = { kind: 'deleted', time: at('11:09:00'), bytes: 1, path: '../x.txt' } as const;

@@ -8,8 +8,8 @@ const program = programText(import.meta.url, './deleted-files.pl');
 
 /** A deleted or replaced file that a node still has. */
 export interface KeptFile {
-  /** `newer`: it was replaced, and its version of the asked time is not kept. */
-  readonly kind: 'deleted' | 'replaced' | 'newer';
+  /** `newer`: it was replaced, and its version of the asked time is not kept. `later`: the same for a deleted file. */
+  readonly kind: 'deleted' | 'replaced' | 'newer' | 'later';
   /** When it was deleted or replaced, in s since the epoch. */
   readonly time: number;
   readonly bytes: number;
@@ -29,13 +29,13 @@ const perlIn = (folder: string, what: string, ...more: readonly string[]): Comma
   return folder.startsWith('/srv/volumes/') ? script(asOwner, folder, 'perl', ...words) : command('perl', ...words);
 };
 
-/** @param since in s since the epoch */
-export const listDeleted = (folder: string, since: number): Command =>
-  withTimeout(perlIn(folder, 'list', String(since)), 5 * minutesMs);
+/** @param since in s since the epoch @param version which one of a deleted file is wanted */
+export const listDeleted = (folder: string, since: number, version: 'last' | 'of that time' = 'last'): Command =>
+  withTimeout(perlIn(folder, version === 'last' ? 'list' : 'list-at', String(since)), 5 * minutesMs);
 
 export const readDeleted = (stdout: string): readonly KeptFile[] =>
   stdout.split('\n').flatMap((line) => {
-    const [, kind, time, bytes, path = ''] = /^(deleted|replaced|newer) (\d+) (\d+) (\S+)$/.exec(line) ?? [];
+    const [, kind, time, bytes, path = ''] = /^(deleted|replaced|newer|later) (\d+) (\d+) (\S+)$/.exec(line) ?? [];
     return kind === undefined
       ? []
       : [{ kind: kind as KeptFile['kind'], time: Number(time), bytes: Number(bytes), path }];
