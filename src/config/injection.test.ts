@@ -207,7 +207,10 @@ const files: readonly File[] = [
         compose: {
           ...{
             file: './compose.yaml',
-            volumes: { media: 'sync', data: { as: 'sync', except: ['cache'], name: 'files' } },
+            volumes: {
+              media: 'sync',
+              data: { as: 'sync', except: ['cache'], stores: { '/index': 'rebuilt' }, name: 'files' },
+            },
             'writes-as': { web: '33' },
           },
           ...{ without: ['watchtower'], keep: ['cache'], extensions: ['hstore'], pulled: '2027-01-31' },
