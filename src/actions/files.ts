@@ -15,6 +15,8 @@ export interface FilesWishes {
   readonly folder: string;
   /** As typed; see time-words.ts. */
   readonly since: string;
+  /** Which version of a deleted file is wanted. The default is the last one. */
+  readonly version?: 'last' | 'of that time';
 }
 
 export interface FoundFiles {
@@ -36,7 +38,7 @@ interface FilesEnd {
 
 /** @param choose returns the files to restore, or undefined to change nothing. @throws HostError when a node is lost during that time */
 export const restoreFiles = async (
-  { folder: named, since }: FilesWishes,
+  { folder: named, since, version }: FilesWishes,
   config: ClusterConfig,
   context: ActionEnvironment,
   choose: (found: FoundFiles) => Promise<FoundFiles['files'] | undefined>,
@@ -53,7 +55,7 @@ export const restoreFiles = async (
   if (time === undefined) return { diagnostics: [...diagnostics, noTime(since)] };
   const kept = await Promise.all(
     [...open.hosts.values()].map(async (host) => {
-      const answer = await host.run(listDeleted(folder, time.seconds), { signal: context.signal });
+      const answer = await host.run(listDeleted(folder, time.seconds, version), { signal: context.signal });
       if (answer.exitCode !== 0) diagnostics.push(notListed(host.name, folder, answer.stderr));
       return [host.name, readDeleted(answer.stdout).filter(({ path }) => path.startsWith(below))] as const;
     }),
@@ -111,7 +113,7 @@ const sharedOut = (kept: readonly (readonly [string, readonly KeptFile[]])[]): F
 };
 
 /** A file that exists on one node is not deleted, and one node may have the version that another one lacks. */
-const kindsByRank: readonly KeptFile['kind'][] = ['deleted', 'newer', 'replaced'];
+const kindsByRank: readonly KeptFile['kind'][] = ['later', 'deleted', 'newer', 'replaced'];
 
 const timeOn = async (
   host: Host,
