@@ -10,8 +10,11 @@ import { type BackupsPlan, planBackups } from '../extras/single-server/plan-back
 import { startBackups } from '../extras/single-server/start-backups.ts';
 import { sizeText } from '../extras/twin/describe-server.ts';
 import { askServer } from '../extras/twin/look-at-server.ts';
+import { findOrigin } from '../extras/twin/own-files.ts';
+import { originRecord } from '../facts/setup/origin.ts';
 import type { Host } from '../hosts/host.ts';
 import { printableLine } from '../hosts/printable.ts';
+import { untilFailure } from '../progress/run-step.ts';
 import { stopBackups, type Wishes } from '../subjects/offsite/single-server/sender.ts';
 import { readSettings } from '../subjects/offsite/single-server/settings.ts';
 import { readFlags, readWishes, type StartFlags, withKey } from '../subjects/offsite/single-server/wishes.ts';
@@ -30,7 +33,8 @@ export const runBackupStart = async (destination: string, flags: StartFlags, cli
       readPassword: (file, held) => readPassword(file, held, store, cliContext),
     });
     if ('code' in wishes) return stop([wishes], cliContext);
-    const plan = planBackups(await askServer(host, cliContext.signal), wishes);
+    const server = await askServer(host, cliContext.signal);
+    const plan = planBackups(server, wishes);
     const before = await readSettings(host);
     const isLost = (engine: string | undefined): boolean =>
       engine !== undefined && !plan.engines.some(({ name }) => name === engine);
@@ -38,6 +42,9 @@ export const runBackupStart = async (destination: string, flags: StartFlags, cli
     printDiagnostics(plan.warnings, cliContext);
     cliContext.err(planText(host.name, plan, wishes));
     if (!(await isWanted('Begin?', flags, cliContext))) return;
+    const origin = await untilFailure(() => findOrigin({ host, server }, [], cliContext.signal));
+    if (typeof origin !== 'string') return stop(origin, cliContext);
+    await host.write(originRecord, origin, { mode: 0o600, owner: 'root:root' });
     const faults = await actionContext(cliContext, 'auto').follow(startBackups(host, plan, cliContext.signal));
     if (faults.some(isFault))
       return stop(

@@ -4,9 +4,11 @@ import { lockReached } from '../actions/lock-nodes.ts';
 import { hostFault, openHosts } from '../actions/open-hosts.ts';
 import { nameFile } from '../command/name-file.ts';
 import { type Diagnostic, isFault } from '../diagnostic/diagnostic.ts';
-import { emptiedOnSource } from '../extras/level/left-out.ts';
+import { filesLeft } from '../extras/level/left-out.ts';
 import { levelMember } from '../extras/level/level-node.ts';
 import { compareMembers, type Difference, type LevelWishes } from '../extras/level/members.ts';
+import { sumOf } from '../extras/twin/copy/room.ts';
+import { sizeText } from '../extras/twin/describe-server.ts';
 import { firstOf, lacksText } from '../facts/setup/setup.ts';
 import { HostError } from '../hosts/host.ts';
 import { type Report, stream } from '../progress/progress.ts';
@@ -45,12 +47,10 @@ export const runLevel = async (file: string, flags: LevelFlags, cliContext: CliC
     const differences = all.filter(({ compared: { lacks, removed } }) => lacks.length + removed.length > 0);
     const source = all[0]?.work.source.name ?? 'this node';
     if (differences.length === 0) {
-      printDiagnostics(
-        all.flatMap(({ work, compared }) => emptiedOnSource(work, compared)),
-        cliContext,
-      );
+      const left = all.flatMap(({ work, compared }) => filesLeft(work, compared));
+      printDiagnostics(left, cliContext);
       return cliContext.err(
-        `${config.cluster}: the other nodes lack nothing ${flags.only ? 'of this ' : ''}that ${source} has.\n`,
+        `${config.cluster}: the other nodes lack nothing ${left.length > 0 ? 'else ' : ''}${flags.only ? 'of this ' : ''}that ${source} has.\n`,
       );
     }
     cliContext.err(differences.map(differenceText).join(''));
@@ -84,12 +84,18 @@ export const runLevel = async (file: string, flags: LevelFlags, cliContext: CliC
   }
 };
 
-const differenceText = ({ work: { source, target }, compared: { lacks, removed, jobs } }: Difference): string => {
+const differenceText = ({ work: { source, target }, compared }: Difference): string => {
+  const { lacks, removed, jobs, bound, open, data, needs } = compared;
   const guarded = jobs.flatMap(({ path, text }) => (text === undefined ? [] : [path]));
   const lines: readonly (readonly [string, readonly string[]])[] = [
     ['gets', lacks.filter(({ differs }) => !differs).map((lack) => lacksText([lack], 1))],
     ['replaces', lacks.filter(({ differs }) => differs).map(({ name }) => name)],
     ['sets aside', removed],
+    ['leaves', [...bound, ...open, ...data]],
+    [
+      'needs',
+      [...Map.groupBy(needs, ({ mount }) => mount)].map(([mount, some]) => `${sizeText(sumOf(some))} on ${mount}`),
+    ],
   ];
   return [
     `${target.name}, from ${source.name}`,

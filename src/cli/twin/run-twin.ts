@@ -20,7 +20,10 @@ import { whyNotCopied } from '../../extras/twin/left-server.ts';
 import { sortStacks } from '../../extras/twin/moved-stacks.ts';
 import { findOnlyOnce } from '../../extras/twin/only-once.ts';
 import { type Machines, openMachines } from '../../extras/twin/open-machines.ts';
+import { findOrigin, withoutOwn } from '../../extras/twin/own-files.ts';
 import { isSettled, madeBy, type TwinFile, twinFile } from '../../extras/twin/twin-file.ts';
+import { readOrigin } from '../../facts/setup/origin.ts';
+import { untilFailure } from '../../progress/run-step.ts';
 import { askYes } from '../ask-yes.ts';
 import type { CliContext } from '../cli-context.ts';
 import { actionContext } from '../prepare-plan.ts';
@@ -42,7 +45,11 @@ export const runTwin = async (
   const { first, second } = machines;
   const left = whyNotCopied(first.server);
   if (left.length > 0) return stop(left, cliContext);
-  const written = await writeFile(machines, flags, cliContext);
+  const origin = await untilFailure(() => findOrigin(first, [], cliContext.signal));
+  if (typeof origin !== 'string') return stop(origin, cliContext);
+  // Which address stays the machine's own is not known yet.
+  const server = withoutOwn(first.server, { ...readOrigin(origin), bound: [] });
+  const written = await writeFile({ ...machines, first: { ...first, server } }, flags, cliContext);
   if (written === undefined) return;
   const { address, exchange } = written;
   const [from, to] = [first.server.machine.name, second.server.machine.name];

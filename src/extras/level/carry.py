@@ -1,15 +1,22 @@
 """Carries files from one node to another. Each command reads its order as JSON from standard input.
 
+look        prints the state of each file, and of the disk for it
 pack        writes a tar archive to standard output
 make-room   keeps a copy of the files that the archive will replace, and moves others there. Prints that folder
 """
 
+import functools
+import glob
 import json
 import os
+import re
+import shutil
+import stat
 import subprocess
 import sys
 import time
 from collections.abc import Iterable
+from contextlib import suppress
 from typing import Any
 
 ROOT = os.environ.get("RELAIS_ROOT", "")
@@ -30,13 +37,55 @@ def files_below(top: str) -> list[str]:
     return found
 
 
+def database_of(path: str) -> str:
+    """SQLite has changes in files beside the database: they belong together."""
+    return re.sub(r"-(wal|shm|journal)$", "", path)
+
+
+@functools.cache
+def written_now() -> set[tuple[int, int]]:
+    """The mode of such a link tells how its file was opened: proc_pid_fd(5). Containers have other paths for it."""
+    found = set()
+    for link in glob.glob("/proc/[0-9]*/fd/*"):
+        with suppress(OSError):
+            if os.lstat(link).st_mode & stat.S_IWUSR:
+                file = os.stat(link)
+                found.add((file.st_dev, file.st_ino))
+    return found
+
+
+def is_open(path: str) -> bool:
+    found = (os.lstat(ROOT + each) for each in {path, database_of(path)} if os.path.lexists(ROOT + each))
+    return any((each.st_dev, each.st_ino) in written_now() for each in found)
+
+
+@functools.cache
+def disk_of(folder: str) -> tuple[str, int]:
+    real = os.path.realpath(folder)
+    return (real, shutil.disk_usage(real).free) if os.path.ismount(real) else disk_of(os.path.dirname(real))
+
+
+def look(order: dict[str, Any]) -> None:
+    """A row for each path: bytes on the disk, time, owner, whether it is a folder, or open, its disk, free bytes."""
+    rows = []
+    for path in order["paths"]:
+        file = (0, 0, 0)
+        with suppress(FileNotFoundError, NotADirectoryError):
+            found = os.lstat(ROOT + path)
+            if not stat.S_ISDIR(found.st_mode):
+                file = (found.st_blocks * 512, max(1, int(found.st_mtime)), found.st_uid)
+        rows.append((*file, is_folder(path), is_open(path), *disk_of(os.path.dirname(ROOT + path))))
+    json.dump(rows, sys.stdout, separators=(",", ":"))
+
+
 def pack(order: dict[str, Any]) -> None:
     """`paths` go without their content, `whole` with it. The folders above them go along, for their owners."""
     named = [*order["paths"], *(path for top in order["whole"] for path in files_below(top))]
     paths = {path for path in named if os.path.lexists(ROOT + path)}
     above = {path[:at] for path in paths for at, sign in enumerate(path) if sign == "/" and at > 0}
-    tar = ["tar", "--create", f"--directory={ROOT}/", "--sparse", "--no-recursion", "--null", "--files-from=-"]
-    listed = as_list(sorted(paths.union(filter(is_folder, above))))
+    tar = ["tar", "--create", f"--directory={ROOT}/", "--sparse", "--acls", "--xattrs"]
+    tar += ["--no-recursion", "--null", "--files-from=-"]
+    listed = as_list(sorted(paths if order.get("isAlone") else paths.union(filter(is_folder, above))))
     code = subprocess.run(["ionice", "-c", "3", "nice", "-n", "19", *tar], input=listed, check=False).returncode
     # 1: a file has changed while it was read. relais status will name it.
     sys.exit(code if code > 1 else 0)
@@ -48,6 +97,8 @@ def make_room(order: dict[str, Any]) -> None:
     files = [path for path in there if not is_folder(path)]
     if not files:
         return
+    for path in filter(is_open, files):
+        sys.exit(f"a program has just opened {path}")
     kept = f"{ROOT}/var/lib/relais-level.kept-{time.strftime('%F-%H%M%S')}"
     while os.path.lexists(kept):
         kept += "+"
@@ -62,6 +113,6 @@ def make_room(order: dict[str, Any]) -> None:
 
 if __name__ == "__main__":
     try:
-        {"pack": pack, "make-room": make_room}[sys.argv[1]](json.load(sys.stdin))
+        {"look": look, "pack": pack, "make-room": make_room}[sys.argv[1]](json.load(sys.stdin))
     except (OSError, subprocess.CalledProcessError) as why:
         sys.exit(str(why))

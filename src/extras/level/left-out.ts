@@ -1,8 +1,13 @@
 /** Warnings about what a node did not get from another one. */
+
+import { fileWord, quote } from '../../command/quote.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
+import { visible } from '../../diagnostic/text-width.ts';
 import { firstOf, type Setup, tooLargeIn } from '../../facts/setup/setup.ts';
+import { leftWithMachine } from '../twin/own-files.ts';
 import type { RunningServer } from '../twin/server.ts';
+import type { CheckedPlan } from './data-files.ts';
 import type { Job } from './jobs.ts';
 import type { LevelPlan } from './level-plan.ts';
 
@@ -36,7 +41,40 @@ export const jobsLeft = ({ source, target, config }: Pair, jobs: readonly Job[])
     remedy: `To run one only next to the address, write it under jobs: in ${config.file}${jobs.some(({ text }) => text !== undefined) ? ', or type: relais level' : '.'}\nIf each machine should run it, copy it yourself.`,
   });
 
-export const emptiedOnSource = ({ source, target }: Pair, { emptied: folders }: LevelPlan): readonly Diagnostic[] =>
+export const inConflict = ({ target: { name } }: Pair, names: readonly string[]): Diagnostic =>
+  warning('level/conflict', {
+    host: name,
+    message: `${name} did not get these packages, because apt would remove others for them: ${firstOf(names, 10)}.`,
+    remedy: `To see which, and to decide, type on ${name}: apt-get install ${names.map(quote).join(' ')}`,
+  });
+
+/** The files that differ, and stay as they are. */
+export const filesLeft = (pair: Pair, plan: CheckedPlan): readonly Diagnostic[] => [
+  ...emptiedOnSource(pair, plan),
+  ...leftWithMachine(pair.source.name, pair.target.name, { machine: [], bound: plan.bound }),
+  ...(plan.open.length === 0 ? [] : [inUse(pair, plan.open)]),
+  ...(plan.data.length === 0 ? [] : [dataOnTarget(pair, plan.data)]),
+];
+
+const inUse = ({ target, config }: Pair, files: readonly string[]): Diagnostic =>
+  warning('level/open', {
+    host: target.name,
+    message: `A program has these files open for writing, so they stay as they are on ${target.name}: ${firstOf(files, 10)}.`,
+    remedy: `Put their folder under sync: in ${config.file}. Or stop the program on both nodes, and type: relais level${fileWord(config.file)}`,
+  });
+
+const dataOnTarget = ({ source, target, config }: Pair, files: readonly string[]): Diagnostic => {
+  const only = files.slice(0, 10).map((file) => `--only ${quote(visible(file))}`);
+  const level = ({ name }: NodeConfig): string =>
+    `relais level${fileWord(config.file)} --from ${name} ${only.join(' ')}`;
+  return warning('level/data', {
+    host: target.name,
+    message: `${target.name} keeps these files under also:, which are older or missing on ${source.name}: ${firstOf(files, 10)}.`,
+    remedy: `To copy them to ${source.name}: ${level(target)}\nTo set them aside: ${level(source)}\nIf a program writes there, put the folder under sync:.`,
+  });
+};
+
+const emptiedOnSource = ({ source, target }: Pair, { emptied: folders }: LevelPlan): readonly Diagnostic[] =>
   folders.length === 0
     ? []
     : [

@@ -1,53 +1,40 @@
 /** Gives a node what another one has beyond relais.yaml. Nothing is deleted, and no package is removed. */
 
-import { script, withTimeout } from '../../command/command.ts';
+import { command, script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
-import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { exemptOf } from '../../config/exempt.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
-import { isForEachMachine, isNamedIn, readSetup, type SetupDetails, setupDetails } from '../../facts/setup/setup.ts';
-import type { Host } from '../../hosts/host.ts';
-import type { Report } from '../../progress/progress.ts';
-import { StepFailed } from '../../progress/run-step.ts';
+import { readOrigin } from '../../facts/setup/origin.ts';
 import {
-  findPackages,
-  installPackages,
-  makeAccounts,
-  rememberSecond,
-  settleSecond,
-} from '../twin/copy/copy-commands.ts';
-import { accountLines, timedServices, withoutNetwork } from '../twin/copy/copy-plan.ts';
+  isForEachMachine,
+  isNamedIn,
+  mainCf,
+  readSetup,
+  type SetupDetails,
+  setupDetails,
+} from '../../facts/setup/setup.ts';
+import { StepFailed } from '../../progress/run-step.ts';
+import { rememberSecond, settleSecond } from '../twin/copy/copy-commands.ts';
+import { timedServices, withoutNetwork } from '../twin/copy/copy-plan.ts';
 import { guardFile } from '../twin/copy/cron-guard.ts';
 import { copyFirewall, exchanged } from '../twin/copy/firewall.ts';
-import { keyFolders } from '../twin/copy-server.ts';
+import { whyNoRoom } from '../twin/copy/room.ts';
 import { askServer } from '../twin/look-at-server.ts';
+import { foldersOfSites } from '../twin/moved-folders.ts';
 import { guardOf } from '../twin/only-once.ts';
+import { findOrigin, lackedOf, leftWithMachine, withoutOwn } from '../twin/own-files.ts';
 import type { RunningServer } from '../twin/server.ts';
 import { type Steps, stepFailed, stepsOn } from '../twin/steps.ts';
-import { carry, makeRoom } from './carry.ts';
+import { carry, lookAtFiles, makeRoom } from './carry.ts';
+import { type CheckedPlan, checkFiles } from './data-files.ts';
 import { addConditions, isJobFile, type Job, jobsWithoutCondition } from './jobs.ts';
-import { emptiedOnSource, jobsLeft, noSuchPackages, otherRelease, tooLarge } from './left-out.ts';
-import { type LevelPlan, levelPlan } from './level-plan.ts';
+import { filesLeft, jobsLeft, otherRelease, tooLarge } from './left-out.ts';
+import { bringPackages } from './level-packages.ts';
+import { levelPlan } from './level-plan.ts';
+import type { Levelling, OpenNode } from './levelling.ts';
+import { bringRelay } from './mail-relay.ts';
 
-export interface OpenNode extends NodeConfig {
-  readonly host: Host;
-}
-
-export interface Levelling {
-  readonly config: ClusterConfig;
-  readonly source: OpenNode;
-  readonly target: OpenNode;
-  /** Paths, packages and the word `firewall`. Empty: everything. */
-  readonly only: readonly string[];
-  /** The target is not in the cluster yet. */
-  readonly isNew: boolean;
-  /** Opens a new connection to the target. @throws HostError */
-  readonly logInAgain: () => Promise<Host>;
-  readonly report: Report;
-  readonly signal: AbortSignal;
-}
-
-export interface Compared extends LevelPlan {
+export interface Compared extends CheckedPlan {
   readonly source: SetupDetails;
   readonly target: SetupDetails;
   /** They would run twice if they were copied as they are. */
@@ -56,8 +43,8 @@ export interface Compared extends LevelPlan {
 
 /** @throws StepFailed */
 export const compareSetups = async (work: Levelling, server: RunningServer): Promise<Compared> => {
-  const { config, only, report, signal } = work;
-  const exempt = exemptOf(config);
+  const { config, only, isNew, report, signal } = work;
+  const exempt = { ...exemptOf(config), wanted: only };
   const title = 'read packages, settings and pages';
   const look = ({ host }: OpenNode): Promise<SetupDetails> =>
     stepsOn(host, report, signal).step(title, async () => {
@@ -67,7 +54,13 @@ export const compareSetups = async (work: Levelling, server: RunningServer): Pro
       return found;
     });
   const [source, target] = await Promise.all([look(work.source), look(work.target)]);
-  const plan = levelPlan(source, target, { mayDiffer: exempt.mayDiffer, only });
+  const whole = levelPlan(source, target, { mayDiffer: exempt.mayDiffer, only, isNew });
+  const filesOn = ({ host }: OpenNode) => lookAtFiles(host, [...whole.copied, ...whole.removed], signal);
+  // A new machine has written no data.
+  const wish = { also: isNew ? [] : (config.backups?.also ?? []), served: foldersOfSites(server), only };
+  const plan = checkFiles(whole, ...(await Promise.all([filesOn(work.source), filesOn(work.target)])), wish);
+  const full = whyNoRoom(work.target.name, plan.needs, `list what it does not need under mayDiffer: in ${config.file}`);
+  if (full !== undefined) throw new StepFailed(full);
   const address = config.services[0]?.address.ip;
   const timed = {
     files: plan.copied.filter(isJobFile),
@@ -86,11 +79,11 @@ export const compareSetups = async (work: Levelling, server: RunningServer): Pro
 const withNewUnits = (
   server: RunningServer,
   { isNew }: Levelling,
-  { copied, source, target }: Omit<Compared, 'jobs'>,
+  { copied, bound, source, target }: Omit<Compared, 'jobs'>,
 ): RunningServer => {
   const { units } = withoutNetwork(server);
   const added = units.added.filter(({ file }) =>
-    isNew ? file in source.own : copied.includes(file) && !(file in target.own),
+    isNew ? file in source.own && !bound.includes(file) : copied.includes(file) && !(file in target.own),
   );
   return { ...server, units: { ...units, added } };
 };
@@ -124,21 +117,35 @@ export const levelMember = async (
     [...now.copied, ...now.removed].flatMap((path) => /^\/etc\/([\w-]+)\//.exec(path)?.[1] ?? []),
   );
   await steps.run('reload PHP and the web server', reload([...changed]));
+  // A program of the source's image counts as the admin's from now on: origin.pl.
+  const programs = work.only.filter((name) => /^\/(opt|usr\/local\/[^/]+)\/[^/]+$/.test(name));
+  if (programs.length > 0)
+    await work.source.host.run(command('find', ...programs, '-exec', 'touch', '-ach', '{}', '+'), {
+      signal: work.signal,
+    });
   await work.source.host.run(reload([]), { signal: work.signal });
   return [...notes, ...left, ...(await bringFirewall(work, now, steps))];
 };
 
 /** They are not compared, because each node changes them for itself. */
-const forNewNodes = ['/etc/letsencrypt', '/etc/timezone', '/etc/postfix/main.cf', '/etc/exim4/update-exim4.conf.conf'];
+const forNewNodes = [
+  '/etc/letsencrypt',
+  '/etc/timezone',
+  mainCf,
+  '/etc/exim4/update-exim4.conf.conf',
+  '/etc/systemd/system/certbot.service.d/relais.conf',
+];
 
 /** For a machine that is not in the cluster yet. The source is only read. @returns what was not copied. @throws StepFailed */
 export const levelNewNode = async (work: Levelling): Promise<readonly Diagnostic[]> => {
   const { config, source, target, signal } = work;
   const steps = stepsOn(target.host, work.report, signal);
-  const [server, bare] = await steps.step(`compare it with ${source.name}`, () =>
+  const [running, bare] = await steps.step(`compare it with ${source.name}`, () =>
     Promise.all([askServer(source.host, signal), askServer(target.host, signal)]),
   );
-  if (server.machine.versionId !== bare.machine.versionId) return [otherRelease(work, server)];
+  if (running.machine.versionId !== bare.machine.versionId) return [otherRelease(work, running)];
+  const own = readOrigin(await findOrigin({ host: source.host, server: running }, exemptOf(config).shared, signal));
+  const server = withoutOwn(running, own);
   // The condition of cron jobs knows by its folder that they must not run here yet.
   await target.host.run(rememberSecond, { signal });
   const there = new Set(bare.packages.installed);
@@ -157,68 +164,53 @@ export const levelNewNode = async (work: Levelling): Promise<readonly Diagnostic
   const isKept = (path: string): boolean => !path.startsWith('/etc/') || before.has(path);
   const left = await bringFiles(work, server, now, { whole, isKept }, steps);
   await steps.run('reload PHP and the web server', reload(['php']));
-  return [...notes, ...left, ...(await bringFirewall(work, now, steps))];
+  const ofMachine = leftWithMachine(source.name, target.name, { machine: lackedOf(own, bare), bound: [] });
+  return [...notes, ...ofMachine, ...left, ...(await bringFirewall(work, now, steps))];
 };
 
 const reloadText = programText(import.meta.url, './reload.sh');
 
 const reload = (folders: readonly string[]) => withTimeout(script(reloadText, ...folders), 3_600_000);
 
-/** Prints nothing. Without it, `apt autoremove` would remove other packages on each node. */
-const markAutomatic = (names: readonly string[]) => script('[ $# = 0 ] || apt-mark auto "$@" >/dev/null', ...names);
-
-const bringPackages = async (
-  { config, source, target, signal }: Levelling,
-  server: RunningServer,
-  names: readonly string[],
-  { step, run }: Steps,
-): Promise<readonly Diagnostic[]> => {
-  const accounts = makeAccounts(accountLines(server).filter((line) => !/:(compose-|relais)/.test(line)));
-  await run('create users and groups', accounts);
-  if (names.length === 0) return [];
-  const sources = server.packages.foreignSources.map(({ file }) => file);
-  if (sources.length > 0)
-    await step('copy the sources of packages', () =>
-      carry(source, target.host, { paths: sources, whole: keyFolders, existing: 'stay' }, signal),
-    );
-  const found = new Set((await run('read the lists of packages', findPackages(names))).split('\n'));
-  const known = names.filter((name) => found.has(name));
-  for (const install of known.length === 0 ? [] : installPackages(target.name, known, config.place))
-    await run(known.length > 3 ? `install ${known.length} packages` : `install ${known.join(', ')}`, install);
-  const automatic = new Set((await source.host.run(script('apt-mark showauto'), { signal })).stdout.split('\n'));
-  await target.host.run(markAutomatic(known.filter((name) => automatic.has(name))), { signal });
-  // Some groups came with the packages.
-  await run('complete users and groups', accounts);
-  const missing = server.packages.chosen.filter((name) => names.includes(name) && !found.has(name));
-  return missing.length === 0 ? [] : [noSuchPackages({ config, source, target }, missing)];
-};
-
 const bringFiles = async (
   work: Levelling,
   server: RunningServer,
   compared: Compared,
   { whole, isKept }: { readonly whole: readonly string[]; readonly isKept: (path: string) => boolean },
-  { step, run }: Steps,
+  steps: Steps,
 ): Promise<readonly Diagnostic[]> => {
-  const { source, target, signal } = work;
+  const [{ source, target, isNew, signal }, { step, run }] = [work, steps];
   const held = new Set(compared.jobs.map(({ path }) => path));
   const added = withNewUnits(server, work, compared);
   const conditions = timedServices(added).map(guardOf);
   const paths = [...compared.copied, ...conditions].filter((path) => !held.has(path));
   const removed = compared.removed.filter((path) => !isKept(path));
-  const room = { replaced: [...paths, ...whole].filter(isKept), removed: compared.removed.filter(isKept) };
+  const room = {
+    replaced: [...new Set([...paths, ...whole])].filter(isKept),
+    removed: compared.removed.filter(isKept),
+  };
   if (removed.length > 0) await run('disable sites and modules', script('rm -f -- "$@"', ...removed));
   await run('keep what will be replaced', makeRoom(room));
-  await step(`copy settings, programs and pages from ${source.name}`, () =>
-    carry(source, target.host, { paths, whole, existing: 'are replaced' }, signal),
-  );
+  await step(`copy settings, programs and pages from ${source.name}`, async () => {
+    const files = paths.filter((path) => path !== mainCf);
+    await carry(source, target.host, { paths: files, whole, existing: 'are replaced' }, signal);
+    if (compared.acls.length > 0)
+      await carry(source, target.host, { paths: compared.acls, whole: [], existing: 'get their ACLs' }, signal);
+  });
+  if (!isNew && paths.includes(mainCf)) await bringRelay(source.host, steps, signal);
   const units = added.units.added.flatMap(({ name, isEnabled, starts }) =>
     isEnabled && !(starts !== undefined && held.has(guardOf(starts))) ? [name] : [],
   );
-  await run('prepare the start of programs', settleSecond(work.isNew ? target.name : '', units));
+  // The lost machine may have been the one that renewed.
+  const isRenewed =
+    isNew && (await source.host.run(command('systemctl', 'is-enabled', 'certbot.timer'), { signal })).exitCode === 0;
+  await run(
+    'prepare the start of programs',
+    settleSecond(isNew ? target.name : '', isRenewed ? 'off' : 'stays', units),
+  );
   return [
     ...(held.size === 0 ? [] : [jobsLeft(work, compared.jobs)]),
-    ...emptiedOnSource(work, compared),
+    ...filesLeft(work, compared),
     ...tooLarge(work, compared.source),
   ];
 };

@@ -1,12 +1,15 @@
 /** Decides which files a node gets from another one, and which of its own are set aside. */
 import { posix } from 'node:path';
 import { isSwitch } from '../../facts/setup/of-machine.ts';
-import { isNamedIn, type Lack, lackedBy, type SetupDetails } from '../../facts/setup/setup.ts';
+import { isAmong } from '../../facts/setup/origin.ts';
+import { isBound, isNamedIn, isUnused, type Lack, lackedBy, type SetupDetails } from '../../facts/setup/setup.ts';
 
 export interface LevelWish {
   readonly mayDiffer: readonly string[];
   /** Paths, packages and the word `firewall`. Empty: everything. */
   readonly only: readonly string[];
+  /** The target is not in the cluster yet. */
+  readonly isNew?: boolean;
 }
 
 export interface LevelPlan {
@@ -18,25 +21,41 @@ export interface LevelPlan {
   readonly removed: readonly string[];
   /** Folders that are empty on the source, and not on the target. Their disk may not be mounted, so the target keeps its files. */
   readonly emptied: readonly string[];
+  /** Folders whose ACL the target does not have. */
+  readonly acls: readonly string[];
+  /** Files that differ and stay so, because they bind to the address of one node. */
+  readonly bound: readonly string[];
 }
 
 const foldersAbove = (path: string): readonly string[] =>
   path === '/' ? [] : [posix.dirname(path), ...foldersAbove(posix.dirname(path))];
 
-export const levelPlan = (source: SetupDetails, target: SetupDetails, { mayDiffer, only }: LevelWish): LevelPlan => {
-  const skipped = new Set([...source.skipped, ...target.skipped]);
+export const levelPlan = (
+  source: SetupDetails,
+  target: SetupDetails,
+  { mayDiffer, only, isNew }: LevelWish,
+): LevelPlan => {
+  const skipped = new Set([...source.skipped, ...target.skipped, ...(source.origin?.machine ?? [])]);
   const isAsked = (lack: Pick<Lack, 'kind' | 'name'>): boolean =>
     (only.length === 0 || isNamedIn(only, lack)) && !isNamedIn(mayDiffer, lack);
   const isWanted = (name: string): boolean =>
     isAsked({ kind: 'setting', name }) && ![name, ...foldersAbove(name)].some((each) => skipped.has(each));
-  const lacks = lackedBy(target, source, mayDiffer).filter((lack) =>
-    lack.kind === 'setting' ? isWanted(lack.name) : isAsked(lack),
-  );
+  const all = lackedBy(target, source, mayDiffer)
+    .filter((lack) => isNew || !isUnused(lack, source))
+    .filter((lack) => (lack.kind === 'setting' ? isWanted(lack.name) : isAsked(lack)));
+  const bound = all.flatMap(({ name }) => (isBound(name, source, target) ? name : []));
+  const lacks = all.filter(({ name }) => !bound.includes(name));
+  const hasOtherAcl = (path: string): boolean => source.acls?.[path] !== target.acls?.[path] && isWanted(path);
   const folders = Object.entries(source.files).map(([name, marks]) => ({
     lack: { kind: 'folder' as const, name, differs: name in target.files },
-    ...inFolder(marks, target.files[name] ?? {}, isWanted),
+    ...inFolder(
+      marks,
+      target.files[name] ?? {},
+      (path) => isWanted(path) && (path in marks || !isAmong(target.origin?.machine, path)),
+    ),
+    acls: Object.keys(marks).filter((path) => marks[path] === 'folder' && hasOtherAcl(path)),
   }));
-  const changed = folders.filter(({ isChanged }) => isChanged);
+  const changed = folders.filter(({ isChanged, acls }) => isChanged || acls.length > 0);
   return {
     lacks: [...changed.map(({ lack }) => lack), ...lacks],
     copied: [
@@ -48,6 +67,8 @@ export const levelPlan = (source: SetupDetails, target: SetupDetails, { mayDiffe
       ...changed.flatMap(({ removed }) => removed),
     ],
     emptied: folders.flatMap(({ emptied }) => emptied),
+    acls: changed.flatMap(({ acls }) => acls),
+    bound,
   };
 };
 

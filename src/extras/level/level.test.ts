@@ -45,7 +45,7 @@ describe('the plan', () => {
     ['a disk in it', site('a=1', 'disk/'), '/srv/site/disk'],
   ])('removes nothing where %s is empty on the source', (_, source, emptied) => {
     const plan = levelPlan(setup(source), setup(site('a=1', 'disk/', 'disk/2026/', 'disk/2026/b=1')), all);
-    expect(plan).toEqual({ lacks: [], copied: [], removed: [], emptied: [emptied] });
+    expect(plan).toEqual({ lacks: [], copied: [], removed: [], emptied: [emptied], acls: [], bound: [] });
   });
 
   it('leaves a folder alone that is a database or is copied on either node', () => {
@@ -63,6 +63,25 @@ describe('the plan', () => {
     expect(plan).toMatchObject({ copied: [], removed: [] });
   });
 
+  it('leaves what belongs to either machine, and gives only a new one the rest of the image', () => {
+    const origin = { machine: ['agent', '/srv/site/a'], image: ['zip'], preinstalled: [], bound: ['/etc/a'] };
+    const [installed, own] = [['agent', 'zip'], { '/etc/a': '1', '/etc/b': '2' }];
+    const source = setup({ ...site('a=1', 'c=1'), installed, chosen: installed, own, origin });
+    const target = setup({ ...site('b=1', 'c=1'), origin: { ...origin, machine: ['/srv/site/b'], bound: ['/etc/b'] } });
+    expect(levelPlan(source, target, all)).toMatchObject({
+      lacks: [],
+      copied: [],
+      removed: [],
+      bound: ['/etc/a', '/etc/b'],
+    });
+    expect(levelPlan(source, target, { ...all, isNew: true }).lacks).toMatchObject([{ name: 'zip' }]);
+  });
+
+  it('has a folder that differs only in its ACL', () => {
+    const plan = levelPlan(setup({ ...site('a=1'), acls: { '/srv/site': '1' } }), setup(site('a=1')), all);
+    expect(plan).toMatchObject({ lacks: [{ name: '/srv/site' }], acls: ['/srv/site'] });
+  });
+
   it('has only what was asked for', () => {
     const source = setup({ ...site('a=1'), installed: ['jq', 'pwgen'], chosen: ['jq', 'pwgen'], firewall: 'ufw' });
     const plan = levelPlan(source, setup(site('b=1')), { mayDiffer: [], only: ['jq'] });
@@ -71,6 +90,8 @@ describe('the plan', () => {
       copied: [],
       removed: [],
       emptied: [],
+      acls: [],
+      bound: [],
     });
   });
 });

@@ -12,7 +12,8 @@ import { StepFailed } from '../../progress/run-step.ts';
 import { interfaces } from '../../work/status/queries/node.ts';
 import { askServer } from '../twin/look-at-server.ts';
 import type { RunningServer } from '../twin/server.ts';
-import { type Compared, compareSetups, type Levelling, type OpenNode } from './level-node.ts';
+import { type Compared, compareSetups } from './level-node.ts';
+import type { Levelling, OpenNode } from './levelling.ts';
 
 export interface LevelWishes {
   readonly from?: string | undefined;

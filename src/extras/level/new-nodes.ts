@@ -7,7 +7,8 @@ import { type Diagnostic, isFault } from '../../diagnostic/diagnostic.ts';
 import { newNodes } from '../../plan/new-nodes.ts';
 import { stream } from '../../progress/progress.ts';
 import { untilFailure } from '../../progress/run-step.ts';
-import { levelNewNode, type OpenNode } from './level-node.ts';
+import { levelNewNode } from './level-node.ts';
+import type { OpenNode } from './levelling.ts';
 
 /** Faults about files, accounts and units that the other node may have. */
 const curable =

@@ -18,7 +18,7 @@ import { beginFolder, endFolder, isInside, writeContent, writeOwnFiles } from '.
 import { refuseNewSnapshots } from './find-backup.ts';
 import type { NewMachine } from './new-machines.ts';
 import { setGroupAside } from './old-machines.ts';
-import { bringFurtherPackages, bringJobsAndFirewall, type LogIn, settingsOrder } from './old-setup.ts';
+import { boundAddresses, bringFurtherPackages, bringJobsAndFirewall, type LogIn, settingsOrder } from './old-setup.ts';
 import type { Prepared } from './prepare-restore.ts';
 import { blockOutgoing, isRehearsal, stopCron } from './rehearsal.ts';
 import { endRestore, installPackages, order, packContent } from './restore-program.ts';
@@ -84,7 +84,12 @@ const fill = async (
     notes.push(...(await bringFurtherPackages(machine, prepared, watched)));
   }
   if (isRehearsal(prepared.run)) await step('block outgoing connections', ...blockOutgoing(config));
-  const settings = { keep: keptPaths(config, elements), users: usersOf(prepared), addresses: rewritten.moved };
+  const settings = {
+    keep: keptPaths(config, elements),
+    users: usersOf(prepared),
+    addresses: rewritten.moved,
+    bound: boundAddresses(name, prepared),
+  };
   await step('restore accounts, keys and settings', settingsOrder(prepared), order('settings', settings));
   const database = isFirst && found.database !== null ? step('restore the database', order('database')) : undefined;
   // The database may be in such a folder, which then leaves it out.

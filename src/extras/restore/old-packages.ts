@@ -1,13 +1,32 @@
 /** Installs the packages that somebody had chosen on the old machine, from the same sources. */
 
 import { script, withTimeout } from '../../command/command.ts';
-import { isForEachMachine } from '../../facts/setup/setup.ts';
+import { type Diagnostic, note } from '../../diagnostic/diagnostic.ts';
+import { originRecord, readOrigin } from '../../facts/setup/origin.ts';
+import { firstOf, isForEachMachine, saslPackage } from '../../facts/setup/setup.ts';
 import type { Host } from '../../hosts/host.ts';
 import { StepFailed } from '../../progress/run-step.ts';
-import { installPackages, knownPackages, order } from './restore-program.ts';
+import { installPackages, knownPackages, order, restoreHome } from './restore-program.ts';
 import { runStep, type Watched } from './steps.ts';
 
 const updateLists = withTimeout(script('apt-get -qq update >&2 || :'), 600_000);
+
+/** Empty for a backup of an earlier version. */
+const ofOldMachine = async (host: Host): Promise<readonly string[]> =>
+  readOrigin(new TextDecoder().decode(await host.read(`${restoreHome}/old${originRecord}`))).machine;
+
+/** Names what belonged to the old machine, and this one does not have. */
+export const leftWithOldMachine = async (host: Host, installed: readonly string[]): Promise<readonly Diagnostic[]> => {
+  const names = (await ofOldMachine(host)).filter((name) => !installed.includes(name) && !/^\/(opt|usr)\//.test(name));
+  if (names.length === 0) return [];
+  return [
+    note('restore/left', {
+      host: host.name,
+      message: `${host.name} does not get what belonged to the old machine, or came with its image: ${firstOf(names, 60)}.`,
+      remedy: `If a site needs one of these, install it, or copy it from ${restoreHome}/old.`,
+    }),
+  ];
+};
 
 /** @returns those that the machine should have now. @throws StepFailed */
 export const bringPackages = async (
@@ -15,7 +34,9 @@ export const bringPackages = async (
   names: readonly string[],
   watched: Watched,
 ): Promise<readonly string[]> => {
-  const wanted = names.filter((each) => !isForEachMachine(each));
+  const own = await ofOldMachine(host);
+  const all = new Set([...names, ...(names.includes('postfix') ? [saslPackage] : [])]);
+  const wanted = [...all].filter((each) => !isForEachMachine(each) && !own.includes(each));
   await runStep(host, 'add the old sources of packages', [order('sources')], watched);
   const printed = await runStep(host, 'look for the old packages', [updateLists, knownPackages(wanted)], watched);
   const known = printed.split('\n').filter(Boolean);

@@ -10,8 +10,9 @@ import { guardFile, guardProgram } from '../twin/copy/cron-guard.ts';
 import { copyFirewall, exchanged } from '../twin/copy/firewall.ts';
 import { stepsOn } from '../twin/steps.ts';
 import type { NewMachine } from './new-machines.ts';
-import { bringPackages } from './old-packages.ts';
+import { bringPackages, leftWithOldMachine } from './old-packages.ts';
 import type { Prepared } from './prepare-restore.ts';
+import { isRehearsal } from './rehearsal.ts';
 import { lastLineOf, order, restoreHome } from './restore-program.ts';
 import { runStep, type Watched } from './steps.ts';
 
@@ -32,9 +33,11 @@ export const bringFurtherPackages = async (
   const wanted = await bringPackages(host, names, watched);
   const there = new Set((await host.run(installed, watched)).stdout.split('\n'));
   const missing = wanted.filter((each) => !there.has(each) && !usualPackages.test(each));
-  if (missing.length === 0) return [];
+  const left = await leftWithOldMachine(host, [...there]);
+  if (missing.length === 0) return left;
   const message = `These packages could not be installed on ${name}: ${firstOf(missing, 10)}.`;
   return [
+    ...left,
     warning('restore/left', {
       host: name,
       message,
@@ -49,6 +52,10 @@ const ownPaths = ({ config: { mayDiffer = [] } }: Prepared): string =>
 
 export const settingsOrder = (prepared: Prepared): Command =>
   order('server', { ofMachine: ownPaths(prepared), addresses: newAddresses(prepared) });
+
+/** For files that bind to an address of the old machine. */
+export const boundAddresses = (name: string, prepared: Prepared): Readonly<Record<string, string>> =>
+  Object.fromEntries(inRules(name, prepared));
 
 /** Of the nodes and the services: old address → new one. */
 const newAddresses = ({ rewritten, found, config }: Prepared): Readonly<Record<string, string>> => ({
@@ -77,7 +84,8 @@ export const bringJobsAndFirewall = async (
     lastLineOf(await runStep(host, 'restore cron jobs', [asked], watched)),
   );
   if (hasConditions) await host.write(guardFile, guardProgram, { mode: 0o755, owner: 'root:root' });
-  await runStep(host, 'prepare the start of programs', [settleSecond(name, units)], watched);
+  const certbot = isFirst && !isRehearsal(prepared.run) ? 'stays' : 'off';
+  await runStep(host, 'prepare the start of programs', [settleSecond(name, certbot, units)], watched);
   if (prepared.config.mayDiffer?.includes('firewall')) return [];
   const root = `${restoreHome}/old`;
   const look = { ...setupDetails({ mayDiffer: [], skipped: [] }), env: { RELAIS_ROOT: root } };

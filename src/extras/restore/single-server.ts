@@ -11,7 +11,7 @@ import { planBackups } from '../single-server/plan-backups.ts';
 import { runStart } from '../single-server/start-backups.ts';
 import { askServer } from '../twin/look-at-server.ts';
 import { addressesOf, type NewMachine } from './new-machines.ts';
-import { bringPackages } from './old-packages.ts';
+import { bringPackages, leftWithOldMachine } from './old-packages.ts';
 import { blockOutgoing, isRehearsal, stopCron } from './rehearsal.ts';
 import { type Access, endRestore, type Found, lastLineOf, order } from './restore-program.ts';
 import { runStep, type Watched } from './steps.ts';
@@ -78,6 +78,7 @@ export const bringServerBack = async (
   await step('end the restore', endRestore);
   const missing = wanted.filter((each) => !server.packages.installed.includes(each));
   return [
+    ...(await leftWithOldMachine(host, server.packages.installed)),
     ...named(failed, fault, 'These units do not start', `See why, on ${name}: journalctl -u UNIT -n 20`),
     ...named(leftOut, warning, 'These units set up the network, and were not started', 'Adapt and enable them.'),
     ...named(missing, warning, 'These packages could not be installed', 'Install them as on the old server.'),

@@ -4,6 +4,7 @@ import { command } from '../../command/command.ts';
 import { quote } from '../../command/quote.ts';
 import { saveToDisk } from '../../command/save-to-disk.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
+import { readOrigin } from '../../facts/setup/origin.ts';
 import type { Host } from '../../hosts/host.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { readOutput } from '../../hosts/read-output.ts';
@@ -24,9 +25,11 @@ import {
 import { type CopyPlan, copyPlan } from './copy/copy-plan.ts';
 import { guardedService, guardFile, guardJobs, guardProgram } from './copy/cron-guard.ts';
 import { copyFirewall, exchanged } from './copy/firewall.ts';
+import { needsOfTwin, whyNoRoom } from './copy/room.ts';
 import { sizeText } from './describe-server.ts';
 import { guardOf } from './only-once.ts';
 import type { Machine } from './open-machines.ts';
+import { findOrigin, lackedOf, leftWithMachine, withoutOwn } from './own-files.ts';
 import { type Steps, stepFailed, stepsOn } from './steps.ts';
 import { webService } from './twin-file.ts';
 
@@ -51,10 +54,29 @@ const runCopy = async (
   { first, second, address, logInAgain, signal }: WholeCopy,
   report: Report,
 ): Promise<readonly Diagnostic[]> => {
-  const plan = copyPlan(first.server, second.server, webService);
+  const own = readOrigin(await findOrigin(first, [address], signal));
+  const server = withoutOwn(first.server, own);
+  const plan = copyPlan(server, second.server, webService);
   const notes: Diagnostic[] = plan.odd.length === 0 ? [] : [oddPaths(first, plan.odd)];
   const on = (machine: Machine) => stepsOn(machine.host, report, signal);
   const { step, run } = on(second);
+
+  const full = whyNoRoom(
+    second.host.name,
+    needsOfTwin(server, second.server),
+    'move what the sites do not need into /root on the running server',
+  );
+  if (full !== undefined) throw new StepFailed(full);
+  // relais.yaml has the files of the sites.
+  const bound = own.bound.filter(
+    (file) => !/^\/etc\/\w+\/sites-/.test(file) && !plan.sites?.sites.some(({ files }) => files.includes(file)),
+  );
+  notes.push(
+    ...leftWithMachine(first.server.machine.name, second.server.machine.name, {
+      machine: lackedOf(own, second.server),
+      bound,
+    }),
+  );
 
   await run('remember what this machine is like', rememberSecond);
   const renumbered = linesOf(await run('create users and groups', makeAccounts(plan.accounts)));
@@ -76,7 +98,7 @@ const runCopy = async (
   }
 
   await step('copy configuration, programs and pages', async (line) => {
-    const { bytes, stayed, replaced } = await copyFiles(copy, plan, line);
+    const { bytes, stayed, replaced } = await copyFiles(copy, { ...plan, left: own.machine }, line);
     line(`${sizeText(bytes)} copied`);
     if (replaced.length > 0) notes.push(hadBefore(second, replaced));
     if (stayed.length > 0) notes.push(writtenThere(second, stayed));
@@ -88,7 +110,7 @@ const runCopy = async (
     await run('take over the certificate', certificate);
     await on(first).run('let relais continue with the certificate', certificate);
   }
-  await run('prepare the start of programs', settleSecond(second.server.machine.name, plan.units));
+  await run('prepare the start of programs', settleSecond(second.server.machine.name, 'off', plan.units));
   const { kind } = first.server.firewall;
   // Rules of the other kinds may come from any file or unit: relais status compares those.
   if ((kind === 'ufw' || kind === 'firewalld') && second.server.firewall.kind === 'none') {
@@ -125,11 +147,12 @@ interface Copied {
 /** Lets the archive flow from one machine to the other through this one. */
 const copyFiles = async (
   { first, second, address, signal }: Copy,
-  { paths, without }: { readonly paths: readonly string[]; readonly without: readonly string[] },
+  { paths, without, left = [] }: Pick<CopyPlan, 'paths' | 'without'> & { readonly left?: readonly string[] },
   line: (text: string) => void = () => {},
 ): Promise<Copied> => {
   let bytes = 0;
-  const program = { text: packProgram, parameters: [], stdin: packList(paths, without) };
+  const programs = left.filter((name) => /^\/(opt|usr)\//.test(name));
+  const program = { text: packProgram, parameters: [], stdin: packList(paths, [...without, ...programs]) };
   async function* counted(): AsyncGenerator<Uint8Array> {
     let shown = 0;
     for await (const piece of readOutput(first.host.name, first.ssh, program, signal)) {

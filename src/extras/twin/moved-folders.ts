@@ -52,12 +52,17 @@ const isNeeded = (path: string, served: readonly string[]): boolean =>
     ? served.includes(path)
     : !/^\/(home|root)\//.test(path) || served.some((each) => `${each}/`.startsWith(`${path}/`));
 
-/** Folders of sites and programs. */
-const servedFolders = ({ web, units }: RunningServer): readonly string[] => [
-  ...web.sites.flatMap(({ serves }) =>
+export const foldersOfSites = ({ web }: RunningServer): readonly string[] =>
+  web.sites.flatMap(({ serves }) =>
     serves.kind === 'folder' ? [serves.folder] : serves.kind === 'own' ? serves.folders : [],
-  ),
-  ...units.added.flatMap(({ folder, command }) => [folder, command.split(' ')[0] ?? '']).filter((path) => path !== ''),
+  );
+
+/** Folders of sites and programs. */
+const servedFolders = (server: RunningServer): readonly string[] => [
+  ...foldersOfSites(server),
+  ...server.units.added
+    .flatMap(({ folder, command }) => [folder, command.split(' ')[0] ?? ''])
+    .filter((path) => path !== ''),
 ];
 
 /** Syncthing runs as the owner. People who are logged in have processes, too. */

@@ -1,8 +1,19 @@
-/** Tells what people have set up for a site from what each machine has for itself. Python reads these expressions, too. */
+/** Names of what each machine has for itself, at any age. origin.pl finds the rest. Python and Perl read these expressions, too. */
 
 const inEtc = (names: readonly string[]): RegExp => new RegExp(`^/etc/(${names.join('|')})$`);
 
+/** The places in which relais writes. Elsewhere, "relais" is an ordinary French word. */
+const relaisFiles = [
+  '([^/]+/)?relais(/.*)?|systemd/system/([^/]+/)?(\\d+-|zz-)?relais[.-].*|(apache2|nginx)/(\\w+-(enabled|available)/)?(000-0-)?relais[.-].*',
+  '.*\\.d/((\\d+|zz)-relais([.-].*)?|relais(-(sizes|visitors|drill|release))?\\.(conf|cnf|php))',
+  '.*\\.before-relais|.*/\\.relais.*|.*\\.relais(-(new|next|back|gone)|\\.tmp|\\.\\w{6})',
+];
+
+export const ofRelaisInEtc = inEtc(relaisFiles);
+
 const ownFiles = [
+  ...relaisFiles,
+  'dhcpcd\\..*|resolvconf(\\.conf|/.*)|iproute2/.*|\\.resolv\\.conf.*',
   '\\.pwd\\.lock|\\.updated|(passwd|group|shadow|gshadow|subuid|subgid)-?|machine-id|hostname|hosts(\\.allow|\\.deny)?|fstab|mtab|adjtime|mailname',
   'resolv\\.conf|networks?|network/.*|netplan/.*|NetworkManager/.*|systemd/(network|resolved|user)\\b.*|dhcp/.*|iscsi/.*|nvme/.*',
   'environment|profile|shells|inputrc|motd|issue(\\.net)?|nsswitch\\.conf|timezone|locale\\.conf|vconsole\\.conf',
@@ -10,7 +21,7 @@ const ownFiles = [
   'default/(locale|keyboard|console-setup|grub.*|useradd|amd64-microcode|intel-microcode)|console-setup/.*|kernel/.*|kernel-img\\.conf|modules.*',
   'initramfs-tools/.*|grub\\.d/.*|lvm/.*|mdadm/.*|cloud/.*|udev/.*|modprobe\\.d/.*|dpkg/.*|python3/debian_config|debian_version|os-release',
   'ssh/.*|apt/(trusted\\.gpg.*|apt\\.conf\\.d/.*|listchanges.*|sources\\.list.*|preferences.*)|sudoers\\.dist|dictionaries-common/.*|ispell/.*',
-  'mysql/debian\\.cnf|postgresql/.*|postgresql-common/.*|patroni/.*|default/etcd|.*relais.*|.*\\.(lock|dpkg-\\w+|ucf-\\w+|db)',
+  'mysql/debian\\.cnf|postgresql/.*|postgresql-common/.*|patroni/.*|default/etcd|.*\\.(lock|dpkg-\\w+|ucf-\\w+)',
   'ufw/.*|firewalld/.*|nftables\\.conf|iptables/.*|corosync/.*|pacemaker/.*|letsencrypt/.*|logrotate\\.d/.*\\.dpkg.*|unbound/.*\\.key|nsd/nsd_.*',
 ];
 
@@ -22,13 +33,13 @@ export const ofNode = inEtc([
   ...ownFiles,
   'alternatives|rc\\w\\.d|systemd/system/[^/]+\\.(wants|requires)|systemd/system/(dbus-.*|sshd|syslog|chronyd|redis|valkey|mysqld?)\\.service',
   '\\.etckeeper|\\.gitignore|hostid|machine-info|crypttab|zfs|multipath.*|smartd\\.conf|sudoers|sudoers\\.d/.*cloud.*|apt|credstore.*',
-  'wireguard|openvpn|tailscale|ipsec.*|krb5\\.keytab|chrony/chrony\\.keys|postfix/main\\.cf|exim4/update-exim4\\.conf\\.conf|dbconfig-common',
+  'wireguard|openvpn|tailscale|ipsec.*|krb5\\.keytab|chrony/chrony\\.keys|exim4/update-exim4\\.conf\\.conf|dbconfig-common',
   'ssl/(certs|private)/ssl-cert-snakeoil.*|ssl/certs/(ca-certificates\\.crt|java)|default/(ufw|sbd|pacemaker|corosync.*)|.*(~|\\.swp|\\.bak|\\.orig)',
 ]);
 
 /** Each machine has its own kernel, firmware and agents of its provider. Only one that began with an old Debian needs usrmerge. */
 export const ofHardware =
-  /^(linux-(image|headers|modules|kbuild|compiler|base).*|grub.*|shim.*|efibootmgr|firmware-.*|.*-microcode|initramfs-tools.*|dracut.*|cloud-.*|qemu-guest-agent|open-vm-tools|usrmerge|corosync.*|pacemaker.*)$/;
+  /^(linux-(image|headers|modules|kbuild|compiler|base).*|grub.*|shim.*|efibootmgr|firmware-.*|.*-microcode|initramfs-tools.*|dracut.*|cloud-.*|qemu-guest-agent|open-vm-tools|waagent|google-(guest|compute|osconfig)-.*|hc-utils|usrmerge|corosync.*|pacemaker.*)$/;
 
 /** Packages that would take a running machine off its network. */
 export const ofNetwork =

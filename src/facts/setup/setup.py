@@ -3,7 +3,7 @@
 
 setup summary   for relais status: one mark for each folder. That of a large one is from the last refresh
 setup refresh   for relais-setup.timer: the same, and it reads large folders again
-setup details   a mark for each file. The settings come on standard input
+setup details   a mark for each file. The settings come on standard input, with the text of origin.pl
 """
 
 import fnmatch
@@ -17,6 +17,8 @@ import os
 import pwd
 import re
 import stat
+import struct
+import subprocess
 import sys
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
@@ -24,6 +26,10 @@ from typing import Any
 
 ROOT = os.environ.get("RELAIS_ROOT", "")
 CACHE = "/run/relais-setup.json"
+ORIGIN = "/usr/local/lib/relais/origin"
+# The backups have this file, so a restore knows what belonged to the old machine.
+ORIGIN_RECORD = "/var/lib/relais/origin"
+MAIN_CF = "/etc/postfix/main.cf"
 CRONTABS = "/var/spool/cron/crontabs"
 PROGRAMS_AND_PAGES = ("/var/www", "/srv", "/opt", "/usr/local", "/data", "/app", "/apps")
 PACKAGE_LISTS = ("/var/lib/dpkg/status", "/var/lib/apt/extended_states", "/var/lib/ucf/hashfile")
@@ -34,9 +40,10 @@ MOST_NAMES = 200_000
 # A larger file is compared only by its size and both ends.
 WHOLE_BYTES = 1 << 20
 # Programs write these wherever they run.
-OF_PROGRAMS = re.compile(
-    r"(zz-)?relais([.-].*)?|\.relais-.*|.*\.kept-\d{4}-.*|lost\+found|__pycache__|\.git|.*\.(pid|log([.-]\d.*)?)"
-)
+OF_PROGRAMS = re.compile(r"\.relais-.*|.*\.kept-\d{4}-.*|lost\+found|__pycache__|\.git|.*\.(pid|log([.-]\d.*)?)")
+OF_RELAIS = r"/(srv|usr/local/(bin|lib|lib/node_modules))/relais"
+# Each mail server has its own name and interfaces, so only its relay is compared.
+OF_RELAY = re.compile(rb"^(relayhost|smtp_sasl_auth_enable|smtp_sasl_password_maps)[ \t]*=[ \t]*(.*?)[ \t]*$", re.M)
 SETS_UP_NETWORK = re.compile(rb"^Exec\w+=(.*[\s/])?(ip|ifconfig|ifup|nft|ip6?tables(-restore)?|wg|wg-quick)\s", re.M)
 
 Entries = Iterable[tuple[str, os.stat_result]]
@@ -71,6 +78,7 @@ class Walk:
     """Finds files, without those that are different on each machine, or that something else copies."""
 
     def __init__(self, settings: dict[str, Any]) -> None:
+        self.settings = settings
         applied = read_json("/var/lib/relais/applied.json")
         mounts = re.findall(r"^\S+ (\S+) (?:nfs|cifs|smb|ceph|gluster|fuse\.)", text_of("/proc/mounts"), re.M)
         self.skipped: set[str] = {
@@ -80,7 +88,7 @@ class Walk:
             *(path for each in matching("/var/lib/relais-stacks/*.folders") for path in text_of(each).splitlines()),
             *(path.replace(r"\040", " ") for path in mounts),
         }
-        patterns = [settings["ofMachine"], *map(fnmatch.translate, settings["mayDiffer"])]
+        patterns = [settings["ofMachine"], OF_RELAIS, *map(fnmatch.translate, settings["mayDiffer"])]
         self.is_exempt = re.compile("|".join(f"(?:{each})" for each in patterns)).fullmatch
 
     def entries(self, top: str) -> Iterator[tuple[str, os.stat_result]]:
@@ -127,6 +135,18 @@ def owner_of(user: int, group: int) -> str:
     return f"{user}:{group}"
 
 
+def acl_of(path: str) -> list[tuple[str, int, int, str]]:
+    """With names, because their numbers differ between machines. The format: linux/posix_acl_xattr.h"""
+    found = []
+    with suppress(OSError):
+        for name in os.listxattr(ROOT + path, follow_symlinks=False):
+            if name.startswith("system.posix_acl_"):
+                for tag, rights, number in struct.iter_unpack("<HHI", os.getxattr(ROOT + path, name)[4:]):
+                    who = owner_of(number, 0) if tag == 2 else owner_of(0, number) if tag == 8 else ""
+                    found.append((name, tag, rights, who))
+    return sorted(found)
+
+
 def content_of(path: str, found: os.stat_result) -> bytes:
     if stat.S_ISLNK(found.st_mode):
         # Debian has two names for UTC, and for the folder of the zones.
@@ -145,15 +165,30 @@ def files_in(entries: Entries) -> Iterator[tuple[str, str, bytes]]:
         with suppress(FileNotFoundError):
             if not stat.S_ISDIR(found.st_mode):
                 content = content_of(path, found)
-                # crontab(1) writes the time into a comment.
-                compared = re.sub(rb"(?m)^#.*\n", b"", content) if path.startswith(CRONTABS) else content
-                owner = "" if stat.S_ISLNK(found.st_mode) else owner_of(found.st_uid, found.st_gid)
-                yield path, digest([path, found.st_mode, owner, hashlib.sha256(compared).digest()]), content
+                yield path, mark_of(path, found, content), content
 
 
-def folder_mark(entries: Entries) -> str:
+def mark_of(path: str, found: os.stat_result, content: bytes) -> str:
+    if path == MAIN_CF:
+        return digest(sorted(each for each in dict(OF_RELAY.findall(content)).items() if each[1] not in (b"", b"no")))
+    # postmap(1) writes other bytes each time.
+    if re.fullmatch(r"/etc/.*\.(db|lmdb|cdb)", path) and os.path.isfile(ROOT + os.path.splitext(path)[0]):
+        return digest([path])
+    # crontab(1) writes the time into a comment.
+    compared = re.sub(rb"(?m)^#.*\n", b"", content) if path.startswith(CRONTABS) else content
+    owner = "" if stat.S_ISLNK(found.st_mode) else owner_of(found.st_uid, found.st_gid)
+    return digest([path, found.st_mode, owner, hashlib.sha256(compared).digest(), *acl_of(path)])
+
+
+def acls_of_folders(entries: Entries) -> dict[str, str]:
+    folders = (path for path, found in entries if stat.S_ISDIR(found.st_mode))
+    return {path: digest([path, acl]) for path in folders if (acl := acl_of(path))}
+
+
+def folder_mark(entries: list[tuple[str, os.stat_result]]) -> str:
     """Empty without files, and `default` if they are only the pages that web servers come with."""
-    marks, is_default = [], True
+    marks = list(acls_of_folders(entries).values())
+    is_default = not marks
     for _, mark, content in files_in(entries):
         marks.append(mark)
         is_default = is_default and (b"Debian Default Page" in content or b"Welcome to nginx!" in content)
@@ -172,7 +207,7 @@ def packaged_files() -> set[str]:
     return {os.fsdecode(path) for each in lists for path in in_compared.findall(read(each))}
 
 
-def packages_and_settings(entries: Entries) -> dict[str, Any]:
+def packages_and_settings(walk: Walk, entries: Entries) -> dict[str, Any]:
     """`own`: files that people have changed or added. `packaged`: the marks of the others."""
     status = [each for each in text_of("/var/lib/dpkg/status").split("\n\n") if " ok installed\n" in each]
     installed = {name for each in status for name in re.findall(r"^Package: (\S+)", each, re.M)}
@@ -184,11 +219,31 @@ def packages_and_settings(entries: Entries) -> dict[str, Any]:
     for path, mark, content in files_in(entries):
         if path.startswith("/etc/systemd/") and SETS_UP_NETWORK.search(content):
             continue
+        if path == MAIN_CF and not dict(OF_RELAY.findall(content)).get(b"relayhost"):
+            continue
         if hashlib.md5(content).hexdigest() == sums[path] if path in sums else path in of_packages:
             packaged.append(mark)
         else:
             own[path] = mark
-    return {"installed": sorted(installed), "chosen": sorted(installed - automatic), "own": own, "packaged": packaged}
+    packages = {"installed": sorted(installed), "chosen": sorted(installed - automatic)}
+    return {**packages, "own": own, "packaged": packaged, **origin_of(walk, own)}
+
+
+def origin_of(walk: Walk, own: Iterable[str]) -> dict[str, Any]:
+    """`adapted` has the marks of files without the addresses of this machine."""
+    program = ["-e", walk.settings["program"]] if "program" in walk.settings else [ROOT + ORIGIN]
+    asked = walk.settings["origin"] + "".join(f"file\t{path}\n" for path in own if "\n" not in path)
+    answer = subprocess.run(["perl", *program], input=os.fsencode(asked), stdout=subprocess.PIPE, check=True).stdout
+    text = os.fsdecode(answer)
+    kinds = ("machine", "image", "preinstalled", "bound")
+    origin = {word: re.findall(rf"^{word}\t(.+)", text, re.M) for word in kinds}
+    addresses = re.compile(rb"\b(%b)\b" % b"|".join(map(re.escape, re.findall(rb"^address\t(.+)", answer, re.M))))
+    adapted = {path: digest([addresses.sub(b"", read(path))]) for path in origin["bound"]}
+    return {"origin": origin, "adapted": adapted, "record": text}
+
+
+def programs_of_image(etc: dict[str, Any]) -> list[str]:
+    return [each for each in etc.get("origin", {}).get("machine", []) if each.startswith(("/opt/", "/usr/local/"))]
 
 
 def settings_entries(walk: Walk) -> list[tuple[str, os.stat_result]]:
@@ -212,8 +267,12 @@ def summary(walk: Walk, most_names: int) -> dict[str, Any]:
     before: dict[str, Any] = {"folders": {}, **read_json(CACHE)}
     is_refresh = most_names == MOST_NAMES
     entries = settings_entries(walk)
-    version = version_of([*entries, *((path, os.stat(ROOT + path)) for path in matching(*PACKAGE_LISTS))])
-    etc = before["etc"] if before.get("version") == version else packages_and_settings(entries)
+    lists = matching(*PACKAGE_LISTS, ORIGIN, "/etc/relais/setup.json", "/usr/local/*bin")
+    programs = (each for top in programs_of_image(before.get("etc", {})) for each in walk.entries(top))
+    version = version_of([*entries, *programs, *((path, os.lstat(ROOT + path)) for path in lists)])
+    etc = before["etc"] if before.get("version") == version else packages_and_settings(walk, entries)
+    if is_refresh and text_of(ORIGIN_RECORD) != etc["record"]:
+        replace(ORIGIN_RECORD, etc["record"])
     of_packages, folders = functools.cache(packaged_files), {}
     for folder in walk.folders():
         known = folders[folder] = before["folders"].get(folder, {"names": 0, "mark": None})
@@ -224,23 +283,29 @@ def summary(walk: Walk, most_names: int) -> dict[str, Any]:
             folders[folder] = {"names": len(entries), "mark": "too large" if is_refresh else None}
             continue
         most_names -= len(entries)
-        if known.get("version") != version_of(entries):
-            mark = folder_mark(each for each in entries if each[0] not in of_packages())
-            folders[folder] = {"names": len(entries), "version": version_of(entries), "mark": mark}
-    remember(before, {"version": version, "etc": etc, "folders": folders})
+        of_image = tuple(f"{each}/" for each in programs_of_image(etc) if f"{each}/".startswith(f"{folder}/"))
+        now = digest([version_of(entries), of_image])
+        if known.get("version") != now:
+            own = [each for each in entries if each[0] not in of_packages()]
+            known = folders[folder] = {"names": len(entries), "version": now, "mark": folder_mark(own)}
+            if of_image:
+                known["added"] = folder_mark([each for each in own if not f"{each[0]}/".startswith(of_image)])
+    if (cache := {"version": version, "etc": etc, "folders": folders}) != before:
+        replace(CACHE, json.dumps(cache))
+    added = {path: known["added"] for path, known in folders.items() if "added" in known}
     marks_by_folder = {path: known["mark"] for path, known in folders.items() if known["mark"] != ""}
-    return {**about_machine(), **etc, "folders": marks_by_folder}
+    return {**about_machine(), **etc, "record": "", "folders": marks_by_folder, "withoutImage": added}
 
 
-def remember(before: dict[str, Any], now: dict[str, Any]) -> None:
-    """Without room in /run, the next summary only takes longer."""
-    if now == before:
-        return
-    new = f"{ROOT}{CACHE}.{os.getpid()}"
+def replace(path: str, text: str) -> None:
+    """Without room, the next run tries again."""
+    new = f"{ROOT}{path}.{os.getpid()}"
     try:
-        with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w") as file:
-            json.dump(now, file)
-        os.replace(new, ROOT + CACHE)
+        with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "wb") as file:
+            file.write(os.fsencode(text))
+            file.flush()
+            os.fsync(file.fileno())
+        os.replace(new, ROOT + path)
     except OSError:
         with suppress(OSError):
             os.remove(new)
@@ -248,8 +313,8 @@ def remember(before: dict[str, Any], now: dict[str, Any]) -> None:
 
 def details(walk: Walk) -> dict[str, Any]:
     """`files` has the marks in each folder by their paths. That of a folder is `folder`."""
-    etc, of_packages, files = packages_and_settings(settings_entries(walk)), packaged_files(), {}
-    most_names, too_large = MOST_NAMES, {}
+    etc, of_packages, files = packages_and_settings(walk, settings_entries(walk)), packaged_files(), {}
+    most_names, too_large, acls = MOST_NAMES, {}, {}
     for folder in walk.folders():
         entries = list(itertools.islice(walk.entries(folder), most_names + 1))
         if len(entries) > most_names:
@@ -260,7 +325,9 @@ def details(walk: Walk) -> dict[str, Any]:
         entries = [each for each in entries if each[0] not in of_packages]
         marks = {path: "folder" for path, found in entries if stat.S_ISDIR(found.st_mode)}
         files[folder] = {**marks, **{path: mark for path, mark, _ in files_in(entries)}}
-    return {**about_machine(), **etc, "folders": too_large, "files": files, "skipped": sorted(walk.skipped)}
+        acls.update(acls_of_folders(entries))
+    in_folders = {"folders": too_large, "files": files, "acls": acls, "skipped": sorted(walk.skipped)}
+    return {**about_machine(), **etc, **in_folders}
 
 
 def main(command: str = "") -> None:

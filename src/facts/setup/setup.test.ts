@@ -1,47 +1,11 @@
 /** setup.py on two folders that stand for machines, and what one of them lacks. */
-import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { chmodSync, utimesSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { debian, type Machine, machinesForTests, packageOf } from '../../../test/support/machine-folders.ts';
 import { hasPython } from '../../../test/support/python.ts';
-import { lackedBy, readSetup, type Setup, setupSettings, setupText } from './setup.ts';
+import { lackedBy, readSetup } from './setup.ts';
 
-const top = mkdtempSync(path.join(tmpdir(), 'relais-setup-'));
-afterAll(() => rmSync(top, { recursive: true }));
-
-const md5 = (text: string): string => createHash('md5').update(text).digest('hex');
-
-const packageOf = (name: string, conffiles = ''): string =>
-  `Package: ${name}\nStatus: install ok installed\n${conffiles}Description: a package\n\n`;
-
-const debian = (more = '', ini = 'of Debian') => ({
-  '/var/lib/dpkg/status': packageOf('php', `Conffiles:\n /etc/php/php.ini ${md5(ini)}\n`) + more,
-  '/etc/php/php.ini': ini,
-});
-
-const machine = (files: Readonly<Record<string, string>>, mayDiffer: readonly string[] = []) => {
-  const root = mkdtempSync(path.join(top, 'machine-'));
-  const write = (more: typeof files): void => {
-    for (const [name, text] of Object.entries(more)) {
-      mkdirSync(path.dirname(root + name), { recursive: true });
-      if (text.startsWith('→ ')) symlinkSync(text.slice(2), root + name);
-      else writeFileSync(root + name, text);
-    }
-  };
-  const settings = setupSettings({ mayDiffer, skipped: ['/srv/uploads'] });
-  write({ ...debian(), '/run/.keep': '', '/etc/relais/setup.json': settings, ...files });
-  const run = (word: string): string => {
-    const env = { ...process.env, RELAIS_ROOT: root };
-    const { stdout, stderr } = spawnSync('python3', ['-BIc', setupText, word], { env, encoding: 'utf8' });
-    expect(stderr).toBe('');
-    return stdout;
-  };
-  return { root, write, run, look: () => readSetup(run('summary')) as Setup };
-};
-
-type Machine = ReturnType<typeof machine>;
+const machine = machinesForTests();
 
 const lacks = (target: Machine, source: Machine, mayDiffer: readonly string[] = []): readonly string[] =>
   lackedBy(target.look(), source.look(), mayDiffer).map(({ name, differs }) => `${name}${differs ? ' differs' : ''}`);
@@ -98,6 +62,27 @@ describe.skipIf(!hasPython)('a spare', () => {
     expect([lacks(one, two), lacks(two, one)]).toEqual([[], []]);
     chmodSync(`${two.root}/var/www/town/index.php`, 0o600);
     expect(lacks(one, two)).toEqual(['/var/www/town differs']);
+  });
+
+  it('lacks the admin’s files with "relais" in their names, and none of relais', () => {
+    const own = ['/etc/cron.d/relais-colis', '/etc/nginx/conf.d/points-relais.conf', '/etc/town/relais.php'];
+    const others = [
+      ...['/var/www/relais-du-lac/relais.php', '/usr/local/lib/relais/a', '/etc/nginx/relais/web.pem'],
+      ...['/etc/php/8.4/fpm/pool.d/zz-relais.conf', '/etc/mysql/conf.d/relais-sizes.cnf', '/etc/a.before-relais'],
+      ...['/etc/systemd/system/relais-programs.service', '/etc/systemd/system/a.service.d/relais-beside.conf'],
+    ];
+    const serving = machine(Object.fromEntries([...own, ...others].map((file) => [file, 'text'])));
+    expect(lacks(machine({}), serving)).toEqual(['/var/www/relais-du-lac', ...own]);
+  });
+
+  it('lacks the relay of Postfix and its compiled table, but not its name', () => {
+    const mail = (name: string) => ({
+      '/etc/postfix/main.cf': `myhostname = ${name}\nrelayhost = [relay.test]\n`,
+      ...{ '/etc/postfix/sasl_passwd': 'secret', '/etc/postfix/sasl_passwd.db': name },
+    });
+    const [serving, bare] = [machine(mail('one')), machine({ '/etc/postfix/sasl_passwd': 'secret' })];
+    expect(lacks(machine(mail('two')), serving)).toEqual([]);
+    expect(lacks(bare, serving)).toEqual(['/etc/postfix/main.cf', '/etc/postfix/sasl_passwd.db']);
   });
 
   it('has a file that is the package’s on one node and the admin’s on the other', () => {

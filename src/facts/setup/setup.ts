@@ -4,6 +4,7 @@ import { programText } from '../../command/program-text.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { defineFact } from '../fact.ts';
 import { ofHardware, ofNetwork, ofNode, usualPackages } from './of-machine.ts';
+import { type Origin, type OriginQuestion, originInput, originText } from './origin.ts';
 
 export const setupProgram = '/usr/local/lib/relais/setup';
 
@@ -28,21 +29,29 @@ export interface Setup {
    * `too large`: it is not read.
    */
   readonly folders: Readonly<Record<string, string | null>>;
+  /** A node whose last apply was that of an earlier version has neither this nor the next two. */
+  readonly origin?: Origin;
+  /** For files that bind to an address of the machine: their marks without that address. */
+  readonly adapted?: Marks;
+  /** For folders with programs of the machine's image: the marks of the rest, or '' if there is none. */
+  readonly withoutImage?: Marks;
 }
 
 export interface SetupDetails extends Setup {
   /** The content of each folder; `folders` has only those that are too large. A folder in it has the mark `folder`. */
   readonly files: Readonly<Record<string, Marks>>;
+  /** The folders in `files` that have an ACL, with its mark. */
+  readonly acls?: Marks;
   /** Paths that something else looks after. */
   readonly skipped: readonly string[];
 }
 
 /** See src/config/exempt.ts. */
-type Exempt = Readonly<Record<'mayDiffer' | 'skipped', readonly string[]>>;
+type Exempt = Readonly<Record<'mayDiffer' | 'skipped', readonly string[]>> & OriginQuestion;
 
 /** The settings of setup.py. */
-export const setupSettings = ({ mayDiffer, skipped }: Exempt): string =>
-  `${JSON.stringify({ ofMachine: ofNode.source, mayDiffer: mayDiffer.filter((each) => each.startsWith('/')), skipped })}\n`;
+export const setupSettings = ({ mayDiffer, skipped, ...question }: Exempt, program?: string): string =>
+  `${JSON.stringify({ ofMachine: ofNode.source, mayDiffer: mayDiffer.filter((each) => each.startsWith('/')), skipped, origin: originInput(question), program })}\n`;
 
 const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
 
@@ -55,6 +64,8 @@ export const readSetup = <T extends Setup>(text: string): T | undefined => {
         (list) => Array.isArray(list) && list.every((each) => typeof each === 'string'),
       ) &&
       [own, folders].every(isObject) &&
+      (rest.origin === undefined ||
+        [rest.origin.machine, rest.origin.image, rest.origin.preinstalled, rest.origin.bound].every(Array.isArray)) &&
       [debian, firewall].every((each) => typeof each === 'string');
     return isWhole ? ({ installed, chosen, packaged, own, folders, debian, firewall, ...rest } as T) : undefined;
   } catch {
@@ -71,7 +82,10 @@ export const setupSummary = defineFact<Setup | undefined>({
 
 /** Prints `SetupDetails`. It reads every file, and needs nothing of relais on the machine. */
 export const setupDetails = (exempt: Exempt): Command =>
-  withTimeout(withStdin(command('nice', 'python3', '-BIc', setupText, 'details'), setupSettings(exempt)), 3_600_000);
+  withTimeout(
+    withStdin(command('nice', 'python3', '-BIc', setupText, 'details'), setupSettings(exempt, originText)),
+    3_600_000,
+  );
 
 export interface Lack {
   readonly kind: 'package' | 'setting' | 'folder' | 'firewall';
@@ -97,7 +111,22 @@ const isRead = (mark: string | null | undefined): boolean => mark !== null && ma
 export const tooLargeIn = ({ folders }: Setup): readonly string[] =>
   Object.keys(folders).filter((path) => folders[path] === 'too large');
 
-/** Returns what `source` has, and `target` does not have in the same way. */
+export const mainCf = '/etc/postfix/main.cf';
+
+/** Postfix only recommends it, and can't log in to a relay without it. */
+export const saslPackage = 'libsasl2-modules';
+
+/** A copy of such a file would give a program an address that its machine lacks, or take its address away. */
+export const isBound = (name: string, ...setups: readonly Setup[]): boolean =>
+  setups.some(({ origin }) => origin?.bound.includes(name));
+
+/** Jobs and the times in a database follow the time zone, whoever has chosen it. */
+export const isUnused = ({ name, kind }: Lack, { origin }: Setup): boolean =>
+  kind !== 'firewall' && name !== '/etc/localtime' && name !== saslPackage && (origin?.image.includes(name) ?? false);
+
+const withoutImage = (setup: Setup, folder: string) => setup.withoutImage?.[folder] ?? setup.folders[folder];
+
+/** Returns what `source` has, and `target` does not have in the same way. The source's own things are not among them. */
 export const lackedBy = (target: Setup, source: Setup, mayDiffer: readonly string[]): readonly Lack[] => {
   const [installed, chosen] = [new Set(target.installed), new Set(source.chosen)];
   const marks = new Set([...target.packaged, ...Object.values(target.own)]);
@@ -105,20 +134,27 @@ export const lackedBy = (target: Setup, source: Setup, mayDiffer: readonly strin
     ...Object.entries(source.folders)
       .filter(([name, mark]) => mark !== 'default' || name in target.folders)
       .filter(([name, mark]) => isRead(mark) && isRead(target.folders[name]) && target.folders[name] !== mark)
+      .filter(([name]) => !['', withoutImage(target, name)].includes(withoutImage(source, name)))
       .map(([name]) => ({ kind: 'folder' as const, name, differs: name in target.folders })),
     ...source.installed
       .filter((name) => !installed.has(name) && !isForEachMachine(name))
-      .filter((name) => isModule(name) || (chosen.has(name) && !usualPackages.test(name)))
+      .filter(
+        (name) =>
+          isModule(name) ||
+          (name === saslPackage && mainCf in source.own) ||
+          (chosen.has(name) && !usualPackages.test(name)),
+      )
       .map((name) => ({ kind: 'package' as const, name, differs: false })),
     ...Object.entries(source.own)
       .filter(([, mark]) => !marks.has(mark))
+      .filter(([name]) => source.adapted?.[name] === undefined || source.adapted[name] !== target.adapted?.[name])
       .map(([name]) => ({ kind: 'setting' as const, name, differs: name in target.own }))
       .toSorted((a, b) => (a.name < b.name ? -1 : 1)),
     ...(source.firewall !== '' && target.firewall === ''
       ? [{ kind: 'firewall' as const, name: source.firewall, differs: false }]
       : []),
   ];
-  return lacks.filter((lack) => !isNamedIn(mayDiffer, lack));
+  return lacks.filter((lack) => !isNamedIn(mayDiffer, lack) && !source.origin?.machine.includes(lack.name));
 };
 
 const lackText = ({ kind, name }: Lack): string =>

@@ -4,7 +4,16 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, note, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { isSwitch, ofSites } from '../../facts/setup/of-machine.ts';
-import { firstOf, type Lack, lackedBy, lacksText, type Setup, tooLargeIn } from '../../facts/setup/setup.ts';
+import {
+  firstOf,
+  isBound,
+  isUnused,
+  type Lack,
+  lackedBy,
+  lacksText,
+  type Setup,
+  tooLargeIn,
+} from '../../facts/setup/setup.ts';
 import type { Find } from '../../work/status/judged.ts';
 import type { Observed } from '../../work/status/observed.ts';
 import { whyNotBackedUp } from '../offsite/offsite-schema.ts';
@@ -33,8 +42,23 @@ export const differentNodes: Find = (observed, judged) => {
 
 export const compareNodes = (config: ClusterConfig, serving: Seen, spare: Seen): readonly Diagnostic[] => {
   const { mayDiffer = [], nodes, file } = config;
-  const lacking = lackedBy(spare.setup, serving.setup, mayDiffer);
-  const surplus = lackedBy(serving.setup, spare.setup, mayDiffer).filter(({ differs }) => !differs);
+  // An apply gives PHP to all nodes if a site runs it.
+  const mayRunAnything =
+    isSetUpByHand(config) || [serving, spare].every(({ setup }) => setup.installed.includes('php-common'));
+  const missedBy = (target: Seen, { setup }: Seen): readonly Lack[] =>
+    lackedBy(target.setup, setup, mayDiffer)
+      .filter((lack) => !isUnused(lack, setup))
+      .filter(({ name }) => mayRunAnything || !setup.origin?.preinstalled.includes(name));
+  const ofServing = missedBy(spare, serving);
+  const ofSpare = missedBy(serving, spare).filter(({ name }) => !ofServing.some((each) => each.name === name));
+  const bound = [...ofServing, ...ofSpare].filter(({ name }) => isBound(name, serving.setup, spare.setup));
+  const lacking = ofServing.filter((lack) => !bound.includes(lack));
+  const surplus = ofSpare.filter((lack) => !bound.includes(lack));
+  // The nodes of a new cluster may come with two time zones, which nobody has chosen.
+  const isOfImages = ({ kind, name }: Lack): boolean =>
+    kind === 'setting' &&
+    [serving, spare].every(({ setup }) => !(name in setup.own) || setup.origin?.image.includes(name));
+  const matters = (lack: Lack): boolean => isUsedBySites(lack, config) && !isOfImages(lack);
   const about = { host: spare.node, place: nodes.find(({ name }) => name === spare.node)?.place };
   const level = (from: Seen, lacks: readonly Lack[]): string =>
     [`relais level${fileWord(file)} --from ${from.node}`, ...lacks.map((lack) => `--only ${wordOf(lack)}`)].join(' ');
@@ -43,7 +67,7 @@ export const compareNodes = (config: ClusterConfig, serving: Seen, spare: Seen):
   const report = (code: string, lacks: readonly Lack[], message: string, remedies: readonly string[]) =>
     lacks.length === 0
       ? []
-      : (lacks.some((lack) => isUsedBySites(lack, config)) ? warning : note)(code, {
+      : (lacks.some(matters) ? warning : note)(code, {
           ...about,
           message: `${message} ${lacksText(lacks, 6)}.`,
           remedy: [...remedies, onPurpose(lacks)].join('\n'),
@@ -60,6 +84,12 @@ export const compareNodes = (config: ClusterConfig, serving: Seen, spare: Seen):
         : `If it is not needed, undo it on ${spare.node}.`,
       `To copy it from ${spare.node}: ${level(spare, surplus.length > 6 ? [] : surplus)}`,
     ]),
+    report(
+      'status/spare-differs',
+      bound,
+      'These files bind to the address of one node, and the other node has no such file, or other settings in it:',
+      ['relais level does not copy them. Write them on each node, with its own address.'],
+    ),
   ].flat();
 };
 
@@ -108,6 +138,7 @@ export const foldersInNoBackup: Find = (observed, judged) => {
   const missing = Object.keys(serving.setup.folders).filter(
     (path) =>
       serving.setup.folders[path] !== 'default' &&
+      serving.setup.withoutImage?.[path] !== '' &&
       !path.startsWith('/usr/local/') &&
       whyNotBackedUp(path) === undefined &&
       !also.some((each) => `${path}/`.startsWith(`${each}/`)),

@@ -3,6 +3,7 @@
  * src/extras/level/ copies it.
  */
 import { exemptOf } from '../../config/exempt.ts';
+import { originProgram, originText } from '../../facts/setup/origin.ts';
 import { setupProgram, setupSettings, setupText } from '../../facts/setup/setup.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
@@ -42,6 +43,7 @@ export const setup: Subject = {
       return { kind: 'file', node, path, content, mode, owner: 'root:root', of: 'systemd', origin };
     };
     return [
+      file(originProgram, originText, 0o755),
       file(setupProgram, setupText, 0o755),
       file('/etc/relais/setup.json', setupSettings(exemptOf(config))),
       file('/etc/systemd/system/relais-setup.service', service),

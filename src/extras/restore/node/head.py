@@ -19,7 +19,7 @@
 #
 # It only reads the store. offsite.py next to it is the program that has sent the backups.
 import fcntl, filecmp, functools, glob, grp, json, os, pwd, re, shutil, signal, socket, sqlite3, stat, subprocess, sys
-import time
+import struct, time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
 
@@ -139,6 +139,15 @@ def move_into(source, folder):
             run("mv", "-T", "--", one, other)
     os.chown(folder, found.st_uid, found.st_gid)
     os.chmod(folder, stat.S_IMODE(found.st_mode))
+    for name, acl in acls_of(source).items():
+        os.setxattr(folder, name, acl)
+
+
+def acls_of(path: str) -> dict[str, bytes]:
+    with suppress(OSError):
+        names = os.listxattr(path, follow_symlinks=False)
+        return {name: os.getxattr(path, name) for name in names if name.startswith("system.posix_acl_")}
+    return {}
 
 
 def make_folder(path):

@@ -64,6 +64,11 @@ def give_to_owners(top, numbers, is_wanted=None):
             # Another owner takes the set-id bits away.
             if found.st_mode & 0o6000:
                 os.chmod(path, stat.S_IMODE(found.st_mode))
+        # An ACL has numbers of users (2) and groups (8), too: linux/posix_acl_xattr.h
+        for name, acl in acls_of(path).items():
+            entries = struct.iter_unpack("<HHI", acl[4:])
+            new = sorted((tag, {2: uids, 8: gids}.get(tag, {}).get(who, who), may) for tag, may, who in entries)
+            os.setxattr(path, name, acl[:4] + b"".join(struct.pack("<HHI", tag, may, who) for tag, who, may in new))
 
 
 def paths_in(top):
@@ -85,6 +90,8 @@ def settings(order):
             write_text(offsite.SITE_FILE, f"{offsite.site()}\n{count}\n")
         for engine in old_engines():
             engine.take_settings(order["addresses"])
+        for path in recorded("bound"):
+            rebind(path, order)
         run("systemctl", "daemon-reload")
         note_done("settings")
 

@@ -5,12 +5,15 @@ WHOLE = ("/etc/letsencrypt", "/etc/ssl/private")
 NEEDED = ("/etc/localtime", "/etc/timezone", "/etc/locale.gen", "/etc/mailname", "/etc/postfix/main.cf")
 # Its key is in /etc/ssl/private.
 NEEDED += ("/etc/ssl/certs/ssl-cert-snakeoil.pem",)
+# With this file of relais twin, certbot leaves the certificate to relais.
+NEEDED += ("/etc/systemd/system/certbot.service.d/relais.conf",)
+ORIGIN = "/var/lib/relais/origin"
 CRONTABS = "/var/spool/cron/crontabs"
 OF_CRON = re.compile(rf"/etc/crontab|/etc/cron\.\w+/[\w-]+|{CRONTABS}/[^/]+")
 # Packages make these, and the database server has its own step.
 MADE_HERE = re.compile(r"/etc/(alternatives|rc\w\.d|mysql|apt|systemd/system/[^/]+\.(wants|requires))(/|$)")
 # A wrong address or firewall would lock the admin out.
-OF_NETWORK = re.compile(r"network|ifup|dhcp|resolv|cloud-|wg-quick|nftables|netfilter|ufw|firewalld|ssh|relais", re.I)
+OF_NETWORK = re.compile(r"(?i)network|ifup|dhcp|resolv|cloud-|wg-quick|nftables|netfilter|ufw|firewalld|ssh|^relais-")
 SETS_ADDRESSES = re.compile(r"^Exec\w+=.*\b(ip (-\S+ )*(a|addr|address|r|route|link)|ifconfig|iptables|nft)\b", re.M)
 
 
@@ -20,6 +23,25 @@ def sources(_):
         is_debian = re.search(r"debian\.org|/debian(-security)?/? ", old_text(path)) and "sources.list" in path
         if os.path.isfile(OLD + path) and not os.path.lexists(path) and not is_debian:
             copy_old(path)
+
+
+@functools.cache
+def recorded(*words: str) -> set[str]:
+    """Names from the old machine's origin.pl. A backup of an earlier version has none."""
+    return set(re.findall(rf"^(?:{'|'.join(words)})\t(.+)", old_text(ORIGIN), re.M))
+
+
+def is_of_old_machine(path: str) -> bool:
+    """A file that was changed after the record is the admin's."""
+    return path in recorded("machine", "part") and os.lstat(OLD + path).st_mtime <= os.stat(OLD + ORIGIN).st_mtime
+
+
+def rebind(path: str, order: dict) -> None:
+    """A program that was bound to the old machine's address gets that of this one."""
+    if os.path.isfile(path) and not os.path.islink(path) and os.path.isfile(OLD + path):
+        change = with_addresses(order.get("bound", order["addresses"]))
+        if read_text(path) in (old_text(path), with_addresses(order["addresses"])(old_text(path))):
+            copy_old(path, change)
 
 
 def server(order):
@@ -32,7 +54,8 @@ def server(order):
     made = read_json(f"{OLD}/var/lib/relais/applied.json", {}).get("made", {})
     of_apply = {each.get("path") for each in made.values()}
     for path in (each[len(OLD) :] for each in paths_in(f"{OLD}/etc")):
-        is_wanted = path in NEEDED or not of_machine.fullmatch(path) and not MADE_HERE.match(path)
+        is_own = of_machine.fullmatch(path) or MADE_HERE.match(path) or is_of_old_machine(path)
+        is_wanted = path in NEEDED or not is_own
         is_later = path.startswith(WHOLE) or OF_CRON.fullmatch(path) or path in of_apply
         if is_wanted and not is_later and differs(path):
             is_text = path.startswith(("/etc/apache2/", "/etc/nginx/", "/etc/haproxy/"))
@@ -65,7 +88,7 @@ def jobs(order: dict) -> dict:
     of_machine, change = re.compile(order["ofMachine"]), with_addresses(order["addresses"])
     files = [each[len(OLD) :] for top in ("/etc", CRONTABS) for each in paths_in(OLD + top)]
     is_condition = re.compile(r"/etc/systemd/system/[^/]+\.d/relais-beside\.conf").fullmatch
-    is_job = lambda path: OF_CRON.fullmatch(path) and not of_machine.fullmatch(path)
+    is_job = lambda path: OF_CRON.fullmatch(path) and not of_machine.fullmatch(path) and not is_of_old_machine(path)
     guarded = [path for path in files if (is_job(path) or is_condition(path)) and "only-beside" in old_text(path)]
     if not is_done("jobs"):
         for path in filter(is_job, files) if order["isFirst"] else []:

@@ -34,7 +34,7 @@ export const disableOthers = (enabled: readonly string[]): Command =>
   script(
     `for folder in $(printf '%s\\n' "$@" | sed 's,/[^/]*$,,' | sort -u); do
   for link in "$folder"/*; do
-    case $link in *relais*) continue ;; esac
+    case $link in */relais[.-]* | */000-0-relais-*) continue ;; esac
     [ ! -L "$link" ] || printf '%s\\n' "$@" | grep -qxF -- "$link" || rm -- "$link" || exit
   done
 done`,
@@ -89,15 +89,18 @@ export const undoCopy = withTimeout(
   30 * minutesMs,
 );
 
+const mailText = programText(import.meta.url, './mail.sh');
+
 /**
- * @param name of a new machine; '' for a member, on which nothing is renamed or switched off
+ * @param name of a new machine; '' for a member, on which nothing is renamed
+ * @param certbot `off` only if another machine renews the certificates
  * @param units start as soon as the machine has their data
  */
-export const settleSecond = (name: string, units: readonly string[]): Command =>
+export const settleSecond = (name: string, certbot: 'off' | 'stays', units: readonly string[]): Command =>
   withTimeout(
     script(
       programText(import.meta.url, './settle.sh'),
-      ...[name, programText(import.meta.url, './start-programs.sh'), ...units],
+      ...[name, certbot, mailText, programText(import.meta.url, './start-programs.sh'), ...units],
     ),
     10 * minutesMs,
   );

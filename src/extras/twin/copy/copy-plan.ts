@@ -1,5 +1,6 @@
 /** Decides what the second machine gets from a running server: accounts, packages, configuration, programs and pages. */
-import { isSwitch, ofHardware } from '../../../facts/setup/of-machine.ts';
+import { isSwitch, ofRelaisInEtc } from '../../../facts/setup/of-machine.ts';
+import { isForEachMachine } from '../../../facts/setup/setup.ts';
 import { foldersOfStacks, movedFolders } from '../moved-folders.ts';
 import { type MovedSites, movedSites } from '../moved-sites.ts';
 import { ownFiles } from '../own-files.ts';
@@ -45,7 +46,7 @@ export const copyPlan = (running: RunningServer, second: RunningServer, service:
   const there = new Set(second.packages.installed);
   return {
     accounts: accountLines(server),
-    packages: server.packages.installed.filter((name) => !there.has(name) && !ofHardware.test(name)),
+    packages: server.packages.installed.filter((name) => !there.has(name) && !isForEachMachine(name)),
     paths: [...new Set(paths.filter((path) => isPlain(path) && !isSeparate(path)))].toSorted(),
     odd: paths.filter((path) => !isPlain(path)),
     without: [
@@ -96,7 +97,7 @@ const certificateFiles = (conf: string): readonly string[] =>
     ),
   ]
     .map(([, file = '']) => file)
-    .filter((file) => !file.startsWith('/etc/letsencrypt/') && !file.includes('/relais/'));
+    .filter((file) => !file.startsWith('/etc/letsencrypt/') && !ofRelaisInEtc.test(file));
 
 /** Paths travel as lines. */
 const isPlain = (path: string): boolean => /^\/[^\p{Cc}\uFFFD]+$/u.test(path) && !path.includes('/../');
@@ -108,7 +109,7 @@ const links = ({ configuration }: RunningServer): readonly string[] =>
     .filter(
       (file) =>
         /^\/etc\/(apache2|nginx|php|lighttpd|haproxy|wordpress|postfix|dovecot)\//.test(file) &&
-        !file.includes('relais'),
+        !ofRelaisInEtc.test(file),
     );
 
 const isName = (name: string): boolean => /^[A-Za-z_][\w.-]*\$?$/.test(name);

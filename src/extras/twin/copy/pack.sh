@@ -10,7 +10,7 @@ while read -r path; do
 done
 # tar refuses to make an empty archive. This is one.
 [ -s "$list" ] || { head -c 10240 /dev/zero; exit 0; }
-set -- ionice -c 3 nice -n 19 tar --create --directory=/ --sparse --one-file-system \
+set -- ionice -c 3 nice -n 19 tar --create --directory=/ --sparse --one-file-system --acls --xattrs \
   --no-wildcards --anchored --exclude-from="$without" --verbatim-files-from \
   --warning=no-file-changed --warning=no-file-removed \
   --warning=no-file-ignored --ignore-failed-read --files-from="$list"

@@ -1,7 +1,8 @@
-# After a copy. $1 is this machine's name, $2 a program, the others are units that it starts later: start-programs.sh.
-# The name is empty for a member of the cluster: its certbot may be the only one, and its mail server has its name.
-name=$1 program=$2
-shift 2
+# After a copy. $1 is this machine's name, or empty for a member of the cluster, whose mail server has its name.
+# $2 is "off" if another machine's certbot renews the certificates. $3 is mail.sh, $4 is start-programs.sh,
+# and the others are the units that it starts later.
+name=$1 certbot=$2 mail=$3 program=$4
+shift 4
 # Whatever is written here from now on is this machine's own.
 # A later copy does not make that its own: the first mark stays.
 if [ -d /var/lib/before-copy ]; then
@@ -14,14 +15,10 @@ systemctl daemon-reload
 [ ! -d /usr/local/share/ca-certificates ] || update-ca-certificates >/dev/null 2>&1
 # A database has the order of words of these languages in it.
 [ ! -s /etc/locale.gen ] || ! command -v locale-gen >/dev/null || locale-gen --keep-existing >/dev/null
-# relais renews the certificates.
-[ -z "$name" ] || systemctl disable --quiet --now certbot.timer 2>/dev/null
-# Each mail server has a name of its own.
-if [ -n "$name" ] && [ -f /etc/postfix/main.cf ] && command -v postconf >/dev/null; then
-  domain=$(hostname --domain 2>/dev/null)
-  postconf -e "myhostname=$name${domain:+.$domain}"
-  ! systemctl is-active --quiet postfix || systemctl restart postfix
-fi
+# The certbot of a member may be the only one.
+[ "$certbot" != off ] || [ -e /var/lib/relais/applied.json ] ||
+  systemctl disable --quiet --now certbot.timer 2>/dev/null
+sh -c "$mail" relais "$name" || exit
 [ ! -f /etc/aliases ] || ! command -v newaliases >/dev/null || newaliases
 # Services that came with the copied packages have started without their configuration.
 # An apply starts web servers and databases.

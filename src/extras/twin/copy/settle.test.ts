@@ -19,7 +19,7 @@ const put = (name: string, text: string): void => {
 const running = ['php8.4-fpm', 'memcached', 'nginx', 'ssh', 'relais-own', 'dbus'];
 
 /** @returns what systemctl was asked to start again */
-const settle = (name = 'second'): readonly string[] => {
+const settle = (name = 'second', certbot = 'off'): readonly string[] => {
   put(
     'bin/systemctl',
     `#!/bin/sh
@@ -43,12 +43,14 @@ esac
   );
   put('var/lib/before-copy/packages', 'openssh-server\n');
   put('asked', '');
-  const text = readFileSync(new URL('./settle.sh', import.meta.url), 'utf8').replaceAll(
-    /(?<=[\s"])\/(?=(etc|var|usr)\/)/g,
-    `${root}/`,
-  );
+  const textOf = (file: string): string =>
+    readFileSync(new URL(file, import.meta.url), 'utf8').replaceAll(/(?<=[\s"])\/(?=(etc|var|usr)\/)/g, `${root}/`);
   const env = { PATH: `${root}/bin:${process.env.PATH ?? ''}` };
-  const { status, stderr } = spawnSync('sh', ['-c', text, 'sh', name, 'true'], { encoding: 'utf8', env });
+  const { status, stderr } = spawnSync(
+    'sh',
+    ['-c', textOf('./settle.sh'), 'sh', name, certbot, textOf('./mail.sh'), 'true'],
+    { encoding: 'utf8', env },
+  );
   expect([status, stderr]).toEqual([0, '']);
   return readFileSync(path.join(root, 'asked'), 'utf8').trim().split('\n');
 };
@@ -66,11 +68,19 @@ it('starts PHP for a new pool alone, where the machine is in a cluster', () => {
 
 it('leaves certbot and the mail server of a member as they are', () => {
   put('etc/postfix/main.cf', '');
-  put('bin/postconf', `#!/bin/sh\necho "$*" >>${root}/changed\n`);
+  put('bin/postconf', `#!/bin/sh\n[ "$1" != -e ] || echo "$*" >>${root}/changed\n`);
   put('changed', '');
   const changed = (): string => readFileSync(path.join(root, 'changed'), 'utf8');
-  settle('');
+  settle('', 'stays');
   expect(changed()).toBe('');
   settle('second');
   expect(changed()).toMatch(/certbot\.timer\n-e myhostname=second/);
+});
+
+it('keeps the only certbot on a new machine, and that of a member which is copied to again', () => {
+  put('changed', '');
+  settle('second', 'stays');
+  put('var/lib/relais/applied.json', '{}');
+  settle('second', 'off');
+  expect(readFileSync(path.join(root, 'changed'), 'utf8')).toBe('');
 });

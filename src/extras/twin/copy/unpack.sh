@@ -63,6 +63,7 @@ if [ ! -e "$folder/present" ]; then
   list >"$folder/present.new" && sync -f "$folder" && mv "$folder/present.new" "$folder/present" || exit
 fi
 tar --extract --directory=/ --preserve-permissions --no-overwrite-dir \
+  --acls --xattrs --xattrs-include='user.*' --xattrs-include=security.capability \
   --keep-directory-symlink --anchored --no-wildcards --exclude-from="$stays" || exit
 list | comm -13 "$folder/present" - >>"$folder/folders"
 # The copy is on the disks before the links to the replaced files go. One path stands for each file system.

@@ -11,7 +11,7 @@ cd /usr/local/lib/relais && rm -f offsite offsite-sqlite backups backups-* backu
 rm -rf "$1" /etc/relais/backups /etc/relais/backups-* /etc/relais/database/pg_service.conf \
   /etc/mysql/mariadb.conf.d/69-relais-log.cnf \
   /var/lib/relais-offsite /var/lib/relais-offsite-sqlite /var/lib/relais-wal /var/cache/relais-offsite \
-  /var/lib/relais-docker /var/lib/relais-docker-work /var/lib/relais/docker.json
+  /var/lib/relais-docker /var/lib/relais-docker-work /var/lib/relais/docker.json /var/lib/relais/origin
 # PostgreSQL reads these files again at its next reload.
 for folder in /etc/postgresql/*/*; do
   [ ! -d "$folder" ] || sed -i '/# relais$/d; /^relais-local /d' "$folder/pg_hba.conf" "$folder/pg_ident.conf"
