@@ -92,6 +92,13 @@ def pack(order: dict[str, Any]) -> None:
 
 
 def make_room(order: dict[str, Any]) -> None:
+    keep_files(order)
+    for folder in sorted(filter(is_folder, order["removed"]), reverse=True):
+        if not os.listdir(ROOT + folder) and not os.path.ismount(ROOT + folder):
+            os.rmdir(ROOT + folder)
+
+
+def keep_files(order: dict[str, Any]) -> None:
     """Looks again what is there. Nothing is removed before its copy is on the disk."""
     there = [path for path in (*order["replaced"], *order["removed"]) if os.path.lexists(ROOT + path)]
     files = [path for path in there if not is_folder(path)]

@@ -120,7 +120,7 @@ export const levelMember = async (
   // A program of the source's image counts as the admin's from now on: origin.pl.
   const programs = work.only.filter((name) => /^\/(opt|usr\/local\/[^/]+)\/[^/]+$/.test(name));
   if (programs.length > 0)
-    await work.source.host.run(command('find', ...programs, '-exec', 'touch', '-ach', '{}', '+'), {
+    await work.source.host.run(command('find', ...programs, '-exec', 'touch', '-ch', '{}', '+'), {
       signal: work.signal,
     });
   await work.source.host.run(reload([]), { signal: work.signal });

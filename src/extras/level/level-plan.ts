@@ -17,7 +17,7 @@ export interface LevelPlan {
   readonly lacks: readonly Lack[];
   /** Files, links, and folders without their content. */
   readonly copied: readonly string[];
-  /** Files and links that the source does not have. */
+  /** Files and links that the source does not have, and such folders with an ACL, which go only if they are empty. */
   readonly removed: readonly string[];
   /** Folders that are empty on the source, and not on the target. Their disk may not be mounted, so the target keeps its files. */
   readonly emptied: readonly string[];
@@ -46,6 +46,7 @@ export const levelPlan = (
   const bound = all.flatMap(({ name }) => (isBound(name, source, target) ? name : []));
   const lacks = all.filter(({ name }) => !bound.includes(name));
   const hasOtherAcl = (path: string): boolean => source.acls?.[path] !== target.acls?.[path] && isWanted(path);
+  const otherAcls = Object.keys({ ...source.acls, ...target.acls }).filter(hasOtherAcl);
   const folders = Object.entries(source.files).map(([name, marks]) => ({
     lack: { kind: 'folder' as const, name, differs: name in target.files },
     ...inFolder(
@@ -53,7 +54,7 @@ export const levelPlan = (
       target.files[name] ?? {},
       (path) => isWanted(path) && (path in marks || !isAmong(target.origin?.machine, path)),
     ),
-    acls: Object.keys(marks).filter((path) => marks[path] === 'folder' && hasOtherAcl(path)),
+    acls: otherAcls.filter((path) => isAmong([name], path)),
   }));
   const changed = folders.filter(({ isChanged, acls }) => isChanged || acls.length > 0);
   return {
@@ -65,9 +66,15 @@ export const levelPlan = (
     removed: [
       ...Object.keys(target.own).filter((path) => isSwitch(path) && !(path in source.own) && isWanted(path)),
       ...changed.flatMap(({ removed }) => removed),
+      // Its ACL would stay a difference.
+      ...changed.flatMap(({ acls, lack: { name } }) =>
+        acls.filter((path) => target.files[name]?.[path] && !source.files[name]?.[path]),
+      ),
     ],
     emptied: folders.flatMap(({ emptied }) => emptied),
-    acls: changed.flatMap(({ acls }) => acls),
+    acls: changed.flatMap(({ acls, lack: { name } }) =>
+      acls.filter((path) => [source, target].every(({ files }) => (files[name]?.[path] ?? 'folder') === 'folder')),
+    ),
     bound,
   };
 };

@@ -80,6 +80,8 @@ describe('the plan', () => {
   it('has a folder that differs only in its ACL', () => {
     const plan = levelPlan(setup({ ...site('a=1'), acls: { '/srv/site': '1' } }), setup(site('a=1')), all);
     expect(plan).toMatchObject({ lacks: [{ name: '/srv/site' }], acls: ['/srv/site'] });
+    const target = setup({ ...site('a=1', 'old/'), acls: { '/srv/site/old': '1' } });
+    expect(levelPlan(setup(site('a=1')), target, all).removed).toEqual(['/srv/site/old']);
   });
 
   it('has only what was asked for', () => {

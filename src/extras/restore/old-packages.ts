@@ -20,7 +20,7 @@ export const leftWithOldMachine = async (host: Host, installed: readonly string[
   const names = (await ofOldMachine(host)).filter((name) => !installed.includes(name) && !/^\/(opt|usr)\//.test(name));
   if (names.length === 0) return [];
   return [
-    note('restore/left', {
+    note('restore/of-machine', {
       host: host.name,
       message: `${host.name} does not get what belonged to the old machine, or came with its image: ${firstOf(names, 60)}.`,
       remedy: `If a site needs one of these, install it, or copy it from ${restoreHome}/old.`,

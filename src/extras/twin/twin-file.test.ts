@@ -4,6 +4,7 @@ import { valuesOf } from '../../facts/fact.ts';
 import { desiredState } from '../../plan/desired.ts';
 import { withoutContent } from '../../subjects/service-kind.ts';
 import { copyPlan } from './copy/copy-plan.ts';
+import { needsOfTwin, whyNoRoom } from './copy/room.ts';
 import { findOnlyOnce } from './only-once.ts';
 import { type RunningServer, serverLooks } from './server.ts';
 import { twinFile } from './twin-file.ts';
@@ -215,6 +216,16 @@ it('leaves units that configure the network to the first machine', () => {
   const plan = copyPlan(server, serverOf({}), 'web');
   expect(plan.units).toEqual(['shop.service']);
   expect(plan.paths.filter((path) => path.includes('systemd'))).toEqual(['/etc/systemd/system/shop.service']);
+});
+
+it('needs room on the disk of each folder, but not for what an earlier copy has brought', () => {
+  const folders = [['folder', '/srv/dumps', 'root', 'root', '0755', '9', '5000000000', '0', '0']];
+  const root = ['disk', '/', '20000000000', '4000000000'];
+  const why = (second: Parameters<typeof serverOf>[0]) =>
+    whyNoRoom('second', needsOfTwin(serverOf({ folders }), serverOf(second)), '')?.message;
+  expect(why({ machine: [root] })).toMatch(/free on \/, .*: \/srv\/dumps/);
+  expect(why({ machine: [root, ['disk', '/srv', '20000000000', '9000000000']] })).toBeUndefined();
+  expect(why({ machine: [root], folders })).toBeUndefined();
 });
 
 it('lets visitors keep using the address of the server, which gets another one', () => {

@@ -72,7 +72,7 @@ sub is_old { my $changed = (lstat "$root$_[0]")[10]; return defined $changed && 
 
 # Those of the paths that were there before, even if they have changed since.
 sub made_before {
-    my @paths = grep { lstat "$root$_" } @_;
+    my @paths = grep { lstat "$root$_" and !is_old($_) } @_;
     my @found;
     while ($born && (my @some = splice @paths, 0, 500)) {
         open my $from, '-|', 'stat', '--printf=%W %n\0', '--', map { "$root$_" } @some or die "stat: $!\n";
@@ -93,6 +93,23 @@ $born = 0 if made_before(
 # An upgrade replaces the files of a package, but not its folder of documents.
 my %in_image = map { (s{.*/}{}r => 1) } made_before(map { "/usr/share/doc/$_" } keys %package);
 $in_image{$_} = 1 for grep { is_old("$package{$_}{info}.list") } keys %package;
+
+# A larger folder counts as the admin's. relais twin makes hard links, which change the status of a file.
+sub is_untouched {
+    my @left = @_;
+    my ($names, @files) = (0);
+    while (defined(my $path = pop @left)) {
+        my $written = (lstat "$root$path")[9];
+        return 0 if !defined $written || ++$names > 1000;
+        if (-d _) { push @left, inside($path) }
+        elsif ($path !~ /\.(pid|log|pyc)$/) { $written < $born or return 0; push @files, $path }
+    }
+    my @linked = grep { !is_old($_) } @files;
+    my @old = made_before(@linked);
+    return @files && @old == @linked;
+}
+my @programs = grep { !m{\n|/relais$} } inside('/opt'), map { inside($_) } inside('/usr/local');
+my %old_program = map { ($_ => 1) } grep { is_untouched($_) } made_before(@programs);
 
 # ---- What works on the machine itself, whoever has set it up ----
 sub units_of {
@@ -144,9 +161,8 @@ my @files = @{ $given{file} };
 $kind{$_} = 'machine' for grep { describes_machine($_) || $owners{$_} && $kind{ $owners{$_}[0] } } @files;
 
 # ---- What the admin's work uses of the image: it changes its settings, names its files or calls its programs ----
-my @programs = grep { !m{\n|/relais$} } inside('/opt'), map { inside($_) } inside('/usr/local');
 my %used = %wanted;
-my @to_read = grep { !$kind{$_} && !is_old($_) } @files, grep { m{^/usr/local/s?bin/} } @programs;
+my @to_read = grep { !$kind{$_} && !is_old($_) } @files, grep { m{^/usr/local/s?bin/} && !$old_program{$_} } @programs;
 $used{ package_of($_) } = 1 for @to_read;
 $used{cron} = 1 if grep { m{^/(etc|var/spool)/cron} } @to_read;
 push @to_read, map { inside("/etc/$_/sites-enabled") } qw(nginx apache2);
@@ -162,7 +178,7 @@ while ($born && defined(my $path = shift @to_read)) {
     }
     for my $name (@named) {
         $used{$_} = 1 for $name, $name =~ m{^(/opt/[^/]+|/usr/local/[^/]+/[^/]+)};
-        push @to_read, $name if !$is_read{$name}++ && !$owners{$name} && is_old($name);
+        push @to_read, $name if !$is_read{$name}++ && !$owners{$name} && (is_old($name) || $old_program{$name});
     }
 }
 
@@ -193,18 +209,7 @@ for my $path (grep { !$kind{$_} && is_old($_) } @files) {
     }
 }
 
-# A larger folder counts as the admin's.
-sub is_all_old {
-    my @left = @_;
-    my ($names, $files) = (0, 0);
-    while (defined(my $path = pop @left)) {
-        return 0 if ++$names > 1000;
-        if (!-l "$root$path" && -d _) { push @left, inside($path) }
-        elsif ($path !~ /\.(pid|log|pyc)$/) { is_old($path) or return 0; $files++ }
-    }
-    return $files;
-}
-$kind{$_} = 'machine' for grep { $born && !$used{$_} && is_all_old($_) } @programs;
+$kind{$_} = 'machine' for grep { !$used{$_} } keys %old_program;
 delete @kind{ keys %wanted };
 
 # ---- Files that bind to an address of this machine. Each machine has the same bridges for containers ----

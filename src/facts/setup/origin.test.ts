@@ -84,7 +84,11 @@ describe('two images', () => {
     edited.look();
     edited.write({ '/etc/rc.local': 'start-shop', '/usr/local/bin/bills': 'new' });
     utimesSync(`${edited.root}/etc/rc.local`, 1, 1);
-    expect(found(south, edited)).toEqual(['warning: /usr/local/bin, /etc/rc.local.']);
+    expect(found(south, edited)).toEqual(['warning: /usr/local/bin.', 'warning: /etc/rc.local.']);
+  });
+
+  it('do not differ in a program of one image that the other node has got as a copy', () => {
+    expect(found(machine({ '/usr/local/bin/south': 'south' }), south)).toEqual([]);
   });
 
   it('are compared in full if one is the clone of a server', () => {

@@ -195,6 +195,13 @@ def folder_mark(entries: list[tuple[str, os.stat_result]]) -> str:
     return "" if not marks else "default" if is_default else digest(marks)
 
 
+def marks_of_programs(entries: Entries) -> dict[str, str]:
+    """Programs of the image and of the admin share the folders in /usr/local."""
+    local = (each for each in entries if each[0].startswith("/usr/local/"))
+    groups = itertools.groupby(local, lambda each: "/".join(each[0].split("/")[:5]))
+    return {path: mark for path, group in groups if (mark := folder_mark(list(group)))}
+
+
 def version_of(entries: Entries) -> str:
     """Changes with any of these files, and needs none of them to be read."""
     return digest((path, found.st_ino, found.st_ctime_ns) for path, found in entries)
@@ -283,18 +290,15 @@ def summary(walk: Walk, most_names: int) -> dict[str, Any]:
             folders[folder] = {"names": len(entries), "mark": "too large" if is_refresh else None}
             continue
         most_names -= len(entries)
-        of_image = tuple(f"{each}/" for each in programs_of_image(etc) if f"{each}/".startswith(f"{folder}/"))
-        now = digest([version_of(entries), of_image])
-        if known.get("version") != now:
-            own = [each for each in entries if each[0] not in of_packages()]
-            known = folders[folder] = {"names": len(entries), "version": now, "mark": folder_mark(own)}
-            if of_image:
-                known["added"] = folder_mark([each for each in own if not f"{each[0]}/".startswith(of_image)])
+        if known.get("version") != version_of(entries) or "programs" not in known:
+            own = [each for each in entries if stat.S_ISDIR(each[1].st_mode) or each[0] not in of_packages()]
+            marks = {"mark": folder_mark(own), "programs": marks_of_programs(own)}
+            folders[folder] = {"names": len(entries), "version": version_of(entries), **marks}
     if (cache := {"version": version, "etc": etc, "folders": folders}) != before:
         replace(CACHE, json.dumps(cache))
-    added = {path: known["added"] for path, known in folders.items() if "added" in known}
+    by_program = {path: known["programs"] for path, known in folders.items() if known.get("programs")}
     marks_by_folder = {path: known["mark"] for path, known in folders.items() if known["mark"] != ""}
-    return {**about_machine(), **etc, "record": "", "folders": marks_by_folder, "withoutImage": added}
+    return {**about_machine(), **etc, "record": "", "folders": marks_by_folder, "programs": by_program}
 
 
 def replace(path: str, text: str) -> None:
@@ -322,10 +326,10 @@ def details(walk: Walk) -> dict[str, Any]:
             walk.skipped.add(folder)
             continue
         most_names -= len(entries)
+        acls.update(acls_of_folders(entries))
         entries = [each for each in entries if each[0] not in of_packages]
         marks = {path: "folder" for path, found in entries if stat.S_ISDIR(found.st_mode)}
         files[folder] = {**marks, **{path: mark for path, mark, _ in files_in(entries)}}
-        acls.update(acls_of_folders(entries))
     in_folders = {"folders": too_large, "files": files, "acls": acls, "skipped": sorted(walk.skipped)}
     return {**about_machine(), **etc, **in_folders}
 

@@ -33,14 +33,14 @@ export interface Setup {
   readonly origin?: Origin;
   /** For files that bind to an address of the machine: their marks without that address. */
   readonly adapted?: Marks;
-  /** For folders with programs of the machine's image: the marks of the rest, or '' if there is none. */
-  readonly withoutImage?: Marks;
+  /** For the folders in /usr/local: the mark of each name in them. */
+  readonly programs?: Readonly<Record<string, Marks>>;
 }
 
 export interface SetupDetails extends Setup {
   /** The content of each folder; `folders` has only those that are too large. A folder in it has the mark `folder`. */
   readonly files: Readonly<Record<string, Marks>>;
-  /** The folders in `files` that have an ACL, with its mark. */
+  /** The folders that have an ACL, with its mark. Those of packages are not in `files`. */
   readonly acls?: Marks;
   /** Paths that something else looks after. */
   readonly skipped: readonly string[];
@@ -124,7 +124,14 @@ export const isBound = (name: string, ...setups: readonly Setup[]): boolean =>
 export const isUnused = ({ name, kind }: Lack, { origin }: Setup): boolean =>
   kind !== 'firewall' && name !== '/etc/localtime' && name !== saslPackage && (origin?.image.includes(name) ?? false);
 
-const withoutImage = (setup: Setup, folder: string) => setup.withoutImage?.[folder] ?? setup.folders[folder];
+/** Apart from those that came with the image of either machine. */
+const hasOtherPrograms = (target: Setup, source: Setup, folder: string): boolean => {
+  const [here, there = {}] = [source.programs?.[folder], target.programs?.[folder]];
+  if (!here || !target.programs) return true;
+  return Object.keys({ ...here, ...there }).some(
+    (path) => here[path] !== there[path] && !(path in here ? source : target).origin?.machine.includes(path),
+  );
+};
 
 /** Returns what `source` has, and `target` does not have in the same way. The source's own things are not among them. */
 export const lackedBy = (target: Setup, source: Setup, mayDiffer: readonly string[]): readonly Lack[] => {
@@ -134,7 +141,7 @@ export const lackedBy = (target: Setup, source: Setup, mayDiffer: readonly strin
     ...Object.entries(source.folders)
       .filter(([name, mark]) => mark !== 'default' || name in target.folders)
       .filter(([name, mark]) => isRead(mark) && isRead(target.folders[name]) && target.folders[name] !== mark)
-      .filter(([name]) => !['', withoutImage(target, name)].includes(withoutImage(source, name)))
+      .filter(([name]) => hasOtherPrograms(target, source, name))
       .map(([name]) => ({ kind: 'folder' as const, name, differs: name in target.folders })),
     ...source.installed
       .filter((name) => !installed.has(name) && !isForEachMachine(name))

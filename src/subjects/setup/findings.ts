@@ -138,7 +138,7 @@ export const foldersInNoBackup: Find = (observed, judged) => {
   const missing = Object.keys(serving.setup.folders).filter(
     (path) =>
       serving.setup.folders[path] !== 'default' &&
-      serving.setup.withoutImage?.[path] !== '' &&
+      !serving.setup.origin?.machine.includes(path) &&
       !path.startsWith('/usr/local/') &&
       whyNotBackedUp(path) === undefined &&
       !also.some((each) => `${path}/`.startsWith(`${each}/`)),

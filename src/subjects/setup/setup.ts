@@ -44,8 +44,8 @@ export const setup: Subject = {
     };
     return [
       file(originProgram, originText, 0o755),
-      file(setupProgram, setupText, 0o755),
       file('/etc/relais/setup.json', setupSettings(exemptOf(config))),
+      file(setupProgram, setupText, 0o755),
       file('/etc/systemd/system/relais-setup.service', service),
       file('/etc/systemd/system/relais-setup.timer', timer),
       { kind: 'unit', node, unit: 'relais-setup.timer', enabled: true, active: true, origin },

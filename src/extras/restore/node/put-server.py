@@ -58,7 +58,7 @@ def server(order):
         is_wanted = path in NEEDED or not is_own
         is_later = path.startswith(WHOLE) or OF_CRON.fullmatch(path) or path in of_apply
         if is_wanted and not is_later and differs(path):
-            is_text = path.startswith(("/etc/apache2/", "/etc/nginx/", "/etc/haproxy/"))
+            is_text = re.match(r"/etc/((apache2|nginx|haproxy)/|postfix/main\.cf$)", path)
             copy_old(path, change if is_text else None)
     for path in WHOLE:
         copy_old(path)
