@@ -1,11 +1,12 @@
-/** Site C: one server gets backups and a twin, loses a machine, goes to the next Debian, burns, and is a plain server again. */
+/** Site C: one server gets backups and a twin at another provider, loses a machine, goes to the next Debian, burns, and is a plain server again. */
 import { mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect } from 'vitest';
+import { addMailAndAcls, bootImages } from '../real/twin/two-providers.ts';
 import { databaseName } from '../support/probes/tables.ts';
 import { reportingCrontab } from '../support/probes/work/reported.ts';
 import { siteName } from '../support/probes/work/work-probe.ts';
-import { changedByHand, withSameSetup } from './events/by-hand.ts';
+import { changedByHand, withMailAndAcls, withSameSetup } from './events/by-hand.ts';
 import { powerCut } from './events/faults.ts';
 import { fire, machineReplaced } from './events/losses.ts';
 import { apply, leave, rebootAlone } from './events/planned.ts';
@@ -18,10 +19,12 @@ const byHand: StoryEvent = {
   happen: async (scene) => {
     const { admin, network, folder } = scene;
     mkdirSync(folder);
+    await bootImages(admin);
     const script = readFileSync(path.join(import.meta.dirname, 'sites', 'site-c.sh'), 'utf8');
     await admin.on('web1', script, siteName, reportingCrontab(network.gateway), databaseName);
     for (const [name, text] of Object.entries(townPages))
       await admin.on('web1', 'printf %s "$2" >/var/www/"$1"', name, text);
+    await addMailAndAcls(admin, network);
     scene.nodes = ['web1'];
     scene.addresses = [network.web1];
   },
@@ -73,14 +76,14 @@ const nextDebian: StoryEvent = {
 };
 
 tell(siteC, [
-  byHand,
+  withMailAndAcls(byHand),
   backupStart,
-  twin,
+  withMailAndAcls(twin),
   powerCut,
-  changedByHand,
-  withSameSetup(machineReplaced),
+  withMailAndAcls(changedByHand),
+  withMailAndAcls(withSameSetup(machineReplaced)),
   nextDebian,
-  withSameSetup(fire),
+  withMailAndAcls(withSameSetup(fire)),
   leave,
   rebootAlone,
 ]);

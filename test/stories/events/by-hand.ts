@@ -1,5 +1,6 @@
 /** What an admin sets up on a node beyond relais.yaml, and its comparison, which does not use that of relais. */
 import { expect } from 'vitest';
+import { expectSiteWithoutMachine } from '../../real/twin/two-providers.ts';
 import type { StoryEvent } from '../story.ts';
 
 const change = `set -e
@@ -42,6 +43,15 @@ find /etc/town /var/www/town /etc/cron.d/town -type f | sort | xargs -I{} sh -c 
 crontab -l
 date +%Z
 ufw status | grep -v '# relais'`;
+
+/** After the event, mail, ACLs and certbot work, and no node has anything of another one's provider. */
+export const withMailAndAcls = (event: StoryEvent): StoryEvent => ({
+  ...event,
+  happen: async (scene) => {
+    await event.happen(scene);
+    await expectSiteWithoutMachine(scene.admin, scene.nodes);
+  },
+});
 
 /** After the event, each node has the pages, packages, settings, jobs and firewall that the site had before it. */
 export const withSameSetup = (event: StoryEvent): StoryEvent => ({
