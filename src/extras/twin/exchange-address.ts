@@ -94,6 +94,13 @@ const usedByOthers = async (
     nic === undefined
       ? undefined
       : readHolders(await second.host.run(addressProbe({ nic: nic.interface, ip: own }), { signal }));
+  if (nic !== undefined && holders === undefined && !has(second, own))
+    return [
+      fault('twin/address-not-checked', {
+        message: `${second.server.machine.name} could not ask its network whether ${own} is free.`,
+        remedy: `Check its load and its interface ${nic.interface}, then type the same command again.`,
+      }),
+    ];
   return !has(second, own) && (holders ?? []).length === 0
     ? []
     : [
