@@ -5,7 +5,7 @@ import { fault } from '../../diagnostic/diagnostic.ts';
 import { daemonUnits } from '../../facts/cluster-units.ts';
 import { installMarker, upgradeMarker } from '../../facts/packages.ts';
 import type { Host } from '../../hosts/host.ts';
-import { aptScript } from '../../plan/elements/packages.ts';
+import { aptScript, awaitApt } from '../../plan/elements/packages.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
 import type { WorkContext } from './work-step.ts';
 
@@ -48,6 +48,7 @@ const options = '-q -y -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0';
 
 const lookScript = `${needsReboot}
 ${findOutdated}
+(${awaitApt}) >&2 || exit
 apt-get ${options} update >/dev/null || exit
 found=$(apt-get ${options} --simulate --with-new-pkgs upgrade) || exit
 echo "$found" | sed -n 's/^Inst \\([^ ]*\\).*/package \\1/p'

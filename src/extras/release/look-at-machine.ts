@@ -7,13 +7,14 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { ReleaseStep } from '../../facts/releases.ts';
 import type { Host } from '../../hosts/host.ts';
+import { awaitApt } from '../../plan/elements/packages.ts';
 import { StepFailed } from '../../progress/run-step.ts';
 import { usedEngine } from '../../subjects/database-engines.ts';
 import { fencingPackages } from '../../subjects/fencing/fencing-elements.ts';
 import { type NextSources, nextSources } from './apt-sources.ts';
 
 export const ownSettings = programText(import.meta.url, './own-settings.sh');
-const look = `${ownSettings}\n${programText(import.meta.url, './look.sh')}`;
+const look = `(${awaitApt}) >&2 || exit\n${ownSettings}\n${programText(import.meta.url, './look.sh')}`;
 const simulate = `${ownSettings}\n${programText(import.meta.url, './simulate.sh')}`;
 
 /** Returns the rest of each line that begins with this word: see look.sh and simulate.sh. */

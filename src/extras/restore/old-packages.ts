@@ -5,11 +5,12 @@ import { type Diagnostic, note } from '../../diagnostic/diagnostic.ts';
 import { originRecord, readOrigin } from '../../facts/setup/origin.ts';
 import { firstOf, isForEachMachine, saslPackage } from '../../facts/setup/setup.ts';
 import type { Host } from '../../hosts/host.ts';
+import { awaitApt } from '../../plan/elements/packages.ts';
 import { StepFailed } from '../../progress/run-step.ts';
 import { installPackages, knownPackages, order, restoreHome } from './restore-program.ts';
 import { runStep, type Watched } from './steps.ts';
 
-const updateLists = withTimeout(script('apt-get -qq update >&2 || :'), 600_000);
+const updateLists = withTimeout(script(`(${awaitApt}) >&2; apt-get -qq update >&2 || :`), 600_000);
 
 /** Empty for a backup of an earlier version. */
 const ofOldMachine = async (host: Host): Promise<readonly string[]> =>

@@ -114,6 +114,8 @@ while holder=$(find_holder); [ -n "$holder$named" ]; do
   sleep 1
 done`;
 
+export const awaitApt = awaitLocks(dpkgLock.ask, lockWaitMinutes * 60);
+
 /**
  * Runs a script with apt in its own systemd unit, so that it continues if the connection is lost. Waits for one that already runs. Prints its output, and the
  * end of it again if it fails.
@@ -125,7 +127,7 @@ while systemctl is-active --quiet "$unit"; do
   [ -n "$told" ] || { echo "waiting for the installation that is under way ($unit)"; told=yes; }
   sleep 0.3
 done
-${awaitLocks(dpkgLock.ask, lockWaitMinutes * 60)}
+${awaitApt}
 systemctl reset-failed "$unit" 2>/dev/null
 : > "$log"
 # Without a description, systemd would take the whole script for it, and complain about its lines. Visitors of a busy machine come first.

@@ -1,8 +1,9 @@
 /** The commands of a copy, as programs with their parameters. */
+
 import { type Command, script, withStdin, withTimeout } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
 import type { Place } from '../../../diagnostic/diagnostic.ts';
-import { packagesKind } from '../../../plan/elements/packages.ts';
+import { awaitApt, packagesKind } from '../../../plan/elements/packages.ts';
 import type { MovedSites } from '../moved-sites.ts';
 import { removeConditions } from './cron-guard.ts';
 
@@ -45,7 +46,13 @@ const asLines = (lines: readonly string[]): string => lines.map((line) => `${lin
 
 /** Prints those of the packages that this machine's sources have. */
 export const findPackages = (names: readonly string[]): Command =>
-  withTimeout(withStdin(script(programText(import.meta.url, './find-packages.sh')), asLines(names)), 10 * minutesMs);
+  withTimeout(
+    withStdin(
+      script(`(${awaitApt}) >&2 </dev/null || exit\n${programText(import.meta.url, './find-packages.sh')}`),
+      asLines(names),
+    ),
+    10 * minutesMs,
+  );
 
 /** As an apply installs them: servers do not start before their configuration is there. */
 export const installPackages = (node: string, names: readonly string[], origin: Place): readonly Command[] =>
