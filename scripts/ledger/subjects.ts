@@ -60,6 +60,8 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'stories/a.': [...ofData, ...ofMoves, ...ofRestore, 'subjects/door', 'subjects/visitors', 'subjects/websites'],
   'stories/b.': [...ofData, ...ofMoves, ...ofRestore, 'subjects/compose', 'subjects/visitors', 'subjects/websites'],
   'stories/c.': [...ofRestore, 'extras/single-server', 'extras/twin', 'extras/level', 'extras/release'],
+  'stories/cloud.': ['extras/lab/vm', 'hosts', 'subjects/door', 'subjects/compose/node'],
+  'stories/installer.': [...ofMoves, 'extras/lab/vm', 'hosts', 'subjects/fencing'],
 };
 
 /** The parts of the product that the file tests. */

@@ -11,6 +11,8 @@ export interface Site {
   readonly debian: DebianRelease;
   /** The packages that its machines come with, also after a fire. Default: `bare`. */
   readonly hosts?: HostKind;
+  /** For `relais lab up`. */
+  readonly labOptions?: readonly string[];
   /** Its machines are in different networks, 20 ms apart. */
   readonly isApart?: true;
   /** In the order of its file. Each has the table of a probe. */

@@ -8,8 +8,6 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { readLab } from '../../src/extras/lab/lab-folder.ts';
-import { planLab } from '../../src/extras/lab/plan-lab.ts';
-import { raiseLab } from '../../src/extras/lab/raise-lab.ts';
 import { keepLogs } from '../real/keep-logs.ts';
 import { runRelais } from '../real/run-relais.ts';
 import { packagesOf } from '../support/host-kinds.ts';
@@ -93,15 +91,9 @@ export const raiseScene = async (site: Site): Promise<Scene> => {
   const files = site.files(site.isApart ? networkApart(numbers, '192.0.2.1') : networkOf(numbers[0] ?? ''), '1');
   writeFiles(folder, files);
   const file = 'lab.yaml' in files ? 'lab.yaml' : 'relais.yaml';
-  if (site.hosts !== undefined) {
-    // `lab up` has no option for packages.
-    const environment = { cwd: folder, env: {}, signal: new AbortController().signal };
-    const { plan, diagnostics } = await planLab(file, { debian: site.debian }, environment);
-    if (plan === undefined) throw new Error(JSON.stringify(diagnostics));
-    await raiseLab({ ...plan, packages: packagesOf(site.hosts) });
-    return await joinScene(site);
-  }
-  const { exitCode, stderr } = await runRelais(folder, ['lab', 'up', file, '--debian', site.debian]);
+  const packages = packagesOf(site.hosts ?? 'bare');
+  const options = [...(packages.length === 0 ? [] : ['--packages', packages.join()]), ...(site.labOptions ?? [])];
+  const { exitCode, stderr } = await runRelais(folder, ['lab', 'up', file, '--debian', site.debian, ...options]);
   expect(exitCode, stderr).toBe(0);
   return await joinScene(site);
 };
