@@ -174,6 +174,8 @@ export class Scene implements WatchedSite {
   /** After each event: visitors are served, `status` is GREEN and true, `plan` is empty, and no probe misses anything. */
   async expectAllWell(): Promise<void> {
     await this.untilStored(1);
+    const resting = this.site.isCheckedAtRest ? this.visitors : [];
+    await Promise.all(resting.map((visitors) => visitors.pause()));
     if (this.isCluster) {
       await Promise.all(this.nodes.map((node) => this.admin.tryOn(node, weighLogins, '1000')));
       await lookUntil(() => this.#expectGreen(), limitMs);
@@ -185,6 +187,7 @@ export class Scene implements WatchedSite {
     await this.#expectAllWork();
     if (this.isCluster) await this.admin.relais('plan', '--detailed-exitcode');
     for (const outage of this.outages) outage.untilMs = Math.min(outage.untilMs, Date.now());
+    for (const visitors of resting) visitors.resume();
   }
 
   async #expectAllData(): Promise<void> {

@@ -21,6 +21,8 @@ export interface Site {
   readonly services: readonly (readonly Probe[])[];
   /** Between two writes of each probe. Default: 1000. */
   readonly writeEveryMs?: number;
+  /** Its visitors pause during the checks after an event, because these need files that hold still. */
+  readonly isCheckedAtRest?: true;
   readonly work: readonly WorkProbe[];
   /** The admin's folder, by file name. The version `broken` gives no page, and `half` adds a worker that fails. */
   readonly files: (network: Network, version: Version) => Readonly<Record<string, string>>;

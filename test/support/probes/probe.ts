@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Lab } from '../../../src/extras/lab/lab.ts';
 import { runOn } from '../../../src/extras/lab/log-in.ts';
-import type { Item, Promised, Value } from './judge.ts';
+import type { Item, Promised, Value, Write } from './judge.ts';
 
 export interface Probe extends Promised {
   /** Its page is NAME.php. */
@@ -20,6 +20,14 @@ export interface Probe extends Promised {
   readonly packages: readonly string[];
   /** One write in so many is a deletion: a multiple of 6, which is the default. */
   readonly deletesOneIn?: number;
+  /** Its values are never replaced or deleted. */
+  readonly isAppendOnly?: true | undefined;
+  /** Writes with an application's own client instead of the page. It may have a working copy, so one runs at a time. */
+  readonly runClient?: (
+    site: { readonly lab: Lab; readonly ip: string; readonly site: string },
+    act: 'store' | 'replace' | 'delete',
+    write: Write,
+  ) => Promise<Answer>;
   /** Makes the value of the nth write. @param bytes a size that a test asks for; probes with values of one size ignore it */
   readonly make: (n: number, bytes?: number) => Sent;
   /** Lists what the node itself has, not what it could fetch from another one. @throws Error if the node does not answer */
@@ -32,6 +40,11 @@ export interface Sent {
   readonly type: string;
   readonly body: Buffer;
 }
+
+/** All but the first kind are failures. `not sent` and `absent` have changed nothing; `unknown` may have. */
+export type Answer =
+  | { readonly kind: 'acknowledged'; readonly node: string }
+  | { readonly kind: 'not sent' | 'absent' | 'unknown'; readonly error: string };
 
 /** A power cut may cost all but rows the writes of this long. */
 export const copiedWithinMs = 2000;

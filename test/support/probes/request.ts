@@ -1,17 +1,12 @@
 /** One request of a probe, over a new connection. */
 import http from 'node:http';
-import type { Probe, Sent } from './probe.ts';
+import type { Answer, Probe, Sent } from './probe.ts';
 
 /**
  * How long each visitor of a test waits, from the first SYN to the end of the answer. Linux repeats a SYN for the last time in this span after 31 or 35 s,
  * depending on tcp_syn_linear_timeouts, so dropping SYNs for longer than that fails a request.
  */
 export const visitorTimeoutMs = 60_000;
-
-/** All but the first kind are failures. `not sent` and `absent` have changed nothing; `unknown` may have. */
-type Answer =
-  | { readonly kind: 'acknowledged'; readonly node: string }
-  | { readonly kind: 'not sent' | 'absent' | 'unknown'; readonly error: string };
 
 /** Never rejects. */
 export const ask = (

@@ -3,6 +3,7 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Lab } from '../../../src/extras/lab/lab.ts';
+import type { Probe } from './probe.ts';
 import { rowsIn } from './tables.ts';
 import { startVisitors } from './visitors.ts';
 
@@ -39,4 +40,20 @@ it.each([
   void visitors.store(probe, 1);
   expect(await visitors.failures(probe, 0)).toEqual(expected);
   expect(visitors.writes(probe)).toHaveLength(1);
+});
+
+it('runs one client of an application at a time, and changes no value that is append-only', async () => {
+  const { visitors, probe: page } = await visit();
+  const acts: string[] = [];
+  const probe: Probe = {
+    ...page,
+    isAppendOnly: true,
+    runClient: async (_, act) => {
+      acts.push(act);
+      return { kind: 'acknowledged', node: 'one' };
+    },
+  };
+  await Promise.all([visitors.store(probe, 1), visitors.store(probe, 1)]);
+  await visitors.deleteOldest(probe);
+  expect(acts).toEqual(['store', 'store']);
 });

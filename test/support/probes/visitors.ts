@@ -55,6 +55,8 @@ interface Diary {
   error: string;
   /** Who gave the last acknowledgement. */
   node?: string;
+  /** The visit for which the probe's client is running. */
+  running?: Promise<void> | undefined;
 }
 
 /**
@@ -83,6 +85,7 @@ export const startVisitors = async (site: ProbedSite, probes: readonly Probe[], 
   const open = new Set<Promise<void>>();
   const visit = (probe: Probe, wish = nextWish(probe, diaryOf(probe).count)): Promise<void> => {
     const diary = diaryOf(probe);
+    if (diary.running !== undefined) return diary.running;
     const one = write(site, probe, diary, firstKey, wish)
       .then(async (node) => {
         const former = diary.node;
@@ -91,7 +94,11 @@ export const startVisitors = async (site: ProbedSite, probes: readonly Probe[], 
         if (former !== undefined && former !== diary.node)
           await write(site, probe, diary, firstKey, { act: 'replace', of: 'newest', from: former });
       })
-      .finally(() => open.delete(one));
+      .finally(() => {
+        open.delete(one);
+        diary.running = undefined;
+      });
+    if (probe.runClient !== undefined) diary.running = one;
     open.add(one);
     return one;
   };
@@ -166,12 +173,12 @@ const write = async (
   wish: Wish,
 ): Promise<string | undefined> => {
   const n = diary.count++;
-  const old = wish.act === 'store' ? undefined : takeOld(diary.unchanged, wish.of, wish.from);
+  const old = wish.act === 'store' || probe.isAppendOnly ? undefined : takeOld(diary.unchanged, wish.of, wish.from);
   const act = old === undefined ? 'store' : wish.act;
   const sent = act === 'delete' ? undefined : probe.make(n, wish.act === 'store' ? wish.bytes : undefined);
   const asked: Write = { key: old?.key ?? String(firstKey + n), value: sent?.value, sentMs: Date.now() };
   diary.writes.push(asked);
-  const answer = await ask(site, probe, `do=${act}&key=${asked.key}`, sent);
+  const answer = await (probe.runClient?.(site, act, asked) ?? ask(site, probe, `do=${act}&key=${asked.key}`, sent));
   const at = diary.writes.lastIndexOf(asked);
   diary.error = answer.kind === 'acknowledged' ? '' : answer.error;
   if (answer.kind === 'not sent' || answer.kind === 'absent') diary.writes.splice(at, 1);
