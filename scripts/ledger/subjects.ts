@@ -15,6 +15,7 @@ const ofRestore = ['subjects/offsite', 'extras/restore'];
 const sources: Readonly<Record<string, readonly string[]>> = {
   install: ['../bin', '../package.json', '../scripts/build.mjs', '../scripts/package.ts'],
   'real/acme': ['subjects/tls'],
+  'real/applications/': [...ofFiles, ...ofRestore, 'subjects/compose', '../test/real/applications'],
   'real/apply': ofApply,
   'real/arbiter-and-notify': ['subjects/arbiter', 'subjects/notify'],
   'real/compose/': ['subjects/compose'],

@@ -161,6 +161,9 @@ def make_offer(kept: str, before: str) -> Offer:
         name for (name,) in database.execute("select name from sqlite_master where type = 'table' and not rootpage")
     ]
     tables, changes = tables_of(database), []
+    # Subversion's cache would point into revisions whose numbers have been used again. It needs none of its rows.
+    if list(tables) == ["rep_cache"] and tables["rep_cache"].columns[:3] == ["hash", "revision", "offset"]:
+        tables = {}
     for name, table in tables.items():
         old, new = table.only_in("before", "main"), table.only_in("main", "before")
         changes += [Change(name, old.get(key), new.get(key)) for key in {**old, **new}]

@@ -35,6 +35,7 @@ export const filesModules = Object.entries({
   store_notes: programText(import.meta.url, './node/relais_files/store_notes.py'),
   store_watch: programText(import.meta.url, './node/relais_files/store_watch.py'),
   stores: programText(import.meta.url, './node/relais_files/stores.py'),
+  subversion: programText(import.meta.url, './node/relais_files/subversion.py'),
   syncthing: programText(import.meta.url, './node/relais_files/syncthing.py'),
   takeover: programText(import.meta.url, './node/relais_files/takeover.py'),
 }).map(([name, text]) => ({ path: `${library}/relais_files/${name}.py`, text }));

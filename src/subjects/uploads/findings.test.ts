@@ -78,7 +78,7 @@ it.each<[Partial<CopyTrouble>, string, RegExp, RegExp]>([
     },
     'warning',
     /2 entries .* only lan-slave had them/,
-    /Type on lan-\w+: .* && runuser -u www-data -- sqlite3 -bail '\/srv\/it'\\''s.db' .* <\/var\/a.sql && rm \/var\/a.sql$/,
+    /Type on lan-\w+: .* && runuser -u www-data -- sqlite3 -bail '\/srv\/it'\\''s.db' .* <\/var\/a.sql && rm \/var\/a.sql\n.* -- truncate -s 0 \/var\/a.sql$/,
   ],
   [{ kind: 'no-snapshot', said: 'locked', at: 0 }, 'warning', /is not copied since .* locked/, /journalctl/],
   [{ kind: 'store', folders: ['/srv/index.db'] }, 'note', /LevelDB/, /relais apply/],

@@ -252,10 +252,12 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     // On another node, the next snapshot would replace them.
     const isHere = `{ ip -o address show to ${ip} | grep -q . || ! echo 'The address is not here.' >&2; }`;
     const enter = `${isHere} && ${all} <${quote(file)} && rm ${quote(file)}`;
+    // A deleted list would be written again.
+    const dismiss = `${asUser} truncate -s 0 ${quote(file)}`;
     return {
       severity: 'yellow',
       message: `${count} ${count === 1 ? 'entry' : 'entries'} of ${folder} ${count === 1 ? 'is' : 'are'} missing on the site: only ${peer} had ${count === 1 ? 'it' : 'them'}. They are in ${visible(file)}, on each node.`,
-      remedy: `Read them there. Then enter them. Type on ${serving ?? 'the node with the address'}: ${enter}`,
+      remedy: `Read them there. If none refers to the number of another, enter them. Type on ${serving ?? 'the node with the address'}: ${enter}\nOtherwise repeat them in the application, and empty the list. ${peer} keeps its copy of the database: ${dismiss}`,
     };
   },
   'no-snapshot': ({ folder, folders, host, asUser, said, at }) => ({

@@ -328,7 +328,7 @@ def stores(user: str, folders: list[str], away: list[str]) -> list[dict[str, obj
         note, about = notes.get(folder, {}), {"user": user, "folders": [folder]}
         rebuilt = tuple(f"{name}/" for name in note.get("rebuilt", []))
         for name, kind in note.get("stores", {}).items():
-            if kind != "git" and not f"{name}/".startswith(rebuilt):
+            if kind not in ("git", "Subversion") and not f"{name}/".startswith(rebuilt):
                 troubles.append({"kind": "unprotected", **about, "names": [name], "said": kind})
         if (claimed := note.get("claimed")) and not away:
             troubles.append({"kind": "store-claimed", **about, "count": len(claimed), "names": claimed[:3]})

@@ -140,13 +140,13 @@ class Repair:
     def _rewind(self, ref: str, wanted: str, placed: str) -> Rewound:
         file, packed = self._path / ref, self._path / "packed-refs"
         kept = kept_path(self._settings, "branches", file)
-        _rewrite(kept, f"{wanted}\n")
+        rewrite(kept, f"{wanted}\n")
         if placed:
-            _rewrite(file, f"{placed}\n")
+            rewrite(file, f"{placed}\n")
         else:
             file.unlink(missing_ok=True)
             if ref in _read_packed(self._path):
-                _rewrite(packed, re.sub(rf"(?m)^\w+ {re.escape(ref)}\n(?:\^\w+\n)?", "", _read(packed)))
+                rewrite(packed, re.sub(rf"(?m)^\w+ {re.escape(ref)}\n(?:\^\w+\n)?", "", _read(packed)))
         # These caches may name the missing commits.
         for cache in self._recent(self._path / "objects" / "info"):
             if cache.name.startswith("commit-graph"):
@@ -163,8 +163,8 @@ class Repair:
             if all(not name.strip("0") or objects.is_complete(name) for name in re.findall(r"\b\w{40,64}\b", line)[:2])
         ]
         if good != lines:
-            _rewrite(kept_path(self._settings, "files", log), "".join(lines))
-            _rewrite(log, "".join(good))
+            rewrite(kept_path(self._settings, "files", log), "".join(lines))
+            rewrite(log, "".join(good))
 
 
 def keep_leftover(settings: Settings, repository: Path, file: Path) -> None:
@@ -213,7 +213,7 @@ def _read_packed(repository: Path) -> dict[str, str]:
     return {ref: value for value, ref in lines if ".." not in ref}
 
 
-def _rewrite(file: Path, text: str) -> None:
+def rewrite(file: Path, text: str) -> None:
     """The file keeps nearly its time, so that a later state on the failed node still wins over it."""
     before, draft = inspect(file), _draft_of(file)
     draft.write_bytes(os.fsencode(text))

@@ -14,7 +14,8 @@ from relais_files.disk import inspect
 from relais_files.repositories import Rewound, advance, keep_leftover
 from relais_files.settings import Folder, Settings
 from relais_files.store_notes import locked, read_own, write_own
-from relais_files.stores import GIT, find_stores, kind_of, list_rebuilt, store_above
+from relais_files.stores import GIT, SUBVERSION, find_stores, kind_of, list_rebuilt, store_above
+from relais_files.subversion import CURRENT, advance_revision
 from relais_files.syncthing import Syncthing
 from relais_files.takeover import ANSWER_S, Takeover
 
@@ -111,7 +112,7 @@ class StoreWatch:
             note.stores = self._stores
             note.rebuilt = list_rebuilt(folder, note.stores)
             if note.rewound and folder.has_visitors():
-                note.rewound = [each for each in note.rewound if not advance(Rewound(*each))]
+                note.rewound = [each for each in note.rewound if not _advance(Rewound(*each))]
             write_own(self._settings, folder, self._node, note)
         Takeover(self._settings, folder, self._node).follow()
         pause_s = 2 * STEP_S if note.claimed or note.rewound else NOTES_S
@@ -146,6 +147,8 @@ class StoreWatch:
                 return True
             elif store is not None or (age_s > CONFLICT_S and self._folder.has_visitors()):
                 is_spare = store in list_rebuilt(self._folder, self._stores)
+                # As with git, the author of a lost commit still has its files.
+                is_spare |= store is not None and self._stores[store] == SUBVERSION
                 keep_as(self._settings, "files" if is_spare else "conflicts", path)
         return False
 
@@ -162,3 +165,7 @@ class StoreWatch:
     def _is_own_conflict(self, base: str) -> bool:
         """A visitor may upload the conflict copy of another Syncthing."""
         return any(device[:7] in CONFLICT.findall(base) for device in self._settings.devices)
+
+
+def _advance(rewound: Rewound) -> bool:
+    return advance_revision(rewound) if rewound.ref == CURRENT else advance(rewound)

@@ -11,9 +11,9 @@ from pathlib import Path
 from relais_files.disk import inspect, walk
 from relais_files.settings import Folder
 
-GIT = "git"
+GIT, SUBVERSION = "git", "Subversion"
 # A folder that gets one of these names may have become a store.
-_SIGN = re.compile(r"CURRENT|MANIFEST-\d+|IDENTITY|index_meta\.json|segments_[0-9a-z]+|HEAD|objects|refs")
+_SIGN = re.compile(r"CURRENT|MANIFEST-\d+|IDENTITY|index_meta\.json|segments_[0-9a-z]+|HEAD|objects|refs|fs-type")
 # They follow the header of the first page: `magic` of bbolt, MDB_MAGIC of LMDB.
 _PAGE_MAGIC = {bytes.fromhex("edda0ced"): "bbolt", bytes.fromhex("dec0efbe"): "LMDB"}
 # CodecUtil.CODEC_MAGIC, and the name of the codec.
@@ -39,6 +39,8 @@ def kind_of(path: Path) -> str | None:
         return _kind_of_file(path)
     if re.match(rb"ref: refs/|[0-9a-f]{40}", _head(path / "HEAD")) and (path / "objects").is_dir():
         return GIT
+    if _head(path / "fs-type") == b"fsfs\n":
+        return SUBVERSION
     if re.match(rb'\{"storage":"\w*","index_type":', _head(path / "index_meta.json")):
         return "bleve"
     if re.fullmatch(rb"MANIFEST-\d+\n", _head(path / "CURRENT")):

@@ -13,12 +13,14 @@ import shutil
 import time
 from contextlib import suppress
 from dataclasses import replace
+from pathlib import Path
 
 from relais_files.disk import make_folders, sync_path
 from relais_files.repositories import repair_repositories
 from relais_files.settings import SNAPSHOTS, Folder, Settings
 from relais_files.store_notes import StoreNote, locked, read_others, read_own, write_own
-from relais_files.stores import GIT, fingerprint, is_open
+from relais_files.stores import GIT, SUBVERSION, fingerprint, is_open
+from relais_files.subversion import repair_revisions
 from relais_files.syncthing import Syncthing
 
 # Of each store, so many copies stay set aside.
@@ -55,11 +57,15 @@ class Takeover:
             try:
                 self._renew_stores(note, others, handed)
             finally:
-                names = {name for each in (note, *others) for name, kind in each.stores.items() if kind == GIT}
-                paths = [self._folder.path / name for name in names if not name or self._is_inside(name)]
+                note.rewound += map(list, repair_revisions(self._paths_of(SUBVERSION, [note, *others])))
+                paths = self._paths_of(GIT, [note, *others])
                 rewound = repair_repositories(self._settings, paths, PLANNED_CHECK_S if handed else UNPLANNED_CHECK_S)
                 note.rewound += map(list, rewound)
                 self._write(note)
+
+    def _paths_of(self, wanted: str, notes: list[StoreNote]) -> list[Path]:
+        names = {name for each in notes for name, kind in each.stores.items() if kind == wanted}
+        return [self._folder.path / name for name in names if not name or self._is_inside(name)]
 
     def _renew_stores(self, note: StoreNote, others: list[StoreNote], handed: list[StoreNote]) -> None:
         names = {name for each in (note, *others) for name in each.rebuilt + each.claimed if self._may_move(name)}
