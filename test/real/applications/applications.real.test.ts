@@ -149,6 +149,6 @@ const whileAllWrite = async (scene: Scene, last: Application, work: () => Promis
 };
 
 const storeWith = ({ visitors }: Scene, application: Application): Promise<unknown> =>
-  Promise.all(application.probes.map((probe) => visitors[application === subversion ? 1 : 0]?.store(probe, 0)));
+  Promise.all(application.probes.map(async (probe) => visitors[application === subversion ? 1 : 0]?.store(probe, 0)));
 
 tell(site, [firstApply, move, ...applications.map(powerCut), fire]);
