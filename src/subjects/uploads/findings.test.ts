@@ -32,6 +32,7 @@ const findingsOf = (
 
 it.each<[Partial<CopyTrouble>, string, RegExp, RegExp]>([
   [{ kind: 'stopped', user: 'www-data' }, 'error', /does not run there/, /systemctl restart relais-files@www-data/],
+  [{ kind: 'stopped', user: 'www-data', passing: true, said: 'timed out' }, 'warning', /timed out there/, /uptime/],
   [{ kind: 'stopped', user: 'www-data', passing: true }, 'warning', /is starting there/, /Wait a minute/],
   [
     { kind: 'unconnected', peer: 'lan-slave', said: 'timed out' },

@@ -120,7 +120,13 @@ const partsOf = (trouble: CopyTrouble, seen: Seen) => {
 
 /** The words for each kind of trouble that watch-copies.py reports. */
 const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) => Words | undefined>> = {
-  stopped: ({ folder, host, user, passing }) => {
+  stopped: ({ folder, host, user, passing, said }) => {
+    if (said === 'timed out')
+      return {
+        severity: passing ? 'yellow' : 'red',
+        message: `${folder} may not be copied to and from ${host}: a query to ${copyUnit(user)} timed out there.`,
+        remedy: `See the load on ${host}: uptime. If it is low, type there: systemctl restart ${copyUnit(user)}`,
+      };
     if (passing)
       return {
         severity: 'yellow',

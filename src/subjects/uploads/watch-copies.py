@@ -20,6 +20,8 @@ PERIOD = 30
 # What may pass by itself, and within how many seconds: Syncthing starts and connects, and a lost node boots.
 PASSING = {"stopped": 60, "unconnected": 60, "missing": 300, "held": 120}
 MANY = 100
+# Seconds for an answer of Syncthing. An admin waits for `state`, and nobody for the timer.
+ANSWER_S = 20 if sys.argv[1:] == ["watch"] else 3 * int(os.environ.get("RELAIS_SLOWNESS", "1"))
 WITHOUT_ALERT = ("unprotected", "store-claimed", "store-kept")
 
 
@@ -28,7 +30,7 @@ class Api:
     def __init__(self, user):
         self.socket = f"/run/relais-files/{user}/api.sock"
 
-    def ask(self, path, method="GET", limit=3, **query):
+    def ask(self, path, method="GET", limit=ANSWER_S, **query):
         connection = http.client.HTTPConnection("localhost", timeout=limit)
         connection.sock = socket.socket(socket.AF_UNIX)
         connection.sock.settimeout(limit)
@@ -586,7 +588,7 @@ def clear_outdated_errors(api: Api, folder: str) -> None:
 def sentence(trouble):
     folder, names = ", ".join(trouble["folders"]), ", ".join(trouble.get("names", []))
     return {
-        "stopped": f"{HERE} does not copy {folder}: Syncthing is down there.",
+        "stopped": f"{HERE} does not copy {folder}: Syncthing is down there, or does not answer.",
         "new-key": f"{HERE} does not copy {folder}: the other nodes do not know its key.",
         "unconnected": f"{folder} is not copied between {HERE} and {trouble.get('peer')}.",
         "folder-error": f"{folder} on {HERE} is empty or not mounted. Nothing was deleted elsewhere.",
