@@ -46,7 +46,7 @@ export const takeOverSites = async (
 const listSites = `for server in nginx apache2; do
   state=$(systemctl is-active $server.service)
   for file in /etc/$server/sites-enabled/*; do
-    case $file in */relais-* | */000-0-relais-*) continue ;; esac
+    case $file in */relais-* | */000-0-relais-*) ! ls /etc/$server/conf*/relais.conf >/dev/null 2>&1 || continue ;; esac
     [ ! -f "$file" ] || printf '%s %s %s %s\\n' "$server" "$state" "$(base64 -w0 <"$file")" "$file"
   done
 done`;

@@ -24,6 +24,7 @@ import { desiredState } from '../../plan/desired.ts';
 import { keepRules } from '../../subjects/firewall/close-ports.ts';
 import { openMark } from '../../subjects/packaged/packaged-program.ts';
 import { withoutContent } from '../../subjects/service-kind.ts';
+import { removeNamed } from './leave-steps.ts';
 import { findPlainFiles, handOn as handOnCommand } from './plain-files.ts';
 
 const head = 'cluster: c\nnodes: { one: 192.0.2.11, two: 192.0.2.12 }\nfencing: none\nservices:\n';
@@ -442,4 +443,25 @@ it('ends as in one go where it was cut off, and is done again', async () => {
     });
     expect(state(), `after ${changes} changes`).toEqual(after);
   }
+});
+
+it.each([
+  ['nginx', 'conf.d', withNginx],
+  ['apache2', 'conf-enabled', withApache],
+])('keeps the admin’s own files for %s whose names begin with relais', async (server, settings, yaml) => {
+  apply(yaml);
+  const own = [
+    ...[settings, 'sites-available', 'sites-enabled'].map((folder) => `${server}/${folder}/relais-du-lac.conf`),
+    ...['postfix.service.d/relais-smtp.conf', 'relais-colis.service'].map((name) => `systemd/system/${name}`),
+  ];
+  for (const file of own) put(`/etc/${file}`, '# by hand\n');
+  expect(await handOn()).toMatchObject({ status: 0 });
+  put(
+    '/bin/systemctl',
+    `#!/bin/sh\necho "$*" >${root}/said; printf '%s loaded\\n' relais-colis.service relais-due.timer\n`,
+  );
+  expect(run(removeNamed(applied, root))).toMatchObject({ status: 0, stderr: '' });
+  expect(textOf('/said')).toBe('stop relais-due.timer\n');
+  const named = new RegExp(`^(${server}|systemd)/.*/(000-0-)?relais[-.][^/]*$`);
+  expect(filesIn('/etc').filter((name) => named.test(name))).toEqual(own);
 });

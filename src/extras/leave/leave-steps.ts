@@ -11,6 +11,7 @@ import { keepContent, removeContent } from '../../plan/elements/site-content.ts'
 import { maintenanceOnStep } from '../../plan/maintenance-mode.ts';
 import type { Applied } from '../../plan/record/applied.ts';
 import { leaveCommand } from '../../subjects/lifecycle.ts';
+import { ownName } from '../../subjects/own-names.ts';
 import { configuredKinds } from '../../subjects/service-kinds.ts';
 import { inventoryOf, standaloneParts, unitsOf } from '../../subjects/subject-list.ts';
 import { removeConditions } from '../twin/copy/cron-guard.ts';
@@ -119,8 +120,14 @@ const keptSteps = (leaving: Leaving): readonly LeaveStep[] => {
 const copiedFolders = (config: ClusterConfig): readonly string[] =>
   inventoryOf(config).data.flatMap((each) => (each.kind === 'copied' ? [each.path] : []));
 
+export const removeNamed = ({ services }: ClusterConfig, root = ''): Command => {
+  const sites = services.flatMap(({ server }) => server?.sites ?? []).map(({ serverName }) => serverName);
+  return script(programText(import.meta.url, './remove-named.sh'), root, ownName.source, ...sites);
+};
+
 const removal = (role: 'kept' | 'other', config: ClusterConfig): readonly Command[] => [
   leaveCommand('cron-jobs', script(removeConditions, role)),
+  leaveCommand('remove-named', removeNamed(config), 300_000),
   leaveCommand('remove', script(programText(import.meta.url, './remove.sh'), role, ...copiedFolders(config)), 300_000),
 ];
 

@@ -1,4 +1,5 @@
 /** What relais leave decides before it changes anything: on machines that answer as an earlier run has left them. */
+
 import { describe, expect, it } from 'vitest';
 import { type ActionContext, reportTo } from '../../actions/action-context.ts';
 import type { Command, CommandResult } from '../../command/command.ts';
@@ -7,6 +8,7 @@ import { readConfig } from '../../config/read-config.ts';
 import { signedAnswer } from '../../facts/answer.ts';
 import { clusterXmlAnswer } from '../../facts/cib.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
+import { unfinishedLogin } from '../../hosts/slow-login.ts';
 import { leaveLines } from './leave-text.ts';
 import { type LeavePlan, type LeaveWishes, planLeave } from './plan-leave.ts';
 
@@ -57,8 +59,11 @@ const contextOf = (looks: Readonly<Record<string, string | undefined>>, applied 
       write: async () => {},
       close: async () => {},
     };
-    const isOff = looks[name] === undefined;
-    return { host, ready: isOff ? Promise.reject(new HostError(name, 'unreachable', 'no answer')) : Promise.resolve() };
+    const isOff = looks[name] === undefined || looks[name] === unfinishedLogin;
+    return {
+      host,
+      ready: isOff ? Promise.reject(new HostError(name, 'unreachable', looks[name] ?? 'no answer')) : Promise.resolve(),
+    };
   },
 });
 
@@ -90,6 +95,9 @@ describe('relais leave', () => {
   it('needs every machine, unless one is said to be off; that one is cleaned up by a later run', async () => {
     const looks = { ...through, one: 'traces\nhas 192.0.2.20\n', two: undefined };
     expect(codesOf(await planned(looks))).toEqual(['host/unreachable', 'leave/machines-missing']);
+    expect(codesOf(await planned({ ...looks, two: unfinishedLogin }, { missing: 'allow' }))).toContain(
+      'leave/machines-missing',
+    );
     const later = await planned(looks, { missing: 'allow' });
     expect(later).toMatchObject({ kind: 'fit', plan: { keep: 'one', others: ['arbiter'], missing: ['two'] } });
     expect(await planned({ ...through, two: 'traces\nleaving one\n' })).toMatchObject({ plan: { keep: 'one' } });

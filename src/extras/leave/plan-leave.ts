@@ -8,6 +8,7 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { addressesOf, arbiterHost } from '../../config/cluster-config.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
+import { isSlowLogin } from '../../hosts/slow-login.ts';
 import { arbiterState } from '../../plan/arbiter-state.ts';
 import { desiredState } from '../../plan/desired.ts';
 import { portsToClose } from '../../subjects/firewall/close-ports.ts';
@@ -65,7 +66,8 @@ export const planLeave = async (
   try {
     const away = open.failures.map((error) => ({
       ...hostFault(error, config.nodes),
-      isOff: error.reason === 'unreachable',
+      // One that is only overloaded would keep its cluster, and could take the address.
+      isOff: error.reason === 'unreachable' && !isSlowLogin(error),
     }));
     const absent = checkAbsent(config, away, arbiter.diagnostics, wishes.missing);
     if (absent.length > 0) return { kind: 'refused', diagnostics: absent };

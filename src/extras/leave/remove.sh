@@ -1,20 +1,9 @@
-# Takes relais and its cluster off a node.
+# Takes relais and its cluster off a node, after remove-named.sh.
 # $1 kept: visitors are still served here; other: nothing of the cluster's services runs here any more.
 # The other parameters are folders that were copied between the nodes.
 # Packages stay, and everything that people and programs wrote.
 role=$1
 shift
-
-# Visitors come directly from now on. Its name servers are needed until then.
-systemctl stop relais-door.service 2>/dev/null
-# Everything with a unit stops first: a timer would start again what is taken away.
-systemctl list-units --all --plain --no-legend 'relais-*' | awk '{ print $1 }' | xargs -r systemctl stop 2>/dev/null
-for file in /etc/systemd/system/relais-* /etc/systemd/system/*.wants/relais-*; do [ -d "$file" ] || rm -f "$file"; done
-for file in /etc/systemd/system/*.d/relais*.conf; do
-  [ -e "$file" ] || continue
-  rm -f "$file"
-  rmdir --ignore-fail-on-non-empty "${file%/*}"
-done
 
 # The configuration of Corosync as its package has it, and nothing by which this node could find the others,
 # or an older cluster.
@@ -29,11 +18,7 @@ rm -f /etc/apt/apt.conf.d/52relais /etc/needrestart/conf.d/relais.conf \
 for agent in /usr/sbin/fence_ipmi /usr/sbin/fence_shelly; do
   ! grep -qs 'Made by relais' "$agent" || rm -f "$agent"
 done
-for server in apache2 nginx haproxy; do
-  rm -rf "/etc/$server/relais" /var/log/$server/relais-visitors.log*
-  rm -f /etc/$server/sites-available/relais-* /etc/$server/sites-enabled/relais-* \
-    /etc/$server/sites-enabled/000-0-relais-* /etc/$server/conf-enabled/relais* /etc/$server/conf.d/relais*
-done
+for server in apache2 nginx haproxy; do rm -rf "/etc/$server/relais" /var/log/$server/relais-visitors.log*; done
 [ "$role" = kept ] || [ "$(readlink /etc/nginx/sites-enabled/default)" != /dev/null ] ||
   rm -f /etc/nginx/sites-enabled/default
 
@@ -50,9 +35,12 @@ done
 rmdir --ignore-fail-on-non-empty /var/lib/relais-files 2>/dev/null
 
 rm -rf /etc/relais /usr/local/lib/relais /var/lib/relais-due /usr/lib/ocf/resource.d/relais \
-  /var/lib/systemd/timers/stamp-relais-* /run/systemd/network/*.d/relais-*
-# Containers that run have their settings from this folder.
-for path in /run/relais-*; do [ "$role:$path" = kept:/run/relais-stacks ] || rm -rf "$path"; done
+  /run/systemd/network/*.d/relais-*
+for path in /run/relais-*; do
+  name=${path#/run/}
+  # The socket of an admin's own unit stays. Containers that run have their settings from relais-stacks.
+  [ -e "/etc/systemd/system/${name%%.*}.service" ] || [ "$role:$name" = kept:relais-stacks ] || rm -rf "$path"
+done
 rm -rf /var/lib/relais-offsite /var/lib/relais-offsite-sqlite /var/lib/relais-wal /var/cache/relais-offsite \
   /var/lib/relais-images /var/lib/relais-images.new /var/lib/relais-docker /var/lib/relais-docker-work
 nft list tables 2>/dev/null | awk '$3 ~ /^relais_/ { print "delete", $0 }' | nft -f - 2>/dev/null

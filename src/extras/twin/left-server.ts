@@ -1,13 +1,13 @@
 /** Finds a server that `relais leave` has kept: its pages and programs are where relais has put them, and a copy would not have them. */
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { printableLine } from '../../hosts/printable.ts';
+import { ownName } from '../../subjects/own-names.ts';
 import type { RunningServer } from './server.ts';
 
 /** @returns why such a server is not copied */
 export const whyNotCopied = ({ machine, web, units }: RunningServer): readonly Diagnostic[] => {
   const isMember =
-    units.added.some(({ name }) => name.startsWith('relais-')) ||
-    units.dropIns.some((file) => file.endsWith('/relais.conf'));
+    units.added.some(({ name }) => ownName.test(name)) || units.dropIns.some((file) => file.endsWith('/relais.conf'));
   const texts = [
     ...web.sites.map(({ text }) => text),
     ...units.added.flatMap(({ folder, command }) => [folder, command]),

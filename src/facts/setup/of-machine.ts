@@ -1,11 +1,15 @@
 /** Names of what each machine has for itself, at any age. origin.pl finds the rest. Python and Perl read these expressions, too. */
+import { ownNamePattern } from '../../subjects/own-names.ts';
 
 const inEtc = (names: readonly string[]): RegExp => new RegExp(`^/etc/(${names.join('|')})$`);
 
 /** The places in which relais writes. Elsewhere, "relais" is an ordinary French word. */
 const relaisFiles = [
-  '([^/]+/)?relais(/.*)?|systemd/system/([^/]+/)?(\\d+-|zz-)?relais[.-].*|(apache2|nginx)/(\\w+-(enabled|available)/)?(000-0-)?relais[.-].*',
+  `systemd/system/([^/]+/)?${ownNamePattern}.*`,
+  '([^/]+/)?relais(/.*)?|(apache2|nginx)/(\\w+-(enabled|available)/)?(000-0-)?relais[.-].*',
   '.*\\.d/((\\d+|zz)-relais([.-].*)?|relais(-(sizes|visitors|drill|release))?\\.(conf|cnf|php))',
+  // Podman writes the network of a stack when that first runs on a node.
+  'containers/networks/relais-.*',
   '.*\\.before-relais|.*/\\.relais.*|.*\\.relais(-(new|next|back|gone)|\\.tmp|\\.\\w{6})',
 ];
 

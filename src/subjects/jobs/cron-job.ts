@@ -1,4 +1,5 @@
 /** A cron job or a timer of a machine, and the job in relais.yaml that does the same. */
+import { ownName } from '../own-names.ts';
 import { posix } from 'node:path';
 import { type Command, command } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
@@ -10,7 +11,7 @@ import { jobsSchema } from './jobs-schema.ts';
 
 export const cronJobsProgram = programText(import.meta.url, './cron-jobs.pl');
 
-export const askCronJobs: Command = { ...command('perl', '-e', cronJobsProgram), name: 'cron-jobs' };
+export const askCronJobs: Command = { ...command('perl', '-e', cronJobsProgram, ownName.source), name: 'cron-jobs' };
 
 export const readCronJobs = (stdout: string): readonly CronJob[] =>
   [...new Set(stdout.split('\n').filter((line) => line.includes('\t')))].map((line) => {

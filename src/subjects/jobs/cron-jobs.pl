@@ -4,6 +4,7 @@
 use strict;
 use warnings;
 
+my ($own_name) = @ARGV;    # matches the units of relais
 my %is_of_package;
 for my $list (glob '/var/lib/dpkg/info/*.list') {
     open my $files, '<', $list or next;
@@ -50,7 +51,7 @@ for my $when (qw(hourly daily weekly monthly)) {
 for my $wanted (glob '/etc/systemd/system/*.wants/*.timer') {
     my ($name) = $wanted =~ m{/([^/]+)\.timer$};
     my $file = "/etc/systemd/system/$name.timer";
-    next if $name =~ /^relais-/ || -l $file || !-f $file;
+    next if "$name.timer" =~ $own_name || -l $file || !-f $file;
     my ($timer, $service) = map { text_of($_) } $file, "/etc/systemd/system/$name.service";
     my ($starts) = $timer =~ /^\s*Unit\s*=\s*(\S+)/m;
     my ($when) = $timer =~ /^\s*OnCalendar\s*=\s*(.+?)\s*$/m or next;

@@ -1,4 +1,5 @@
 /** Turns off the cron lines that have become jobs. Until that apply they keep running, and a rollback turns them on again. */
+import { ownName } from '../own-names.ts';
 import { command } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { visible } from '../../diagnostic/text-width.ts';
@@ -9,7 +10,7 @@ import type { CronLinesElement } from './cron-lines-element.ts';
 const turnOff = programText(import.meta.url, './turn-off-cron.pl');
 
 const query = {
-  ...command('perl', '-e', `if (-e '/usr/local/bin/only-beside') {\n${cronJobsProgram}}`),
+  ...command('perl', '-e', `if (-e '/usr/local/bin/only-beside') {\n${cronJobsProgram}}`, ownName.source),
   name: 'cron-lines',
 };
 

@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { ownName } from '../own-names.ts';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -103,7 +104,7 @@ describe('a crontab', () => {
     const program = readFileSync(path.join(import.meta.dirname, 'cron-jobs.pl'), 'utf8')
       .replaceAll(/(?<=['"])\/(?=etc|var)/g, `${root}/`)
       .replace('/usr/local/bin/only-beside', `${root}/only-beside`);
-    return execFileSync('perl', ['-e', program], { encoding: 'utf8' }).replaceAll(root, '');
+    return execFileSync('perl', ['-e', program, ownName.source], { encoding: 'utf8' }).replaceAll(root, '');
   };
   const jobOf = async (crontab: string) => {
     const rows = rowsOf(crontab);

@@ -102,7 +102,7 @@ export const plainSites = (
   complete: (text: string, site: SiteConfig) => string = (text) => text,
 ): readonly PlainFile[] => {
   const { folder } = kind.configuration;
-  const sites = server.sites.flatMap((site): readonly PlainFile[] => {
+  return server.sites.flatMap((site): readonly PlainFile[] => {
     const availableIn = (form: Form): string => pathsOf(folder, site, first, form).available;
     const { enabled, target } = pathsOf(folder, site, first, 'site');
     return [
@@ -110,14 +110,9 @@ export const plainSites = (
         ? rendered(availableIn, write(site))
         : adapted(availableIn('site'), availableIn('relais'), (text) => withPlainPaths(kind, complete(text, site))),
       { kind: 'link', path: enabled, target },
+      { kind: 'gone', path: `${folder}/sites-enabled/{,000-0-}relais-${site.serverName}.conf` },
     ];
   });
-  return [
-    ...sites,
-    ...['', '000-0-'].map(
-      (start): PlainFile => ({ kind: 'gone', path: `${folder}/sites-enabled/${start}relais-*.conf` }),
-    ),
-  ];
 };
 
 /** The units in Debian 12 and 13, the oldest first. */

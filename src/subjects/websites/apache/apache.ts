@@ -59,7 +59,7 @@ const plainFiles = (context: ServerContext): readonly PlainFile[] => [
   ...plainSites(context, apache, (site) =>
     siteConf(context.service, site, pemFile(apache, context.service, 'site'), 'site'),
   ),
-  { kind: 'gone', path: `${etc}/conf-enabled/relais*.conf` },
+  { kind: 'gone', path: `${etc}/conf-enabled/relais{,-acme,-drill,-visitors}.conf` },
 ];
 
 const serverFile = (form: Form): string => `${etc}/conf-enabled/${form}.conf`;

@@ -64,7 +64,7 @@ const plainFiles = (context: ServerContext): readonly PlainFile[] => [
     (site) => siteConf(context.service, site, 'site'),
     (text, site) => ownSiteConf(asBrought(text), site, 'site'),
   ),
-  { kind: 'gone', path: `${etc}/conf.d/relais*.conf` },
+  { kind: 'gone', path: `${etc}/conf.d/relais{,-long-names,-visitors}.conf` },
   { kind: 'gone', path: defaultSite, target: '/dev/null' },
 ];
 

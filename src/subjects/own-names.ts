@@ -1,0 +1,13 @@
+/** "Relais" is a common French word. So a name that begins with it may be an admin's own, such as relais-colis.service. */
+
+/** What follows `relais-` in the names of units, drop-ins and settings of web servers, in this version or an earlier one. */
+const words =
+  `accept acme backup beside cache certificates conntrack database door drill due etcd files firewall garbd gate hand-over job jobs
+long-names mail-certificate metrics name notify offsite outage owners packages priority programs rehearsal rejoin release restore rollback serving
+sessions setup sizes stack sync tunnel updates valkey visitors`.split(/\s+/);
+
+/** The start of such a name. Perl, Python and `grep -E` read it the same way. */
+export const ownNamePattern = `relais(-(${words.join('|')})[-.@]|[.]conf$)`;
+
+/** Matches a name without its folder. */
+export const ownName = new RegExp(`^${ownNamePattern}`);
