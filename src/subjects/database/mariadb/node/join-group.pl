@@ -33,12 +33,23 @@ sub has_majority {
 # and another one does (is_msg_from_previous_view in evs_proto.cpp): these two then lose each other.
 # The notes only help to begin again when no node accepts writes.
 sub forget_last_group {
-    my $notes = (data_folder() // return) . '/gvwstate.dat';
+    my $data = data_folder() // return;
+    my $notes = "$data/gvwstate.dat";
     return if !-e $notes || !goes_on_without_this_node();
     note('Another node accepts writes: MariaDB joins as a new member');
+    empty_cache($data);
     unlink $notes;
     sync_folder_of($notes);
     return;
+}
+
+# Galera never syncs its cache, so a power cut may leave half a write set there. To catch up, it prefers that to the
+# one that it is sent, and fails. The cache stays where it alone names the group: see history_of().
+sub empty_cache {
+    my ($data) = @_;
+    return if !grep { /^uuid:\s*(?!0{8})[\da-f-]{36}/ } text_lines("$data/grastate.dat");
+    require Fcntl;
+    return sysopen my $cache, "$data/galera.cache", Fcntl::O_WRONLY() | Fcntl::O_TRUNC() | Fcntl::O_NOFOLLOW();
 }
 
 # Without the arbiter, the other node accepts writes only until it has noticed the end of this one.

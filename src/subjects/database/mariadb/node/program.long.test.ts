@@ -116,6 +116,7 @@ const makeNode = (name: string, plan: NodePlan): string => {
     ['sleep until_noticed();', ''],
     ['until_noticed() + 2', '2'],
     ['sleep 10;', ''],
+    ['$seconds > 10;', '1;'],
     ['now()) > 60) { $state', 'now()) > 1) { $state'],
     ['(is_unsettled() ? 3 : 60)', '0.5'],
     ['$elsewhere_at > 15', '$elsewhere_at > 3'],
@@ -221,6 +222,31 @@ it.each([
     rmSync(path.join(node, 'run.json'));
     await soon(() => expect(read(node, 'run.json')).toContain(`"state":"${state}"`));
     expect(Math.min(1, read(node, 'log').split('--signal=KILL').length - 1)).toBe(kills);
+  },
+  60_000,
+);
+
+it.each([
+  ['a lost connection', 'end of file', '1', true],
+  ['half a write set', 'Writeset checksum failed', '1', false],
+  ['half a write set, with no other node', 'Writeset checksum failed', '0', true],
+])(
+  'starts a server again that could not catch up: %s',
+  async (_, error, otherIsReady, keepsTables) => {
+    const stuck = { ready: 'OFF', connected: 'ON', cluster_status: 'non-Primary', cluster_size: 3 };
+    const one = makeNode('one', {
+      status: statusOf({ ...stuck, local_state_comment: 'Joining: receiving State Transfer' }),
+    });
+    writeFileSync(path.join(makeNode('two', {}), 'database-ready'), `${otherIsReady}\n`);
+    writeFileSync(
+      path.join(one, 'journal'),
+      `2 [ERROR] WSREP: Receiving IST failed, node restart required: ${error}\n`,
+    );
+    watch(one);
+    await soon(() => expect(read(one, 'log')).toContain('--signal=KILL'));
+    rmSync(path.join(one, 'run.json'));
+    await soon(() => expect(read(one, 'run.json')).toContain('"state":"joining"'));
+    expect(existsSync(path.join(one, 'data/ibdata1'))).toBe(keepsTables);
   },
   60_000,
 );
@@ -408,6 +434,7 @@ it.each([
     const node = makeNode('one', {});
     const word = path.join(makeNode('two', {}), 'database-ready');
     writeFileSync(path.join(node, 'data', 'gvwstate.dat'), 'notes');
+    writeFileSync(path.join(node, 'data', 'galera.cache'), 'write sets');
     writeFileSync(word, first);
     // The word changes once it was asked for three times.
     const asked = path.join(folder, 'bin', 'attrd_updater');
@@ -415,6 +442,7 @@ it.each([
     writeFileSync(asked, readFileSync(asked, 'utf8').replace('\n', `\n${change}`));
     expect(spawnSync('perl', [path.join(node, 'database'), 'keep'], environment(node)).status).toBe(0);
     expect(existsSync(path.join(node, 'data', 'gvwstate.dat'))).toBe(isRemembered);
+    expect(read(node, 'data/galera.cache')).toBe(isRemembered ? 'write sets' : '');
   },
   30_000,
 );

@@ -127,10 +127,13 @@ sub without_answer {
 # A server that starts first finds its group, and then opens its tables, which takes long after a crash.
 # It does not answer until then, so only its journal says that it has a majority and all data.
 sub has_found_group {
-    my $start = readlink('/run/systemd/units/invocation:mariadb.service') // return 0;
-    my ($state) = reverse map { /WSREP: Shifting \S+ -> (\w+)/ }
-        qx(journalctl --quiet --output=cat --lines=2000 _SYSTEMD_INVOCATION_ID=$start 2>/dev/null);
+    my ($state) = reverse map { /WSREP: Shifting \S+ -> (\w+)/ } journal_of_this_start();
     return ($state // '') =~ /^(?:JOINED|SYNCED|DONOR)$/ ? 1 : 0;
+}
+
+sub journal_of_this_start {
+    my $start = readlink('/run/systemd/units/invocation:mariadb.service') // return;
+    return qx(journalctl --quiet --output=cat --lines=2000 _SYSTEMD_INVOCATION_ID=$start 2>/dev/null);
 }
 
 sub is_copying {

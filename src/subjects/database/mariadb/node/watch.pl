@@ -5,7 +5,7 @@ use strict;
 use warnings;
 
 my $memory = '/var/lib/relais/database';    # when this node was a member last, through a reboot
-my ($restarted_at, $renewed_at) = (-1000, -10000);
+my ($restarted_at, $renewed_at, $journal_at) = (-1000, -10000, -1000);
 my $elsewhere_at;                           # since when another node takes writes, while this one waits
 
 sub watch {
@@ -134,8 +134,23 @@ sub help {
         elsif ($seconds > (is_busy() ? 30 : 20)) { resume_at_times($seen) }
     }
     else { forget_position() }
+    retry_catching_up() if $state eq 'joining' && $seen->{members} && $seconds > 10;
     release($seen->{history}, 1) if $state =~ /^(ready|full|refusing)$/;
     release(group_in_journal(), 0) if $state eq 'copying';
+    return;
+}
+
+# After a failed incremental state transfer (IST), a server stays outside of the group, and says "Joining" for ever.
+sub retry_catching_up {
+    return if now() - $journal_at < 10;
+    $journal_at = now();
+    my ($failure) = grep { /\[ERROR\] WSREP: Receiving IST failed/ } journal_of_this_start() or return;
+    kill_server('MariaDB failed to catch up: started again') or return;
+    # The cache of either node has half a write set. Each further attempt would meet it again.
+    return if $failure !~ /checksum/ || !ready_elsewhere() || now() - $renewed_at < 3600;
+    $renewed_at = now();
+    replace_all("Galera's cache is damaged", history_of(data_folder() // ''))
+        or system qw(systemctl start --no-block mariadb.service);
     return;
 }
 
