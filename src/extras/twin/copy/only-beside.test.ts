@@ -12,7 +12,7 @@ const runsJob = (meanwhile?: string): boolean => {
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(path.join(folder, 'address'), 'inet 192.0.2.10/24');
   if (meanwhile !== undefined) writeFileSync(path.join(folder, 'relais-sends-web-ip'), '');
-  const program = guardProgram.replace('find /run', 'find .').replace('/var/lib/pacemaker/cib/cib.xml', '.');
+  const program = guardProgram.replace('find /run', 'find .').replace('/var/lib/pacemaker/cib/cib.last', '.');
   const script = `ip() { cat address; }; sleep() { ${meanwhile ?? 'exit 2'}; rm relais-sends-web-ip; }\n${program}`;
   return spawnSync('sh', ['-c', script, 'sh', '192.0.2.10'], { cwd: folder }).status === 0;
 };
@@ -31,10 +31,10 @@ it('runs it after a move that has left the address here', () => {
 
 /** The modes are those of Debian's packages and of relais. */
 const machines: Readonly<Record<string, string>> = {
-  'the machine that was copied': ': >etc/corosync/authkey',
+  'the machine that was copied': ': >etc/corosync/authkey; install -D /dev/null var/lib/pacemaker/cib/cib.xml',
   'its copy': 'mkdir -m 700 var/lib/before-copy var/lib/relais; : >var/lib/relais/second-machine',
   'a node':
-    'mkdir -m 750 var/lib/pacemaker; install -D /dev/null var/lib/pacemaker/cib/cib.xml; install -D /dev/null etc/systemd/system/multi-user.target.wants/pacemaker.service',
+    'mkdir -m 750 var/lib/pacemaker; install -D /dev/null var/lib/pacemaker/cib/cib.last; install -D /dev/null etc/systemd/system/multi-user.target.wants/pacemaker.service',
   'a removed node': ': >etc/corosync/corosync.conf.left',
 };
 
