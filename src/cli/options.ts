@@ -57,3 +57,11 @@ export const confirming = (seconds: number | undefined): { readonly confirmTimeo
 
 export const schemasHelp =
   "folder with Pacemaker's schemas (*.rng); default: those installed on this machine, or copied from a node by an earlier plan";
+
+export const readSeconds = (text: string): number => {
+  const seconds = Number(text);
+  if (!(seconds >= 0 && seconds <= 86_400)) throw new InvalidArgumentError('Give seconds, from 0 to 86400.');
+  return seconds;
+};
+
+export const dryRunHelp = 'only show what would happen';

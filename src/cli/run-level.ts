@@ -22,6 +22,7 @@ import { sayLocked } from './say-locked.ts';
 
 export interface LevelFlags extends LevelWishes {
   readonly yes?: true;
+  readonly dryRun?: true;
 }
 
 export const runLevel = async (file: string, flags: LevelFlags, cliContext: CliContext): Promise<void> => {
@@ -54,6 +55,7 @@ export const runLevel = async (file: string, flags: LevelFlags, cliContext: CliC
       );
     }
     cliContext.err(differences.map(differenceText).join(''));
+    if (flags.dryRun) return cliContext.err('Nothing was changed.\n');
     if (flags.yes !== true && !(cliContext.interactive && (await askYes('Continue?', cliContext)))) {
       cliContext.err(
         `Nothing was changed.${cliContext.interactive ? '' : ' To copy without a question, add --yes.'}\n`,

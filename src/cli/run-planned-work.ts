@@ -20,12 +20,13 @@ export interface WorkOptions {
   /** Seconds. */
   readonly wait?: number;
   readonly yes?: true;
+  readonly dryRun?: true;
 }
 
 export const runPlannedWork = async (
   asked: AskedWork,
   file: string,
-  { output, wait = 0, yes }: WorkOptions,
+  { output, wait = 0, yes, dryRun }: WorkOptions,
   cliContext: CliContext,
 ): Promise<void> => {
   const config = await loadConfig(file, cliContext);
@@ -35,6 +36,11 @@ export const runPlannedWork = async (
   if (predicted.kind !== 'fit') return sayNotDone(predicted, config.cluster, output, cliContext);
   const { work, impact } = predicted;
   cliContext.err(`${nameFile(workLines(predicted, config, paintFor(cliContext)).join('\n'), file)}\n`);
+  if (dryRun) {
+    if (output === 'json')
+      cliContext.out(`${JSON.stringify({ format: 'relais.work/1', outcome: 'planned', impact })}\n`);
+    return cliContext.err('Nothing was changed.\n');
+  }
   const { interruptions } = missingConsent(impact, { interruptions: yes === true ? 'yes' : 'ask', allowed: [] });
   if (!(await mayInterrupt(interruptions, cliContext))) return;
   const end = await carryOutWork(work, config, { waitMs: wait * 1000 }, context);

@@ -26,7 +26,7 @@ import { whichApply } from './which-apply.ts';
 /** @param words the apply and the file, as typed. */
 export const runRollback = async (
   words: readonly string[],
-  { output, yes, allow = [], wait = 0, confirmTimeout, verbose }: RollbackOptions,
+  { output, yes, dryRun, allow = [], wait = 0, confirmTimeout, verbose }: RollbackOptions,
   cliContext: CliContext,
 ): Promise<void> => {
   const asked = whichApply(words, { verb: 'rollback', cwd: cliContext.cwd, fallback: latest });
@@ -44,6 +44,7 @@ export const runRollback = async (
   const { plan } = rollback;
   printDiagnostics(diagnostics, cliContext);
   if (isEmpty(plan)) return nothingToDo(rollback, output, cliContext);
+  if (dryRun) return showOnly(plan, config, { output, verbose }, cliContext);
   const shownAtMs = performance.now();
   if (output === 'text') cliContext.err(shownPlan(plan, config, { verbose }, cliContext));
   const { needs } = missingConsent(plan.impact, { interruptions: 'yes', allowed: allow });
@@ -72,6 +73,13 @@ const stop = (diagnostics: readonly Diagnostic[], cliContext: CliContext): void 
   printDiagnostics(diagnostics, cliContext);
   cliContext.exit(1);
 };
+
+const showOnly = (plan: Plan, config: ClusterConfig, options: RollbackOptions, cliContext: CliContext): void =>
+  cliContext.out(
+    options.output.endsWith('json')
+      ? `${JSON.stringify({ format: 'relais.rollback/1', outcome: 'planned', plan: plainPlan(plan) })}\n`
+      : shownPlan(plan, config, options, cliContext),
+  );
 
 const nothingToDo = (
   { plan, target, older }: Rollback,
@@ -164,6 +172,7 @@ const outdated = ({ file }: ClusterConfig, edited: readonly string[]): Diagnosti
 export interface RollbackOptions extends Verbosity {
   readonly output: 'text' | 'plain' | 'ndjson' | 'json';
   readonly yes?: true;
+  readonly dryRun?: true;
   /** Consent to permanent losses: `stop:web`, `lose:quorum`, `lose:fencing`. */
   readonly allow?: readonly string[];
   readonly wait?: number;

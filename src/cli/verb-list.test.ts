@@ -16,7 +16,7 @@ const speakJson = (command: Command, words: readonly string[] = []): readonly (r
 
 /** What stands before the file. */
 const firstWord = (argument = ''): readonly string[] =>
-  ({ which: ['1'], mode: ['on'], node: ['one'], service: ['web'] })[argument] ?? [];
+  ({ which: ['1'], mode: ['on'], node: ['one'], service: ['web'], what: ['shop'], folder: ['/srv'] })[argument] ?? [];
 
 const verbs: (readonly string[])[] = [];
 await printedBy('/', async (cliContext) => {
@@ -49,6 +49,20 @@ describe('a verb that a program called for a file that is not there', () => {
       outcome: 'failed',
       diagnostics: [{ code: 'config/unreadable' }],
     });
+  });
+
+  it.each(
+    verbs.filter(([verb = '']) => !['lab', 'twin', 'history'].includes(verb)).map((words) => [words.join(' '), words]),
+  )('%s reads the file of --file', async (_, words) => {
+    expect(await answerOf([...words, '--file', 'none.yaml'])).toEqual(await answerOf([...words, 'none.yaml']));
+  });
+
+  it.each(['apply', 'move', 'why'])('%s refuses two files', async (verb) => {
+    await expect(answerOf([verb, 'a.yaml', '--file', 'b.yaml'])).rejects.toThrow('not both a.yaml and b.yaml');
+  });
+
+  it.each(['apply', 'rotate-key'])('%s --dry-run makes a plan', async (verb) => {
+    expect(JSON.parse((await answerOf([verb, '--dry-run'])).stdout).format).toBe('relais.plan/1');
   });
 
   it.each([

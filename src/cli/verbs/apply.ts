@@ -1,14 +1,16 @@
 /** `relais apply`: changes the nodes until they match the file, and succeeds only when the page answers. */
-import { InvalidArgumentError, Option } from 'commander';
+import { Option } from 'commander';
 import { answerPrograms } from '../answer-programs.ts';
 import {
   adoptHelp,
   allowHelp,
   allowMissingHelp,
   confirmTimeoutHelp,
+  dryRunHelp,
   gather,
   readAllow,
   readConfirmTimeout,
+  readSeconds,
   verboseHelp,
 } from '../options.ts';
 import type { ProgressMode } from '../progress/render-progress.ts';
@@ -17,6 +19,7 @@ import type { Verb } from '../verb.ts';
 
 interface Options extends ApplyOptions {
   readonly output: 'text' | 'plain' | 'ndjson' | 'json';
+  readonly dryRun?: true;
 }
 
 const modes: Readonly<Record<Options['output'], ProgressMode>> = {
@@ -42,21 +45,23 @@ export const apply: Verb = (program, cliContext) => {
     )
     .option('--wait <seconds>', 'how long to wait for another admin’s apply to end', readSeconds)
     .option('--confirm-timeout <seconds>', confirmTimeoutHelp, readConfirmTimeout)
-    .option('--yes', 'do not ask before a short interruption of a service')
+    .option('--dry-run', `${dryRunHelp}, as relais plan does`)
+    .option('-y, --yes', 'do not ask before a short interruption of a service')
     .option('--allow <what>', allowHelp, readAllow)
     .option('--adopt <id>', adoptHelp, gather)
     .option('--allow-missing', allowMissingHelp)
     .option('--verbose', verboseHelp)
     .action(async (file: string, options: Options) => {
+      if (options.dryRun) {
+        const { runPlan } = await import('../run-plan.ts');
+        const output = options.output.endsWith('json') ? 'json' : 'text';
+        return await answerPrograms({ format: 'relais.plan/1', output }, cliContext, (heard) =>
+          runPlan(file, { ...options, output }, heard),
+        );
+      }
       const { runApply } = await import('../run-apply.ts');
       await answerPrograms({ format: 'relais.apply/1', output: options.output }, cliContext, (heard) =>
         runApply(file, options.output, modes[options.output], heard, options),
       );
     });
-};
-
-const readSeconds = (text: string): number => {
-  const seconds = Number(text);
-  if (!(seconds >= 0 && seconds <= 86_400)) throw new InvalidArgumentError('Give seconds, from 0 to 86400.');
-  return seconds;
 };

@@ -1,6 +1,7 @@
 /** `relais leave`: ends the cluster, and leaves a plain web server. */
-import { InvalidArgumentError, Option } from 'commander';
+import { Option } from 'commander';
 import { answerPrograms } from '../answer-programs.ts';
+import { dryRunHelp, readSeconds } from '../options.ts';
 import type { LeaveOptions } from '../run-leave.ts';
 import type { Verb } from '../verb.ts';
 
@@ -14,8 +15,8 @@ export const leave: Verb = (program, cliContext) => {
     )
     .argument('[file]', 'the file; - is standard input', 'relais.yaml')
     .option('--keep <node>', 'the node that continues; default: the one that serves now')
-    .option('--dry-run', 'only show what would happen')
-    .option('--yes', 'do not ask')
+    .option('--dry-run', dryRunHelp)
+    .option('-y, --yes', 'do not ask')
     .option('--packages', 'also remove the packages that only a cluster needs')
     .option('--allow-missing', 'continue although a machine is off; run the command again when it is back')
     .option('--wait <seconds>', 'how long to wait for another admin’s apply to end', readSeconds)
@@ -26,10 +27,4 @@ export const leave: Verb = (program, cliContext) => {
         runLeave(file, options, heard),
       );
     });
-};
-
-const readSeconds = (text: string): number => {
-  const seconds = Number(text);
-  if (!(seconds >= 0 && seconds <= 86_400)) throw new InvalidArgumentError('Give seconds, from 0 to 86400.');
-  return seconds;
 };

@@ -1,5 +1,5 @@
 /** `relais level`: gives the other nodes the packages, settings and pages that one has beyond relais.yaml. */
-import { gather } from '../options.ts';
+import { dryRunHelp, gather } from '../options.ts';
 import type { LevelFlags } from '../run-level.ts';
 import type { Verb } from '../verb.ts';
 
@@ -13,7 +13,8 @@ export const level: Verb = (program, cliContext) => {
     .argument('[file]', 'the file', 'relais.yaml')
     .option('--from <node>', 'the node that has the right state; default: the one that serves')
     .option('--only <what>', 'only this path or package, or firewall; can be repeated', gather)
-    .option('--yes', 'copy without a question')
+    .option('--dry-run', dryRunHelp)
+    .option('-y, --yes', 'copy without a question')
     .addHelpText(
       'after',
       `

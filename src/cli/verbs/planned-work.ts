@@ -1,8 +1,9 @@
 /** `relais move`, `standby`, `resume`, `reboot`, `maintenance`: planned work on a running cluster. */
-import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
+import { Argument, type Command, Option } from 'commander';
 import type { AskedWork } from '../../actions/planned-work/check-work.ts';
 import { answerPrograms } from '../answer-programs.ts';
 import type { CliContext } from '../cli-context.ts';
+import { dryRunHelp, readSeconds } from '../options.ts';
 import type { WorkOptions } from '../run-planned-work.ts';
 import type { Verb } from '../verb.ts';
 
@@ -12,13 +13,8 @@ const withOptions = (command: Command): Command =>
   command
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
     .option('--wait <seconds>', 'how long to wait for another admin’s apply to end', readSeconds)
-    .option('--yes', 'do not ask before a short interruption of a service');
-
-const readSeconds = (text: string): number => {
-  const seconds = Number(text);
-  if (!(seconds >= 0 && seconds <= 86_400)) throw new InvalidArgumentError('Give seconds, from 0 to 86400.');
-  return seconds;
-};
+    .option('--dry-run', dryRunHelp)
+    .option('-y, --yes', 'do not ask before a short interruption of a service');
 
 const run = async (asked: AskedWork, file: string, options: WorkOptions, cliContext: CliContext): Promise<void> => {
   const { runPlannedWork } = await import('../run-planned-work.ts');

@@ -21,7 +21,7 @@ export const restore: Verb = (program, cliContext) => {
     .option('--gone <address>', 'an old address at which another machine answers now', readIps)
     .option('--folder <folder>', 'the new folder for relais.yaml and the sites; default: the name of the cluster')
     .option('--rehearse', 'try it on spare machines while the site runs: they send no backups, and run no jobs')
-    .option('--yes', 'restore without a question')
+    .option('-y, --yes', 'restore without a question')
     .addHelpText(
       'after',
       `

@@ -1,7 +1,15 @@
 /** `relais rollback`: undoes the last apply, or all applies since an earlier one. */
-import { InvalidArgumentError, Option } from 'commander';
+import { Option } from 'commander';
 import { answerPrograms } from '../answer-programs.ts';
-import { allowHelp, confirmTimeoutHelp, readAllow, readConfirmTimeout, verboseHelp } from '../options.ts';
+import {
+  allowHelp,
+  confirmTimeoutHelp,
+  dryRunHelp,
+  readAllow,
+  readConfirmTimeout,
+  readSeconds,
+  verboseHelp,
+} from '../options.ts';
 import type { RollbackOptions } from '../run-rollback.ts';
 import type { Verb } from '../verb.ts';
 
@@ -21,7 +29,8 @@ export const rollback: Verb = (program, cliContext) => {
     )
     .option('--wait <seconds>', 'how long to wait for another admin’s apply to end', readSeconds)
     .option('--confirm-timeout <seconds>', confirmTimeoutHelp, readConfirmTimeout)
-    .option('--yes', 'do not ask')
+    .option('--dry-run', dryRunHelp)
+    .option('-y, --yes', 'do not ask')
     .option('--allow <what>', allowHelp, readAllow)
     .option('--verbose', verboseHelp)
     .action(async (which: string | undefined, file: string | undefined, options: RollbackOptions) => {
@@ -34,10 +43,4 @@ export const rollback: Verb = (program, cliContext) => {
         ),
       );
     });
-};
-
-const readSeconds = (text: string): number => {
-  const seconds = Number(text);
-  if (!(seconds >= 0 && seconds <= 86_400)) throw new InvalidArgumentError('Give seconds, from 0 to 86400.');
-  return seconds;
 };

@@ -1,6 +1,7 @@
 /** `relais rotate-key`: replaces the keys by which the machines know each other. */
 import { Option } from 'commander';
 import { answerPrograms } from '../answer-programs.ts';
+import { dryRunHelp } from '../options.ts';
 import type { Verb } from '../verb.ts';
 
 interface Options {
@@ -19,7 +20,8 @@ export const rotateKey: Verb = (program, cliContext) => {
     .addOption(
       new Option('--output <format>', 'output format').choices(['text', 'plain', 'ndjson', 'json']).default('text'),
     )
-    .option('--plan', 'only show what would be done')
+    .addOption(new Option('--dry-run', dryRunHelp).implies({ plan: true }))
+    .option('--plan', 'the same as --dry-run')
     .action(async (file: string, { output, plan }: Options) => {
       const { planRotateKey, runRotateKey } = await import('../run-rotate-key.ts');
       const [format, run] =

@@ -21,6 +21,7 @@ export const twin: Verb = (program, cliContext) => {
     .argument('<server>', 'the running server: a destination for ssh, such as root@my-server')
     .argument('[second]', 'the second machine, with the same release of Debian')
     .option('--look', 'only show what runs on the server, and what two machines can’t have at the same time')
+    .addOption(new Option('--dry-run', 'the same as --look').implies({ look: true }).conflicts(['undo', 'compare']))
     .option('--compare', 'request the pages of the last day from both machines, and show where they differ')
     .option('--undo', 'undo the copy on one machine: relais twin --undo MACHINE')
     .option(
@@ -29,7 +30,7 @@ export const twin: Verb = (program, cliContext) => {
     )
     .option('--own-address <address>', 'a new address for the running server; visitors keep its present one')
     .option('--arbiter <address>', 'a third Debian machine; a database needs it')
-    .option('--yes', 'copy without a question')
+    .option('-y, --yes', 'copy without a question')
     .addOption(
       new Option('--output <format>', 'output format of --look and --compare')
         .choices(['text', 'json'])

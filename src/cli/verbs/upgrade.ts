@@ -1,6 +1,7 @@
 /** `relais upgrade`: upgrades Debian's packages on all nodes, one after the other. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { answerPrograms } from '../answer-programs.ts';
+import { dryRunHelp, readSeconds } from '../options.ts';
 import type { UpgradeOptions } from '../run-upgrade.ts';
 import type { Verb } from '../verb.ts';
 
@@ -13,7 +14,8 @@ export const upgrade: Verb = (program, cliContext) => {
     )
     .argument('[file]', 'the file; - is standard input', 'relais.yaml')
     .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'))
-    .option('--plan', 'only show what would be upgraded')
+    .addOption(new Option('--dry-run', dryRunHelp).implies({ plan: true }))
+    .option('--plan', 'the same as --dry-run')
     .option('--release <number>', 'go to the next release of Debian, such as 13: arbiter, nodes and database')
     .addOption(
       new Option('--database', 'only upgrade PostgreSQL to the version of the new release').conflicts('release'),
@@ -21,7 +23,7 @@ export const upgrade: Verb = (program, cliContext) => {
     .option('--keep-arbiter', 'with --release: leave the arbiter as it is')
     .option('--without <packages>', 'with --release: these may be removed; commas between them', readNames)
     .option('--wait <seconds>', 'how long to wait for another admin’s apply to end', readSeconds)
-    .option('--yes', 'do not ask before a short interruption of a service, or before the next release')
+    .option('-y, --yes', 'do not ask before a short interruption of a service, or before the next release')
     .action(async (file: string, options: UpgradeOptions, command: Command) => {
       if (options.release === undefined && (options.keepArbiter || options.without !== undefined))
         command.error('error: --keep-arbiter and --without need --release', { exitCode: 2 });
@@ -39,10 +41,4 @@ const readNames = (text: string, before: readonly string[] = []): readonly strin
   if (!/^[a-z0-9][a-z0-9+.,-]*$/.test(text))
     throw new InvalidArgumentError('Give names of packages: php8.2-imap,php-imap');
   return [...before, ...text.split(',').filter(Boolean)];
-};
-
-const readSeconds = (text: string): number => {
-  const seconds = Number(text);
-  if (!(seconds >= 0 && seconds <= 86_400)) throw new InvalidArgumentError('Give seconds, from 0 to 86400.');
-  return seconds;
 };

@@ -17,7 +17,9 @@ export const move: StoryEvent = {
   name: 'move',
   isPlanned: true,
   happen: async (scene) => {
-    const { spare } = await scene.roles();
+    const { active, spare } = await scene.roles();
+    await scene.admin.relais('move', 'web', spare, '--dry-run', '-y');
+    expect((await scene.roles()).active).toBe(active);
     await scene.unnoticed(() => scene.admin.relais('move', 'web', spare, '--yes'));
     expect((await scene.roles()).active).toBe(spare);
   },
