@@ -15,6 +15,10 @@ export interface CopyConfiguration {
   readonly deviceIds: ReadonlyMap<string, string>;
 }
 
+/**
+ * A file is on one disk alone while Syncthing waits. By default it lowers its own priority, and works on one folder for each processor: on a small node,
+ * the hourly scan of a large folder would hold up all others, and the snapshots of SQLite.
+ */
 export const configurationXml = ({ user, node, port, folders, peers, deviceIds }: CopyConfiguration): string => {
   const devices = peers.flatMap((peer) => {
     const id = deviceIds.get(peer.name);
@@ -36,6 +40,7 @@ ${own.map((address) => `    <listenAddress>${listenUrl(address, port)}</listenAd
     <relaysEnabled>false</relaysEnabled><natEnabled>false</natEnabled><stunKeepaliveStartS>0</stunKeepaliveStartS>
     <urAccepted>-1</urAccepted><crashReportingEnabled>false</crashReportingEnabled><autoUpgradeIntervalH>0</autoUpgradeIntervalH>
     <announceLANAddresses>false</announceLANAddresses><startBrowser>false</startBrowser><reconnectionIntervalS>5</reconnectionIntervalS>
+    <setLowPriority>false</setLowPriority><maxFolderConcurrency>8</maxFolderConcurrency>
   </options>
 </configuration>
 `;

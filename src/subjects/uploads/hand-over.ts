@@ -11,7 +11,10 @@ export const handOverProgram = '/usr/local/lib/relais/hand-over';
 const listFile = '/etc/relais/hand-over';
 const unit = 'relais-hand-over.service';
 
-/** The unit stops after Pacemaker, which hands the last files over at a shutdown. */
+/**
+ * The unit stops after Pacemaker, which hands the last files over at a shutdown. Rows are on one disk alone while their snapshot waits for the processor, so
+ * it goes before the programs that write them. It limits its own share.
+ */
 const unitText = `# Made by relais: has what programs write arrive on the other nodes before the service's address does. See docs/uploads.md
 [Unit]
 Description=Takes snapshots of SQLite databases, and knows whether this node has all files
@@ -22,6 +25,7 @@ StartLimitIntervalSec=0
 ExecStart=${handOverProgram} watch
 Restart=always
 RestartSec=1
+CPUWeight=1000
 
 [Install]
 WantedBy=multi-user.target

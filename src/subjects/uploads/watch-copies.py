@@ -462,7 +462,9 @@ def note_changes(record):
             for folder in paths:
                 noted = folders.setdefault(folder, {})
                 own = [each for each in events if each["data"]["folder"] == folder]
-                changed = [(each["type"], each["data"]["path"]) for each in own if each["data"]["action"] != "deleted"]
+                # A file that was written here before a power cut may have come from another node since.
+                newest = {each["data"]["path"]: each for each in own}
+                changed = [(each["type"], path) for path, each in newest.items() if each["data"]["action"] != "deleted"]
                 conflicts = {*noted.get("conflicts", []), *(path for _, path in changed if CONFLICT.search(path))}
                 if lost or now - noted.get("walked", 0) > 3600:
                     conflicts, noted["walked"] = set(walk(folder)), now

@@ -41,6 +41,7 @@ for held, seconds, writes, *by in given:
         name = f"{len(events)}.png"
         open(os.path.join(folder, name), "w").close()
         events.append({"id": len(events) + 1, "type": "LocalChangeDetected", "data": {"folder": folder, "path": name, "action": "modified"}})
+        if by == ["another node"]: events.append({**events[-1], "id": len(events) + 1, "type": "RemoteChangeDetected"})
         mode = 0o40755 if by == ["a folder"] else 0o100644
         watch.os.lstat = lambda path, at=clock - writes: type("Stat", (), {"st_ctime": at, "st_mode": mode})
     watch.note_changes(record)
@@ -53,7 +54,7 @@ const noted = (
     held: boolean,
     seconds: number,
     writtenSecondsAgo: number,
-    by?: 'relais' | 'visitors' | 'a folder',
+    by?: 'relais' | 'visitors' | 'a folder' | 'another node',
   ])[]
 ): Promise<unknown> => python(looks, of);
 
@@ -73,6 +74,10 @@ it.skipIf(!hasPython)('a program that writes where no visitors are is reported u
 
 it.skipIf(!hasPython)('nor is an upload of visitors who came and left between two looks', async () => {
   expect(await noted([false, 90, 0], [false, 30, 10, 'visitors'], [false, 90, 2])).toEqual([false, false, true]);
+});
+
+it.skipIf(!hasPython)('nor is a file that another node has replaced since', async () => {
+  expect(await noted([false, 90, 0], [false, 30, 2, 'another node'], [false, 30, 2])).toEqual([false, false, true]);
 });
 
 it.skipIf(!hasPython)('nor is a folder, into which Syncthing brings files', async () => {
