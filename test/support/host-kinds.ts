@@ -15,6 +15,10 @@ const withPostgresql = [...withDatabase, ...postgresql.packages, ...postgresql.s
 /** Debian 12 has no Valkey. */
 const allOtherData = ['php-sqlite3', 'valkey-server', 'stunnel4', 'restic', 'rclone', 'openssh-client'];
 const forStacks = ['podman', 'runc', 'netavark', 'iptables', 'catatonit', 'dnsmasq-base', 'ca-certificates'];
+const forTwoPlaces = ['conntrack', 'wireguard-go', 'wireguard-tools', 'nsd'];
+
+const withNginx = (names: readonly string[]): readonly string[] =>
+  [...new Set(names)].map((name) => (name === 'apache2' ? 'nginx' : name));
 
 const kinds = {
   /** As Debian's installer leaves them. */
@@ -27,10 +31,10 @@ const kinds = {
   /** With SQLite, Valkey and a store for backups, on Debian 13. */
   'mariadb-and-all': [...withMariadb, ...allOtherData],
   'postgresql-and-all': [...withPostgresql, ...allOtherData],
-  /** With nginx in place of Apache. */
-  'both-databases-and-stacks': [...new Set([...withMariadb, ...withPostgresql, ...allOtherData, ...forStacks])].map(
-    (name) => (name === 'apache2' ? 'nginx' : name),
-  ),
+  'both-databases-and-stacks': withNginx([...withMariadb, ...withPostgresql, ...allOtherData, ...forStacks]),
+  /** All that the stories with a virtual node need: apt takes many minutes on an emulated processor. */
+  'mariadb-and-watchdog': [...withMariadb, 'sbd', 'uacme', 'ca-certificates'],
+  'stacks-in-two-places': withNginx([...withMariadb, ...forStacks, ...forTwoPlaces]),
 } as const;
 
 export type HostKind = keyof typeof kinds;

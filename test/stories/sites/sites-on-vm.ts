@@ -35,7 +35,7 @@ const quietKernel: WorkProbe = {
 export const siteOnInstaller: Site = {
   name: 'story-installer',
   debian: '13',
-  hosts: 'mariadb',
+  hosts: 'mariadb-and-watchdog',
   labOptions: ['--vm', virtualNode],
   engines: ['mariadb'],
   services: [[rowsIn.mariadb, uploads]],
@@ -71,7 +71,7 @@ services:
 export const siteOnCloud: Site = {
   name: 'story-cloud',
   debian: '13',
-  hosts: 'both-databases-and-stacks',
+  hosts: 'stacks-in-two-places',
   labOptions: ['--vm', `${virtualNode}=cloud`, '--vm-memory', '1024'],
   isApart: true,
   engines: ['mariadb'],

@@ -8,8 +8,22 @@ export const guestFiles = (host: VmHost): readonly SmallFile[] => [
   file('usr/lib/systemd/system/lab-run.service', labRunUnit),
   link('usr/lib/systemd/system/multi-user.target.wants/lab-run.service', '../lab-run.service'),
   // A lab asks no public server for the time. QEMU sets the clock at each boot.
-  file('etc/systemd/timesyncd.conf.d/lab.conf', '[Time]\nFallbackNTP=\n'),
+  file('usr/lib/systemd/timesyncd.conf.d/lab.conf', '[Time]\nFallbackNTP=\n'),
+  ...idleGenerators.map((name) => link(`usr/lib/systemd/system-generators/systemd-${name}-generator`, '/dev/null')),
   ...(host.vm.kind === 'installer' ? [file('etc/network/interfaces', interfaces(host))] : cloudFiles(host)),
+];
+
+/** They find nothing to do on this machine, but each reload of systemd would start them all. */
+const idleGenerators = [
+  'debug',
+  'gpt-auto',
+  'hibernate-resume',
+  'rc-local',
+  'run',
+  'ssh',
+  'system-update',
+  'sysv',
+  'tpm2',
 ];
 
 const file = (path: string, content: string): SmallFile => ({ path, mode: 0o644, content });
@@ -66,7 +80,7 @@ const cloudFiles = (host: VmHost): readonly SmallFile[] => [
   file(`${seed}/meta-data`, JSON.stringify({ 'instance-id': host.name, 'local-hostname': host.name })),
   file(`${seed}/user-data`, userData),
   file(`${seed}/network-config`, JSON.stringify({ version: 2, ethernets: ethernets(host) })),
-  file('etc/systemd/resolved.conf.d/lab.conf', '[Resolve]\nFallbackDNS=\n'),
+  file('usr/lib/systemd/resolved.conf.d/lab.conf', '[Resolve]\nFallbackDNS=\n'),
   link('etc/resolv.conf', '../run/systemd/resolve/stub-resolv.conf'),
 ];
 

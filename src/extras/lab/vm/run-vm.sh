@@ -70,10 +70,10 @@ follow_events() {
 release=$(debugfs -c -R 'ls -p /boot' /vm/disk.img | sed -n 's|.*/vmlinuz-\([^/]*\)/.*|\1|p' | sort -V | tail -n 1)
 printf 'dump /boot/%s-%s %s\n' vmlinuz "$release" kernel initrd.img "$release" initrd | debugfs -c -f - /vm/disk.img
 options='root=/dev/vda ro console=ttyS0 quiet systemd.show_status=1'
-processor='-accel kvm -cpu host -smp 2'
+processor='-accel kvm -cpu host'
 if ! (: </dev/kvm) 2>/dev/null; then
-  # Emulation is quickest with one processor without AVX, and with programs that stay at their addresses.
-  processor='-accel tcg,tb-size=512 -cpu Nehalem'
+  # Emulation is quickest without AVX, and with programs that stay at their addresses.
+  processor='-accel tcg,tb-size=1024 -cpu Nehalem'
   options="$options mitigations=off norandmaps init_on_alloc=0 cryptomgr.notests tsc=reliable no_timer_check"
   options="$options systemd.default_device_timeout_sec=600"
 fi
@@ -83,7 +83,7 @@ mkfifo commands events
 follow_cables >commands &
 follow_events <events &
 # shellcheck disable=SC2086
-qemu-system-x86_64 -nodefaults -display none -qmp stdio $processor -m "$memory" $cards \
+qemu-system-x86_64 -nodefaults -display none -qmp stdio $processor -smp 2 -m "$memory" $cards \
   -kernel kernel -initrd initrd -append "$options" \
   -drive "file=/vm/disk.img,format=raw,if=none,id=disk,discard=unmap,cache=$cache" \
   -device virtio-blk-pci,drive=disk,addr=10 -device virtio-rng-pci,addr=11 \
