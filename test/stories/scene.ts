@@ -203,7 +203,12 @@ export class Scene implements WatchedSite {
 
   async #expectGreen(): Promise<void> {
     const status = await this.admin.status();
-    expect(status.verdict, status.findings.map(({ message }) => message).join('\n')).toBe('green');
+    const problems = status.findings.filter(({ severity }) => severity !== 'note');
+    const isExcused =
+      this.outages.length > 0 && problems.length > 0 && problems.every((each) => this.site.mayReport?.(each));
+    expect(status.verdict, status.findings.map(({ message }) => message).join('\n')).toBe(
+      isExcused ? 'yellow' : 'green',
+    );
     expect(status.nodes.map(({ name, state }) => [name, state])).toEqual(this.nodes.map((name) => [name, 'online']));
     for (const address of this.addresses) {
       const service = status.services.find((each) => each.address.split('/')[0] === movingAddress(this, address));

@@ -23,6 +23,8 @@ export interface Site {
   readonly writeEveryMs?: number;
   /** Its visitors pause during the checks after an event, because these need files that hold still. */
   readonly isCheckedAtRest?: true;
+  /** The warnings that `status` may have, once a node has failed. */
+  readonly mayReport?: (finding: { readonly code: string; readonly message: string }) => boolean;
   readonly work: readonly WorkProbe[];
   /** The admin's folder, by file name. The version `broken` gives no page, and `half` adds a worker that fails. */
   readonly files: (network: Network, version: Version) => Readonly<Record<string, string>>;

@@ -1,9 +1,10 @@
 /** A cron job or a timer of a machine, and the job in relais.yaml that does the same. */
-import { ownName } from '../own-names.ts';
+
 import { posix } from 'node:path';
 import { type Command, command } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { quote } from '../../command/quote.ts';
+import { ownName } from '../own-names.ts';
 import { runAsShape } from './command-line.ts';
 import type { JobConfig } from './job-config.ts';
 import { calendarOfAt } from './job-times.ts';

@@ -1,9 +1,10 @@
 /** Turns off the cron lines that have become jobs. Until that apply they keep running, and a rollback turns them on again. */
-import { ownName } from '../own-names.ts';
+
 import { command } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { ElementKind } from '../../plan/element-kind.ts';
+import { ownName } from '../own-names.ts';
 import { type CronJob, cronJobsProgram, isReplacedBy, readCronJobs } from './cron-job.ts';
 import type { CronLinesElement } from './cron-lines-element.ts';
 

@@ -1,5 +1,4 @@
 import { execFileSync } from 'node:child_process';
-import { ownName } from '../own-names.ts';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -11,6 +10,7 @@ import { guardJobs, guardProgram } from '../../extras/twin/copy/cron-guard.ts';
 import { valuesOf } from '../../facts/fact.ts';
 import { hostFacts } from '../../facts/fact-list.ts';
 import type { Host } from '../../hosts/host.ts';
+import { ownName } from '../own-names.ts';
 import { sameJobs } from './same-jobs.ts';
 
 const fileWith = (fields: string, more = ''): string => `cluster: c

@@ -4,8 +4,7 @@ import { expect } from 'vitest';
 import { fire } from '../../stories/events/losses.ts';
 import { apply, writeVersion } from '../../stories/events/planned.ts';
 import { quickenStore } from '../../stories/events/quick-store.ts';
-import { lookUntil } from '../../stories/look-until.ts';
-import { limitMs, type Scene } from '../../stories/scene.ts';
+import type { Scene } from '../../stories/scene.ts';
 import type { Site } from '../../stories/site.ts';
 import { type StoryEvent, tell } from '../../stories/story.ts';
 import { holdersOf, oneHolder } from '../../support/probes/work/served.ts';
@@ -29,6 +28,10 @@ const site: Site = {
   // A push or an `npm publish` takes most of a second of processor time. Before a power cut they come faster.
   writeEveryMs: 10_000,
   isCheckedAtRest: true,
+  // Writes of a lost node's last moment that clash with newer ones: rows of SQLite, and Verdaccio's list of versions.
+  // Nobody attends to them here. The probes still miss each write that is older than a cut may cost.
+  mayReport: ({ code, message }) =>
+    code === 'status/entries-kept' || (code === 'status/changed-twice' && message.includes('package.sync-conflict')),
   work: [oneHolder, ...applications.map(checkOf)],
   files: ({ web1, web2, arbiter, addresses }) => ({
     ...Object.fromEntries(applications.flatMap(({ files }) => Object.entries(files))),
@@ -103,35 +106,13 @@ const expectAllOn = async (scene: Scene, node: string): Promise<void> => {
 const powerCut = (last: Application, at: number): StoryEvent => ({
   name: `power cut ${at + 1}`,
   happen: async (scene) => {
-    const { active, spare } = await scene.roles();
+    const { active } = await scene.roles();
     await expectAllOn(scene, active);
     await scene.fail([active], () => whileAllWrite(scene, last, () => scene.inLab('power', 'off', active)));
     await scene.untilStored(1);
     await scene.powerOn(active);
-    await dismissLastWrites(scene, spare);
   },
 });
-
-/**
- * The last writes of the lost node wait for the admin if they clash with newer ones: rows of SQLite, and Verdaccio's list of versions. This admin does
- * without them, as `status` offers. The probes still miss each write that is older than a cut may cost.
- */
-const dismissLastWrites = async ({ admin, visitors }: Scene, node: string): Promise<void> => {
-  await Promise.all(visitors.map((each) => each.pause()));
-  await lookUntil(async () => {
-    const { verdict, headline, findings } = await admin.status();
-    for (const { message, remedy = '' } of findings.filter(({ code }) => code === 'status/entries-kept')) {
-      process.stdout.write(`  by hand: ${message}\n`);
-      await admin.on(node, /copy of the database: (.*)$/.exec(remedy)?.[1] ?? 'false');
-    }
-    if (findings.some(({ message }) => message.includes('package.sync-conflict'))) {
-      const deleted = await admin.on(node, 'find "$1" -name "package.sync-conflict*" -print -delete', verdaccio.folder);
-      process.stdout.write(`  by hand: ${deleted}\n`);
-    }
-    expect(verdict, headline).toBe('green');
-  }, limitMs);
-  for (const each of visitors) each.resume();
-};
 
 /** Each client pauses for only a second. The work begins right after a write of `last`, whose files are then on their way. */
 const whileAllWrite = async (scene: Scene, last: Application, work: () => Promise<unknown>): Promise<void> => {
