@@ -19,6 +19,8 @@ export interface StatusPart {
   readonly preventsTakeover?: readonly string[];
   /** Codes of its findings with which the cluster does not survive the failure of a node. */
   readonly preventsFailover?: readonly string[];
+  /** Codes of a node that is still getting its data. A reboot waits until they are gone. */
+  readonly catchesUp?: readonly string[];
   /** Codes that the end of an apply treats specially. It waits for all other warnings and errors to go, and is undone if an error stays. */
   readonly afterApply?: Readonly<Partial<Record<AfterApply, readonly string[]>>>;
   /** Whether one of its findings explains another finding, whose own remedy would not help. That one is not shown. */

@@ -8,6 +8,7 @@ import { runStep } from '../../progress/run-step.ts';
 import { enginesOf } from '../../subjects/database-engines.ts';
 import type { ClusterStatus, Verdict } from '../../work/status/cluster-status.ts';
 import type { ActionContext } from '../action-context.ts';
+import { untilCaughtUp } from './catch-up.ts';
 import { inDowntime } from './downtime.ts';
 import { leaveNode, resumeNode, untilWell } from './leave-node.ts';
 import { untilReadyToLeave } from './ready-to-leave.ts';
@@ -87,7 +88,8 @@ const carryOut = async (work: PlannedWork, on: WorkContext, context: ActionConte
       if (before.nodes.find(({ name }) => name === work.node)?.state !== 'standby')
         await leaveNode(work.node, 'reboot', on, context);
       await rebootNode(work.node, on, context);
-      break;
+      await untilWell(on, context);
+      return await untilCaughtUp(work.node, on, context);
     case 'maintenance':
       await pauseDatabases(work.mode, on);
       await runStep(on.report, { id: 'maintenance', title: `switch maintenance mode ${work.mode}` }, () =>

@@ -15,6 +15,7 @@ import type { ActionContext } from '../action-context.ts';
 import { lockReached } from '../lock-nodes.ts';
 import { hostFault, hostsOnDemand } from '../open-hosts.ts';
 import { pageAsker } from '../page-asker.ts';
+import { untilCaughtUp } from './catch-up.ts';
 import { inDowntime } from './downtime.ts';
 import { leaveNode, resumeNode, untilWell } from './leave-node.ts';
 import { lookAndPredict } from './planned-work.ts';
@@ -274,6 +275,7 @@ const upgradeNode = async (
   }
   await resumeNode(node, on);
   await untilWell(on, context);
+  await untilCaughtUp(node, on, context);
   await mustRun(host, clearMark);
   return isRebooted ? 'upgraded and rebooted' : 'upgraded';
 };

@@ -30,6 +30,7 @@ export const status: StatusPart = {
   ],
   preventsFailover: ['status/database-vote-missing'],
   findings: { database: [mariadbFindings, postgresqlFindings] },
+  catchesUp: ['status/database-copying'],
   afterApply: {
     lasts: [
       'status/database-kept',

@@ -15,6 +15,7 @@ export const status: StatusPart = {
   facts,
   required: { copies: 'whether files are copied' },
   findings: { copies: [copiedFolders, unprotectedStores] },
+  catchesUp: ['status/copy-incomplete'],
   afterApply: { lasts: ['status/set-aside', 'status/database-in-files'] },
   meanings: {
     'Files that programs write': [
