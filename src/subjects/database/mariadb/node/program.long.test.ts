@@ -37,7 +37,7 @@ esac`,
     my_print_defaults: 'echo "--datadir=$NODE/data"',
     mariadb: `[ ! -e "$NODE/closed" ] || { cat "$NODE/closed"; exit 1; }
 case $* in *REPLACE*) while [ -e "$NODE/rows-wait" ]; do sleep 0.2; done; [ ! -e "$NODE/refuses-rows" ] || { cat "$NODE/refuses-rows"; exit 1; }; exit ;; esac
-while read -r line; do case $line in *Uptime*) [ -e "$NODE/status" ] || exit 1; cat "$NODE/status"; printf 'Uptime\\t1\\n'; [ ! -e "$NODE/hangs-up" ] || exit ;; esac; done`,
+while read -r line; do case $line in *Uptime*) [ ! -e "$NODE/silent" ] || continue; [ -e "$NODE/status" ] || exit 1; cat "$NODE/status"; printf 'Uptime\\t1\\n'; [ ! -e "$NODE/hangs-up" ] || exit ;; esac; done`,
     galera_new_cluster: `echo "new cluster" >>"$NODE/log"; cp "$NODE/ready" "$NODE/status"`,
     crm_attribute: 'cat "$NODE/database-ready"',
     'corosync-quorumtool':
@@ -111,6 +111,7 @@ const makeNode = (name: string, plan: NodePlan): string => {
     ['/proc/$pid/cmdline', `${node}/cmdline`],
     ['time - $since > 20', 'time - $since >= 0'],
     ['$seconds > (is_busy() ? 30 : 20)', '1'],
+    ['(is_busy() ? 30 : 8)', '1'],
     ['$positions_at < 3', '$positions_at < 0.5'],
     ['$others_held_at < 4', '$others_held_at < 0.5'],
     ['sleep until_noticed();', ''],
@@ -298,6 +299,19 @@ it('does not end a server that has found its group after a power cut, and still 
   expect(read(one, 'log')).not.toContain('kill');
   writeFileSync(path.join(one, 'journal'), `${joined}WSREP: Shifting SYNCED -> OPEN (TO: 9)\n`);
   await soon(() => expect(read(two, 'log')).toContain('new cluster'));
+}, 90_000);
+
+it('takes a silent server for one that catches up while it starts, and kills it only after its start', async () => {
+  const [one, two] = [makeNode('one', {}), makeNode('two', {})];
+  writeFileSync(path.join(one, 'silent'), '');
+  writeFileSync(path.join(one, 'journal'), 'WSREP: Shifting PRIMARY -> JOINER (TO: 9)\n');
+  writeFileSync(path.join(two, 'database-ready'), '1\n');
+  watch(one);
+  await soon(() => expect(read(one, 'attributes').match(/database-ready/g)?.length).toBeGreaterThan(3));
+  expect(read(one, 'run.json')).toContain('"state":"joining"');
+  expect(read(one, 'log')).not.toContain('KILL');
+  writeFileSync(path.join(one, 'active'), 'active\n');
+  await soon(() => expect(read(one, 'log')).toContain('KILL'));
 }, 90_000);
 
 it('begins again where a node died while another one got its copy: half a copy is not the newest', async () => {

@@ -36,13 +36,15 @@ sub ask_client {
     my $is_sent = syswrite $in,
         "SHOW GLOBAL STATUS WHERE Variable_name IN ($status);\n"
         . "SHOW GLOBAL VARIABLES WHERE Variable_name IN ($settings);\nSHOW GLOBAL STATUS LIKE 'Uptime';\n";
-    my $text = '';
+    my ($text, $asked_at) = ('', $began);
     while ($text !~ /^Uptime\t\d+\n/m) {
         my $waiting = '';
         vec($waiting, fileno $out, 1) = 1;
         if (!select $waiting, undef, undef, 0.5) {
             my $waited = now() - $began;
-            next if $waited < 2.5 || $waited < 10 && worked() - $worked > 2 * $waited;
+            # A client that still starts, or waits for processor or disk, has not asked yet.
+            $asked_at = now() if (first_line("/proc/$client/stat") // '') =~ /\) [RD] /;
+            next if $waited < 10 && (now() - $asked_at < 2.5 || worked() - $worked > 2 * $waited);
             hang_up();
             return { is_silent => 1 };
         }
@@ -75,9 +77,15 @@ sub hang_up {
 }
 
 # ---- How it is. ----
+my $silent_since;
 sub look {
     my $said = ask();
-    return { state => 'silent' } if $said->{is_silent};
+    if ($said->{is_silent}) {
+        # A server that starts listens before it answers. Killed for that, a slow one would never get to its end.
+        my $is_starting = now() - ($silent_since //= now()) < 120 && unit('ActiveState') eq 'activating';
+        return { state => $is_starting ? 'joining' : 'silent' };
+    }
+    undef $silent_since;
     return { state => $said->{refused} =~ /^1040 / ? 'refusing' : 'closed', why => $said->{refused} }
         if defined $said->{refused};
     if (!%$said) {
@@ -126,9 +134,10 @@ sub without_answer {
 
 # A server that starts first finds its group, and then opens its tables, which takes long after a crash.
 # It does not answer until then, so only its journal says that it has a majority and all data.
+# A JOINER gets its missing rows afterwards, if a node is there to send them.
 sub has_found_group {
-    my ($state) = reverse map { /WSREP: Shifting \S+ -> (\w+)/ } journal_of_this_start();
-    return ($state // '') =~ /^(?:JOINED|SYNCED|DONOR)$/ ? 1 : 0;
+    my ($state) = ((reverse map { /WSREP: Shifting \S+ -> (\w+)/ } journal_of_this_start()), '');
+    return $state =~ /^(?:JOINED|SYNCED|DONOR)$/ || $state eq 'JOINER' && ready_elsewhere() ? 1 : 0;
 }
 
 sub journal_of_this_start {
