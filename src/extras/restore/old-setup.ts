@@ -13,7 +13,7 @@ import type { NewMachine } from './new-machines.ts';
 import { bringPackages, leftWithOldMachine } from './old-packages.ts';
 import type { Prepared } from './prepare-restore.ts';
 import { isRehearsal } from './rehearsal.ts';
-import { lastLineOf, order, restoreHome } from './restore-program.ts';
+import { lastLineOf, order, restoreHome, unitsOrder } from './restore-program.ts';
 import { runStep, type Watched } from './steps.ts';
 
 /** Opens a new connection. @throws HostError */
@@ -79,7 +79,7 @@ export const bringJobsAndFirewall = async (
   watched: Watched,
 ): Promise<readonly Diagnostic[]> => {
   const { host, name } = machine;
-  const asked = order('jobs', { ofMachine: ownPaths(prepared), addresses: newAddresses(prepared), isFirst });
+  const asked = unitsOrder('jobs', { ofMachine: ownPaths(prepared), addresses: newAddresses(prepared), isFirst });
   const { hasConditions, units } = jobsSchema.parse(
     lastLineOf(await runStep(host, 'restore cron jobs', [asked], watched)),
   );

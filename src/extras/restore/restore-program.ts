@@ -7,6 +7,7 @@ import { programText } from '../../command/program-text.ts';
 import type { OffsiteConfig } from '../../config/cluster-config.ts';
 import { installScript, installTimeoutMs } from '../../plan/elements/packages.ts';
 import { accessFiles, offsiteProgram } from '../../subjects/offsite/node-files.ts';
+import { ownName } from '../../subjects/own-names.ts';
 
 /** Not the places of the nodes' own program: an apply tries the store only when it writes those. */
 const folder = '/run/relais-restore';
@@ -69,6 +70,10 @@ type Verb =
 
 export const order = (verb: Verb, values: object = {}): Command =>
   withTimeout(withStdin(command('python3', '-B', program, verb), JSON.stringify(values)), 48 * 3_600_000);
+
+/** For the verbs that enable the admin's units. Those of relais come back with an apply. */
+export const unitsOrder = (verb: 'jobs' | 'start', values: object = {}): Command =>
+  order(verb, { ofRelais: ownName.source, ...values });
 
 /** For readOutput. */
 export const packContent = (link: string) => ({

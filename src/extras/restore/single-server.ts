@@ -13,7 +13,7 @@ import { askServer } from '../twin/look-at-server.ts';
 import { addressesOf, type NewMachine } from './new-machines.ts';
 import { bringPackages, leftWithOldMachine } from './old-packages.ts';
 import { blockOutgoing, isRehearsal, stopCron } from './rehearsal.ts';
-import { type Access, endRestore, type Found, lastLineOf, order } from './restore-program.ts';
+import { type Access, endRestore, type Found, lastLineOf, order, unitsOrder } from './restore-program.ts';
 import { runStep, type Watched } from './steps.ts';
 
 export interface PreparedServer {
@@ -64,8 +64,8 @@ export const bringServerBack = async (
   await step('restore the files', order('files', { isFirst: true }));
   const hasDocker = about.settings.folders.some(({ path }) => path === dockerFolders[0]?.path);
   if (hasDocker) await step("restore Docker's images, databases and containers", restoreDocker('restore'));
-  await step('restore cron jobs', order('jobs', { ofMachine: ofMachine.source, addresses, isFirst: true }));
-  const { failed, leftOut } = startedSchema.parse(lastLineOf(await step('start the programs', order('start'))));
+  await step('restore cron jobs', unitsOrder('jobs', { ofMachine: ofMachine.source, addresses, isFirst: true }));
+  const { failed, leftOut } = startedSchema.parse(lastLineOf(await step('start the programs', unitsOrder('start'))));
   if (hasDocker) await step('start the projects of Docker Compose', restoreDocker('start'));
   const server = await askServer(host, watched.signal);
   if (!rehearses) {

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
 import { offsiteText } from '../../../subjects/offsite/node-files.ts';
+import { ownName } from '../../../subjects/own-names.ts';
 import { restoreText } from '../restore-program.ts';
 
 const root = mkdtempSync(path.join(tmpdir(), 'relais-restore-'));
@@ -117,6 +118,18 @@ except Refused as why:
     const state = { done: ['settings'], files: all[2], database: { id: 'l2', to: null } };
     expect(await find({ state, order: { hasDatabase: true } })).toEqual(['f2', 'l2']);
   });
+});
+
+it.skipIf(!hasPython)("enables the admin's units, also one whose name begins with relais", async () => {
+  const units = await python(
+    `top = f"{OLD}/etc/systemd/system/multi-user.target.wants"
+os.makedirs(top, exist_ok=True)
+for name in ("relais-colis", "relais-offsite", "networking", "shop"):
+    write_text(f"{top}/{name}.service", "")
+print(json.dumps(units_at_boot(given)))`,
+    { ofRelais: ownName.source },
+  );
+  expect(units).toEqual(['relais-colis.service', 'shop.service']);
 });
 
 describe.skipIf(!hasPython)('data on the new machine', () => {

@@ -13,7 +13,7 @@ OF_CRON = re.compile(rf"/etc/crontab|/etc/cron\.\w+/[\w-]+|{CRONTABS}/[^/]+")
 # Packages make these, and the database server has its own step.
 MADE_HERE = re.compile(r"/etc/(alternatives|rc\w\.d|mysql|apt|systemd/system/[^/]+\.(wants|requires))(/|$)")
 # A wrong address or firewall would lock the admin out.
-OF_NETWORK = re.compile(r"(?i)network|ifup|dhcp|resolv|cloud-|wg-quick|nftables|netfilter|ufw|firewalld|ssh|^relais-")
+OF_NETWORK = re.compile(r"(?i)network|ifup|dhcp|resolv|cloud-|wg-quick|nftables|netfilter|ufw|firewalld|ssh")
 SETS_ADDRESSES = re.compile(r"^Exec\w+=.*\b(ip (-\S+ )*(a|addr|address|r|route|link)|ifconfig|iptables|nft)\b", re.M)
 
 
@@ -100,7 +100,7 @@ def jobs(order: dict) -> dict:
             copy_old(path, change)
         note_done("jobs")
     is_own = lambda path: os.path.isfile(path) and not os.path.islink(path)
-    own = [unit for unit in units_at_boot() if is_own(f"/etc/systemd/system/{unit}") and not sets_addresses(unit)]
+    own = [unit for unit in units_at_boot(order) if is_own(f"/etc/systemd/system/{unit}") and not sets_addresses(unit)]
     is_guarded = lambda timer: f"/etc/systemd/system/{started_by(timer)}.d/relais-beside.conf" in guarded
     units = [unit for unit in own if order["isFirst"] or not unit.endswith(".timer") or is_guarded(unit)]
     return {"hasConditions": bool(guarded), "units": units}
@@ -111,10 +111,10 @@ def started_by(timer: str) -> str:
     return [f"{timer.removesuffix('.timer')}.service", *named][-1]
 
 
-def units_at_boot() -> list[str]:
+def units_at_boot(order: dict) -> list[str]:
     targets = ("multi-user", "sockets", "timers", "paths")
     wanted = [path for each in targets for path in glob.glob(f"{OLD}/etc/systemd/system/{each}.target.wants/*")]
-    names = {os.path.basename(each) for each in wanted}
+    names = {os.path.basename(each) for each in wanted if not re.match(order["ofRelais"], os.path.basename(each))}
     is_left_out = lambda unit: OF_NETWORK.search(unit) or is_rehearsal() and acts_for_site(unit)
     return sorted(unit for unit in names if not is_left_out(unit))
 
@@ -129,11 +129,11 @@ def sets_addresses(unit: str) -> bool:
     return bool(SETS_ADDRESSES.search(old_text(f"/etc/systemd/system/{unit}")))
 
 
-def start(_):
+def start(order):
     """Enables the units that started at the old machine's boot. Returns those that fail, or were left out."""
     run("systemctl", "daemon-reload")
-    left_out = list(filter(sets_addresses, units_at_boot()))
-    units = [unit for unit in units_at_boot() if unit not in left_out and succeeds("systemctl", "cat", "--", unit)]
+    left_out = list(filter(sets_addresses, units_at_boot(order)))
+    units = [unit for unit in units_at_boot(order) if unit not in left_out and succeeds("systemctl", "cat", "--", unit)]
     failed = []
     for unit in units:
         # The database runs with its data already. Others have started with the settings of their package.
