@@ -1,5 +1,7 @@
 /** The paths and packages by which the nodes are not compared. */
+import path from 'node:path';
 import { addressesOf, type ClusterConfig } from './cluster-config.ts';
+import { pairIn, primitivesIn, templatesIn } from './configuration-rules/configuration-rule.ts';
 
 export interface Exempt {
   /** As in relais.yaml: paths and names of packages, both with `*`, and the word `firewall`. */
@@ -10,11 +12,23 @@ export interface Exempt {
   readonly shared: readonly string[];
 }
 
-export const exemptOf = ({ mayDiffer = [], services }: ClusterConfig): Exempt => ({
+/** Folders that Pacemaker mounts. They are empty on the spare, and `relais level` must not fill them. */
+const mountPointsOf = (pacemaker: ClusterConfig['pacemaker']): readonly string[] => {
+  if (pacemaker === undefined) return [];
+  const templates = templatesIn(pacemaker.configuration);
+  return primitivesIn(pacemaker.configuration).flatMap(({ primitive }) => {
+    const agent = templates.get(primitive.template ?? '') ?? primitive;
+    const folder = pairIn([...primitive.instanceAttributes, ...agent.instanceAttributes], 'directory')?.value;
+    return agent.type === 'Filesystem' && folder ? [path.posix.resolve('/', folder)] : [];
+  });
+};
+
+export const exemptOf = ({ mayDiffer = [], services, pacemaker }: ClusterConfig): Exempt => ({
   mayDiffer,
   shared: services.flatMap(addressesOf).map(({ ip }) => ip),
   skipped: [
     ...['/srv/programs', '/srv/volumes'],
+    ...mountPointsOf(pacemaker),
     ...services.flatMap(({ sync = [], databases = [] }) => [
       ...sync,
       ...databases.flatMap(({ backups }) => backups?.folder ?? []),
