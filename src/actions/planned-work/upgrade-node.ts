@@ -32,7 +32,7 @@ const needsReboot = `needs_reboot() {
   newest=$(linux-version list 2>/dev/null | linux-version sort 2>/dev/null | tail -n 1)
   [ -z "$newest" ] || [ "$newest" = "$(uname -r)" ] || return 0
   for maps in $(grep -lE ' /(usr/)?lib/.*[.]so[^ ]* [(]deleted[)]$' /proc/[0-9]*/maps 2>/dev/null); do
-    ! grep -qE '/(system[.]slice|init[.]scope)' "$(dirname "$maps")/cgroup" 2>/dev/null || return 0
+    ! grep -qE '/((system|replication)[.]slice|init[.]scope)' "$(dirname "$maps")/cgroup" 2>/dev/null || return 0
   done
   return 1
 }`;

@@ -81,6 +81,12 @@ ExecStartPre=${asUser}${copyProgramFile} guard
 ExecStartPre=-${asUser}/usr/local/lib/relais/databases ignore
 ExecStart=${asUser}${filesCommand('start')}`;
 
+/**
+ * What is not replicated yet is lost in a power cut. By default, all instances of a template together get the CPU share of one service. A slice at the
+ * top gets as much as all services together, so even a first copy leaves these half of the processor. It needs no file: systemd.slice(5).
+ */
+const slice = 'replication.slice';
+
 const unitText = ({
   nodes,
 }: ClusterConfig): string => `# Made by relais: copies the folders that %i owns to the other nodes. See docs/uploads.md
@@ -93,6 +99,7 @@ StartLimitIntervalSec=0
 
 [Service]
 User=%i
+Slice=${slice}
 StateDirectory=relais-files/%i
 StateDirectoryMode=0700
 RuntimeDirectory=relais-files/%i
@@ -123,6 +130,7 @@ StartLimitIntervalSec=0
 
 [Service]
 User=%i
+Slice=${slice}
 StateDirectory=relais-files/%i
 StateDirectoryMode=0700
 ExecStartPre=${allowWatches}
