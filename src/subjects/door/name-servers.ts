@@ -86,8 +86,11 @@ CapabilityBoundingSet=CAP_NET_BIND_SERVICE
 WantedBy=multi-user.target
 `;
 
-/** nsd.conf(5) */
-const withoutState = `  username: ""
+/** nsd.conf(5). With the default sizes for rate limiting and zone transfers, each of the two servers takes 80 MB. */
+const withoutState = `  rrl-size: 16384
+  xfrd-tcp-max: 1
+  xfrd-tcp-pipeline: 1
+  username: ""
   pidfile: ""
   xfrdfile: ""
   zonelistfile: ""

@@ -10,6 +10,7 @@
 import type { FileElement } from '../../plan/element.ts';
 import { enginesOf } from '../database-engines.ts';
 import type { Subject } from '../subject.ts';
+import { status } from './status.ts';
 
 /**
  * `OOMScoreAdjust=` would pass from pacemakerd through pacemaker-execd to each server that an agent starts. So only the other daemons get it, once
@@ -63,5 +64,5 @@ export const priority: Subject = {
   beforeMove: 'nothing',
   newKeys: 'nothing',
   standalone: 'ends',
-  status: 'nothing',
+  status,
 };
