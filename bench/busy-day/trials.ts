@@ -187,8 +187,8 @@ const costs = async (bench: Bench): Promise<readonly Row[]> => {
 
 export const trials: Readonly<Record<string, (bench: Bench) => Promise<readonly Row[]>>> = {
   move,
-  rush: rush('a rush on PHP', phpSite, '/work.php'),
-  proxy: rush('a rush on a program', proxySite, '/'),
+  rush: rush('a traffic spike on PHP', phpSite, '/work.php'),
+  proxy: rush('a traffic spike on a program', proxySite, '/'),
   blocked,
   // By now, the work that follows an apply has ended.
   idle,

@@ -83,7 +83,7 @@ const tables: readonly Table[] = [
   },
   {
     file: 'README.md',
-    corner: 'no order can be saved for',
+    corner: 'write downtime',
     columns: { mariadb: 'MariaDB', postgresql: 'PostgreSQL' },
     rows,
     never: 'until it is repaired',

@@ -13,7 +13,7 @@ services:
   web:
     address: 192.168.78.139/24
     # prefer: web1 # goes back there by itself after a failure; without it, it stays where it is
-    tls: own # the cluster's own authority: `relais ca` prints what browsers have to trust. For a name on the internet: auto
+    tls: own # the cluster's own CA: `relais ca` prints what browsers have to trust. For a name on the internet: auto
     apache:
       sites:
         inform.test: { root: ./site }

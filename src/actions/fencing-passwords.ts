@@ -143,6 +143,6 @@ const unknownPassword = ({ nodes }: FenceDeviceConfig, password: UnknownSecret):
 const unknownTarget = (target: UnknownSecret): Diagnostic =>
   fault('notify/no-target', {
     place: target.place,
-    message: `The recipient of notices is unknown: ${whyUnknown(target)}.`,
+    message: `The recipient of alerts is unknown: ${whyUnknown(target)}.`,
     remedy: howToTell(target),
   });

@@ -78,7 +78,7 @@ export const notSetUp = (): Diagnostic =>
 export const noStore = ({ title, place }: BackedUp, what: string): Diagnostic =>
   fault('backup/no-store', {
     place,
-    message: `${what} needs backups off the site, and ${title} has none.`,
+    message: `${what} needs off-site backups, and ${title} has none.`,
     remedy:
       'For the next time, add this line at the top of the file, and apply it: backups: arbiter. The backups of the nights: relais backup list',
   });

@@ -171,7 +171,7 @@ const missing = (alert: Alert, { pacemaker }: ClusterConfig, seen: readonly Seen
   const [script, sample] = [quote(path), quote(`${path}.sample`)];
   return [
     fault('check/alert-script', {
-      message: `The alert ${id} calls ${path}, which ${isThere ? 'is not executable' : 'does not exist'} on ${names}. Nobody would get a notice.`,
+      message: `The alert ${id} calls ${path}, which ${isThere ? 'is not executable' : 'does not exist'} on ${names}. Nobody would get an alert.`,
       remedy: isThere
         ? `Type on ${names}: chmod a+rx ${script}`
         : first.script.hasSample

@@ -69,7 +69,7 @@ export const printNewFile = (file: NewFile): string => {
     failover === 'balanced'
       ? '# failover: patient # for busy machines or a slow network: waits longer before it takes over'
       : `failover: ${plain(failover)}`,
-    '# backups: arbiter # or sftp://USER@HOST/FOLDER: files and database go off the site, and come back after a fire',
+    '# backups: arbiter # or sftp://USER@HOST/FOLDER: files and database go off-site, and come back after a fire',
     'services:',
     '  web:',
     `    ${isDoorWord(address) ? doorLine(address) : `address: ${plain(address)} # moves to another node when one fails; several: [192.0.2.10/24, "2001:db8::10/64"]`}`,

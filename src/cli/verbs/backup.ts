@@ -13,7 +13,7 @@ export const backup: Verb = (program, cliContext) => {
     .command('backup')
     .summary('make, list, test and restore backups')
     .description(
-      'Each node makes a backup of the database every night, and keeps it for 14 days unless the file says otherwise. With backups: in the file, its log and all files go to a store off the site, too.',
+      'Each node makes a backup of the database every night, and keeps it for 14 days unless the file says otherwise. With backups: in the file, its log and all files go to an off-site store, too.',
     );
   const output = (): Option =>
     new Option('--output <format>', 'output format').choices(['text', 'json']).default('text');
@@ -111,7 +111,7 @@ const addSingleServer = (parent: Command, cliContext: CliContext): void => {
   const server = ['<server>', 'a destination for ssh, such as root@my-server'] as const;
   parent
     .command('start')
-    .summary('let a single server send backups off the site')
+    .summary('let a single server send off-site backups')
     .description(
       'For a server without a cluster: finds its sites, programs and database, asks, and sends them every 20 seconds.',
     )

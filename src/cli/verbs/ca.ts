@@ -4,7 +4,7 @@ import type { Verb } from '../verb.ts';
 export const ca: Verb = (program, cliContext) => {
   program
     .command('ca')
-    .summary('print the certificate of the cluster’s own authority (tls: own)')
+    .summary('print the certificate of the cluster’s own CA (tls: own)')
     .description(
       'Prints the certificate that browsers have to trust for tls: own, and where to import it. This authority can sign only for the domains of the sites in the file.',
     )

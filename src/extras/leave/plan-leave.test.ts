@@ -182,7 +182,7 @@ it('says what stays, what ends, and what visitors notice', () => {
     Ends:
       the services on two. Copies of the data stay there
       the vote of the arbiter
-      the quick answer to visitors in a rush (busy:)
+      the quick answer to visitors in a traffic spike (busy:)
       a file on the node that differs from relais.yaml, as after a change by hand. A copy stays as /etc/apache2/conf-enabled/site.conf.before-leave
       the start of dummy at boot: Pacemaker runs it, and relais did not make it
 

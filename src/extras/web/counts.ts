@@ -40,7 +40,7 @@ export const countsText = (counts: Counts): string => {
 
 const failures = [
   ['errors', 'with an error'],
-  ['refused', 'refused in a rush'],
+  ['refused', 'refused in a traffic spike'],
   ['abandoned', 'abandoned'],
   ['late', 'answered after 10 s or more'],
 ] as const;

@@ -73,7 +73,7 @@ it.each([
   [{ requests: 20_000, errors: 1 }, '20,000 requests, 1 failed (under 0.1 %): 1 with an error.'],
   [
     { requests: 1000, refused: 990, late: 9 },
-    '1,000 requests, 999 failed (99 %): 990 refused in a rush, 9 answered after 10 s or more.',
+    '1,000 requests, 999 failed (99 %): 990 refused in a traffic spike, 9 answered after 10 s or more.',
   ],
 ])('describes %o', (counts, text) => {
   expect(countsText({ ...addUp(0, []), ...counts })).toBe(text);

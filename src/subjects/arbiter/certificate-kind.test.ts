@@ -43,7 +43,7 @@ d6NmB7x11b4eObTM6c7omSIjz+3P+oBUqSTHCrv2T4IHpDLWILFnzHeGEo4n0bCs
 47W0YCg+v48fsRIl3u1r4OutnA58QEojgLM92W5o1XETJctIdiwEFJAQQpgnP2E=
 -----END CERTIFICATE-----`;
 
-it('a node has its certificate where the arbiter’s own authority signed it, and for that cluster', () => {
+it('a node has its certificate where the arbiter’s own CA signed it, and for that cluster', () => {
   expect(read(`${authority}\n${signed}`, ofNode)).toMatchObject({ cluster: 'arb', authority: expect.any(String) });
   // Cut off between the two; signed by another that calls itself the same.
   expect(read(authority, ofNode)).toBeUndefined();

@@ -7,7 +7,7 @@ import { newKeys } from './new-key.ts';
 
 export const nodeKey: Subject = {
   name: 'node-key',
-  title: 'the links of sessions and Valkey',
+  title: 'encrypted replication of sessions and Valkey',
   packages: (config) => (placeOf(config) === undefined ? [] : ['openssl']),
   elements: (config, { name: node }): readonly Element[] => {
     const origin = placeOf(config);

@@ -9,7 +9,7 @@ import { notifyAlerts, notifyElements, notifyPackages } from './notify-elements.
 /** Programs that `notify` needs on every node: the admin's own command, or a configured sendmail(8). */
 const notifyPrograms: Check = {
   id: 'notify-programs',
-  title: 'notices can be sent',
+  title: 'alerts can be sent',
   run: async ({ config, nodes, options }) => {
     const wanted = config.notify.flatMap(({ kind, target, place }) => {
       if (kind === 'mail') return [{ program: '/usr/sbin/sendmail', place }];
@@ -44,7 +44,7 @@ const notifyPrograms: Check = {
 
 export const notify: Subject = {
   name: 'notify',
-  title: '[notices](monitoring.md)',
+  title: '[alerts](monitoring.md)',
   packages: notifyPackages,
   elements: notifyElements,
   alerts: notifyAlerts,
@@ -58,7 +58,7 @@ export const notify: Subject = {
   standalone: {
     summary: 'they end',
     parts: () => [],
-    ends: (config) => (config.notify.length === 0 ? [] : ['notices (notify:)']),
+    ends: (config) => (config.notify.length === 0 ? [] : ['alerts (notify:)']),
   },
   status: 'nothing',
 };

@@ -22,7 +22,7 @@ const messages = (...nodes: Parameters<typeof seen>) =>
 
 it('shows the older of files and log, and the last test', () => {
   expect(offsiteRows(statusOf(seen({ room: { free: 9e9, used: 1.2e9 } }))).flat()).toEqual([
-    'off the site, in arbiter://192.0.2.13/shop: complete 15 s ago, from two, 1.2 GB',
+    'off-site, in arbiter://192.0.2.13/shop: complete 15 s ago, from two, 1.2 GB',
     'restored on Sunday: 3 min 10 s, 0 rows missing of 1,200, 300 files',
   ]);
   expect(messages({})).toEqual([]);
@@ -51,7 +51,7 @@ it('does not believe a date in the future, and names the clock', () => {
   const ahead = { log: ago(-864_000), files: ago(-864_000) };
   expect(messages(ahead, { log: ago(7200), files: ago(7200) })).toEqual([
     'The backup in arbiter://192.0.2.13/shop is 2 hours old.',
-    'Backups off the site, on two: Its backups have a date that is 10 days in the future.',
+    'Off-site backups, on two: Its backups have a date that is 10 days in the future.',
   ]);
 });
 
@@ -60,10 +60,10 @@ it('names a test that missed rows, failed, or is overdue', () => {
     'The test of the backup failed on two: 3 rows were missing, in shop.orders.',
   ]);
   expect(messages({ test: { ...ago(5), seconds: 1, why: 'No room.' } })).toHaveLength(1);
-  expect(messages({ test: undefined })).toEqual(['The backup off the site has not been tested for 10 days.']);
+  expect(messages({ test: undefined })).toEqual(['The off-site backup has not been tested for 10 days.']);
 });
 
 it('names a store that is nearly full once', () => {
   const troubles = { room: trouble(1, 'The store is nearly full') };
-  expect(messages({ troubles }, { troubles })).toEqual(['Backups off the site, on two: The store is nearly full.']);
+  expect(messages({ troubles }, { troubles })).toEqual(['Off-site backups, on two: The store is nearly full.']);
 });

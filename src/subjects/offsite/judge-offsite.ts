@@ -115,7 +115,7 @@ const findFailedTest = ({ nodes, nowS }: Seen, { test }: OffsiteStatus, place: P
   }
   const ageS = test?.ageSeconds ?? nowS - Math.min(nowS, ...nodes.flatMap(({ beganAt }) => beganAt ?? []));
   if (ageS <= testEveryS) return [];
-  const message = `The backup off the site has not been tested for ${briefAge(ageS)}.`;
+  const message = `The off-site backup has not been tested for ${briefAge(ageS)}.`;
   return [warning('status/offsite-test-failed', { place, message, remedy: 'Test it: relais backup test' })];
 };
 
@@ -146,7 +146,7 @@ const findTroubles = ({ nodes, nowS }: Seen, isLate: boolean, place: Place | und
       const [patienceS, remedy] = troubleKinds[job.replace(/-.*/, '')] ?? [];
       const isNamed = remedy === undefined || (isLate && sendingJobs.includes(job));
       if (isNamed || (patienceS !== 0 && nowS - trouble.since < (patienceS ?? 0))) return [];
-      const message = `Backups off the site, on ${host}: ${sentence(trouble.why)}`;
+      const message = `Off-site backups, on ${host}: ${sentence(trouble.why)}`;
       return [
         {
           key: job === 'room' ? job : message,

@@ -82,7 +82,7 @@ export const offsiteSchema = described(
       region: described(region, 'The region of the bucket, if S3 asks for it.', 'eu-central-1').optional(),
     }),
   ]),
-  'Backups off the site: the database with its log, the files that programs write, sites, certificates and this file. Changes are sent every 20 seconds. Default: none.',
+  'Off-site backups: the database with its log, the files that programs write, sites, certificates and this file. Changes are sent every 20 seconds. Default: none.',
   'arbiter',
 );
 

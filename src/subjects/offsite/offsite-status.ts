@@ -19,7 +19,7 @@ export const offsiteRows = ({ store, whole, usedBytes, test }: OffsiteStatus): r
   const size = usedBytes === undefined ? '' : `, ${sizeText(usedBytes)}`;
   const sent =
     whole === undefined ? 'not complete yet' : `complete ${briefAge(whole.ageSeconds)} ago, from ${whole.node}`;
-  return [[`off the site, in ${store}: ${sent}${size}`], ...(test === undefined ? [] : [[testText(test)]])];
+  return [[`off-site, in ${store}: ${sent}${size}`], ...(test === undefined ? [] : [[testText(test)]])];
 };
 
 export const briefAge = (seconds: number): string =>

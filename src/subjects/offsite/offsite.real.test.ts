@@ -211,7 +211,7 @@ services:
       }, patiently(300_000));
     };
 
-    const late = 'The backup off the site';
+    const late = 'The off-site backup';
 
     it.runIf(isAll)(
       'outlasts a store that is away for an hour',

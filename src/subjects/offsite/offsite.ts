@@ -39,7 +39,7 @@ const inventory = ({ backups }: ClusterConfig): Inventory =>
 
 export const offsite: Subject = {
   name: 'offsite',
-  title: '[backups off the site](backups.md#off-the-site)',
+  title: '[off-site backups](backups.md#off-site-backups)',
   rules: offsiteRules,
   packages: ({ backups }) => (backups === undefined ? [] : offsitePackages(backups)),
   elements: (config, node, content, site) =>
@@ -56,7 +56,7 @@ export const offsite: Subject = {
     ends: ({ backups }) =>
       backups === undefined
         ? []
-        : ['backups off the site (backups:). For new ones: relais backup start root@SERVER --to STORE'],
+        : ['off-site backups (backups:). For new ones: relais backup start root@SERVER --to STORE'],
   },
   status,
 };

@@ -18,7 +18,7 @@ export const status: StatusPart = {
   findings: { copies: [offsiteFindings] },
   meanings: {
     Backups: [
-      ['status/offsite-late', 'the [store](backups.md#off-the-site) lacks recent changes', inMessage],
+      ['status/offsite-late', 'the [store](backups.md#off-site-backups) lacks recent changes', inMessage],
       ['status/offsite-trouble', 'the store is nearly full, a clock is wrong, or a part is not sent', inMessage],
       ['status/offsite-test-failed', 'the weekly restore failed, or is overdue', '`relais backup test`'],
     ],

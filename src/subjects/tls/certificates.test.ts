@@ -25,7 +25,7 @@ const elementsOf = (tls: string, ...names: readonly string[]): readonly Element[
 const madeBy = (elements: readonly Element[]): readonly string[] =>
   elements.flatMap((element) => (element.kind === 'shared' ? element.make.argv.slice(4) : []));
 
-it('the cluster’s authority has its name, and signs for the domains and networks of all sites alone', () => {
+it('the cluster’s CA has its name, and signs for the domains and networks of all sites alone', () => {
   const names = ['www.example.org', 'example.org', 'shop.example.co.uk', 'example.com.au'];
   const permitted = 'permitted;DNS:example.co.uk,permitted;DNS:example.com.au,permitted;DNS:example.org';
   expect(madeBy(elementsOf('own', ...names))).toEqual([

@@ -44,7 +44,7 @@ export const tlsSchema = described(
   z.union([
     described(
       z.enum(['auto', 'own']),
-      'auto: certificates of Let’s Encrypt, which each node gets and renews. own: certificates of the cluster’s own authority, for names in your own network. relais ca prints the certificate that browsers must trust.',
+      'auto: certificates of Let’s Encrypt, which each node gets and renews. own: certificates of the cluster’s own CA, for names in your own network. relais ca prints the certificate that browsers must trust.',
       'auto',
     ),
     z.strictObject({
@@ -95,7 +95,7 @@ export const tlsSchema = described(
       ...ways,
     }),
   ]),
-  'HTTPS for all sites of the service: auto (Let’s Encrypt), own (the cluster’s own authority), or your certificate and its key.',
+  'HTTPS for all sites of the service: auto (Let’s Encrypt), own (the cluster’s own CA), or your certificate and its key.',
   'auto',
 );
 

@@ -18,7 +18,7 @@ const inventory = ({ services }: ClusterConfig): Inventory => ({
     ? assistants('relais-certificates.*')
     : [],
   secrets: [
-    { what: 'the cluster’s authority', path: authorityFolder },
+    { what: 'the cluster’s CA', path: authorityFolder },
     { what: 'the ACME account', path: acmeFolder },
     ...configuredKinds.map(({ configuration }) => ({
       what: 'the certificates',

@@ -83,7 +83,7 @@ it('is only YELLOW for workers that are still held on a node that the visitors h
   expect(found(full(30, 600, 0), spare)).toEqual([]);
 });
 
-it('tells a rush from a script that blocks, and says each once', () => {
+it('tells a traffic spike from a script that blocks, and says each once', () => {
   expect(found({ ...full(30, 600, 0), troubles: [orders] })).toEqual([
     expect.stringMatching(/^error status\/rush: .* PHP answers 30 requests a second, and 120 more are refused.*a\.php/),
   ]);

@@ -62,7 +62,7 @@ export const crowdedSites = (
 const notCounted = (host: string): Diagnostic =>
   warning('status/visitors-not-counted', {
     host,
-    message: `${host} does not count what its visitors get, and would not refuse anybody in a rush.`,
+    message: `${host} does not count what its visitors get, and would not refuse anybody in a traffic spike.`,
     remedy: `To start the counter: relais apply. If this does not help, type on ${host}: journalctl -u ${visitorsUnit} -n 20`,
   });
 

@@ -120,7 +120,7 @@ export const visitors: Subject = {
     units: isUsed(config) ? assistants(visitorsUnit) : [],
     inputs: config.services.flatMap(({ name, server }) =>
       (server?.sites ?? []).flatMap(({ serverName, busyPage }) =>
-        inputsOf('your own pages for a rush', name, { [`busy/${serverName}`]: busyPage }),
+        inputsOf('your own pages for a traffic spike', name, { [`busy/${serverName}`]: busyPage }),
       ),
     ),
   }),
@@ -129,7 +129,7 @@ export const visitors: Subject = {
   standalone: {
     summary: 'nothing is counted, and queues have no limit',
     parts: () => [],
-    ends: (config) => (isUsed(config) ? ['the quick answer to visitors in a rush (busy:)'] : []),
+    ends: (config) => (isUsed(config) ? ['the quick answer to visitors in a traffic spike (busy:)'] : []),
   },
   status,
 };

@@ -133,7 +133,7 @@ const siteFields = {
     path('Write the path of an HTML file, relative to relais.yaml: ./busy.html. Or write: wait.', (text) =>
       text === 'wait' || /[./]/.test(text) ? undefined : 'is neither wait nor the name of an HTML file',
     ),
-    'In a rush, visitors who would wait more than 3 seconds get HTTP 503 at once. This is the HTML file that they see. With wait, nobody is refused. Default: a short page in English.',
+    'In a traffic spike, visitors who would wait more than 3 seconds get HTTP 503 at once. This is the HTML file that they see. With wait, nobody is refused. Default: a short page in English.',
     './busy.html',
   )
     .optional()

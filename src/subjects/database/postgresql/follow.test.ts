@@ -139,7 +139,7 @@ describe.skipIf(!hasPython)('a node that accepts writes, and has lost the progra
     ['the page has an error of its own', { code: 500 }],
     ['statements wait for a lock', { causes: { locks: [] } }],
     ['the other node is no better', { values: { 'nginx-ready': { one: '0', two: '0' } } }],
-    ['the health check blames a rush', { values: { 'nginx-ready': { one: '1', two: '1' } } }],
+    ['the health check blames a traffic spike', { values: { 'nginx-ready': { one: '1', two: '1' } } }],
     ['the other node has no MariaDB', { values: { 'database-mariadb-ready': { one: '0', two: '1' } } }],
     ['the other node lacks writes', { complete: [] }],
     ['an apply is at work', { isApplied: true }],

@@ -320,11 +320,11 @@ def tell_people():
     ages = [(job.split("-")[0], time.time() - each["since"]) for job, each in now.get("troubles", {}).items()]
     lasts = lambda *jobs: any(job in jobs and age >= PATIENCE_S[job] for job, age in ages)
     notes = {
-        "send": (is_sending() or bool(turn["others"]), "The backup off the site"),
-        "test": (not has_failed(now.get("test", {})), "A successful test of the backup off the site"),
+        "send": (is_sending() or bool(turn["others"]), "The off-site backup"),
+        "test": (not has_failed(now.get("test", {})), "A successful test of the off-site backup"),
         "room": (not lasts("room", "clean"), "Making room in the store of the backups"),
         "clock": (not lasts("clock"), "Setting the clock, which dates the backups,"),
-        "whole": (not lasts("sqlite", "base", "fill", "emptied", "filter"), "A part of the backup off the site"),
+        "whole": (not lasts("sqlite", "base", "fill", "emptied", "filter"), "A part of the off-site backup"),
     }
     for name, (is_good, what) in notes.items():
         # The first backup may take hours.

@@ -24,7 +24,7 @@ result = {"served": len(waits), "refused": refused, "longestS": max(waits), "las
   >;
 
 it.each([20, 75, 300])(
-  'keeps a program for %i requests a second at work in a rush, and nobody waits in vain',
+  'keeps a program for %i requests a second at work in a traffic spike, and nobody waits in vain',
   (can) => {
     const { served, longestS, lastS } = crowd(`${5 * can} if now < 60 else 0`, String(can));
     expect(served).toBeGreaterThanOrEqual(60 * can);
