@@ -1,4 +1,4 @@
 #!/bin/sh
-# npm run package: relais as a .deb, with Node in it.
+# npm run package: relais as a .deb, with Node in it, and as a tarball for npm.
 . "$(dirname "$0")/set-up.sh"
 exec node scripts/package.ts "$@"

@@ -1,5 +1,6 @@
 /**
- * `npm run package`: a .deb with all that relais needs on the admin's machine, Node among it. In build/, for this machine's architecture.
+ * `npm run package`: a .deb with all that relais needs on the admin's machine, Node among it. In build/, for this machine's architecture, next to
+ * the tarball for npm and the checksums of both.
  */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -57,9 +58,14 @@ Description: high availability for two Debian machines, from one file
  measures what visitors notice.
 `,
   );
-  mkdirSync(path.join(root, 'build'), { recursive: true });
-  const deb = path.join(root, 'build', `relais_${version}_${architecture}.deb`);
+  const build = path.join(root, 'build');
+  mkdirSync(build, { recursive: true });
+  const deb = path.join(build, `relais_${version}_${architecture}.deb`);
   execFileSync('dpkg-deb', ['--root-owner-group', '-Zxz', '-z1', '--build', tree, deb], { stdio: 'inherit' });
+  execFileSync('npm', ['pack', '--loglevel=error', '--pack-destination', build], { cwd: root });
+  const sums = execFileSync('sha256sum', [path.basename(deb), `relais-${version}.tgz`], { cwd: build });
+  writeFileSync(path.join(build, 'SHA256SUMS'), sums);
+  process.stdout.write(sums);
   console.log(`Install it: apt install ${path.relative(process.cwd(), deb).replace(/^(?!\.)/, './')}`);
 } finally {
   rmSync(tree, { recursive: true, force: true });
@@ -121,7 +127,7 @@ ${verbsOf(program).join('')}.SH EXAMPLE
 .EX
 ${plain(example)}.EE
 .SH EXIT STATUS
-0 done, 1 something is wrong, 2 the command line is, 130 interrupted.
+0 success, 1 failure, 2 invalid arguments, 130 interrupted.
 .SH FILES
 .TP
 .I relais.yaml

@@ -60,6 +60,8 @@ describe.skipIf((await realHostsImpossible()) !== undefined)('installed by apt',
 
   it('works for a user of a machine without Node, and can be removed', async () => {
     const [, deb = ''] = /apt install (\S+)/.exec((await npm(root, 'run', 'package')).stdout) ?? [];
+    const sums = await run('sha256sum', ['--check', 'SHA256SUMS'], { cwd: path.join(root, 'build') });
+    expect(sums.stdout).toMatch(/\.deb: OK\n.*\.tgz: OK\n$/);
     for (const file of [path.join(root, deb), path.join(folder, 'relais.yaml')])
       await runOn(lab(), 'desk', ['dd', `of=/srv/${path.basename(file)}`], { stdin: readFileSync(file) });
     await on(lab(), 'desk', '! command -v node && apt-get update && apt-get install -y /srv/relais_*.deb');

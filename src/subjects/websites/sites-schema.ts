@@ -121,7 +121,7 @@ const siteFields = {
   ).optional(),
   aliases: described(
     z.array(hostName('config/bad-server-name', 'Write another name that visitors type: example.org.')),
-    'Other names of the same site.',
+    'Other names of the same site, without wildcards.',
     ['www.inform.test'],
   ).optional(),
   replaces: described(
