@@ -35,7 +35,8 @@ case $* in *ActiveState* | is-active*) cat "$NODE/active" ;; *MainPID*) echo 1 ;
 esac`,
     setpriv: 'while case $1 in --*) ;; *) false ;; esac; do shift; done; exec "$@"',
     my_print_defaults: 'echo "--datadir=$NODE/data"',
-    mariadb: `[ ! -e "$NODE/closed" ] || { cat "$NODE/closed"; exit 1; }
+    mariadb: `while [ -e "$NODE/client-starts" ]; do :; done
+[ ! -e "$NODE/closed" ] || { cat "$NODE/closed"; exit 1; }
 case $* in *REPLACE*) while [ -e "$NODE/rows-wait" ]; do sleep 0.2; done; [ ! -e "$NODE/refuses-rows" ] || { cat "$NODE/refuses-rows"; exit 1; }; exit ;; esac
 while read -r line; do case $line in *Uptime*) [ ! -e "$NODE/silent" ] || continue; [ -e "$NODE/status" ] || exit 1; cat "$NODE/status"; printf 'Uptime\\t1\\n'; [ ! -e "$NODE/hangs-up" ] || exit ;; esac; done`,
     galera_new_cluster: `echo "new cluster" >>"$NODE/log"; cp "$NODE/ready" "$NODE/status"`,
@@ -313,6 +314,16 @@ it('takes a silent server for one that catches up while it starts, and kills it 
   writeFileSync(path.join(one, 'active'), 'active\n');
   await soon(() => expect(read(one, 'log')).toContain('KILL'));
 }, 90_000);
+
+it('does not blame the server while its own client needs long to start', async () => {
+  const node = makeNode('one', { status: status('ready') });
+  writeFileSync(path.join(node, 'client-starts'), '');
+  watch(node);
+  await new Promise((resolve) => setTimeout(resolve, 4000));
+  rmSync(path.join(node, 'client-starts'));
+  await soon(() => expect(read(node, 'database-ready')).toBe('1\n'));
+  expect(read(node, 'attributes')).not.toContain('database-ready 0');
+}, 60_000);
 
 it('begins again where a node died while another one got its copy: half a copy is not the newest', async () => {
   const one = makeNode('one', {});

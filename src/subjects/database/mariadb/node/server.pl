@@ -36,15 +36,16 @@ sub ask_client {
     my $is_sent = syswrite $in,
         "SHOW GLOBAL STATUS WHERE Variable_name IN ($status);\n"
         . "SHOW GLOBAL VARIABLES WHERE Variable_name IN ($settings);\nSHOW GLOBAL STATUS LIKE 'Uptime';\n";
-    my ($text, $asked_at) = ('', $began);
+    my ($text, $latest) = ('', $began + 60);
     while ($text !~ /^Uptime\t\d+\n/m) {
         my $waiting = '';
         vec($waiting, fileno $out, 1) = 1;
         if (!select $waiting, undef, undef, 0.5) {
-            my $waited = now() - $began;
             # A client that still starts, or waits for processor or disk, has not asked yet.
-            $asked_at = now() if (first_line("/proc/$client/stat") // '') =~ /\) [RD] /;
-            next if $waited < 10 && (now() - $asked_at < 2.5 || worked() - $worked > 2 * $waited);
+            my $is_late = (first_line("/proc/$client/stat") // '') =~ /\) [RD] / && now() < $latest;
+            ($began, $worked) = (now(), worked()) if $is_late;
+            my $waited = now() - $began;
+            next if $waited < 2.5 || $waited < 10 && worked() - $worked > 2 * $waited;
             hang_up();
             return { is_silent => 1 };
         }
