@@ -1,8 +1,8 @@
 /** Two places, with one node from a cloud image with 1 GB. Run no other lab next to it. */
 
 import { powerCut } from './events/faults.ts';
-import { applyWithStack, confinedStack, fullConntrackTable, onVirtualNode } from './events/own-kernel.ts';
+import { fullConntrackTable, kernelTunnel, onVirtualNode, plainApply } from './events/own-kernel.ts';
 import { siteOnCloud } from './sites/sites-on-vm.ts';
 import { tell } from './story.ts';
 
-tell(siteOnCloud, [applyWithStack, confinedStack, onVirtualNode(powerCut), fullConntrackTable]);
+tell(siteOnCloud, [plainApply, kernelTunnel, fullConntrackTable, onVirtualNode(powerCut)]);

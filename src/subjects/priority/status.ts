@@ -53,6 +53,12 @@ export const status: StatusPart = {
   findings: { address: [scarceMemory] },
   afterApply: { lasts: ['status/memory-scarce'] },
   meanings: {
-    Nodes: [['status/memory-scarce', 'a node is slow, because it is [out of memory](safety.md#limits-of-a-machine)', inMessage]],
+    Nodes: [
+      [
+        'status/memory-scarce',
+        'a node is slow, because it is [out of memory](safety.md#limits-of-a-machine)',
+        inMessage,
+      ],
+    ],
   },
 };

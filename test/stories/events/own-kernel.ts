@@ -13,6 +13,14 @@ import type { StoryEvent } from '../story.ts';
 import { untilTakenOver } from './faults.ts';
 import { apply, writeVersion } from './planned.ts';
 
+export const plainApply: StoryEvent = {
+  name: 'apply',
+  happen: async (scene) => {
+    writeVersion(scene, '1');
+    await scene.admin.relais(...apply);
+  },
+};
+
 export const applyWithCertificate: StoryEvent = {
   name: 'apply',
   happen: async (scene) => {
@@ -80,12 +88,22 @@ export const frozen = onVirtualNode({
   },
 });
 
-export const confinedStack = onVirtualNode({
-  name: 'AppArmor and WireGuard',
+/** An emulated node may need longer for the start of a container than a visitor waits. So requests may fail, but no upload may get lost. */
+export const confinedStack: StoryEvent = {
+  name: 'AppArmor',
+  happen: async (scene) => {
+    const { relais, on } = scene.admin;
+    if ((await scene.roles()).active !== virtualNode) await relais('move', 'web', virtualNode, '--yes');
+    await scene.untilStored(2);
+    const profile = 'cat /proc/$(podman ps --filter label=relais.stack=app --format {{.Pid}})/attr/current';
+    expect(await on(virtualNode, profile)).toMatch(/^containers-default\S+ \(enforce\)/);
+  },
+};
+
+export const kernelTunnel = onVirtualNode({
+  name: 'WireGuard',
   isPlanned: true,
   happen: async ({ admin }) => {
-    const profile = 'cat /proc/$(podman ps --filter label=relais.stack=app --format {{.Pid}})/attr/current';
-    expect(await admin.on(virtualNode, profile)).toMatch(/^containers-default\S+ \(enforce\)/);
     expect(await admin.on(virtualNode, 'ip -o link show type wireguard')).toContain(',UP');
   },
 });

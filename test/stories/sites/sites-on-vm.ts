@@ -67,17 +67,22 @@ services:
   },
 };
 
-/** Two places, with a stack, on the smallest machine that providers rent out. */
-export const siteOnCloud: Site = {
-  name: 'story-cloud',
+/** The smallest machine that providers rent out. */
+const smallCloudServer = {
   debian: '13',
   hosts: 'stacks-in-two-places',
   labOptions: ['--vm', `${virtualNode}=cloud`, '--vm-memory', '1024'],
+  writeEveryMs: 3000,
+} as const;
+
+/** Two places, with a database. */
+export const siteOnCloud: Site = {
+  ...smallCloudServer,
+  name: 'story-cloud',
   isApart: true,
   engines: ['mariadb'],
-  services: [[rowsIn.mariadb, stackProbes.uploads]],
-  writeEveryMs: 3000,
-  work: [oneHolder, delegatedName, pages, containersOfSite, containersOnce, quietKernel],
+  services: [[rowsIn.mariadb]],
+  work: [oneHolder, delegatedName, pages, quietKernel],
   files: ({ web1, web2, arbiter }, version) => ({
     'relais.yaml': `cluster: story-cloud
 nodes: { web1: ${web1}, web2: ${web2} }
@@ -90,15 +95,36 @@ services:
     database: { engine: mariadb, names: [${databaseName}] }
     nginx:
       packages: [php-mysql]
+      sites: { ${siteName}: { root: ./shop, php: yes } }
+`,
+    ...pagesIn('shop', [rowsIn.mariadb]),
+    'shop/index.php': pageOfVersion(version),
+  }),
+};
+
+/** A stack with a replicated volume. Together with the site above, it is too much for an emulated processor. */
+export const stackOnCloud: Site = {
+  ...smallCloudServer,
+  name: 'story-apparmor',
+  engines: [],
+  services: [[stackProbes.uploads]],
+  work: [oneHolder, containersOfSite, containersOnce, quietKernel],
+  files: ({ web1, web2, arbiter, addresses }, version) => ({
+    'relais.yaml': `cluster: story-apparmor
+nodes: { web1: ${web1}, web2: ${web2} }
+arbiter: ${arbiter}
+fencing: none
+failover: patient
+services:
+  web:
+    address: ${addresses[0]}/24
+    nginx:
       sites:
-        ${siteName}: { root: ./shop, php: yes }
         ${stackSite}: { compose: { file: ./compose.yaml, volumes: { ${appVolumes} } } }
 `,
-    'compose.yaml': `${appService('php')}    user: "1000"\nvolumes: { uploads: }\n`,
+    'compose.yaml': `${appService('php')}volumes: { uploads: }\n`,
     '.env': 'PASSWORD=of-a-story\n',
     ...pagesIn('pages', [stackProbes.uploads]),
     'pages/index.php': pageOfVersion(version),
-    ...pagesIn('shop', [rowsIn.mariadb]),
-    'shop/index.php': pageOfVersion(version),
   }),
 };
