@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { execLines } from '../subjects/jobs/command-line.ts';
+import { whyNotHostName } from './grammar/grammar.ts';
 import { readConfig } from './read-config.ts';
 import { readYaml } from './yaml-text.ts';
 
@@ -54,6 +55,10 @@ it('serves a name with accents as browsers send it', () => {
     'config/duplicate-key',
   ]);
   expect(read('bücher.test/a: { root: ./a }').faults).toEqual(['config/bad-server-name']);
+});
+
+it('names a wildcard as what it refuses', () => {
+  expect(whyNotHostName('*.example.test')).toContain('wildcard');
 });
 
 it('reports a misspelt field once', () => {
