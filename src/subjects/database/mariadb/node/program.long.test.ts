@@ -35,7 +35,7 @@ case $* in *ActiveState* | is-active*) cat "$NODE/active" ;; *MainPID*) echo 1 ;
 esac`,
     setpriv: 'while case $1 in --*) ;; *) false ;; esac; do shift; done; exec "$@"',
     my_print_defaults: 'echo "--datadir=$NODE/data"',
-    mariadb: `while [ -e "$NODE/client-starts" ]; do :; done
+    mariadb: `echo started >"$NODE/client"; while [ -e "$NODE/client-starts" ]; do :; done
 [ ! -e "$NODE/closed" ] || { cat "$NODE/closed"; exit 1; }
 case $* in *REPLACE*) while [ -e "$NODE/rows-wait" ]; do sleep 0.2; done; [ ! -e "$NODE/refuses-rows" ] || { cat "$NODE/refuses-rows"; exit 1; }; exit ;; esac
 while read -r line; do case $line in *Uptime*) [ ! -e "$NODE/silent" ] || continue; [ -e "$NODE/status" ] || exit 1; cat "$NODE/status"; printf 'Uptime\\t1\\n'; [ ! -e "$NODE/hangs-up" ] || exit ;; esac; done`,
@@ -319,6 +319,8 @@ it('does not blame the server while its own client needs long to start', async (
   const node = makeNode('one', { status: status('ready') });
   writeFileSync(path.join(node, 'client-starts'), '');
   watch(node);
+  await soon(() => expect(read(node, 'client')).toBe('started\n'));
+  // A server gets 2.5 s for its answer.
   await new Promise((resolve) => setTimeout(resolve, 4000));
   rmSync(path.join(node, 'client-starts'));
   await soon(() => expect(read(node, 'database-ready')).toBe('1\n'));
