@@ -21,7 +21,10 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'real/compose/': ['subjects/compose'],
   'real/cut-during-work': [...ofRollback, 'subjects/database', 'subjects/offsite', 'subjects/tls'],
   'real/cut-off-upgrade': ['subjects/updates', 'actions/planned-work'],
-  'real/differential/': [...['subjects/websites', 'subjects/visitors', 'subjects/door'], '../test/real/differential'],
+  'real/differential/': [
+    ...['subjects/websites', 'subjects/visitors', 'subjects/door', 'subjects/compose/node'],
+    '../test/real/differential',
+  ],
   'real/examples': ['../examples'],
   'real/fencing': ['subjects/fencing'],
   'real/health': ['subjects/websites', 'subjects/address'],
@@ -59,7 +62,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'stories/apparmor.': ['extras/lab/vm', 'subjects/compose/node'],
   'stories/b.': [...ofData, ...ofMoves, ...ofRestore, 'subjects/compose', 'subjects/visitors', 'subjects/websites'],
   'stories/c.': [...ofRestore, 'extras/single-server', 'extras/twin', 'extras/level', 'extras/release'],
-  'stories/cloud.': ['extras/lab/vm', 'hosts', 'subjects/door', 'subjects/compose/node'],
+  'stories/cloud.': ['extras/lab/vm', 'hosts', 'subjects/door'],
   'stories/installer.': [...ofMoves, 'extras/lab/vm', 'hosts', 'subjects/fencing'],
 };
 
