@@ -1,6 +1,9 @@
 import { defineConfig } from 'vitest/config';
 import { LongestFirst } from './test/longest-first.ts';
 
+// On a node, the library is next to each program.
+process.env.PYTHONPATH = `${import.meta.dirname}/src/subjects/hand-over/node`;
+
 const pure = {
   include: ['src/**/*.test.ts', 'test/**/*.test.ts'],
   exclude: ['**/*.real.test.ts', '**/*.story.test.ts', '**/node_modules/**'],

@@ -6,7 +6,6 @@
 import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
 import { downLab } from '../src/extras/lab/down-lab.ts';
 import { findLab } from '../src/extras/lab/find-lab.ts';
@@ -14,7 +13,7 @@ import { powerOff } from '../src/extras/lab/power.ts';
 import { makeOfficeImages, office } from '../test/real/compose/office.ts';
 import { writeFiles } from '../test/stories/scene.ts';
 import { networkOf } from '../test/stories/site.ts';
-import { type Crowd, startCrowd, type Visit } from '../test/support/crowd.ts';
+import { isServed, type Visit, visitDuring } from '../test/support/crowd.ts';
 import { networksForTests } from '../test/support/lab-for-tests.ts';
 import { hyperkittyPage, hyperkittySite } from '../test/support/probes/work/hyperkitty.ts';
 import { minifluxSite } from '../test/support/probes/work/miniflux.ts';
@@ -39,33 +38,12 @@ const runs = Number(process.env.RELAIS_RUNS ?? 5);
 const folder = path.join(tmpdir(), `relais-stacks-${process.pid}`);
 const network = networkOf((await networksForTests(1))[0] ?? '');
 
-const isServed = ({ status }: Visit): boolean => status === 200;
+const plans = Object.values(pages).map((page) => ({ ...page, ip: network.addresses[0], perS: 3 }));
 
 /** The longest time without a page. */
 const gapMs = (visits: readonly Visit[]): number => {
   const servedMs = visits.filter(isServed).map(({ sentMs, tookMs }) => sentMs + tookMs);
   return Math.max(...servedMs.toSorted((a, b) => a - b).map((ms, at, all) => ms - (all[at - 1] ?? ms)));
-};
-
-const untilServed = async (crowds: readonly Crowd[]): Promise<void> => {
-  const sinceMs = Date.now();
-  while (!crowds.every(({ visits }) => visits.some((each) => isServed(each) && each.sentMs > sinceMs))) {
-    if (Date.now() > sinceMs + 120_000)
-      throw new Error(`Visitors are not served: HTTP ${crowds.map(({ visits }) => visits.at(-1)?.status).join(', ')}.`);
-    await pause(200);
-  }
-};
-
-/** Returns the visits of each page. */
-const visitDuring = async (event: () => Promise<unknown>): Promise<readonly (readonly Visit[])[]> => {
-  const crowds = Object.values(pages).map((page) => startCrowd({ ...page, ip: network.addresses[0], perS: 3 }));
-  const ended = untilServed(crowds)
-    .then(event)
-    .then(() => untilServed(crowds));
-  await Promise.allSettled([ended]);
-  const visits = await Promise.all(crowds.map((crowd) => crowd.end()));
-  await ended;
-  return visits;
 };
 
 const cellOf = (ofRuns: readonly (readonly Visit[])[]): string => {
@@ -96,7 +74,7 @@ try {
     for (let run = 0; run < runs; run++) {
       const [active, spare] = await untilGreen(site);
       loads.push(await untilQuiet());
-      results.push(await visitDuring(() => event(active, spare)));
+      results.push(await visitDuring(plans, () => event(active, spare)));
       if (name === 'power cut') await relais(site, 'lab', 'power', 'on', active);
     }
     const cells = Object.keys(pages).map((_, at) => cellOf(results.map((each) => each[at] ?? [])));

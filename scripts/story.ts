@@ -5,7 +5,7 @@ import { runHostFile } from './ledger/run-host-file.ts';
 import { endWith, invalid, readOptions } from './read-options.ts';
 import { endWithCounts, prepareHosts, runProject } from './run-tests.ts';
 
-const stories = readdirSync('test/stories').flatMap((file) => /^(\w+)\.story\.test\.ts$/.exec(file)?.[1] ?? []);
+const stories = readdirSync('test/stories').flatMap((file) => /^([\w-]+)\.story\.test\.ts$/.exec(file)?.[1] ?? []);
 
 const usage = `npm run story -- [${stories.join('|')}] [--until EVENT] [--keep] [--from EVENT]
 

@@ -8,7 +8,7 @@ const ofApply = ['plan', 'work/steps', 'work/apply.ts', 'work/transaction.ts', '
 const ofRollback = ['work/rollback', 'work/rollback-timer', 'work/history'];
 const ofFiles = ['subjects/uploads', 'subjects/sqlite'];
 const ofData = [...ofFiles, 'subjects/database', 'subjects/valkey', 'subjects/sessions'];
-const ofMoves = ['subjects/address', 'actions/planned-work'];
+const ofMoves = ['subjects/address', 'subjects/hand-over', 'actions/planned-work'];
 const ofRestore = ['subjects/offsite', 'extras/restore'];
 
 /** Paths below src/, by the beginning of a test's path below test/. A test in src/ needs no line: its folder is its subject. */
@@ -63,6 +63,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'stories/b.': [...ofData, ...ofMoves, ...ofRestore, 'subjects/compose', 'subjects/visitors', 'subjects/websites'],
   'stories/c.': [...ofRestore, 'extras/single-server', 'extras/twin', 'extras/level', 'extras/release'],
   'stories/cloud.': ['extras/lab/vm', 'hosts', 'subjects/door'],
+  'stories/hand-over.': [...ofMoves, ...ofData, 'subjects/compose/node'],
   'stories/installer.': [...ofMoves, 'extras/lab/vm', 'hosts', 'subjects/fencing'],
 };
 

@@ -6,6 +6,7 @@ import { namesOf, workLines, workQuestion, workResultText } from '../actions/pla
 import { nameFile } from '../command/name-file.ts';
 import { fault } from '../diagnostic/diagnostic.ts';
 import { type Effect, missingConsent } from '../plan/impact/impact.ts';
+import { partTimeLines } from '../work/hand-over-times.ts';
 import { askYes } from './ask-yes.ts';
 import type { CliContext } from './cli-context.ts';
 import { loadConfig } from './load-config.ts';
@@ -47,6 +48,7 @@ export const runPlannedWork = async (
   if (end.kind === 'locked') return sayLocked(end.by, cliContext);
   if (end.kind !== 'carried out') return sayNotDone(end, config.cluster, output, cliContext);
   const { result } = end;
+  if (output !== 'json') for (const line of partTimeLines(result.handOver ?? [])) cliContext.err(`  ${line}\n`);
   printDiagnostics(result.diagnostics, cliContext);
   if (output === 'json') cliContext.out(`${JSON.stringify({ format: 'relais.work/1', ...result }, undefined, 2)}\n`);
   else cliContext.err(`${config.cluster}: ${workResultText(result, elapsed(result.elapsedMs))}\n`);

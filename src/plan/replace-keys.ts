@@ -25,7 +25,7 @@ export interface KeysToReplace {
   readonly effect: string;
 }
 
-interface KeyHolder extends Pick<Step, 'movesServices'> {
+interface KeyHolder {
   readonly node: string;
   /** The new files that it gets. */
   readonly files: readonly string[];
@@ -57,10 +57,7 @@ export const replaceKeys = (keys: KeysToReplace): Change => {
     // A restart sends the visitors to a node that is done. Going back and forth, that node comes last in the next phase.
     const inOrder = phase === 'use' ? machines.toReversed() : machines;
     return [
-      ...inOrder.map(({ node, reload, movesServices }) => ({
-        ...step(node, phase, `${verb} ${title}`, [change, ...reload]),
-        ...(movesServices && { movesServices }),
-      })),
+      ...inOrder.map(({ node, reload }) => step(node, phase, `${verb} ${title}`, [change, ...reload])),
       ...(awaitLinks === undefined
         ? []
         : machines.map(({ node }) => step(node, `${phase} links`, 'wait until the copies continue', [awaitLinks]))),

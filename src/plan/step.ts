@@ -213,8 +213,6 @@ export interface Step {
   readonly backupTargets?: readonly BackupTarget[];
   /** A failure may cut off the admin's connection, or the cluster from its services. */
   readonly risk?: 'admin' | 'cluster';
-  /** The services with a database leave its node, if they are there. */
-  readonly movesServices?: true;
   /** The effect on visitors. */
   readonly serviceImpact?: ServiceImpact;
   readonly origin?: Place;

@@ -2,6 +2,7 @@
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { Expansion } from '../plan/element.ts';
 import { agentFiles } from './agent-files.ts';
+import { libraryFiles } from './hand-over/library.ts';
 import { type ControllerContent, withoutContent } from './service-kind.ts';
 import { inventoryOf, serversFirst, subjects } from './subject-list.ts';
 
@@ -18,6 +19,7 @@ const elementsOf = (config: ClusterConfig, content: ControllerContent): Expansio
   const inventory = inventoryOf(config);
   return config.nodes.flatMap((node) => [
     ...agentFiles(config, node),
+    ...libraryFiles(config, node),
     ...subjects.flatMap(({ elements }) => elements?.(config, node, content, inventory) ?? []),
   ]);
 };

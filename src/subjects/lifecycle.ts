@@ -8,14 +8,15 @@ import type { Diagnostic } from '../diagnostic/diagnostic.ts';
 import type { Host } from '../hosts/host.ts';
 import type { Change } from '../plan/element-kind.ts';
 import type { Compared } from './compared.ts';
+import type { Part } from './hand-over/parts.ts';
 import type { Input } from './inputs.ts';
 import type { PlainFile } from './plain-server.ts';
 import type { StatusPart } from './status-part.ts';
 
 export interface Lifecycle {
-  /** For `backup`, `restore`, `logs`, `report`, `upgrade` and the removal of a node. */
+  /** For `backup`, `restore`, `logs`, `report`, `upgrade`, a hand-over and the removal of a node. */
   readonly inventory: ((config: ClusterConfig) => Inventory) | 'nothing';
-  /** For `move`, `standby`, `reboot` and `upgrade`. */
+  /** For `move`, `standby`, `reboot` and `upgrade`: a check that may refuse them. */
   readonly beforeMove: BeforeMove | 'nothing';
   /** For `reboot` and `upgrade`: runs on a node without services, before it restarts. */
   readonly beforeReboot?: (config: ClusterConfig) => readonly { readonly title: string; readonly command: Command }[];
@@ -34,10 +35,12 @@ export interface Inventory {
   readonly secrets: readonly Secrets[];
   readonly inputs: readonly Input[];
   readonly logs: readonly Log[];
+  /** They run or write on one node only, and move with an address. */
+  readonly parts: readonly Part[];
 }
 
 /** Spread it, and add what the subject has. */
-export const emptyInventory: Inventory = { data: [], units: [], secrets: [], inputs: [], logs: [] };
+export const emptyInventory: Inventory = { data: [], units: [], secrets: [], inputs: [], logs: [], parts: [] };
 
 export type Data = Folder | Rows;
 
@@ -97,8 +100,8 @@ export interface Log {
 export interface BeforeMove {
   /** For the manual; completes "A move waits until …". */
   readonly until: string;
-  /** The stages come in this order. `asks` changes nothing, `prepares` only for a minute. `last` is repeated after a standby, because requests write until then. */
-  readonly stage: 'asks' | 'prepares' | 'hands over' | 'last';
+  /** The stages come in this order. `database` may take hours. `last` is repeated after a standby, because requests write until then. */
+  readonly stage: 'asks' | 'database' | 'last';
   /** @returns undefined if the move does not concern the subject */
   readonly waitOf: (move: Move) => Wait | undefined;
 }

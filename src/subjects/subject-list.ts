@@ -13,6 +13,7 @@ import { door } from './door/door.ts';
 import { due } from './due/due.ts';
 import { fencing } from './fencing/fencing.ts';
 import { firewall } from './firewall/firewall.ts';
+import { handOver } from './hand-over/hand-over.ts';
 import { jobs } from './jobs/jobs.ts';
 import type { Inventory, Standalone, Unit } from './lifecycle.ts';
 import { metrics } from './metrics/metrics.ts';
@@ -72,6 +73,8 @@ const byName = {
   visitors,
   // After the others, whose files its servers read.
   websites,
+  // After the programs that it calls.
+  handOver,
   updates,
   setup,
 } satisfies Record<string, Subject>;
@@ -100,6 +103,7 @@ export const inventoryOf = (config: ClusterConfig): Inventory => {
     secrets: all.flatMap(({ secrets }) => secrets),
     inputs: all.flatMap(({ inputs }) => inputs),
     logs: all.flatMap(({ logs }) => logs),
+    parts: all.flatMap(({ parts }) => parts),
   };
 };
 

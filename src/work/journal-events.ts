@@ -1,6 +1,7 @@
 /** Reads the nodes' journals as events. Each event says what it may have caused. */
 import { type Command, command, withTimeout } from '../command/command.ts';
 import { visible } from '../diagnostic/text-width.ts';
+import { handOverIdentifier, partTimeWords } from './hand-over-times.ts';
 
 export interface JournalEvent {
   /** In ms since the epoch, by the clock of that node. */
@@ -289,6 +290,7 @@ const words = [
   'was not scheduled',
   'Lost carrier|Link is Down|Stopped \\S+',
   ' of .* by .* at ',
+  partTimeWords,
 ].join('|');
 
 /**
@@ -303,6 +305,7 @@ export const journalQuery = (days: number, units: readonly string[]): Command =>
     // Finds messages of systemd about a unit: systemd.journal-fields(7).
     ...[...cluster, ...units, ...network, 'basic.target'].map((unit) => `UNIT=${unit}`),
     'SYSLOG_IDENTIFIER=relais',
+    `SYSLOG_IDENTIFIER=${handOverIdentifier}`,
     '_TRANSPORT=kernel',
   ].flatMap((match, index) => (index === 0 ? [match] : ['+', match]));
   return withTimeout(

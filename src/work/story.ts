@@ -1,4 +1,5 @@
 /** Tells from the nodes' journals why an address moved: what was lost, what Pacemaker decided, and when the address answered again. */
+import { type PartTime, readPartTimes, timesOfMove } from './hand-over-times.ts';
 import { type JournalEvent, readJournal } from './journal-events.ts';
 import { causeMs, causeOf, isTrouble, programBehind, settledMs, type Told, withContext } from './move-cause.ts';
 import { type TakeoverPart, takeoverParts } from './takeover-parts.ts';
@@ -23,6 +24,8 @@ export interface Move {
   readonly cause?: string;
   /** How long each part of the takeover took after a node was lost; empty otherwise. */
   readonly took: readonly TakeoverPart[];
+  /** The steps of its hand-over. Absent if only the address moved. */
+  readonly handOver?: readonly PartTime[];
   /** The events that led to it, in order. */
   readonly lines: readonly StoryLine[];
 }
@@ -40,9 +43,13 @@ export const tellMoves = (
   most = 3,
 ): readonly Move[] => {
   const events = [...journals].flatMap(([node, text]) => readJournal(node, text)).toSorted((a, b) => a.atMs - b.atMs);
+  const times = Map.groupBy(readPartTimes(journals), ({ service }) => service);
   return [...services]
     .flatMap(([service, told]) => {
-      const moves = movesOf(service, told, events);
+      const moves = movesOf(service, told, events).map((move, at, all) => {
+        const handOver = timesOfMove(times.get(service) ?? [], [all[at - 1]?.atMs, move.atMs, all[at + 1]?.atMs]);
+        return handOver.length === 0 ? move : { ...move, handOver };
+      });
       return [...moves, ...troublesOf(service, told, events, moves)].toSorted((a, b) => a.atMs - b.atMs).slice(-most);
     })
     .toSorted((a, b) => b.atMs - a.atMs);

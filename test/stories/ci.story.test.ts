@@ -4,13 +4,14 @@ import { powerCutWithLag } from './events/faults.ts';
 import { firstApplyOfCi } from './events/first-apply.ts';
 import { fire } from './events/losses.ts';
 import { withSameRows } from './events/ordinary-day.ts';
-import { badDeploy, deploy, leave, move, rebootAlone } from './events/planned.ts';
+import { badDeploy, deploy, leave, move, rebootAlone, rebootByHand } from './events/planned.ts';
 import { siteCi } from './sites/site-ci.ts';
 import { tell } from './story.ts';
 
 tell(siteCi, [
   firstApplyOfCi,
   move,
+  rebootByHand,
   powerCutWithLag,
   badDeploy,
   deploy,

@@ -56,9 +56,6 @@ class Node(Machine):
     def send_programs_to(self, port: int | None) -> None:
         self.programs_at = port
 
-    def hand_over_while_visitors_wait(self, node: str) -> None:
-        roles.hand_over(self, node)
-
     def restart_with_settings(self) -> None:
         pass
 

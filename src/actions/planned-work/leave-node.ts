@@ -2,7 +2,9 @@
 
 import { type Command, command, script, withTimeout } from '../../command/command.ts';
 import { type Diagnostic, isFault } from '../../diagnostic/diagnostic.ts';
+import { HostError } from '../../hosts/host.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
+import { handOverIdentifier, readPartTimes, readWritePausesMs } from '../../work/hand-over-times.ts';
 import type { ActionContext } from '../action-context.ts';
 import { awaitWell } from '../await-well.ts';
 import { servicesOn, untilReadyToLeave } from './ready-to-leave.ts';
@@ -21,6 +23,7 @@ export const leaveNode = async (
   const asked = hostOf(on, on.before.viewOf ?? '');
   const leaving = { from: node, services: servicesOn(node, on) };
   await untilReadyToLeave(leaving, on, context);
+  const beganMs = performance.now();
   context.leaves?.(`${node} may be in standby. Let it serve again: relais resume ${node}`);
   try {
     await runStep(on.report, { id: 'standby', title: `move all services away from ${node}` }, async () => {
@@ -28,6 +31,7 @@ export const leaveNode = async (
       await mustRun(asked, untilIdle, context.signal);
     });
     await untilWell(on, context);
+    await reportHandOver(beganMs, on);
     // Requests that were still running may have written more files.
     await untilReadyToLeave(leaving, on, context, ['last']);
   } catch (error) {
@@ -60,13 +64,32 @@ export const untilWell = (on: WorkContext, context: ActionContext): Promise<void
     if (unwell !== undefined && (await newFaults(on)).length > 0) throw new StepFailed(unwell);
   });
 
+/** A node that gives no answer is left out. @param beganMs by `performance.now()` */
+export const reportHandOver = async (beganMs: number, on: WorkContext): Promise<void> => {
+  const since = `--since=-${Math.ceil((performance.now() - beganMs) / 1000) + 1}s`;
+  const query = command('journalctl', '--quiet', '--output=short-unix', `--identifier=${handOverIdentifier}`, since);
+  const ask = async ({ name }: { readonly name: string }): Promise<[string, string]> => {
+    const answer = await on.hosts
+      .get(name)
+      ?.run(query)
+      .catch((error: unknown) => {
+        if (error instanceof HostError) return undefined;
+        throw error;
+      });
+    return [name, answer?.stdout ?? ''];
+  };
+  const journals = new Map(await Promise.all(on.before.nodes.filter(({ ssh }) => ssh === 'reached').map(ask)));
+  for (const ms of [...journals.values()].flatMap(readWritePausesMs)) on.onDatabasePause?.(ms);
+  on.onHandOver?.(readPartTimes(journals));
+};
+
 /** Returns only faults that did not exist before the work. */
 const newFaults = async (on: WorkContext): Promise<readonly Diagnostic[]> => {
   const known = new Set(on.before.findings.map(({ code, host }) => `${code} ${host}`));
   return (await lookAgain(on)).findings.filter((each) => isFault(each) && !known.has(`${each.code} ${each.host}`));
 };
 
-/** Services that first wait for their files take longest: see hand-over.pl. */
+/** Services that first wait for their files take longest: see relais_handover/steps.py. */
 const idleS = 300;
 
 /** Waits until Pacemaker has nothing more to do: crm_resource(8). */

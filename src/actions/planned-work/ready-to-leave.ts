@@ -12,7 +12,7 @@ export const untilReadyToLeave = async (
   leaving: Leaving,
   on: WorkContext,
   { signal }: ActionContext,
-  stages: readonly BeforeMove['stage'][] = ['asks', 'prepares', 'hands over', 'last'],
+  stages: readonly BeforeMove['stage'][] = ['asks', 'database', 'last'],
 ): Promise<void> => {
   // No node has the address, so nothing leaves.
   if (!on.hosts.has(leaving.from)) return;
@@ -24,7 +24,6 @@ export const untilReadyToLeave = async (
       const id = `${leaving.from}/${wait.id}`;
       await runStep(on.report, { id, title: wait.title }, async () => {
         const refusal = await wait.run((text) => on.report({ kind: 'line', id, text }));
-        if (stage === 'prepares') signal.throwIfAborted();
         if (refusal !== undefined) throw new StepFailed(refusal);
       });
     }

@@ -6,11 +6,12 @@ import { fault } from '../../diagnostic/diagnostic.ts';
 import type { PlannedWork } from '../../plan/impact/planned-work.ts';
 import { runStep } from '../../progress/run-step.ts';
 import { enginesOf } from '../../subjects/database-engines.ts';
+import type { PartTime } from '../../work/hand-over-times.ts';
 import type { ClusterStatus, Verdict } from '../../work/status/cluster-status.ts';
 import type { ActionContext } from '../action-context.ts';
 import { untilCaughtUp } from './catch-up.ts';
 import { inDowntime } from './downtime.ts';
-import { leaveNode, resumeNode, untilWell } from './leave-node.ts';
+import { leaveNode, reportHandOver, resumeNode, untilWell } from './leave-node.ts';
 import { untilReadyToLeave } from './ready-to-leave.ts';
 import { rebootNode } from './reboot-node.ts';
 import { type Unserved, unservedSince } from './unserved.ts';
@@ -24,6 +25,8 @@ export interface WorkResult extends WorkOutcome {
   readonly unserved?: Unserved;
   /** For how long no node accepted writes, because the database moved. */
   readonly databasePauseMs?: number;
+  /** Absent if only addresses moved. */
+  readonly handOver?: readonly PartTime[];
   readonly verdict: Verdict;
   readonly headline: string;
   readonly elapsedMs: number;
@@ -40,7 +43,12 @@ export const runWork = async (work: PlannedWork, on: WorkContext, context: Actio
   });
   const leaving = 'node' in work && work.kind !== 'move' ? work.node : undefined;
   let databasePauseMs: number | undefined;
-  const timed: WorkContext = { ...on, onDatabasePause: (ms) => (databasePauseMs = (databasePauseMs ?? 0) + ms) };
+  const handOver: PartTime[] = [];
+  const timed: WorkContext = {
+    ...on,
+    onHandOver: (times) => handOver.push(...times),
+    onDatabasePause: (ms) => (databasePauseMs = (databasePauseMs ?? 0) + ms),
+  };
   const carriedOut = (): Promise<void> => inDowntime(leaving, on, () => carryOut(work, timed, context));
   const ended = await outcomeOf(carriedOut, on.config, context);
   const now = await lookAgain(on);
@@ -48,6 +56,7 @@ export const runWork = async (work: PlannedWork, on: WorkContext, context: Actio
   return {
     ...{ work, ...result, visitors: await visitors.end(), verdict: now.verdict, headline: now.headline },
     ...(databasePauseMs === undefined ? {} : { databasePauseMs }),
+    ...(handOver.length === 0 ? {} : { handOver }),
     ...(await unservedSince(began, on.hosts, now)),
     elapsedMs: Math.round(performance.now() - began),
   };
@@ -68,6 +77,7 @@ const cameBack = (work: PlannedWork, { services }: ClusterStatus): WorkOutcome |
 
 const carryOut = async (work: PlannedWork, on: WorkContext, context: ActionContext): Promise<void> => {
   const { before } = on;
+  const beganMs = performance.now();
   const asked = hostOf(on, before.viewOf ?? '');
   switch (work.kind) {
     case 'move': {
@@ -98,6 +108,7 @@ const carryOut = async (work: PlannedWork, on: WorkContext, context: ActionConte
       if (work.mode === 'on') return;
   }
   await untilWell(on, context);
+  await reportHandOver(beganMs, on);
 };
 
 /** One that has its own idea of who leads must not act either while Pacemaker does not. */
@@ -109,7 +120,7 @@ const pauseDatabases = async (mode: 'on' | 'off', { config, hosts }: WorkContext
   }
 };
 
-/** Upper limit: services that first wait for their files take longer, see hand-over.pl. */
+/** Upper limit: services that first wait for their files take longer, see relais_handover/steps.py. */
 const longestMoveS = 240;
 
 /**

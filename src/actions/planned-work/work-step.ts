@@ -8,6 +8,7 @@ import { type Host, HostError } from '../../hosts/host.ts';
 import { runCommands } from '../../hosts/run-commands.ts';
 import type { Report } from '../../progress/progress.ts';
 import { StepFailed } from '../../progress/run-step.ts';
+import type { PartTime } from '../../work/hand-over-times.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';
 import { limitsFor, observeStatus } from '../../work/status/observe-status.ts';
 import type { ActionContext } from '../action-context.ts';
@@ -25,6 +26,8 @@ export interface WorkContext {
   readonly askPage: PageAsker;
   /** Called after the database has moved, with how long no node accepted writes. */
   readonly onDatabasePause?: (ms: number) => void;
+  /** Called after services have moved. */
+  readonly onHandOver?: (times: readonly PartTime[]) => void;
 }
 
 export interface WorkOutcome {

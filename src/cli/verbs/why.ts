@@ -1,6 +1,8 @@
 /** `relais why`: explains the last moves of the services. */
+
 import { Option } from 'commander';
 import { isFault } from '../../diagnostic/diagnostic.ts';
+import { partTimeLines } from '../../work/hand-over-times.ts';
 import type { Move } from '../../work/story.ts';
 import { printParts } from '../../work/takeover-parts.ts';
 import { answerPrograms } from '../answer-programs.ts';
@@ -52,13 +54,14 @@ const movesText = (moves: readonly Move[]): string => {
   return moves.map(moveText).join('\n');
 };
 
-const moveText = ({ title, atMs, cause, took, lines }: Move): string => {
+const moveText = ({ title, atMs, cause, took, handOver = [], lines }: Move): string => {
   const width = Math.max(...lines.map(({ by }) => by.length));
   return [
     `${title}, ${dayOf(atMs)} at ${timeOf(atMs).slice(0, 8)} UTC`,
     ...(cause === undefined ? [] : [`  ${cause}.`]),
     ...(took.length === 0 ? [] : [`  From its last sign of life ${printParts(took)}.`]),
     ...lines.map((line) => `  ${timeOf(line.atMs)}  ${line.by.padEnd(width)}  ${line.says}`),
+    ...partTimeLines(handOver).map((line) => `  ${line}`),
     '',
   ].join('\n');
 };

@@ -9,6 +9,7 @@ const subjects: readonly (readonly [path: RegExp, subject: string])[] = [
   [/relais[-/](offsite|store)/, 'off-site backups (backups:)'],
   [/relais[-/]metrics/, 'metrics (metrics:)'],
   [/relais[-/](certificates|acme)/, 'certificates (tls:)'],
+  [/relais[-/_](move|handover)|hand-over-stacks/, 'the hand-over of a service to another node'],
   [/relais[-/](sync|files|hand-over|databases)|copied to and from/, 'the copies of folders (sync:)'],
   [/relais[-/](sessions|node-key)/, 'PHP’s sessions, which are on every node'],
   [/relais[-/_](visitors|busy)/, 'a count of what visitors get, and a quick answer in a traffic spike (busy:)'],

@@ -69,6 +69,12 @@ lead_away() {
   attrd_updater --name "$ready" --update 0 --delay 0
 }
 lead_away_first() { [ "$how" != restart ] || lead_away; }
+# A rollback may have restored the program of an earlier relais.
+pause_visitors() {
+  program=/usr/local/lib/relais/once
+  [ -x $program ] || program=/usr/local/lib/relais/hand-over-stacks
+  $program pause "$unit"
+}
 # Puts the new version in use.
 take_over() {
   case $how in
@@ -87,7 +93,7 @@ take_over() {
         ended ;;
     *)
       # Only a unit with `once: yes` behind a site has such a line. Its visitors wait for the restart.
-      ! grep -qsF " $unit $ready " /etc/relais/once/* || /usr/local/lib/relais/hand-over-stacks pause "$unit"
+      ! grep -qsF " $unit $ready " /etc/relais/once/* || pause_visitors
       timeout 100 systemctl restart "$unit" || ended ;;
   esac
 }

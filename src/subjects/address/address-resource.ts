@@ -2,19 +2,12 @@
 
 import { addressId } from '../../config/address-id.ts';
 import type { BackendConfig, ServiceConfig } from '../../config/cluster-config.ts';
-import {
-  hasSitesOnOneNode,
-  readyAttribute,
-  runsOnce,
-  type Server,
-  serverClone,
-  serverId,
-  serverOf,
-} from '../../config/servers.ts';
+import { readyAttribute, runsOnce, type Server, serverClone, serverId, serverOf } from '../../config/servers.ts';
 import { colocation, location, order, primitive, xmlId } from '../../formats/cib/build.ts';
 import type { Expression } from '../../formats/cib/model/attributes.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Resource } from '../../formats/cib/model/resources.ts';
+import { hasParts } from '../hand-over/parts.ts';
 import { routedPart } from '../provider/provider-resource.ts';
 import { serversOfEach, stacksBehind, usedBackends } from '../websites/backends.ts';
 import { onceConstraints } from '../websites/unit/once.ts';
@@ -55,7 +48,7 @@ export const addressResource = (service: ServiceConfig): Resource => {
 
 /** An address that moves by ARP. */
 const ownPart = (service: ServiceConfig): ReturnType<typeof routedPart> => {
-  const { ip, prefix, nic, door } = service.address;
+  const { ip, prefix, nic } = service.address;
   return {
     agent: 'ocf:relais:address',
     params: {
@@ -66,16 +59,14 @@ const ownPart = (service: ServiceConfig): ReturnType<typeof routedPart> => {
     },
     operations: [
       { name: 'monitor', interval: '2s', timeout: '20s' },
-      ...(hasFiles(service) || hasSitesOnOneNode(service) || service.valkey !== undefined || door !== undefined
-        ? handOverOperations
-        : ownOperations),
+      ...(hasParts(service) ? handOverOperations : ownOperations),
     ],
   };
 };
 
 const ownOperations = ['start', 'stop'].map((name) => ({ name, interval: '0s', timeout: '20s' }));
 
-/** The limit must be higher than the longest time of hand-over.pl: see src/subjects/uploads/. */
+/** The steps of a hand-over share this limit: relais_handover/steps.py. */
 const handOverOperations = ['start', 'stop', 'migrate_to', 'migrate_from'].map((name) => ({
   ...{ name, interval: '0s', timeout: '300s' },
 }));

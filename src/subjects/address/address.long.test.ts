@@ -29,7 +29,12 @@ esac
 
 /** @returns its exit code, and the addresses that are held then */
 const runAddress = (action: string, more: string, interval = '2000'): readonly [number | null, readonly string[]] => {
-  put('agent', text.replaceAll('/sys/class/net', `${folder}/net`).replaceAll('/usr/local/lib/relais', folder));
+  put(
+    'agent',
+    text
+      .replaceAll('/sys/class/net', `${folder}/net`)
+      .replaceAll(/\/usr\/local\/lib\/relais|\/etc\/relais\/moves/g, folder),
+  );
   put('ip', ip());
   put('systemctl', '#!/bin/sh\nexit 1\n');
   const { status } = spawnSync(path.join(folder, 'agent'), [action], {
@@ -102,7 +107,7 @@ it('leaves an interface without a link at its first failure where it is to, and 
   expect(runAddress('monitor', '')[0]).toBe(0);
 });
 
-it('waits for what is handed over before visitors come and before they leave, and reports when they have left', () => {
+it('calls the programs of an earlier relais in their order, as after a rollback', () => {
   put('held', '');
   put('hand-over', `#!/bin/sh\necho "$1 $(grep -c . ${folder}/held)" >>${folder}/handed\n`);
   const handed = (): string => {
@@ -121,6 +126,19 @@ it('waits for what is handed over before visitors come and before they leave, an
   // Another node may have it by now.
   runAddress('stop', '');
   expect(handed()).toBe('left 0\n');
+});
+
+it('takes no address in a live move whose hand-over fails, but starts and stops after a second attempt', () => {
+  put('held', '');
+  put('192.0.2.10.json', '');
+  put('move', `#!/bin/sh\nprintf '%s ' "$1" >>${folder}/handed; exit 1\n`);
+  expect(runAddress('migrate_from', '')).toEqual([1, []]);
+  expect(runAddress('start', '')).toEqual([0, ['192.0.2.10/24']]);
+  expect(runAddress('migrate_to', '')).toEqual([1, ['192.0.2.10/24']]);
+  expect(runAddress('stop', '')).toEqual([0, []]);
+  expect(readFileSync(path.join(folder, 'handed'), 'utf8')).toBe(
+    'arrive-live arrive arrive arrived arrived leave-live leave leave left left ',
+  );
 });
 
 /** Live moves that are on record as arrived, by the keys of their transitions. */

@@ -6,7 +6,7 @@ dropins=/run/systemd/network state=${HA_RSCTMP:-/run}
 held_list=$state/relais-address-$OCF_RESOURCE_INSTANCE
 # $moving exists while the address moves here live, $leaving while it moves away live.
 moving=$state/relais-moving-$OCF_RESOURCE_INSTANCE leaving=$state/relais-leaving-$OCF_RESOURCE_INSTANCE
-# Exists from the first file that goes over before a live move to the end of the move, for /usr/local/lib/relais/health.
+# Exists from the first moment of a live move to its end, for the hand-over and /usr/local/lib/relais/health.
 sends=$state/relais-sends-$OCF_RESOURCE_INSTANCE
 # Holds the interface of the visitors. /usr/local/lib/relais/health sends them to another node while it has no link.
 interface_file=$state/relais-interface-$OCF_RESOURCE_INSTANCE
@@ -75,15 +75,6 @@ END
 # Nodes in two places have the address in a tunnel, without ARP. Their doors send visitors there: src/subjects/door/
 in_tunnel() { [ "$OCF_RESKEY_nic" = relais0 ]; }
 door() { ! in_tunnel || /usr/local/lib/relais/door "$@" >&2; }
-
-# Far apart, two nodes that write at once get deadlocks. So requests end here before the other node accepts any.
-close_door() {
-  in_tunnel || return 0
-  # A hand-over may hold the visitors already.
-  if nft list tables | grep -q relais_hold_; then door close; return; fi
-  ips=$(for address in "$first" $more; do printf %s, "${address%%/*}"; done)
-  /usr/local/lib/relais/while-visitors-wait "$ips" '' /usr/local/lib/relais/door close >&2
-}
 
 # ---- Adding an address, and announcing it ----
 # Whether an announcement is still running. A monitor can run right after a start.
@@ -247,7 +238,7 @@ arrivals() {
     --xpath "//lrm_resource[@id='$OCF_RESOURCE_INSTANCE']/lrm_rsc_op[@operation='migrate_from'][@rc-code='0']" \
     2>/dev/null | sed -n 's/.* transition-key="\([^"]*\)".*/\1/p'
 }
-is_leaving() { [ -n "$(find "$leaving" -mmin -2 2>/dev/null)" ]; }
+is_leaving() { [ -n "$(find "$leaving" -mmin -6 2>/dev/null)" ]; }
 # Whether the other node has the address. A move can be cancelled, and then this node must not wait.
 is_elsewhere() { arrivals | grep -qvxFf "$leaving"; }
 
@@ -293,6 +284,7 @@ leave() {
 
 monitor() {
   if [ "${OCF_RESKEY_CRM_meta_interval:-0}" = 0 ]; then
+    announce_parts
     choose "$first"
     ! find_nic 2>/dev/null || echo "$nic" >"$interface_file"
     for address in "$first" $more; do choose "$address"; ! held || exit 0; done
@@ -331,31 +323,51 @@ has_link() {
   return 1
 }
 
-# Before the address moves, other nodes get what programs have written: Valkey's data (src/subjects/valkey/),
-# then files and SQLite databases (src/subjects/uploads/). Containers behind its sites stop (src/subjects/compose/).
-# Each program has a time limit, and never fails.
+# ---- The parts that move with the address: /usr/local/lib/relais/relais_handover/order.py ----
+move=/usr/local/lib/relais/move
+has_parts() { [ -e "/etc/relais/moves/$OCF_RESKEY_ip.json" ] && [ -x $move ]; }
+
+# Only the actions of a live move may fail. The others get a second attempt.
 hand_over() {
+  has_parts || { hand_over_as_released "$1"; return; }
+  case $1 in *-live) $move "$1" ;; *) $move "$1" || $move "$1" || true ;; esac
+}
+
+# A rollback keeps this agent, next to the programs of an earlier relais.
+hand_over_as_released() {
+  [ "$1" != arrived ] || return 0
   for program in valkey hand-over hand-over-stacks; do
-    [ ! -x "/usr/local/lib/relais/$program" ] || "/usr/local/lib/relais/$program" "$1" >&2 || true
+    [ ! -x "/usr/local/lib/relais/$program" ] || "/usr/local/lib/relais/$program" "${1%-live}" >&2 || true
   done
+  [ "$1" = leave-live ] && in_tunnel || return 0
+  if nft list tables | grep -q relais_hold_; then door close; return; fi
+  ips=$(for address in "$first" $more; do printf %s, "${address%%/*}"; done)
+  /usr/local/lib/relais/while-visitors-wait "$ips" '' /usr/local/lib/relais/door close >&2
+}
+
+# Pacemaker forgets at each start what relais-move-SERVICE.service has announced.
+announce_parts() {
+  name=relais-move-$OCF_RESOURCE_INSTANCE
+  [ ! -d "/run/$name" ] || timeout 5 attrd_updater --private --name "$name" --update 1
 }
 
 # ---- The action that Pacemaker asks for ----
 case $1 in
   start)
     hand_over arrive
-    take ;;
+    take || exit
+    hand_over arrived ;;
   # `nodad`: the old node still has the address, and the search for duplicates would find it.
   migrate_from)
-    hand_over arrive
+    hand_over arrive-live || exit 1
     : >"$moving"
     each lead_on
     take nodad || exit
-    [ ! -d /etc/relais/once ] || /usr/local/lib/relais/hand-over-stacks arrived >&2 || true ;;
+    hand_over arrived ;;
   stop)
-    # After a live move, the files are already sent, and the other node may have the address.
+    # After a live move, all parts are released, and the other node has the address.
     arrived=
-    if ! is_leaving; then hand_over leave; elif is_elsewhere; then arrived=yes; fi
+    if is_leaving && is_elsewhere; then arrived=yes; elif has_parts || ! is_leaving; then hand_over leave; fi
     end_leaving
     door close
     [ -z "$arrived" ] || finish
@@ -367,8 +379,7 @@ case $1 in
     choose "$first"
     held || exit 1
     : >"$sends"
-    hand_over leave
-    close_door || exit 1
+    hand_over leave-live || exit 1
     # An announcement after that of the next node would lead its new connections here, where they are reset.
     each quiet_announcer
     arrivals >"$leaving"

@@ -2,8 +2,8 @@
 # Needs Time::HiRes, and a function `holder` that returns a word for that program.
 # Visitors are known by what they come to: addresses of this node, or ports.
 
-# Several services may be interrupted at once. In a move, the database, Valkey and the address agent hold the same
-# visitors, and none may release those of another.
+# Several services may be interrupted at once. Two programs may hold the same visitors,
+# and none may release those of the other.
 sub table { my ($first) = @_; return 'relais_hold_' . holder() . '_' . $first =~ s/\W/_/gr }
 sub nft { my ($text) = @_; open my $nft, '|-', 'nft -f - 2>/dev/null' or return; print {$nft} $text; return close $nft }
 sub filter_of { return '( ' . join(' or ', map { /:/ ? "src [$_]" : /\./ ? "src $_" : "sport = :$_" } @_) . ' )' }
@@ -60,12 +60,6 @@ sub hold {
           }
         }
         END
-}
-
-# Returns whether a program holds visitors, with this address as its first.
-sub are_held {
-    my $name = $_[0] =~ s/\W/_/gr;
-    return scalar(`nft list tables 2>/dev/null` =~ /^table inet relais_hold_[^\W_]+_$name$/m);
 }
 
 sub additions {

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Fared } from '../../../test/support/visitors-of-a-restart.ts';
 import { realHostsImpossible } from '../../extras/lab/choose-engine.ts';
 import { askTool } from '../../extras/lab/tool.ts';
-import { holdVisitors, visitorsWaitProgram } from './hold-visitors.ts';
+import { visitorsWaitProgram } from './hold-visitors.ts';
 
 const impossible = await realHostsImpossible();
 
@@ -59,11 +59,10 @@ describe.skipIf(impossible !== undefined)('visitors of a site whose database sta
     expect(stdout.match(/elements = \{ 192\.0\.2\.20 /g)).toHaveLength(1);
   });
 
-  it('are known to be held by another program, but not those of another address', async () => {
-    const ask = `${holdVisitors}\nprint join ' ', grep { are_held($_) } @ARGV; print "\\n"`;
-    const words = ['192.0.2.20', '', 'perl', '-e', ask, '192.0.2.2', '192.0.2.20', '20'];
-    const { stdout } = await askTool(['unshare', '--net', 'perl', '-e', visitorsWaitProgram, ...words]);
-    expect(stdout.split('\n')[0]).toBe('192.0.2.20');
+  it('stay held from one step of a hand-over to its last one', async () => {
+    const steps = `for step in --hold --release; do perl -e "$1" -- $step 192.0.2.20 ''; echo "[$(nft list tables)]"; done`;
+    const { stdout } = await askTool(['unshare', '--net', 'sh', '-c', steps, 'sh', visitorsWaitProgram]);
+    expect(stdout).toBe('[table inet relais_hold_move_192_0_2_20]\n[]\n');
   });
 
   it('are released when the program that holds them is killed', async () => {

@@ -3,12 +3,14 @@ import type { Command } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 
 /** Perl functions `end_connections`, `hold`, `finish_requests` and `release`, for a program in the same file. */
-export const holdVisitors = programText(import.meta.url, './hold-visitors.pl');
+const holdVisitors = programText(import.meta.url, './hold-visitors.pl');
 
 /** The Perl function `is_here`, likewise. */
 export const isHereText = programText(import.meta.url, './is-here.pl');
 
 const program = `${holdVisitors}\n${programText(import.meta.url, './while-visitors-wait.pl')}`;
+
+export const waitProgram = '/usr/local/lib/relais/while-visitors-wait';
 
 /** The same as a program of a node. Its parameters are those of while-visitors-wait.pl. */
 export const visitorsWaitProgram = `#!/usr/bin/perl\n# Made by relais.\n${program}`;

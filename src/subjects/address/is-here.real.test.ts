@@ -15,7 +15,7 @@ const python = (subject: string, imports: string, asks: string): readonly string
 ];
 
 const askers = {
-  stacks: python('compose', 'from relais_stacks.follow import is_local', 'is_local(ip)'),
+  stacks: python('hand-over', 'from relais_node.addresses import is_local', 'is_local(ip)'),
   sessions: python('sessions', 'from relais_sessions.link import Node', 'Node.is_serving(Of(addresses=[ip]))'),
   uploads: python('uploads', 'from relais_files.settings import Folder', 'Folder.has_visitors(Of(address=ip))'),
   Valkey: python('valkey', 'from relais_valkey.machine import Machine', 'Machine.has_address(Of(address=ip))'),

@@ -2,17 +2,35 @@
 # $ARGV[0]: their addresses or ports between commas.
 # $ARGV[1]: a shell command that prints something as long as requests use what the program interrupts, or ''.
 # The program and its parameters come after them.
+#
+# A hand-over has a step for each of --end-keep-alive, --hold and --release. These come first, and have no program.
 use strict;
 use warnings;
 use POSIX ();
 use Time::HiRes qw(sleep time);
 
+my $step = $ARGV[0] =~ /^--/ ? shift : '';
 # Also for the child below, which has another pid.
-my $holder = "process$$";
+my $holder = $step ? 'move' : "process$$";
 sub holder { return $holder }
 
 my ($visited, $uses, @program) = @ARGV;
 my @visited = split /,/, $visited;
+
+sub hold_and_drain {
+    my $until = time + 8;
+    hold(@visited) or return 0;
+    finish_requests(@visited);
+    # A first request that is at work looks like a connection at rest where it uses TLS.
+    while ($uses ne '' && time < $until && (() = connections(@visited)) && `$uses` =~ /\S/) { sleep 0.1 }
+    return 1;
+}
+
+end_connections(@visited) if $step eq '--end-keep-alive';
+hold_and_drain() or die "nft does not accept the rules that hold visitors\n" if $step eq '--hold';
+release(@visited) if $step eq '--release';
+exit 0 if $step;
+
 $SIG{$_} = sub { release(@visited); exit 143 }
     for qw(HUP INT TERM);
 # A program that is killed can't release them. This one sees its pipe end, and is in no group that is killed with it.
@@ -26,11 +44,7 @@ if ((fork // die "fork: $!\n") == 0) {
 }
 end_connections(@visited);
 my $began = time;
-if (hold(@visited)) {
-    finish_requests(@visited);
-    # A first request that is at work looks like a connection at rest where it uses TLS.
-    while ($uses ne '' && time < $began + 8 && (() = connections(@visited)) && `$uses` =~ /\S/) { sleep 0.1 }
-}
+hold_and_drain();
 my $code = system @program;
 release(@visited);
 syswrite $runs, 'x';

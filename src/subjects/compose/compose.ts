@@ -6,7 +6,6 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { inputsFolder } from '../inputs.ts';
 import type { ElementContext, ServiceKind } from '../service-kind.ts';
-import { handOverStacksProgram, handOverStacksText } from '../websites/hand-over-stacks.ts';
 import { adoptProgram, composeSchema, stackProgram, stackUnit } from './compose-schema.ts';
 
 export const saveImagesProgram = '/usr/local/lib/relais/save-images';
@@ -46,6 +45,7 @@ export const modules = {
   'names.py': programText(import.meta.url, './node/relais_stacks/names.py'),
   'owners.py': programText(import.meta.url, './node/relais_stacks/owners.py'),
   'pages.py': programText(import.meta.url, './node/relais_stacks/pages.py'),
+  'part.py': programText(import.meta.url, './node/relais_stacks/part.py'),
   'postgresql.py': programText(import.meta.url, './node/relais_stacks/postgresql.py'),
   'programs.py': programText(import.meta.url, './node/relais_stacks/programs.py'),
   'project.py': programText(import.meta.url, './node/relais_stacks/project.py'),
@@ -85,6 +85,12 @@ LimitNOFILE=65536
 SyslogIdentifier=${service}
 `;
 
+/** podman puts each container into a scope of its own, outside of that unit. A name that ends with a dash stands for all of them: systemd.unit(5). */
+const scopeOrder = `# Made by relais: at a shutdown, containers run until the cluster has moved their visitors.
+[Unit]
+Before=pacemaker.service
+`;
+
 const gateText = (
   service: string,
 ): string => `# Made by relais: visitors wait while the containers start, and get no error.
@@ -113,11 +119,11 @@ const elements = ({ service: { name: service }, server, node: { name: node } }: 
     file(stackProgram, programOfNodes, 0o755),
     file(saveImagesProgram, programText(import.meta.url, './save-images.sh'), 0o755),
     ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/relais_stacks/${name}`, text, 0o644)),
-    ...(front === undefined ? [] : [file(handOverStacksProgram, handOverStacksText, 0o755)]),
     ...(front?.replaces === undefined
       ? []
       : [file(adoptProgram, programText(import.meta.url, './node/adopt-stack.py'), 0o755)]),
     { ...file(`/etc/systemd/system/${restarts}`, unitText(service), 0o644), restarts },
+    file('/etc/systemd/system/libpod-.scope.d/relais.conf', scopeOrder, 0o644),
     file(`/etc/systemd/system/${gate}`, gateText(service), 0o644),
     { kind: 'unit', node, unit: gate, enabled: true, active: true, origin },
     ...(stack === undefined

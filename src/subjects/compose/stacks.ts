@@ -6,10 +6,10 @@ import type { Step } from '../../plan/step.ts';
 import type { Planned } from '../compared.ts';
 import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
-import { beforeMove } from './before-move.ts';
 import { bringImages } from './bring-images.ts';
 import { definitionFile, imagesFolder, saveImagesProgram, stacksOf, tryStack } from './compose.ts';
 import { stackUnit } from './compose-schema.ts';
+import { stackParts } from './parts.ts';
 import { positionOf } from './sources.ts';
 import { stackNamesOnce, stackPortsStay, volumesSyncedOnce } from './stack-config.ts';
 import { stackChanges, stackKind } from './stack-kind.ts';
@@ -49,6 +49,7 @@ const inventory = (config: ClusterConfig): Inventory => {
     ...emptyInventory,
     data: [{ what: 'the images', path: imagesFolder, kind: 'if there', filledBy: saveImagesProgram, afterRestore }],
     units: assistants(...all.map(({ name }) => `relais-gate-${name}.service`)),
+    parts: stackParts(config),
     logs: all.flatMap(({ name, stack }) =>
       (stack?.containers ?? []).map((container) => ({
         ...{ of: `${name}:${container.slice(name.length + 1)}`, units: [], identifiers: [container], files: [] },
@@ -78,7 +79,7 @@ export const stacks: Subject = {
   changes: stackChanges,
   proofs: trials,
   inventory,
-  beforeMove,
+  beforeMove: 'nothing',
   newKeys: 'nothing',
   standalone,
   status,

@@ -1,4 +1,4 @@
-/** Waits until another node has all data of the databases, and lets that node accept the writes. */
+/** Waits until another node has all data of the databases. A primary moves with its address, or at once if it has none. */
 
 import { script, withTimeout } from '../../command/command.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
@@ -8,27 +8,31 @@ import type { BeforeMove } from '../lifecycle.ts';
 /** A copy of a large database takes hours; the program gives up when nothing moves. */
 const longestCopyMs = 12 * 3_600_000;
 
+/** On a node of an earlier relais, the primary has to move before its address. */
+const askEngine = `program=$1 verb=$2; shift 2
+[ -x /usr/local/lib/relais/move ] || verb=hand-over
+[ ! -x "$program" ] || exec "$program" "$verb" "$@"`;
+
 export const beforeMove: BeforeMove = {
-  until: 'another node has all rows, and accepts writes',
-  stage: 'hands over',
+  until: 'another node has all rows',
+  stage: 'database',
   waitOf: ({ config, from, to, services, hostOf, signal, onDatabasePause }) => {
     // A node that gives up everything may accept the writes without having a service.
     const concerned = config.services.filter(({ name }) => to === undefined || services.includes(name));
     const databases = concerned.flatMap((service) => service.databases ?? []);
     const place = databases[0]?.place;
     if (place === undefined) return undefined;
-    // The address follows an engine that moves, so that one is last.
+    // An engine that may move is last, because another one may still refuse.
     const used = enginesOf(config)
       .filter(({ name }) => databases.some(({ engine }) => engine === name))
       .toSorted((one, other) => (one.handOverMs ?? 0) - (other.handOverMs ?? 0));
     return {
       id: 'database',
-      title: used.every(({ handOverMs }) => handOverMs === undefined)
-        ? 'wait until another node has all data of the database'
-        : 'move the database to another node',
+      title: 'wait until another node has all data of the database',
       run: async (onLine) => {
-        for (const { program } of used) {
-          const ask = script('[ ! -x "$1" ] || exec "$@"', program, 'hand-over', ...(to === undefined ? [] : [to]));
+        for (const { program, handOverMs } of used) {
+          const verb = handOverMs === undefined ? 'hand-over' : 'before-move';
+          const ask = script(askEngine, program, verb, ...(to === undefined ? [] : [to]));
           const { exitCode, stdout, stderr } = await hostOf(from).run(withTimeout(ask, longestCopyMs), {
             signal,
             onLine,

@@ -45,6 +45,14 @@ const inventory = (config: ClusterConfig): Inventory => {
     data: [{ what: 'all rows and accounts, up to any second', kind: 'rows' }],
     units: used.flatMap((engine) => [...unitsOf(engine), ...assistants(...(engine.otherUnits ?? []))]),
     secrets,
+    parts: config.services.flatMap((service) =>
+      enginesOfService(config, service).flatMap((engine) => {
+        const commands = engine.commands?.(engine);
+        return commands === undefined
+          ? []
+          : { service: service.name, name: engine.title, role: 'data' as const, commands, uses: engine.uses(engine) };
+      }),
+    ),
     logs: config.services.flatMap((service) => {
       const units = enginesOfService(config, service).flatMap((engine) => unitsOf(engine).map(({ name }) => name));
       return units.length === 0

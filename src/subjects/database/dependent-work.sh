@@ -3,6 +3,7 @@
 #
 #   end ADDRESS...    before a database leaves this node: they end while visitors are still served
 #   is-lost ADDRESS   succeeds if a database accepts no writes here. Then visitors must not wait for them
+#   is-urgent ADDRESS the same, but not while MariaDB serves its last visitors before a planned stop
 #
 # The caller of `end` locks /run/relais-work-rests-ADDRESS. They start again after that, if the address has stayed.
 agents=/usr/lib/ocf/resource.d/relais stack=/usr/local/lib/relais/stack
@@ -32,6 +33,10 @@ end_at() {
 
 case $1 in
   is-lost) is_lost "$2" ;;
+  is-urgent)
+    is_lost "$2" || exit 1
+    rests=/run/relais-work-rests-$2
+    [ ! -e "$rests" ] || flock -sn "$rests" true || nft list tables | grep -q relais_hold_ ;;
   end)
     shift
     for address; do end_at "$address" & done

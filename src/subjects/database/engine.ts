@@ -2,6 +2,7 @@
 import type { Command, CommandResult } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Change } from '../../plan/element-kind.ts';
+import type { Part } from '../hand-over/parts.ts';
 import type { Installation } from '../subject.ts';
 import type { EngineName } from './database-config.ts';
 import type { DatabaseElement } from './database-element.ts';
@@ -34,6 +35,8 @@ export interface Engine extends Omit<Installation, 'constraints' | 'resources' |
   readonly scoreNextToOther: string;
   /** For how long no node accepts writes while another one begins to; absent where all nodes always do. */
   readonly handOverMs?: number;
+  /** Its part in a hand-over; absent where all nodes accept writes. */
+  readonly commands?: (named: Named) => Part['commands'];
   /** For how long queries wait on all nodes when one joins or leaves the group in order. */
   readonly regroupMs?: number;
   /** Patterns of packages whose upgrade restarts it: `relais upgrade` does that, one node after the other. */

@@ -5,8 +5,6 @@ import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { delegationOf } from '../../config/dns-records.ts';
 import { serviceWithDoor, servingPort, tunnelPort, visitedAt } from '../../config/door.ts';
 import type { Element, Opening, UnitElement } from '../../plan/element.ts';
-import { visitorsWaitProgram } from '../address/hold-visitors.ts';
-import { waitProgram } from '../database/postgresql/configuration.ts';
 import { assistants, emptyInventory, leaveCommand, type Standalone } from '../lifecycle.ts';
 import type { ControllerContent } from '../service-kind.ts';
 import type { Subject } from '../subject.ts';
@@ -111,7 +109,6 @@ const elements = (config: ClusterConfig, node: NodeConfig, content: ControllerCo
     ...Object.fromEntries(Object.entries(doorFiles).map(([name, text]) => [`/usr/local/lib/relais/${name}`, text])),
     // A newer program reads older settings, but not the other way round.
     [settingsFile]: `${JSON.stringify(settings, undefined, 2)}\n`,
-    [waitProgram]: visitorsWaitProgram,
   };
   const unit = (name: string): UnitElement => ({ ...about, kind: 'unit', unit: name, enabled: true, active: true });
   return [
@@ -178,6 +175,15 @@ export const door: Subject = {
   inventory: (config) => ({
     ...emptyInventory,
     units: ifDoor(config, ...assistants(doorUnit, watchUnit, hasName(config) ? 'relais-name*' : servingUnit)),
+    // Far apart, two nodes that write at once get deadlocks. So requests end here before the other node accepts any.
+    parts: config.services
+      .filter(({ address }) => address.door !== undefined)
+      .map(({ name }) => ({
+        service: name,
+        name: 'public address',
+        role: 'route',
+        commands: { release: [doorProgram, 'close'] },
+      })),
   }),
   beforeMove: 'nothing',
   beforeReboot: (config) => ifDoor(config, { title: 'wait until browsers use the other node', command: awaitBrowsers }),

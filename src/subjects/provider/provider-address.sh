@@ -11,8 +11,8 @@ provider=/usr/local/lib/relais/provider
 # Names the interface of the visitors. /usr/local/lib/relais/health sends them to another one while it has no link.
 interface_file=$state/relais-interface-$OCF_RESOURCE_INSTANCE
 held_list=$state/relais-address-$OCF_RESOURCE_INSTANCE
-# It leaves live: the files have gone to the next node already.
-leaving=$state/relais-leaving-$OCF_RESOURCE_INSTANCE
+# $sends exists from the first moment of a live move to its end, $leaving once the next node may begin.
+sends=$state/relais-sends-$OCF_RESOURCE_INSTANCE leaving=$state/relais-leaving-$OCF_RESOURCE_INSTANCE
 # The provider sent the address to another server when it was asked last.
 elsewhere=$state/relais-elsewhere-$OCF_RESOURCE_INSTANCE
 asked=$state/relais-asked-$OCF_RESOURCE_INSTANCE
@@ -113,38 +113,56 @@ check_holder() {
   return 0
 }
 
-# Before the address moves, other nodes get what programs have written: Valkey's data (src/subjects/valkey/),
-# then files and SQLite databases (src/subjects/uploads/). Containers behind its sites stop (src/subjects/compose/).
-# Each program has a time limit, and never fails.
+# ---- The parts that move with the address: /usr/local/lib/relais/relais_handover/order.py ----
+move=/usr/local/lib/relais/move
+has_parts() { [ -e "/etc/relais/moves/$OCF_RESKEY_ip.json" ] && [ -x $move ]; }
+
+# Only the actions of a live move may fail. The others get a second attempt.
 hand_over() {
+  has_parts || { hand_over_as_released "$1"; return; }
+  case $1 in *-live) $move "$1" ;; *) $move "$1" || $move "$1" || true ;; esac
+}
+
+# A rollback keeps this agent, next to the programs of an earlier relais.
+hand_over_as_released() {
+  [ "$1" != arrived ] || return 0
   for program in valkey hand-over hand-over-stacks; do
-    [ ! -x "/usr/local/lib/relais/$program" ] || "/usr/local/lib/relais/$program" "$1" >&2 || true
+    [ ! -x "/usr/local/lib/relais/$program" ] || "/usr/local/lib/relais/$program" "${1%-live}" >&2 || true
   done
+}
+
+# Pacemaker forgets at each start what relais-move-SERVICE.service has announced.
+announce_parts() {
+  name=relais-move-$OCF_RESOURCE_INSTANCE
+  [ ! -d "/run/$name" ] || timeout 5 attrd_updater --private --name "$name" --update 1
 }
 
 # ---- The action that Pacemaker asks for ----
 case $1 in
   start | migrate_from)
     began=$(date +%s)
-    hand_over arrive
-    rm -f "$leaving"
-    take ;;
+    if [ "$1" = start ]; then hand_over arrive; else hand_over arrive-live || exit 1; fi
+    rm -f "$leaving" "$sends"
+    take || exit
+    hand_over arrived ;;
   # The address stays on this node until the next one has it.
   migrate_to)
     choose "$OCF_RESKEY_ip"
     held || exit 1
-    hand_over leave
+    : >"$sends"
+    hand_over leave-live || exit 1
     : >"$leaving"
     for address in $addresses; do choose "$address"; set_lifetime 900; done ;;
   # The provider is not asked: a stop must work without it.
   stop)
-    [ -n "$(find "$leaving" -mmin -15 2>/dev/null)" ] || hand_over leave
+    if has_parts || [ -z "$(find "$leaving" -mmin -15 2>/dev/null)" ]; then hand_over leave; fi
     for address in $addresses $(cat "$held_list" 2>/dev/null); do choose "$address"; hide; done
-    rm -f "$leaving" "$held_list" "$elsewhere"
+    rm -f "$leaving" "$sends" "$held_list" "$elsewhere"
     hand_over left ;;
   monitor)
     choose "$OCF_RESKEY_ip"
     if [ "${OCF_RESKEY_CRM_meta_interval:-0}" = 0 ]; then
+      announce_parts
       # The ids of servers and addresses are remembered from here on, which makes a takeover faster.
       (LIMIT=30 "$provider" servers; LIMIT=30 "$provider" holder "$ip") </dev/null >/dev/null 2>&1 &
       held || exit 7
@@ -153,7 +171,7 @@ case $1 in
     held || exit 7
     if [ -e "$leaving" ]; then
       for address in $addresses; do choose "$address"; set_lifetime forever; done
-      rm -f "$leaving"
+      rm -f "$leaving" "$sends"
     fi
     [ -e "$interface_file" ] || { find_nic && echo "$nic" >"$interface_file"; }
     check_route ;;

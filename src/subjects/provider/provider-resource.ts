@@ -1,7 +1,7 @@
 /** The part of an address resource that differs at a provider of rented servers: see src/subjects/address/address-resource.ts. */
 
 import type { ServiceConfig } from '../../config/cluster-config.ts';
-import { hasSitesOnOneNode } from '../../config/servers.ts';
+import { hasParts } from '../hand-over/parts.ts';
 import { providerKind } from '../provider-kinds.ts';
 
 export const providerAddressAgent = 'ocf:relais:provider-address';
@@ -12,12 +12,13 @@ interface RoutedPart {
   readonly operations: readonly { readonly name: string; readonly interval: string; readonly timeout: string }[];
 }
 
-/** A busy interface is asked again until shortly before the action ends. The longest time of hand-over.pl comes on top. */
-export const routedPart = ({ address, moreAddresses, sync = [], valkey, server }: ServiceConfig): RoutedPart => {
+/** An API call is retried until shortly before the action ends. The longest time of a hand-over comes on top. */
+export const routedPart = (service: ServiceConfig): RoutedPart => {
+  const { address, moreAddresses } = service;
   const { ip } = address;
   const nic = [address, ...moreAddresses].find((one) => one.nic !== undefined)?.nic;
   const { limitS = 120 } = address.provider === undefined ? {} : providerKind(address.provider);
-  const most = limitS + (sync.length > 0 || valkey !== undefined || hasSitesOnOneNode({ server }) ? 300 : 0);
+  const most = limitS + (hasParts(service) ? 300 : 0);
   return {
     agent: providerAddressAgent,
     params: {

@@ -200,18 +200,10 @@ sub watch {
 
 chdir '/';
 my ($what, @names) = @ARGV;
-my %work =
-    (first => \&first, leave => \&leave, left => \&left, arrive => \&arrive, prepare => \&prepare, watch => \&watch);
+my %work = (
+    send => \&send_most, leave => \&leave, left => \&left, arrive => \&arrive,
+    first => \&first, prepare => \&prepare, watch => \&watch,
+);
 my $work = $work{ $what // '' }
-    or die "usage: hand-over first NODE... | leave | left | arrive | prepare SERVICE... | watch\n";
-# Seconds.
-# Whatever hangs, Pacemaker gets its answer: these are less than the limits in src/subjects/address/address-resource.ts.
-my $limit = { leave => 200, left => 60, arrive => 120 }->{$what};
-if ($limit && (my $pid = fork)) {
-    local $SIG{ALRM} =
-        sub { kill 'TERM', $pid; note("hand-over $what took more than $limit s: it was given up"); exit 0 };
-    alarm $limit;
-    waitpid $pid, 0;
-    exit 0;
-}
+    or die "usage: hand-over first NODE... | send | leave | left | arrive | prepare SERVICE... | watch\n";
 $work->(@names);

@@ -16,14 +16,6 @@ let missing: number[] | undefined;
 /** The errors of the folder, and those that it has after a scan of its subfolder `ü`. */
 let errors: Record<'now' | 'afterScan', readonly { readonly path: string; readonly error: string }[]>;
 
-/** Visitors wait by way of src/subjects/address/, which has tests of its own. Here the last request uploads a picture. */
-const holding = `sub table { return 'table' }
-sub end_connections { system('log', 'connections end') }
-sub are_held { return -e "$0.held" }
-sub hold { system('log', 'visitors wait') }
-sub finish_requests { system('log', 'requests end'); open my $upload, '>', $ENV{UPLOAD} }
-sub release { system('log', 'visitors go on') }`;
-
 beforeEach(async () => {
   folder = mkdtempSync(path.join(tmpdir(), 'relais-hand-over-'));
   for (const name of ['bin', 'data', `relais-files/${user}`]) mkdirSync(at(name), { recursive: true });
@@ -31,11 +23,10 @@ beforeEach(async () => {
   // The address is this machine's.
   writeFileSync(at('list'), `web 127.0.0.1 ${at('data')}\n`);
   const tools = {
-    log: `echo "$*" >>${at('log')}`,
     databases: `echo "databases $1" >>${at('log')}`,
     python3: `echo "stores $4" >>${at('log')}`,
     setpriv: 'shift 6; exec "$@"',
-    crm_resource: `cat ${at('holders')} 2>/dev/null`,
+    crm_node: `cat ${at('members')} 2>/dev/null`,
   };
   for (const [name, text] of Object.entries(tools)) putProgram(at(`bin/${name}`), `#!/bin/sh\n${text}\n`);
   const [before, isHere, after] = ['hand-over.pl', '../address/is-here.pl', 'hand-over-ready.pl'].map((name) =>
@@ -46,7 +37,7 @@ beforeEach(async () => {
       .replaceAll('/run/', `${folder}/`)
       .replace('time + 90', 'time + 3'),
   );
-  writeFileSync(at('program'), `${before}\n${isHere}\n${holding}\n${after}`);
+  writeFileSync(at('program'), `${before}\n${isHere}\n${after}`);
   missing = [0];
   errors = { now: [], afterScan: [] };
   syncthing = createServer(({ method, url = '' }, response) => {
@@ -78,10 +69,7 @@ afterEach(() => {
 /** @returns what happened, in its order, and what it printed */
 const handOver = async (...words: readonly string[]) => {
   writeFileSync(at('log'), '');
-  const env = {
-    ...{ PATH: `${at('bin')}:${process.env.PATH}`, OCF_RESKEY_ip: '127.0.0.1' },
-    ...{ OCF_RESOURCE_INSTANCE: 'web-ip', OCF_RESKEY_CRM_meta_on_node: 'one', UPLOAD: at('data/a.png') },
-  };
+  const env = { PATH: `${at('bin')}:${process.env.PATH}`, OCF_RESKEY_ip: '127.0.0.1' };
   const child = spawn('perl', [at('program'), ...words], { env });
   let said = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text: Buffer) => (said += text));
@@ -93,52 +81,56 @@ const goesOver = ['scan relais-databases', 'scan /data'];
 
 it('most goes over while visitors are served; then they wait for the rest, and late requests go over after them', async () => {
   missing = [500, 3, 0, 0, 2, 0, 1, 0];
-  expect((await handOver('leave')).done).toEqual([
-    ...['connections end', 'databases take', ...goesOver],
-    ...['visitors wait', 'requests end', 'databases last', ...goesOver],
-  ]);
+  expect((await handOver('send')).done).toEqual(['databases take', ...goesOver]);
+  writeFileSync(at('data/a.png'), '');
+  expect((await handOver('leave')).done).toEqual(['databases last', ...goesOver]);
   expect(missing).toEqual([0]);
-  expect((await handOver('left')).done).toEqual(['visitors go on', 'databases left', ...goesOver]);
+  expect((await handOver('left')).done).toEqual(['databases left', ...goesOver]);
+  expect(existsSync(at('relais-left-127.0.0.1'))).toBe(true);
   // Pacemaker also stops what does not run.
-  expect((await handOver('left')).done).toEqual(['visitors go on']);
+  expect((await handOver('left')).done).toEqual(['']);
 });
 
-it('visitors who wait already do not wait for the files twice', async () => {
-  writeFileSync(at('program.held'), '');
+it('visitors do not wait for a second scan of a folder in which nothing was written', async () => {
+  await handOver('send');
+  expect((await handOver('leave')).done).toEqual(['databases last', 'scan relais-databases']);
+});
+
+it('an urgent move still looks for new databases, and sends the files once', async () => {
   missing = [500, 3, 0, 0, 7];
-  expect((await handOver('leave')).done).toEqual([
-    ...['connections end', 'databases take'],
-    ...['visitors wait', 'requests end', 'databases last', ...goesOver],
-  ]);
+  expect((await handOver('leave')).done).toEqual(['databases take', 'databases last', ...goesOver]);
   expect(missing).toEqual([7]);
+});
+
+it('a part leaves the folders of other parts alone', async () => {
+  expect((await handOver('leave', at('other'))).done).toEqual(['']);
+  expect((await handOver('leave', at('data'))).done).toContain('databases last');
 });
 
 it('the time limit of a request that Syncthing has refused does not end the hand-over later', async () => {
   syncthing.close();
-  const program = readFileSync(at('program'), 'utf8');
-  const slowRequests = "system('log', 'requests end'); sleep 2";
   writeFileSync(
     at('program'),
-    program.replace('alarm 30', 'alarm 1').replace("system('log', 'requests end')", slowRequests),
+    `${readFileSync(at('program'), 'utf8').replace('alarm 30', 'alarm 1')}sleep 2; print 'end';`,
   );
+  expect((await handOver('leave')).said).toBe('end');
+});
+
+it('visitors do not wait for the files to reach a node that the cluster has lost', async () => {
+  writeFileSync(at('members'), 'one\n');
+  missing = [5];
   expect((await handOver('leave')).done).toContain('databases last');
 });
 
-it('a node leaves at once where another one has the address, too', async () => {
-  writeFileSync(at('holders'), 'resource web-ip is running on: one\nresource web-ip is running on: two\n');
-  expect((await handOver('leave')).done).toEqual(['']);
-  expect(existsSync(at('relais-left-127.0.0.1'))).toBe(true);
-});
-
 it('the newest databases are in place before visitors come', async () => {
-  expect((await handOver('arrive')).done).toEqual(['visitors go on', 'databases place']);
+  expect((await handOver('arrive')).done).toEqual(['databases place']);
 });
 
 it('stores are noted before the last files go over, and checked before visitors come', async () => {
   mkdirSync(at(`relais-files/${user}/databases/two`), { recursive: true });
   writeFileSync(at(`relais-files/${user}/databases/two/stores`), '{}');
   expect((await handOver('leave')).done.slice(-4)).toEqual(['databases last', 'stores leave', ...goesOver]);
-  expect((await handOver('arrive')).done).toEqual(['visitors go on', 'databases place', 'stores arrive']);
+  expect((await handOver('arrive')).done).toEqual(['databases place', 'stores arrive']);
 });
 
 it('relais waits before a planned move until the others have all, or learns why they can not', async () => {

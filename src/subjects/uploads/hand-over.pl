@@ -1,10 +1,10 @@
 #!/usr/bin/perl
 # Made by relais: has a service's files and SQLite databases arrive on the other nodes before its address does.
 #
-#   hand-over leave                before the address leaves this node:
-#                                  new visitors wait, last snapshots and files go over
-#   hand-over left                 after it has left: what late requests wrote goes over
-#   hand-over arrive               before it comes to this node: the newest snapshots are put in place,
+#   hand-over send [FOLDER...]     before the address leaves this node: most goes over while visitors are served
+#   hand-over leave [FOLDER...]    while they wait: the last snapshots and files go over
+#   hand-over left [FOLDER...]     after it has left: what late requests wrote goes over
+#   hand-over arrive [FOLDER...]   before it comes to this node: the newest snapshots are put in place,
 #                                  half stores are set aside, and git repositories are repaired
 #   hand-over first NODE...        before the address starts for the first time:
 #                                  the other nodes, these, get the databases that only this one has
@@ -13,9 +13,7 @@
 #   hand-over watch                for as long as it runs: takes and places snapshots,
 #                                  and keeps the node attribute files-complete-SERVICE
 #
-# The first three are for the address agent, which has the address in OCF_RESKEY_ip.
-# They are over within some minutes at worst, and never fail: a stop that fails would cost the node its power.
-# Whoever moves a service, an admin with crm or a shutdown too, gets the same order that way.
+# The first four are steps of relais_handover/order.py, which has the address in OCF_RESKEY_ip, and limits their time.
 use strict;
 use warnings;
 use IO::Socket::UNIX;
@@ -27,7 +25,6 @@ use Time::Local ();
 
 my $list = '/etc/relais/hand-over';
 my $databases = '/usr/local/lib/relais/databases';
-my $stacks = '/usr/local/lib/relais/hand-over-stacks';
 my $snapshots = 'relais-databases';
 
 # ---- The services, and Syncthing ----
@@ -49,7 +46,7 @@ sub services {
         # The user of containers may have the number of another account.
         my $own = $folder =~ m{^/srv/volumes/([^/]{1,24})} ? 'compose-' . lc $1 : '';
         my $user = (getpwnam($own) // -1) == $uid ? $own : getpwuid($uid) // next;
-        next if !$is_wanted->($name, $ip);
+        next if !$is_wanted->($name, $ip, $folder);
         $services{$name} ||= { name => $name, ip => $ip, folders => {} };
         push @{ $services{$name}{folders}{$user} }, $folder;
     }
@@ -89,7 +86,7 @@ sub peers {
     return { map { $_ => $names{$_} } @wanted ? @wanted : @connected };
 }
 
-# When the folder was looked at before by this process: visitors do not wait for the same files twice.
+# When the folder was looked at before in this move: visitors do not wait for the same files twice.
 my %scanned_at;
 
 # Has Syncthing look at what changed since its last full scan: it may not have been told of it,
@@ -173,19 +170,30 @@ sub is_little { my ($missing) = @_; return $missing->{files} <= 100 && $missing-
 # Whether the others have all within the limit; $is_served: all but a little is enough after two seconds.
 sub await_complete {
     my ($user, $peers, $limit_s, $is_served, @folders) = @_;
-    my $began = time;
+    my ($began, $asked_at) = (time, time);
     while (my %missing = %{ missing($user, $peers, @folders) }) {
         return 1 if $is_served && time > $began + 2 && !grep { !is_little($_) } values %missing;
         return 0 if time > $began + $limit_s;
+        if ($ENV{OCF_RESKEY_ip} && time > $asked_at + 2) {
+            return 0 if are_lost(keys %missing);
+            $asked_at = time;
+        }
         sleep 0.05;
     }
     return 1;
 }
 
-my @ips = map { m{^([^/]+)} ? $1 : () } $ENV{OCF_RESKEY_ip} // '', split ' ', $ENV{OCF_RESKEY_more} // '';
+# Syncthing counts a node without power as connected for minutes.
+sub are_lost {
+    my (@nodes) = @_;
+    my %is_member = map { $_ => 1 } split ' ', `timeout 2 crm_node --partition 2>/dev/null`;
+    return %is_member && !grep { $is_member{$_} } @nodes;
+}
 
-# ---- The commands of the address agent ----
-# Snapshots and files of these services go to the others. Each stack has its own user, and visitors wait for all.
+# ---- The steps of a hand-over ----
+my $address = $ENV{OCF_RESKEY_ip} // '';
+
+# Snapshots and files of these services go to the others. Each owner has a process, because visitors wait for all.
 # With a limit of 0, the snapshots are only taken.
 sub hand_over {
     my ($what, $limit_s, @services) = @_;
@@ -213,7 +221,7 @@ sub hand_over {
 sub hand_over_user {
     my ($what, $limit_s, $service, $user) = @_;
     my @folders = @{ $service->{folders}{$user} };
-    my $peers = $limit_s ? peers($user, $ENV{OCF_RESKEY_CRM_meta_migrate_target}) : {};
+    my $peers = $limit_s ? peers($user, $ENV{RELAIS_MOVE_TO}) : {};
     run_databases($user, $what, @folders) or note("$service->{name}: not all SQLite databases of $user went over");
     run_stores($user, 'leave', @folders) if $what eq 'last';
     return if !%$peers;
@@ -225,56 +233,64 @@ sub hand_over_user {
     return;
 }
 
-# Most goes over while visitors are served: then they wait for the rest alone.
-sub leave {
-    my @services = own_services() or return;
-    # Pacemaker also stops what does not run.
-    return if !is_here($ips[0]);
+sub send_most {
+    my @services = own_services(@_) or return;
     note_leaving();
-    if (my ($other) = others_with_it()) { return note("$ips[0] is on $other, too: it leaves this node at once") }
-    end_connections(@ips);
-    # Where PostgreSQL has moved first, they wait already, and would wait for both rounds.
-    my $first_s = are_held($ips[0]) ? 0 : 30;
-    hand_over('take', $first_s, @services);
-    hold(@ips);
-    finish_requests(@ips);
-    system $stacks, 'rest' if -x $stacks;
-    hand_over('last', 90 - $first_s, @services);
-    open my $mark, '>', mark_file();
+    hand_over('take', 30, @services);
+    note_step('sent', @services);
+    return;
+}
+
+sub leave {
+    my @services = own_services(@_) or return;
+    # During an apply, an address agent may call this directly. Pacemaker also stops what does not run.
+    return if !@_ && !is_here($address);
+    note_leaving();
+    # Only this step searches the folders for new databases.
+    hand_over('take', 0, @services) if last_step(@services) eq '';
+    # First, because `left` has to allow writes again even if this process is killed.
+    note_step('released', @services);
+    hand_over('last', 60, @services);
     return;
 }
 
 sub left {
-    my @services = own_services() or return;
+    my @services = own_services(@_) or return;
     note_leaving();
-    release($ips[0]);
-    hand_over('left', 20, @services) if unlink mark_file();
+    hand_over('left', 20, @services) if last_step(@services) eq 'released';
+    unlink step_file(@services);
     return;
 }
 
 # Its time tells /usr/local/lib/relais/files until when visitors wrote here.
-sub note_leaving { open my $stamp, '>', "/run/relais-left-$ips[0]"; return }
+sub note_leaving { open my $stamp, '>', "/run/relais-left-$address"; return }
 
-# After a split or a freeze two nodes have the address: one of them is to let go at once.
-# Its files follow, and its databases are kept.
-sub others_with_it {
-    my $own = $ENV{OCF_RESKEY_CRM_meta_on_node} // return 0;
-    my @nodes = map { /is running on: (\S+)/ ? $1 : () }
-        `timeout 5 crm_resource --locate --resource '$ENV{OCF_RESOURCE_INSTANCE}' 2>/dev/null`;
-    return grep { $_ ne $own } @nodes;
-}
-
+# Without folders, it has all of the address.
 sub own_services {
-    return services(sub { $_[1] eq ($ips[0] // '') });
+    my %is_wanted = map { $_ => 1 } @_;
+    return services(sub { $_[1] eq $address && (!%is_wanted || $is_wanted{ $_[2] }) });
 }
 
-sub holder { return 'files' }
+sub step_file { return "/run/relais-files-step-$address-" . (sort keys %{ $_[0]{folders} })[0] }
 
-sub mark_file { return '/run/' . table($ips[0]) }
+sub note_step {
+    my ($step, @services) = @_;
+    open my $note, '>', step_file(@services) or return;
+    print {$note} "$step\n", map { "$scanned_at{$_} $_\n" } sort keys %scanned_at;
+    return;
+}
+
+# Returns '' if there was none in this move.
+sub last_step {
+    open my $note, '<', step_file(@_) or return '';
+    chomp(my ($step, @scans) = <$note>);
+    %scanned_at = map { reverse split / /, $_, 2 } @scans;
+    return $step // '';
+}
 
 sub arrive {
-    my @services = own_services() or return;
-    release($ips[0]);
+    my @services = own_services(@_) or return;
+    unlink step_file(@services);
     for my $service (@services) {
         run_databases($_, 'place', @{ $service->{folders}{$_} }) for sort keys %{ $service->{folders} };
         run_stores($_, 'arrive', @{ $service->{folders}{$_} }) for sort keys %{ $service->{folders} };

@@ -1,11 +1,10 @@
-/**
- * Files that programs write arrive on the other nodes before the address does. The address agent calls hand-over.pl before an address leaves a node, after
- * it has left, and before it arrives: so a move by relais, by an admin with crm or pcs, and a shutdown have the same order.
- */
+/** Files that programs write arrive on the other nodes before the address does. */
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
-import { holdVisitors, isHereText } from '../address/hold-visitors.ts';
+import { isHereText } from '../address/hold-visitors.ts';
+import { volumesFolder } from '../compose/compose-schema.ts';
+import type { Part } from '../hand-over/parts.ts';
 
 export const handOverProgram = '/usr/local/lib/relais/hand-over';
 const listFile = '/etc/relais/hand-over';
@@ -34,6 +33,19 @@ WantedBy=multi-user.target
 export const handOverPackages = ({ services }: Pick<ClusterConfig, 'services'>): readonly string[] =>
   services.some(({ sync = [] }) => sync.length > 0) ? ['perl'] : [];
 
+/** The volumes of a stack have their own Syncthing, so they wait for no other stack. */
+export const filesParts = ({ services, backends }: ClusterConfig): readonly Part[] => {
+  const stackOf = (folder: string): string | undefined =>
+    backends.find(({ name, server }) => server.compose !== undefined && volumesFolder(name) === folder)?.name;
+  return services.flatMap(({ name: service, sync = [] }) =>
+    [...Map.groupBy(sync, stackOf)].map(([stack, folders]): Part => {
+      const step = (verb: string): readonly string[] => [handOverProgram, verb, ...folders];
+      const commands = { prepare: step('send'), release: step('leave'), take: step('arrive'), finish: step('left') };
+      return { service, name: stack === undefined ? 'files' : `volumes of ${stack}`, role: 'data', stack, commands };
+    }),
+  );
+};
+
 export const handOverElements = ({ services }: ClusterConfig, { name: node }: NodeConfig): readonly Element[] => {
   const synced = services.filter(({ sync = [] }) => sync.length > 0);
   const origin = synced[0]?.place;
@@ -47,7 +59,6 @@ export const handOverElements = ({ services }: ClusterConfig, { name: node }: No
   const program = [
     programText(import.meta.url, './hand-over.pl'),
     isHereText,
-    holdVisitors,
     programText(import.meta.url, './hand-over-ready.pl'),
   ].join('\n');
   return [

@@ -16,7 +16,7 @@ import { copiedFoldersKind } from './copied-folders-kind.ts';
 import { copyChanges } from './copy-changes.ts';
 import { copyElements, copyOpenings, copyPackages } from './copy-unit.ts';
 import { handDeviceIds } from './hand-device-ids.ts';
-import { handOverElements, handOverPackages } from './hand-over.ts';
+import { filesParts, handOverElements, handOverPackages } from './hand-over.ts';
 import { conflictCopies, doubtfulFiles, formerBranches } from './kept-files.ts';
 import { newKeys } from './new-keys.ts';
 import { status } from './status.ts';
@@ -57,6 +57,7 @@ const inventory = (config: ClusterConfig): Inventory => {
       except,
     })),
     units: folders.length === 0 ? [] : assistants('relais-files*', 'relais-hand-over.service'),
+    parts: filesParts(config),
   };
 };
 

@@ -5,6 +5,7 @@ import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { stackValkeyPort as port } from '../compose/replaced-servers.ts';
 import type { OwnValkey } from '../compose/stack.ts';
+import type { Part } from '../hand-over/parts.ts';
 import { assistants, type Inventory, type Unit } from '../lifecycle.ts';
 import { type PlainFile, plainHead, plainText } from '../plain-server.ts';
 import { copyOptions, linkText, linkUnit, portOf } from './link.ts';
@@ -129,7 +130,15 @@ export const plainFilesOfStack = ({ name }: StackValkey): readonly PlainFile[] =
   ];
 };
 
-export const stackInventory = (all: readonly StackValkey[]): Pick<Inventory, 'data' | 'units' | 'logs'> => {
+/** @param stack absent for the Valkey of the nodes */
+export const valkeyPart = ({ name: service }: ServiceConfig, stack?: string): Part => {
+  const whose = stack === undefined ? [] : ['of', stack];
+  const step = (verb: string): readonly string[] => [valkeyProgram, ...whose, verb];
+  const commands = { release: step('leave'), take: step('arrive'), finish: step('left') };
+  return { service, name: ['Valkey', ...whose].join(' '), role: 'data', stack, commands };
+};
+
+export const stackInventory = (all: readonly StackValkey[]): Pick<Inventory, 'data' | 'units' | 'logs' | 'parts'> => {
   const unitsOf = ({ name }: StackValkey): readonly Unit[] => {
     const { server, link, watch } = unitsOfStack(name);
     return [{ name: server, role: 'stores' }, ...assistants(watch, link)];
@@ -137,6 +146,7 @@ export const stackInventory = (all: readonly StackValkey[]): Pick<Inventory, 'da
   return {
     data: all.length === 0 ? [] : [{ what: 'its data', path: stacksData, kind: 'if there' }],
     units: all.flatMap(unitsOf),
+    parts: all.map(({ service, name }) => valkeyPart(service, name)),
     logs: all.map((each) => ({
       of: `${each.name}:valkey`,
       units: unitsOf(each).map(({ name }) => name),

@@ -1,6 +1,6 @@
 /**
  * `valkey: yes`: programs find Valkey, or Redis on Debian 12, at localhost:6379 of every node. The server of the node with the address accepts writes, and the
- * others copy it. The address agent has them change places: see node/relais_valkey/. Sentinel would be a second vote, which may choose another node than the cluster.
+ * others copy it. The hand-over has them change places: see node/relais_valkey/. Sentinel would be a second vote, which may choose another node than the cluster.
  */
 
 import { programText } from '../../command/program-text.ts';
@@ -13,15 +13,20 @@ import { fault } from '../../diagnostic/diagnostic.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { ruledLocation } from '../address/address-resource.ts';
-import { visitorsWaitProgram } from '../address/hold-visitors.ts';
-import { waitProgram } from '../database/postgresql/configuration.ts';
 import { assistants, emptyInventory, type Inventory, type Standalone, type Unit } from '../lifecycle.ts';
 import { plainText } from '../plain-server.ts';
 import type { Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { valkeyCommands, valkeyInUse } from './checks.ts';
 import { addressesOf, copyOptions, linkFile, linkText, linkUnit, portOf, valkeyPort } from './link.ts';
-import { plainFilesOfStack, stackElements, stackInventory, stacksData, stackValkeysOf } from './of-stacks.ts';
+import {
+  plainFilesOfStack,
+  stackElements,
+  stackInventory,
+  stacksData,
+  stackValkeysOf,
+  valkeyPart,
+} from './of-stacks.ts';
 import { status } from './status.ts';
 import { valkeyProgram } from './valkey-fact.ts';
 
@@ -125,7 +130,6 @@ const elements = (config: ClusterConfig, node: NodeConfig): readonly Element[] =
   };
   return [
     ...common,
-    file(waitProgram, visitorsWaitProgram, 0o755),
     file('/etc/relais/valkey.json', `${JSON.stringify(settings, undefined, 2)}\n`),
     file(linkFile, linkText(config, node)),
     file('/etc/systemd/system/relais-valkey-link.service', linkUnit(config)),
@@ -202,6 +206,7 @@ const inventory = (config: ClusterConfig): Inventory => {
     data: [...data, ...ofStacks.data],
     units: [...units, ...ofStacks.units],
     logs: [log, ...ofStacks.logs],
+    parts: [valkeyPart(service), ...ofStacks.parts],
   };
 };
 

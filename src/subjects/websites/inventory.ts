@@ -8,6 +8,7 @@ import { inputsOf } from '../inputs.ts';
 import { assistants, emptyInventory, type Inventory, type Log, type Unit } from '../lifecycle.ts';
 import { stacksBehind, usedBackends } from './backends.ts';
 import { phpUnits } from './sites.ts';
+import { onceParts } from './unit/once.ts';
 
 export const inventory = (config: ClusterConfig): Inventory => {
   const { services, backends } = config;
@@ -32,6 +33,7 @@ export const inventory = (config: ClusterConfig): Inventory => {
         ...Object.fromEntries((server?.sites ?? []).map(({ serverName, conf }) => [`sites/${serverName}`, conf])),
       }),
     ),
+    parts: onceParts(config),
     logs: [
       ...services.flatMap((service) => {
         // The admin's own configuration of a site may point to any program.

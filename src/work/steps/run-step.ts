@@ -14,7 +14,6 @@ import { isSound, refusedByPacemaker, traceComplaints, verifyCommand } from '../
 import { awaitStopped } from './await-stopped.ts';
 import { commit } from './commit.ts';
 import { placeTree } from './place-tree.ts';
-import { prepareMove } from './prepare-move.ts';
 import { restartServers } from './restart-servers.ts';
 import { runCommands } from './run-commands.ts';
 import { settle } from './settle.ts';
@@ -24,8 +23,6 @@ import { hostOf, type StepContext, stepFailed } from './step-context.ts';
 /** Returns undefined if the step succeeded. @throws HostError if a connection is lost: the result is then unknown */
 export const runStep = async (step: Step, context: StepContext): Promise<Diagnostic | undefined> => {
   const { action } = step;
-  const refusal = step.movesServices && (await prepareMove(step, context));
-  if (refusal !== undefined) return refusal;
   switch (action.kind) {
     case 'run':
       return await runCommands(step, action, context);

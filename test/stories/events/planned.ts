@@ -52,6 +52,20 @@ export const reboot: StoryEvent = {
   },
 };
 
+export const rebootByHand: StoryEvent = {
+  name: 'reboot by hand',
+  isPlanned: true,
+  happen: async (scene) => {
+    const { active, spare } = await scene.roles();
+    const before = await bootOf(scene, active);
+    await scene.unnoticed(async () => {
+      await scene.admin.tryOn(active, 'systemctl reboot');
+      await vi.waitFor(async () => expect(await bootOf(scene, active)).not.toBe(before), patiently(limitMs));
+    });
+    expect((await scene.roles()).active).toBe(spare);
+  },
+};
+
 const failingDeploy = (name: string, version: Version, error: string): StoryEvent => ({
   name,
   isPlanned: true,

@@ -14,8 +14,8 @@ const ofShop = [rowsIn.mariadb, uploads, logins];
 const ofStack = Object.values(stackProbes);
 
 /** `patient` is the manual's profile for overloaded machines, and these three may share one core. The journey has `balanced`. */
-export const siteCi: Site = {
-  name: 'story-ci',
+export const shopWithStack = (name: string): Site => ({
+  name,
   debian: '13',
   hosts: 'both-databases-and-stacks',
   engines: ['postgresql', 'mariadb'],
@@ -24,7 +24,7 @@ export const siteCi: Site = {
   writeEveryMs: 2000,
   work: [oneHolder, pages, containersOfSite, containersOnce],
   files: ({ web1, web2, arbiter, addresses }, version) => ({
-    'relais.yaml': `cluster: story-ci
+    'relais.yaml': `cluster: ${name}
 nodes: { web1: ${web1}, web2: ${web2} }
 arbiter: ${arbiter}
 fencing: none
@@ -52,4 +52,6 @@ ${dataServices}volumes: { uploads: , db: }
     ...pagesIn('shop', ofShop),
     'shop/index.php': pageOfVersion(version),
   }),
-};
+});
+
+export const siteCi = shopWithStack('story-ci');

@@ -29,6 +29,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   address: [oneHolder],
   arbiter: 'no data',
   fencing: 'no data',
+  handOver: 'no data',
   notify: [notices],
   metrics: 'no data',
   provider: 'no data',

@@ -41,20 +41,23 @@ print(json.dumps([*steps, follower().is_staying()]))`,
     expect(steps).toEqual([true, true, true, true, false, true]);
   });
 
-  it('stays away only as long as PostgreSQL is handed over', async () => {
+  it('is released only when its containers have ended, and learns of that without polling', async () => {
     const steps = await python(
-      `sys.path.insert(0, given[1])
-from relais_postgresql import move
-move.STACKS = given[0]
-followers = [Follower(given[0], "shop", ip, threading.Event()) for ip in ("127.0.0.2", "127.0.0.3")]
-with move.stacks_stopped(["127.0.0.2"]):
-    during = [each.is_staying() for each in followers]
-print(json.dumps([during, [each.is_staying() for each in followers]]))`,
-      [folder, path.join(import.meta.dirname, '../../database/postgresql/node')],
+      `from relais_stacks import follow, part
+part.RUN, part.STOP_S, follow.LOOK_S, steps = given, 3600, 3600, []
+follower = Follower(given, "shop", "127.0.0.2", threading.Event())
+follower.await_address()
+def stop():
+    follower.ending.wait()
+    steps.append("containers end")
+    os.unlink(follower.own_mark)
+threading.Thread(target=stop).start()
+part.release("127.0.0.2", "shop")
+steps += ["released", follower.is_staying()]
+part.finish("127.0.0.2", "shop")
+print(json.dumps([*steps, follower.is_staying()]))`,
+      folder,
     );
-    expect(steps).toEqual([
-      [false, true],
-      [true, true],
-    ]);
+    expect(steps).toEqual(['containers end', 'released', false, true]);
   });
 });

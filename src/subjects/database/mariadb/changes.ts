@@ -125,7 +125,6 @@ interface Act {
   readonly title: string;
   readonly commands: readonly Command[];
   readonly serviceImpact?: ServiceImpact;
-  readonly movesServices?: true;
 }
 
 const changeOf = ({ element }: Machine, { part, change, says, title, commands, ...effects }: Act): Change => {
@@ -227,7 +226,6 @@ const restartChange = (node: Machine): Change =>
     says: 'MariaDB runs with other settings',
     title: 'start MariaDB again, while visitors are on the other node',
     commands: [enable, restartServer(node.element)],
-    movesServices: true,
     serviceImpact: { of: { node: node.element.node }, effect: 'unnoticed', says: 'MariaDB starts again' },
   });
 

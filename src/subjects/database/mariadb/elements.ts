@@ -68,7 +68,7 @@ const listText = (config: ClusterConfig, { name }: NodeConfig): string => {
     ...config.nodes.map((each) => `node ${each.name}`),
     ...users.map(({ address }) => `address ${address.ip}`),
     ...(suffix === undefined ? [] : [`suffix ${suffix}`]),
-    ...(hasBoth ? [`moves-first ${programOf(namedIn(config, 'postgresql'))}`] : []),
+    ...(hasBoth ? [`moves-along ${programOf(namedIn(config, 'postgresql'))}`] : []),
     '',
   ].join('\n');
 };

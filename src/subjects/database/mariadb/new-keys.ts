@@ -19,7 +19,6 @@ export const newKeys = (config: ClusterConfig, origin: Place): Change =>
         node: name,
         files: keyFiles,
         reload: [restartServer(named(config))],
-        movesServices: true as const,
       })),
       { node: arbiterHost, files: keyFiles, reload: [restartVote(config, 60)] },
     ],

@@ -17,7 +17,6 @@ export const serviceOf = (config: Pick<ClusterConfig, 'services'>): ServiceConfi
   usersOf(config, 'postgresql')[0];
 
 /** Runs a program while visitors wait. */
-export const waitProgram = '/usr/local/lib/relais/while-visitors-wait';
 export const roleProgram = '/usr/local/lib/relais/database-role-changed';
 /** Lists all that a machine needs to serve the same data. */
 export const needsProgram = '/usr/local/lib/relais/database-needs';

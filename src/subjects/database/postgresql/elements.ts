@@ -5,7 +5,6 @@ import type { ClusterConfig, NodeConfig } from '../../../config/cluster-config.t
 import { arbiterHost } from '../../../config/cluster-config.ts';
 import type { Place } from '../../../diagnostic/diagnostic.ts';
 import type { Element, FileElement, Opening } from '../../../plan/element.ts';
-import { visitorsWaitProgram } from '../../address/hold-visitors.ts';
 import type { DatabaseElement } from '../database-element.ts';
 import { programOf, watchUnitOf } from '../names.ts';
 import {
@@ -27,7 +26,6 @@ import {
   storePort,
   storeUnit,
   storeUnitText,
-  waitProgram,
   watchUnitText,
 } from './configuration.ts';
 
@@ -66,7 +64,6 @@ export const programOfNodes = [
 /** The package that the program above imports. */
 const modules = {
   '__init__.py': programText(import.meta.url, './node/relais_postgresql/__init__.py'),
-  'addresses.py': programText(import.meta.url, './node/relais_postgresql/addresses.py'),
   'causes.py': programText(import.meta.url, './node/relais_postgresql/causes.py'),
   'dead_end.py': programText(import.meta.url, './node/relais_postgresql/dead_end.py'),
   'follow.py': programText(import.meta.url, './node/relais_postgresql/follow.py'),
@@ -88,7 +85,6 @@ export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Pl
     ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/relais_postgresql/${name}`, text)),
     file(databaseProgram, program, 0o755),
     file('/usr/local/lib/relais/patroni.py', programOfNodes),
-    file(waitProgram, visitorsWaitProgram, 0o755),
     file(roleProgram, roleChanged, 0o755),
     file(copyProgram, programText(import.meta.url, './copy-data.sh'), 0o755),
     file(startProgram, runPatroni, 0o755),

@@ -1,5 +1,27 @@
 # ---- Another node accepts writes from now on, while visitors wait. ----
+def before_move(to=None):
+    """For relais, which may still refuse the move."""
+    cluster = Cluster()
+    return await_standby(cluster, to, 60) if serves(cluster) and cluster.leads() else hand_over(to)
+
+
+def prepare_move():
+    cluster, to = Cluster(), os.environ["RELAIS_MOVE_TO"]
+    if to and cluster.leads():
+        await_standby(cluster, to, 30)
+        if len(find_present(cluster.settings["addresses"])) > 1:
+            return move_first([PROGRAM, "hand-over", to], lambda: address_for_writes() == cluster.nodes[to])
+        write_buffers(cluster, cluster.own)
+
+
+def release_primary():
+    cluster, to = Cluster(), os.environ["RELAIS_MOVE_TO"]
+    if to and cluster.leads():
+        switch_over(cluster, cluster.own, await_standby(cluster, to, 0))
+
+
 def hand_over(to=None):
+    """The database moves first: its disk is full, or several addresses use it, or none."""
     cluster = Cluster()
 
     def is_done():
@@ -7,31 +29,28 @@ def hand_over(to=None):
 
     if is_done():
         return
-    sync = []
-
-    def is_complete():
-        sync[:] = cluster.others_complete()
-        return to in sync if to else bool(sync)
-
-    def await_leader():
-        lack = f"{to or 'No other node'} does not have all data yet"
-        wait_until(is_complete, 60, lack, lambda: missing_on(cluster, to))
-        return next((node for node in cluster.nodes if cluster.leads(node)), cluster.own)
-
-    def addresses():
-        return cluster.settings["addresses"] if serves(cluster) else []
-
-    leader = await_leader()
-    leaving = addresses() if leader == cluster.own else []
-    with work_ended(leaving):
+    await_standby(cluster, to, 60)
+    with work_ended(cluster.settings["addresses"] if serves(cluster) and cluster.leads() else []):
         # That may have taken half a minute.
         if is_done():
             return
-        leader = await_leader()
+        standby = await_standby(cluster, to, 60)
+        leader = next((node for node in cluster.nodes if cluster.leads(node)), cluster.own)
         write_buffers(cluster, leader)
-        # Visitors who enter something meanwhile would get an error.
-        with visitors_waiting(addresses(), f"{PROGRAM} uses"), stacks_stopped(leaving):
-            switch_over(cluster, leader, to or sync[0])
+        with visitors_waiting(cluster.settings["addresses"] if serves(cluster) else [], f"{PROGRAM} uses"):
+            switch_over(cluster, leader, standby)
+            await_departure(lambda: serves(cluster))
+
+
+def await_standby(cluster, to, limit_s):
+    lack, found = f"{to or 'No other node'} does not have all data yet", []
+
+    def is_complete():
+        found[:] = [node for node in cluster.others_complete() if node == (to or node)]
+        return found
+
+    wait_until(is_complete, limit_s, lack, lambda: missing_on(cluster, to))
+    return found[0]
 
 
 def write_buffers(cluster, leader):
@@ -92,11 +111,6 @@ def switch_over(cluster, leader, to):
     if leader == cluster.own:
         # The watcher would notice it up to a second later.
         set_attribute(READY, 0)
-    # Visitors come here until the address has followed.
-    while to != cluster.own and serves(cluster) and time.monotonic() - ended < 15:
-        time.sleep(0.1)
-    if not serves(cluster):
-        ended = time.monotonic()
     print(f"no writes for {ended - accepted:.1f} s", flush=True)
 
 

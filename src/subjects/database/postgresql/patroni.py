@@ -5,7 +5,8 @@
 #   database watch           for as long as it runs: keeps the node attribute database-ready,
 #                            by which visitors find the node that accepts writes
 #   database state           prints how PostgreSQL is here, as JSON
-#   database hand-over NODE  makes that node accept writes, or any other one
+#   database hand-over NODE  makes that node accept writes, or any other one. The addresses follow
+#   database before-move, prepare-move, release   for a move that begins with an address
 #   database uses            prints something as long as requests of visitors use PostgreSQL
 #   database pause, resume   for maintenance: Patroni changes nothing
 #   database begin           for relais apply: Patroni takes over the PostgreSQL of this node, while it runs
@@ -25,11 +26,11 @@
 import base64, ctypes, fcntl, glob, grp, hashlib, http.client, json, os, re, select, shlex, shutil, socket, ssl
 import struct, subprocess, sys, syslog, tempfile, threading, time
 
-from relais_postgresql.addresses import find_held, find_present
+from relais_node.addresses import find_held, find_present
 from relais_postgresql.causes import Causes
 from relais_postgresql.dead_end import DeadEnd, find_better_nodes, find_failing_server, is_worked_on
 from relais_postgresql.follow import Follower, is_settled
-from relais_postgresql.move import WAIT, stacks_stopped, visitors_waiting, wait_for_stop, work_ended
+from relais_postgresql.move import WAIT, await_departure, move_first, visitors_waiting, wait_for_stop, work_ended
 from relais_postgresql.needs import STAMP, Needs
 
 # systemd starts it with the machine's own language, in which PostgreSQL's programs would answer.

@@ -77,30 +77,6 @@ print(json.dumps(found))`,
   expect(started).toEqual(['0', 'hand-over', '1']);
 });
 
-it.skipIf(!hasPython)('follows the address once the cluster has stopped on this node alone', async () => {
-  const started = await python(
-    `found = []
-database.subprocess.Popen = lambda words, **wishes: found.append(words[1])
-usual, watcher = database.output, database.Watcher(cluster)
-for serves, pacemaker in given:
-    database.output = lambda *words, **wishes: pacemaker
-    watcher.follow_address(serves)
-    found.append(pacemaker)
-database.output = usual
-print(json.dumps(found))`,
-    // After a boot; where an admin moves the address; where the cluster ends.
-    [
-      [false, 'inactive'],
-      [true, 'active'],
-      [false, 'active'],
-      [true, 'inactive'],
-      [false, 'deactivating'],
-      [false, 'inactive'],
-    ],
-  );
-  expect(started).toEqual(['inactive', 'active', 'active', 'inactive', 'hand-over', 'deactivating', 'inactive']);
-});
-
 it.skipIf(!hasPython)('fetches the database to the address from a node that stays outside of the cluster', async () => {
   const started = await python(
     `found = []

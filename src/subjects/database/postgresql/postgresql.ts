@@ -5,7 +5,7 @@ import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { DatabaseElement } from '../database-element.ts';
 import type { Engine } from '../engine.ts';
-import { keysFolderOf, programOf } from '../names.ts';
+import { keysFolderOf, programOf, readyAttributeOf } from '../names.ts';
 import { backups } from './backups.ts';
 import { memberChanges, uses } from './changes.ts';
 import { serviceOf, storeUnit } from './configuration.ts';
@@ -30,6 +30,12 @@ export const postgresql: Engine = {
   units: ['patroni.service', 'etcd.service'],
   // On a busy machine; usually it takes a third of that: docs/decisions/postgresql.md.
   handOverMs: 6000,
+  commands: (named) => ({
+    // After a failure, Patroni has moved first, and the address follows.
+    check: ['sh', '-c', `attrd_updater --query --name "$0" | grep -q 'value="1"'`, readyAttributeOf(named)],
+    prepare: [programOf(named), 'prepare-move'],
+    release: [programOf(named), 'release'],
+  }),
   heldPackages: ['(patroni|postgresql)'],
   packages: () => packages,
   elements: (config, node) => nodeElements(config, node, placeOf(config)),

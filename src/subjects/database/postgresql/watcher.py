@@ -50,7 +50,7 @@ class Watcher:
         # What the node attribute says before Patroni does, and until when.
         self.expected, self.telling = (0, 0.0), threading.Lock()
         self.handed_over, self.room = 0.0, None
-        self.has_served, self.daemons = False, []
+        self.daemons = []
         self.standby_turns, self.is_apart = 0, False
 
     def turn(self):
@@ -82,8 +82,6 @@ class Watcher:
         if state == "full":
             self.leave_full()
         held = find_held(self.follower.addresses)
-        if state == "ready":
-            self.follow_address(held)
         if self.follower.is_due(state, held, time.monotonic()):
             self.fetch_to_visitors()
         has_cause = "locks" in self.causes.found or "connections" in self.causes.found
@@ -153,15 +151,6 @@ class Watcher:
                 # The arbiter is away, so no other node could take over.
                 pass
         self.silent = 0
-
-    def follow_address(self, held):
-        """The cluster was stopped on this node alone: its visitors went to another one, where they could only read."""
-        if held:
-            self.has_served = True
-        elif self.has_served and output("systemctl", "is-active", "pacemaker.service").strip() != "active":
-            self.has_served = False
-            note("The cluster has stopped here: another node takes over PostgreSQL")
-            subprocess.Popen([PROGRAM, "hand-over"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
     def fetch_leader(self):
         """Visitors come here, and the node that accepts writes is not in the cluster: the address can't go there."""

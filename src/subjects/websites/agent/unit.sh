@@ -96,6 +96,17 @@ come_up() {
   set_ready 0
 }
 
+# The workers of a stack with its own address end while its visitors are still served.
+stop_workers() {
+  name=${unit#compose-}
+  name=${name%.service}
+  [ "$found" = well ] && [ "$unit" = "compose-$name.service" ] && [ -d "/run/relais-stacks/$name" ] || return 0
+  [ "$(timeout 2 crm_node --quorum 2>/dev/null)" = 1 ] || return 0
+  # --foreground: podman itself must finish its stop.
+  timeout --foreground 12 /usr/local/lib/relais/stack stop-workers "$name"
+  seconds
+}
+
 # Kills a program that does not end in time, because a failed stop would cost the node its power.
 # Ignores systemd's order: the unit would wait for pacemaker.service, which waits for this agent.
 stop() {
@@ -104,6 +115,7 @@ stop() {
   rm -f "$seen_file"
   seconds
   until=$((now + patience))
+  stop_workers
   while [ "$now" -lt "$until" ]; do
     timeout $((until - now)) systemctl stop --job-mode=ignore-dependencies "$unit" && return
     ask_systemd

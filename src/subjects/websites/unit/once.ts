@@ -1,4 +1,6 @@
 /** A unit with `once: yes` and no address is behind a site. It follows that address, and never decides where it is. */
+
+import { programText } from '../../../command/program-text.ts';
 import { addressId } from '../../../config/address-id.ts';
 import type { BackendConfig, ClusterConfig, ServiceConfig } from '../../../config/cluster-config.ts';
 import { localEndpoint } from '../../../config/local-url.ts';
@@ -6,8 +8,11 @@ import { readyAttribute, serverId } from '../../../config/servers.ts';
 import { colocation, order } from '../../../formats/cib/build.ts';
 import type { Constraint } from '../../../formats/cib/model/constraints.ts';
 import type { Element } from '../../../plan/element.ts';
+import type { Part } from '../../hand-over/parts.ts';
 import { serversOfEach } from '../backends.ts';
-import { handOverStacksProgram, handOverStacksText } from '../hand-over-stacks.ts';
+
+const onceProgram = '/usr/local/lib/relais/once';
+const onceText = programText(import.meta.url, './node/once.py');
 
 export const onceBehind = ({ server }: ServiceConfig, backends: readonly BackendConfig[]): readonly BackendConfig[] =>
   backends.filter(({ name }) => server?.sites.some(({ once }) => once === name));
@@ -19,14 +24,23 @@ export const onceElements = ({ services, backends }: ClusterConfig, node: string
       const listens = localEndpoint(expect?.url)?.split(':') ?? [];
       const words = [service.address.ip, unit, readyAttribute({ unit }), ...listens];
       return [
-        { ...about, path: handOverStacksProgram, content: handOverStacksText, mode: 0o755 },
+        { ...about, path: onceProgram, content: onceText, mode: 0o755 },
         { ...about, path: `/etc/relais/once/${name}`, content: `${words.join(' ')}\n`, mode: 0o644 },
       ];
     }),
   );
 
+export const onceParts = ({ services, backends }: ClusterConfig): readonly Part[] =>
+  services.flatMap((service) =>
+    serversOfEach(onceBehind(service, backends)).map(({ unit }): Part => {
+      const step = (verb: string): readonly string[] => [onceProgram, verb, unit];
+      const commands = { release: step('release'), take: step('take'), start: step('start'), finish: step('release') };
+      return { service: service.name, name: unit, role: 'program', commands };
+    }),
+  );
+
 /**
- * The address agent ends the program, because only it can let the visitors wait first. So Pacemaker's own stop comes after that of the address, and not before
+ * The hand-over ends the program, because only it can let the visitors wait first. So Pacemaker's own stop comes after that of the address, and not before
  * it, as a symmetrical order would have it. Pacemaker ignores an optional order after the stop of a live move.
  */
 export const onceConstraints = (service: ServiceConfig, backends: readonly BackendConfig[]): readonly Constraint[] =>

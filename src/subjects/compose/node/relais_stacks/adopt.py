@@ -24,9 +24,9 @@ import sys
 import time
 from typing import Any
 
+from relais_node.addresses import is_local
 from relais_stacks import waiting
 from relais_stacks.docker import Container, ask_page, containers_of
-from relais_stacks.follow import is_local
 from relais_stacks.keys import copy_keys
 from relais_stacks.postgresql import ask, text
 from relais_stacks.programs import Failed, keep_trying, run, say

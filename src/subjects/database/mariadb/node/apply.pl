@@ -128,7 +128,7 @@ sub start_again {
     delete $others{ own_name() };
     hand_over() if %others;
     my $had_visitors = serves();
-    move_other_database() or exit 1;
+    can_other_database_move() or exit 1;
     send_visitors_away();
     # A member that leaves holds up the others' writes for a moment, and Pacemaker would plan the move again.
     system 'timeout 60 crm_resource --wait >/dev/null 2>&1' if $had_visitors && !serves();
@@ -136,6 +136,12 @@ sub start_again {
     await(180);
     prepare_account();
     return;
+}
+
+# PostgreSQL moves with the address, and nothing can refuse that move once it has begun.
+sub can_other_database_move {
+    my ($program) = listed('moves-along');
+    return !defined $program || !-x $program || !serves() || !ready_elsewhere() || system($program, 'before-move') == 0;
 }
 
 # The stop of MariaDB has less than a minute for that. But an address first waits for its files.

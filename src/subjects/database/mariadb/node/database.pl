@@ -129,7 +129,7 @@ sub is_busy {
 
 # ---- The cluster ----
 # Returns the values of one kind. The file has lines `own NAME`, `node NAME` and `address IP`.
-# Next to PostgreSQL, it may have `suffix TEXT` for the names of this engine, and `moves-first PROGRAM`.
+# Next to PostgreSQL, it may have `suffix TEXT` for the names of this engine, and `moves-along PROGRAM`.
 sub listed {
     my ($kind) = @_;
     return map { /^\Q$kind\E (\S+)$/ } text_lines('/etc/relais/database/members');

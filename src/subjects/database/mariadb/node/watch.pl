@@ -174,7 +174,6 @@ sub leave {
     # systemd ends this program after 60 s.
     my $latest = now() + 54;
     my $is_shutdown = qx(systemctl is-system-running 2>/dev/null) =~ /^stopping/;
-    move_other_database('timeout', 54);
     # After a crash, systemd names no process.
     my @locks = $ENV{MAINPID} && serves() && ($is_shutdown || ready_elsewhere()) ? end_work($latest) : ();
     write_file(run_file('.leaving'), '');
@@ -195,14 +194,6 @@ sub leave {
     run_sql('FLUSH LOCAL TABLES', 5);
     system qw(systemctl kill --signal=KILL mariadb.service);
     return;
-}
-
-# PostgreSQL would only follow the address, and refuse writes until then. If it moves first, visitors wait.
-# Returns whether the visitors may leave. @_: words in front of its program.
-sub move_other_database {
-    my ($program) = listed('moves-first');
-    return 1 if !defined $program || !-x $program || !serves() || !ready_elsewhere();
-    return system(@_, $program, 'hand-over') == 0;
 }
 
 # Jobs and workers end while they have the database. None starts as long as the returned locks exist.

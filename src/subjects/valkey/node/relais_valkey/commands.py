@@ -1,18 +1,17 @@
 """The commands of /usr/local/lib/relais/valkey.
 
-  valkey leave       for the address agent, before the address leaves this node:
+  valkey leave       a step of the hand-over, before the address leaves this node:
                      another node takes over with the last writes
   valkey left        after it has left
   valkey arrive      before it comes to this node
-  valkey hand-over NODE            a part of `leave`, while visitors wait
   valkey watch       for as long as it runs: keeps the roles right, and the node attribute valkey-ready
   valkey repair      before the server starts: makes its files readable after a power cut
   valkey state       prints how it is, as JSON, for relais status
   valkey kept PATH [COMMAND...]    opens data that were set aside: valkey kept PATH keys "*"
 
 A stack behind a site has its own server:
-  valkey of NAME watch | repair | state
-  valkey stacks leave | left | arrive | state      for all of them
+  valkey of NAME leave | left | arrive | watch | repair | state
+  valkey stacks state      for all of them
 
 Nobody is elected: the node with the address accepts writes. relais-valkey-link.service connects the nodes.
 """
@@ -24,12 +23,11 @@ import signal
 import subprocess
 import sys
 import tempfile
-from concurrent.futures import ThreadPoolExecutor
 
 from .machine import SETTINGS, Machine, installed_name, this_machine
 from .of_stack import machine_of_stack, stack_names
 from .repair import repair
-from .roles import arrive, hand_over, leave, left, look_at_others
+from .roles import arrive, leave, left, look_at_others
 from .server_settings import read_settings
 from .servers import look_at, wait_for
 from .watch import watch
@@ -37,48 +35,41 @@ from .watch import watch
 AGENT_TASKS = {"leave": leave, "left": left, "arrive": arrive}
 # The address never waits longer. Less than the limits in src/subjects/address/address-resource.ts.
 AGENT_LIMIT_S = 90
-USAGE = "usage: valkey [of NAME | stacks] leave | left | arrive | watch | repair | state | kept PATH [COMMAND...]"
+USAGE = "usage: valkey [of NAME] leave | left | arrive | watch | repair | state | kept PATH [COMMAND...]"
 
 
 def main() -> None:
     task, *words = sys.argv[1:] or [""]
     if task == "kept" and words:
         sys.exit(open_kept(words[0], words[1:]))
-    elif task == "stacks" and words:
-        for_all_stacks(words[0])
+    elif task == "stacks":
+        print_stacks()
     elif task == "of" and len(words) == 2:
         machine = machine_of_stack(words[0])
         if words[1] == "watch":
             machine.follow_settings()
-        carry_out(machine, words[1], [])
+        carry_out(machine, words[1])
     # Without `valkey: yes`, only stacks have servers.
     elif os.path.exists(SETTINGS):
-        carry_out(this_machine(), task, words)
+        carry_out(this_machine(), task)
 
 
-def for_all_stacks(task: str) -> None:
+def print_stacks() -> None:
+    # Visitors of a hand-over would wait for this import.
+    from concurrent.futures import ThreadPoolExecutor
+
     machines = {name: machine_of_stack(name) for name in stack_names()}
-    # Visitors wait for the slowest one.
     with ThreadPoolExecutor(len(machines) or 1) as pool:
-        if task == "state":
-            print(json.dumps(dict(zip(machines, pool.map(read_state, machines.values()), strict=True))))
-        elif task in AGENT_TASKS:
-            signal.alarm(AGENT_LIMIT_S)
-            faults = pool.map(lambda machine: help_agent(machine, task), machines.values())
-            sys.exit("\n".join(filter(None, faults)) or None)
-        else:
-            sys.exit(USAGE)
+        print(json.dumps(dict(zip(machines, pool.map(read_state, machines.values()), strict=True))))
 
 
-def carry_out(machine: Machine, task: str, words: list[str]) -> None:
+def carry_out(machine: Machine, task: str) -> None:
     if task == "state":
         print(json.dumps(read_state(machine)))
     elif task == "watch":
         watch(machine)
     elif task == "repair":
         repair(machine, installed_name())
-    elif task == "hand-over" and words:
-        hand_over(machine, words[0])
     elif task in AGENT_TASKS:
         signal.alarm(AGENT_LIMIT_S)
         sys.exit(help_agent(machine, task))

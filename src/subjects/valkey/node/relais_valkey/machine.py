@@ -106,10 +106,6 @@ class Machine:
     def has_address(self) -> bool:
         return is_here(self.address)
 
-    def hand_over_while_visitors_wait(self, node: str) -> None:
-        wait = "/usr/local/lib/relais/while-visitors-wait"
-        subprocess.run([wait, self.address, "", PROGRAM, "hand-over", node], check=False)
-
     def send_programs_to(self, port: int | None) -> None:
         """Redirects localhost:6379 to this port. None: to the node's own server."""
         rules = FORGET_RULES

@@ -8,7 +8,6 @@ from dataclasses import dataclass
 
 from .cluster import Cluster
 from .machine import STACKS, Machine
-from .roles import hand_over
 from .server_settings import read_settings
 
 # They come from compose.yaml, with the value that a server has without them.
@@ -19,10 +18,6 @@ DEFAULTS = {"maxmemory": "0", "maxmemory-policy": "noeviction", "notify-keyspace
 class StackMachine(Machine):
     def restart_with_settings(self) -> None:
         """Its server has never run without them."""
-
-    def hand_over_while_visitors_wait(self, node: str) -> None:
-        """They wait already, and the containers have stopped."""
-        hand_over(self, node)
 
     def send_programs_to(self, port: int | None) -> None:
         """They know only this node's server."""

@@ -11,8 +11,8 @@ from .servers import Seen, copy_from, look_at, pass_on, record, start_writes, st
 
 # A server that has just started waits so long for nodes that do not answer: they may be starting, too.
 PATIENCE_S = 5
-# A move can be cancelled. Then the address is still here after this time.
-LEAVING_S = 60
+# Pacemaker's limit for a move. If the address is still here after this time, it stays.
+LEAVING_S = 300
 
 
 @dataclass
@@ -115,7 +115,7 @@ def follow(machine: Machine, own: Server, here: Seen, writer: Seen) -> None:
         copy_from(machine, own, writer)
 
 
-# ---- For the address agent ----
+# ---- The steps of a hand-over ----
 
 
 def arrive(machine: Machine) -> None:
@@ -128,7 +128,7 @@ def leave(machine: Machine) -> None:
     """From here on this node accepts no writes, however long the rest of the move takes."""
     if not machine.has_address():
         return
-    machine.remember("leaving", f"{time.monotonic()} {os.getppid()}")
+    machine.remember("leaving", str(time.monotonic()))
     with machine.connect(machine.name) as own:
         here = look_at(machine.name, own)
         if not here.accepts_writes():
@@ -138,8 +138,8 @@ def leave(machine: Machine) -> None:
         if ready and here.history.terms:
             record(own, advance(here.history, here.info, 0))
         if ready and own.ask("WAIT", 1, 1000) > 0:
-            target = os.environ.get("OCF_RESKEY_CRM_meta_migrate_target", "")  # noqa: SIM112
-            machine.hand_over_while_visitors_wait(target if target in ready else ready[0])
+            target = os.environ.get("RELAIS_MOVE_TO", "")
+            hand_over(machine, target if target in ready else ready[0])
         stop_writes(machine, machine.name, own)
 
 
@@ -161,6 +161,5 @@ def left(machine: Machine) -> None:
 
 
 def is_leaving(machine: Machine) -> bool:
-    """Also as long as the address agent runs, which may wait for minutes for files."""
-    since, _, agent = machine.recall("leaving").partition(" ")
-    return bool(agent) and (time.monotonic() < float(since) + LEAVING_S or os.path.exists(f"/proc/{agent}"))
+    since = machine.recall("leaving").partition(" ")[0]
+    return bool(since) and time.monotonic() < float(since) + LEAVING_S

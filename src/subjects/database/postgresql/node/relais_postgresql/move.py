@@ -1,15 +1,15 @@
 """Parts of a planned move that keep the visitors' wait short: see docs/decisions/postgresql.md."""
 
 import fcntl
+import glob
 import os
 import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 
 WAIT = "/usr/local/lib/relais/while-visitors-wait"
-STACKS = "/run/relais-stacks"
 WORK = "/usr/local/lib/relais/dependent-work"
 RESTS = "/run/relais-work-rests"
 
@@ -43,9 +43,19 @@ def visitors_waiting(addresses: Sequence[str], uses: str) -> Iterator[None]:
             print(holding.communicate()[0], end="", flush=True)
 
 
-def stacks_stopped(addresses: Sequence[str]) -> AbstractContextManager[None]:
-    """The containers behind these addresses begin to stop. If an address stays, they start again after the block."""
-    return locked([f"{STACKS}/.database-leaves-{address}" for address in addresses])
+def move_first(command: Sequence[str], has_moved: Callable[[], bool]) -> None:
+    """The command holds the visitors of all addresses until these have followed, so it has to outlast this step."""
+    words = ["sh", "-c", '"$@" 2>&1 | sed -u "s/^/all services: PostgreSQL says: /" | logger -t relais-move', "sh"]
+    moving = subprocess.Popen([*words, *command], start_new_session=True)
+    while moving.poll() is None and not has_moved():
+        time.sleep(0.2)
+
+
+def await_departure(is_here: Callable[[], bool]) -> None:
+    """Visitors come here until the addresses have followed the database. An address that has begun gets more time."""
+    began = time.monotonic()
+    while is_here() and time.monotonic() - began < (60 if glob.glob("/run/relais-sends-*") else 15):
+        time.sleep(0.1)
 
 
 @contextmanager

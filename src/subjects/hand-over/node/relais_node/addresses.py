@@ -7,6 +7,7 @@ from ipaddress import ip_address
 
 RTM_GETADDR, DUMP_REQUEST, NLMSG_ERROR, NLMSG_DONE = 22, 0x301, 2, 3
 IFA_ADDRESS, IFA_LOCAL, IFA_F_PERMANENT = 1, 2, 0x80
+RTM_NEWROUTE, RTM_GETROUTE, NLM_F_REQUEST, RTA_DST, RTN_LOCAL = 24, 26, 1, 1, 2
 # Lengths of struct nlmsghdr and struct ifaddrmsg.
 HEAD, ADDRESS_HEAD = 16, 8
 
@@ -20,6 +21,17 @@ def find_held(addresses: Iterable[str]) -> frozenset[str]:
     """An address that has left stays for its open connections, but with a lifetime."""
     here = {address for address, flags in list_addresses() if flags & IFA_F_PERMANENT}
     return frozenset(each for each in addresses if ip_address(each).packed in here)
+
+
+def is_local(ip: str) -> bool:
+    """Asks for the route to it. A bind would not do: with ip_nonlocal_bind, that succeeds on every node."""
+    packed = ip_address(ip).packed
+    family = socket.AF_INET if len(packed) == 4 else socket.AF_INET6
+    body = struct.pack("=BB10xHH", family, 8 * len(packed), 4 + len(packed), RTA_DST) + packed
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as routes:
+        routes.send(struct.pack("=IHHII", 16 + len(body), RTM_GETROUTE, NLM_F_REQUEST, 0, 0) + body)
+        kind, route_type = struct.unpack_from("=4xH17xB", routes.recv(4096))
+    return bool(kind == RTM_NEWROUTE and route_type == RTN_LOCAL)
 
 
 def list_addresses() -> Iterator[tuple[bytes, int]]:

@@ -2,14 +2,14 @@
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { hasPython } from '../../../../test/support/python.ts';
+import { hasPython } from '../../../test/support/python.ts';
 
 const canRun = hasPython && spawnSync('unshare', ['--net', 'ip', 'address', 'add', '::2', 'dev', 'lo']).status === 0;
 
 const asked = ['192.0.2.1', '192.0.2.2', '192.0.2.3', '192.0.2.4', '2001:db8:0::1', '2001:db8::2', '10.0.3.200'];
 
 const program = `import sys
-from relais_postgresql.addresses import find_held, find_present
+from relais_node.addresses import find_held, find_present
 for find in (find_present, find_held): print(*(each for each in sys.argv[1:] if each in find(sys.argv[1:])))`;
 
 /** A thousand addresses need several answers of the kernel. */

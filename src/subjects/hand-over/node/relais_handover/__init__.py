@@ -1,0 +1,1 @@
+"""Made by relais: hands a service over to another node. Begin with order.py."""

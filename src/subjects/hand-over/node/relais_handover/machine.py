@@ -1,0 +1,161 @@
+"""The real node behind order.py: its commands, Pacemaker, and Corosync's messages. node.py describes each method."""
+
+import glob
+import json
+import os
+import select
+import subprocess
+import syslog
+import time
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from typing import NamedTuple
+
+from relais_handover.node import Ended, Event, Message, Part, State, Step
+from relais_node import pacemaker
+from relais_node.addresses import find_present
+from relais_node.group import Group
+from relais_node.programs import FOLDER, succeeds
+
+PLANS, RUN = "/etc/relais/moves", "/run/relais-moves"
+# The version of the messages, which relais-move-SERVICE.service and the agent's probe announce.
+VERSION = "1"
+# A command that waits for a disk can't be killed. It is given up so long after its limit.
+GRACE_S = 2
+MOST_LINES = 20
+
+
+class Command(NamedTuple):
+    part: Part
+    step: Step
+    process: "subprocess.Popen[bytes]"
+    # A file, because a pipe would stay open as long as a daemon that the command has started.
+    output: int
+    began_at: float
+    given_up_at: float
+
+
+class Machine:
+    def __init__(self, agent: Mapping[str, str], on_detach: Callable[[], None]) -> None:
+        """`agent` is the environment of the address agent."""
+        self.agent, self.on_detach = agent, on_detach
+        self.ip, self.resource = agent["OCF_RESKEY_ip"], agent["OCF_RESOURCE_INSTANCE"]
+        self.name, self.source, self.target = (
+            agent.get(f"OCF_RESKEY_CRM_meta_{key}", "") for key in ("on_node", "migrate_source", "migrate_target")
+        )
+        self.timeout_s = int(agent.get("OCF_RESKEY_CRM_meta_timeout", "300000")) / 1000
+        with open(f"{PLANS}/{self.ip}.json") as file:
+            plan = json.load(file)
+        self.service: str = plan["service"]
+        self.parts: Sequence[Part] = [Part(*(each[key] for key in Part._fields)) for each in plan["parts"]]
+        self.lock, self.state_file = f"{RUN}/{self.ip}.lock", f"{RUN}/{self.ip}.json"
+        self.state: State | None = None
+        self.running: dict[int, Command] = {}
+        self.group: Group | None = None
+
+    def now(self) -> float:
+        return time.monotonic()
+
+    def detach(self) -> None:
+        self.on_detach()
+
+    def log(self, text: str) -> None:
+        """`relais move` and `relais why` read these lines: src/work/hand-over-times.ts"""
+        syslog.openlog("relais-move", 0, syslog.LOG_DAEMON)
+        syslog.syslog(syslog.LOG_NOTICE, f"{self.service}: {text}".replace("\0", ""))
+
+    # ---- The state. Without its file, as with a full /run, the next action only repeats some commands ----
+    def load(self) -> State:
+        if self.state is None:
+            with suppress(OSError, ValueError, TypeError), open(self.state_file) as file:
+                self.state = State(**json.load(file))
+        return self.state or State()
+
+    def save(self, state: State) -> None:
+        self.state = state
+        with suppress(OSError), open(self.state_file, "w") as file:
+            json.dump(state._asdict(), file)
+
+    # ---- Commands ----
+    def begin(self, part: Part, step: Step, limit_s: float) -> None:
+        # The lock shows the next action that a command still runs, also if this process was killed: see process.py.
+        guards = ["flock", "--shared", "--close", self.lock, "timeout", "--kill-after=1", f"{limit_s:.1f}"]
+        environment = {**self.agent, "RELAIS_MOVE_TO": self.target, "PYTHONPATH": FOLDER}
+        output, now = os.memfd_create("output"), self.now()
+        process = subprocess.Popen([*guards, *part.commands[step]], stdout=output, stderr=output, env=environment)
+        self.running[os.pidfd_open(process.pid)] = Command(part, step, process, output, now, now + limit_s + GRACE_S)
+
+    async def wait(self, limit_s: float) -> Event | None:
+        group = self.group
+        if group and group.news:
+            news = group.news.pop(0)
+            return "peer gone" if news is None else Message(**json.loads(news))
+        ready = select.select([*self.running, *([group.fileno()] if group else [])], [], [], limit_s)[0]
+        if group and group.fileno() in ready:
+            group.receive()
+        for descriptor, command in self.running.items():
+            if descriptor in ready or self.now() > command.given_up_at:
+                os.close(descriptor)
+                return self.report(self.running.pop(descriptor))
+        return None
+
+    def report(self, command: Command) -> Ended:
+        part, step, code = command.part, command.step, command.process.poll()
+        output = os.pread(command.output, 1 << 16, 0).decode(errors="replace")
+        os.close(command.output)
+        if step == "check":
+            # Only a clear "no" leaves a part out.
+            return Ended(part, code != 1)
+        for line in output.splitlines()[-MOST_LINES:]:
+            self.log(f"{part.name} says: {line}")
+        result = "took" if code == 0 else "timed out after" if code in (None, 124) else "failed after"
+        self.log(f"{step} {part.name} {result} {(self.now() - command.began_at) * 1000:.0f} ms")
+        return Ended(part, code == 0)
+
+    # ---- The peer. Without an answer, these raise OSError ----
+    def join(self) -> bool:
+        self.group = Group(f"relais-move-{self.ip}")
+        return self.group.has_others() or bool(self.group.news)
+
+    def send(self, message: Message) -> None:
+        if self.group:
+            self.group.send(json.dumps(message._asdict()).encode())
+
+    def are_both_announced(self) -> bool:
+        versions = pacemaker.read_attribute(f"relais-move-{self.resource}")
+        return versions.get(self.source) == versions.get(self.target) == VERSION
+
+    def is_peer_member(self) -> bool:
+        return self.source in pacemaker.list_members()
+
+    # ---- This node. Without an answer, these choose the way that releases all parts in order ----
+    def is_unhealthy(self) -> bool:
+        # The results of /usr/local/lib/relais/health.
+        for path in glob.glob("/run/relais-*.seen"):
+            with suppress(OSError, IndexError), open(path, "rb") as file:
+                if file.readline().split()[1] != b"well":
+                    return True
+        return succeeds(f"{FOLDER}/dependent-work", "is-urgent", self.ip, limit_s=5)
+
+    def has_address(self) -> bool:
+        return bool(find_present([self.ip]))
+
+    def has_quorum(self) -> bool:
+        with suppress(OSError):
+            return pacemaker.has_quorum()
+        return True
+
+    def has_begun_to_leave(self) -> bool:
+        return os.path.exists(f"{self.agent.get('HA_RSCTMP', '/run')}/relais-sends-{self.resource}")
+
+    def is_address_elsewhere(self) -> bool:
+        with suppress(OSError):
+            if self.name and (others := {*pacemaker.locate(self.resource)} - {self.name}):
+                self.log(f"{self.ip} is on {min(others)}, too: it leaves this node at once")
+                return True
+        return False
+
+    def find_target(self) -> None:
+        with suppress(OSError):
+            node = pacemaker.find_next_node(self.resource)
+            self.target = node if node and node != self.name else ""

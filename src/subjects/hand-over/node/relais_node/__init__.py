@@ -1,0 +1,1 @@
+"""Made by relais: what its programs on a node have in common."""

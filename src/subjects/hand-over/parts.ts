@@ -1,0 +1,65 @@
+/** The parts of a service that move with its address, and what each needs. node/relais_handover/order.py has their order. */
+import { addressesOf, type ServiceConfig } from '../../config/cluster-config.ts';
+import { hasSitesOnOneNode } from '../../config/servers.ts';
+import { waitProgram } from '../address/hold-visitors.ts';
+
+type Step = 'check' | 'expect' | 'prepare' | 'release' | 'take' | 'start' | 'finish';
+
+/** A subject lists its parts in its inventory. */
+export interface Part {
+  readonly service: string;
+  /** For people, and unique in its service: `Valkey of shop`. */
+  readonly name: string;
+  /** A `program` needs the `data`. Both need the `route` on which visitors reach the node. */
+  readonly role: 'program' | 'data' | 'route';
+  /** For a program, the stack that it is. For data, the only stack that uses them. */
+  readonly stack?: string | undefined;
+  /** Each has to be safe to repeat. It finds the next node in RELAIS_MOVE_TO, if that is known. */
+  readonly commands: Readonly<Partial<Record<Step, readonly string[]>>>;
+  /** A shell command that prints something as long as requests use it. */
+  readonly uses?: string;
+}
+
+/** As relais_handover/node.py reads it. */
+export interface PlannedPart extends Pick<Part, 'name' | 'commands'> {
+  readonly kind: 'gate' | 'exclusive' | 'data';
+  readonly needs: readonly string[];
+}
+
+/** Known without the subjects, for Pacemaker's time limits. MariaDB and PHP's sessions accept writes on all nodes, so they are no parts. */
+export const hasParts = (service: ServiceConfig): boolean =>
+  (service.sync ?? []).length > 0 ||
+  hasSitesOnOneNode(service) ||
+  service.valkey !== undefined ||
+  service.address.door !== undefined ||
+  (service.databases ?? []).some(({ engine }) => engine === 'postgresql');
+
+/** @param all those of all services */
+export const planParts = (service: ServiceConfig, all: readonly Part[]): readonly PlannedPart[] => {
+  const parts = all.filter((part) => part.service === service.name);
+  const planned = parts.map((part): PlannedPart => {
+    const needs = parts.filter((other) => isNeeded(other, part)).map(({ name }) => name);
+    return { name: part.name, kind: part.role === 'data' ? 'data' : 'exclusive', needs, commands: part.commands };
+  });
+  return [visitorsOf(service, parts), ...planned];
+};
+
+const isNeeded = ({ role, stack }: Part, by: Part): boolean =>
+  role === 'route'
+    ? by.role !== 'route'
+    : role === 'data' && by.role === 'program' && (stack === undefined || stack === by.stack);
+
+const visitorsOf = (service: ServiceConfig, parts: readonly Part[]): PlannedPart => {
+  const ips = addressesOf(service).map(({ ip }) => ip);
+  const step = (option: string): readonly string[] => [waitProgram, option, ips.join(',')];
+  return {
+    name: 'visitors',
+    kind: 'gate',
+    needs: parts.map(({ name }) => name),
+    commands: {
+      prepare: step('--end-keep-alive'),
+      release: [...step('--hold'), parts.flatMap(({ uses }) => uses ?? []).join('; ')],
+      finish: step('--release'),
+    },
+  };
+};

@@ -1,0 +1,19 @@
+/** The site of CI's story gets this version of relais, moves for each kind of reason, and loses a process or a node halfway. */
+
+import { cutHalfway, killedHalfway, mariadbRestart, moveWithTimes, standbyByHand } from './events/hand-over.ts';
+import { rebootByHand } from './events/planned.ts';
+import { fromReleased, mixedPair } from './events/released.ts';
+import { shopWithStack } from './sites/site-ci.ts';
+import { tell } from './story.ts';
+
+tell(shopWithStack('story-hand-over'), [
+  fromReleased,
+  mixedPair,
+  moveWithTimes,
+  standbyByHand,
+  mariadbRestart,
+  rebootByHand,
+  killedHalfway,
+  cutHalfway('old'),
+  cutHalfway('new'),
+]);
