@@ -74,10 +74,15 @@ export const compareNodes = (config: ClusterConfig, serving: Seen, spare: Seen):
         });
   const changed = lacking.filter(({ differs }) => differs).slice(0, 3);
   return [
-    report('status/spare-differs', lacking, `${spare.node} lacks what ${serving.node} has, or has another version:`, [
-      `To copy it from ${serving.node}: ${level(serving, [])}`,
-      ...(changed.length === 0 ? [] : [`If ${spare.node} has the right version: ${level(spare, changed)}`]),
-    ]),
+    report(
+      'status/spare-differs',
+      lacking,
+      `${spare.node} lacks what ${serving.node} has, or has another version or other permissions:`,
+      [
+        `To copy it from ${serving.node}: ${level(serving, [])}`,
+        ...(changed.length === 0 ? [] : [`If ${spare.node} has the right version: ${level(spare, changed)}`]),
+      ],
+    ),
     report('status/only-on-spare', surplus, `${serving.node} lacks what was added or changed on ${spare.node}:`, [
       surplus.every(({ name }) => isSwitch(name))
         ? `To disable it on ${spare.node}, too: ${level(serving, [])}`
