@@ -98,6 +98,7 @@ def switch_over(cluster, leader, to):
     threading.Thread(target=ask, daemon=True).start()
     if leader == cluster.own:
         threading.Thread(target=hand_lock_when_stopped, args=(cluster, to, lambda: bool(answer)), daemon=True).start()
+        wait_for_shutdown(data_folder(), lambda: bool(answer))
     accepted = time.monotonic()
     while (address := address_for_writes()) != cluster.nodes[to]:
         if address:

@@ -30,7 +30,8 @@ from relais_node.addresses import find_held, find_present
 from relais_postgresql.causes import Causes
 from relais_postgresql.dead_end import DeadEnd, find_better_nodes, find_failing_server, is_worked_on
 from relais_postgresql.follow import Follower, is_settled
-from relais_postgresql.move import WAIT, await_departure, move_first, visitors_waiting, wait_for_stop, work_ended
+from relais_postgresql.move import WAIT, await_departure, move_first, visitors_waiting, work_ended
+from relais_postgresql.move import wait_for_shutdown, wait_for_stop
 from relais_postgresql.needs import STAMP, Needs
 
 # systemd starts it with the machine's own language, in which PostgreSQL's programs would answer.

@@ -71,6 +71,16 @@ def locked(paths: Sequence[str]) -> Iterator[None]:
         yield
 
 
+def wait_for_shutdown(data_folder: str, is_over: Callable[[], bool]) -> None:
+    """Returns when the server begins to stop. Asking it with psql would take the processor from Patroni."""
+    with suppress(OSError):
+        while not is_over():
+            with open(f"{data_folder}/postmaster.pid") as file:
+                if "stopping" in map(str.strip, file):
+                    return
+            time.sleep(0.01)
+
+
 def wait_for_stop(data_folder: str, is_over: Callable[[], bool]) -> bool:
     """Returns whether the server has stopped in order. It removes this file last, when the standbys have all its log.
 
