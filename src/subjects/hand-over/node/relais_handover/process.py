@@ -62,13 +62,12 @@ def take_turn(path: str, action: str, patience_s: float) -> int:
     """Ends the process of an earlier action, and waits for its commands. Returns the lock, which these share."""
     os.makedirs(RUN, mode=0o700, exist_ok=True)
     lock = os.open(path, os.O_RDWR | os.O_CREAT, 0o600)
-    # Only while the lock is held, the number in it can't be that of another program.
     if not becomes_free(lock, 0) and (words := os.pread(lock, 100, 0).split()):
         leader = int(words[0])
-        with suppress(ProcessLookupError):
-            os.kill(leader, signal.SIGKILL)
+        kill(leader, leader)
         if not becomes_free(lock, 0 if words[1] == b"arrived" else patience_s):
-            kill_session(leader)
+            for pid in filter(str.isdigit, os.listdir("/proc")):
+                kill(int(pid), leader)
     fcntl.flock(lock, fcntl.LOCK_SH)
     with suppress(OSError):
         os.pwrite(lock, f"{os.getpid()} {action}".ljust(40).encode(), 0)
@@ -86,8 +85,10 @@ def becomes_free(lock: int, limit_s: float) -> bool:
         time.sleep(0.02)
 
 
-def kill_session(leader: int) -> None:
-    for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
-        with suppress(ProcessLookupError):
-            if os.getsid(pid) == leader:
-                os.kill(pid, signal.SIGKILL)
+def kill(pid: int, leader: int) -> None:
+    """Only a process of that session. Its number may belong to another program by now."""
+    with suppress(OSError):
+        if os.getsid(pid) == leader:
+            with open(f"/proc/{pid}/environ", "rb") as environment:
+                if b"OCF_RESKEY_ip=" in environment.read():
+                    os.kill(pid, signal.SIGKILL)
