@@ -2,7 +2,9 @@
 import { programText } from '../../command/program-text.ts';
 import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
-import { runsOnce, serverOf } from '../../config/servers.ts';
+import { runsOnce, serverId, serverOf } from '../../config/servers.ts';
+import { order } from '../../formats/cib/build.ts';
+import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { visitorsWaitProgram } from '../address/hold-visitors.ts';
 import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
@@ -30,6 +32,7 @@ export const handOver: Subject = {
     // The address agent calls the program as soon as it finds the file of its address.
     return ofServices.length === 0 ? [] : [...programFiles(config, node, programs), ...ofServices];
   },
+  constraints: (config) => liveMovesFirst(config),
   inventory: (config) => inventoryOf(config),
   beforeMove: 'nothing',
   newKeys: 'nothing',
@@ -83,6 +86,20 @@ ExecStop=${attribute('--delete')}
 [Install]
 WantedBy=multi-user.target
 `;
+};
+
+/**
+ * A program with its own address stops before that moves. Pacemaker then plans again, but only after all running actions. So its visitors would wait
+ * for the whole hand-over of another service.
+ */
+const liveMovesFirst = ({ services }: ClusterConfig): readonly Constraint[] => {
+  const servers = services.flatMap((service) => serverOf(service) ?? []);
+  const stopping = [...new Set(servers.filter(runsOnce).map(serverId))];
+  const live = services.filter((service) => hasParts(service) && isAnnounced(service)).map(addressId);
+  const how = { firstAction: 'start', thenAction: 'stop', orderKind: 'Optional', symmetrical: 'false' } as const;
+  return live.flatMap((first) =>
+    stopping.map((thenRsc) => order({ ...how, id: `${thenRsc}-serves-until-${first}-arrives`, first, thenRsc })),
+  );
 };
 
 const inventoryOf = (config: ClusterConfig): Inventory => {

@@ -20,7 +20,7 @@ echo $database->query('INSERT INTO orders VALUES (DEFAULT) RETURNING id')->fetch
 `;
 
 // The other tests of the hand-over have Debian 13, with Pacemaker 3.
-describe.skipIf(impossible !== undefined)('two addresses with one PostgreSQL, on Debian 12', () => {
+describe.skipIf(impossible !== undefined)('three addresses with one PostgreSQL, on Debian 12', () => {
   const { lab } = labForTests({ name: 'shared', debian: '12', nodes: ['one', 'two', 'arbiter'], hosts: 'postgresql' });
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-shared-'));
   const { on, relais, status } = adminOf(lab, () => folder);
@@ -42,13 +42,19 @@ describe.skipIf(impossible !== undefined)('two addresses with one PostgreSQL, on
     writeFiles(folder, {
       'site/index.php': 'shop',
       'site/order.php': orderPage,
+      'books.service': '[Service]\nExecStart=/usr/bin/sleep infinity\n',
       'relais.yaml': `cluster: shared
 nodes: { one: ${addressOf('one')}, two: ${addressOf('two')} }
 arbiter: ${addressOf('arbiter')}
 fencing: none
 failover: patient
 services:
-${services.map(serviceText).join('')}`,
+${services.map(serviceText).join('')}  books:
+    address: ${ipOf(2)}/24
+    database: postgresql
+    unit: { name: books, file: ./books.service }
+    once: yes
+`,
     });
     await relais('apply', '--yes', '--output', 'plain');
   });
@@ -56,21 +62,31 @@ ${services.map(serviceText).join('')}`,
 
   const causes: Readonly<Record<string, (from: string, to: string) => Promise<unknown>>> = {
     'relais moves one of them': (_, to) => relais('move', 'web', to, '--yes'),
+    'relais moves one that has to stop for that': (_, to) => relais('move', 'books', to, '--yes'),
     'their node is put in standby': (from) => on(from, 'crm_standby -v on && crm_resource --wait && crm_standby -D'),
     'Pacemaker restarts on their node': (from) => on(from, 'systemctl restart pacemaker'),
   };
 
-  it.each(Object.entries(causes))('both move, and store every order, when %s', async (_, cause) => {
+  it.each(Object.entries(causes))('all move, and store every order, when %s', async (_, cause) => {
     const [from = ''] = await holdersWhenGreen();
     const to = from === 'one' ? 'two' : 'one';
     const order = { path: '/order.php', perS: 3, patienceMs: 60_000 };
     const plans = services.map((name, at) => ({ ...order, ip: ipOf(at), site: `${name}.test` }));
     const visits = await visitDuring(plans, () => cause(from, to));
     expect(visits.flat().filter((each) => !isServed(each))).toEqual([]);
-    expect(await holdersWhenGreen()).toEqual([to, to]);
+    expect(await holdersWhenGreen()).toEqual([to, to, to]);
     for (const [at, name] of services.entries()) {
       const stored = await on(to, 'cd /; runuser -u postgres -- psql -XAtc "SELECT id FROM orders" "$1"', name);
       expect(stored.split('\n')).toEqual(expect.arrayContaining(visits[at]?.map(({ body }) => body) ?? []));
     }
+  });
+
+  it('a program with its own address runs until the other addresses have left', async () => {
+    const [from = ''] = await holdersWhenGreen();
+    const standby =
+      'began=$(date +%s); crm_standby -v on; crm_resource --wait; journalctl --output=cat --since=@$began';
+    const [before, after] = (await on(from, standby)).split('Stopping books.service');
+    expect(before).toMatch(/no writes for/);
+    expect(after).not.toMatch(/(web|blog): (prepare|release) /);
   });
 });
