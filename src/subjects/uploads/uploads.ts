@@ -19,6 +19,7 @@ import { handDeviceIds } from './hand-device-ids.ts';
 import { filesParts, handOverElements, handOverPackages } from './hand-over.ts';
 import { conflictCopies, doubtfulFiles, formerBranches } from './kept-files.ts';
 import { newKeys } from './new-keys.ts';
+import { pathsHaveEffect } from './option-rules.ts';
 import { status } from './status.ts';
 
 /** A folder belongs to one service, because with two addresses it would have two writers. No folder may be inside another one. */
@@ -74,7 +75,7 @@ export const uploads: Subject = {
   title: '[`sync:`](uploads.md)',
   kinds: [copiedFoldersKind],
   runners: { 'device-ids': handDeviceIds },
-  rules: [syncedOnce],
+  rules: [syncedOnce, pathsHaveEffect],
   kept: [doubtfulFiles, conflictCopies, formerBranches],
   packages: (config) => [...copyPackages(config), ...handOverPackages(config)],
   elements: (config, node, content) => [...copyElements(config, node, content), ...handOverElements(config, node)],
