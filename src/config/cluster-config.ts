@@ -141,6 +141,8 @@ export interface ServiceConfig {
   readonly sync?: readonly string[];
   /** Options of these folders. */
   readonly syncOptions?: readonly SyncOptions[];
+  /** The folders that the file itself names under `sync:`. */
+  readonly syncEntries?: readonly { readonly folder: string; readonly place: Place }[];
   /** The database servers of its programs, with the same data on every node. Absent without any. */
   readonly databases?: readonly DatabaseConfig[];
   /** Commands that run at their times on the node with the address. */

@@ -64,6 +64,7 @@ export const makeService = (
     tls: makeTls(service.tls, file, yaml.keyPlace([...at, 'tls'])),
     sync: volumes.length === 0 ? folders : [...new Set([...(folders ?? []), ...volumes])],
     syncOptions: syncOptionsOf(joinOptions([...optionsOf(service.sync), ...excepted]), server),
+    syncEntries: service.sync?.map((one, n) => ({ folder: pathOf(one), place: yaml.valuePlace([...at, 'sync', n]) })),
     ...makeDataAndWork(service, { name, server, backends }, (...below) => yaml.keyPlace([...at, ...below])),
     replaces: service.replaces,
     place: yaml.keyPlace(at),

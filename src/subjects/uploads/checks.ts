@@ -32,7 +32,7 @@ export const foldersToCopy: Check = {
 const lastSecond = (folders: readonly CopiedFolder[], input: CheckInput): Diagnostic =>
   note('check/last-second', {
     place: folders[0] === undefined ? input.config.place : placeOf(folders[0], input),
-    message: `If a node fails, uploads of about the last 2 seconds are missing until it is back (${folders.map(({ path }) => path).join(', ')}). Planned moves lose nothing.`,
+    message: `If a node fails, uploads of about the last 2 seconds are missing until it is back (${folders.map(({ path }) => path).join(', ')}). An embedded store, such as LMDB or LevelDB, may lack everything since it was last at rest. Planned moves lose nothing.`,
     remedy: 'Do not erase the disk of a failed node before it has returned once.',
   });
 

@@ -9,11 +9,32 @@ import { unprotectedStores } from './store-findings.ts';
 const read = ({ volumes = './data: sync', sync = '/srv/app' }) =>
   stackOf(app('volumes: [./data:/data]'), `volumes: { ${volumes} }`, {}, `sync: [${sync}]`);
 
-const findingsOf = (config: ClusterConfig | undefined, folder: string, name: string) => {
-  const copies = { troubles: [{ kind: 'unprotected', folders: [folder], names: [name], said: 'Lucene' }] };
+const findingsOf = (config: ClusterConfig | undefined, folder: string, ...names: readonly string[]) => {
+  const copies = {
+    troubles: names.map((name) => ({ kind: 'unprotected', folders: [folder], names: [name], said: 'Lucene' })),
+  };
   const answers = new Map(['one', 'two'].map((node) => [node, { kind: 'reached', copies }]));
   return unprotectedStores({ config, answers } as unknown as Observed, {} as Judged);
 };
+
+const paste = (remedy = '') => {
+  const [, field = '', line] = /under (\w+): (?:- )?(.+)/.exec(remedy) ?? [];
+  return read({ [field]: line }).config;
+};
+
+const fields = 'except: [/cache, "*.log", "2024"], stores: { /old: rebuilt }';
+
+it.each([
+  ['/srv/app', { sync: `{ folder: /srv/app, keep-deleted: 90 days, ${fields} }` }, 10],
+  ['/srv/volumes/shop', { volumes: `./data: { name: files, ${fields} }` }, 9],
+])('points to the entry of %s, and its line answers all stores and keeps the other fields', (folder, written, line) => {
+  const { config } = read(written);
+  const findings = findingsOf(config, folder, 'files/a', 'files/b');
+  expect(findings.map(({ place }) => place?.line)).toEqual([line, line]);
+  const [before] = config?.services[0]?.syncOptions ?? [];
+  const stores = { ...before?.stores, '/files/a': 'unprotected', '/files/b': 'unprotected' };
+  for (const { remedy } of findings) expect(paste(remedy)?.services[0]?.syncOptions).toEqual([{ ...before, stores }]);
+});
 
 it.each([
   ['/srv/app', 'search/index', '/search/index'],
@@ -23,9 +44,8 @@ it.each([
 ])('names a store in %s at %s once, and both remedies work when typed', (folder, name, listed) => {
   const findings = findingsOf(read({}).config, folder, name);
   expect(findings).toMatchObject([{ severity: 'warning', message: expect.stringContaining('is not protected') }]);
-  const [rebuilt, accepted] = [...(findings[0]?.remedy ?? '').matchAll(/under (\w+): (?:- )?(.+)/g)].map(
-    ([, field = '', line]) => read({ [field]: line }).config,
-  );
+  const accepted = paste(findings[0]?.remedy);
+  const rebuilt = paste(findings[0]?.remedy?.replace(': unprotected', ': rebuilt'));
   expect(rebuilt?.nodes.flatMap((node) => copyElements(rebuilt, node))).toContainEqual(
     expect.objectContaining({ path: '/etc/relais/files/stores', content: `${folder}\t${listed}\trebuilt\n` }),
   );

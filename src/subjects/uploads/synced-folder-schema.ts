@@ -43,7 +43,7 @@ const storePath = textOf({
 
 export const storesSchema = described(
   z.record(storePath, z.enum(['rebuilt', 'unprotected'])),
-  'An answer for each embedded store, such as a search index. rebuilt: its program makes it again, so it is set aside at an unplanned takeover. unprotected: you accept that a power cut may damage it.',
+  'An answer for each embedded store, such as a search index. rebuilt: its program makes it again, so it is set aside at an unplanned takeover. unprotected: you accept that after a takeover it may be damaged, or lack everything since it was last at rest.',
   { '/search/index': 'rebuilt' },
 );
 
