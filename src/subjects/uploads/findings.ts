@@ -1,4 +1,5 @@
 /** Finds problems with copied folders for `relais status`. */
+import { posix } from 'node:path';
 import { quote } from '../../command/quote.ts';
 import { type Diagnostic, fault, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
@@ -88,6 +89,8 @@ const codes: Readonly<Record<string, string>> = {
   'no-snapshot': 'status/database-not-copied',
   store: 'status/database-in-files',
   'store-claimed': 'status/copy-incomplete',
+  'store-away': 'status/entries-away',
+  'store-unmerged': 'status/set-aside',
   'store-kept': 'status/files-kept',
   unwatched: 'status/copied-late',
   late: 'status/copied-late',
@@ -175,7 +178,9 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
   'not-read': ({ folder, host, user, count, names }) => ({
     severity: 'yellow',
     message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} not copied from ${host}: ${names}.`,
-    remedy: `On ${host}, give the files that ${user} may not read to that user.`,
+    remedy: names.includes('changed during hashing')
+      ? 'A file that changes all the time is copied when its program pauses. A takeover before that lacks its changes.'
+      : `On ${host}, give the files that ${user} may not read to that user.`,
   }),
   'refused-name': ({ folder, folders, host, asUser, count, names, rename }) => ({
     severity: 'yellow',
@@ -227,11 +232,21 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
   'store-claimed': ({ folder, host, user, names }) => ({
     severity: 'yellow',
     message: `${host} does not copy ${names} of ${folder} before the other nodes have set their old copies aside.`,
-    remedy: `${waitAMinute}. If this stays, see why on each node: journalctl -u ${flushUnit(user)} -n 20`,
+    remedy: `${waitAMinute}. If this stays, stop the program on the nodes without the address (once: yes), or see why on each node: journalctl -u ${flushUnit(user)} -n 20`,
+  }),
+  'store-away': ({ folder, file, peers = [] }) => ({
+    severity: 'yellow',
+    message: `${posix.join(folder, visible(file))} may lack everything since it was last at rest on ${peers.join(', ')}, which cannot be reached.`,
+    remedy: `Start ${peers.join(', ')}. Do not erase its disk before. Its copy of the store is then set aside, not merged, and relais status names it.`,
+  }),
+  'store-unmerged': ({ folder, file, host, said }) => ({
+    severity: 'yellow',
+    message: `${posix.join(folder, visible(file))} may lack the last entries from before a takeover. The whole store of ${host} is kept there as ${visible(posix.join(said, file))}.`,
+    remedy: `Read that copy, and repeat the missing entries in the application: docs/uploads.md#get-entries-back\nThen delete it. Type on ${host}: rm -r ${visible(quote(said))}`,
   }),
   'store-kept': ({ folder, folders, host }) => ({
     severity: 'note',
-    message: `${folder}/.stfolder/kept on ${host} has indexes or queues from before a takeover. Their program makes new ones.`,
+    message: `${folder}/.stfolder/kept on ${host} has stores from before a takeover. Their program makes new ones, or the other node had the same.`,
     remedy: `The last three of each are kept. To free their space, type on ${host}: rm -r ${quote(`${folders[0]}/.stfolder/kept`)}`,
   }),
   unwatched: ({ folder, host, said }) => ({

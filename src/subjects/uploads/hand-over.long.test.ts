@@ -122,6 +122,15 @@ it('visitors do not wait for the files to reach a node that the cluster has lost
   expect((await handOver('leave')).done).toContain('databases last');
 });
 
+it.each([
+  [[], /^refused .*db is not copied before/],
+  [['db'], /^complete/],
+])('a move is refused while a store is not copied, unless it is rebuilt: %j', async (rebuilt, wanted) => {
+  const note = { [at('data')]: { claimed: ['db'], rebuilt } };
+  writeFileSync(at(`relais-files/${user}/stores.json`), JSON.stringify(note));
+  expect((await handOver('prepare', 'web')).said).toMatch(wanted);
+});
+
 it('the newest databases are in place before visitors come', async () => {
   expect((await handOver('arrive')).done).toEqual(['databases place']);
 });

@@ -224,6 +224,8 @@ sub hand_over_user {
     my $peers = $limit_s ? peers($user, $ENV{RELAIS_MOVE_TO}) : {};
     run_databases($user, $what, @folders) or note("$service->{name}: not all SQLite databases of $user went over");
     run_stores($user, 'leave', @folders) if $what eq 'last';
+    # That step may have waited for a node that has just returned.
+    $peers = peers($user, $ENV{RELAIS_MOVE_TO}) if $what eq 'last' && !%$peers;
     return if !%$peers;
     api($user, 'POST', "db/scan?folder=$snapshots");
     scan_changed($user, $_) for @folders;

@@ -17,12 +17,12 @@ import fcntl, os, runpy, shutil, subprocess, sys, tempfile, time
 from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path.insert(0, sys.argv[1] + "/node")
-from relais_files import store_watch, takeover
+from relais_files import store_copies, store_watch, takeover
 from relais_files.boot import Boot
 from relais_files.flush import Watcher
 from relais_files.settings import Folder, Settings
 from relais_files.store_notes import StoreNote, read_own, write_own
-os.fsync = takeover.print = lambda *_, **__: None
+os.fsync = store_copies.print = lambda *_, **__: None
 INDEX, QUEUE = "gitea/indexers/issues.bleve", "gitea/queues/common"
 
 class Node:
@@ -41,7 +41,7 @@ class Node:
         for name in names:
             (self.top / name).parent.mkdir(parents=True, exist_ok=True)
             (self.top / name).write_text("x" * 8192)
-    def tell(self, other): shutil.copytree(self.state / "databases" / self.name, other.state / "databases" / self.name)
+    def tell(self, other): shutil.copytree(self.state / "databases" / self.name, other.state / "databases" / self.name, dirs_exist_ok=True)
     def kept(self): return sorted(each.name for each in self.top.glob(".stfolder/kept/*/*/*"))
 `,
   import.meta.dirname,
@@ -103,6 +103,47 @@ one.tell(two)
 two.takeover.arrive()
 print(json.dumps(two.kept()))`;
   expect(await python(run, before)).toEqual(wanted);
+});
+
+it.each([
+  ['a power cut', '', ['bolt.db', 'level', 'lightning/data.mdb', 'lucene', 'rocks']],
+  ['a planned move', `one.write("lightning/lock.mdb"); ${leaves}`, []],
+  ['a move that left a file behind', `one.write("level/9.log"); ${leaves}`, ['level']],
+])('shields the stores that nothing rebuilds after %s', async (_, before, wanted) => {
+  const run = `
+one, two = (Node(name, level="unprotected").unpack() for name in ("one", "two"))
+one.watch.step(); exec(given); one.tell(two); two.takeover.arrive()
+print(json.dumps([name for name in read_own(two.settings, two.folder).claimed if (two.top / name).exists()]))`;
+  expect(await python(run, before)).toEqual(wanted);
+});
+
+it.each(['level', ''])('names a copy of /%s with entries of its own, and uses it if no other arrives', async (name) => {
+  const run = `
+from relais_files.store_report import report_stores
+one, two = (Node(name).unpack() for name in ("one", "two"))
+def named(): return [each["names"][0] for each in report_stores(one.top, {}, [], lambda file: json.loads(file.read_text())) if "names" in each]
+for node in (one, two): (node.top / given / "CURRENT").write_text("MANIFEST-2\\n")
+last = one.top / given / "9.log"
+last.touch(); one.watch.step(); one.tell(two); two.takeover.arrive(); two.tell(one)
+takeover.Syncthing.ask = Folder.has_visitors = lambda *_, **__: None
+one.takeover.follow(); one.watch.step()
+seen = [named(), last.exists()]
+takeover.Syncthing.restart_folder = lambda *_: None
+one.takeover.arrive()
+print(json.dumps([*seen, last.exists(), (one.top / "bolt.db").exists(), named()]))`;
+  expect(await python(run, name)).toEqual([[name], false, true, true, []]);
+});
+
+it('a move right after the return of a node waits until the stores are copied again', async () => {
+  const run = `
+one, two = (Node(name).unpack() for name in ("one", "two"))
+two.watch.step(); two.takeover.arrive()
+takeover.Syncthing.ask = Folder.has_visitors = lambda *_, **__: None
+time.sleep = lambda _: (two.tell(one), one.takeover.follow(), one.tell(two))
+os.environ["RELAIS_MOVE_TO"] = "one"
+two.takeover.leave()
+print(json.dumps(read_own(two.settings, two.folder).claimed))`;
+  expect(await python(run, [])).toEqual([]);
 });
 
 it('keeps the last three copies of a store', async () => {

@@ -22,7 +22,7 @@ PASSING = {"stopped": 60, "unconnected": 60, "missing": 300, "held": 120}
 MANY = 100
 # Seconds for an answer of Syncthing. An admin waits for `state`, and nobody for the timer.
 ANSWER_S = 20 if sys.argv[1:] == ["watch"] else 3 * int(os.environ.get("RELAIS_SLOWNESS", "1"))
-WITHOUT_ALERT = ("unprotected", "store-claimed", "store-kept")
+WITHOUT_ALERT = ("unprotected", "store-claimed", "store-kept", "store-away")
 
 
 # ---- Syncthing and its folders ----
@@ -324,19 +324,14 @@ def after_power_cut(user: str, folders: list[str], away: list[str]) -> list[dict
 
 def stores(user: str, folders: list[str], away: list[str]) -> list[dict[str, object]]:
     """Stores that nothing protects, and those that were set aside: see relais_files/store_notes.py."""
-    troubles: list[dict[str, object]] = []
+    from relais_files.store_report import report_stores
+
     notes = read_json(f"/var/lib/relais-files/{user}/stores.json")
-    for folder in folders:
-        note, about = notes.get(folder, {}), {"user": user, "folders": [folder]}
-        rebuilt = tuple(f"{name}/" for name in note.get("rebuilt", []))
-        for name, kind in note.get("stores", {}).items():
-            if kind not in ("git", "Subversion") and not f"{name}/".startswith(rebuilt):
-                troubles.append({"kind": "unprotected", **about, "names": [name], "said": kind})
-        if (claimed := note.get("claimed")) and not away:
-            troubles.append({"kind": "store-claimed", **about, "count": len(claimed), "names": claimed[:3]})
-        if os.path.isdir(f"{folder}/.stfolder/kept"):
-            troubles.append({"kind": "store-kept", **about})
-    return troubles
+    return [
+        {**each, "user": user, "folders": [folder]}
+        for folder in folders
+        for each in report_stores(folder, notes.get(folder, {}), away, read_json)
+    ]
 
 
 def why_behind() -> str:
@@ -612,6 +607,7 @@ def sentence(trouble):
         "unwatched": f"New files in {folder} may be copied late: {trouble.get('said')}",
         "late": f"{trouble.get('count')} files of {folder} were copied late: {names}.",
         "rows-kept": f"{trouble.get('count')} entries of {folder} are missing on the site. They are in {names}.",
+        "store-unmerged": f"{folder}/{names} may lack its last entries before a takeover. {HERE} has kept its copy.",
         "no-snapshot": f"{folder} is not copied: {trouble.get('said')}",
         "rows-away": f"{folder}: what was last written on {trouble.get('peer')} is still on its disk.",
         "written-here": f"Something on {HERE} writes into {folder}, though visitors are on another node: {names}.",

@@ -18,6 +18,8 @@ from relais_files.disk import inspect, walk
 from relais_files.record import MAX_HELD, FolderRecord
 from relais_files.settings import Folder, Settings
 from relais_files.sqlite import is_sqlite_file
+from relais_files.store_notes import list_unprotected, read_all
+from relais_files.stores import is_within
 from relais_files.syncthing import Indexed
 
 # Linux writes a file to the disk after 30 s. This bounds the doubt if the checkpoint is old or missing.
@@ -60,7 +62,8 @@ def examine(
 
 def remove_empty_suspects(settings: Settings, folder: Folder, record: FolderRecord) -> None:
     """Visitors must not get these while the other nodes are away. Their names are held, so this is no deletion."""
-    for name in record.held:
+    stores = list_unprotected(folder, read_all(settings, folder))
+    for name in (name for name in record.held if not is_within(name, stores)):
         found = inspect(folder.path / name)
         if found is not None and found.st_size == 0 and record.suspects.get(name) == found.st_ctime_ns:
             set_aside(settings, folder.path / name, found)

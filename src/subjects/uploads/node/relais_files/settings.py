@@ -8,6 +8,7 @@ from xml.etree import ElementTree
 
 # The id of the folder with the snapshots of SQLite databases.
 SNAPSHOTS = "relais-databases"
+_OF_SYNCTHING = {".stfolder", ".stignore", ".stversions"}
 
 
 @dataclass(frozen=True)
@@ -39,7 +40,7 @@ class Folder:
 
     def is_copied(self, name: str) -> bool:
         """Returns False for Syncthing's own files and for `except:`. The name is relative to the folder."""
-        if name.partition("/")[0] in {".stfolder", ".stignore"} or name.rpartition("/")[2].startswith(".syncthing."):
+        if name.partition("/")[0] in _OF_SYNCTHING or name.rpartition("/")[2].startswith(".syncthing."):
             return False
         return self.excepted is None or not self.excepted.fullmatch(name)
 

@@ -10,7 +10,7 @@ from pathlib import Path
 from relais_files.disk import make_folders
 from relais_files.record import pattern_of, replace_if_other, write_patterns
 from relais_files.settings import Folder, Settings
-from relais_files.stores import GIT
+from relais_files.stores import GIT, SUBVERSION, is_within, lock_of
 
 # These belong to a process of one node, or would be taken for branches.
 _NOT_COPIED_OF_GIT = (
@@ -39,6 +39,27 @@ class StoreNote:
     used: list[int] = field(default_factory=list)
     # Refs that wait for their objects: the fields of `Rewound` in repositories.py.
     rewound: list[list[str]] = field(default_factory=list)
+    # The fingerprints of the claimed stores at the takeover. A copy with the same one has no entries of its own.
+    taken: dict[str, str] = field(default_factory=dict)
+    # Name → where this node has set its copy aside, until the other node's store has arrived.
+    former: dict[str, str] = field(default_factory=dict)
+
+
+def list_unprotected(folder: Folder, notes: list[StoreNote]) -> list[str]:
+    """Returns the stores that no program makes again, with or without an answer in relais.yaml."""
+    rebuilt = [name for each in notes for name in each.rebuilt if folder.answers.get(name) != "unprotected"]
+    names = {name for each in notes for name, kind in each.stores.items() if kind not in {GIT, SUBVERSION}}
+    return sorted(name for name in names if not is_within(name, rebuilt) and not is_within(name, names - {name}))
+
+
+def list_locks(notes: list[StoreNote]) -> list[str]:
+    """Returns the lock files that each node has for itself."""
+    return sorted({lock_of(name) for each in notes for name, kind in each.stores.items() if kind == "LMDB"})
+
+
+def read_all(settings: Settings, folder: Folder) -> list[StoreNote]:
+    """Returns this node's note first. Its copy is among the others."""
+    return [read_own(settings, folder), *read_others(settings, folder, "").values()]
 
 
 def read_own(settings: Settings, folder: Folder) -> StoreNote:
@@ -79,7 +100,9 @@ def write_own(settings: Settings, folder: Folder, node: str, note: StoreNote) ->
         return
     text = json.dumps({name: asdict(each) for name, each in {**notes, folder.id: note}.items()}, sort_keys=True)
     replace_if_other(file, text)
-    write_patterns(folder, "stores", [*map(pattern_of, note.claimed), *_git_patterns(note)])
+    claimed = [pattern_of(name) if name else "*" for name in note.claimed]
+    locks = [f"(?d){pattern_of(name)}" for name in list_locks([note, *read_others(settings, folder, node).values()])]
+    write_patterns(folder, "stores", [*claimed, *locks, *_git_patterns(note)])
     make_folders(copy.parent)
     replace_if_other(copy, text)
 

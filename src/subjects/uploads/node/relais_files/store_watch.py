@@ -103,6 +103,9 @@ class StoreWatch:
         files = [self._settings.state / "databases" / node / "stores" for node in self._settings.nodes]
         seen = [found.st_ctime_ns for found in map(inspect, files) if found]
         has_any = seen or self._stores or self._folder.answers
+        # A claim waits for the end of the comparison after a boot.
+        if examined := inspect(self._settings.state / "examined.json"):
+            seen = [*seen, examined.st_ctime_ns]
         if not has_any or (seen == self._notes_seen and time.monotonic() < self._notes_at):
             return
         folder, worked_s = self._folder, time.thread_time()
@@ -110,7 +113,10 @@ class StoreWatch:
             note = read_own(self._settings, folder)
             self._stores = {name: kind for name, kind in self._stores.items() if self._is_there(name, note.rebuilt)}
             note.stores = self._stores
-            note.rebuilt = list_rebuilt(folder, note.stores)
+            # A claimed index may not be there again yet.
+            awaited = [name for name in note.rebuilt if name in note.claimed and name not in note.stores]
+            note.rebuilt = sorted({*list_rebuilt(folder, note.stores), *awaited})
+            note.former = {name: copy for name, copy in note.former.items() if name not in note.stores}
             if note.rewound and folder.has_visitors():
                 note.rewound = [each for each in note.rewound if not _advance(Rewound(*each))]
             write_own(self._settings, folder, self._node, note)

@@ -5,6 +5,7 @@ import hashlib
 import os
 import re
 import stat
+from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 
@@ -73,6 +74,16 @@ def store_above(name: str, stores: dict[str, str]) -> str | None:
     return None
 
 
+def is_within(name: str, stores: Iterable[str]) -> bool:
+    """Returns whether the name is one of these stores, or is in one."""
+    return any(not store or f"{name}/".startswith(f"{store}/") for store in stores)
+
+
+def lock_of(name: str) -> str:
+    """Returns the lock file of an LMDB. It lists the processes of one node, and is made again if it is missing."""
+    return re.sub(r"(\A|/)data\.mdb-lock\Z", r"\1lock.mdb", f"{name}-lock")
+
+
 def list_rebuilt(folder: Folder, stores: dict[str, str]) -> list[str]:
     """Returns those that a program makes again if they are missing. relais.yaml may name a store of any kind."""
     named = {name: answer for name, answer in folder.answers.items() if answer == "rebuilt"}
@@ -95,13 +106,13 @@ def _is_of_gitea(folder: Folder, name: str, kind: str) -> bool:
 def fingerprint(folder: Folder, name: str) -> str:
     """Is the same on two nodes if all files have arrived, and no others are there."""
     files = sorted((each, found.st_size, found.st_mtime_ns) for each, found in _list_files(folder, name))
-    return hashlib.sha256(ascii(files).encode()).hexdigest()
+    locks = {lock_of(each) for each, _, _ in files}
+    return hashlib.sha256(ascii([each for each in files if each[0] not in locks]).encode()).hexdigest()
 
 
 def is_open(folder: Folder, name: str) -> bool:
     """Returns whether a program writes the store. Each of these libraries locks a file for that, in one of two ways."""
-    of_lmdb = re.sub(r"data\.mdb-lock\Z", "lock.mdb", f"{name}-lock")
-    for each, _ in _list_files(folder, name) + _list_files(folder, of_lmdb):
+    for each, _ in _list_files(folder, name) + _list_files(folder, lock_of(name)):
         try:
             with suppress(FileNotFoundError), (folder.path / each).open("rb") as file:
                 fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
