@@ -141,7 +141,7 @@ volumes: { media: }
     );
     expect(exitCode, text).toBe(0);
     expect(readFileSync(path.join(cwd, 'relais.yaml'), 'utf8')).toContain(
-      'www.example.test: { compose: ./compose.yaml }',
+      'www.example.test: { compose: { file: ./compose.yaml, overlap: yes } }',
     );
     expect(await relais('check', '--offline')).toMatchObject({
       code: 0,

@@ -104,7 +104,7 @@ export const restartStack = async (
   const restart = script(
     restartProgram,
     'interrupted',
-    'back',
+    'again',
     'restart',
     server.unit,
     readyAttribute(server),

@@ -177,6 +177,7 @@ const files: readonly File[] = [
                 port: 'app:8080',
                 published: 8080,
                 replaces: 'reader',
+                overlap: 'yes',
               },
             },
             'own.test': { conf: './own.conf' },

@@ -19,6 +19,7 @@ import type { FileElement, LinkElement, TreeElement } from './element.ts';
 import { kindOf } from './elements/element-kind-list.ts';
 import type { LiveCib } from './live-cib.ts';
 import { namesThere, type Observed } from './observed.ts';
+import { overlapsOn, overlapTexts } from './servers/overlap.ts';
 import { readerOf } from './servers/server-reload.ts';
 import { holdsAddress, newExpectation, primitiveOf, type ServerState, stateOn } from './servers/server-state.ts';
 import { expectationFile } from './servers/unit-agent.ts';
@@ -104,7 +105,7 @@ interface Seen extends Cluster {
 interface Turn extends ServerState {
   readonly server: Server;
   readonly node: string;
-  /** The position of the node in the file. */
+  /** The position of the node in the file, or -1 if it must come first. */
   readonly at: number;
   readonly files: readonly Step[];
   readonly effect: 'interrupted' | 'unnoticed';
@@ -116,7 +117,7 @@ const rank = ({ how, answers }: Turn): number => (how === undefined ? 2 : answer
 
 const turnsOf = (server: Server, seen: Seen): readonly Turn[] => {
   const all = seen.there.map((node, at) => ({
-    ...{ server, node, at, ...stateOn(node, server, seen) },
+    ...{ server, node, at: overlapsOn(node, server, seen) ? -1 : at, ...stateOn(node, server, seen) },
     files: stepsFor(server, node, seen),
     expects: newExpectation(server, seen),
   }));
@@ -240,6 +241,7 @@ const stepsOf = (
             : backendSays[effect]
           : `${unit} restarts`,
       },
+      ...(how === 'restart' && overlapTexts(server, files)),
       origin: services[0]?.server?.place ?? config.place,
     },
   ];

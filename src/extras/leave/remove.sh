@@ -43,7 +43,9 @@ for path in /run/relais-*; do
 done
 rm -rf /var/lib/relais-offsite /var/lib/relais-offsite-sqlite /var/lib/relais-wal /var/cache/relais-offsite \
   /var/lib/relais-images /var/lib/relais-images.new /var/lib/relais-docker /var/lib/relais-docker-work
-nft list tables 2>/dev/null | awk '$3 ~ /^relais_/ { print "delete", $0 }' | nft -f - 2>/dev/null
+# A stack with `overlap: yes` may get its visitors by a table, which it deletes when it stops.
+nft list tables 2>/dev/null | awk '$3 ~ /^relais_/ && $3 !~ /^relais_stack_.*_overlap$/ { print "delete", $0 }' |
+  nft -f - 2>/dev/null
 rmdir /srv/relais 2>/dev/null
 # Without it, `relais twin --undo` would take this machine for a copy that nobody needs.
 [ "$role" != kept ] || [ ! -d /var/lib/before-copy ] || : >/var/lib/before-copy/serves

@@ -1,6 +1,6 @@
 # Starts programs of one node in a new version, or has web servers read a new configuration. Prints a sentence about the
 # error to stderr, and the last log lines of the program to stdout. Exit code 3: it changed nothing.
-# $1 `others serve` or `interrupted`, $2 `forth` or `back`, then five parameters for each server:
+# $1 `others serve` or `interrupted`, $2 `forth`, `back` or `again`, then five parameters for each server:
 # what to do, unit, attribute, resource, expectation.
 # Above this text stand $agent (unit.sh), $expectations (where the unit agent finds what it is to expect) and the
 # function last_words.
@@ -75,8 +75,21 @@ pause_visitors() {
   [ -x $program ] || program=/usr/local/lib/relais/hand-over-stacks
   $program pause "$unit"
 }
+# A stack with `overlap: yes` replaces its containers itself. Fails where it needs a restart: relais_stacks/overlap.py
+overlap() {
+  stack=${unit#compose-} stack=${stack%.service}
+  [ "$way" != again ] && [ "$unit" = "compose-$stack.service" ] || return
+  [ -e "/run/relais-stacks/.work-$stack/overlap" ] || return
+  output=$(/usr/local/lib/relais/stack overlap "$stack")
+  code=$?
+  last=$(printf '%s\n' "$output" | tail -n 1)
+  [ "$way $code" != 'forth 65' ] || failed "still serves with the old version. ${last%.}"
+  echo "$stack: $last" >&2
+  return $code
+}
 # Puts the new version in use.
 take_over() {
+  ! overlap || return 0
   case $how in
     await) ;;
     reload)

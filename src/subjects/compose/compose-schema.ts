@@ -2,7 +2,7 @@
 
 import * as z from 'zod';
 import { textOf } from '../../config/grammar/grammar.ts';
-import { described, path } from '../../config/schema/fields.ts';
+import { described, isYes, path, yesOrNo } from '../../config/schema/fields.ts';
 import { exceptSchema, storesSchema } from '../uploads/synced-folder-schema.ts';
 import type { Stack } from './stack.ts';
 
@@ -126,6 +126,11 @@ const longForm = z.strictObject({
     'Any date or word. When you change it, the next apply asks the registry again for tags that move, such as latest, and builds images again.',
     '2027-01-31',
   ).optional(),
+  overlap: described(
+    yesOrNo(),
+    'Zero-downtime deploys, for a stack behind a site: a new version starts next to the old one, and gets the visitors when it is healthy. Not with an embedded database such as SQLite. Default: no.',
+    'yes',
+  ).optional(),
 });
 
 export const composeSchema = described(
@@ -187,6 +192,7 @@ export interface ComposeConfig {
   readonly accept?: readonly string[] | undefined;
   readonly extensions: readonly string[];
   readonly pulled: string;
+  readonly overlap?: true;
   /** Absent if visitors come to the ports of the containers themselves. */
   readonly front?: Front;
   /** Known only if the file was read from a disk. */
@@ -214,6 +220,7 @@ export const composeConfigOf = (content: ComposeContent, absolute: (file: string
   const answers = Object.entries(volumes);
   return {
     ...{ file: absolute(written.file), writesAs: users, without, keep, extensions, pulled, accept: written.accept },
+    ...(isYes(written.overlap) && { overlap: true }),
     volumes: Object.fromEntries(answers.map(([key, one]) => [key, typeof one === 'string' ? one : (one.as ?? 'sync')])),
     volumeOptions: Object.fromEntries(answers.flatMap(([key, one]) => (typeof one === 'string' ? [] : [[key, one]]))),
   };

@@ -6,7 +6,7 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { inputsFolder } from '../inputs.ts';
 import type { ElementContext, ServiceKind } from '../service-kind.ts';
-import { adoptProgram, composeSchema, stackProgram, stackUnit } from './compose-schema.ts';
+import { adoptProgram, type ComposeConfig, composeSchema, stackProgram, stackUnit } from './compose-schema.ts';
 
 export const saveImagesProgram = '/usr/local/lib/relais/save-images';
 
@@ -36,6 +36,7 @@ export const modules = {
   'adopt.py': programText(import.meta.url, './node/relais_stacks/adopt.py'),
   'before_move.py': programText(import.meta.url, './node/relais_stacks/before_move.py'),
   'docker.py': programText(import.meta.url, './node/relais_stacks/docker.py'),
+  'embedded.py': programText(import.meta.url, './node/relais_stacks/embedded.py'),
   'follow.py': programText(import.meta.url, './node/relais_stacks/follow.py'),
   'forwarding.py': programText(import.meta.url, './node/relais_stacks/forwarding.py'),
   'images.py': programText(import.meta.url, './node/relais_stacks/images.py'),
@@ -43,6 +44,8 @@ export const modules = {
   'last_error.py': programText(import.meta.url, './node/relais_stacks/last_error.py'),
   'mentions.py': programText(import.meta.url, './node/relais_stacks/mentions.py'),
   'names.py': programText(import.meta.url, './node/relais_stacks/names.py'),
+  'new_version.py': programText(import.meta.url, './node/relais_stacks/new_version.py'),
+  'overlap.py': programText(import.meta.url, './node/relais_stacks/overlap.py'),
   'owners.py': programText(import.meta.url, './node/relais_stacks/owners.py'),
   'pages.py': programText(import.meta.url, './node/relais_stacks/pages.py'),
   'part.py': programText(import.meta.url, './node/relais_stacks/part.py'),
@@ -91,6 +94,10 @@ const scopeOrder = `# Made by relais: at a shutdown, containers run until the cl
 Before=pacemaker.service
 `;
 
+/** A deploy overlaps only if the unit stays the same. With this line, the plan and the node both see when it can't. */
+const overlapLine = ({ overlap, front }: Partial<ComposeConfig> = {}): string =>
+  overlap ? `# A new version starts next to the old one, and takes over port ${front?.port}.\n` : '';
+
 const gateText = (
   service: string,
 ): string => `# Made by relais: visitors wait while the containers start, and get no error.
@@ -122,8 +129,8 @@ const elements = ({ service: { name: service }, server, node: { name: node } }: 
     ...(front?.replaces === undefined
       ? []
       : [file(adoptProgram, programText(import.meta.url, './node/adopt-stack.py'), 0o755)]),
-    { ...file(`/etc/systemd/system/${restarts}`, unitText(service), 0o644), restarts },
     file('/etc/systemd/system/libpod-.scope.d/relais.conf', scopeOrder, 0o644),
+    { ...file(`/etc/systemd/system/${restarts}`, unitText(service) + overlapLine(server.compose), 0o644), restarts },
     file(`/etc/systemd/system/${gate}`, gateText(service), 0o644),
     { kind: 'unit', node, unit: gate, enabled: true, active: true, origin },
     ...(stack === undefined

@@ -7,6 +7,7 @@ import { type ComposeConfig, folderOf, freeFolder } from './compose-schema.ts';
 import type { Disk } from './disk.ts';
 import { keepsFilesOfRoot } from './images.ts';
 import { isEngineSocket, needsAnswer } from './mounts.ts';
+import { embeddedDatabaseOf } from './overlap.ts';
 import { readCompose } from './read-compose.ts';
 import { type Reading, within } from './reading.ts';
 import { readServices } from './sort-services.ts';
@@ -18,6 +19,8 @@ const meanings = {
   no: 'not copied; sync: visitors need it',
   copy: 'settings, which each apply copies',
 } as const;
+
+const ofOverlap = 'zero-downtime deploys; two versions run for some seconds';
 
 const plain = (text: string): string => stringify(text, { lineWidth: 0 }).trimEnd();
 
@@ -75,6 +78,11 @@ export const firstLines = (file: string, shown: string, disk: Disk, newStack?: N
       : [`database: ${database} # instead of the one in ${path.basename(file)}: the same data on every node`]),
     ...(kinds.includes('valkey') ? ['valkey: yes # instead of its Redis'] : []),
   ];
+  const mayOverlap =
+    newStack === 'behind a site' &&
+    !Object.values(volumes).includes('sync') &&
+    !kinds.includes('other database') &&
+    programs.every((each) => embeddedDatabaseOf(each, services, wishes) === undefined);
   const names = otherNames(Object.keys(volumes));
   const written = (key: string, answer: string): string =>
     names.has(key) ? `{ as: ${answer}, name: ${names.get(key)} }` : answer;
@@ -82,6 +90,7 @@ export const firstLines = (file: string, shown: string, disk: Disk, newStack?: N
     'compose:',
     `  file: ${plain(shown)}`,
     ...(port === undefined ? [] : [`  port: ${plain(port)} # as in its labels for Traefik`]),
+    ...(mayOverlap ? [`  overlap: yes # ${ofOverlap}`] : []),
     ...(Object.keys(volumes).length === 0 ? [] : ['  volumes:']),
     ...Object.entries(volumes).map(
       ([key, answer]) => `    ${plain(key)}: ${written(key, answer)} # ${meanings[answer]}`,
@@ -91,7 +100,7 @@ export const firstLines = (file: string, shown: string, disk: Disk, newStack?: N
   ];
   const inOneLine =
     port === undefined && asAny.length + names.size === 0
-      ? oneLine(shown, volumes, kinds.includes('valkey'))
+      ? oneLine({ file: shown, ...(mayOverlap && { overlap: 'yes' }) }, volumes, kinds.includes('valkey'))
       : undefined;
   return { engine: database, ofService, own, ...(inOneLine && { inOneLine }) };
 };
@@ -104,12 +113,17 @@ const otherNames = (keys: readonly string[]): ReadonlyMap<string, string> => {
   return names;
 };
 
-const oneLine = (file: string, volumes: ComposeConfig['volumes'], hasValkey: boolean): string | undefined => {
+const oneLine = (
+  fields: { readonly file: string; readonly overlap?: 'yes' },
+  volumes: ComposeConfig['volumes'],
+  hasValkey: boolean,
+): string | undefined => {
   const answers = [...new Set(Object.values(volumes))];
-  const compose = answers.length === 0 ? file : { file, volumes };
+  const compose = answers.length > 0 ? { ...fields, volumes } : fields.overlap ? fields : fields.file;
   const value = stringify({ compose }, { collectionStyle: 'flow', lineWidth: 0 }).trimEnd();
   if (value.length > 90 || answers.length > 1) return undefined;
   const comments = [
+    ...(fields.overlap ? [`overlap: ${ofOverlap}`] : []),
     ...answers.map((answer) => `${answer}: ${meanings[answer]}`),
     ...(hasValkey ? ['Valkey replaces its Redis'] : []),
   ];

@@ -107,6 +107,9 @@ const users: readonly (readonly [RegExp, string])[] = [
 export const keepsFilesOfRoot = (reference: string): boolean =>
   /^(gitea\/)?gitea$|^forgejo\/forgejo$/.test(repositoryOf(reference)) && !reference.includes('rootless');
 
+export const usesSqliteByDefault = (reference: string): boolean =>
+  /^vaultwarden\/server$|(^|\/)(uptime-kuma|jellyfin|n8n|grafana|mealie|paperless-ngx)$/.test(repositoryOf(reference));
+
 /** Returns a number or `root`; undefined if the file and the name of the image do not say. */
 export const userOf = (
   reference: string,

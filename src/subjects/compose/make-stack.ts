@@ -114,6 +114,7 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
   const definition: StackDefinition = {
     ...{ format: 1, addresses, owner, page, account, database, containers, files: Object.fromEntries(texts) },
     ...(front && { site: front.site }),
+    ...(wishes.overlap && { overlap: true }),
     ...(keepsOwners && { keepsOwners: true }),
     servers,
   };

@@ -141,10 +141,10 @@ it('proposes no empty volume in the place of the sources of a program, unless Do
 it('proposes the port that the labels for Traefik name, and never that of a page for the admin', () => {
   const label = (port: number): string => `labels: [traefik.http.services.a.loadbalancer.server.port=${port}]`;
   const services = `${app(label(4000))}  look: { image: adminer, ${label(8080)} }`;
-  expect(proposed(services, 'behind a site')).toEqual(['port: app:4000']);
+  expect(proposed(services, 'behind a site')).toEqual(['port: app:4000', 'overlap: yes']);
   expect(proposed(services, 'without a site')).toEqual([]);
-  expect(proposed(app(label(3000)), 'behind a site')).toEqual([]);
-  expect(proposed(`${services}\n  api: { image: api, ${label(5000)} }`, 'behind a site')).toEqual([]);
+  expect(proposed(app(label(3000)), 'behind a site')).toEqual(['overlap: yes']);
+  expect(proposed(`${services}\n  api: { image: api, ${label(5000)} }`, 'behind a site')).toEqual(['overlap: yes']);
 });
 
 it('proposes to keep the owners of files for Gitea, whose keys for ssh belong to root', () => {

@@ -11,6 +11,7 @@ import { fieldsOf } from './fields.ts';
 import { ignoredKeys } from './ignored-keys.ts';
 import { needsAnswer, outerOf } from './mounts.ts';
 import { networkDifferences } from './networks.ts';
+import { overlapFaults } from './overlap.ts';
 import { proxyLabels } from './proxy-labels.ts';
 import { type Find, type Reading, type Sorted, within } from './reading.ts';
 import { volumeAnswers } from './volume-answers.ts';
@@ -30,6 +31,7 @@ export const findRisks = (sorted: Sorted, reading: Reading): readonly Diagnostic
       shortenedValues,
       volumeRisks,
       volumeAnswers,
+      overlapFaults,
       databaseDifferences,
       longStops,
       restoredImages,

@@ -69,6 +69,8 @@ export interface StackDefinition {
   readonly addresses: readonly string[];
   /** Its web server is in front of the containers. These then run only where the first of the addresses is. */
   readonly site?: string;
+  /** See node/relais_stacks/overlap.py. */
+  readonly overlap?: true;
   readonly owner: number | undefined;
   /** Only the folder above the copied volumes belongs to `owner`. */
   readonly keepsOwners?: true;

@@ -24,6 +24,9 @@ class Container:
     def keep_running(self):
         pause, stopped = 0.5, request_at(self.file("stopped"))
         while not self.stack.ending.is_set():
+            if stopped.is_open():
+                self.stack.ending.wait(0.5)
+                continue
             began, why = time.monotonic(), ""
             try:
                 code = self.run_once()
@@ -33,8 +36,6 @@ class Container:
             if self.stack.ending.is_set():
                 return
             if stopped.is_open():
-                while stopped.is_open() and not self.stack.ending.wait(0.5):
-                    pass
                 continue
             if self.is_restarted:
                 self.is_restarted = False
@@ -146,7 +147,8 @@ class Container:
         for name, what in self.facts["after"].items():
             other = self.stack.containers[name]
             signs = {"started": other.started.is_set, "completed": other.completed.is_set}
-            waits.append((f"{name} is {what}", signs.get(what, other.is_well)))
+            if name not in self.stack.later:
+                waits.append((f"{name} is {what}", signs.get(what, other.is_well)))
         for text, is_done in waits:
             told = time.monotonic()
             while not is_done():
@@ -179,7 +181,7 @@ class Container:
         return any(map(is_at_work, found.splitlines()))
 
     def file(self, kind):
-        return f"{self.stack.work}/{self.name}.{kind}"
+        return f"{self.stack.work}/{self.name}.{kind}{'' if kind == 'stopped' else self.stack.slot}"
 
     def needs_init(self) -> bool:
         """Process 1 gets only signals that it handles, so each stop would take 10 s. But s6 has to be process 1."""
@@ -200,7 +202,7 @@ class Container:
         }
         with open(self.file("env"), "w") as file:
             file.writelines(f"{name}={value}\n" for name, value in facts["environment"].items() if name not in long)
-        ports = [] if stack.is_trial else facts["ports"]
+        ports = [] if stack.is_trial else [{**each, "published": ""} if stack.slot else each for each in facts["ports"]]
         run(
             "podman", "create", "--replace", "--pull=never", "--image-volume=ignore", f"--name={self.title}",
             *(["--init"] if self.needs_init() else []),
@@ -223,7 +225,7 @@ class Container:
         return {
             "copied": f"/srv/volumes/{self.stack.service}/",
             "cache": f"/var/cache/relais-stacks/{self.stack.service}/",
-            "file": f"{self.stack.work}/files/",
+            "file": f"{self.stack.work}/files{self.stack.slot}/",
             "node": "",
         }[mount["kind"]] + mount["from"]
 

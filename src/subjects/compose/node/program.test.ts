@@ -11,7 +11,7 @@ writeFileSync(path.join(root, 'stack.py'), programOfNodes);
 afterAll(() => rmSync(root, { recursive: true }));
 
 const python = startPython(
-  'import sys\nsys.path[:0] = sys.argv[1:3]\nimport stack\nfrom stack import *\nfrom relais_stacks.images import *\n',
+  'import sys\nsys.path[:0] = sys.argv[1:3]\nimport stack\nfrom stack import *\nfrom relais_stacks.images import *\nfrom relais_stacks.new_version import with_those_before\n',
   root,
   import.meta.dirname,
 );

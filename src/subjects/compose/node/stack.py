@@ -6,6 +6,7 @@
 #   stack hold SERVICE    visitors wait until a run answers
 #   stack try SERVICE     for relais apply: checks the next version, and starts it next to the running one.
 #                         The names of all stacks in relais.yaml follow
+#   stack overlap SERVICE for relais apply: the run replaces its containers without a pause
 #   stack await SERVICE   for relais restart: waits until its page answers
 #   stack prepare SERVICE, stack rehearse SERVICE
 #                         for relais adopt: makes its database, and starts it without visitors
@@ -21,6 +22,7 @@ from collections import namedtuple
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 
 sys.dont_write_bytecode = True
+from relais_stacks.programs import Failed
 
 # A server that relais has left has them elsewhere.
 DEFINITIONS = os.environ.get("STACKS", "/etc/relais/stacks")
@@ -28,11 +30,6 @@ RUN = "/run/relais-stacks"
 PROGRAMS = "/usr/local/lib/relais"
 # Requests under way get so long before the containers stop, as with Apache and nginx.
 REQUESTS_S = 5
-
-
-class Failed(Exception):
-    pass
-
 
 # Its events would fill the journal between the lines of the programs.
 # podman prefers crun if that is installed, too, and crun does not run with both kinds of cgroups.
@@ -83,18 +80,23 @@ class Stack:
         self.bridge, self.subnet = "", ""
         # Visitors wait while the stack does not serve, and during each repair.
         self.gate, self.is_held, self.repairs = threading.Lock(), False, 0
+        # For `overlap: yes`: see Version in relais_stacks/running.py
+        self.slot, self.later, self.threads, self.overlap = "", set(), [], None
 
     # ---- Start and end ----
     def set_up(self) -> None:
         if os.path.exists(self.folder) or os.path.exists(self.work):
             self.remove()
+        self.write_files()
+        self.make_network()
+
+    def write_files(self) -> None:
         os.makedirs(self.work, mode=0o700, exist_ok=True)
         for path, text in self.facts["files"].items():
-            os.makedirs(os.path.dirname(f"{self.work}/files/{path}"), exist_ok=True)
-            with open(f"{self.work}/files/{path}", "w", encoding="utf-8", errors="surrogateescape") as file:
+            os.makedirs(os.path.dirname(f"{self.work}/files{self.slot}/{path}"), exist_ok=True)
+            with open(f"{self.work}/files{self.slot}/{path}", "w", encoding="utf-8", errors="surrogateescape") as file:
                 file.write(text)
             os.chmod(file.name, 0o755 if text.startswith("#!") else 0o644)
-        self.make_network()
 
     def follow_requests(self) -> None:
         """While the address is elsewhere. A container that can't be created now is created at its start."""
@@ -126,12 +128,15 @@ class Stack:
         for name in sorted(names, key=readers.__contains__) if "keepsOwners" in self.facts else names:
             self.containers[name].make_folders()
         # They are created while the database still starts.
-        self.threads = [threading.Thread(target=self.containers[name].keep_running, daemon=True) for name in names]
-        for each in self.threads:
-            each.start()
+        self.launch([name for name in names if name not in self.later])
         self.prepare_database()
         self.await_valkey()
         self.may_start.set()
+
+    def launch(self, names) -> None:
+        for name in names:
+            self.threads.append(threading.Thread(target=self.containers[name].keep_running, daemon=True))
+            self.threads[-1].start()
 
     def await_answer(self, is_ready=lambda status: 0 < status < 500) -> None:
         """After a minute, visitors get the program's own error."""
@@ -154,6 +159,8 @@ class Stack:
             last = [each for each in left if not any(each.name in other.facts["after"] for other in left)] or left
             left = [each for each in left if each not in last or each.keeps_stopping()]
             time.sleep(0.02)
+        if self.overlap:
+            self.overlap.close()
         self.await_owners(3)
 
     def await_owners(self, limit_s: float) -> None:
@@ -168,8 +175,11 @@ class Stack:
             if each.stopping:
                 each.stopping.join()
         found = run("podman", "ps", "--all", "--quiet", f"--filter=label=relais.stack={self.name}").split()
-        if found:
-            run("podman", "rm", "--force", "--time=0", *found)
+        # The first attempt only kills a container whose monitor was killed.
+        if found and not succeeds("podman", "rm", "--force", "--time=0", *found):
+            run("podman", "rm", "--force", "--ignore", "--time=0", *found)
+        if os.path.exists(f"{self.work}/overlap"):
+            succeeds("nft", "delete", "table", "ip", f"relais_stack_{self.service}_overlap")
         for folder in (self.folder, self.work):
             shutil.rmtree(folder, ignore_errors=True)
 
@@ -198,7 +208,8 @@ class Stack:
 
     def reload_network(self) -> None:
         with self.holding():
-            if titles := [each.title for each in self.containers.values() if each.has_network()]:
+            others = self.overlap.others if self.overlap else []
+            if titles := [each.title for each in (*self.containers.values(), *others) if each.has_network()]:
                 run("podman", "network", "reload", *titles)
 
     # ---- The network ----
@@ -212,7 +223,7 @@ class Stack:
         subnet = ipaddress.ip_network(found["subnets"][0]["subnet"])
         self.gateway = str(subnet[1])
         for at, each in enumerate(self.containers.values()):
-            each.ip = str(subnet[10 + at])
+            each.ip = str(subnet[(110 if self.slot else 10) + at])
         self.bridge, self.subnet = found["network_interface"], str(subnet)
         allow_forwarding(self.bridge)
 
@@ -377,6 +388,10 @@ def keep_running(service):
     stack.hold(True)
     stack.keep_rules()
     follower = follower_of(stack)
+    if follower and "overlap" in stack.facts:
+        from relais_stacks.overlap import Overlap
+
+        stack.overlap = Overlap(stack, lambda: Stack(service))
     if follower and not follower.await_address(stack.follow_requests):
         return
     with stack.waiting_room() if follower else nullcontext():
@@ -385,6 +400,8 @@ def keep_running(service):
     stack.hold(stack.ending.is_set())
     if follower:
         stack.watch_page()
+    if stack.overlap:
+        stack.overlap.listen()
     stack.ending.wait()
     stack.hold(True)
     if follower and follower.has_left:

@@ -1,8 +1,4 @@
 # ---- The next version, before a visitor gets it ----
-# Programs may need minutes for their migrations.
-TRIAL_S = 180
-
-
 def try_next(service, *in_file):
     stack = Stack(service, is_trial=True)
     for each in stack.containers.values():
@@ -16,6 +12,10 @@ def try_next(service, *in_file):
         # It may publish other ports.
         stack.hold(True)
         return
+    if "overlap" in stack.facts:
+        from relais_stacks.new_version import prepare_trial
+
+        prepare_trial(old, stack)
     check_database(old.facts.get("account"), stack.facts.get("account"))
     keep_password(old.facts.get("account"), stack.facts)
     # The second engine of a file has its name after that of the program.
@@ -39,13 +39,15 @@ def try_next(service, *in_file):
 
 
 def run_trial(stack: Stack) -> None:
+    from relais_stacks.new_version import await_health, find_needed
+
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     signal.signal(signal.SIGHUP, lambda *_: sys.exit(129))
     try:
-        names = with_those_before(stack, [each["name"] for each in stack.facts["containers"] if each["ports"]])
+        names = [name for name in find_needed(stack) if name not in stack.later]
         print(f"starts {', '.join(names)}", flush=True)
         stack.start(names)
-        watch_trial(stack, [stack.containers[name] for name in names])
+        await_health(stack, [stack.containers[name] for name in names])
     finally:
         stack.stop()
         stack.remove()
@@ -156,40 +158,6 @@ def keep_password(old: dict | None, facts: dict) -> None:
     facts["account"] = {**new, "password": old["password"]}
 
 
-def with_those_before(stack, names):
-    """No other container is tried: a worker would take real tasks, and its files would be thrown away."""
-    from relais_stacks.mentions import names_host
-
-    before = {other for name in names for other in stack.containers[name].facts["after"]}
-    # A program may need a container by its name, without saying so.
-    for name in names:
-        texts = [stack.containers[name].facts[part] for part in ("environment", "command")]
-        before |= {each.name for each in stack.containers.values() if names_host(*texts, each.facts["names"])}
-    return sorted(names) if before <= set(names) else with_those_before(stack, {*names, *before})
-
-
-def watch_trial(stack, tried):
-    """All have started, none has ended twice, and the page has answered for some seconds."""
-    until, good = time.monotonic() + TRIAL_S, 0
-    while good < 6:
-        time.sleep(0.5)
-        ended = next((each for each in tried if len(each.failures.get("at", [])) > 1), None)
-        if ended:
-            said = ended.last_lines(8)
-            if ended.failures["said"] not in said:
-                said = f"{ended.failures['said']}\n{said}".strip()
-            raise Failed(f"{said}\nThe new version of {ended.name} ends at once.")
-        status = stack.status_of_page()
-        are_running = all(each.pid or each.completed.is_set() and not each.failures for each in tried)
-        good = good + 1 if are_running and 0 < status < 500 else 0
-        if time.monotonic() > until and good == 0:
-            said = "\n".join(each.last_lines(4) for each in tried if each.facts["ports"])
-            how = f"answers with {status}" if status else "gives no answer"
-            ports = [f"{each.name}:{port['target']}" for each in tried for port in each.facts["ports"]]
-            where = f" at {ports[0]}" if len(ports) == 1 else ""
-            raise Failed(f"{said}\nAfter {TRIAL_S} s, the new version still {how}{where}.")
-
-
 def check_image(container):
     """Finds what only the image says: folders with data, its user, and whether it is a database server."""
     facts, name = container.facts, container.name
@@ -234,9 +202,16 @@ def check_server_files(config: dict, facts: dict) -> None:
             )
 
 
+def overlap(service: str) -> None:
+    from relais_stacks.overlap import request_deploy
+
+    sys.exit(request_deploy(Stack(service)))
+
+
 # ---- For relais restart ----
 def await_page(service: str) -> None:
     """Asks as a visitor does, who waits while the containers start."""
+    from relais_stacks.new_version import TRIAL_S
     from relais_stacks.pages import ask_page
 
     page, until = urllib.parse.urlsplit(Stack(service).facts.get("page") or ""), time.monotonic() + TRIAL_S
@@ -274,7 +249,7 @@ def state():
 
 
 VERBS = {"run": keep_running, "down": down, "hold": hold, "try": try_next, "await": await_page, "state": state}
-VERBS |= {"expect": expect, "stop-workers": stop_workers}
+VERBS |= {"expect": expect, "stop-workers": stop_workers, "overlap": overlap}
 VERBS["prepare"] = lambda service: Stack(service, is_trial=True).prepare_database()
 VERBS["rehearse"] = lambda service: run_trial(Stack(service, is_trial=True))
 

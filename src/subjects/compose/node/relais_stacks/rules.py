@@ -53,10 +53,12 @@ class RuleKeeper:
         tables = {chain["table"] for chain in list_nft("chain", "chains")}
         if f"relais_stack_{stack.service}" not in tables:
             stack.restore_hold()
+        if "overlap" in stack.facts and stack.overlap:
+            stack.overlap.restore_route(tables)
         if not names or stack.ending.is_set():
             return
         of_podman = ("nft", "list", "table", "inet", "netavark") if "netavark" in tables else ("iptables-save", "-tnat")
-        containers = (stack.containers[name] for name in names)
+        containers = (each for name, each in stack.containers.items() if name in names)
         addresses = {each.ip for each in containers for port in each.facts["ports"] if ":" not in port["ip"]}
         if has_rules(run(*of_podman), stack.subnet, addresses):
             self.reloads, self.has_seen_rules = 0, True

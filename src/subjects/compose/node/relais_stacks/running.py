@@ -1,4 +1,4 @@
-"""Made by relais: the parts of the program `stack` that rules.py and watch.py use."""
+"""Made by relais: the parts of the program `stack` that the modules use."""
 
 import os
 import sys
@@ -15,8 +15,17 @@ class Container(Protocol):
     pid: int
     facts: dict[str, Any]
     failures: dict[str, Any]
+    started: threading.Event
+    completed: threading.Event
+    stack: "Version"
 
     def has_network(self) -> bool: ...
+    def last_lines(self, count: int) -> str: ...
+    def path_of(self, mount: Mapping[str, Any]) -> str: ...
+
+
+class Overlap(Protocol):
+    def restore_route(self, tables: Collection[str]) -> None: ...
 
 
 class Stack(Protocol):
@@ -27,11 +36,32 @@ class Stack(Protocol):
     facts: dict[str, Any]
     containers: Mapping[str, Container]
     ending: threading.Event
+    overlap: Overlap | None
 
     def restore_hold(self) -> None: ...
     def reload_network(self) -> None: ...
     def restart(self, names: Collection[str]) -> None: ...
     def status_of_page(self) -> int: ...
+
+
+class Version(Stack, Protocol):
+    """A stack of which two versions may run."""
+
+    work: str
+    # "" or "-b". Each slot has its own addresses and files. In the second one, podman chooses the published port.
+    slot: str
+    # Containers that are not started yet, and that none waits for: their old version still runs.
+    later: set[str]
+    threads: list[threading.Thread]
+    gate: threading.Lock
+
+    def write_files(self) -> None: ...
+    def make_network(self) -> None: ...
+    def start(self, names: Collection[str]) -> None: ...
+    def launch(self, names: Collection[str]) -> None: ...
+    def finish_requests(self) -> None: ...
+    def stop(self) -> None: ...
+    def note_failures(self) -> None: ...
 
 
 def log(text: str) -> None:

@@ -35,7 +35,7 @@ class Cause(NamedTuple):
 
 class Watch:
     def __init__(self, stack: Stack) -> None:
-        self.stack, self.page, self.activity = stack, urlsplit(stack.facts["page"]), Activity()
+        self.stack, self.activity = stack, Activity()
         self.title = f"The stack {stack.service} on {socket.gethostname()}"
         # The first processes of the containers that may have served the last good page.
         self.healthy: dict[str, int] = {}
@@ -82,7 +82,8 @@ class Watch:
     def ask(self, timeout_s: float) -> int:
         """Asks where the web server does. Django mails its admins about each request for an unknown host."""
         host = self.stack.facts["site"].replace("*", "www").encode("idna").decode()
-        return ask_page(self.page._replace(netloc=host), "127.0.0.1", self.page.port or 80, timeout_s)
+        page = urlsplit(self.stack.facts["page"])
+        return ask_page(page._replace(netloc=host), "127.0.0.1", page.port or 80, timeout_s)
 
     def serving(self) -> dict[str, int]:
         """Leaves out the workers, which accept no connections."""
@@ -110,7 +111,7 @@ class Watch:
         # A program that has just recovered answers at both places.
         if status == 0 and self.stack.status_of_page() and not self.ask(QUICK_S):
             return Cause("network")
-        if not self.healthy or any(containers[name].pid != pid for name, pid in self.healthy.items()):
+        if not self.healthy or self.healthy.items() - {(name, each.pid) for name, each in containers.items()}:
             for name in self.find_ending():
                 last = containers[name].failures
                 return Cause("podman" if last.get("isOfPodman") else "ends", f"{name}: {last['said']}")
