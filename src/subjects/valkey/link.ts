@@ -9,6 +9,9 @@ export const valkeyPort = 21_991;
 export const copyOptions =
   '--repl-diskless-sync-delay 0 --repl-timeout 10 --repl-ping-replica-period 2 --repl-backlog-size 16mb';
 
+/** After a full copy, a server ignores SIGTERM until it has written its first AOF. systemd sends only one, and would wait for ever. */
+export const stopLine = `ExecStop=-+/bin/sh -c 'while kill "$$MAINPID" 2>/dev/null; do sleep 0.3; done'`;
+
 export const addressesOf = ({ address, links }: Pick<NodeConfig, 'address' | 'links'>): readonly string[] => [
   ...new Set([address, ...links]),
 ];

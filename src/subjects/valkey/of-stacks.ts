@@ -8,7 +8,7 @@ import type { OwnValkey } from '../compose/stack.ts';
 import type { Part } from '../hand-over/parts.ts';
 import { assistants, type Inventory, type Unit } from '../lifecycle.ts';
 import { type PlainFile, plainHead, plainText } from '../plain-server.ts';
-import { copyOptions, linkText, linkUnit, portOf } from './link.ts';
+import { copyOptions, linkText, linkUnit, portOf, stopLine } from './link.ts';
 import { valkeyProgram } from './valkey-fact.ts';
 
 export interface StackValkey extends OwnValkey {
@@ -79,6 +79,7 @@ const clusterServerText = ({ name, host }: StackValkey, announcedPort: number): 
   return `# Made by relais: the cluster decides which node accepts writes. See docs/containers.md
 ${serverText(name, `${settings}/${name}.conf`, options)}ExecStartPre=-+/bin/sh -c '[ ! -d ${stacksData}/${name} ] || exec ${valkeyProgram} of ${name} repair'
 ExecStartPost=-+/bin/rm -f /run/relais-valkeys/${name}/starting
+${stopLine}
 ${install}`;
 };
 

@@ -94,6 +94,13 @@ services:
     await expectAllOnEachNode();
   });
 
+  it('can be restarted while it writes its first AOF', async () => {
+    const slowAof = 'own config set appendonly no rdb-key-save-delay 1000000; own config set appendonly yes';
+    const restart = 'timeout 100 systemctl restart valkey-server && cat /var/log/valkey/valkey-server.log';
+    expect(await on(otherThan(await serving()), `${own}${slowAof}; ${restart}`)).toContain("initial AOF, can't exit");
+    await expectAllOnEachNode();
+  });
+
   it('gives a node whose server is dead no visitors, and keeps the site up when all are dead', async () => {
     const node = await serving();
     await on(node, 'systemctl stop valkey-server');

@@ -18,7 +18,7 @@ import { plainText } from '../plain-server.ts';
 import type { Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { valkeyCommands, valkeyInUse } from './checks.ts';
-import { addressesOf, copyOptions, linkFile, linkText, linkUnit, portOf, valkeyPort } from './link.ts';
+import { addressesOf, copyOptions, linkFile, linkText, linkUnit, portOf, stopLine, valkeyPort } from './link.ts';
 import {
   plainFilesOfStack,
   stackElements,
@@ -69,6 +69,7 @@ ExecStart=
 ExecStart=${program} ${file} --supervised systemd --daemonize no --bind 127.0.0.1 127.0.0.2 -::1 --port 6379 --appendonly yes \\
   --replicaof 127.0.0.1 1 --replica-announce-ip 127.0.0.1 --replica-announce-port ${announcedPort} \\
   ${copyOptions}
+${stopLine}
 Restart=always
 RestartSec=1
 `;
