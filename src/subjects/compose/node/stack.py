@@ -10,7 +10,7 @@
 #   stack await SERVICE   for relais restart: waits until its page answers
 #   stack prepare SERVICE, stack rehearse SERVICE
 #                         for relais adopt: makes its database, and starts it without visitors
-#   stack expect SERVICE, stack stop-workers SERVICE [CONTAINER THAT STAYS...]
+#   stack expect SERVICE, stack stop-workers SERVICE
 #                         before a planned move, on the next node and on this one
 #   stack state           for relais status, as JSON
 #
@@ -483,12 +483,12 @@ def expect(service: str) -> None:
         request.await_end(20)
 
 
-def stop_workers(service: str, *staying: str) -> None:
+def stop_workers(service: str) -> None:
     from relais_stacks.before_move import find_workers, may_serve
 
     containers = Stack(service).containers
     lines = run("podman", "ps", f"--filter=label=relais.stack={service}", "--format={{.Names}} {{.Pid}}").splitlines()
-    silent = {title for title, pid in map(str.split, lines) if not may_serve(f"/proc/{pid}/net")} - {*staying}
+    silent = {title for title, pid in map(str.split, lines) if not may_serve(f"/proc/{pid}/net")}
     silent |= {each.title for each in containers.values() if request_at(each.file("stopped")).is_open()}
     needed = [name for name, each in containers.items() if each.title not in silent or each.facts["ports"]]
     if names := find_workers({name: each.facts["after"] for name, each in containers.items()}, needed):
