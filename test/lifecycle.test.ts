@@ -7,6 +7,7 @@ import { readConfig } from '../src/config/read-config.ts';
 import { renderDiagnostics } from '../src/diagnostic/render.ts';
 import { desiredState } from '../src/plan/desired.ts';
 import type { Element } from '../src/plan/element.ts';
+import { hasParts } from '../src/subjects/hand-over/parts.ts';
 import type { Inventory } from '../src/subjects/lifecycle.ts';
 import { siteFolder } from '../src/subjects/offsite/node-files.ts';
 import { withoutContent } from '../src/subjects/service-kind.ts';
@@ -97,6 +98,11 @@ describe.each(configs)('the inventory of %s', (_, config) => {
     elementsOf({ ...config, backups: undefined }, content);
     // A stack has read its files before: see src/extras/restore/admin-folder.test.ts.
     expect(inputs.flatMap((input) => (input.namesOthers ? [] : input.path)).toSorted()).toEqual([...read].toSorted());
+  });
+
+  it('has parts for just those services whose address waits for a hand-over', () => {
+    const withParts = new Set(inventoryOf(config).parts.map(({ service }) => service));
+    expect(withParts).toEqual(new Set(config.services.filter(hasParts).map(({ name }) => name)));
   });
 
   it('has every folder that an apply fills or copies, so that the backups have it', () => {
