@@ -483,8 +483,8 @@ def note_changes(record):
                 status = api.ask("db/status", folder=folder)
                 noted["lacking"] = {name: lacking_names(api, folder, id) for id, name in peers.items() if id != own}
                 note_deletions(noted, status, now)
-                late = find_late(api, folder) if is_held else []
-                if late:
+                # Syncthing scans nothing while it waits for a download from a lost node.
+                if is_held and not status.get("state", "").startswith("sync") and (late := find_late(api, folder)):
                     note_late(noted, late, now)
                 wake(user, folder, status)
                 if status.get("errors") and not status.get("error"):

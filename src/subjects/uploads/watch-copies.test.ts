@@ -201,6 +201,22 @@ print(json.dumps(found))
   expect(await python(text, [0, 60, 120, 7200])).toEqual([false, true, true, false]);
 });
 
+it.skipIf(!hasPython)('files do not count as late while Syncthing waits for a download from a lost node', async () => {
+  const text = `
+class Api:
+    def __init__(self, *_): pass
+    def ask(self, what, method="GET", **options):
+        if what == "system/status": return {"startTime": "2999-01-01T00:00:00Z", "myID": "ME"}
+        return [] if what == "events/disk" else {"globalDeleted": 0, "globalFiles": 1, "state": state}
+watch.Api, watch.copies, watch.holds = Api, lambda: [("www-data", [folder], {})], lambda _: True
+found = []
+watch.find_late, watch.note_late = lambda *_: ["a.png"], lambda *_: found.append(state)
+for state in given: watch.note_changes({})
+print(json.dumps(found))
+`;
+  expect(await python(text, ['sync-preparing', 'syncing', 'scanning', 'idle'])).toEqual(['scanning', 'idle']);
+});
+
 it.skipIf(!hasPython)('a connection may be missing for a minute after a node has started', async () => {
   const text = `
 clock, record, found = 1000000, {}, []
