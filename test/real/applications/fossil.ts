@@ -9,10 +9,10 @@ fossil user new ann '' ${password} -R notes.fossil; fossil user capabilities ann
 
 const commits = probeOf({
   name: 'fossil',
-  // A commit succeeds even if its automatic push fails.
+  // A commit succeeds even if its automatic push fails. Without --hash, it misses a change of the same size within a second.
   write: `[ -d files ] || { ${clone}; fossil open --nosync --workdir files notes.fossil >/dev/null; }
 cd files; if [ $act = delete ]; then rm $key; else echo $value >$key; fi
-fossil addremove >/dev/null; fossil commit --nosync --no-prompt -m "$act $key" >/dev/null
+fossil addremove >/dev/null; fossil commit --hash --nosync --no-prompt -m "$act $key" >/dev/null
 fossil push >../output 2>&1 && ! grep -qi error ../output && [ "$(fossil sql 'SELECT count(*) FROM unsent')" = 0 ] ||
   { cat ../output; exit 1; }`,
   list: `cp ${folder}/notes.fossil* .; HOME=$PWD fossil tarball trunk all.tgz --name all -R notes.fossil
