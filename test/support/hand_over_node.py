@@ -1,0 +1,208 @@
+"""One node of hand_over_simulator.py: its processes, commands, messages and faults."""
+
+import types
+
+from relais_handover import order
+from relais_handover.node import Ended, Failed, State
+
+
+class Violation(Exception):
+    pass
+
+
+def require(holds, rule):
+    if not holds:
+        raise Violation(rule)
+
+
+@types.coroutine
+def pause(seconds):
+    yield seconds
+
+
+class Process:
+    def __init__(self, world, coroutine):
+        self.world, self.coroutine = world, coroutine
+        self.events, self.result, self.turn = [], None, 0
+        self.is_alive, self.is_frozen, self.has_joined, self.on_end = True, False, False, lambda: None
+        self.wake()
+
+    def wake(self, after_s=0):
+        self.turn = turn = self.turn + 1
+        self.world.later(after_s, lambda: self.turn == turn and self.is_alive and not self.is_frozen and self.resume())
+
+    def resume(self):
+        try:
+            self.wake(self.coroutine.send(None))
+        except StopIteration:
+            self.end(True)
+        except Failed:
+            self.end(False)
+
+    def end(self, result):
+        if self.is_alive:
+            self.is_alive, self.result = False, result if self.result is None else self.result
+            self.coroutine.close()
+            self.on_end()
+
+    def deliver(self, event):
+        self.events.append(event)
+        self.wake()
+
+
+class SimulatedNode:
+    """The interface Node of relais_handover/node.py, and below it the address agent."""
+
+    timeout_s = 300
+
+    def __init__(self, world, name):
+        self.world, self.name, self.parts = world, name, world.parts
+        self.state, self.process, self.running = State(), None, set()
+        self.has_power, self.is_member, self.is_current = True, True, True
+        self.has_ip, self.is_leaving, self.is_closed, self.holds = False, False, False, set()
+        self.losses, self.failures, self.delivered_at = 0, 0, 0
+
+    def now(self):
+        return self.world.now
+
+    def load(self):
+        return self.state
+
+    def save(self, state):
+        self.state = state
+
+    def begin(self, part, step, _limit_s):
+        self.world.check_begin(self, part, step)
+        self.running.add(part.name)
+        if step == "take":
+            self.holds.add(part.name)
+        process = self.process
+        self.world.later(self.world.durations[part.name, step], lambda: self.end_command(process, part, step))
+
+    def end_command(self, process, part, step):
+        self.running.discard(part.name)
+        is_success = not (step == "check" and part.name in self.world.absent)
+        # The release of data has no such failure here: their engines decide, and have tests of their own.
+        if self.failures and (step in ("expect", "prepare") or (step == "release" and part.kind == "exclusive")):
+            self.failures, is_success = 0, False
+            self.world.has_failed = True
+        elif step in ("release", "finish") and part.kind == "gate":
+            self.is_closed = step == "release"
+        elif step in ("release", "finish"):
+            require(step == "release" or part.name not in self.holds or self.world.may_skip(self, part), "no release")
+            self.holds.discard(part.name)
+        self.world.step(f"{self.name}: {step} {part.name} {'has ended' if is_success else 'has failed'}")
+        process.deliver(Ended(part, is_success))
+
+    async def wait(self, limit_s):
+        process = self.process
+        if not process.events:
+            await pause(limit_s)
+        return process.events.pop(0) if process.events else None
+
+    def detach(self):
+        self.process.result = True
+        self.world.pacemaker.wake()
+
+    def join(self):
+        self.process.has_joined = True
+        self.world.step(f"{self.name}: joins")
+        return bool(self.peer.process and self.peer.process.has_joined)
+
+    def send(self, message):
+        if self.losses:
+            self.losses -= 1
+        else:
+            self.to_peer(message)
+
+    def to_peer(self, event):
+        """Corosync keeps the order."""
+        if (process := self.peer.process) and process.has_joined:
+            self.delivered_at = max(self.delivered_at, self.now() + self.world.random.random() * 0.05) + 1e-6
+            self.world.later(self.delivered_at - self.now(), lambda: process.deliver(event))
+
+    def are_both_announced(self):
+        return self.peer.is_current and self.peer.is_member
+
+    def is_peer_member(self):
+        return self.peer.is_member
+
+    def is_unhealthy(self):
+        return self.world.is_urgent
+
+    def has_address(self):
+        return self.has_ip
+
+    def has_quorum(self):
+        return self.world.kind != "cut off"
+
+    def has_begun_to_leave(self):
+        return self.is_leaving
+
+    def is_address_elsewhere(self):
+        return self.is_leaving
+
+    def find_target(self):
+        pass
+
+    # ---- The agent ----
+    async def call(self, action):
+        """As process.py: the former process ends, and so do its commands."""
+        if self.process:
+            self.process.end(False)
+        while self.running:
+            await pause(1)
+        if not self.has_power:
+            return False
+        if not self.is_current:
+            return self.act_as_released(action)
+        self.process = process = Process(self.world, order.ACTIONS[action](self))
+        process.on_end = lambda: self.leave_group(process)
+        self.world.step(f"{self.name}: {action}")
+        until = self.now() + self.timeout_s
+        while process.result is None and self.now() < until:
+            await pause(self.timeout_s)
+        return bool(process.result)
+
+    def leave_group(self, process):
+        if process.has_joined:
+            process.has_joined = False
+            self.to_peer("peer gone")
+        self.world.pacemaker.wake()
+
+    def act_as_released(self, action):
+        """An earlier relais asks nobody."""
+        if action in ("arrive", "arrive-live"):
+            require(not (self.peer.has_power and self.peer.holds), "two nodes")
+            self.holds = set(self.world.names)
+        elif action != "arrived":
+            self.holds, self.is_closed = set(), action != "left"
+        return True
+
+    async def call_twice(self, action):
+        return await self.call(action) or await self.call(action)
+
+    async def add_address(self):
+        self.has_ip = self.has_power
+        self.world.step(f"{self.name}: has the address")
+        await self.call_twice("arrived")
+
+    async def stop(self):
+        await self.call_twice("leave")
+        self.has_ip, self.is_leaving = False, False
+        await self.call_twice("left")
+
+    def suffer(self, fault):
+        if fault in ("power", "freeze") and self.process:
+            self.process.is_frozen = True
+        if fault == "power":
+            self.has_power = False
+            self.world.later(self.world.random.choice([0.1, 3]), self.be_lost)
+        elif fault == "kill" and self.process:
+            self.process.end(False)
+        self.losses, self.failures = 3 * (fault == "loss"), fault == "failure"
+
+    def be_lost(self):
+        self.is_member = False
+        if self.process:
+            self.process.end(False)
