@@ -63,6 +63,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'stories/b.': [...ofData, ...ofMoves, ...ofRestore, 'subjects/compose', 'subjects/visitors', 'subjects/websites'],
   'stories/c.': [...ofRestore, 'extras/single-server', 'extras/twin', 'extras/level', 'extras/release'],
   'stories/cloud.': ['extras/lab/vm', 'hosts', 'subjects/door'],
+  'stories/cut-moves.': [...ofMoves, ...ofData],
   'stories/hand-over.': [...ofMoves, ...ofData, 'subjects/compose/node'],
   'stories/installer.': [...ofMoves, 'extras/lab/vm', 'hosts', 'subjects/fencing'],
 };

@@ -3,4 +3,4 @@ import type { ServiceConfig } from './cluster-config.ts';
 
 /** A service, or a program without its own address. */
 export type Served = Pick<ServiceConfig, 'name' | 'server' | 'tls'> &
-  Partial<Pick<ServiceConfig, 'address' | 'moreAddresses'>>;
+  Partial<Pick<ServiceConfig, 'address' | 'moreAddresses' | 'sync' | 'valkey' | 'databases'>>;

@@ -1,7 +1,7 @@
 /** Names that a site has with any server: its folders on the nodes, and the headers of its answers. */
 
 /** The folder that holds every version of a site on a node. */
-const siteFolder = (serverName: string): string => `/srv/relais/${serverName}`;
+export const siteFolder = (serverName: string): string => `/srv/relais/${serverName}`;
 
 /** The link to the version that is served. */
 export const documentRoot = (serverName: string): string => `${siteFolder(serverName)}/current`;

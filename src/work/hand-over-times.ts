@@ -1,7 +1,7 @@
 /** Reads from the nodes' journals how long each part of a hand-over took. relais_handover/machine.py writes these lines. */
 import { visible } from '../diagnostic/text-width.ts';
 
-const steps = ['expect', 'prepare', 'release', 'take', 'start', 'finish'] as const;
+const steps = ['expect', 'prepare', 'release', 'take', 'wait', 'start', 'finish'] as const;
 
 export interface PartTime {
   readonly service: string;

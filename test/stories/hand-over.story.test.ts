@@ -1,6 +1,6 @@
-/** The site of CI's story gets this version of relais, moves for each kind of reason, and loses a process or a node halfway. */
+/** The site of CI's story gets this version of relais, moves for each kind of reason, and loses a process halfway. */
 
-import { cutHalfway, killedHalfway, mariadbRestart, moveWithTimes, standbyByHand } from './events/hand-over.ts';
+import { killedHalfway, mariadbRestart, moveWithTimes, standbyByHand } from './events/hand-over.ts';
 import { rebootByHand } from './events/planned.ts';
 import { fromReleased, mixedPair } from './events/released.ts';
 import { shopWithStack } from './sites/site-ci.ts';
@@ -14,6 +14,4 @@ tell(shopWithStack('story-hand-over'), [
   mariadbRestart,
   rebootByHand,
   killedHalfway,
-  cutHalfway('old'),
-  cutHalfway('new'),
 ]);

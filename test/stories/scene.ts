@@ -164,6 +164,10 @@ export class Scene implements WatchedSite {
   /** Causes a fault after which the hosts may lack their last two seconds, except rows. */
   async fail(hosts: readonly string[], cause: () => Promise<unknown>): Promise<void> {
     await this.untilStored(4);
+    await this.failNow(hosts, cause);
+  }
+
+  async failNow(hosts: readonly string[], cause: () => Promise<unknown>): Promise<void> {
     const fromMs = Date.now();
     const node = this.nodes.every((each) => hosts.includes(each)) ? 'all' : (hosts[0] ?? '');
     this.outages.push({ node, fromMs, untilMs: Number.POSITIVE_INFINITY });

@@ -5,6 +5,8 @@ import types
 from relais_handover import order
 from relais_handover.node import Ended, Failed, State
 
+MAY_FAIL = ("expect", "prepare", "admit")
+
 
 class Violation(Exception):
     pass
@@ -61,6 +63,8 @@ class SimulatedNode:
         self.has_power, self.is_member, self.is_current = True, True, True
         self.has_ip, self.is_leaving, self.is_closed, self.holds = False, False, False, set()
         self.losses, self.failures, self.delivered_at = 0, 0, 0
+        # Closed gates by what they need, the parts that are marked as elsewhere, and those that visitors may have used.
+        self.gates, self.marks, self.used = set(), set(), set()
 
     def now(self):
         return self.world.now
@@ -83,9 +87,11 @@ class SimulatedNode:
         self.running.discard(part.name)
         is_success = not (step == "check" and part.name in self.world.absent)
         # The release of data has no such failure here: their engines decide, and have tests of their own.
-        if self.failures and (step in ("expect", "prepare") or (step == "release" and part.kind == "exclusive")):
+        if self.failures and (step in MAY_FAIL or (step == "release" and part.kind == "exclusive")):
             self.failures, is_success = 0, False
             self.world.has_failed = True
+        elif step == "admit":
+            self.has_ip = True
         elif step in ("release", "finish") and part.kind == "gate":
             self.is_closed = step == "release"
         elif step in ("release", "finish"):
@@ -103,6 +109,20 @@ class SimulatedNode:
     def detach(self):
         self.process.result = True
         self.world.pacemaker.wake()
+
+    def close_gates(self):
+        if self.world.has_gates:
+            self.gates, self.marks = set(self.world.sites), set(self.world.names)
+        return self.world.has_gates
+
+    def open_gates(self, taken):
+        self.gates, self.marks = {needs for needs in self.gates if not needs <= {*taken}}, self.marks - {*taken}
+        if self.has_ip:
+            self.used |= {*taken}
+            self.world.step(f"{self.name}: opens gates")
+
+    def mark_elsewhere(self, part):
+        self.marks.add(part.name)
 
     def join(self):
         self.process.has_joined = True
@@ -140,7 +160,7 @@ class SimulatedNode:
         return self.is_leaving
 
     def is_address_elsewhere(self):
-        return self.is_leaving
+        return self.world.kind not in ("stop", "cut off")
 
     def find_target(self):
         pass
@@ -183,7 +203,7 @@ class SimulatedNode:
         return await self.call(action) or await self.call(action)
 
     async def add_address(self):
-        self.has_ip = self.has_power
+        self.has_ip, self.gates, self.marks = self.has_power, set(), set()
         self.world.step(f"{self.name}: has the address")
         await self.call_twice("arrived")
 
@@ -191,6 +211,7 @@ class SimulatedNode:
         await self.call_twice("leave")
         self.has_ip, self.is_leaving = False, False
         await self.call_twice("left")
+        self.gates, self.marks = set(), set()
 
     def suffer(self, fault):
         if fault in ("power", "freeze") and self.process:

@@ -25,7 +25,7 @@ def make_parts(draw):
     data = [part(f"data{at}", "data", [], "check", "take") for at in range(draw.randint(1, 3))]
     needs = [[each.name for each in data if draw.random() < 0.7] for _ in range(draw.randint(0, 2))]
     parts = data + [part(f"program{at}", "exclusive", own, "take") for at, own in enumerate(needs)]
-    parts.append(part("visitors", "gate", [each.name for each in parts]))
+    parts.append(part("visitors", "gate", [each.name for each in parts], "admit", "hush"))
     return draw.sample(parts, len(parts))
 
 
@@ -39,6 +39,9 @@ class World:
         self.durations = {(part.name, step): draw.random() ** 3 * 2 for part in self.parts for step in part.commands}
         self.absent = {part.name for part in self.parts if part.kind == "data"} if seed % 3 == 2 else set()
         self.is_urgent = draw.random() < 0.2
+        # Each site is the set of parts that it needs.
+        self.sites = [frozenset(name for name in sorted(self.names) if draw.random() < 0.5) for _ in range(3)]
+        self.has_gates = seed % 8 != 4
         self.kind = KINDS[seed % len(KINDS)]
         self.old, self.new = SimulatedNode(self, "old"), SimulatedNode(self, "new")
         self.old.peer, self.new.peer = self.new, self.old
@@ -56,7 +59,7 @@ class World:
             work()
         nodes = [node for node in (self.old, self.new) if node.has_power]
         require([node.holds for node in nodes if node.has_ip or node.holds] == [self.names], "not served")
-        require(not any(node.is_closed for node in nodes), "gate stays closed")
+        require(not any(node.is_closed or node.gates for node in nodes), "gate stays closed")
         require(self.fault or not self.has_recovered, "needless recovery")
         return self
 
@@ -64,14 +67,16 @@ class World:
         """Pacemaker Explained, "Migrating Resources". A lost node is fenced before anything starts."""
         old, new = self.old, self.new
         old.is_leaving = self.kind not in ("stop", "cut off")
+        has_arrived = False
         if old.is_leaving and await old.call("leave-live") and self.kind != "cancelled":
             await self.sleep(self.random.choice([0.05, 1]))
             if await new.call("arrive-live"):
+                require(not new.gates, "gate stays closed")
                 await new.add_address()
-            self.has_recovered = not new.has_ip
-        if old.is_leaving and not new.has_ip:
-            await new.stop()
-        await old.stop()
+                has_arrived = new.has_ip
+            self.has_recovered = not has_arrived
+        for node in self.random.sample([old, new], 2) if old.is_leaving and not has_arrived else [old]:
+            await node.stop()
         while True:
             await self.sleep(10)
             nodes = [node for node in (old, new) if node.has_power]
@@ -93,7 +98,9 @@ class World:
         self.log.append(f"{self.now:7.2f} {text}")
         for node in (self.old, self.new):
             is_serving = node.has_power and node.has_ip and not node.is_closed
-            require(not is_serving or node.holds >= self.names - self.absent, "gate opens early")
+            needed = {name for needs in self.sites if needs not in node.gates for name in needs}
+            needed |= self.names - node.marks
+            require(not is_serving or node.holds >= needed - self.absent, "gate opens early")
         if len(self.log) == self.after_step:
             fault, name = self.fault.split()
             self.later(0, lambda: getattr(self, name).suffer(fault))
@@ -103,16 +110,24 @@ class World:
         require(part.name not in node.running, "two commands")
         if step == "take":
             require(part.name not in node.peer.holds, "two nodes")
+            # The watchers of a part follow the address, unless it is marked.
+            is_claimed = node.peer.has_ip and part.name not in node.peer.marks | self.absent
+            require(not (node.has_ip and is_claimed), "two watchers")
             require({*part.needs} <= node.holds - node.running, "taken before its needs")
+        if step == "hush":
+            require(node.peer.has_ip or self.fault, "nobody has the address")
+        if step == "release" and node is self.new and part.kind != "gate":
+            require(part.name in node.used, "released before it was taken")
         if step == "release" and not self.has_failed:
             users = {user.name for user in self.parts if part.name in user.needs}
-            require(not users & node.holds, "released while in use")
+            require(not users & node.holds - node.marks, "released while in use")
         if step == "release" and part.kind == "gate":
             require(node.holds, "visitors wait for nothing")
 
     def may_skip(self, node, part):
-        """No visitor has written on the new node of a failed move."""
-        return node is self.new or not node.has_power or (self.has_failed and part.kind == "exclusive")
+        """Visitors have written on the new node of a failed move only behind an open gate."""
+        is_unused = node is self.new and part.name not in node.used - self.absent
+        return is_unused or not node.has_power or (self.has_failed and part.kind == "exclusive")
 
 
 def explore(seeds):

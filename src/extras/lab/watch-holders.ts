@@ -125,7 +125,7 @@ const watchNetwork = async (
   };
 };
 
-/** Whether a host has released the address and only finishes open requests: see hush in address-agent.ts. */
+/** Whether a host has released the address and only finishes open requests: see give_up in address.sh. */
 const isLetGo = (line: string): boolean => /Deleted|valid_lft \d+sec preferred_lft 0sec/.test(line);
 
 /** @param endMs end of the watch */

@@ -8,6 +8,8 @@ held_list=$state/relais-address-$OCF_RESOURCE_INSTANCE
 moving=$state/relais-moving-$OCF_RESOURCE_INSTANCE leaving=$state/relais-leaving-$OCF_RESOURCE_INSTANCE
 # Exists from the first moment of a live move to its end, for the hand-over and /usr/local/lib/relais/health.
 sends=$state/relais-sends-$OCF_RESOURCE_INSTANCE
+# Exists while the address is here before its parts. $marks lists the gates and marks of that move, on both nodes.
+arriving=/run/relais-arriving-$OCF_RESKEY_ip marks=/run/relais-moves/$OCF_RESKEY_ip.marks
 # Holds the interface of the visitors. /usr/local/lib/relais/health sends them to another node while it has no link.
 interface_file=$state/relais-interface-$OCF_RESOURCE_INSTANCE
 # While it exists, Apache and nginx end each connection with its next answer: see src/subjects/websites/.
@@ -128,7 +130,8 @@ END
 add() {
   find_nic || return
   [ "$family" = -6 ] || set --
-  said=$(ip "$family" address add "$ip/$prefix" $how dev "$nic" $1 2>&1) || held || { echo "$said" >&2; return 1; }
+  said=$(ip "$family" address "${verb:-add}" "$ip/$prefix" $how dev "$nic" $1 2>&1) || held ||
+    { echo "$said" >&2; return 1; }
   [ "$family" = -6 ] || announce 5 200
   networkd_keeps >/dev/null 2>&1 </dev/null &
 }
@@ -175,14 +178,51 @@ table netdev $table {
 END
 }
 
-# Stops all announcements of the address by this node (ARP, RFC 826; neighbour discovery, RFC 4861).
-hush() {
+# The address comes before its parts. Only the web server has gates, so connections to other ports wait.
+admit() {
+  : >"$arriving"
+  choose "$first"
   name_table
-  quiet_announcer
+  nft -f - <<END || exit 1
+table inet $table {
+  set gated { type inet_service; elements = { 80, 443 }; }
+  chain visitors {
+    type filter hook prerouting priority -400;
+    $(each print_hold)
+  }
+}
+END
+  each lead_on
+  each add_early
+}
+print_hold() {
+  case $family in -4) l3=ip ;; *) l3=ip6 ;; esac
+  echo "$l3 daddr $ip tcp dport != @gated tcp flags & (syn | ack) == syn drop"
+}
+# The lifetime shows relais that the service is not here yet.
+add_early() { how="${how%preferred_lft 0} valid_lft 600 preferred_lft 0"; add nodad && settle; }
+
+remove_gates() {
+  [ ! -e "$marks" ] || { xargs -r -d '\n' rm -f <"$marks"; rm -f "$marks"; }
+  [ -e "$arriving" ] || return 0
+  choose "$first"
+  name_table
+  nft delete table inet "$table"
+  rm -f "$arriving"
+}
+
+give_up() {
   # The lifetime shows relais that this node is releasing the address.
   # It also removes the address if this agent is killed.
   # shellcheck disable=SC2046
   held && ip "$family" address change "$ip/$prefix" dev "$nic" valid_lft 20 preferred_lft 0 $(route_stays)
+  hush
+}
+
+# Stops all announcements of the address by this node (ARP, RFC 826; neighbour discovery, RFC 4861).
+hush() {
+  name_table
+  quiet_announcer
   case $family in
     -4) nft "table arp $table {
       chain in { type filter hook input priority 0; arp daddr ip $ip drop; }
@@ -249,14 +289,14 @@ let_go() {
   exec 9>"$leaving.lock"
   flock 9
   # If the mark is gone, a stop has already removed the address.
-  [ ! -e "$leaving" ] || { each hush; end_connections >/dev/null 2>&1; }
+  [ ! -e "$leaving" ] || { each give_up; end_connections >/dev/null 2>&1; }
 }
 end_leaving() { (flock 9; rm -f "$leaving") 9>"$leaving.lock"; }
 
 # ---- The actions ----
 # Finishes open requests, for 10 s at most.
 finish() {
-  each hush
+  each give_up
   end_connections >/dev/null 2>&1
   until=$(($(date +%s) + 10))
   while [ -n "$(each at_work)" ] && [ "$(date +%s)" -lt "$until" ]; do sleep 0.1; done
@@ -268,7 +308,10 @@ take() {
   choose "$first"
   find_nic || return
   echo "$nic" >"$interface_file"
+  # This ends the lifetime.
+  [ ! -e "$arriving" ] || verb=replace
   each add "$1"
+  remove_gates
   each settle
   door open ${1:+live} || exit 1
 }
@@ -287,14 +330,17 @@ monitor() {
     announce_parts
     choose "$first"
     ! find_nic 2>/dev/null || echo "$nic" >"$interface_file"
-    for address in "$first" $more; do choose "$address"; ! held || exit 0; done
+    for address in "$first" $more; do choose "$address"; ! held || { is_whole; exit; }; done
     exit 7
   fi
+  [ ! -e "$marks" ] || is_leaving || is_whole || exit
   each renew
   [ ! -e "$moving" ] || rm -f "$moving"
   # A move was cancelled.
   ! in_tunnel || [ ! -e /run/relais-door/closed ] || is_leaving || door open
 }
+# Pacemaker may have forgotten a move that was half done.
+is_whole() { [ ! -e "$marks" ] || { echo "ocf-exit-reason:a move was not finished" >&2; return 1; }; }
 renew() {
   # The first monitor runs after the old node has released the address.
   [ ! -e "$moving" ] || forget_rules
@@ -361,7 +407,7 @@ case $1 in
   migrate_from)
     hand_over arrive-live || exit 1
     : >"$moving"
-    each lead_on
+    [ -e "$arriving" ] || each lead_on
     take nodad || exit
     hand_over arrived ;;
   stop)
@@ -374,7 +420,8 @@ case $1 in
     for address in $more "$first"; do choose "$address"; leave; done
     door left
     rm -f "$held_list" "$moving" "$closing" "$sends"
-    hand_over left ;;
+    hand_over left
+    remove_gates ;;
   migrate_to)
     choose "$first"
     held || exit 1
@@ -385,6 +432,9 @@ case $1 in
     arrivals >"$leaving"
     setsid "$0" let-go </dev/null >/dev/null 2>&1 & ;;
   let-go) let_go ;;
+  # Two steps of a hand-over.
+  admit) admit ;;
+  hush) each hush ;;
   monitor) monitor ;;
   # The further addresses have changed. Addresses that stay are not touched.
   reload-agent)

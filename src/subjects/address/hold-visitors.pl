@@ -35,6 +35,8 @@ sub end_connections {
 sub hold {
     my (@visited) = @_;
     my $table = table(@visited);
+    # Where the next node has the address already, a browser can send its request there at once.
+    my $end = holder() eq 'move' && $ENV{RELAIS_HAS_MOVED} ? 'reject with tcp reset' : 'drop';
     # A request has PSH set (RFC 9293, 3.9.1.2). A packet that only acknowledges a download has not.
     # One transaction, because the table may hold visitors already.
     return nft(<<~"END" . additions($table, 'held', @visited));
@@ -48,8 +50,8 @@ sub hold {
           set ended_ip6 { type ipv6_addr . inet_service; flags timeout; timeout 150s; }
           chain visitors {
             type filter hook input priority -400;
-            ip saddr . tcp sport \@ended_ip tcp flags & psh == psh drop
-            ip6 saddr . tcp sport \@ended_ip6 tcp flags & psh == psh drop
+            ip saddr . tcp sport \@ended_ip tcp flags & psh == psh $end
+            ip6 saddr . tcp sport \@ended_ip6 tcp flags & psh == psh $end
             ip daddr \@held_ip tcp flags & (syn | ack) == syn drop
             ip6 daddr \@held_ip6 tcp flags & (syn | ack) == syn drop
             iifname != "lo" tcp dport \@held_port tcp flags & (syn | ack) == syn drop

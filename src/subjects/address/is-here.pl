@@ -12,3 +12,9 @@ sub is_here {
     connect $socket, pack_sockaddr_in6(9, $address) or return 0;
     return (unpack_sockaddr_in6(getsockname $socket))[1] eq $address;
 }
+
+# In a move, the address may be here while these folders are still written on another node, or already.
+sub is_written_here {
+    my ($ip, @folders) = @_;
+    return is_here($ip) && !grep { -e '/run/relais-elsewhere/files' . tr{/}{:}r } @folders;
+}

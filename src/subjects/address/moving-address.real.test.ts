@@ -74,7 +74,9 @@ describe.skipIf(impossible !== undefined)('an address that moves live', () => {
     }
     const agent = readFileSync(new URL('./address.sh', import.meta.url), 'utf8');
     // These nodes have one /run.
-    writeFileSync(path.join(folder, 'agent'), agent.replace('closing=/run/', 'closing=$state/'), { mode: 0o755 });
+    writeFileSync(path.join(folder, 'agent'), agent.replaceAll(/(closing|arriving)=\/run\//g, '$1=$state/'), {
+      mode: 0o755,
+    });
     writeFileSync(path.join(folder, 'systemctl'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
     // As with Pacemaker, a move has arrived after migrate_from. Before that, the former node must still answer ARP.
     const arrivals = `#!/bin/sh\ncat '${folder}/arrivals'\n`;
@@ -126,27 +128,38 @@ describe.skipIf(impossible !== undefined)('an address that moves live', () => {
   };
 
   it.each([
-    ['192.0.2.10', '24'],
-    ['2001:db8::10', '64'],
-  ] as const)('breaks no request that is half-way to %s, and leaves no rule behind', async (...address) => {
+    ['192.0.2.10', '24', 'last'],
+    ['2001:db8::10', '64', 'last'],
+    ['192.0.2.11', '24', 'first'],
+    ['2001:db8::11', '64', 'first'],
+  ] as const)('breaks no request to %s/%s if it moves %s, and leaves no rule behind', async (host, prefix, when) => {
+    const address = [host, prefix] as const;
+    const lifetime = (): string => ip('-n', space('two'), 'address', 'show', 'to', host);
     run('one', 'start', address);
     const servers = await Promise.all([start('one', server), start('two', server)]);
     const { end } = await start('visitor', visitors, address[0]);
     await new Promise((resolve) => setTimeout(resolve, 800));
     run('one', 'migrate_to', address);
-    run('two', 'migrate_from', address);
+    run('two', when === 'first' ? 'admit' : 'migrate_from', address);
     // What send_arp tells the network, where the machine has it.
     const mac = /ether (\S+)/.exec(ip('-n', space('two'), 'link', 'show', 'eth0'))?.[1] ?? '';
     ip('-n', space('visitor'), 'neighbour', 'replace', address[0], 'lladdr', mac, 'dev', 'eth0');
+    if (when === 'first') {
+      run('one', 'hush', address);
+      expect(lifetime()).toMatch(/valid_lft \d+sec preferred_lft 0sec/);
+      run('two', 'migrate_from', address);
+    }
+    expect(lifetime()).toMatch(host.includes(':') ? /forever preferred_lft 0/ : /forever preferred_lft forever/);
     run('one', 'stop', address);
     run('two', 'monitor', address);
     const heard: Record<string, number> = JSON.parse(await end());
     expect(Object.keys(heard).toSorted()).toEqual(['o', 't']);
     const rules = execFileSync('ip', ['netns', 'exec', space('two'), 'nft', 'list', 'ruleset'], { encoding: 'utf8' });
     expect(rules).toBe('');
-    expect(ip('-n', space('one'), '-6', 'route', 'show', '2001:db8::/64'), 'its own network').toMatch(
-      / metric 256 pref medium\n$/,
-    );
+    for (const node of ['one', 'two'])
+      expect(ip('-n', space(node), '-6', 'route', 'show', '2001:db8::/64'), 'its own network').toMatch(
+        / metric 256 pref medium\n$/,
+      );
     await Promise.all(servers.map(async ({ end: stop }) => stop()));
   });
 

@@ -5,7 +5,7 @@ import { stacksOf } from './compose.ts';
 import { stackProgram } from './compose-schema.ts';
 
 export const stackParts = (config: ClusterConfig): readonly Part[] =>
-  stacksOf(config).flatMap(({ name, front }): readonly Part[] => {
+  stacksOf(config).flatMap(({ name, front, volumes, stack }): readonly Part[] => {
     const service = config.services.find((each) => each.name === front?.service);
     if (service === undefined) return [];
     const { ip } = service.address;
@@ -14,10 +14,13 @@ export const stackParts = (config: ClusterConfig): readonly Part[] =>
       expect: [stackProgram, 'expect', name],
       prepare: [stackProgram, 'stop-workers', name],
       release: step('release'),
-      // Visitors would wait for the start of Python.
-      take: ['rm', '-f', `/run/relais-stacks/.leaving-${ip}`],
       start: step('start'),
       finish: step('finish'),
     };
-    return [{ service: service.name, name: `stack ${name}`, role: 'program', stack: name, commands }];
+    const marks = [`.elsewhere-${name}`, `.leaving-${ip}`].map((mark) => `/run/relais-stacks/${mark}`);
+    const hasFolderOfNode = Object.entries(volumes).some(([key, answer]) => key.startsWith('/') && answer === 'no');
+    const hasPostgresql = stack?.claims.some(({ engine }) => engine === 'postgresql') ?? true;
+    // That folder may have the files of the service, or the socket of a server.
+    const unused = hasFolderOfNode ? [] : ['files', 'Valkey', ...(hasPostgresql ? [] : ['PostgreSQL'])];
+    return [{ service: service.name, name: `stack ${name}`, role: 'program', stack: name, commands, marks, unused }];
   });

@@ -9,12 +9,16 @@ import type { Element, FileElement } from '../../plan/element.ts';
 import { visitorsWaitProgram } from '../address/hold-visitors.ts';
 import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
+import { planGates } from './gates.ts';
 import { programFiles } from './library.ts';
 import { hasParts, type Part, planParts } from './parts.ts';
 
 const programs = {
   'while-visitors-wait': visitorsWaitProgram,
   'relais_handover/__init__.py': programText(import.meta.url, './node/relais_handover/__init__.py'),
+  'relais_handover/rooms.py': programText(import.meta.url, './node/relais_handover/rooms.py'),
+  'relais_handover/virtual_hosts.py': programText(import.meta.url, './node/relais_handover/virtual_hosts.py'),
+  'relais_handover/gates.py': programText(import.meta.url, './node/relais_handover/gates.py'),
   'relais_handover/machine.py': programText(import.meta.url, './node/relais_handover/machine.py'),
   'relais_handover/node.py': programText(import.meta.url, './node/relais_handover/node.py'),
   'relais_handover/order.py': programText(import.meta.url, './node/relais_handover/order.py'),
@@ -46,7 +50,8 @@ const elementsOf = (service: ServiceConfig, { name: node }: NodeConfig, all: rea
     return { kind: 'file', node, path, content, mode: 0o644, owner: 'root:root', of: 'systemd', origin };
   };
   const parts = planParts(service, all).map((part) => `  ${JSON.stringify(part)}`);
-  const plan = `{"service": ${JSON.stringify(service.name)}, "parts": [\n${parts.join(',\n')}\n]}\n`;
+  const gates = JSON.stringify(planGates(service, all) ?? null);
+  const plan = `{"service": ${JSON.stringify(service.name)}, "parts": [\n${parts.join(',\n')}\n], "gates": ${gates}}\n`;
   const announcement: readonly Element[] = [
     file(`/etc/systemd/system/${unit}`, unitText(service)),
     { kind: 'unit', node, unit, enabled: true, active: true, origin },

@@ -40,8 +40,15 @@ describe.skipIf(!hasPython)('the order of a hand-over', { timeout: 120_000 }, ()
     ['a program that does not stop counts as released', ', fail_if_exclusive)', ')', 'two nodes'],
     ['parts do not wait for their users', 'is_unused(part, parts, done), note', 'True, note', /in use|opens early/],
     ['parts do not wait for their needs', ' and {*part.needs} <= done', '', 'taken before its needs'],
-    ['a failed move counts as a split', 'not node.has_begun_to_leave() and node.is_a', 'node.is_a', 'no release'],
+    ['a failed move counts as a split', 'not is_half_moved and node.is_a', 'node.is_a', 'no release'],
     ['a node without quorum releases nothing', 'node.load().is_cut_off', 'False', 'no release'],
+    ['the address comes before the gates', 'node.close_gates()', 'True', 'gate opens early'],
+    ['all gates open together', 'open_gates(taken)', 'open_gates(steps.heard.parts)', 'gate opens early'],
+    ['no gate opens', 'steps.node.open_gates(taken)', 'pass', 'gate stays closed'],
+    ['the old node is silent too soon', 'lambda: steps.heard.has_address', 'lambda: True', 'nobody has the address'],
+    ['the old node still follows its address', 'steps.node.mark_elsewhere(part)', 'pass', 'two watchers'],
+    ['writes behind an open gate are forgotten', ' or state.is_arriving', '', 'no release'],
+    ['a stale copy is released', 'if part.kind != "gate"], is_a', 'if False], is_a', /before it was taken|for nothing/],
     ['the last step is missing', 'run("finish", node.parts', 'run("finish", []', 'gate stays closed'],
   ])('the simulator finds the defect that %s', async (_, text, defect, violation) => {
     expect(await python(withDefect, [text, defect])).toMatchObject({ violation: expect.stringMatching(violation) });

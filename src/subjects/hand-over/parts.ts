@@ -1,9 +1,12 @@
 /** The parts of a service that move with its address, and what each needs. node/relais_handover/order.py has their order. */
 import { addressesOf, type ServiceConfig } from '../../config/cluster-config.ts';
-import { hasSitesOnOneNode } from '../../config/servers.ts';
+import type { Served } from '../../config/served.ts';
+import { isOnOneNode } from '../../config/site-config.ts';
 import { waitProgram } from '../address/hold-visitors.ts';
 
-type Step = 'check' | 'expect' | 'prepare' | 'release' | 'take' | 'start' | 'finish';
+type Step = 'check' | 'expect' | 'prepare' | 'admit' | 'hush' | 'release' | 'take' | 'start' | 'finish';
+
+export const elsewhere = '/run/relais-elsewhere';
 
 /** A subject lists its parts in its inventory. */
 export interface Part {
@@ -16,22 +19,26 @@ export interface Part {
   readonly stack?: string | undefined;
   /** Each has to be safe to repeat. It finds the next node in RELAIS_MOVE_TO, if that is known. */
   readonly commands: Readonly<Partial<Record<Step, readonly string[]>>>;
+  /** Files that exist while a node has the address, but not this part. Whatever follows the address has to look for them. */
+  readonly marks?: readonly string[];
+  /** For a program, the names of its service's data that it can't reach. */
+  readonly unused?: readonly string[];
   /** A shell command that prints something as long as requests use it. */
   readonly uses?: string;
 }
 
 /** As relais_handover/node.py reads it. */
-export interface PlannedPart extends Pick<Part, 'name' | 'commands'> {
+export interface PlannedPart extends Pick<Part, 'name' | 'commands' | 'marks'> {
   readonly kind: 'gate' | 'exclusive' | 'data';
   readonly needs: readonly string[];
 }
 
 /** Known without the subjects, for Pacemaker's time limits. MariaDB and PHP's sessions accept writes on all nodes, so they are no parts. */
-export const hasParts = (service: ServiceConfig): boolean =>
+export const hasParts = (service: Served): boolean =>
   (service.sync ?? []).length > 0 ||
-  hasSitesOnOneNode(service) ||
+  service.server?.sites.some(isOnOneNode) === true ||
   service.valkey !== undefined ||
-  service.address.door !== undefined ||
+  service.address?.door !== undefined ||
   (service.databases ?? []).some(({ engine }) => engine === 'postgresql');
 
 /** @param all those of all services */
@@ -39,15 +46,20 @@ export const planParts = (service: ServiceConfig, all: readonly Part[]): readonl
   const parts = all.filter((part) => part.service === service.name);
   const planned = parts.map((part): PlannedPart => {
     const needs = parts.filter((other) => isNeeded(other, part)).map(({ name }) => name);
-    return { name: part.name, kind: part.role === 'data' ? 'data' : 'exclusive', needs, commands: part.commands };
+    const { name, role, commands, marks = [] } = part;
+    return { name, kind: role === 'data' ? 'data' : 'exclusive', needs, commands, marks };
   });
   return [visitorsOf(service, parts), ...planned];
 };
 
-const isNeeded = ({ role, stack }: Part, by: Part): boolean =>
+const isNeeded = ({ name, role, stack }: Part, by: Part): boolean =>
   role === 'route'
     ? by.role !== 'route'
-    : role === 'data' && by.role === 'program' && (stack === undefined || stack === by.stack);
+    : role === 'data' &&
+      by.role === 'program' &&
+      (stack === undefined ? !by.unused?.includes(name) : stack === by.stack);
+
+const agent = '/usr/lib/ocf/resource.d/relais/address';
 
 const visitorsOf = (service: ServiceConfig, parts: readonly Part[]): PlannedPart => {
   const ips = addressesOf(service).map(({ ip }) => ip);
@@ -58,6 +70,8 @@ const visitorsOf = (service: ServiceConfig, parts: readonly Part[]): PlannedPart
     needs: parts.map(({ name }) => name),
     commands: {
       prepare: step('--end-keep-alive'),
+      admit: [agent, 'admit'],
+      hush: [agent, 'hush'],
       release: [...step('--hold'), parts.flatMap(({ uses }) => uses ?? []).join('; ')],
       finish: step('--release'),
     },

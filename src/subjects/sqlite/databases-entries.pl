@@ -93,7 +93,7 @@ sub enter_offers {
     my ($ip, @folders) = @_;
     for my $offer (map { names("$_/offers") } names($snapshots)) {
         my $id = File::Basename::basename($offer);
-        my $is_open = sub { is_here($ip) && !shared('answers', $id) && !shared('settled', $id) };
+        my $is_open = sub { is_written_here($ip, @folders) && !shared('answers', $id) && !shared('settled', $id) };
         next if !$is_open->() || !has_learned();
         my $head = eval { $line_json->decode((split /\n/, slurp($offer))[0]) } or next;
         utf8::downgrade(my $path = $head->{path}, 1);

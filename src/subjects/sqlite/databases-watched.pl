@@ -203,10 +203,11 @@ sub take_again {
 
 # The address may move while this process waits for the lock.
 sub look_after {
-    my ($ip, $path) = @_;
-    task_for($path, is_here($ip)) && !is_held($path) or return;
+    my ($ip, $path, @folders) = @_;
+    my $find_task = sub { task_for($path, is_written_here($ip, @folders)) };
+    $find_task->() && !is_held($path) or return;
     my $task;
-    locked(sub { $task = !is_held($path) && task_for($path, is_here($ip)); $task && $task->($path) })
+    locked(sub { $task = !is_held($path) && $find_task->(); $task && $task->($path) })
         && $task != \&place
         && send_now();
     return 1;
@@ -252,7 +253,7 @@ sub watch {
         for my $path (within($paths, mounted(@folders))) {
             next if now() < ($not_before{$path} // 0);
             my ($start, $worked) = (now(), work_done());
-            look_after($ip, $path) or next;
+            look_after($ip, $path, @folders) or next;
             my $work = work_done() - $worked;
             # For a small database, most of the work is the start of Python.
             $not_before{$path} = now() + (-s $path && -s _ < 10e6 ? 0.3 : highest(10 * $work, now() - $start));
@@ -350,7 +351,7 @@ elsif ($what eq 'first') {
     # Nobody writes here while the address is away: nothing will be missing if this node fails.
     for my $path (@{ survey(mounted(@folders)) }) {
         locked(sub { repair($path) }) if is_unchecked($path);
-        look_after($ip, $path);
+        look_after($ip, $path, @folders);
         mark_last($path) if !is_here($ip);
     }
     enter_offers($ip, mounted(@folders));

@@ -4,7 +4,7 @@ import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { isHereText } from '../address/hold-visitors.ts';
 import { volumesFolder } from '../compose/compose-schema.ts';
-import type { Part } from '../hand-over/parts.ts';
+import { elsewhere, type Part } from '../hand-over/parts.ts';
 
 export const handOverProgram = '/usr/local/lib/relais/hand-over';
 const listFile = '/etc/relais/hand-over';
@@ -41,7 +41,9 @@ export const filesParts = ({ services, backends }: ClusterConfig): readonly Part
     [...Map.groupBy(sync, stackOf)].map(([stack, folders]): Part => {
       const step = (verb: string): readonly string[] => [handOverProgram, verb, ...folders];
       const commands = { prepare: step('send'), release: step('leave'), take: step('arrive'), finish: step('left') };
-      return { service, name: stack === undefined ? 'files' : `volumes of ${stack}`, role: 'data', stack, commands };
+      const name = stack === undefined ? 'files' : `volumes of ${stack}`;
+      const marks = folders.map((folder) => `${elsewhere}/files${folder.replaceAll('/', ':')}`);
+      return { service, name, role: 'data', stack, commands, marks };
     }),
   );
 };

@@ -5,7 +5,7 @@ import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { stackValkeyPort as port } from '../compose/replaced-servers.ts';
 import type { OwnValkey } from '../compose/stack.ts';
-import type { Part } from '../hand-over/parts.ts';
+import { elsewhere, type Part } from '../hand-over/parts.ts';
 import { assistants, type Inventory, type Unit } from '../lifecycle.ts';
 import { type PlainFile, plainHead, plainText } from '../plain-server.ts';
 import { copyOptions, linkText, linkUnit, portOf, stopLine } from './link.ts';
@@ -136,7 +136,8 @@ export const valkeyPart = ({ name: service }: ServiceConfig, stack?: string): Pa
   const whose = stack === undefined ? [] : ['of', stack];
   const step = (verb: string): readonly string[] => [valkeyProgram, ...whose, verb];
   const commands = { release: step('leave'), take: step('arrive'), finish: step('left') };
-  return { service, name: ['Valkey', ...whose].join(' '), role: 'data', stack, commands };
+  const words = ['Valkey', ...whose];
+  return { service, name: words.join(' '), role: 'data', stack, commands, marks: [`${elsewhere}/${words.join('-')}`] };
 };
 
 export const stackInventory = (all: readonly StackValkey[]): Pick<Inventory, 'data' | 'units' | 'logs' | 'parts'> => {

@@ -43,14 +43,16 @@ map $relais_logged $relais_queue { 1 ${runFolder}/full; default ${runFolder}/nev
 export const nginxLimit = (site: Limited, queue: string | undefined): readonly string[] =>
   queue === undefined || site.waitsWhenBusy === true
     ? []
-    : [`if (-e $relais_queue-${queue}) { error_page 503 /.relais-busy/${pageName(site)}; return 503; }`];
+    : [`if (-e $relais_queue-${queue}) { ${nginxRefusal(site)} }`];
+
+export const nginxRefusal = (site: Limited): string => `error_page 503 /.relais-busy/${pageName(site)}; return 503;`;
 
 /** For every server block. */
 export const nginxBusyLocation = (headerFile: string): string =>
   `location ^~ /.relais-busy/ { internal; alias ${pagesFolder}/; include ${headerFile}; add_header Relais-Queue full always; add_header Retry-After ${retryAfterS} always; add_header Cache-Control no-store always; }`;
 
 // ---- Apache ----
-const isVisitor = `!(%{REMOTE_ADDR} == '127.0.0.1' && %{HTTP_USER_AGENT} == '${healthUserAgent}')`;
+export const isVisitor = `!(%{REMOTE_ADDR} == '127.0.0.1' && %{HTTP_USER_AGENT} == '${healthUserAgent}')`;
 
 const ifFull = (queue: string, more = ''): string => `<If "-f '${runFolder}/full-${queue}' && ${isVisitor}${more}">`;
 
@@ -109,6 +111,12 @@ export const apacheLimit = (site: Limited, queue: string | undefined): readonly 
   queue === undefined || site.waitsWhenBusy === true
     ? []
     : [...pageLines(pageName(site)), ...[ifFull(queue), ...indented(['Redirect 503', ...headerLines]), '</If>']];
+
+export const apacheRefusal = (site: Limited): readonly string[] => [
+  'Redirect 503',
+  ...pageLines(pageName(site)),
+  ...headerLines,
+];
 
 // ---- By the name of the server ----
 interface Counted {

@@ -35,12 +35,19 @@ export const firstApplyOfB: StoryEvent = {
   },
 };
 
-export const firstApplyOfCi: StoryEvent = {
+export const firstApplyWithStack: StoryEvent = {
   name: 'apply',
   happen: async (scene) => {
     writeVersion(scene, '1');
     await scene.admin.on('web1', makeImage);
     await scene.admin.relais(...apply);
+  },
+};
+
+export const firstApplyOfCi: StoryEvent = {
+  name: 'apply',
+  happen: async (scene) => {
+    await firstApplyWithStack.happen(scene);
     await quickenStore(scene, storeOf(scene));
     await liveOrdinaryDay(scene);
   },

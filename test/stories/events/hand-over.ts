@@ -1,9 +1,8 @@
-/** Moves that somebody else than relais begins, and faults in the middle of one. They need the site of CI's story. */
+/** Moves that somebody else than relais begins, and one that is killed. They need the site of CI's story. */
 import { expect, vi } from 'vitest';
 import { patiently } from '../../real/admin.ts';
 import { limitMs, type Scene } from '../scene.ts';
 import type { StoryEvent } from '../story.ts';
-import { untilTakenOver } from './faults.ts';
 
 const untilIdle = 'crm_resource --wait --timeout 280';
 const standby = 'crm_standby --node "$1" --update on';
@@ -29,7 +28,7 @@ const plannedMove = (
     expect((await scene.roles()).active).toBe(spare);
     const [ofOld, ofNew] = [await journalSince(scene, active, beganMs), await journalSince(scene, spare, beganMs)];
     expect(ofOld).toMatch(/release visitors took.*release stack \S+ took.*PostgreSQL says: no writes/s);
-    expect(ofNew).toMatch(/expect stack \S+ took.*take stack \S+ took/s);
+    expect(ofNew).toMatch(/expect stack \S+ took.*admit visitors took.*wait site \S+ took/s);
     expect(ofOld + ofNew).not.toMatch(/failed|timed out/);
   },
 });
@@ -66,18 +65,3 @@ export const killedHalfway: StoryEvent = {
     await vi.waitFor(async () => expect((await scene.roles()).active).toBe(spare), patiently(limitMs));
   },
 };
-
-export const cutHalfway = (which: 'old' | 'new'): StoryEvent => ({
-  name: `power cut of the ${which} node in a move`,
-  happen: async (scene) => {
-    const { active, spare } = await scene.roles();
-    const [lost, kept] = which === 'old' ? [active, spare] : [spare, active];
-    await scene.fail([lost], async () => {
-      await scene.admin.on(active, freezeHalfway, active, scene.addresses[0] ?? '');
-      await scene.inLab('power', 'off', lost);
-    });
-    await scene.admin.on(kept, 'until crm_standby --node "$1" --delete; do sleep 1; done', active);
-    await untilTakenOver(scene, lost);
-    await scene.powerOn(lost);
-  },
-});

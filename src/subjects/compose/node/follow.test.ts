@@ -41,6 +41,18 @@ print(json.dumps([*steps, follower().is_staying()]))`,
     expect(steps).toEqual([true, true, true, true, false, true]);
   });
 
+  it('does not begin while it is marked as elsewhere, and does not wait for the other stacks', async () => {
+    const steps = await python(
+      `shop, wiki = (Follower(given, name, "127.0.0.3", threading.Event()) for name in ("shop", "wiki"))
+for mark in wiki.elsewhere_mark, wiki.leaving_mark:
+    with open(mark, "w") as file:
+        file.write("web")
+print(json.dumps([shop.is_staying(), wiki.is_staying()]))`,
+      folder,
+    );
+    expect(steps).toEqual([true, false]);
+  });
+
   it('is released only when its containers have ended, and learns of that without polling', async () => {
     const steps = await python(
       `from relais_stacks import follow, part

@@ -91,7 +91,7 @@ const modulesOf = (
 const serverLines = `LimitRequestFieldSize 32768
 
 # Hidden files belong to the programs of a site: .env, .git, .htpasswd, .user.ini. Only .well-known is for visitors (RFC 8615).
-<If "'%{DOCUMENT_ROOT}|%{REQUEST_FILENAME}' =~ m#^([^|]*)\\|(?>\\1|).*/\\.(?!well-known(/|$))# && -e %{REQUEST_FILENAME}">
+<If "%{REQUEST_FILENAME} -strmatch '*/.*' && '%{DOCUMENT_ROOT}|%{REQUEST_FILENAME}' =~ m#^([^|]*)\\|(?>\\1|).*/\\.(?!well-known(/|$))# && -e %{REQUEST_FILENAME}">
     Require all denied
 </If>
 

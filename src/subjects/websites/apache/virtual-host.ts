@@ -2,6 +2,7 @@
 import type { Served } from '../../../config/served.ts';
 import { isOnOneNode, type SiteConfig } from '../../../config/site-config.ts';
 import { documentRoot, servedSiteHeader } from '../../../config/site-names.ts';
+import { apacheGate } from '../../hand-over/gate-lines.ts';
 import { programNamed } from '../../packaged/program-list.ts';
 import { type Form, inCluster } from '../../plain-server.ts';
 import { apacheLimit, portOfProxy } from '../../visitors/servers.ts';
@@ -14,8 +15,9 @@ export const phpFpm = 'proxy:unix:/run/php/php-fpm.sock|fcgi://localhost';
  * The virtual host of one site. It listens on all addresses, because Apache searches a name only among the virtual hosts that match an address
  * best. Otherwise it would never find the admin's own virtual hosts. Health checks are not logged.
  */
-export const siteConf = ({ tls }: Served, site: SiteConfig, pem: string, form: Form): string => {
-  const answer = answerOf(site, form);
+export const siteConf = (service: Served, site: SiteConfig, pem: string, form: Form): string => {
+  const { tls } = service;
+  const answer = [...answerOf(site, form), ...inCluster(form, ...apacheGate(service, site))];
   if (tls === undefined) return `${headOf(form)}${virtualHost(80, site, answer, form)}`;
   const secured = [
     'SSLEngine on',

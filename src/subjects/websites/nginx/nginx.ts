@@ -8,6 +8,7 @@ import { servedByHeader, servedSiteHeader } from '../../../config/site-names.ts'
 import { visible } from '../../../diagnostic/text-width.ts';
 import { readVirtualHost } from '../../../formats/virtual-hosts.ts';
 import type { Element } from '../../../plan/element.ts';
+import { nginxGate, nginxGatesMap } from '../../hand-over/gate-lines.ts';
 import { programNamed } from '../../packaged/program-list.ts';
 import { type Form, inCluster, type PlainFile, rendered } from '../../plain-server.ts';
 import type { ConfigurationFault, ConfiguredKind, ElementContext, ServerContext } from '../../service-kind.ts';
@@ -17,10 +18,19 @@ import { configurationOn, headOf, healthUserAgent, pemFile, plainSites, servedFo
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
 import { blocksNamed, readBlocks } from './blocks.ts';
 import { dump } from './dump.ts';
-import { asBrought, headerFile, hiddenPath, largestBody, ownSiteConf, refuseHidden, serverFile } from './own-site.ts';
+import {
+  asBrought,
+  headerFile,
+  hiddenPath,
+  largestBody,
+  ownSiteConf,
+  refuseHidden,
+  refuseHiddenPath,
+  serverFile,
+} from './own-site.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
 import { phpLines, programLines } from './php-site.ts';
-import { proxyLines } from './proxy-site.ts';
+import { afterGate, proxyLines } from './proxy-site.ts';
 import { streamMap } from './streams.ts';
 
 const etc = '/etc/nginx';
@@ -91,7 +101,7 @@ const clusterHttpConf = `${headOf('relais')}map "$remote_addr $http_user_agent" 
     "127.0.0.1 ${healthUserAgent}" 0;
     default 1;
 }
-${connectionMap('relais')}map "$server_protocol $http_upgrade" $relais_close {
+${nginxGatesMap}${connectionMap('relais')}map "$server_protocol $http_upgrade" $relais_close {
     "HTTP/1.1 " close;
     default "";
 }
@@ -136,7 +146,7 @@ const siteConf = (service: Served, site: SiteConfig, form: Form): string => {
     const listen = [`listen ${port};`, ...(hasIpv6(service) ? [`listen [::]:${port};`] : [])];
     return serverBlock([...listen, ...lines], site, form);
   };
-  const answer = answerOf(site, form);
+  const answer = [...answerOf(site, form), ...inCluster(form, ...nginxGate(service, site, afterGate(site)))];
   if (tls === undefined) return `${headOf(form)}${block('80', answer)}`;
   const secured = [
     `ssl_certificate ${pemFile(nginx, service, form)};`,
@@ -174,7 +184,7 @@ const answerOf = (site: SiteConfig, form: Form): readonly string[] => {
   if (program !== undefined) return programLines(program, limitOf('php'), form);
   return [
     `root ${servedFolder(site)};`,
-    refuseHidden(form),
+    php === true ? refuseHidden(form) : refuseHiddenPath(form),
     `index ${php === true ? 'index.php ' : ''}index.html;`,
     php === true
       ? 'location / { try_files $uri $uri/ /index.php?$args; }'

@@ -15,8 +15,8 @@ export const hiddenPath = (form: Form): string => `$${form}_hidden`;
 /** Refuses the file, if it is in the folder of this block. */
 export const refuseHidden = (form: Form): string => `if (-e $document_root${hiddenPath(form)}) { return 404; }`;
 
-/** An alias replaces a part of the path, so the file can't be looked for. Only files are behind an alias. */
-const refuseHiddenPath = (form: Form): string => `if (${hiddenPath(form)} != "/.none") { return 404; }`;
+/** Needs no file test, where only files answer. Behind an alias, the file could not be looked for. */
+export const refuseHiddenPath = (form: Form): string => `if (${hiddenPath(form)} != "/.none") { return 404; }`;
 
 /** Where nothing runs PHP, visitors must not get its source. */
 const phpIsHidden = (form: Form): string => `if ($uri ~ "\\.ph(p|tml)$") { set ${hiddenPath(form)} $uri; }`;

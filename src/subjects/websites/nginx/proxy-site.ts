@@ -2,6 +2,7 @@
 import type { SiteConfig } from '../../../config/site-config.ts';
 import type { Form } from '../../plain-server.ts';
 import { slowestAnswerS, withSlash } from '../sites.ts';
+import { refuseHidden } from './own-site.ts';
 import { location } from './php-site.ts';
 import { ifStream, jumpTo } from './streams.ts';
 
@@ -39,6 +40,15 @@ export const proxyLines = (
       `proxy_redirect ${withSlash(to)} /;`,
     ]),
   ];
+};
+
+/** After a rewrite, an application would get the decoded path. A hidden file may have arrived during the wait. */
+export const afterGate = ({ proxy }: SiteConfig): readonly string[] => {
+  const back = 'rewrite ^ $relais_uri last;';
+  if (proxy === undefined) return [refuseHidden('relais'), back];
+  if (!isBare(proxy)) return [back];
+  const to = proxy.replace(/\/$/, '');
+  return ['proxy_buffering off;', `proxy_pass ${to}$request_uri;`, `proxy_redirect ${to}/ /;`];
 };
 
 const visitorAdded = ['X-Forwarded-For $proxy_add_x_forwarded_for'];

@@ -28,6 +28,7 @@ class Follower:
     def __init__(self, folder: str, name: str, ip: str, ending: threading.Event) -> None:
         self.ip, self.ending = ip, ending
         self.leaving_mark, self.own_mark = leaving_mark(folder, ip), running_mark(folder, ip, name)
+        self.elsewhere_mark = f"{folder}/.elsewhere-{name}"
         self.has_left = False
         os.makedirs(os.path.dirname(self.own_mark), mode=0o700, exist_ok=True)
         self.changes = Changes(folder)
@@ -61,6 +62,8 @@ class Follower:
 
     def is_staying(self) -> bool:
         with suppress(FileNotFoundError):
-            if abs(time.time() - os.path.getmtime(self.leaving_mark)) < LEAVING_S:
+            mark = os.stat(self.leaving_mark)
+            # One with content is for a process of an earlier relais, which does not know the other mark.
+            if mark.st_size == 0 and abs(time.time() - mark.st_mtime) < LEAVING_S:
                 return False
-        return is_local(self.ip)
+        return is_local(self.ip) and not os.path.exists(self.elsewhere_mark)

@@ -16,8 +16,8 @@ from relais_stacks.programs import Failed, run
 
 PROXY = "/lib/systemd/systemd-socket-proxyd"
 
-# A quick start needs no room. A room ends by itself, so a long start gets further ones.
-FIRST_ROOM_S, NEXT_ROOM_S = 3, 60
+# The first one is there when the kernel tries again. A room ends by itself, so a long start gets further ones.
+FIRST_ROOM_S, NEXT_ROOM_S = 0.5, 60
 
 # $1 is empty when visitors may continue. Nobody waits for longer than a minute, so their requests end with the room.
 PASS_ON = """echo open

@@ -7,15 +7,18 @@ import select
 import subprocess
 import syslog
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
-from typing import NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from relais_handover.node import Ended, Event, Message, Part, State, Step
 from relais_node import pacemaker
 from relais_node.addresses import find_present
 from relais_node.group import Group
 from relais_node.programs import FOLDER, succeeds
+
+if TYPE_CHECKING:
+    from relais_handover.gates import Gates
 
 PLANS, RUN = "/etc/relais/moves", "/run/relais-moves"
 # The version of the messages, which relais-move-SERVICE.service and the agent's probe announce.
@@ -47,7 +50,9 @@ class Machine:
         with open(f"{PLANS}/{self.ip}.json") as file:
             plan = json.load(file)
         self.service: str = plan["service"]
-        self.parts: Sequence[Part] = [Part(*(each[key] for key in Part._fields)) for each in plan["parts"]]
+        self.parts: Sequence[Part] = [Part(**select_fields(each, Part._fields)) for each in plan["parts"]]
+        self.planned_gates = plan.get("gates")
+        self.gates: Gates | None = None
         self.lock, self.state_file = f"{RUN}/{self.ip}.lock", f"{RUN}/{self.ip}.json"
         self.state: State | None = None
         self.running: dict[int, Command] = {}
@@ -80,6 +85,8 @@ class Machine:
     def begin(self, part: Part, step: Step, limit_s: float) -> None:
         # The lock shows the next action that a command still runs, also if this process was killed: see process.py.
         guards = ["flock", "--shared", "--close", self.lock, "timeout", "--kill-after=1", f"{limit_s:.1f}"]
+        if step == "hush":
+            self.agent = {**self.agent, "RELAIS_HAS_MOVED": "yes"}
         environment = {**self.agent, "RELAIS_MOVE_TO": self.target, "PYTHONPATH": FOLDER}
         output, now = os.memfd_create("output"), self.now()
         process = subprocess.Popen([*guards, *part.commands[step]], stdout=output, stderr=output, env=environment)
@@ -89,7 +96,7 @@ class Machine:
         group = self.group
         if group and group.news:
             news = group.news.pop(0)
-            return "peer gone" if news is None else Message(**json.loads(news))
+            return "peer gone" if news is None else Message(**select_fields(json.loads(news), Message._fields))
         ready = select.select([*self.running, *([group.fileno()] if group else [])], [], [], limit_s)[0]
         if group and group.fileno() in ready:
             group.receive()
@@ -111,6 +118,47 @@ class Machine:
         result = "took" if code == 0 else "timed out after" if code in (None, 124) else "failed after"
         self.log(f"{step} {part.name} {result} {(self.now() - command.began_at) * 1000:.0f} ms")
         return Ended(part, code == 0)
+
+    # ---- Gates and marks ----
+    def close_gates(self) -> bool:
+        if not self.planned_gates:
+            return False
+        # A takeover does not wait for this import.
+        from relais_handover.gates import Gates
+
+        gates = Gates(self.planned_gates, self.ip, self.log)
+        try:
+            for part in self.parts:
+                self.mark_elsewhere(part)
+            gates.close(self.put_mark)
+        except OSError as error:
+            gates.open([part.name for part in self.parts])
+            self.log(f"all sites wait together: {error}")
+            return False
+        self.gates = gates
+        return True
+
+    def open_gates(self, taken: Collection[str]) -> None:
+        kept = {mark for part in self.parts if part.name not in taken for mark in part.marks}
+        for mark in {mark for part in self.parts for mark in part.marks} - kept:
+            with suppress(FileNotFoundError):
+                os.unlink(mark)
+        if self.gates:
+            self.gates.open(taken)
+
+    def mark_elsewhere(self, part: Part) -> None:
+        for mark in part.marks:
+            self.put_mark(mark)
+
+    def put_mark(self, path: str) -> None:
+        """The agent removes all files of the list, whatever has become of this process and its plan."""
+        with open(f"{RUN}/{self.ip}.marks", "a") as marks:
+            marks.write(f"{path}\n")
+        os.makedirs(os.path.dirname(path), exist_ok=True)
+        # Programs of other users look for it, whatever Pacemaker's umask is.
+        os.chmod(os.path.dirname(path), 0o755)
+        with suppress(FileExistsError), open(path, "x") as mark:
+            mark.write(f"{self.service}\n")
 
     # ---- The peer. Without an answer, these raise OSError ----
     def join(self) -> bool:
@@ -159,3 +207,8 @@ class Machine:
         with suppress(OSError):
             node = pacemaker.find_next_node(self.resource)
             self.target = node if node and node != self.name else ""
+
+
+def select_fields(values: Mapping[str, Any], names: Collection[str]) -> dict[str, Any]:
+    """A later version may have further ones."""
+    return {name: values[name] for name in names if name in values}

@@ -1,9 +1,9 @@
 """All that order.py knows of its node. machine.py is the real one, and the tests have a simulated one."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Literal, NamedTuple, Protocol
 
-Step = Literal["check", "expect", "prepare", "release", "take", "start", "finish"]
+Step = Literal["check", "expect", "prepare", "admit", "hush", "release", "take", "start", "finish"]
 
 
 class Failed(Exception):
@@ -16,12 +16,17 @@ class Part(NamedTuple):
     kind: Literal["gate", "exclusive", "data"]
     needs: Sequence[str]
     commands: Mapping[Step, Sequence[str]]
+    # While these files exist, its programs act as if the address were on another node.
+    marks: Sequence[str] = ()
 
 
 class State(NamedTuple):
     """Lasts from one action to the next, but not through a boot."""
 
+    # On the new node, those that it has not taken yet.
     released: Sequence[str] = ()
+    # The address has come before its parts, and the move is not over.
+    is_arriving: bool = False
     # The address was removed first, because this node had no quorum.
     is_cut_off: bool = False
 
@@ -30,11 +35,15 @@ class Message(NamedTuple):
     """Has everything that its sender has said so far. So it can be repeated, and a lost one only costs time."""
 
     # From the old node.
+    parts: Sequence[str] = ()
     is_urgent: bool = False
+    is_prepared: bool = False
     released: Sequence[str] = ()
     is_done: bool = False
     # From the new node.
     is_ready: bool = False
+    has_gates: bool = False
+    has_address: bool = False
 
 
 class Ended(NamedTuple):
@@ -65,6 +74,17 @@ class Node(Protocol):
 
     def detach(self) -> None:
         """Reports success to Pacemaker, and continues. The next action on this node ends this process."""
+
+    def close_gates(self) -> bool:
+        """Marks all parts as elsewhere. Returns whether the web server holds the requests of each site that needs one.
+
+        If this process ends, the gates refuse requests. The agent removes gates and marks at its next start or stop.
+        """
+
+    def open_gates(self, taken: Collection[str]) -> None:
+        """Removes the marks of these parts, and opens the gates that need no other."""
+
+    def mark_elsewhere(self, part: Part) -> None: ...
 
     def join(self) -> bool:
         """Begins to listen to the peer. Returns whether its process is there."""

@@ -5,13 +5,16 @@ A service has parts that run or write on one node only: its visitors, a stack, P
 
     step      node   visitors    for example
     check     old    served      PostgreSQL has already left, so this move leaves it out
-    expect    new    served      containers are created
+    expect    new    served      containers are created, and the gates of the web server close: gates.py
     prepare   old    served      workers stop, most files are sent, keep-alive ends
-    release   old    wait        requests end, then containers; then the last files are sent
-    take      new    wait        SQLite databases are put in place
-              the address agent moves the address
+    admit     new    at a gate   it gets the address. Sites that need no part are served
+    hush      old    at a gate   it no longer announces the address
+    release   old    at a gate   requests end, then containers; then the last files are sent
+    take      new    go on       SQLite databases are put in place. A gate opens when its site has all its parts
     start     new    served      each stack holds its own visitors until it answers
     finish    old    served      files of late requests are sent
+
+Without gates, the address moves after `take`, and the old node holds the connections of all sites until then.
 
 Parts run side by side unless one needs the other. Each command is safe to repeat.
 
@@ -36,11 +39,15 @@ async def leave_live(node: Node) -> None:
     if is_together:
         steps.join()
         node.detach()
-        steps.tell(is_urgent=is_urgent)
+        steps.tell(parts=[part.name for part in node.parts], is_urgent=is_urgent)
         await steps.until(lambda: steps.heard.is_ready)
     parts = await find_present(steps)
     if not is_urgent:
         await steps.run("prepare", parts)
+    if steps.heard.has_gates:
+        steps.tell(is_prepared=True)
+        await steps.until(lambda: steps.heard.has_address)
+        await steps.run("hush", node.parts)
     await release(steps, parts, fail_if_exclusive)
     if is_together:
         steps.tell(is_done=True)
@@ -57,9 +64,12 @@ async def arrive_live(node: Node) -> None:
         await steps.until(lambda: steps.has_heard)
         if not steps.heard.is_urgent:
             await steps.run("expect", node.parts)
-        steps.tell(is_ready=True)
+        # During an apply, the old node may have parts for which no gate waits.
+        is_same = {*steps.heard.parts} == {part.name for part in node.parts}
+        steps.tell(is_ready=True, has_gates=is_same and not steps.heard.is_urgent and node.close_gates())
+        if steps.told.has_gates:
+            await admit(steps)
         await take(steps, lambda part: steps.heard.is_done or part.name in steps.heard.released)
-        # During an apply, the old node may have further parts.
         await steps.until(lambda: steps.heard.is_done)
     # A lost node has lost its announcement, too.
     elif is_together or not node.is_peer_member():
@@ -81,13 +91,14 @@ async def leave(node: Node) -> None:
     if not node.has_quorum():
         node.save(state._replace(is_cut_off=True))
         return
-    if not node.has_begun_to_leave() and node.is_address_elsewhere():
+    is_half_moved = node.has_begun_to_leave() or state.is_arriving
+    if not is_half_moved and node.is_address_elsewhere():
         return
     steps = Steps(node)
     parts = await find_present(steps)
     if parts:
         node.find_target()
-    if not node.has_begun_to_leave() and not node.is_unhealthy():
+    if not is_half_moved and not node.is_unhealthy():
         await steps.run("prepare", parts)
     await release(steps, parts)
 
@@ -103,6 +114,7 @@ async def arrive(node: Node) -> None:
 
 async def arrived(node: Node) -> None:
     """The address is here. Pacemaker does not wait for this: a program may need minutes to start."""
+    node.save(State())
     node.detach()
     await Steps(node).run("start", node.parts)
 
@@ -128,6 +140,15 @@ async def find_present(steps: Steps) -> list[Part]:
     return [part for part in parts if part.name in names and (part.kind != "gate" or names & {*part.needs})]
 
 
+async def admit(steps: Steps) -> None:
+    """If the move fails from here on, the stop of this node releases only the parts that it has taken."""
+    await steps.until(lambda: steps.heard.is_prepared)
+    steps.node.save(State(released=[part.name for part in steps.node.parts if part.kind != "gate"], is_arriving=True))
+    if await steps.run("admit", steps.node.parts):
+        raise Failed("this node can't add the address")
+    steps.tell(has_address=True)
+
+
 async def release(steps: Steps, parts: Sequence[Part], on_failure: Callable[[Part], None] = lambda _: None) -> None:
     """A part is released after those that need it."""
 
@@ -137,6 +158,8 @@ async def release(steps: Steps, parts: Sequence[Part], on_failure: Callable[[Par
         state = steps.node.load()
         released = (*state.released, part.name)
         steps.node.save(state._replace(released=released))
+        if steps.heard.has_address:
+            steps.node.mark_elsewhere(part)
         steps.tell(released=released)
 
     await steps.run("release", parts, lambda part, done: is_unused(part, parts, done), note)
@@ -144,7 +167,15 @@ async def release(steps: Steps, parts: Sequence[Part], on_failure: Callable[[Par
 
 async def take(steps: Steps, is_released: Callable[[Part], bool]) -> None:
     """A part is taken after those that it needs."""
-    await steps.run("take", steps.node.parts, lambda part, done: is_released(part) and {*part.needs} <= done)
+    taken: set[str] = set()
+
+    def note(part: Part, _is_success: bool) -> None:
+        taken.add(part.name)
+        state = steps.node.load()
+        steps.node.save(state._replace(released=[name for name in state.released if name not in taken]))
+        steps.node.open_gates(taken)
+
+    await steps.run("take", steps.node.parts, lambda part, done: is_released(part) and {*part.needs} <= done, note)
 
 
 def is_unused(part: Part, parts: Sequence[Part], done: Collection[str]) -> bool:

@@ -11,6 +11,8 @@ LIMITS_S: dict[Step, float] = {
     "check": 10,
     "expect": 25,
     "prepare": 55,
+    "admit": 10,
+    "hush": 5,
     "release": 115,
     "take": 250,
     "start": 90,

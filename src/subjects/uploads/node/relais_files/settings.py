@@ -1,5 +1,6 @@
 """Reads what relais has configured for one user on this node, in /etc/relais/files."""
 
+import os
 import re
 import socket
 from dataclasses import dataclass, field
@@ -35,8 +36,9 @@ class Folder:
         return self.path / ".stfolder"
 
     def has_visitors(self) -> bool:
-        """Returns whether this node has the service's address."""
-        return self.address is not None and is_here(self.address)
+        """Returns whether this node has the service's address. In a move, the folder has to be here, too."""
+        mark = Path("/run/relais-elsewhere", f"files{self.path}".replace("/", ":"))
+        return self.address is not None and is_here(self.address) and not os.path.exists(mark)
 
     def is_copied(self, name: str) -> bool:
         """Returns False for Syncthing's own files and for `except:`. The name is relative to the folder."""

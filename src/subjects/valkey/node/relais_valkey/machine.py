@@ -60,7 +60,7 @@ class Machine:
     folder: str = "/run/relais-valkey"
     link_host: str = "127.0.0.1"
     settings_file: str = SETTINGS
-    # For the journal.
+    # For the journal, and its name as a part of a hand-over.
     title: str = "Valkey"
     set_aside_program: str = "/usr/local/lib/relais/set-aside"
     rules_seen_at: float = field(default=0, init=False)
@@ -104,7 +104,8 @@ class Machine:
     # ---- The address, and programs ----
 
     def has_address(self) -> bool:
-        return is_here(self.address)
+        """In a move, it does not count while the writes are still on another node, or already."""
+        return is_here(self.address) and not os.path.exists(f"/run/relais-elsewhere/{self.title.replace(' ', '-')}")
 
     def send_programs_to(self, port: int | None) -> None:
         """Redirects localhost:6379 to this port. None: to the node's own server."""

@@ -54,7 +54,9 @@ class Service:
         self.history.add(time.time(), requests)
         self.unserved.add(time.time(), requests)
         answered = [(request, count) for request, count in requests if request.outcome in ("served", "late", "errors")]
+        held = sum(watch.held for watch in self.watches)
         for watch in self.watches:
+            watch.held_by_others = held - watch.held
             # A visitor who left got no answer, and neither did one for whom the web server found no program.
             count = sum(count for request, count in answered if watch.answers(request) and request.status < 499)
             watch.queue.note_answers(now, count)

@@ -1,5 +1,6 @@
 """Watches the queue in front of one program: PHP, or a program behind `proxy:`."""
 
+import glob
 import os
 import time
 from typing import TypedDict
@@ -42,6 +43,8 @@ class Watch:
         self.is_crowded = False
         # Scripts hold all workers, and none ends. That may or may not be the fault of this node.
         self.is_blocked = False
+        # Requests that wait for the start of this program, and of all others.
+        self.held, self.held_by_others = 0, 0
 
     def answers(self, request: Request) -> bool:
         raise NotImplementedError
@@ -97,7 +100,6 @@ class ProgramWatch(Watch):
         super().__init__(settings, front_ports)
         self.page = Question(lambda: ask_page(settings["page"], settings["sites"][0]))
         self.looked_at = float("-inf")
-        self.held = 0
         # nginx makes a connection for each request. Without TLS, its first byte from the program is the answer.
         self.is_first_byte_answer = not front_ports and settings["page"].startswith("http:")
 
@@ -120,12 +122,17 @@ class ProgramWatch(Watch):
         is_late = waiting >= SUSPECT and (self.page.waited_s(now) >= BURST_S or self.queue.has_crowd(now))
         self.queue.look(now, waiting + (self.in_front() if is_late else 0), now - BURST_S if is_late else None)
         self.is_crowded = waiting >= SUSPECT and now - self.queue.answered_at < 5
-        if self.held > (MOST_HELD_THREADS if self.front_ports else MOST_WAITING):
+        if self.held and self.held + self.held_by_others > self.find_most_held():
             self.queue.refuse(now)
         if self.front_ports and is_late:
             silent_s = min(self.page.waited_s(now), now - self.queue.answered_at)
             if any(silent_s >= after_s and waiting > most for after_s, most in THREADS_OF_A_SILENT_PROGRAM):
                 self.queue.refuse(now)
+
+    def find_most_held(self) -> int:
+        """In a move, the gates of relais_handover/gates.py have a share, too."""
+        most = MOST_HELD_THREADS if self.front_ports else MOST_WAITING
+        return most * 6 // 10 if glob.glob("/run/relais-gates/*.closed") else most
 
     def count_waiting(self, now: float) -> tuple[int, int]:
         """Returns the requests in the queue, and the connections that are not made yet.
