@@ -18,7 +18,9 @@ export const stackParts = (config: ClusterConfig): readonly Part[] =>
       finish: step('finish'),
     };
     const marks = [`.elsewhere-${name}`, `.leaving-${ip}`].map((mark) => `/run/relais-stacks/${mark}`);
-    const hasFolderOfNode = Object.entries(volumes).some(([key, answer]) => key.startsWith('/') && answer === 'no');
+    const hasFolderOfNode = Object.entries(volumes).some(
+      ([key, answer]) => /^\/(?!etc\/)/.test(key) && answer === 'no',
+    );
     const hasPostgresql = stack?.claims.some(({ engine }) => engine === 'postgresql') ?? true;
     // That folder may have the files of the service, or the socket of a server.
     const unused = hasFolderOfNode ? [] : ['files', 'Valkey', ...(hasPostgresql ? [] : ['PostgreSQL'])];
