@@ -2,6 +2,7 @@
 
 import { command, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
+import { pythonPackage } from '../../command/python-package.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { inputsFolder } from '../inputs.ts';
@@ -28,39 +29,7 @@ export const programOfNodes = [
 export const tryStack = (service: string, all: readonly string[]) =>
   withTimeout(command(stackProgram, 'try', service, ...all), 12 * 3_600_000);
 
-/** The package relais_stacks. */
-export const modules = {
-  '__init__.py': programText(import.meta.url, './node/relais_stacks/__init__.py'),
-  'accounts.py': programText(import.meta.url, './node/relais_stacks/accounts.py'),
-  'activity.py': programText(import.meta.url, './node/relais_stacks/activity.py'),
-  'adopt.py': programText(import.meta.url, './node/relais_stacks/adopt.py'),
-  'before_move.py': programText(import.meta.url, './node/relais_stacks/before_move.py'),
-  'docker.py': programText(import.meta.url, './node/relais_stacks/docker.py'),
-  'embedded.py': programText(import.meta.url, './node/relais_stacks/embedded.py'),
-  'follow.py': programText(import.meta.url, './node/relais_stacks/follow.py'),
-  'forwarding.py': programText(import.meta.url, './node/relais_stacks/forwarding.py'),
-  'images.py': programText(import.meta.url, './node/relais_stacks/images.py'),
-  'keys.py': programText(import.meta.url, './node/relais_stacks/keys.py'),
-  'last_error.py': programText(import.meta.url, './node/relais_stacks/last_error.py'),
-  'mentions.py': programText(import.meta.url, './node/relais_stacks/mentions.py'),
-  'names.py': programText(import.meta.url, './node/relais_stacks/names.py'),
-  'new_version.py': programText(import.meta.url, './node/relais_stacks/new_version.py'),
-  'overlap.py': programText(import.meta.url, './node/relais_stacks/overlap.py'),
-  'owners.py': programText(import.meta.url, './node/relais_stacks/owners.py'),
-  'pages.py': programText(import.meta.url, './node/relais_stacks/pages.py'),
-  'part.py': programText(import.meta.url, './node/relais_stacks/part.py'),
-  'postgresql.py': programText(import.meta.url, './node/relais_stacks/postgresql.py'),
-  'programs.py': programText(import.meta.url, './node/relais_stacks/programs.py'),
-  'project.py': programText(import.meta.url, './node/relais_stacks/project.py'),
-  'rules.py': programText(import.meta.url, './node/relais_stacks/rules.py'),
-  'running.py': programText(import.meta.url, './node/relais_stacks/running.py'),
-  'servers.py': programText(import.meta.url, './node/relais_stacks/servers.py'),
-  'tables.py': programText(import.meta.url, './node/relais_stacks/tables.py'),
-  'to_compose.py': programText(import.meta.url, './node/relais_stacks/to_compose.py'),
-  'valkey.py': programText(import.meta.url, './node/relais_stacks/valkey.py'),
-  'waiting.py': programText(import.meta.url, './node/relais_stacks/waiting.py'),
-  'watch.py': programText(import.meta.url, './node/relais_stacks/watch.py'),
-};
+export const modules = pythonPackage(import.meta.url, './node/relais_stacks');
 
 /** Returns the stacks of services and those of sites. */
 export const stacksOf = ({ services, backends }: ClusterConfig) =>
@@ -125,7 +94,7 @@ const elements = ({ service: { name: service }, server, node: { name: node } }: 
   return [
     file(stackProgram, programOfNodes, 0o755),
     file(saveImagesProgram, programText(import.meta.url, './save-images.sh'), 0o755),
-    ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/relais_stacks/${name}`, text, 0o644)),
+    ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/${name}`, text, 0o644)),
     ...(front?.replaces === undefined
       ? []
       : [file(adoptProgram, programText(import.meta.url, './node/adopt-stack.py'), 0o755)]),

@@ -67,9 +67,7 @@ export const standalone: Standalone = {
     stacksOf(config).flatMap(({ name, file }) => [
       plainText(program, programOfNodes, 0o755),
       plainText(toCompose, programText(import.meta.url, './node/to-compose.py'), 0o755),
-      ...Object.entries(modules).map(([module, text]) =>
-        plainText(`/usr/local/lib/site/relais_stacks/${module}`, text),
-      ),
+      ...Object.entries(modules).map(([module, text]) => plainText(`/usr/local/lib/site/${module}`, text)),
       plainText(`${folder}/${name}.file`, `${path.basename(file)}\n`),
       plainText(`/etc/systemd/system/${stackUnit(name)}`, unitText(name)),
     ]),

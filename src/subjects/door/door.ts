@@ -1,6 +1,7 @@
 /** Two nodes without a common network: visitors come to either one, and reach the one that serves. node/relais_door/__init__.py says how. */
 import { command, script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
+import { pythonPackage } from '../../command/python-package.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { delegationOf } from '../../config/dns-records.ts';
 import { serviceWithDoor, servingPort, tunnelPort, visitedAt } from '../../config/door.ts';
@@ -15,19 +16,9 @@ import { doorRules } from './rules.ts';
 import { doorProgram, otherNode, settingsFile, settingsOf } from './settings.ts';
 import { status } from './status.ts';
 
-/** The files of the program, by their paths below /usr/local/lib/relais. Each follows those that it imports, so that it runs all through an upgrade. */
+/** The files of the program, by their paths below /usr/local/lib/relais. */
 const doorFiles: Readonly<Record<string, string>> = {
-  'relais_door/__init__.py': programText(import.meta.url, './node/relais_door/__init__.py'),
-  'relais_door/machine.py': programText(import.meta.url, './node/relais_door/machine.py'),
-  'relais_door/firewalls.py': programText(import.meta.url, './node/relais_door/firewalls.py'),
-  'relais_door/names.py': programText(import.meta.url, './node/relais_door/names.py'),
-  'relais_door/ports.py': programText(import.meta.url, './node/relais_door/ports.py'),
-  'relais_door/routes.py': programText(import.meta.url, './node/relais_door/routes.py'),
-  'relais_door/tunnel.py': programText(import.meta.url, './node/relais_door/tunnel.py'),
-  'relais_door/rules.py': programText(import.meta.url, './node/relais_door/rules.py'),
-  'relais_door/gate.py': programText(import.meta.url, './node/relais_door/gate.py'),
-  'relais_door/watch.py': programText(import.meta.url, './node/relais_door/watch.py'),
-  'relais_door/commands.py': programText(import.meta.url, './node/relais_door/commands.py'),
+  ...pythonPackage(import.meta.url, './node/relais_door'),
   door: programText(import.meta.url, './node/door.py'),
 };
 

@@ -1,5 +1,6 @@
 /** One program hands a service over to another node, whoever moves its address. See docs/decisions/hand-over.md. */
 import { programText } from '../../command/program-text.ts';
+import { pythonPackage } from '../../command/python-package.ts';
 import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { runsOnce, serverId, serverOf } from '../../config/servers.ts';
@@ -15,15 +16,7 @@ import { hasParts, type Part, planParts } from './parts.ts';
 
 const programs = {
   'while-visitors-wait': visitorsWaitProgram,
-  'relais_handover/__init__.py': programText(import.meta.url, './node/relais_handover/__init__.py'),
-  'relais_handover/rooms.py': programText(import.meta.url, './node/relais_handover/rooms.py'),
-  'relais_handover/virtual_hosts.py': programText(import.meta.url, './node/relais_handover/virtual_hosts.py'),
-  'relais_handover/gates.py': programText(import.meta.url, './node/relais_handover/gates.py'),
-  'relais_handover/machine.py': programText(import.meta.url, './node/relais_handover/machine.py'),
-  'relais_handover/node.py': programText(import.meta.url, './node/relais_handover/node.py'),
-  'relais_handover/order.py': programText(import.meta.url, './node/relais_handover/order.py'),
-  'relais_handover/process.py': programText(import.meta.url, './node/relais_handover/process.py'),
-  'relais_handover/steps.py': programText(import.meta.url, './node/relais_handover/steps.py'),
+  ...pythonPackage(import.meta.url, './node/relais_handover'),
   move: programText(import.meta.url, './node/move.py'),
 };
 

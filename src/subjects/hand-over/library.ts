@@ -1,17 +1,10 @@
 /** The Python package relais_node, which the programs of several subjects import. It comes before them. */
-import { programText } from '../../command/program-text.ts';
+import { pythonPackage } from '../../command/python-package.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { FileElement } from '../../plan/element.ts';
 import { hasParts } from './parts.ts';
 
-const library = {
-  'relais_node/__init__.py': programText(import.meta.url, './node/relais_node/__init__.py'),
-  'relais_node/addresses.py': programText(import.meta.url, './node/relais_node/addresses.py'),
-  'relais_node/changes.py': programText(import.meta.url, './node/relais_node/changes.py'),
-  'relais_node/group.py': programText(import.meta.url, './node/relais_node/group.py'),
-  'relais_node/pacemaker.py': programText(import.meta.url, './node/relais_node/pacemaker.py'),
-  'relais_node/programs.py': programText(import.meta.url, './node/relais_node/programs.py'),
-};
+const library = pythonPackage(import.meta.url, './node/relais_node');
 
 export const libraryFiles = (config: ClusterConfig, node: NodeConfig): readonly FileElement[] =>
   config.services.some(hasParts) ? programFiles(config, node, library) : [];

@@ -1,5 +1,6 @@
 /** The files with which one machine sends backups to the store, whether it is a node or a single server. */
 import { programText } from '../../command/program-text.ts';
+import { pythonPackage } from '../../command/python-package.ts';
 import { type Secret, secret } from '../../command/secret.ts';
 import type { OffsiteConfig } from '../../config/cluster-config.ts';
 import type { FileElement } from '../../plan/element.ts';
@@ -33,17 +34,12 @@ export const offsiteText = [
   programText(import.meta.url, './node/sender.py'),
 ].join('\n\n');
 
-const moduleFile = (name: string, content: string): NodeFile => ({
-  path: `/usr/local/lib/relais/relais_offsite/${name}`,
-  content,
-  mode: 0o644,
-});
+const modules = pythonPackage(import.meta.url, './node/relais_offsite');
 
 /** Only a node of a cluster needs them. */
-export const offsiteModules: readonly NodeFile[] = [
-  moduleFile('__init__.py', programText(import.meta.url, './node/relais_offsite/__init__.py')),
-  moduleFile('caught_up.py', programText(import.meta.url, './node/relais_offsite/caught_up.py')),
-];
+export const offsiteModules: readonly NodeFile[] = Object.entries(modules).map(([name, content]) => {
+  return { path: `/usr/local/lib/relais/${name}`, content, mode: 0o644 };
+});
 
 export interface SentFolder {
   readonly path: string;

@@ -4,6 +4,7 @@
  * the server on its node is only a copy. Files need no setting of PHP, and a page never waits for another node.
  */
 import { programText } from '../../command/program-text.ts';
+import { pythonPackage } from '../../command/python-package.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
@@ -19,14 +20,7 @@ const folder = '/var/lib/php/sessions';
 
 /** The files of the program, by their paths below /usr/local/lib/relais. */
 export const sessionsProgram: Readonly<Record<string, string>> = {
-  'relais_sessions/__init__.py': programText(import.meta.url, './node/relais_sessions/__init__.py'),
-  'relais_sessions/changes.py': programText(import.meta.url, './node/relais_sessions/changes.py'),
-  'relais_sessions/compare.py': programText(import.meta.url, './node/relais_sessions/compare.py'),
-  'relais_sessions/folder.py': programText(import.meta.url, './node/relais_sessions/folder.py'),
-  'relais_sessions/link.py': programText(import.meta.url, './node/relais_sessions/link.py'),
-  'relais_sessions/removals.py': programText(import.meta.url, './node/relais_sessions/removals.py'),
-  'relais_sessions/restart.py': programText(import.meta.url, './node/relais_sessions/restart.py'),
-  'relais_sessions/service.py': programText(import.meta.url, './node/relais_sessions/service.py'),
+  ...pythonPackage(import.meta.url, './node/relais_sessions'),
   sessions: programText(import.meta.url, './node/copy-sessions.py'),
 };
 

@@ -4,6 +4,7 @@
  */
 
 import { programText } from '../../command/program-text.ts';
+import { pythonPackage } from '../../command/python-package.ts';
 import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import type { Rule } from '../../config/draft.ts';
@@ -92,20 +93,7 @@ RuntimeDirectoryPreserve=yes
 WantedBy=multi-user.target
 `;
 
-const modules = {
-  '__init__.py': programText(import.meta.url, './node/relais_valkey/__init__.py'),
-  'cluster.py': programText(import.meta.url, './node/relais_valkey/cluster.py'),
-  'commands.py': programText(import.meta.url, './node/relais_valkey/commands.py'),
-  'history.py': programText(import.meta.url, './node/relais_valkey/history.py'),
-  'machine.py': programText(import.meta.url, './node/relais_valkey/machine.py'),
-  'of_stack.py': programText(import.meta.url, './node/relais_valkey/of_stack.py'),
-  'protocol.py': programText(import.meta.url, './node/relais_valkey/protocol.py'),
-  'repair.py': programText(import.meta.url, './node/relais_valkey/repair.py'),
-  'roles.py': programText(import.meta.url, './node/relais_valkey/roles.py'),
-  'server_settings.py': programText(import.meta.url, './node/relais_valkey/server_settings.py'),
-  'servers.py': programText(import.meta.url, './node/relais_valkey/servers.py'),
-  'watch.py': programText(import.meta.url, './node/relais_valkey/watch.py'),
-};
+const modules = pythonPackage(import.meta.url, './node/relais_valkey');
 
 const elements = (config: ClusterConfig, node: NodeConfig): readonly Element[] => {
   const service = valkeyService(config);
@@ -119,7 +107,7 @@ const elements = (config: ClusterConfig, node: NodeConfig): readonly Element[] =
     return { kind: 'unit', node: node.name, unit: name, enabled: true, active: true, origin };
   };
   const common = [
-    ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/relais_valkey/${name}`, text)),
+    ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/${name}`, text)),
     file(valkeyProgram, programText(import.meta.url, './node/valkey.py'), 0o755),
     ...ofStacks.flatMap((each) => stackElements(each, config, node)),
   ];

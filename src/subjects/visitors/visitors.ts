@@ -1,5 +1,6 @@
 /** Each node counts what visitors get, from the web server's log, and keeps the queues in front of PHP and other programs short. */
 import { programText } from '../../command/program-text.ts';
+import { pythonPackage } from '../../command/python-package.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
@@ -15,16 +16,7 @@ const program = '/usr/local/lib/relais/visitors';
 
 /** The files of the program, by their paths below /usr/local/lib/relais. */
 const programFiles: Readonly<Record<string, string>> = {
-  'relais_visitors/__init__.py': programText(import.meta.url, './node/relais_visitors/__init__.py'),
-  'relais_visitors/counts.py': programText(import.meta.url, './node/relais_visitors/counts.py'),
-  'relais_visitors/history.py': programText(import.meta.url, './node/relais_visitors/history.py'),
-  'relais_visitors/logs.py': programText(import.meta.url, './node/relais_visitors/logs.py'),
-  'relais_visitors/programs.py': programText(import.meta.url, './node/relais_visitors/programs.py'),
-  'relais_visitors/queues.py': programText(import.meta.url, './node/relais_visitors/queues.py'),
-  'relais_visitors/service.py': programText(import.meta.url, './node/relais_visitors/service.py'),
-  'relais_visitors/sockets.py': programText(import.meta.url, './node/relais_visitors/sockets.py'),
-  'relais_visitors/unserved.py': programText(import.meta.url, './node/relais_visitors/unserved.py'),
-  'relais_visitors/watches.py': programText(import.meta.url, './node/relais_visitors/watches.py'),
+  ...pythonPackage(import.meta.url, './node/relais_visitors'),
   visitors: programText(import.meta.url, './node/count-visitors.py'),
 };
 

@@ -54,7 +54,7 @@ export const prepareHost = async (on: On): Promise<void> => {
     application,
     'relais/stack': programOfNodes,
     'relais/notify': '#!/bin/sh\necho "$2" >>/srv/alerts\n',
-    ...Object.fromEntries(Object.entries(modules).map(([name, text]) => [`relais/relais_stacks/${name}`, text])),
+    ...Object.fromEntries(Object.entries(modules).map(([name, text]) => [`relais/${name}`, text])),
   });
   for (const [name, text] of files) await put(on, `/usr/local/lib/${name}`, text);
   await on(prepare);

@@ -1,6 +1,7 @@
 /** Packages, files and openings that PostgreSQL needs on the nodes and the arbiter, besides the steps that compare them. */
 import { createHash } from 'node:crypto';
 import { programText } from '../../../command/program-text.ts';
+import { pythonPackage } from '../../../command/python-package.ts';
 import type { ClusterConfig, NodeConfig } from '../../../config/cluster-config.ts';
 import { arbiterHost } from '../../../config/cluster-config.ts';
 import type { Place } from '../../../diagnostic/diagnostic.ts';
@@ -62,16 +63,7 @@ export const programOfNodes = [
 ].join('\n\n');
 
 /** The package that the program above imports. */
-const modules = {
-  '__init__.py': programText(import.meta.url, './node/relais_postgresql/__init__.py'),
-  'causes.py': programText(import.meta.url, './node/relais_postgresql/causes.py'),
-  'dead_end.py': programText(import.meta.url, './node/relais_postgresql/dead_end.py'),
-  'follow.py': programText(import.meta.url, './node/relais_postgresql/follow.py'),
-  'locks.py': programText(import.meta.url, './node/relais_postgresql/locks.py'),
-  'move.py': programText(import.meta.url, './node/relais_postgresql/move.py'),
-  'needs.py': programText(import.meta.url, './node/relais_postgresql/needs.py'),
-  'session.py': programText(import.meta.url, './node/relais_postgresql/session.py'),
-};
+const modules = pythonPackage(import.meta.url, './node/relais_postgresql');
 export const needsText = programText(import.meta.url, './needs.sh');
 const program = programText(import.meta.url, './database.sh');
 const roleChanged = programText(import.meta.url, './role-changed.sh');
@@ -82,7 +74,7 @@ export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Pl
   const [patroni, settings] = [patroniText(config, node), settingsText(config, node)];
   const [databaseProgram, watchUnit] = [programOf(named(config)), watchUnitOf(named(config))];
   return [
-    ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/relais_postgresql/${name}`, text)),
+    ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/${name}`, text)),
     file(databaseProgram, program, 0o755),
     file('/usr/local/lib/relais/patroni.py', programOfNodes),
     file(roleProgram, roleChanged, 0o755),
