@@ -14,4 +14,6 @@ fi
 # The manual has this name for MariaDB's verbs, too.
 other=/usr/local/lib/relais/database-mariadb
 if [ -x $other ] && { [ "$1" = sql ] || { [ "$1" = kept ] && [ -e "$2/ibdata1" ]; }; }; then exec $other "$@"; fi
-exec /usr/bin/python3 -B /usr/local/lib/relais/patroni.py "$@"
+# Python would compile a script at each start. PYTHONPATH would hide Patroni from the programs that this one starts.
+exec /usr/bin/python3 -BPc 'import runpy, sys; sys.path.insert(0, "/usr/local/lib/relais")
+runpy.run_module("patroni", run_name="__main__", alter_sys=True)' "$@"

@@ -8,6 +8,7 @@ import stat
 import subprocess
 import time
 from contextlib import ExitStack, suppress
+from functools import lru_cache
 from pathlib import Path
 
 from relais_files import kernel
@@ -36,8 +37,7 @@ def flush_forever(settings: Settings, boot: Boot) -> None:
     """Returns after SIGTERM, and after a change of this program or its settings. systemd then starts it again."""
     signals: list[int] = []
     signal.signal(signal.SIGTERM, lambda number, _: signals.append(number))
-    sources = [Path(__file__).parent, settings.configuration.parent]
-    version = [path.stat().st_mtime_ns for path in sources]
+    version = _read_version(settings)
     watchers = [Watcher(folder) for folder in settings.folders if not folder.has_snapshots]
     announcers = [Announcer(settings, watcher.folder) for watcher in watchers]
     store_watches = [StoreWatch(settings, watcher.folder, boot, os.uname().nodename) for watcher in watchers]
@@ -50,7 +50,7 @@ def flush_forever(settings: Settings, boot: Boot) -> None:
     written, was_busy = Checkpoint(0, (), had_visitors=False), True
     index_sizes: dict[Path, int] = {}
     while True:
-        is_last = bool(signals) or version != [path.stat().st_mtime_ns for path in sources]
+        is_last = bool(signals) or version != _read_version(settings)
         began_at = time.time() - CLOCK_STEP_S
         if waiting is not None:
             waiting.begin_round()
@@ -102,6 +102,20 @@ def _sync_index(state: Path, before: dict[Path, int]) -> dict[Path, int]:
             if sizes[log] != before.get(log):
                 sync_path(log)
     return sizes
+
+
+def _read_version(settings: Settings) -> tuple[int, dict[str, int]]:
+    package = os.path.dirname(__file__)
+    return settings.configuration.parent.stat().st_mtime_ns, _read_module_times(package, os.stat(package).st_mtime_ns)
+
+
+@lru_cache(maxsize=1)
+def _read_module_times(package: str, _changed_at_ns: int) -> dict[str, int]:
+    """The folder also changes when it gets its __pycache__, which is no reason for a restart."""
+    try:
+        return {path.name: path.stat().st_ctime_ns for path in Path(package).glob("*.py")}
+    except FileNotFoundError:
+        return {}
 
 
 def _is_shutting_down() -> bool:
