@@ -14,7 +14,8 @@ sub keep_events {
     my ($is_on) = @_;
     return if now() - $looked_at < 2;
     $looked_at = now();
-    my $is_here = serves();
+    # During a move, the new node has the address early, while the old one still runs the events.
+    my $is_here = grep { is_here($_) && !-e "/run/relais-arriving-$_" } listed('address');
     if (!$is_here) {
         undef $serves_since;
         run_sql('SET GLOBAL event_scheduler=OFF') if $is_on;
@@ -46,6 +47,7 @@ sub wants_events {
 # Turns on here what ran elsewhere, and writes down what is on now.
 sub note_events {
     my ($is_done, $count) = run_sql('SELECT COUNT(*) FROM information_schema.events');
+    return if $is_done && $count eq "0\n" && lacks_event_table();
     my ($is_known, $enable) = run_sql(<<'SQL');
 SELECT CONCAT('ALTER DEFINER=`', REPLACE(SUBSTRING_INDEX(definer, '@', 1), '`', '``'), '`@`',
   REPLACE(SUBSTRING_INDEX(definer, '@', -1), '`', '``'), '` EVENT `',
@@ -75,8 +77,15 @@ SQL
     return;
 }
 
+# Most sites never have an event. The file shows that without the start of a client.
+sub lacks_event_table {
+    my $data = folder_of_this_start() // return 0;
+    return -e "$data/relais/arriving.frm" && !-e "$data/relais/events.frm";
+}
+
 # One that was made or turned on here, beside no address, is to run there.
 sub offer_events {
+    return if lacks_event_table();
     run_sql(
         "INSERT INTO relais.events SELECT event_schema, event_name FROM information_schema.events
         WHERE status = 'ENABLED' AND NOT EXISTS

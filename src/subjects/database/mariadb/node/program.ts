@@ -1,5 +1,6 @@
 /** The program `database` that looks after MariaDB on each node. Its parts are files, which plans and checks have in common with it. */
 import { programText } from '../../../../command/program-text.ts';
+import { isHereText } from '../../../address/hold-visitors.ts';
 
 /** Perl functions: where the data are, whose they are, and which databases there are. */
 export const dataFolder = programText(import.meta.url, './data-folder.pl');
@@ -12,6 +13,7 @@ export const unsafeTables = programText(import.meta.url, './unsafe-tables.pl');
 
 export const nodeProgram = [
   programText(import.meta.url, './database.pl'),
+  isHereText,
   dataFolder,
   logIn,
   unsafeTables,

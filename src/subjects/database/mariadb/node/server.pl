@@ -2,7 +2,9 @@
 # Asks MariaDB how it is. One client asks again and again: a new connection costs more, and may find no place.
 use strict;
 use warnings;
+use Config;
 use IPC::Open3;
+use POSIX ();
 
 my ($client, $in, $out);
 
@@ -160,8 +162,15 @@ sub has_room {
     return !$is_full;
 }
 
+# The start of df each second would cost more than all else. Perl knows statfs(2) only by its number.
 sub free_mb {
     my $data = folder_of_this_start() // return;
+    my $statfs = { x86_64 => 137, aarch64 => 43 }->{ $Config{archname} =~ s/-linux-gnu-.*//r };
+    my $disk = "\0" x 120;
+    if ($statfs && syscall($statfs, $data, $disk) == 0) {
+        my ($available_blocks, $block_bytes) = unpack '@32 Q @72 Q', $disk;
+        return POSIX::ceil($available_blocks * $block_bytes / 2**20);
+    }
     return (qx(exec df --output=avail --block-size=1M '$data' 2>/dev/null) =~ /(\d+)\s*$/)[0];
 }
 
