@@ -6,7 +6,7 @@ export DEBIAN_FRONTEND=noninteractive
 apt_get() { apt-get -qq "$@" || { apt-get -qq update && apt-get -qq "$@"; }; } >/dev/null
 
 set --
-for pair in python3:python3 sqlite3:sqlite3 zstd:zstd ip:iproute2; do
+for pair in python3:python3 sqlite3:sqlite3 zstd:zstd ip:iproute2 nft:nftables; do
   command -v "${pair%:*}" >/dev/null || set -- "$@" "${pair#*:}"
 done
 ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 || set -- "$@" postgresql

@@ -13,6 +13,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 
 from .cluster import Cluster
+from .nftables import confirms_table
 from .protocol import Address, Server
 from .server_settings import read_settings
 
@@ -124,7 +125,7 @@ class Machine:
         if time.monotonic() < self.rules_seen_at + 1:
             return True
         self.rules_seen_at = time.monotonic()
-        return succeeds("nft", "list", "table", "inet", "relais_valkey")
+        return confirms_table("relais_valkey") or succeeds("nft", "list", "table", "inet", "relais_valkey")
 
     def report(self, cluster: Cluster, *, is_ready: bool) -> None:
         cluster.report(is_ready=is_ready)
