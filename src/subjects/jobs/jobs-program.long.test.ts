@@ -308,6 +308,23 @@ it('has each beginning and end on the disk of the other node, which may return a
   expect([begins('two', 'mail'), known('two', 'mail')]).toEqual([false, 'one:ok']);
 });
 
+it.each([
+  ['only after a message of Corosync', '7 7 7 7 8 8 8', [], 5],
+  ['each second without the number of messages', '7 7 7 7 - - -', [], 6],
+  ['each second until it gets an answer', '7 7 7 7 7 7 7', ['silent-two'], 8],
+])('asks for the record %s', (_, counts, marks, questions) => {
+  call('one', ['start']);
+  for (const mark of marks) writeFileSync(at(mark), '');
+  const text = readFileSync(at('jobs-two'), 'utf8')
+    .replace('sub follow {', `$& my @counts = qw(${counts.replaceAll('-', '0')} 0);`)
+    .replace(/= await_count.*/, '= shift @counts;')
+    .replace('} while 0', '} while @counts')
+    .replace('sub values_of {', `$& system 'echo >>${at('questions')}';`);
+  writeFileSync(at('jobs-two'), text);
+  call('two', ['follow']);
+  expect(readFileSync(at('questions'), 'utf8')).toHaveLength(questions);
+});
+
 it.each(['old', 'empty'])('forgets no run of either node when one with an %s record has served alone', (kind) => {
   call('one', ['start']);
   const snapshot = kind === 'old' ? readFileSync(at('one/disk/web')) : '';

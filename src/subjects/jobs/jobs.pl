@@ -19,6 +19,7 @@ our $state;
 my $patience = 30;
 
 my $rings = '/var/lib/corosync/ringid_*';
+my $count_messages = '/usr/local/lib/relais/count-messages';
 
 my ($action, $service, $job) = @ARGV;
 $action //= '';
@@ -216,13 +217,36 @@ sub report {
 # After a power cut of all nodes, this one may return alone. systemd starts a newer version of this program.
 sub follow {
     my $program_at = (stat $0)[9];
+    my ($counter, $counter_pid);
+    my ($count, %answers) = (0);
     do {
         for (rows('service')) {
             $service = $_->[0];
-            learn_record($service) if turn() eq '';
+            # Asks twice after each message of Corosync: the first question may overtake it.
+            next if turn() ne '' || ($answers{$service} // 0) >= 2;
+            my @shared = values %{ shared_records($service) };
+            learn_record($service, @shared);
+            $answers{$service}++ if @shared;
         }
-        wait_for(1);
+        # An apply writes that program after this one.
+        $counter_pid ||= -x $count_messages && open $counter, '-|', $count_messages;
+        my $before = $count;
+        $count = await_count($counter_pid ? $counter : ());
+        %answers = () if !$count || $count != $before;
     } while (stat $0)[9] == $program_at;
+    kill 'KILL', $counter_pid if $counter_pid;
+    return 0;
+}
+
+# Returns the number of Corosync's messages after about a second, or 0 if it is unknown.
+sub await_count {
+    my ($counter) = @_;
+    if ($counter) {
+        vec(my $waiting = '', fileno $counter, 1) = 1;
+        return 0 if select($waiting, undef, undef, 1.02) < 1;
+        if (sysread $counter, my $lines, 65536) { return $lines =~ /(\d+)\n\z/ ? $1 : 0 }
+    }
+    wait_for(1);
     return 0;
 }
 
@@ -298,7 +322,7 @@ sub is_active { return `systemctl is-active '@{[unit_of($_[0])]}'` =~ /^(?:activ
 sub monitor {
     # A node that joins learns what has run meanwhile. After a power cut of all nodes, they learn it from their disks.
     if (!$ENV{OCF_RESKEY_CRM_meta_interval} && turn() eq '') {
-        my $latest = learn_record($service);
+        my $latest = learn_record($service, values %{ shared_records($service) });
         share_record($service, $latest, node_name()) if $latest->{turn};
     }
     return 7 if turn() eq '';

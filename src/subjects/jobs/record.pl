@@ -83,8 +83,7 @@ sub merged {
 
 # Adds what the other nodes know to the record on this disk, and returns that.
 sub learn_record {
-    my ($service) = @_;
-    my @shared = values %{ shared_records($service) };
+    my ($service, @shared) = @_;
     my $lock = lock_record($service);
     my $own = own_record($service);
     my $latest = merged($own, @shared);
