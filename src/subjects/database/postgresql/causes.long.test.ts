@@ -80,6 +80,12 @@ describe.skipIf(!canRun)('a node that looks at its PostgreSQL', () => {
   }, 60_000);
   afterAll(() => asPostgres('pg_ctl', '-D', 'data', '-m', 'immediate', 'stop'));
 
+  it('starts psql for a question only after a refusal', async () => {
+    const answers = await run(`queries = ("SHOW archive_mode", "SELECT 1 WHERE false", "SELECT 1 / 0")
+print(json.dumps([session.ask_once(query, lambda _: ["psql"]) for query in queries]))`);
+    expect(answers).toEqual([['off'], [], ['psql']]);
+  });
+
   it('names the open transaction behind which ALTER TABLE and all writers wait, until it ends', async () => {
     const [pid, alone, found, after] = (await run(`holder = begin("SELECT 1 FROM orders WHERE false")
 wait("ALTER TABLE orders ALTER card SET DEFAULT 'y'")

@@ -46,7 +46,7 @@ def read_closer_look(since: int | None) -> dict:
 
 def look_as_leader(tries=2):
     try:
-        found = {"readOnly": rows(READ_ONLY), "archive": look_at_archive()}
+        found = {"readOnly": ask_once(READ_ONLY, rows), "archive": look_at_archive()}
     except OSError as error:
         # causes.py reports that, and notices its end sooner.
         if "too many clients" in str(error):
@@ -100,7 +100,7 @@ def asked_for(server):
     return asked.stdout
 
 
-KNOWN_NEEDS = Needs(lambda server: rows(STAMP, server), asked_for)
+KNOWN_NEEDS = Needs(lambda server: ask_once(STAMP, rows) if server == HERE else rows(STAMP, server), asked_for)
 
 
 def with_packages(needs):
@@ -126,7 +126,7 @@ def look_at_archive():
     waiting = (
         f"SELECT count(*) FROM pg_ls_archive_statusdir(), pg_stat_archiver WHERE name LIKE '%.ready' AND ({waits})"
     )
-    if rows("SHOW archive_mode") == ["off"]:
+    if ask_once("SHOW archive_mode", rows) == ["off"]:
         return {}
     if free_mb() < ROOM_MB * 10:
         release_log()

@@ -33,6 +33,7 @@ from relais_postgresql.follow import Follower, is_settled
 from relais_postgresql.move import WAIT, await_departure, move_first, visitors_waiting, work_ended
 from relais_postgresql.move import wait_for_shutdown, wait_for_stop
 from relais_postgresql.needs import STAMP, Needs
+from relais_postgresql.session import ask_once
 
 # systemd starts it with the machine's own language, in which PostgreSQL's programs would answer.
 os.environ["LC_ALL"] = "C.UTF-8"
@@ -311,12 +312,8 @@ def knock(asked):
 
 # ---- What Pacemaker knows. ----
 def set_attribute(name, value):
-    return (
-        subprocess.run(
-            ["attrd_updater", "--name", name, "--update", str(value), "--delay", "0"], capture_output=True
-        ).returncode
-        == 0
-    )
+    words = ["attrd_updater", "--name", name, "--update", str(value), "--delay", "0"]
+    return subprocess.run(words, capture_output=True).returncode == 0
 
 
 def attributes(name):

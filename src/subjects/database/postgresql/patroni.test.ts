@@ -173,8 +173,8 @@ it.skipIf(!hasPython)('reports its state on a node that has no data yet', async 
 database.data_folder = missing
 cluster.ask = lambda path: {}
 database.serves = lambda cluster: False
-def stored(name): raise ConnectionRefusedError()
-cluster.stored = stored
+def store(*words): raise ConnectionRefusedError()
+cluster.store = store
 print(json.dumps(database.report(cluster, given)))`,
     { state: 'stopped' },
   );

@@ -36,7 +36,8 @@ def report(cluster, seen):
         "free": free_mb(),
     }
     try:
-        sync, system = cluster.stored("sync"), cluster.stored("initialize")
+        keys = cluster.all_stored()
+        sync, system = (base64.b64decode(keys.get(name, {}).get("value", "")) for name in ("sync", "initialize"))
         return {**found, "complete": complete(json.loads(sync or "{}")), "arbiter": "reached" if system else "empty"}
     except ConnectionRefusedError:
         return {**found, "arbiter": "stopped"}

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 
 # Its answer changes with each write, each reload of the settings, and each start of the server.
-STAMP = "SELECT pg_current_snapshot(), pg_conf_load_time(), pg_postmaster_start_time()"
+STAMP = "SELECT (pg_current_snapshot(), pg_conf_load_time(), pg_postmaster_start_time())"
 
 
 class Needs:

@@ -6,6 +6,8 @@ See "Frontend/Backend Protocol" in PostgreSQL's manual. root logs in as postgres
 import json
 import socket
 import struct
+from collections.abc import Callable
+from contextlib import closing
 from typing import Any
 
 SOCKET = "/run/postgresql/.s.PGSQL.5432"
@@ -25,7 +27,7 @@ class Refused(OSError):
 class Session:
     """All methods raise OSError, after which the session is of no use."""
 
-    def __init__(self, database: str = "postgres") -> None:
+    def __init__(self, database: str = "postgres", options: str = OPTIONS) -> None:
         self.socket = socket.socket(socket.AF_UNIX)
         self.socket.settimeout(5)
         self.answers = self.socket.makefile("rb")
@@ -34,7 +36,7 @@ class Session:
             "database": database,
             "application_name": "relais",
             "client_encoding": "UTF8",
-            "options": OPTIONS,
+            "options": options,
         }
         words = "".join(f"{name}\0{value}\0" for name, value in login.items())
         try:
@@ -78,3 +80,15 @@ class Session:
         if len(data) < count:
             raise ConnectionResetError("the server has closed the connection")
         return data
+
+
+def ask_once(query: str, ask_psql: Callable[[str], list[str]]) -> list[str]:
+    """Returns the only column, by a new connection. psql starts only after a refusal: admins know its words."""
+    try:
+        with closing(Session(options=f"{OPTIONS} -c statement_timeout=6s")) as session:
+            session.send(b"Q", f"{query}\0".encode())
+            return [row.decode(errors="replace") for row in session.read_rows()]
+    except TimeoutError as error:
+        raise OSError("no answer for 5 s") from error
+    except OSError:
+        return ask_psql(query)
