@@ -269,7 +269,9 @@ sub watch {
             );
             $note_at = now() + 60;
         }
-        sleep 0.2;
+        # Without a database, nothing is due before the next search or answer.
+        my $due_at = @$paths ? 0 : $survey_at < $answer_at ? $survey_at : $answer_at;
+        sleep highest(0.2, $due_at - now());
     }
     return;
 }

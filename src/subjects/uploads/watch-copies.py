@@ -182,7 +182,7 @@ def mark_passing(troubles, record):
 
 def note_since(record, troubles):
     """When each was seen first. For a lost node, that counts from its return on."""
-    before, there = record.get("since", {}), members()
+    before, there = record.get("since", {}), members() if troubles else []
     seen = [
         key_of(each)
         for each in troubles
@@ -618,7 +618,7 @@ def tell(troubles, record):
     """What lasts for two looks is told once, and again only after it was gone."""
     seen = {key_of(each): each for each in troubles if each["kind"] not in WITHOUT_ALERT and not each.get("passing")}
     told = record.get("told", {})
-    there = members()
+    there = members() if seen else []
     for key, trouble in seen.items():
         if told.get(key) != "seen" or (
             trouble["kind"] == "unconnected" and (trouble["peer"] not in there or HERE != min(there))

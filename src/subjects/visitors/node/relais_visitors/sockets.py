@@ -18,10 +18,13 @@ LAST_SENT, LAST_RECEIVED, BYTES_RECEIVED = 44, 52, 128
 def unix_queue(path: str) -> int:
     """Returns the connections that the listener at this path has not accepted yet."""
     request = struct.pack("=BBxxIIIII", socket.AF_UNIX, 0, 1 << LISTEN, 0, UDIAG_SHOW_NAME | UDIAG_SHOW_RQLEN, 0, 0)
+    name = path.encode()
     for message in dump(request):
+        if name not in message:
+            continue
         found = attributes(message, 16)
         # The name is the one with which it was made, and /var/run is a link to /run.
-        if found.get(UNIX_DIAG_NAME, b"").rstrip(b"\0").removeprefix(b"/var") == path.encode():
+        if found.get(UNIX_DIAG_NAME, b"").rstrip(b"\0").removeprefix(b"/var") == name:
             return int(struct.unpack_from("=I", found[UNIX_DIAG_RQLEN])[0])
     return 0
 
