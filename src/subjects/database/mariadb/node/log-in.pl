@@ -6,9 +6,10 @@ use IPC::Open3;
 
 # Debian's own account mysql@localhost first, which full copies need as well: no password for root@localhost ends it.
 # Then root, on a server that lacks that account.
+# Newer clients would use TLS even on the Unix socket, which costs more than the question.
 sub accounts {
     return (
-        [qw(setpriv --reuid=mysql --regid=mysql --clear-groups mariadb --no-defaults --user=mysql)],
+        [qw(setpriv --reuid=mysql --regid=mysql --clear-groups mariadb --no-defaults --user=mysql --skip-ssl)],
         [qw(mariadb --no-defaults --user=root)],
     );
 }
