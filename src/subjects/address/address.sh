@@ -310,8 +310,8 @@ take() {
   echo "$nic" >"$interface_file"
   # This ends the lifetime.
   [ ! -e "$arriving" ] || verb=replace
-  each add "$1"
   remove_gates
+  each add "$1"
   each settle
   door open ${1:+live} || exit 1
 }
