@@ -26,6 +26,7 @@ use Time::Local ();
 my $list = '/etc/relais/hand-over';
 my $databases = '/usr/local/lib/relais/databases';
 my $snapshots = 'relais-databases';
+our $answer_s = 30;
 
 # ---- The services, and Syncthing ----
 sub note {
@@ -61,7 +62,7 @@ sub api {
     local $SIG{PIPE} = 'IGNORE';
     my $answer = eval {
         local $SIG{ALRM} = sub { die "no answer\n" };
-        alarm 30;
+        alarm $answer_s;
         my $socket = IO::Socket::UNIX->new(Peer => "/run/relais-files/$user/api.sock") or die "$!\n";
         print {$socket}
             "$method /rest/$path HTTP/1.0\r\nHost: localhost\r\nX-API-Key: relais\r\nContent-Length: 0\r\n\r\n";
@@ -227,6 +228,9 @@ sub hand_over_user {
     # That step may have waited for a node that has just returned.
     $peers = peers($user, $ENV{RELAIS_MOVE_TO}) if $what eq 'last' && !%$peers;
     return if !%$peers;
+    # A scan waits for the files that Syncthing still fetches from a lost node. A live move ends at such a loss.
+    my $is_alone = !$ENV{OCF_RESKEY_CRM_meta_migrate_target} && are_lost(values %$peers);
+    local $answer_s = $is_alone ? 2 : $answer_s;
     api($user, 'POST', "db/scan?folder=$snapshots");
     scan_changed($user, $_) for @folders;
     return if await_complete($user, $peers, $limit_s, $what eq 'take', @folders, $snapshots);

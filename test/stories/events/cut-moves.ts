@@ -79,7 +79,7 @@ export const cutInMove = (which: 'old' | 'new' | 'both', { after = '', without }
 /** A new primary is alone until the former one has started as its standby. If it is lost then, nobody may replace it: docs/databases.md. */
 const waitsForPrimary = ({ admin }: Scene, kept: string, lost: string): Promise<boolean> =>
   vi.waitFor(async () => {
-    await admin.on(kept, '[ "$(crm_node --partition | wc -w)" = 1 ] && crm_resource --wait --timeout 280');
+    await admin.on(kept, '[ "$(crm_node --partition | wc -w)" = 1 ]');
     const { state, complete } = JSON.parse(await admin.on(kept, '/usr/local/lib/relais/database state'));
     const isWaiting = state === 'waiting' && String(complete) === lost;
     expect(isWaiting || (state === 'ready' && String(complete) === kept), state).toBe(true);
@@ -88,7 +88,8 @@ const waitsForPrimary = ({ admin }: Scene, kept: string, lost: string): Promise<
 
 const expectOnlyStackDown = async (scene: Scene, lost: string): Promise<void> => {
   expect(await scene.admin.remedyFor('PostgreSQL accepts writes on no node')).toContain(`Start ${lost}`);
-  expect([await statusOf(scene, 'static.test'), await statusOf(scene, siteName)]).toEqual([200, 200]);
+  for (const site of ['static.test', siteName])
+    await vi.waitFor(async () => expect(await statusOf(scene, site)).toBe(200), patiently(limitMs));
   process.stdout.write(`  OUTAGE of the stack until ${lost} is back: it was PostgreSQL's only complete copy\n`);
 };
 
