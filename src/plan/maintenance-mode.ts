@@ -5,6 +5,7 @@
  * apply.
  */
 import { type Command, script, withTimeout } from '../command/command.ts';
+import { programText } from '../command/program-text.ts';
 import { fileWord } from '../command/quote.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { Step } from './step.ts';
@@ -30,6 +31,9 @@ export const maintenanceModeIn = (cib: string): string | undefined => {
   return others?.groups?.value;
 };
 
+/** The shell function `await_idle SECONDS`. */
+export const awaitIdle = programText(import.meta.url, './await-idle.sh');
+
 /** Whether Pacemaker has probed all nodes. For an open probe, the scheduler shows no interval. */
 const isAsked = `is_asked() { said=$(crm_simulate --live-check --simulate --output-as=xml 2>/dev/null) && ! echo "$said" | grep -q ' op="monitor" node="[^"]*"/>'; }`;
 
@@ -37,9 +41,9 @@ const isAsked = `is_asked() { said=$(crm_simulate --live-check --simulate --outp
  * Waits for running actions first. If Pacemaker was in the middle of something, maintenance mode is ended and tried again, because a stopped resource would
  * stay stopped. The property is in the set with the highest priority.
  */
-const hold = `mode() { crm_attribute --quiet --type crm_config --set-name cib-bootstrap-options --attr-id "$id" "$@"; }
+const hold = `${awaitIdle}mode() { crm_attribute --quiet --type crm_config --set-name cib-bootstrap-options --attr-id "$id" "$@"; }
 id=$1 turn=0
-until crm_resource --wait --timeout 30 && mode --name maintenance-mode --update true && crm_resource --wait --timeout 10; do
+until await_idle 30 && mode --name maintenance-mode --update true && await_idle 10; do
   mode --name maintenance-mode --delete
   turn=$((turn + 1))
   [ $turn -lt 3 ] || exit 1

@@ -3,6 +3,7 @@
 import { type Command, command, script, withTimeout } from '../../command/command.ts';
 import { type Diagnostic, isFault } from '../../diagnostic/diagnostic.ts';
 import { HostError } from '../../hosts/host.ts';
+import { awaitIdle } from '../../plan/maintenance-mode.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
 import { handOverIdentifier, readPartTimes, readWritePausesMs } from '../../work/hand-over-times.ts';
 import type { ActionContext } from '../action-context.ts';
@@ -92,17 +93,16 @@ const newFaults = async (on: WorkContext): Promise<readonly Diagnostic[]> => {
 /** Services that first wait for their files take longest: see relais_handover/steps.py. */
 const idleS = 300;
 
-/** Waits until Pacemaker has nothing more to do: crm_resource(8). */
-const untilIdle = withTimeout(command('crm_resource', '--wait', '--timeout', String(idleS)), (idleS + 10) * 1000);
+const untilIdle = withTimeout(script(`${awaitIdle}await_idle ${idleS}`), (idleS + 30) * 1000);
 
 /** Ignores attributes that do not exist. */
 const resume = (node: string): Command =>
   withTimeout(
     script(
-      `crm_standby --node "$1" --lifetime reboot --delete >/dev/null 2>&1
+      `${awaitIdle}crm_standby --node "$1" --lifetime reboot --delete >/dev/null 2>&1
 crm_attribute --node "$1" --name maintenance --delete >/dev/null 2>&1
 crm_standby --node "$1" --lifetime forever --delete >/dev/null 2>&1
-crm_resource --wait --timeout ${idleS}`,
+await_idle ${idleS}`,
       node,
     ),
     (idleS + 30) * 1000,

@@ -93,7 +93,7 @@ test('work names the errors that other visitors got meanwhile, on all nodes', as
 });
 
 test('a node whose services do not leave it serves again', async () => {
-  const { done, context } = aCluster((line) => (line.startsWith('crm_resource --wait') ? { exitCode: 124 } : {}));
+  const { done, context } = aCluster((line) => (line.includes('} await_idle 300') ? { exitCode: 124 } : {}));
   const end = await carryOutWork({ kind: 'standby', node: 'lan-master' }, recordedConfig(), {}, context);
   expect(end).toMatchObject({
     kind: 'carried out',

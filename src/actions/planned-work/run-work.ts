@@ -4,6 +4,7 @@ import { type Command, script, withTimeout } from '../../command/command.ts';
 import { addressId } from '../../config/address-id.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { PlannedWork } from '../../plan/impact/planned-work.ts';
+import { awaitIdle } from '../../plan/maintenance-mode.ts';
 import { runStep } from '../../progress/run-step.ts';
 import { enginesOf } from '../../subjects/database-engines.ts';
 import type { PartTime } from '../../work/hand-over-times.ts';
@@ -130,7 +131,7 @@ const longestMoveS = 240;
 const move = (resource: string, node: string): Command =>
   withTimeout(
     script(
-      `clear() { crm_resource --clear --resource "$resource"; }
+      `${awaitIdle}clear() { crm_resource --clear --resource "$resource"; }
 resource=$1
 trap clear EXIT
 trap 'exit 143' HUP INT TERM
@@ -139,13 +140,13 @@ move "$2"
 code=$?
 # 109: it moves already, and is on both nodes for a moment.
 if [ "$code" = 109 ]; then
-  crm_resource --wait --timeout 60
+  await_idle 60
   move "$2"
   code=$?
 fi
 # 108: it is there already, because it has followed the database.
 [ "$code" = 0 ] || [ "$code" = 108 ] || exit "$code"
-crm_resource --wait --timeout ${longestMoveS}`,
+await_idle ${longestMoveS}`,
       resource,
       node,
     ),
@@ -157,8 +158,8 @@ const maintenance = (mode: 'on' | 'off'): Command =>
   withTimeout(
     script(
       mode === 'on'
-        ? 'crm_resource --wait --timeout 60; crm_attribute --name maintenance-mode --update true'
-        : 'crm_attribute --name maintenance-mode --delete && crm_resource --wait --timeout 60',
+        ? `${awaitIdle}await_idle 60; crm_attribute --name maintenance-mode --update true`
+        : `${awaitIdle}crm_attribute --name maintenance-mode --delete && await_idle 60`,
     ),
     80_000,
   );
