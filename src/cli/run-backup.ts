@@ -4,12 +4,11 @@ import { type BackedUp, backedUpIn } from '../actions/backed-up.ts';
 import { backUpNow, type FoundBackup, failed, listBackups, withoutCluster } from '../actions/backup.ts';
 import { describeNumbers } from '../actions/backup-gaps.ts';
 import { restoreBackup, type Trial } from '../actions/restore-backup.ts';
-import { fault } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import { sizeText } from '../subjects/database/backups/backups-status.ts';
 import type { Moment, Moments, Span } from '../subjects/offsite/offsite-commands.ts';
-import { askYes } from './ask-yes.ts';
 import type { CliContext } from './cli-context.ts';
+import { type ConfirmFlags, isConfirmed } from './confirm.ts';
 import { loadConfig } from './load-config.ts';
 import { printDiagnostics } from './print-diagnostics.ts';
 
@@ -19,13 +18,12 @@ export interface BackupFlags {
   readonly server?: string;
 }
 
-export interface RestoreFlags extends BackupFlags {
+export interface RestoreFlags extends BackupFlags, ConfirmFlags {
   readonly from?: string;
   readonly to?: string;
   readonly beforeDrop?: true;
   readonly as?: string;
   readonly engine?: string;
-  readonly yes?: true;
 }
 
 const backupFormat = 'relais.backup/1';
@@ -88,7 +86,7 @@ export const runBackupRestore = async (
 ): Promise<void> => {
   const config = await loadBackedUp(file, flags, cliContext);
   if (config === undefined) return;
-  const { from, to, beforeDrop, as: into, engine, yes } = flags;
+  const { from, to, beforeDrop, as: into, engine } = flags;
   const when = beforeDrop ? 'before-drop' : to;
   const begin = (node: string, backup?: FoundBackup): void =>
     cliContext.err(
@@ -96,17 +94,8 @@ export const runBackupRestore = async (
     );
   const decide = async (trial: Trial): Promise<boolean> => {
     cliContext.err(trialText(trial, into));
-    if (yes === true) return true;
-    if (!cliContext.interactive) {
-      const message = 'Nobody is there to confirm the restore. Nothing was changed.';
-      printDiagnostics([fault('backup/not-confirmed', { message, remedy: 'Add --yes.' })], cliContext);
-      cliContext.exit(2);
-      return false;
-    }
-    if (await askYes(into === undefined ? 'Restore them?' : `Restore them into ${into}?`, cliContext)) return true;
-    cliContext.err('Nothing was changed.\n');
-    cliContext.exit(cliContext.signal.aborted ? 130 : 1);
-    return false;
+    const question = into === undefined ? 'Restore them?' : `Restore them into ${into}?`;
+    return await isConfirmed(question, 'backup/not-confirmed', flags, cliContext);
   };
   const end = await restoreBackup({ what, from, when, into, engine }, config, cliContext, { begin, decide });
   printDiagnostics(end.diagnostics, cliContext);

@@ -1,17 +1,16 @@
 /** Runs `relais files`: lists the files that were deleted or replaced in a copied folder, and restores them. */
 import { type FoundFiles, restoreFiles } from '../actions/files.ts';
-import { fault, isFault } from '../diagnostic/diagnostic.ts';
+import { isFault } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import { type KeptFile, printPath } from '../subjects/program-data/deleted-files.ts';
-import { askYes } from './ask-yes.ts';
 import type { CliContext } from './cli-context.ts';
+import { type ConfirmFlags, isConfirmed } from './confirm.ts';
 import { loadConfig } from './load-config.ts';
 import { printDiagnostics } from './print-diagnostics.ts';
 
-export interface FilesFlags {
+export interface FilesFlags extends ConfirmFlags {
   readonly since: string;
   readonly replaced?: true;
-  readonly yes?: true;
   readonly output: 'text' | 'json';
 }
 
@@ -39,7 +38,7 @@ export const runFilesList = async (
 export const runFilesRestore = async (
   folder: string,
   file: string,
-  { since, replaced, yes, output }: FilesFlags,
+  { since, replaced, output, ...flags }: FilesFlags,
   cliContext: CliContext,
 ): Promise<void> => {
   const config = await loadConfig(file, cliContext);
@@ -73,17 +72,7 @@ export const runFilesRestore = async (
         `${count(others, 'file')} replaced since then ${others === 1 ? 'stays' : 'stay'} unchanged. To restore earlier versions, add --replaced.\n`,
       );
     if (files.length === 0) return undefined;
-    if (yes === true) return chosen;
-    if (!cliContext.interactive) {
-      const message = 'Nothing was done: there is no terminal to ask for confirmation.';
-      printDiagnostics([fault('files/not-confirmed', { message, remedy: 'To confirm, add --yes.' })], cliContext);
-      cliContext.exit(2);
-      return undefined;
-    }
-    if (await askYes('Restore these files?', cliContext)) return chosen;
-    cliContext.err('Nothing was done.\n');
-    cliContext.exit(cliContext.signal.aborted ? 130 : 1);
-    return undefined;
+    return (await isConfirmed('Restore these files?', 'files/not-confirmed', flags, cliContext)) ? chosen : undefined;
   };
   const wishes = { folder, since, version: replaced === true ? 'of that time' : 'last' } as const;
   const { found, restored, diagnostics } = await restoreFiles(wishes, config, cliContext, choose);

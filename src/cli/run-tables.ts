@@ -1,19 +1,18 @@
 /** Runs `relais tables convert` and `relais tables compare`. */
 import { compareTables, convertTables } from '../actions/tables.ts';
-import { type Diagnostic, fault, isFault } from '../diagnostic/diagnostic.ts';
+import { type Diagnostic, isFault } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import type { TablesAnswers } from '../subjects/database-engines.ts';
-import { askYes } from './ask-yes.ts';
 import type { CliContext } from './cli-context.ts';
+import { type ConfirmFlags, isConfirmed } from './confirm.ts';
 import { loadConfig } from './load-config.ts';
 import { actionContext } from './prepare-plan.ts';
 import { printDiagnostics } from './print-diagnostics.ts';
 
-export interface TablesFlags {
+export interface TablesFlags extends ConfirmFlags {
   readonly output: 'text' | 'json';
   readonly from?: string;
   readonly table?: readonly string[];
-  readonly yes?: true;
 }
 
 export const runConvert = async (file: string, flags: TablesFlags, cliContext: CliContext): Promise<void> => {
@@ -34,24 +33,10 @@ export const runCompare = async (file: string, flags: TablesFlags, cliContext: C
   printEnd(end, comparisonText, flags, cliContext);
 };
 
-const confirm = async (
-  tables: TablesAnswers['list'],
-  { yes }: TablesFlags,
-  cliContext: CliContext,
-): Promise<boolean> => {
+const confirm = async (tables: TablesAnswers['list'], flags: TablesFlags, cliContext: CliContext): Promise<boolean> => {
   cliContext.err(tables.map(({ name, engine }) => `  ${visible(name)} (${engine})\n`).join(''));
   cliContext.err('While a table is converted, statements that use it wait. A large one takes minutes.\n');
-  if (yes === true) return true;
-  if (!cliContext.interactive) {
-    const message = 'Nothing was changed: there is no terminal to ask for confirmation.';
-    printDiagnostics([fault('tables/not-confirmed', { message, remedy: 'Add --yes.' })], cliContext);
-    cliContext.exit(2);
-    return false;
-  }
-  if (await askYes('Convert them to InnoDB?', cliContext)) return true;
-  cliContext.err('Nothing was changed.\n');
-  cliContext.exit(cliContext.signal.aborted ? 130 : 1);
-  return false;
+  return await isConfirmed('Convert them to InnoDB?', 'tables/not-confirmed', flags, cliContext);
 };
 
 const printEnd = <Result extends object>(

@@ -67,4 +67,4 @@ type Row = readonly [codes: string, meaning: string, remedy: string];
 
 export type Meanings = Readonly<Partial<Record<(typeof headings)[number], readonly Row[]>>>;
 
-export const inMessage = 'run the command in the message';
+export const inMessage = 'see the message';

@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { StartFlags } from '../../subjects/offsite/single-server/wishes.ts';
 import { answerPrograms } from '../answer-programs.ts';
 import type { CliContext } from '../cli-context.ts';
+import { dryRunHelp } from '../options.ts';
 import type { BackupFlags, RestoreFlags } from '../run-backup.ts';
 import type { Verb } from '../verb.ts';
 
@@ -64,6 +65,7 @@ export const backup: Verb = (program, cliContext) => {
         'with both servers: the one that is meant; default: the one that has the database',
       ).choices(['mariadb', 'postgresql']),
     )
+    .option('--dry-run', dryRunHelp)
     .option('-y, --yes', 'do not ask')
     .option(...server)
     .addOption(output())

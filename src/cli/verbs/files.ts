@@ -1,6 +1,7 @@
 /** `relais files`: lists and restores files that were deleted in copied folders. */
 import { Option } from 'commander';
 import { answerPrograms } from '../answer-programs.ts';
+import { dryRunHelp } from '../options.ts';
 import type { FilesFlags } from '../run-files.ts';
 import type { Verb } from '../verb.ts';
 
@@ -37,6 +38,7 @@ export const files: Verb = (program, cliContext) => {
       '--replaced',
       'also restore earlier versions of files that were replaced; the current versions are kept, too',
     )
+    .option('--dry-run', dryRunHelp)
     .option('-y, --yes', 'do not ask')
     .action(async (folder: string, file: string, flags: FilesFlags) => {
       const { runFilesRestore } = await import('../run-files.ts');

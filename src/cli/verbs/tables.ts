@@ -1,6 +1,7 @@
 /** `relais tables`: keeps the rows of MariaDB the same on all nodes. */
 import { Option } from 'commander';
 import { answerPrograms } from '../answer-programs.ts';
+import { dryRunHelp } from '../options.ts';
 import type { TablesFlags } from '../run-tables.ts';
 import type { Verb } from '../verb.ts';
 
@@ -32,6 +33,7 @@ export const tables: Verb = (program, cliContext) => {
       ...before,
       name,
     ])
+    .option('--dry-run', dryRunHelp)
     .option('-y, --yes', 'do not ask');
   verb(
     'compare',
