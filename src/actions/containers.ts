@@ -13,6 +13,7 @@ import type { ActionContext, ActionEnvironment } from './action-context.ts';
 import { lockReached } from './lock-nodes.ts';
 import { hostFault, type OpenHosts, openHosts } from './open-hosts.ts';
 import { stacksOfService } from './stacks-of-service.ts';
+import { toAsciiName } from '../config/site-names.ts';
 
 /** These are mistakes in the command line. */
 export const usageCodes: readonly string[] = ['containers/no-stack', 'containers/no-container'];
@@ -129,7 +130,7 @@ export const stackNamed = (config: ClusterConfig, named: string): Served | Diagn
   const all = config.services.flatMap((service) => stacksOfService(config, service));
   const siteOf = ({ name, server }: Served): string => server?.compose?.front?.site ?? name;
   return (
-    all.find((each) => each.name === named || siteOf(each).toLowerCase() === named.toLowerCase()) ??
+    all.find((each) => each.name === named || siteOf(each).toLowerCase() === toAsciiName(named).toLowerCase()) ??
     fault('containers/no-stack', {
       message: `${config.file} has no containers for ${visible(named)}.`,
       remedy:

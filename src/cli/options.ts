@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError, type Option } from 'commander';
 import { isAllowWord } from '../plan/impact/impact.ts';
+import { toAsciiName } from '../config/site-names.ts';
 
 /** Options that several verbs share. This file imports nothing heavy, because every start of relais loads it. */
 
@@ -38,7 +39,7 @@ export const readAllow = (word: string, before: readonly string[] = []): readonl
   if (!isAllowWord(word)) {
     throw new InvalidArgumentError('Use a name from the plan: stop:NAME, lose:quorum, lose:fencing or start:NODE.');
   }
-  return [...before, word];
+  return [...before, word.replace(/(?<=^stop:).+\..+/, toAsciiName)];
 };
 
 export const confirmTimeoutHelp =

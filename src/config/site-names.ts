@@ -14,3 +14,11 @@ export const servedSiteHeader = 'Relais-Site';
 
 /** The folder on each node into which a site's program writes. It has the same path after every apply. */
 export const writtenFolder = (serverName: string): string => `${siteFolder(serverName)}/live`;
+
+export const isWildcard = (name: string): boolean => name.startsWith('*.');
+
+/** Browsers, the DNS and certificates know bücher.example as xn--bcher-kva.example: RFC 5891. Any other text stays. */
+export const toAsciiName = (text: string): string => {
+  const [, star = '', name = ''] = /^(\*\.)?([\p{L}\p{M}\p{N}.-]{1,253})$/u.exec(text) ?? [];
+  return /\P{ASCII}/u.test(name) ? `${star}${URL.parse(`http://${name}`)?.hostname ?? name}` : text;
+};

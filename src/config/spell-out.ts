@@ -1,5 +1,6 @@
 /** Rewrites two short forms in a parsed relais.yaml, so that no later reader has to know them. All nodes keep their places. */
 import { type Document, isAlias, isMap, isScalar, isSeq, type Pair, type Scalar, visit, type YAMLMap } from 'yaml';
+import { toAsciiName } from './site-names.ts';
 
 /**
  * Puts the fields of `<<: *anchor` in its place. Own fields count most, then those of earlier anchors: yaml.org/type/merge.html
@@ -33,7 +34,7 @@ export const mergeKeys = (document: Document): readonly Scalar[] => {
   return [...wrong];
 };
 
-/** Browsers, the DNS and certificates know bücher.example as xn--bcher-kva.example: RFC 5891. */
+/** Writes international names in ASCII. Any other text stays, and gets the error of its field. */
 export const encodeSiteNames = (document: Document): void => {
   const services = document.get('services', true);
   if (!isMap(services)) return;
@@ -42,13 +43,12 @@ export const encodeSiteNames = (document: Document): void => {
       if (String(key) === 'sites' && isMap(value)) for (const site of value.items) encode(site.key);
       if (String(key) === 'aliases' && isSeq(value)) for (const alias of value.items) encode(alias);
       if (String(key) === 'site') encode(value);
+      if (String(key) === 'address' && isMap(value)) encode(value.get('name', true));
+      if (String(key) === 'redirect') encode(value, (url) => url.replace(/(?<=^https?:\/\/)[^/:?#]+/, toAsciiName));
     },
   });
 };
 
-/** Any other text stays, and gets the error of its field. */
-const encode = (node: unknown): void => {
-  if (!isScalar(node) || typeof node.value !== 'string') return;
-  if (/^[\p{L}\p{M}\p{N}.-]{1,253}$/u.test(node.value) && /\P{ASCII}/u.test(node.value))
-    node.value = URL.parse(`http://${node.value}`)?.hostname ?? node.value;
+const encode = (node: unknown, toAscii = toAsciiName): void => {
+  if (isScalar(node) && typeof node.value === 'string') node.value = toAscii(node.value);
 };

@@ -9,6 +9,7 @@ import type { ActionEnvironment } from '../action-context.ts';
 import { hostFault, hostsOnDemand } from '../open-hosts.ts';
 import { joinSources, type LogSources, logSourcesOf } from './log-sources.ts';
 import { inOrder, type LogEntry, type LogLimits, logQuery, type Positions, readNodeLog } from './node-log.ts';
+import { toAsciiName } from '../../config/site-names.ts';
 
 export interface Logs {
   /** The oldest first. */
@@ -60,10 +61,10 @@ const withoutSite = (named: string, { backends, services }: ClusterConfig): stri
   named.replace(
     /^[^:]+/,
     (first) =>
-      backends.find(({ server }) => server.compose?.front?.site === first)?.name ??
+      backends.find(({ server }) => server.compose?.front?.site === toAsciiName(first))?.name ??
       (
         services.find(({ name }) => name === first) ??
-        services.find(({ server }) => server?.sites.some(({ serverName }) => serverName === first))
+        services.find(({ server }) => server?.sites.some(({ serverName }) => serverName === toAsciiName(first)))
       )?.name ??
       first,
   );
