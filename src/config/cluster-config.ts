@@ -255,6 +255,8 @@ export interface ServerConfig {
   readonly packages: readonly string[];
   /** Other modules of the server that its sites need. */
   readonly modules: readonly string[];
+  /** The networks whose forwarded headers it believes, such as `198.51.100.0/24`. Never empty. */
+  readonly trustedProxies?: readonly string[];
   /** The systemd unit with its suffix, for kinds without a fixed unit. */
   readonly unit?: string;
   /** The absolute path on the controller of the admin's own configuration. */

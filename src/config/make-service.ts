@@ -32,8 +32,10 @@ import { isProxyTo } from './local-url.ts';
 import { makeSite } from './make-site.ts';
 import { isYes } from './schema/fields.ts';
 import type { FileContent } from './schema/file-schema.ts';
+import type { SiteConfig } from './site-config.ts';
 import { writtenFolder } from './site-names.ts';
 import type { YamlText } from './yaml-text.ts';
+import { makeTrustedProxies } from '../subjects/websites/front/trusted-proxies.ts';
 
 type ServiceContent = NonNullable<FileContent['services']>[string];
 
@@ -218,16 +220,21 @@ export const makeServer = (
   const { expect, ports = [] } = service;
   const stacks = siteStacksOf(at.at(-1) ?? '', service, yaml, file);
   const beside = (name: string | undefined): string | undefined => name && besideFile(file, name);
+  const trustedProxies = makeTrustedProxies(content['trusted-proxies']);
   return {
     kind,
     sites: Object.entries(content.sites ?? {}).map(([serverName, written]) => {
-      const site = makeSite(serverName, written, nodes, file, yaml.keyPlace([...at, kind, 'sites', serverName]));
+      const site: SiteConfig = {
+...makeSite(serverName, written, nodes, file, yaml.keyPlace([...at, kind, 'sites', serverName])),
+...(trustedProxies && { isBehindProxy: true }),
+};
       const stack = stacks.get(serverName);
       if (stack === undefined) return site;
       return { ...site, proxy: site.conf === undefined ? stack.proxy : undefined, stack: stack.backend.name };
     }),
     packages: content.packages ?? [],
     modules: content.modules ?? [],
+    ...(trustedProxies && { trustedProxies }),
     unit: content.name?.replace(/(\.service)?$/, '.service'),
     conf: beside(content.conf),
     files: {
@@ -248,6 +255,7 @@ interface ServerContent {
   readonly sites?: SitesContent;
   readonly packages?: readonly string[];
   readonly modules?: readonly string[];
+  readonly 'trusted-proxies'?: readonly string[];
   readonly name?: string;
   readonly conf?: string;
   readonly file?: string;

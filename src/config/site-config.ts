@@ -36,6 +36,8 @@ export interface SiteConfig {
   readonly busyPage?: string;
   /** Nobody is refused in a rush. */
   readonly waitsWhenBusy?: true;
+  /** Its server has `trustedProxies`. */
+  readonly isBehindProxy?: true;
   readonly expect?: ExpectedPage;
   readonly place: Place;
 }

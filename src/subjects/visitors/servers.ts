@@ -1,11 +1,12 @@
 /** The lines by which nginx and Apache log for the counter, and refuse requests while a queue is full. See docs/decisions/visitors.md. */
 import type { SiteConfig } from '../../config/site-config.ts';
 import { healthUserAgent } from '../websites/sites.ts';
+import { peerAddress } from '../websites/apache/front.ts';
 
 export const runFolder = '/run/relais-visitors';
 export const pagesFolder = '/usr/local/lib/relais/busy';
 
-export type Limited = Pick<SiteConfig, 'serverName' | 'busyPage' | 'waitsWhenBusy'>;
+export type Limited = Pick<SiteConfig, 'serverName' | 'busyPage' | 'waitsWhenBusy' | 'isBehindProxy'>;
 
 /** No site has the name of the usual page. */
 export const pageName = ({ serverName, busyPage }: Limited): string =>
@@ -52,9 +53,9 @@ export const nginxBusyLocation = (headerFile: string): string =>
   `location ^~ /.relais-busy/ { internal; alias ${pagesFolder}/; include ${headerFile}; add_header Relais-Queue full always; add_header Retry-After ${retryAfterS} always; add_header Cache-Control no-store always; }`;
 
 // ---- Apache ----
-export const isVisitor = `!(%{REMOTE_ADDR} == '127.0.0.1' && %{HTTP_USER_AGENT} == '${healthUserAgent}')`;
+const isVisitor = (site: Limited | undefined): string => `!(${peerAddress(site)} == '127.0.0.1' && %{HTTP_USER_AGENT} == '${healthUserAgent}')`;
 
-const ifFull = (queue: string, more = ''): string => `<If "-f '${runFolder}/full-${queue}' && ${isVisitor}${more}">`;
+const ifFull = (site: Limited | undefined, queue: string, more = ''): string => `<If "-f '${runFolder}/full-${queue}' && ${isVisitor(site)}${more}">`;
 
 const errorDocument = (page: string): string => `ErrorDocument 503 "%{file:${pagesFolder}/${page}}"`;
 
@@ -86,7 +87,7 @@ const apacheConf = (sites: readonly SiteConfig[]): string => {
       '</If>',
     ]);
   const limit = [
-    ifFull('php', waiting.length === 0 ? '' : ` && !(%{SERVER_NAME} in ${namesOf(waiting)})`),
+    ifFull(sites[0], 'php', waiting.length === 0 ? '' : ` && !(%{SERVER_NAME} in ${namesOf(waiting)})`),
     ...indented([
       '# No program is there, which gives 503. With a Redirect, mod_dir would show index.html instead of index.php.',
       `SetHandler "proxy:unix:${runFolder}/nobody|fcgi://full"`,
@@ -110,7 +111,7 @@ ${indented(limit).join('\n')}
 export const apacheLimit = (site: Limited, queue: string | undefined): readonly string[] =>
   queue === undefined || site.waitsWhenBusy === true
     ? []
-    : [...pageLines(pageName(site)), ...[ifFull(queue), ...indented(['Redirect 503', ...headerLines]), '</If>']];
+    : [...pageLines(pageName(site)), ...[ifFull(site, queue), ...indented(['Redirect 503', ...headerLines]), '</If>']];
 
 export const apacheRefusal = (site: Limited): readonly string[] => [
   'Redirect 503',

@@ -17,6 +17,7 @@ import { inventory } from './inventory.ts';
 import { serverResource } from './server-resource.ts';
 import { status } from './status.ts';
 import { onceElements } from './unit/once.ts';
+import { sameProxies } from './front/trusted-proxies.ts';
 
 const standalone: Standalone = {
   summary: 'systemd starts them at boot',
@@ -41,6 +42,7 @@ const sitesOf = ({ services }: Server): readonly string[] =>
 export const websites: Subject = {
   name: 'websites',
   title: 'web servers and `unit:`',
+  rules: [sameProxies],
   checks: [
     serverUnits,
     startedPrograms,

@@ -23,6 +23,8 @@ import { dump } from './dump.ts';
 import { moduleFiles, modulesFor } from './modules.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
 import { phpFpm, siteConf } from './virtual-host.ts';
+import { proxiesConf } from './front.ts';
+import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
 
 const etc = '/etc/apache2';
 const unit = 'apache2.service';
@@ -49,13 +51,13 @@ const elements = (context: ElementContext): readonly Element[] => {
       return { ...link(`${etc}/mods-enabled/${name}`, `../mods-available/${name}`, server.place), keep: 'always' };
     }),
     { ...file(`/etc/systemd/system/${unit}.d/relais.conf`, unitOrder, server.place), of: 'systemd' },
-    file(serverFile('relais'), clusterConf(node.name), server.place),
+    file(serverFile('relais'), `${clusterConf(node.name)}${proxiesConf(server)}`, server.place),
     ...siteElements(context, apache, (site) => siteConf(service, site, pemFile(apache, service), 'relais')),
   ];
 };
 
 const plainFiles = (context: ServerContext): readonly PlainFile[] => [
-  rendered(serverFile, `${headOf('site')}${serverLines}`),
+  rendered(serverFile, `${headOf('site')}${serverLines}${proxiesConf(context.server)}`),
   ...plainSites(context, apache, (site) =>
     siteConf(context.service, site, pemFile(apache, context.service, 'site'), 'site'),
   ),
@@ -74,6 +76,7 @@ const modulesOf = (
   'proxy_fcgi',
   'setenvif',
   ...(tls === undefined ? [] : ['ssl']),
+  ...(server.trustedProxies === undefined ? [] : ['remoteip', 'rewrite']),
   ...server.modules,
   ...server.sites.flatMap(({ php, writable, program, proxy, conf, roots }) => [
     // Such a program writes its .htaccess on the node, so relais cannot read which modules it needs. WordPress needs mod_rewrite for its links.
@@ -153,6 +156,7 @@ export const apache: ConfiguredKind = {
     z.strictObject({
       sites: sitesSchema(),
       packages: packagesSchema.optional(),
+      'trusted-proxies': trustedProxiesSchema.optional(),
       modules: described(
         z.array(moduleName),
         'Modules of Apache that your own configuration needs, but that relais does not detect.',

@@ -8,6 +8,7 @@ import { type Form, inCluster } from '../../plain-server.ts';
 import { apacheLimit, portOfProxy } from '../../visitors/servers.ts';
 import { headOf, healthUserAgent, servedFolder, slowestAnswerS, withSlash } from '../sites.ts';
 import { programLines } from './program-site.ts';
+import { behindProxyLines, peerAddress, rewriteToHttps } from './front.ts';
 
 export const phpFpm = 'proxy:unix:/run/php/php-fpm.sock|fcgi://localhost';
 
@@ -15,37 +16,40 @@ export const phpFpm = 'proxy:unix:/run/php/php-fpm.sock|fcgi://localhost';
  * The virtual host of one site. It listens on all addresses, because Apache searches a name only among the virtual hosts that match an address
  * best. Otherwise it would never find the admin's own virtual hosts. Health checks are not logged.
  */
-export const siteConf = (service: Served, site: SiteConfig, pem: string, form: Form): string => {
-  const { tls } = service;
-  const answer = [...answerOf(site, form), ...inCluster(form, ...apacheGate(service, site))];
+export const siteConf = ({ tls }: Served, site: SiteConfig, pem: string, form: Form): string => {
+  const answer = [...answerOf(site, form), ...behindProxyLines(site)];
   if (tls === undefined) return `${headOf(form)}${virtualHost(80, site, answer, form)}`;
+  const hsts = tls.hsts === 'yes' ? ['Header always set Strict-Transport-Security "max-age=31536000"'] : [];
   const secured = [
     'SSLEngine on',
     `SSLCertificateFile ${pem}`,
-    ...(tls.hsts === 'yes' ? ['Header always set Strict-Transport-Security "max-age=31536000"'] : []),
+    ...hsts,
     ...answer,
   ];
   // An ACME authority also requests the aliases, and possibly only an alias leads here.
   const toHttps = `RedirectMatch permanent "^/(?!\\.well-known/acme-challenge/)(.*)" "https://${site.serverName}/$1"`;
-  const plain = tls.http === 'serve' ? answer : [toHttps];
+  const redirect = site.isBehindProxy ? rewriteToHttps(site.serverName) : [toHttps];
+  const forProxy = site.isBehindProxy ? [...hsts, ...answer] : undefined;
+  const plain = tls.http === 'serve' ? (forProxy ?? answer) : [...redirect, ...(forProxy ?? [])];
   return `${headOf(form)}${virtualHost(80, site, plain, form)}${virtualHost(443, site, secured, form)}`;
 };
 
-const withoutHealthChecks = `"expr=! (%{REMOTE_ADDR} == '127.0.0.1' && %{HTTP_USER_AGENT} == '${healthUserAgent}')"`;
+const withoutHealthChecks = (site: SiteConfig): string => `"expr=! (${peerAddress(site)} == '127.0.0.1' && %{HTTP_USER_AGENT} == '${healthUserAgent}')"`;
 
 const virtualHost = (
   port: number,
-  { serverName, aliases }: SiteConfig,
+  site: SiteConfig,
   answer: readonly string[],
   form: Form,
 ): string => {
+  const { serverName, aliases } = site;
   const lines = [
     `ServerName ${serverName}`,
     ...aliases.map((alias) => `ServerAlias ${alias}`),
     ...inCluster(form, `Header always set ${servedSiteHeader} ${serverName}`),
     ...answer,
     `ErrorLog \${APACHE_LOG_DIR}/${serverName}-error.log`,
-    [`CustomLog \${APACHE_LOG_DIR}/${serverName}-access.log combined`, ...inCluster(form, withoutHealthChecks)].join(
+    [`CustomLog \${APACHE_LOG_DIR}/${serverName}-access.log combined`, ...inCluster(form, withoutHealthChecks(site))].join(
       ' ',
     ),
   ];

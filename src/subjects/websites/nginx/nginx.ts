@@ -1,6 +1,6 @@
 /** nginx with web sites: a server block for each. */
 import * as z from 'zod';
-import { addressesOf } from '../../../config/cluster-config.ts';
+import { addressesOf, type ServerConfig } from '../../../config/cluster-config.ts';
 import { described } from '../../../config/schema/fields.ts';
 import type { Served } from '../../../config/served.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
@@ -32,6 +32,8 @@ import { ownSiteFaults } from './own-site-faults.ts';
 import { phpLines, programLines } from './php-site.ts';
 import { afterGate, proxyLines } from './proxy-site.ts';
 import { streamMap } from './streams.ts';
+import { frontLines, peerAddress, phpParameters, plainBehindProxy, proxiesConf } from './front.ts';
+import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
 
 const etc = '/etc/nginx';
 const unit = 'nginx.service';
@@ -54,7 +56,7 @@ const elements = (context: ElementContext): readonly Element[] => {
   const { file, link } = configurationOn(node.name, nginx.name);
   return [
     { ...file(`/etc/systemd/system/${unit}.d/relais.conf`, unitOrder, server.place), of: 'systemd' },
-    file(httpFile('relais'), clusterHttpConf, server.place),
+    file(httpFile('relais'), clusterHttpConf(server), server.place),
     ...(hasLongName(server.sites) ? [file(longNamesFile('relais'), longNamesConf('relais'), server.place)] : []),
     file(headerFile, headerConf(node.name), server.place),
     file(serverFile('relais'), clusterServerConf(node.name), server.place),
@@ -65,7 +67,7 @@ const elements = (context: ElementContext): readonly Element[] => {
 };
 
 const plainFiles = (context: ServerContext): readonly PlainFile[] => [
-  rendered(httpFile, `${headOf('site')}${connectionMap('site')}`),
+  rendered(httpFile, `${headOf('site')}${connectionMap('site')}${proxiesConf(context.server, 'site')}`),
   rendered(serverFile, `${headOf('site')}${serverLines('site')}`),
   ...(hasLongName(context.server.sites) ? [rendered(longNamesFile, longNamesConf('site'))] : []),
   ...plainSites(
@@ -97,7 +99,7 @@ const connectionMap = (form: Form): string => `map $http_upgrade $${form}_connec
 ${streamMap(form)}`;
 
 /** Health checks are not logged. */
-const clusterHttpConf = `${headOf('relais')}map "$remote_addr $http_user_agent" $relais_logged {
+const clusterHttpConf = (server: ServerConfig): string => `${headOf('relais')}map "${peerAddress(server)} $http_user_agent" $relais_logged {
     "127.0.0.1 ${healthUserAgent}" 0;
     default 1;
 }
@@ -105,7 +107,7 @@ ${nginxGatesMap}${connectionMap('relais')}map "$server_protocol $http_upgrade" $
     "HTTP/1.1 " close;
     default "";
 }
-`;
+${proxiesConf(server, 'relais')}`;
 
 /** nginx leaves out a header without a value. "close" counts, also next to its own "keep-alive" (RFC 9112, 9.3). */
 const headerConf = (node: string): string => `${headOf('relais')}add_header ${servedByHeader} ${node} always;
@@ -146,15 +148,17 @@ const siteConf = (service: Served, site: SiteConfig, form: Form): string => {
     const listen = [`listen ${port};`, ...(hasIpv6(service) ? [`listen [::]:${port};`] : [])];
     return serverBlock([...listen, ...lines], site, form);
   };
-  const answer = [...answerOf(site, form), ...inCluster(form, ...nginxGate(service, site, afterGate(site)))];
+  const answer = [...frontLines(site), ...answerOf(site, form)];
   if (tls === undefined) return `${headOf(form)}${block('80', answer)}`;
+  const hsts = tls.hsts === 'yes' ? ['add_header Strict-Transport-Security "max-age=31536000" always;'] : [];
   const secured = [
     `ssl_certificate ${pemFile(nginx, service, form)};`,
     `ssl_certificate_key ${pemFile(nginx, service, form)};`,
-    ...(tls.hsts === 'yes' ? ['add_header Strict-Transport-Security "max-age=31536000" always;'] : []),
+    ...hsts,
     ...answer,
   ];
-  const plain = tls.http === 'serve' ? answer : ['location / { return 301 https://$host$request_uri; }'];
+  const direct = tls.http === 'serve' ? answer : ['location / { return 301 https://$host$request_uri; }'];
+  const plain = site.isBehindProxy ? [...plainBehindProxy(tls, form), ...hsts, ...answer] : direct;
   // Debian 12 does not know "http2 on", and 13 takes this with a warning.
   return `${headOf(form)}${block('80', plain)}${block('443 ssl http2', secured)}`;
 };
@@ -181,7 +185,7 @@ const answerOf = (site: SiteConfig, form: Form): readonly string[] => {
   if (redirect !== undefined) return [`location / { return 301 ${redirect.replace(/\/$/, '')}$request_uri; }`];
   if (proxy !== undefined) return proxyLines(proxy, site, limitOf(portOfProxy(proxy)), form);
   const program = programNamed(site.program);
-  if (program !== undefined) return programLines(program, limitOf('php'), form);
+  if (program !== undefined) return programLines(program, limitOf('php'), form, phpParameters(site, form));
   return [
     `root ${servedFolder(site)};`,
     php === true ? refuseHidden(form) : refuseHiddenPath(form),
@@ -189,7 +193,7 @@ const answerOf = (site: SiteConfig, form: Form): readonly string[] => {
     php === true
       ? 'location / { try_files $uri $uri/ /index.php?$args; }'
       : 'location / { try_files $uri $uri/ =404; }',
-    ...(php === true ? phpLines(limitOf('php'), form) : []),
+    ...(php === true ? phpLines(limitOf('php'), form, phpParameters(site, form)) : []),
   ];
 };
 
@@ -211,7 +215,7 @@ export const nginx: ConfiguredKind = {
   name: 'nginx',
   title: 'nginx',
   schema: described(
-    z.strictObject({ sites: sitesSchema(), packages: packagesSchema.optional() }),
+    z.strictObject({ sites: sitesSchema(), packages: packagesSchema.optional(), 'trusted-proxies': trustedProxiesSchema.optional() }),
     'nginx always runs on every node. Only the address moves.',
     { sites: { 'inform.test': { root: './site' } } },
   ),

@@ -9,9 +9,9 @@ import { ifStream, jumpTo } from './streams.ts';
  * Events would wait until the buffer is full, and that is larger than nginx's own.
  * @param limit refuses requests while PHP's queue is full. It holds for events, too: each stream takes a worker.
  */
-export const phpLines = (limit: readonly string[], form: Form): readonly string[] => [
-  ...phpLocation([...limit, ifStream(form, jumpTo('@stream'))], {}),
-  ...location('@stream', ['fastcgi_buffering off;', ...passToPhp({})]),
+export const phpLines = (limit: readonly string[], form: Form, parameters: Environment): readonly string[] => [
+  ...phpLocation([...limit, ifStream(form, jumpTo('@stream'))], parameters),
+  ...location('@stream', ['fastcgi_buffering off;', ...passToPhp(parameters)]),
 ];
 
 type Environment = Readonly<Record<string, string>>;
@@ -32,8 +32,9 @@ const passToPhp = (environment: Environment): readonly string[] => [
   'fastcgi_pass unix:/run/php/php-fpm.sock;',
 ];
 
-export const programLines = (program: PackagedProgram, limit: readonly string[], form: Form): readonly string[] => {
-  const { name, root, written, closed, answersAll, environment } = program;
+export const programLines = (program: PackagedProgram, limit: readonly string[], form: Form, parameters: Environment): readonly string[] => {
+  const { name, root, written, closed, answersAll } = program;
+  const environment = { ...program.environment, ...parameters };
   const missing = answersAll === true ? '/index.php?$args' : '=404';
   return [
     `root ${root};`,

@@ -5,6 +5,7 @@ import { slowestAnswerS, withSlash } from '../sites.ts';
 import { refuseHidden } from './own-site.ts';
 import { location } from './php-site.ts';
 import { ifStream, jumpTo } from './streams.ts';
+import { visitorScheme } from './front.ts';
 
 /**
  * The program gets a path as the visitor sent it. Slow answers, silent WebSockets and long cookies are no errors. If the URL has its own path, nginx
@@ -15,7 +16,7 @@ import { ifStream, jumpTo } from './streams.ts';
  */
 export const proxyLines = (
   url: string,
-  { stack }: SiteConfig,
+  site: SiteConfig,
   limit: readonly string[],
   form: Form,
 ): readonly string[] => {
@@ -25,8 +26,8 @@ export const proxyLines = (
   return [
     'proxy_http_version 1.1;',
     'proxy_set_header Host $host;',
-    ...(stack === undefined ? visitorAdded : visitorAlone).map((header) => `proxy_set_header ${header};`),
-    'proxy_set_header X-Forwarded-Proto $scheme;',
+    ...(site.stack === undefined && !site.isBehindProxy ? visitorAdded : visitorAlone).map((header) => `proxy_set_header ${header};`),
+    `proxy_set_header X-Forwarded-Proto ${visitorScheme(site, form)};`,
     'proxy_set_header Upgrade $http_upgrade;',
     `proxy_set_header Connection $${form}_connection;`,
     `proxy_read_timeout ${slowestAnswerS}s;`,

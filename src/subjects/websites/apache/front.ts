@@ -1,0 +1,55 @@
+/** Apache's lines for trusted proxies. See docs/decisions/front.md. */
+import type { ServerConfig } from '../../../config/cluster-config.ts';
+import type { SiteConfig } from '../../../config/site-config.ts';
+import { uncheckedHeaders } from '../front/trusted-proxies.ts';
+
+/** The variable with the address of the connection, which no header changes. */
+export const peerAddress = (site: Pick<SiteConfig, 'isBehindProxy'> | undefined): string =>
+  site?.isBehindProxy ? '%{CONN_REMOTE_ADDR}' : '%{REMOTE_ADDR}';
+
+const hasHttpsAtProxy = "-n reqenv('HTTPS_AT_PROXY')";
+
+/**
+ * Outside of the virtual hosts, so that it holds for the admin's own, too. RemoteIPTrustedProxy would ignore visitors with private
+ * addresses.
+ */
+export const proxiesConf = ({ trustedProxies }: ServerConfig): string =>
+  trustedProxies === undefined
+    ? ''
+    : `
+# The visitor is the last address in X-Forwarded-For that is not a trusted proxy.
+RemoteIPHeader X-Forwarded-For
+${trustedProxies.map(trust).join('\n')}
+ProxyFCGISetEnvIf "${hasHttpsAtProxy}" REQUEST_SCHEME https
+ProxyFCGISetEnvIf "${hasHttpsAtProxy}" SERVER_PORT 443
+`;
+
+const trust = (network: string): string => `RemoteIPInternalProxy ${network}
+SetEnvIfExpr "%{CONN_REMOTE_ADDR} -ipmatch '${network}' && tolower(req_novary('X-Forwarded-Proto')) == 'https'" HTTPS_AT_PROXY HTTPS=on`;
+
+/** For the end of each virtual host that answers. mod_proxy adds the true X-Forwarded-For and X-Forwarded-Host. */
+export const behindProxyLines = ({ isBehindProxy }: SiteConfig): readonly string[] =>
+  isBehindProxy
+    ? [
+        ...['Forwarded', 'X-Forwarded-For', 'X-Forwarded-Host', ...uncheckedHeaders].map(
+          (name) => `RequestHeader unset ${name}`,
+        ),
+        'RequestHeader set X-Real-IP expr=%{REMOTE_ADDR}',
+        'RequestHeader set X-Forwarded-Proto expr=%{REQUEST_SCHEME}',
+        'RequestHeader set X-Forwarded-Proto https env=HTTPS_AT_PROXY',
+        // ProxyPassReverse writes Apache's own scheme.
+        `Header edit Location ^http: https: "expr=${hasHttpsAtProxy} && resp('Location') -strcmatch 'http://%{HTTP_HOST}/*'"`,
+      ]
+    : [];
+
+/**
+ * Redirects to https, unless the visitor has that at a trusted proxy. Only mod_rewrite does so before ProxyPass and before a password.
+ * The path is that of the request line, which is not decoded.
+ */
+export const rewriteToHttps = (host: string): readonly string[] => [
+  'RewriteEngine On',
+  `RewriteCond expr "! ${hasHttpsAtProxy}"`,
+  String.raw`RewriteCond %{REQUEST_URI} !^/\.well-known/acme-challenge/`,
+  String.raw`RewriteCond %{THE_REQUEST} ^\S+\s+(?:\w+://[^/?\s]*)?/?([^?\s]*)`,
+  `RewriteRule ^ https://${host}/%1 [R=301,NE,L]`,
+];
