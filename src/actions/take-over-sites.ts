@@ -9,6 +9,7 @@ import { hostDiagnostic } from '../hosts/host-diagnostic.ts';
 import { whyNotCopied } from '../subjects/uploads/folder-rules.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { loginTo, openHost } from './open-hosts.ts';
+import { isWildcard } from '../config/site-names.ts';
 
 export interface TakenOver extends Pick<NewFile, 'database' | 'sync' | 'packages'> {
   readonly server: 'apache' | 'nginx';
@@ -77,18 +78,23 @@ const draftSites = async ({ server, hosts }: Found, host: Host, signal: AbortSig
   const beside: TakenOver['beside'][number][] = [];
   const diagnostics: Diagnostic[] = [];
   const sync: string[] = [];
+  const isSecured = hosts.some(({ text }) => /^\s*(ssl_certificate|SSLCertificateFile)\s/im.test(text));
   // The first site answers requests for unknown names, so a site without names comes first.
   for (const { names, serves, file, text } of hosts.toSorted(
     (a, b) => Math.min(a.names.length, 1) - Math.min(b.names.length, 1),
   )) {
-    const [name = `${host.name.split('.')[0]?.replaceAll('_', '-')}.internal`, ...aliases] = names.filter(isName);
+    const [name = `${host.name.split('.')[0]?.replaceAll('_', '-')}.internal`, ...others] = names.filter(isName);
+    const wildcards = names.filter((each) => isWildcard(each) && isName(each.slice(2)));
+    // The file may get tls: auto, which allows no wildcard. The site's own configuration keeps it.
+    const needsConf = isSecured && wildcards.length > 0;
+    const aliases = [...others, ...wildcards];
     if (sites.some((site) => site.name === name)) continue;
     const replaces = [file];
-    if (serves.kind === 'program') {
+    if (serves.kind === 'program' && !needsConf) {
       sites.push({ name, aliases, replaces, proxy: serves.url });
       continue;
     }
-    const packed = serves.kind === 'folder' ? await packFolder(serves.folder, host, signal) : undefined;
+    const packed = serves.kind === 'folder' && !needsConf ? await packFolder(serves.folder, host, signal) : undefined;
     if (packed === 'Debian’s own page') continue;
     if (packed !== undefined) {
       sites.push({ name, aliases, replaces, root: `./${name}` });
@@ -103,7 +109,6 @@ const draftSites = async ({ server, hosts }: Found, host: Host, signal: AbortSig
       else diagnostics.push(folderOnOneNode(name, folder, host.name));
     }
   }
-  const isSecured = hosts.some(({ text }) => /^\s*(ssl_certificate|SSLCertificateFile)\s/im.test(text));
   return {
     server,
     tls: isSecured ? 'by name' : 'none',

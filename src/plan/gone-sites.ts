@@ -23,8 +23,8 @@ export const siteNames = ({ services }: Pick<ClusterConfig, 'services'>): Readon
     ),
   );
 
-/** Returns the site of a file. Every kind of site has such a file. */
-const siteOf = (path: string): string | undefined => /\/sites-available\/relais-(.+)\.conf$/.exec(path)?.[1];
+/** Returns the site of a file. Every kind of site has such a file. Those with ~ are for wildcard aliases. */
+const siteOf = (path: string): string | undefined => /\/sites-available\/relais-([^~]+)\.conf$/.exec(path)?.[1];
 
 /**
  * Returns what visitors lose when a file is removed. They lose nothing if the site continues with another kind, service or server. If the whole

@@ -64,7 +64,7 @@ export const whyNotHostName = (text: string): string | undefined => {
   if (text.length === 0) return 'is empty';
   if (text.length > 253) return 'is longer than 253 characters';
   if (text.startsWith('-')) return 'starts with a hyphen';
-  if (text.startsWith('*.')) return 'is a wildcard, but each name must be written in full';
+  if (text.startsWith('*.')) return 'is a wildcard, but this name must be written in full';
   if (/^[\d.]+$/.test(text)) return 'has no letter, so it would be read as a number or an address';
   const odd = /[^A-Za-z0-9.-]/u.exec(text)?.[0];
   if (odd !== undefined) return `holds ${nameOf(odd)}`;

@@ -49,7 +49,7 @@ const whyNotUnicast = (ip: IpAddress): string | undefined => {
   return familyOf(ip) === 4 && (ip.toByteArray()[0] ?? 0) >= 240 ? 'is reserved and belongs to no machine' : undefined;
 };
 
-export const hostName = (code: string, remedy: string) =>
+export const hostName = (code: string, remedy: (text: string) => string) =>
   textOf({ code, why: whyNotHostName, pattern: '^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$', remedy });
 
 export const nodeName = (code: string, remedy: string) =>

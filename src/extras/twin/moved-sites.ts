@@ -41,10 +41,12 @@ export const movedSites = (server: RunningServer, service: string): MovedSites |
     const [name = at === 0 ? fallback : `site-${at + 1}.internal`, ...aliases] = new Set(
       group.flatMap(({ names }) => names).filter(isName),
     );
+    // relais can't renew a certificate for them. The configuration keeps them in any case.
+    const wildcards = pem === undefined ? group.flatMap(({ names }) => names).filter(isWildcardAlias) : [];
     const texts = group.map(({ text }) => (kind === 'nginx' ? nginxConf(text, pem) : apacheConf(text, pem)));
     return {
       name,
-      aliases,
+      aliases: [...aliases, ...new Set(wildcards)],
       files: group.map(({ file }) => file),
       conf: texts.map((text) => `${text.trimEnd()}\n`).join('\n'),
     };
@@ -80,6 +82,8 @@ const grouped = (sites: readonly WebSite[]): readonly (readonly WebSite[])[] => 
 };
 
 const isName = (name: string): boolean => /^[a-z\d]([a-z\d.-]*[a-z\d])?$/i.test(name) && name.length < 250;
+
+const isWildcardAlias = (name: string): boolean => /^\*\..+\./.test(name) && isName(name.slice(2));
 
 /** relais has one certificate for all sites of a service, and continues with the one that is there. */
 const chooseTls = ({ certificates }: RunningServer, sites: readonly WebSite[]): MovedTls => {

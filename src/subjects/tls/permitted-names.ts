@@ -1,7 +1,8 @@
 /** Limits the cluster's own authority to the names and networks of its sites. */
 import { addressesOf, type ClusterConfig, type ServiceAddress } from '../../config/cluster-config.ts';
-import { sharedSuffix } from '../../config/dns-records.ts';
+import { isWithin, sharedSuffix } from '../../config/dns-records.ts';
 import { maskOf, parseSubnet, printIp } from '../../net/ip.ts';
+import { isWildcard } from '../../config/site-names.ts';
 
 /**
  * The names that the cluster's own authority may sign for, in the syntax of openssl(1). Browsers trust it only for these. They are the domains of the
@@ -12,7 +13,10 @@ export const permittedNames = ({ services }: ClusterConfig): string => {
   const names = own
     .flatMap(({ server }) => server?.sites ?? [])
     .flatMap(({ serverName, aliases }) => [serverName, ...aliases]);
-  const domains = [...new Set(names.map(domainAround))].toSorted();
+  const ofNames = names.filter((name) => !isWildcard(name)).map(domainAround);
+  // Each change of the list needs new trust, so a wildcard adds its domain only if that is missing.
+  const ofWildcards = names.map(domainAround).filter((domain) => !ofNames.some((each) => isWithin(domain, each)));
+  const domains = [...new Set([...ofNames, ...ofWildcards])].toSorted();
   const networks = [...new Set(own.flatMap(addressesOf).map(networkOf))].toSorted();
   return [...domains.map((domain) => `permitted;DNS:${domain}`), ...networks.map((ip) => `permitted;IP:${ip}`)].join(
     ',',

@@ -2,6 +2,7 @@
 import type { SiteConfig } from '../../config/site-config.ts';
 import { healthUserAgent } from '../websites/sites.ts';
 import { peerAddress } from '../websites/apache/front.ts';
+import { isWildcard } from '../../config/site-names.ts';
 
 export const runFolder = '/run/relais-visitors';
 export const pagesFolder = '/usr/local/lib/relais/busy';
@@ -76,18 +77,26 @@ const indented = (lines: readonly string[]): readonly string[] => lines.map((lin
 const namesOf = (sites: readonly SiteConfig[]): string =>
   `{ ${sites.flatMap(({ serverName, aliases }) => [serverName, ...aliases].map((name) => `'${name}'`)).join(', ')} }`;
 
+/** The virtual host of a wildcard names its site in this variable, because SERVER_NAME is what the visitor has typed. */
+export const siteVariable = 'RELAIS_SITE';
+
+const isOneOf = (sites: readonly SiteConfig[]): string =>
+  ['%{SERVER_NAME}', ...(sites.some(({ aliases }) => aliases.some(isWildcard)) ? [`reqenv('${siteVariable}')`] : [])]
+    .map((name) => `${name} in ${namesOf(sites)}`)
+    .join(' || ');
+
 /** It is outside of the virtual hosts, so that it holds for the admin's own, too. */
 const apacheConf = (sites: readonly SiteConfig[]): string => {
   const waiting = sites.filter(({ waitsWhenBusy }) => waitsWhenBusy === true);
   const ownPages = sites
     .filter(({ busyPage }) => busyPage !== undefined)
     .flatMap((site) => [
-      `<If "%{SERVER_NAME} in ${namesOf([site])}">`,
+      `<If "${isOneOf([site])}">`,
       ...indented([errorDocument(pageName(site))]),
       '</If>',
     ]);
   const limit = [
-    ifFull(sites[0], 'php', waiting.length === 0 ? '' : ` && !(%{SERVER_NAME} in ${namesOf(waiting)})`),
+    ifFull(sites[0], 'php', waiting.length === 0 ? '' : ` && !(${isOneOf(waiting)})`),
     ...indented([
       '# No program is there, which gives 503. With a Redirect, mod_dir would show index.html instead of index.php.',
       `SetHandler "proxy:unix:${runFolder}/nobody|fcgi://full"`,

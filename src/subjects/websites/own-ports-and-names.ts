@@ -7,6 +7,7 @@ import { joinNames } from '../../plan/impact/impact.ts';
 import type { DumpedHost } from '../service-kind.ts';
 import { linesOf } from './binding.ts';
 import { blocksNamed, readBlocks } from './nginx/blocks.ts';
+import { isWildcard } from '../../config/site-names.ts';
 
 type ReadText = (file: string) => string;
 
@@ -96,13 +97,14 @@ const unlistedNames = ({ server, tls, address }: ServiceConfig, read: ReadDirect
       .filter(({ name }) => namingDirectives.includes(name))
       .flatMap(({ values, place }) => values.map((each) => ({ value: plainName(each), place })))
       // Patterns, addresses and names without a domain are in no certificate.
-      .filter(({ value }) => /^([a-z\d][a-z\d-]*\.)+[a-z][a-z\d-]*$/.test(value) && !known.includes(value));
+      .filter(({ value }) => /^([a-z\d][a-z\d-]*\.)+[a-z][a-z\d-]*$/.test(value) && !known.includes(value))
+      .filter(({ value }) => !known.includes(value.replace(/^[^.]+/, '*')));
     if (found[0] === undefined) return [];
     const names = valuesOf(found);
     return warning('site/name-not-listed', {
       place: found[0].place,
       message: `${joinNames(names)} ${names.length === 1 ? 'is' : 'are'} not in relais.yaml, and so not in ${lacks.join(' or ')}.`,
-      remedy: `Write next to the conf of ${serverName}: aliases: [${[...aliases, ...names].join(', ')}]`,
+      remedy: `Write next to the conf of ${serverName}: aliases: [${[...aliases.map((alias) => (isWildcard(alias) ? `"${alias}"` : alias)), ...names].join(', ')}]`,
     });
   });
 };

@@ -9,6 +9,7 @@ import { described, filled, hostName, isNo, lackingFields, path, yesOrNo } from 
 import { composeOfSiteSchema } from '../compose/compose-schema.ts';
 import { packagedPrograms } from '../packaged/program-list.ts';
 import { expectSchema, healthPath, url } from './expect-schema.ts';
+import { aliasSchema, remedyForSiteName } from './front/wildcards.ts';
 
 const folder = () => path('Write the path of a folder, relative to relais.yaml: ./site.');
 
@@ -120,8 +121,8 @@ const siteFields = {
     './wiki.conf',
   ).optional(),
   aliases: described(
-    z.array(hostName('config/bad-server-name', 'Write another name that visitors type: example.org.')),
-    'Other names of the same site, without wildcards.',
+    z.array(aliasSchema),
+    'Other names of the same site. A wildcard such as "*.example.org" stands for all names below that domain.',
     ['www.inform.test'],
   ).optional(),
   replaces: described(
@@ -207,7 +208,7 @@ export const sitesSchema = (lacking: Lacking = {}) =>
   described(
     filled(
       z.record(
-        hostName('config/bad-server-name', 'Write the name that visitors type: www.example.org.'),
+        hostName('config/bad-server-name', remedyForSiteName),
         siteWithout(lacking),
       ),
       'config/no-site',

@@ -18,6 +18,7 @@ import { serverResource } from './server-resource.ts';
 import { status } from './status.ts';
 import { onceElements } from './unit/once.ts';
 import { sameProxies } from './front/trusted-proxies.ts';
+import { wildcardRules } from './front/wildcards.ts';
 
 const standalone: Standalone = {
   summary: 'systemd starts them at boot',
@@ -42,7 +43,7 @@ const sitesOf = ({ services }: Server): readonly string[] =>
 export const websites: Subject = {
   name: 'websites',
   title: 'web servers and `unit:`',
-  rules: [sameProxies],
+  rules: [sameProxies, ...wildcardRules],
   checks: [
     serverUnits,
     startedPrograms,

@@ -4,7 +4,7 @@ import type { NodeConfig, ServerConfig } from '../../../config/cluster-config.ts
 import { textOf } from '../../../config/grammar/grammar.ts';
 import { described } from '../../../config/schema/fields.ts';
 import type { Served } from '../../../config/served.ts';
-import { servedByHeader } from '../../../config/site-names.ts';
+import { isWildcard, servedByHeader } from '../../../config/site-names.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import { readVirtualHost } from '../../../formats/virtual-hosts.ts';
 import type { Element, LinkElement } from '../../../plan/element.ts';
@@ -25,6 +25,7 @@ import { ownSiteFaults } from './own-site-faults.ts';
 import { phpFpm, siteConf } from './virtual-host.ts';
 import { proxiesConf } from './front.ts';
 import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
+import { plainWildcards, wildcardElements, withoutWildcards } from './wildcard-hosts.ts';
 
 const etc = '/etc/apache2';
 const unit = 'apache2.service';
@@ -52,15 +53,17 @@ const elements = (context: ElementContext): readonly Element[] => {
     }),
     { ...file(`/etc/systemd/system/${unit}.d/relais.conf`, unitOrder, server.place), of: 'systemd' },
     file(serverFile('relais'), `${clusterConf(node.name)}${proxiesConf(server)}`, server.place),
-    ...siteElements(context, apache, (site) => siteConf(service, site, pemFile(apache, service), 'relais')),
+    ...siteElements(context, apache, (site) => siteConf(service, withoutWildcards(site), pemFile(apache, service), 'relais')),
+...wildcardElements(context, apache),
   ];
 };
 
 const plainFiles = (context: ServerContext): readonly PlainFile[] => [
   rendered(serverFile, `${headOf('site')}${serverLines}${proxiesConf(context.server)}`),
   ...plainSites(context, apache, (site) =>
-    siteConf(context.service, site, pemFile(apache, context.service, 'site'), 'site'),
+    siteConf(context.service, withoutWildcards(site), pemFile(apache, context.service, 'site'), 'site'),
   ),
+  ...plainWildcards(context, apache),
   { kind: 'gone', path: `${etc}/conf-enabled/relais{,-acme,-drill,-visitors}.conf` },
 ];
 
@@ -78,9 +81,10 @@ const modulesOf = (
   ...(tls === undefined ? [] : ['ssl']),
   ...(server.trustedProxies === undefined ? [] : ['remoteip', 'rewrite']),
   ...server.modules,
-  ...server.sites.flatMap(({ php, writable, program, proxy, conf, roots }) => [
+  ...server.sites.flatMap(({ php, writable, program, proxy, conf, roots, aliases }) => [
     // Such a program writes its .htaccess on the node, so relais cannot read which modules it needs. WordPress needs mod_rewrite for its links.
     ...(program !== undefined || (php === true && writable === true) ? ['rewrite', 'expires'] : []),
+    ...(aliases.some(isWildcard) ? ['rewrite'] : []),
     ...(proxy === undefined ? [] : ['proxy_http']),
     ...modulesFor(conf === undefined ? '' : content.textOf(conf)),
     ...modulesFor(content.accessRulesOf(roots.get(node.name) ?? '')),

@@ -1,11 +1,10 @@
 /** Writes Apache's virtual host of a site. */
 import type { Served } from '../../../config/served.ts';
 import { isOnOneNode, type SiteConfig } from '../../../config/site-config.ts';
-import { documentRoot, servedSiteHeader } from '../../../config/site-names.ts';
-import { apacheGate } from '../../hand-over/gate-lines.ts';
+import { documentRoot, isWildcard, servedSiteHeader } from '../../../config/site-names.ts';
 import { programNamed } from '../../packaged/program-list.ts';
 import { type Form, inCluster } from '../../plain-server.ts';
-import { apacheLimit, portOfProxy } from '../../visitors/servers.ts';
+import { apacheLimit, portOfProxy, siteVariable } from '../../visitors/servers.ts';
 import { headOf, healthUserAgent, servedFolder, slowestAnswerS, withSlash } from '../sites.ts';
 import { programLines } from './program-site.ts';
 import { behindProxyLines, peerAddress, rewriteToHttps } from './front.ts';
@@ -28,7 +27,8 @@ export const siteConf = ({ tls }: Served, site: SiteConfig, pem: string, form: F
   ];
   // An ACME authority also requests the aliases, and possibly only an alias leads here.
   const toHttps = `RedirectMatch permanent "^/(?!\\.well-known/acme-challenge/)(.*)" "https://${site.serverName}/$1"`;
-  const redirect = site.isBehindProxy ? rewriteToHttps(site.serverName) : [toHttps];
+  const host = site.aliases.some(isWildcard) ? '%{SERVER_NAME}' : site.serverName;
+  const redirect = site.isBehindProxy || host !== site.serverName ? rewriteToHttps(host) : [toHttps];
   const forProxy = site.isBehindProxy ? [...hsts, ...answer] : undefined;
   const plain = tls.http === 'serve' ? (forProxy ?? answer) : [...redirect, ...(forProxy ?? [])];
   return `${headOf(form)}${virtualHost(80, site, plain, form)}${virtualHost(443, site, secured, form)}`;
@@ -46,6 +46,7 @@ const virtualHost = (
   const lines = [
     `ServerName ${serverName}`,
     ...aliases.map((alias) => `ServerAlias ${alias}`),
+    ...(aliases.some(isWildcard) ? inCluster(form, `SetEnvIfExpr true ${siteVariable}=${serverName}`) : []),
     ...inCluster(form, `Header always set ${servedSiteHeader} ${serverName}`),
     ...answer,
     `ErrorLog \${APACHE_LOG_DIR}/${serverName}-error.log`,
