@@ -17,6 +17,7 @@ import { ownConfigurations } from '../subjects/websites/own-configurations.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { checkOwnCertificate } from './own-certificate.ts';
 import { unknownContainers } from './stacks-of-service.ts';
+import { frontFaults } from '../subjects/websites/front/content-faults.ts';
 
 export interface ReadContent {
   /** The key is the path in the configuration. */
@@ -121,6 +122,7 @@ const faultsIn = (
     ...ownConfigurations(config, content.textOf),
     // An unreadable file already has a diagnostic.
     ...(found.some(isFault) ? [] : config.services.flatMap((service) => checkOwnCertificate(service, content))),
+    ...(found.some(isFault) ? [] : frontFaults(config, content)),
   ];
 };
 
@@ -172,8 +174,8 @@ const filesOf = (config: ClusterConfig): ReadonlyMap<string, Place> =>
     ...serversIn(config).flatMap(({ conf, files, place }) =>
       [conf, files?.unit, files?.environment].flatMap((name) => (name === undefined ? [] : [[name, place] as const])),
     ),
-    ...sitesOf(config).flatMap(({ conf, busyPage, place }) =>
-      [conf, busyPage].flatMap((name) => (name === undefined ? [] : [[name, place] as const])),
+    ...sitesOf(config).flatMap(({ conf, busyPage, basicAuth, place }) =>
+      [conf, busyPage, basicAuth?.file].flatMap((name) => (name === undefined ? [] : [[name, place] as const])),
     ),
   ]);
 

@@ -23,6 +23,7 @@ export const makeSite = (
     writable,
     drill,
     busy,
+    'basic-auth': users,
   }: SitesContent[string],
   nodes: readonly NodeConfig[],
   file: string,
@@ -46,6 +47,8 @@ export const makeSite = (
   replaces,
   busyPage: busy === undefined || busy === 'wait' ? undefined : besideFile(file, busy),
   waitsWhenBusy: busy === 'wait' ? true : undefined,
+  ...(users !== undefined && {
+ basicAuth: { file: besideFile(file, users), nodeAddresses: nodes.flatMap(({ address, links }) => [address, ...links]) } }),
   expect: typeof expect === 'string' ? { path: expect } : expect && { ...expect, path: expect.path ?? '/' },
   place,
 });

@@ -38,8 +38,16 @@ export interface SiteConfig {
   readonly waitsWhenBusy?: true;
   /** Its server has `trustedProxies`. */
   readonly isBehindProxy?: true;
+  readonly basicAuth?: BasicAuth;
   readonly expect?: ExpectedPage;
   readonly place: Place;
+}
+
+interface BasicAuth {
+  /** The absolute path on the controller of an htpasswd file. */
+  readonly file: string;
+  /** Health checks from these need no password. */
+  readonly nodeAddresses: readonly string[];
 }
 
 /** A page that accepts a form, and shows all entries. */

@@ -50,7 +50,7 @@ const ownFilesOf = (config: ClusterConfig, texts: Readonly<Record<string, string
   inventoryOf(config).inputs.flatMap(({ position, path: file, namesOthers }) =>
     Object.entries(texts).flatMap(([each, text]) => {
       // Any file that another one names may have passwords.
-      const mode = namesOthers || /\/(environment|key|eab)$/.test(position) ? 0o600 : 0o644;
+      const mode = namesOthers || /\/(environment|key|eab|htpasswd)$/.test(position) ? 0o600 : 0o644;
       if (each === position) return { file, text, mode };
       if (!namesOthers || !each.startsWith(`${position}/`)) return [];
       return { file: path.resolve(path.dirname(file), each.slice(position.length + 1)), text, mode };

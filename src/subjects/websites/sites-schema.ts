@@ -47,6 +47,15 @@ const replacedFile = textOf({
   remedy: 'Write its whole path in sites-enabled: /etc/apache2/sites-enabled/blog.conf.',
 });
 
+const usersRemedy = 'Write basic-auth: ./shop.htpasswd, and make that file: echo "anna:$(openssl passwd -6)" >>shop.htpasswd';
+
+/** Other tools have USER:PASSWORD in this place, so the message does not quote the value. */
+const usersPath = z.string().check(({ value, issues }) => {
+  if (!value.includes(':') && path(usersRemedy).safeParse(value).success) return;
+  const params = { code: 'config/bad-path', remedy: usersRemedy };
+  issues.push({ code: 'custom', input: value, message: 'is not the path of an htpasswd file.', params });
+});
+
 /** The fields that define what visitors get. A site has exactly one of them. */
 const answers = ['root', 'program', 'compose', 'proxy', 'redirect', 'conf'] as const;
 
@@ -125,6 +134,16 @@ const siteFields = {
     'Other names of the same site. A wildcard such as "*.example.org" stands for all names below that domain.',
     ['www.inform.test'],
   ).optional(),
+  'basic-auth': described(
+    usersPath,
+    'Visitors need a password. This is an htpasswd file with the users and their hashes. relais never shows it in a plan or log.',
+    './shop.htpasswd',
+  )
+    .optional()
+    .register(uselessBeside, {
+      redirect: 'Visitors are redirected to another site',
+      conf: 'Ask for the password in your own configuration, with auth_basic (nginx) or AuthType Basic (Apache)',
+    }),
   replaces: described(
     z.array(replacedFile),
     'Files of the web server that this site replaces, such as its old configuration in sites-enabled. An apply disables them in the moment in which the site begins.',

@@ -7,6 +7,7 @@ import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { Element, FileElement, LinkElement, TreeElement } from '../../plan/element.ts';
 import { adapted, type Form, type PlainFile, plainHead, rendered } from '../plain-server.ts';
 import type { ConfiguredKind, ControllerContent, ElementContext, ServerContext } from '../service-kind.ts';
+import { plainUsers, usersElements } from './front/basic-auth.ts';
 
 /** The folder whose files visitors get. */
 export const servedFolder = ({ serverName, public: shown }: Pick<SiteConfig, 'serverName' | 'public'>): string =>
@@ -49,12 +50,14 @@ export const configurationOn = (node: string, of: string): ConfigurationElements
  * @param write makes the configuration of a site. @param complete adds relais's lines to the admin's own configuration
  */
 export const siteElements = (
-  { service, server, node, content, first }: ElementContext,
-  { name, configuration: { folder } }: ConfiguredKind,
+  context: ElementContext,
+  kind: ConfiguredKind,
   write: (site: SiteConfig) => string,
   complete: (text: string, site: SiteConfig) => string = (text) => text,
 ): readonly Element[] => {
-  const { file, link } = configurationOn(node.name, name);
+  const { service, server, node, content, first } = context;
+  const { folder } = kind.configuration;
+  const { file, link } = configurationOn(node.name, kind.name);
   const pages = server.sites.flatMap((site) => {
     const root = site.roots.get(node.name);
     const { available, enabled, target } = pathsOf(folder, site, first, 'relais');
@@ -78,7 +81,7 @@ export const siteElements = (
       origin: server.place,
     },
   ]);
-  return [...(runsPhp ? php : []), ...pages];
+  return [...(runsPhp ? php : []), ...usersElements(context, kind), ...pages];
 };
 
 const pathsOf = (folder: string, site: SiteConfig, first: SiteConfig | undefined, form: Form) => {
@@ -109,6 +112,7 @@ export const plainSites = (
       site.conf === undefined
         ? rendered(availableIn, write(site))
         : adapted(availableIn('site'), availableIn('relais'), (text) => withPlainPaths(kind, complete(text, site))),
+      ...plainUsers(folder, site),
       { kind: 'link', path: enabled, target },
       { kind: 'gone', path: `${folder}/sites-enabled/{,000-0-}relais-${site.serverName}.conf` },
     ];

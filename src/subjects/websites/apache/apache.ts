@@ -26,6 +26,7 @@ import { phpFpm, siteConf } from './virtual-host.ts';
 import { proxiesConf } from './front.ts';
 import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
 import { plainWildcards, wildcardElements, withoutWildcards } from './wildcard-hosts.ts';
+import { passwordModules } from './password.ts';
 
 const etc = '/etc/apache2';
 const unit = 'apache2.service';
@@ -81,10 +82,11 @@ const modulesOf = (
   ...(tls === undefined ? [] : ['ssl']),
   ...(server.trustedProxies === undefined ? [] : ['remoteip', 'rewrite']),
   ...server.modules,
-  ...server.sites.flatMap(({ php, writable, program, proxy, conf, roots, aliases }) => [
+  ...server.sites.flatMap(({ php, writable, program, proxy, conf, roots, aliases, basicAuth }) => [
     // Such a program writes its .htaccess on the node, so relais cannot read which modules it needs. WordPress needs mod_rewrite for its links.
     ...(program !== undefined || (php === true && writable === true) ? ['rewrite', 'expires'] : []),
     ...(aliases.some(isWildcard) ? ['rewrite'] : []),
+    ...(basicAuth === undefined ? [] : passwordModules),
     ...(proxy === undefined ? [] : ['proxy_http']),
     ...modulesFor(conf === undefined ? '' : content.textOf(conf)),
     ...modulesFor(content.accessRulesOf(roots.get(node.name) ?? '')),

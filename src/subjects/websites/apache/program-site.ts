@@ -27,7 +27,7 @@ const directory = (folder: string, more: readonly string[]): readonly string[] =
     ...more,
   ]);
 
-const section = (name: string, argument: string, lines: readonly string[]): readonly string[] => [
+export const section = (name: string, argument: string, lines: readonly string[]): readonly string[] => [
   `<${name} ${argument}>`,
   ...lines.map((line) => `    ${line}`),
   `</${name}>`,

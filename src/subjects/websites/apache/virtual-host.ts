@@ -8,6 +8,7 @@ import { apacheLimit, portOfProxy, siteVariable } from '../../visitors/servers.t
 import { headOf, healthUserAgent, servedFolder, slowestAnswerS, withSlash } from '../sites.ts';
 import { programLines } from './program-site.ts';
 import { behindProxyLines, peerAddress, rewriteToHttps } from './front.ts';
+import { withPassword } from './password.ts';
 
 export const phpFpm = 'proxy:unix:/run/php/php-fpm.sock|fcgi://localhost';
 
@@ -15,8 +16,9 @@ export const phpFpm = 'proxy:unix:/run/php/php-fpm.sock|fcgi://localhost';
  * The virtual host of one site. It listens on all addresses, because Apache searches a name only among the virtual hosts that match an address
  * best. Otherwise it would never find the admin's own virtual hosts. Health checks are not logged.
  */
-export const siteConf = ({ tls }: Served, site: SiteConfig, pem: string, form: Form): string => {
-  const answer = [...answerOf(site, form), ...behindProxyLines(site)];
+export const siteConf = (service: Served, site: SiteConfig, pem: string, form: Form): string => {
+  const { tls } = service;
+  const answer = withPassword(service, site, [...answerOf(site, form), ...behindProxyLines(site)], form);
   if (tls === undefined) return `${headOf(form)}${virtualHost(80, site, answer, form)}`;
   const hsts = tls.hsts === 'yes' ? ['Header always set Strict-Transport-Security "max-age=31536000"'] : [];
   const secured = [

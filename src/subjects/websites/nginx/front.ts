@@ -1,8 +1,11 @@
 /** nginx's lines for trusted proxies and for a site's password. See docs/decisions/front.md. */
 import type { ServerConfig, TlsConfig } from '../../../config/cluster-config.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
-import type { Form } from '../../plain-server.ts';
+import type { Served } from '../../../config/served.ts';
+import { type Form, inCluster } from '../../plain-server.ts';
 import { uncheckedHeaders } from '../front/trusted-proxies.ts';
+import { healthRequest, usersFile } from '../front/basic-auth.ts';
+import { healthUserAgent } from '../sites.ts';
 
 /** The variable with the address of the connection, which no header changes: ngx_http_realip_module. */
 export const peerAddress = ({ trustedProxies }: ServerConfig): string =>
@@ -52,11 +55,30 @@ export const phpParameters = ({ isBehindProxy }: SiteConfig, form: Form): Readon
     : {};
 
 /** For each server block that answers. */
-export const frontLines = (site: SiteConfig): readonly string[] => [
+export const frontLines = (service: Served, site: SiteConfig, form: Form): readonly string[] => [
   // nginx would put its own scheme into the redirect from /folder to /folder/.
   ...(site.isBehindProxy ? ['absolute_redirect off;'] : []),
   ...(site.isBehindProxy ? withoutHeaders(site, uncheckedHeaders) : []),
+  ...(site.basicAuth === undefined ? [] : passwordLines(service, site, form)),
 ];
+
+/** Every location inherits them. The answer to ACME comes earlier. */
+const passwordLines = (service: Served, site: SiteConfig, form: Form): readonly string[] => {
+  const { from, line } = healthRequest(service, site);
+  return [
+    `set $${form}_realm "Login for ${site.serverName}";`,
+    ...inCluster(
+      form,
+      'set $relais_asker "$realip_remote_addr,$http_x_forwarded_for,$http_user_agent,$request";',
+      `if ($relais_asker ~ "^${from},,${healthUserAgent},${line}$") { set $relais_realm off; }`,
+    ),
+    'satisfy all;',
+    `auth_basic $${form}_realm;`,
+    `auth_basic_user_file ${usersFile('/etc/nginx', site, form)};`,
+    // An application would take it for a wrong login of its own.
+    ...withoutHeaders(site, ['Authorization']),
+  ];
+};
 
 const withoutHeaders = ({ proxy }: SiteConfig, names: readonly string[]): readonly string[] =>
   proxy === undefined ? [] : names.map((name) => `proxy_set_header ${name} "";`);

@@ -148,7 +148,7 @@ const siteConf = (service: Served, site: SiteConfig, form: Form): string => {
     const listen = [`listen ${port};`, ...(hasIpv6(service) ? [`listen [::]:${port};`] : [])];
     return serverBlock([...listen, ...lines], site, form);
   };
-  const answer = [...frontLines(site), ...answerOf(site, form)];
+  const answer = [...frontLines(service, site, form), ...answerOf(site, form)];
   if (tls === undefined) return `${headOf(form)}${block('80', answer)}`;
   const hsts = tls.hsts === 'yes' ? ['add_header Strict-Transport-Security "max-age=31536000" always;'] : [];
   const secured = [
