@@ -7,6 +7,7 @@ import type {
   PageAnswer,
   ResourceStatus,
 } from '../work/status/cluster-status.ts';
+import { isServedStatus } from '../config/pages.ts';
 
 /** https://www.monitoring-plugins.org/doc/guidelines.html: the exit code says the state. */
 export interface PluginResult {
@@ -22,7 +23,7 @@ const isUnknown = ({ nodes, services }: ClusterStatus): boolean =>
   services.length > 0 &&
   services.every(({ pages }) => pages.length > 0 && pages.every(({ answer }) => isPage(answer)));
 
-const isPage = (answer: PageAnswer): boolean => answer.kind === 'answered' && answer.status < 400;
+const isPage = (answer: PageAnswer): boolean => answer.kind === 'answered' && isServedStatus(answer.status);
 
 /** One line with performance data after a bar, then a line for each finding and its remedy. */
 export const nagiosResult = (status: ClusterStatus): PluginResult => {

@@ -52,3 +52,6 @@ const expectedPage = (service: ServiceConfig, ip: string): readonly PageQuery[] 
   const about = { ip, port: number, site, path: `${pathname}${search}` };
   return [isSecured ? { ...about, scheme: 'https' } : about];
 };
+
+/** Whether a visitor is served: with a page, a redirect, or the request for a password. */
+export const isServedStatus = (status: number): boolean => (status >= 200 && status < 400) || status === 401;

@@ -1,5 +1,6 @@
 /** Sends a form to a page as a browser would, or reads the page, over a new connection to a given address. */
 import { isIP } from 'node:net';
+import type { Secret } from '../command/secret.ts';
 
 interface FormPage {
   readonly ip: string;
@@ -11,6 +12,8 @@ interface FormPage {
   readonly scheme?: 'https' | undefined;
   /** Fields as a browser encodes them; without it, the page is only read. */
   readonly form?: string;
+  /** USER:PASSWORD, for basic authentication. */
+  readonly login?: Secret | undefined;
   readonly timeoutMs: number;
 }
 
@@ -29,6 +32,7 @@ export const sendForm = ({
   path,
   scheme,
   form,
+  login,
   timeoutMs,
 }: FormPage): Promise<FormAnswer | undefined> =>
   new Promise((resolve) => {
@@ -40,6 +44,7 @@ export const sendForm = ({
         : { 'content-type': 'application/x-www-form-urlencoded', 'content-length': String(Buffer.byteLength(form)) };
     const asking = request({
       ...{ host: ip, port, path, agent: false, method: form === undefined ? 'GET' : 'POST', ...secured },
+      auth: login?.reveal(),
       headers: { host: site, 'user-agent': 'relais-drill', ...sent },
     });
     const finish = (answer: FormAnswer | undefined): void => {

@@ -3,6 +3,7 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type PageQuery, pagesOf } from '../../config/pages.ts';
 import type { PageAnswer } from '../../work/status/cluster-status.ts';
 import type { PageAsker } from '../page-asker.ts';
+import { isServedStatus } from '../../config/pages.ts';
 
 /** Requests and interruptions of one site: the first of a service, its first with PHP or an application, or one with a stack. */
 export interface VisitorsSaw {
@@ -162,4 +163,4 @@ const choosePace = async (ask: Ask, everyMs: number): Promise<number | undefined
   return Math.max(everyMs, 2 * Math.min(...times));
 };
 
-const isPage = (answer: PageAnswer): boolean => answer.kind === 'answered' && answer.status < 400;
+const isPage = (answer: PageAnswer): boolean => answer.kind === 'answered' && isServedStatus(answer.status);

@@ -9,6 +9,7 @@ import {
   gatherBodies,
   type ProbeRecord,
 } from './probe/probe-record.ts';
+import { isServedStatus } from '../../config/pages.ts';
 
 /** The analysis of one span of time. */
 export interface Analysis {
@@ -90,8 +91,8 @@ export const analyse = (
 ): Analysis => {
   const bodies = gatherBodies(records);
   const kindOf = (answer: Answered): FailureKind | undefined => {
-    if (answer.status < 200 || answer.status >= 400) return 'bad-status';
-    const body = answer.body === undefined ? undefined : bodies.get(answer.body);
+    if (!isServedStatus(answer.status)) return 'bad-status';
+    const body = answer.body === undefined || answer.status === 401 ? undefined : bodies.get(answer.body);
     return body !== undefined && judge(body, answer.node) === 'wrong' ? 'wrong-body' : undefined;
   };
   const answered = records.filter((record) => record.kind === 'answered');

@@ -30,6 +30,7 @@ import type { Drill, DrillContext, Switch } from './drill.ts';
 import { type AskEntryPage, entryPageOf } from './entries.ts';
 import { keepRecord } from './keep-record.ts';
 import { runDrill } from './run-drill.ts';
+import { type Secret, secret } from '../../command/secret.ts';
 
 interface DrillWishes {
   /** `ask`: outside a lab, do nothing yet and return what has to be confirmed. */
@@ -67,6 +68,8 @@ export const holdDrill = async (
 ): Promise<DrillEnd> => {
   const service = chooseService(config, named);
   if (service === undefined) return { kind: 'invalid', diagnostics: [noSuchService(config, named)] };
+  const login = loginFor(service, context.env);
+  if (login !== undefined && 'code' in login) return { kind: 'invalid', diagnostics: [login] };
   const lab = await findLabFor(config.nodes);
   if (lab === undefined && interruptions !== 'yes') {
     const action = drill.action(`the node that holds ${visitedAt(service.address)}`);
@@ -91,7 +94,7 @@ export const holdDrill = async (
       context: { config, service, hosts: open.hosts, ...(lab && switchesOf(lab, config)) },
       client,
       nodeHeader: servedByHeader,
-      askEntryPage: askerOf(service),
+      askEntryPage: askerOf(service, login),
       askStatus: async () => {
         const [page] = queriesOf(service);
         const answer = page && (await pageAsker()(page));
@@ -108,11 +111,23 @@ export const holdDrill = async (
   return { ...outcome, result: await record.finish({ ...outcome.result, took }) };
 };
 
+/** The page of `drill:` is behind the site's password, of which relais has only the hash. */
+const loginFor = ({ server }: ServiceConfig, { RELAIS_DRILL_LOGIN: login }: ActionContext['env']): Secret | Diagnostic | undefined => {
+  const site = server?.sites.find(({ drill }) => drill !== undefined);
+  if (site?.basicAuth === undefined) return undefined;
+  if (login?.includes(':')) return secret(login);
+  return fault('drill/no-login', {
+    place: site.place,
+    message: `The drill needs a user and password to write entries to ${site.serverName}.`,
+    remedy: 'Type this, enter USER:PASSWORD, and start the drill again: read -rs RELAIS_DRILL_LOGIN; export RELAIS_DRILL_LOGIN',
+  });
+};
+
 /** This machine sends the test entries, because the client has only Perl, without TLS. */
-const askerOf = (service: ServiceConfig): AskEntryPage | undefined => {
+const askerOf = (service: ServiceConfig, login: Secret | undefined): AskEntryPage | undefined => {
   const page = entryPageOf(service)?.page;
   return (
-    page && ((form, ip = page.ip) => sendForm({ ...page, ip, ...(form !== undefined && { form }), timeoutMs: 5000 }))
+    page && ((form, ip = page.ip) => sendForm({ ...page, ip, login, ...(form !== undefined && { form }), timeoutMs: 5000 }))
   );
 };
 

@@ -4,6 +4,7 @@ import type { PageQuery } from '../../config/pages.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { Step } from '../../plan/step.ts';
 import type { PageAnswer } from '../status/cluster-status.ts';
+import { isServedStatus } from '../../config/pages.ts';
 
 type AskPage = (query: PageQuery) => Promise<PageAnswer>;
 
@@ -25,7 +26,7 @@ export const silentAddresses = async (
 
 const rootOf = (ip: string): PageQuery => ({ ip, port: 80, site: ip, path: '/' });
 
-const hasPage = (answer: PageAnswer): boolean => answer.kind === 'answered' && answer.status < 400;
+const hasPage = (answer: PageAnswer): boolean => answer.kind === 'answered' && isServedStatus(answer.status);
 
 const pageGone = (ip: string, answer: PageAnswer): Diagnostic =>
   fault('apply/page-gone', {

@@ -4,6 +4,7 @@ import { programText } from '../../../command/program-text.ts';
 import { type Host, HostError } from '../../../hosts/host.ts';
 import type { FailureReason } from '../../../work/drill-result.ts';
 import { type Answered, ProbeError, type ProbeRecord } from './probe-record.ts';
+import { isServedStatus } from '../../../config/pages.ts';
 
 interface ProbeTarget {
   readonly ip: string;
@@ -268,7 +269,7 @@ const readFailed = (line: string): ProbeRecord | undefined => {
 };
 
 export const isSuccess = (record: ProbeRecord): record is Answered =>
-  record.kind === 'answered' && record.status >= 200 && record.status < 400;
+  record.kind === 'answered' && isServedStatus(record.status);
 
 /** Waits for this time on the client's clock. */
 export const passTime = async (probe: Probe, ms: number, signal: AbortSignal): Promise<void> => {

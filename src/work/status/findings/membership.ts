@@ -5,10 +5,11 @@ import { propertyOf } from '../../../pacemaker/settings.ts';
 import type { QuorumStatus, ServiceStatus } from '../cluster-status.ts';
 import type { Find, Judged } from '../judged.ts';
 import { type Observed, viewOf } from '../observed.ts';
+import { isServedStatus } from '../../../config/pages.ts';
 
 const areVisitorsServed = (services: readonly ServiceStatus[]): boolean => {
   const pages = services.flatMap((service) => service.pages);
-  return pages.length > 0 && pages.every(({ answer }) => answer.kind === 'answered' && answer.status < 400);
+  return pages.length > 0 && pages.every(({ answer }) => answer.kind === 'answered' && isServedStatus(answer.status));
 };
 
 /** No node can report the state of the cluster. */
