@@ -2,6 +2,7 @@
 import type { ServerConfig } from '../../../config/cluster-config.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
 import { uncheckedHeaders } from '../front/trusted-proxies.ts';
+import { isWildcard } from '../../../config/site-names.ts';
 
 /** The variable with the address of the connection, which no header changes. */
 export const peerAddress = (site: Pick<SiteConfig, 'isBehindProxy'> | undefined): string =>
@@ -46,10 +47,12 @@ export const behindProxyLines = ({ isBehindProxy }: SiteConfig): readonly string
  * Redirects to https, unless the visitor has that at a trusted proxy. Only mod_rewrite does so before ProxyPass and before a password.
  * The path is that of the request line, which is not decoded.
  */
-export const rewriteToHttps = (host: string): readonly string[] => [
+export const rewriteToHttps = ({ serverName, aliases }: SiteConfig): readonly string[] => [
+  // For Apache's own redirects, as from /folder to /folder/.
+  `ServerName https://${serverName}`,
   'RewriteEngine On',
   `RewriteCond expr "! ${hasHttpsAtProxy}"`,
-  String.raw`RewriteCond %{REQUEST_URI} !^/\.well-known/acme-challenge/`,
+  String.raw`RewriteCond %{REQUEST_URI} !^/\.well-known/acme-challenge/[\w-]+$`,
   String.raw`RewriteCond %{THE_REQUEST} ^\S+\s+(?:\w+://[^/?\s]*)?/?([^?\s]*)`,
-  `RewriteRule ^ https://${host}/%1 [R=301,NE,L]`,
+  `RewriteRule ^ https://${aliases.some(isWildcard) ? '%{SERVER_NAME}' : serverName}/%1 [R=301,NE,L]`,
 ];

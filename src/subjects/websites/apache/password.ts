@@ -26,11 +26,15 @@ export const withPassword = (service: Served, site: SiteConfig, lines: readonly 
   ];
   return [
     ...lines.flatMap((line) => (line.trim() === 'AllowOverride All' ? overrides : line)),
-    ...section('Location', '/', section('If', `"${exempt.map((each) => `!(${each})`).join(' && ') || 'true'}"`, password)),
+    ...section('Location', '/', section('If', `"${exempt.map((each) => `!(${each})`).join(' && ') || 'true'}"`, nested(password, 4))),
     // An application would take it for a wrong login of its own.
     ...(site.proxy === undefined ? [] : ['RequestHeader unset Authorization']),
   ];
 };
+
+/** Apache merges <If> level by level, so an <If> inside another one in .htaccess would come later. */
+const nested = (lines: readonly string[], levels: number): readonly string[] =>
+  levels === 0 ? lines : section('If', 'true', nested(lines, levels - 1));
 
 /** All but Satisfy and Auth…: the first would turn the password off, and the users of the site would replace those of a folder. */
 const overrides = [

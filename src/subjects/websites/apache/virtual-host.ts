@@ -29,8 +29,7 @@ export const siteConf = (service: Served, site: SiteConfig, pem: string, form: F
   ];
   // An ACME authority also requests the aliases, and possibly only an alias leads here.
   const toHttps = `RedirectMatch permanent "^/(?!\\.well-known/acme-challenge/)(.*)" "https://${site.serverName}/$1"`;
-  const host = site.aliases.some(isWildcard) ? '%{SERVER_NAME}' : site.serverName;
-  const redirect = site.isBehindProxy || host !== site.serverName ? rewriteToHttps(host) : [toHttps];
+  const redirect = site.isBehindProxy || site.aliases.some(isWildcard) ? rewriteToHttps(site) : [toHttps];
   const forProxy = site.isBehindProxy ? [...hsts, ...answer] : undefined;
   const plain = tls.http === 'serve' ? (forProxy ?? answer) : [...redirect, ...(forProxy ?? [])];
   return `${headOf(form)}${virtualHost(80, site, plain, form)}${virtualHost(443, site, secured, form)}`;
