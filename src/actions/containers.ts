@@ -4,6 +4,7 @@ import { quote } from '../command/quote.ts';
 import type { ClusterConfig, NodeConfig } from '../config/cluster-config.ts';
 import type { Served } from '../config/served.ts';
 import { readyAttribute, serverId } from '../config/servers.ts';
+import { toAsciiName } from '../config/site-names.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import type { Host } from '../hosts/host.ts';
@@ -13,7 +14,6 @@ import type { ActionContext, ActionEnvironment } from './action-context.ts';
 import { lockReached } from './lock-nodes.ts';
 import { hostFault, type OpenHosts, openHosts } from './open-hosts.ts';
 import { stacksOfService } from './stacks-of-service.ts';
-import { toAsciiName } from '../config/site-names.ts';
 
 /** These are mistakes in the command line. */
 export const usageCodes: readonly string[] = ['containers/no-stack', 'containers/no-container'];

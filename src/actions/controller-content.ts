@@ -13,11 +13,11 @@ import { type ControllerFolder, readFolder } from '../hosts/folder-content.ts';
 import { boundAddresses } from '../subjects/address/bound-address.ts';
 import { type ControllerContent, type ServiceKind, withoutContent } from '../subjects/service-kind.ts';
 import { serviceKinds } from '../subjects/service-kinds.ts';
+import { frontFaults } from '../subjects/websites/front/content-faults.ts';
 import { ownConfigurations } from '../subjects/websites/own-configurations.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { checkOwnCertificate } from './own-certificate.ts';
 import { unknownContainers } from './stacks-of-service.ts';
-import { frontFaults } from '../subjects/websites/front/content-faults.ts';
 
 export interface ReadContent {
   /** The key is the path in the configuration. */

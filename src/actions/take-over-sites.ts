@@ -2,6 +2,7 @@
 import { script, withTimeout } from '../command/command.ts';
 import { quote } from '../command/quote.ts';
 import type { NewFile, NewSite } from '../config/new-file.ts';
+import { isWildcard } from '../config/site-names.ts';
 import { type Diagnostic, fault, note, warning } from '../diagnostic/diagnostic.ts';
 import { readVirtualHost, type VirtualHost } from '../formats/virtual-hosts.ts';
 import { type Host, HostError } from '../hosts/host.ts';
@@ -9,7 +10,6 @@ import { hostDiagnostic } from '../hosts/host-diagnostic.ts';
 import { whyNotCopied } from '../subjects/uploads/folder-rules.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { loginTo, openHost } from './open-hosts.ts';
-import { isWildcard } from '../config/site-names.ts';
 
 export interface TakenOver extends Pick<NewFile, 'database' | 'sync' | 'packages'> {
   readonly server: 'apache' | 'nginx';

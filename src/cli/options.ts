@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, type Option } from 'commander';
-import { isAllowWord } from '../plan/impact/impact.ts';
 import { toAsciiName } from '../config/site-names.ts';
+import { isAllowWord } from '../plan/impact/impact.ts';
 
 /** Options that several verbs share. This file imports nothing heavy, because every start of relais loads it. */
 

@@ -1,4 +1,6 @@
 /** Prints a status for monitoring: as a Nagios plugin, and in Prometheus's text format. */
+
+import { isServedStatus } from '../config/pages.ts';
 import { metricHelp } from '../subjects/metrics/program.ts';
 import type {
   ClusterStatus,
@@ -7,7 +9,6 @@ import type {
   PageAnswer,
   ResourceStatus,
 } from '../work/status/cluster-status.ts';
-import { isServedStatus } from '../config/pages.ts';
 
 /** https://www.monitoring-plugins.org/doc/guidelines.html: the exit code says the state. */
 export interface PluginResult {

@@ -16,6 +16,7 @@ import { withPrograms } from '../subjects/packaged/program-sites.ts';
 import { serviceKinds } from '../subjects/service-kinds.ts';
 import type { TlsContent } from '../subjects/tls/tls-schema.ts';
 import { optionsOf, pathOf, type SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
+import { makeTrustedProxies } from '../subjects/websites/front/trusted-proxies.ts';
 import type { SitesContent } from '../subjects/websites/sites-schema.ts';
 import { besideFile } from './beside-file.ts';
 import type {
@@ -35,7 +36,6 @@ import type { FileContent } from './schema/file-schema.ts';
 import type { SiteConfig } from './site-config.ts';
 import { writtenFolder } from './site-names.ts';
 import type { YamlText } from './yaml-text.ts';
-import { makeTrustedProxies } from '../subjects/websites/front/trusted-proxies.ts';
 
 type ServiceContent = NonNullable<FileContent['services']>[string];
 
@@ -225,9 +225,9 @@ export const makeServer = (
     kind,
     sites: Object.entries(content.sites ?? {}).map(([serverName, written]) => {
       const site: SiteConfig = {
-...makeSite(serverName, written, nodes, file, yaml.keyPlace([...at, kind, 'sites', serverName])),
-...(trustedProxies && { isBehindProxy: true }),
-};
+        ...makeSite(serverName, written, nodes, file, yaml.keyPlace([...at, kind, 'sites', serverName])),
+        ...(trustedProxies && { isBehindProxy: true }),
+      };
       const stack = stacks.get(serverName);
       if (stack === undefined) return site;
       return { ...site, proxy: site.conf === undefined ? stack.proxy : undefined, stack: stack.backend.name };

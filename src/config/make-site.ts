@@ -48,7 +48,11 @@ export const makeSite = (
   busyPage: busy === undefined || busy === 'wait' ? undefined : besideFile(file, busy),
   waitsWhenBusy: busy === 'wait' ? true : undefined,
   ...(users !== undefined && {
- basicAuth: { file: besideFile(file, users), nodeAddresses: nodes.flatMap(({ address, links }) => [address, ...links]) } }),
+    basicAuth: {
+      file: besideFile(file, users),
+      nodeAddresses: nodes.flatMap(({ address, links }) => [address, ...links]),
+    },
+  }),
   expect: typeof expect === 'string' ? { path: expect } : expect && { ...expect, path: expect.path ?? '/' },
   place,
 });

@@ -21,7 +21,8 @@ export const hideInSource = (text: string, more: ReadonlySet<string> = new Set()
   const lines = text.split('\n');
   const ofTotem = totemLines(lines);
   const isCorosync = hasTotem(lines);
-  const isHidden = (name: string): boolean => isSecretName(name) || name === 'basic-auth' || more.has(name) || (isCorosync && name === 'key');
+  const isHidden = (name: string): boolean =>
+    isSecretName(name) || name === 'basic-auth' || more.has(name) || (isCorosync && name === 'key');
   const isSecret = (name: string, value: string): boolean => isHidden(name) && !isTime(name, value);
   /** Lines with more indentation than this belong to a secret. */
   let within = Number.POSITIVE_INFINITY;

@@ -1,6 +1,7 @@
 /** Reads the logs of services from all nodes, and puts them into one order. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { toAsciiName } from '../../config/site-names.ts';
 import { type Diagnostic, fault, note, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
@@ -9,7 +10,6 @@ import type { ActionEnvironment } from '../action-context.ts';
 import { hostFault, hostsOnDemand } from '../open-hosts.ts';
 import { joinSources, type LogSources, logSourcesOf } from './log-sources.ts';
 import { inOrder, type LogEntry, type LogLimits, logQuery, type Positions, readNodeLog } from './node-log.ts';
-import { toAsciiName } from '../../config/site-names.ts';
 
 export interface Logs {
   /** The oldest first. */

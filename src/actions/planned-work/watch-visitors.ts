@@ -1,9 +1,8 @@
 /** Requests the services' pages during planned work, and reports what visitors noticed. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
-import { type PageQuery, pagesOf } from '../../config/pages.ts';
+import { isServedStatus, type PageQuery, pagesOf } from '../../config/pages.ts';
 import type { PageAnswer } from '../../work/status/cluster-status.ts';
 import type { PageAsker } from '../page-asker.ts';
-import { isServedStatus } from '../../config/pages.ts';
 
 /** Requests and interruptions of one site: the first of a service, its first with PHP or an application, or one with a stack. */
 export interface VisitorsSaw {

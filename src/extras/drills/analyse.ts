@@ -1,4 +1,6 @@
 /** Analyses the records of a drill's client: failed requests, gaps, moves between nodes, and holders of the address. */
+
+import { isServedStatus } from '../../config/pages.ts';
 import type { ArpOverlap, FailureKind, RequestCount } from '../../work/drill-result.ts';
 import {
   type Answered,
@@ -9,7 +11,6 @@ import {
   gatherBodies,
   type ProbeRecord,
 } from './probe/probe-record.ts';
-import { isServedStatus } from '../../config/pages.ts';
 
 /** The analysis of one span of time. */
 export interface Analysis {

@@ -7,6 +7,7 @@ import type { KeptResult } from '../../actions/drill-records.ts';
 import { lockReached } from '../../actions/lock-nodes.ts';
 import { hostsOnDemand, openHost } from '../../actions/open-hosts.ts';
 import { pageAsker } from '../../actions/page-asker.ts';
+import { type Secret, secret } from '../../command/secret.ts';
 import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { visitedAt } from '../../config/door.ts';
@@ -30,7 +31,6 @@ import type { Drill, DrillContext, Switch } from './drill.ts';
 import { type AskEntryPage, entryPageOf } from './entries.ts';
 import { keepRecord } from './keep-record.ts';
 import { runDrill } from './run-drill.ts';
-import { type Secret, secret } from '../../command/secret.ts';
 
 interface DrillWishes {
   /** `ask`: outside a lab, do nothing yet and return what has to be confirmed. */
@@ -112,14 +112,18 @@ export const holdDrill = async (
 };
 
 /** The page of `drill:` is behind the site's password, of which relais has only the hash. */
-const loginFor = ({ server }: ServiceConfig, { RELAIS_DRILL_LOGIN: login }: ActionContext['env']): Secret | Diagnostic | undefined => {
+const loginFor = (
+  { server }: ServiceConfig,
+  { RELAIS_DRILL_LOGIN: login }: ActionContext['env'],
+): Secret | Diagnostic | undefined => {
   const site = server?.sites.find(({ drill }) => drill !== undefined);
   if (site?.basicAuth === undefined) return undefined;
   if (login?.includes(':')) return secret(login);
   return fault('drill/no-login', {
     place: site.place,
     message: `The drill needs a user and password to write entries to ${site.serverName}.`,
-    remedy: 'Type this, enter USER:PASSWORD, and start the drill again: read -rs RELAIS_DRILL_LOGIN; export RELAIS_DRILL_LOGIN',
+    remedy:
+      'Type this, enter USER:PASSWORD, and start the drill again: read -rs RELAIS_DRILL_LOGIN; export RELAIS_DRILL_LOGIN',
   });
 };
 
@@ -127,7 +131,8 @@ const loginFor = ({ server }: ServiceConfig, { RELAIS_DRILL_LOGIN: login }: Acti
 const askerOf = (service: ServiceConfig, login: Secret | undefined): AskEntryPage | undefined => {
   const page = entryPageOf(service)?.page;
   return (
-    page && ((form, ip = page.ip) => sendForm({ ...page, ip, login, ...(form !== undefined && { form }), timeoutMs: 5000 }))
+    page &&
+    ((form, ip = page.ip) => sendForm({ ...page, ip, login, ...(form !== undefined && { form }), timeoutMs: 5000 }))
   );
 };
 

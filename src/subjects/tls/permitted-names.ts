@@ -1,8 +1,8 @@
 /** Limits the cluster's own authority to the names and networks of its sites. */
 import { addressesOf, type ClusterConfig, type ServiceAddress } from '../../config/cluster-config.ts';
 import { isWithin, sharedSuffix } from '../../config/dns-records.ts';
-import { maskOf, parseSubnet, printIp } from '../../net/ip.ts';
 import { isWildcard } from '../../config/site-names.ts';
+import { maskOf, parseSubnet, printIp } from '../../net/ip.ts';
 
 /**
  * The names that the cluster's own authority may sign for, in the syntax of openssl(1). Browsers trust it only for these. They are the domains of the

@@ -1,8 +1,8 @@
 /** The lines by which nginx and Apache log for the counter, and refuse requests while a queue is full. See docs/decisions/visitors.md. */
 import type { SiteConfig } from '../../config/site-config.ts';
-import { healthUserAgent } from '../websites/sites.ts';
-import { peerAddress } from '../websites/apache/front.ts';
 import { isWildcard } from '../../config/site-names.ts';
+import { peerAddress } from '../websites/apache/front.ts';
+import { healthUserAgent } from '../websites/sites.ts';
 
 export const runFolder = '/run/relais-visitors';
 export const pagesFolder = '/usr/local/lib/relais/busy';
@@ -54,9 +54,11 @@ export const nginxBusyLocation = (headerFile: string): string =>
   `location ^~ /.relais-busy/ { internal; alias ${pagesFolder}/; include ${headerFile}; add_header Relais-Queue full always; add_header Retry-After ${retryAfterS} always; add_header Cache-Control no-store always; }`;
 
 // ---- Apache ----
-const isVisitor = (site: Limited | undefined): string => `!(${peerAddress(site)} == '127.0.0.1' && %{HTTP_USER_AGENT} == '${healthUserAgent}')`;
+const isVisitor = (site: Limited | undefined): string =>
+  `!(${peerAddress(site)} == '127.0.0.1' && %{HTTP_USER_AGENT} == '${healthUserAgent}')`;
 
-const ifFull = (site: Limited | undefined, queue: string, more = ''): string => `<If "-f '${runFolder}/full-${queue}' && ${isVisitor(site)}${more}">`;
+const ifFull = (site: Limited | undefined, queue: string, more = ''): string =>
+  `<If "-f '${runFolder}/full-${queue}' && ${isVisitor(site)}${more}">`;
 
 const errorDocument = (page: string): string => `ErrorDocument 503 "%{file:${pagesFolder}/${page}}"`;
 
@@ -90,11 +92,7 @@ const apacheConf = (sites: readonly SiteConfig[]): string => {
   const waiting = sites.filter(({ waitsWhenBusy }) => waitsWhenBusy === true);
   const ownPages = sites
     .filter(({ busyPage }) => busyPage !== undefined)
-    .flatMap((site) => [
-      `<If "${isOneOf([site])}">`,
-      ...indented([errorDocument(pageName(site))]),
-      '</If>',
-    ]);
+    .flatMap((site) => [`<If "${isOneOf([site])}">`, ...indented([errorDocument(pageName(site))]), '</If>']);
   const limit = [
     ifFull(sites[0], 'php', waiting.length === 0 ? '' : ` && !(${isOneOf(waiting)})`),
     ...indented([

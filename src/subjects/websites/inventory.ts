@@ -31,7 +31,9 @@ export const inventory = (config: ClusterConfig): Inventory => {
         unit: server?.files?.unit,
         environment: server?.files?.environment,
         ...Object.fromEntries((server?.sites ?? []).map(({ serverName, conf }) => [`sites/${serverName}`, conf])),
-        ...Object.fromEntries((server?.sites ?? []).map(({ serverName, basicAuth }) => [`users/${serverName}/htpasswd`, basicAuth?.file])),
+        ...Object.fromEntries(
+          (server?.sites ?? []).map(({ serverName, basicAuth }) => [`users/${serverName}/htpasswd`, basicAuth?.file]),
+        ),
       }),
     ),
     parts: onceParts(config),

@@ -47,7 +47,8 @@ const replacedFile = textOf({
   remedy: 'Write its whole path in sites-enabled: /etc/apache2/sites-enabled/blog.conf.',
 });
 
-const usersRemedy = 'Write basic-auth: ./shop.htpasswd, and make that file: echo "anna:$(openssl passwd -6)" >>shop.htpasswd';
+const usersRemedy =
+  'Write basic-auth: ./shop.htpasswd, and make that file: echo "anna:$(openssl passwd -6)" >>shop.htpasswd';
 
 /** Other tools have USER:PASSWORD in this place, so the message does not quote the value. */
 const usersPath = z.string().check(({ value, issues }) => {
@@ -226,10 +227,7 @@ const refuseUseless = ({ value, issues }: SitePayload): void => {
 export const sitesSchema = (lacking: Lacking = {}) =>
   described(
     filled(
-      z.record(
-        hostName('config/bad-server-name', remedyForSiteName),
-        siteWithout(lacking),
-      ),
+      z.record(hostName('config/bad-server-name', remedyForSiteName), siteWithout(lacking)),
       'config/no-site',
       'there is no site in it.',
       'Add a site with its folder: inform.test: { root: ./site }.',

@@ -13,12 +13,12 @@ import { serverPorts } from './checks/ports.ts';
 import { requiredUnits } from './checks/required-units.ts';
 import { plannedConfigurations, serverConfigurations, serverUnits, startedPrograms } from './checks/servers.ts';
 import { ownVirtualHosts } from './checks/virtual-hosts.ts';
+import { sameProxies } from './front/trusted-proxies.ts';
+import { wildcardRules } from './front/wildcards.ts';
 import { inventory } from './inventory.ts';
 import { serverResource } from './server-resource.ts';
 import { status } from './status.ts';
 import { onceElements } from './unit/once.ts';
-import { sameProxies } from './front/trusted-proxies.ts';
-import { wildcardRules } from './front/wildcards.ts';
 
 const standalone: Standalone = {
   summary: 'systemd starts them at boot',

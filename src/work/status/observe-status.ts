@@ -55,7 +55,11 @@ export const observeStatus = async (
       const answers = pagesOf(service).map(async (query): Promise<PageStatus> => {
         const patient = { ...query, answerMs: latePageMs };
         const address = service.address.door === undefined ? query.ip : visitedAt(service.address);
-        return { address, site: query.site, answer: await lookBehindPassword(await askAsVisitor(patient, asked), patient, asked) };
+        return {
+          address,
+          site: query.site,
+          answer: await lookBehindPassword(await askAsVisitor(patient, asked), patient, asked),
+        };
       });
       return [service.name, await Promise.all(answers)];
     }),
@@ -110,12 +114,18 @@ export const askAsVisitor = async (query: PageQuery, asked: Asked): Promise<Page
 };
 
 /** The web server asks for the password even if the application has failed. So the node that has answered requests the page as a health check. */
-const lookBehindPassword = async (answer: PageAnswer, query: PageQuery, { service, hosts }: Asked): Promise<PageAnswer> => {
+const lookBehindPassword = async (
+  answer: PageAnswer,
+  query: PageQuery,
+  { service, hosts }: Asked,
+): Promise<PageAnswer> => {
   if (answer.kind === 'failed' || answer.status !== 401) return answer;
   const host = hosts.get(answer.node ?? '');
   const site = service.server?.sites.find(({ serverName }) => serverName === query.site);
   if (host === undefined || site?.basicAuth === undefined) return answer;
-  return (await askPageFromNode(host, { ...query, ip: '127.0.0.1' }, '--user-agent', 'relais', '--noproxy', '*')) ?? answer;
+  return (
+    (await askPageFromNode(host, { ...query, ip: '127.0.0.1' }, '--user-agent', 'relais', '--noproxy', '*')) ?? answer
+  );
 };
 
 /** Servers also listen on the nodes' own addresses: any answer there, even a refusal, proves that this machine reaches the network. */
@@ -149,7 +159,11 @@ const chooseAsker = (
 };
 
 /** @returns undefined when that node could not request the page */
-const askPageFromNode = async (host: Host, query: PageQuery, ...options: readonly string[]): Promise<PageAnswer | undefined> => {
+const askPageFromNode = async (
+  host: Host,
+  query: PageQuery,
+  ...options: readonly string[]
+): Promise<PageAnswer | undefined> => {
   const { ip, port, site, path, scheme = 'http', answerMs = 2000 } = query;
   const authority = ip.includes(':') ? `[${ip}]` : ip;
   const curl = command(

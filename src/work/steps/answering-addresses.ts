@@ -1,10 +1,10 @@
 /** Finds addresses that had a page before an apply, and have none after it. */
 
 import type { PageQuery } from '../../config/pages.ts';
+import { isServedStatus } from '../../config/pages.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { Step } from '../../plan/step.ts';
 import type { PageAnswer } from '../status/cluster-status.ts';
-import { isServedStatus } from '../../config/pages.ts';
 
 type AskPage = (query: PageQuery) => Promise<PageAnswer>;
 

@@ -1,10 +1,10 @@
 /** Starts the prober on the client host and collects its records. */
 import { command, withStdin, withTimeout } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
+import { isServedStatus } from '../../../config/pages.ts';
 import { type Host, HostError } from '../../../hosts/host.ts';
 import type { FailureReason } from '../../../work/drill-result.ts';
 import { type Answered, ProbeError, type ProbeRecord } from './probe-record.ts';
-import { isServedStatus } from '../../../config/pages.ts';
 
 interface ProbeTarget {
   readonly ip: string;

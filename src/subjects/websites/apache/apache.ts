@@ -17,16 +17,16 @@ import type {
   ServerContext,
 } from '../../service-kind.ts';
 import { linesOf, toBinding } from '../binding.ts';
+import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
 import { configurationOn, headOf, pemFile, plainSites, siteElements } from '../sites.ts';
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
 import { dump } from './dump.ts';
+import { proxiesConf } from './front.ts';
 import { moduleFiles, modulesFor } from './modules.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
-import { phpFpm, siteConf } from './virtual-host.ts';
-import { proxiesConf } from './front.ts';
-import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
-import { plainWildcards, wildcardElements, withoutWildcards } from './wildcard-hosts.ts';
 import { passwordModules } from './password.ts';
+import { phpFpm, siteConf } from './virtual-host.ts';
+import { plainWildcards, wildcardElements, withoutWildcards } from './wildcard-hosts.ts';
 
 const etc = '/etc/apache2';
 const unit = 'apache2.service';
@@ -54,8 +54,10 @@ const elements = (context: ElementContext): readonly Element[] => {
     }),
     { ...file(`/etc/systemd/system/${unit}.d/relais.conf`, unitOrder, server.place), of: 'systemd' },
     file(serverFile('relais'), `${clusterConf(node.name)}${proxiesConf(server)}`, server.place),
-    ...siteElements(context, apache, (site) => siteConf(service, withoutWildcards(site), pemFile(apache, service), 'relais')),
-...wildcardElements(context, apache),
+    ...siteElements(context, apache, (site) =>
+      siteConf(service, withoutWildcards(site), pemFile(apache, service), 'relais'),
+    ),
+    ...wildcardElements(context, apache),
   ];
 };
 

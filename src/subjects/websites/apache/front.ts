@@ -1,8 +1,8 @@
 /** Apache's lines for trusted proxies. See docs/decisions/front.md. */
 import type { ServerConfig } from '../../../config/cluster-config.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
-import { uncheckedHeaders } from '../front/trusted-proxies.ts';
 import { isWildcard } from '../../../config/site-names.ts';
+import { uncheckedHeaders } from '../front/trusted-proxies.ts';
 
 /** The variable with the address of the connection, which no header changes. */
 export const peerAddress = (site: Pick<SiteConfig, 'isBehindProxy'> | undefined): string =>

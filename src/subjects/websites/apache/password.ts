@@ -9,7 +9,12 @@ import { section } from './program-site.ts';
 export const passwordModules = ['auth_basic', 'authn_core', 'authn_file', 'authz_user'];
 
 /** Returns the lines of a virtual host with those for its password. An <If> in a <Location> is merged after .htaccess and its sections. */
-export const withPassword = (service: Served, site: SiteConfig, lines: readonly string[], form: Form): readonly string[] => {
+export const withPassword = (
+  service: Served,
+  site: SiteConfig,
+  lines: readonly string[],
+  form: Form,
+): readonly string[] => {
   if (site.basicAuth === undefined) return lines;
   const exempt = [
     ...inCluster(form, isHealthCheck(service, site)),
@@ -26,7 +31,11 @@ export const withPassword = (service: Served, site: SiteConfig, lines: readonly 
   ];
   return [
     ...lines.flatMap((line) => (line.trim() === 'AllowOverride All' ? overrides : line)),
-    ...section('Location', '/', section('If', `"${exempt.map((each) => `!(${each})`).join(' && ') || 'true'}"`, nested(password, 4))),
+    ...section(
+      'Location',
+      '/',
+      section('If', `"${exempt.map((each) => `!(${each})`).join(' && ') || 'true'}"`, nested(password, 4)),
+    ),
     // An application would take it for a wrong login of its own.
     ...(site.proxy === undefined ? [] : ['RequestHeader unset Authorization']),
   ];

@@ -6,9 +6,9 @@ import { programNamed } from '../../packaged/program-list.ts';
 import { type Form, inCluster } from '../../plain-server.ts';
 import { apacheLimit, portOfProxy, siteVariable } from '../../visitors/servers.ts';
 import { headOf, healthUserAgent, servedFolder, slowestAnswerS, withSlash } from '../sites.ts';
-import { programLines } from './program-site.ts';
 import { behindProxyLines, peerAddress, rewriteToHttps } from './front.ts';
 import { withPassword } from './password.ts';
+import { programLines } from './program-site.ts';
 
 export const phpFpm = 'proxy:unix:/run/php/php-fpm.sock|fcgi://localhost';
 
@@ -21,12 +21,7 @@ export const siteConf = (service: Served, site: SiteConfig, pem: string, form: F
   const answer = withPassword(service, site, [...answerOf(site, form), ...behindProxyLines(site)], form);
   if (tls === undefined) return `${headOf(form)}${virtualHost(80, site, answer, form)}`;
   const hsts = tls.hsts === 'yes' ? ['Header always set Strict-Transport-Security "max-age=31536000"'] : [];
-  const secured = [
-    'SSLEngine on',
-    `SSLCertificateFile ${pem}`,
-    ...hsts,
-    ...answer,
-  ];
+  const secured = ['SSLEngine on', `SSLCertificateFile ${pem}`, ...hsts, ...answer];
   // An ACME authority also requests the aliases, and possibly only an alias leads here.
   const toHttps = `RedirectMatch permanent "^/(?!\\.well-known/acme-challenge/)(.*)" "https://${site.serverName}/$1"`;
   const redirect = site.isBehindProxy || site.aliases.some(isWildcard) ? rewriteToHttps(site) : [toHttps];
@@ -35,14 +30,10 @@ export const siteConf = (service: Served, site: SiteConfig, pem: string, form: F
   return `${headOf(form)}${virtualHost(80, site, plain, form)}${virtualHost(443, site, secured, form)}`;
 };
 
-const withoutHealthChecks = (site: SiteConfig): string => `"expr=! (${peerAddress(site)} == '127.0.0.1' && %{HTTP_USER_AGENT} == '${healthUserAgent}')"`;
+const withoutHealthChecks = (site: SiteConfig): string =>
+  `"expr=! (${peerAddress(site)} == '127.0.0.1' && %{HTTP_USER_AGENT} == '${healthUserAgent}')"`;
 
-const virtualHost = (
-  port: number,
-  site: SiteConfig,
-  answer: readonly string[],
-  form: Form,
-): string => {
+const virtualHost = (port: number, site: SiteConfig, answer: readonly string[], form: Form): string => {
   const { serverName, aliases } = site;
   const lines = [
     `ServerName ${serverName}`,
@@ -51,9 +42,10 @@ const virtualHost = (
     ...inCluster(form, `Header always set ${servedSiteHeader} ${serverName}`),
     ...answer,
     `ErrorLog \${APACHE_LOG_DIR}/${serverName}-error.log`,
-    [`CustomLog \${APACHE_LOG_DIR}/${serverName}-access.log combined`, ...inCluster(form, withoutHealthChecks(site))].join(
-      ' ',
-    ),
+    [
+      `CustomLog \${APACHE_LOG_DIR}/${serverName}-access.log combined`,
+      ...inCluster(form, withoutHealthChecks(site)),
+    ].join(' '),
   ];
   return `<VirtualHost *:${port}>\n${lines.map((line) => `    ${line}\n`).join('')}</VirtualHost>\n`;
 };

@@ -25,7 +25,9 @@ export const usersElements = (
   });
 
 export const plainUsers = (folder: string, site: SiteConfig): readonly PlainFile[] =>
-  site.basicAuth === undefined ? [] : [{ kind: 'copy', path: usersFile(folder, site, 'site'), from: usersFile(folder, site, 'relais') }];
+  site.basicAuth === undefined
+    ? []
+    : [{ kind: 'copy', path: usersFile(folder, site, 'site'), from: usersFile(folder, site, 'relais') }];
 
 /** Without comments, a byte order mark and spaces, which the two servers read differently. */
 export const userLines = (file: string): readonly { readonly text: string; readonly line: number }[] =>

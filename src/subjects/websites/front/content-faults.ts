@@ -60,7 +60,8 @@ const accessRuleFaults = (site: SiteConfig, { accessRulesOf }: ControllerContent
     message: `A .htaccess of ${serverName} has ${directive}, which can't be combined with basic-auth.`,
     remedy: 'Remove the lines with Auth… and Satisfy from it, or remove basic-auth.',
   });
-  const asksConnection = /^[ \t]*RewriteCond[ \t]+"?%\{(HTTPS|REQUEST_SCHEME|SERVER_PORT)\}"?[ \t]+"?(!|=?off|\^?80|=?http\b)/im;
+  const asksConnection =
+    /^[ \t]*RewriteCond[ \t]+"?%\{(HTTPS|REQUEST_SCHEME|SERVER_PORT)\}"?[ \t]+"?(!|=?off|\^?80|=?http\b)/im;
   const loop = warning('site/htaccess-https', {
     place,
     message: `A .htaccess of ${serverName} tests for https. If the proxy connects by http, its redirect never ends.`,

@@ -1,10 +1,10 @@
 /** nginx's lines for trusted proxies and for a site's password. See docs/decisions/front.md. */
 import type { ServerConfig, TlsConfig } from '../../../config/cluster-config.ts';
-import type { SiteConfig } from '../../../config/site-config.ts';
 import type { Served } from '../../../config/served.ts';
+import type { SiteConfig } from '../../../config/site-config.ts';
 import { type Form, inCluster } from '../../plain-server.ts';
-import { uncheckedHeaders } from '../front/trusted-proxies.ts';
 import { healthRequest, usersFile } from '../front/basic-auth.ts';
+import { uncheckedHeaders } from '../front/trusted-proxies.ts';
 import { healthUserAgent } from '../sites.ts';
 
 /** The variable with the address of the connection, which no header changes: ngx_http_realip_module. */

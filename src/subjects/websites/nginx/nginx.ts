@@ -14,26 +14,17 @@ import { type Form, inCluster, type PlainFile, rendered } from '../../plain-serv
 import type { ConfigurationFault, ConfiguredKind, ElementContext, ServerContext } from '../../service-kind.ts';
 import { nginxBusyLocation, nginxCount, nginxLimit, portOfProxy } from '../../visitors/servers.ts';
 import { toBinding } from '../binding.ts';
+import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
 import { configurationOn, headOf, healthUserAgent, pemFile, plainSites, servedFolder, siteElements } from '../sites.ts';
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
 import { blocksNamed, readBlocks } from './blocks.ts';
 import { dump } from './dump.ts';
-import {
-  asBrought,
-  headerFile,
-  hiddenPath,
-  largestBody,
-  ownSiteConf,
-  refuseHidden,
-  refuseHiddenPath,
-  serverFile,
-} from './own-site.ts';
+import { frontLines, peerAddress, phpParameters, plainBehindProxy, proxiesConf } from './front.ts';
+import { asBrought, headerFile, hiddenPath, largestBody, ownSiteConf, refuseHidden, serverFile } from './own-site.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
 import { phpLines, programLines } from './php-site.ts';
 import { afterGate, proxyLines } from './proxy-site.ts';
 import { streamMap } from './streams.ts';
-import { frontLines, peerAddress, phpParameters, plainBehindProxy, proxiesConf } from './front.ts';
-import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
 
 const etc = '/etc/nginx';
 const unit = 'nginx.service';
@@ -99,7 +90,9 @@ const connectionMap = (form: Form): string => `map $http_upgrade $${form}_connec
 ${streamMap(form)}`;
 
 /** Health checks are not logged. */
-const clusterHttpConf = (server: ServerConfig): string => `${headOf('relais')}map "${peerAddress(server)} $http_user_agent" $relais_logged {
+const clusterHttpConf = (
+  server: ServerConfig,
+): string => `${headOf('relais')}map "${peerAddress(server)} $http_user_agent" $relais_logged {
     "127.0.0.1 ${healthUserAgent}" 0;
     default 1;
 }
@@ -215,7 +208,11 @@ export const nginx: ConfiguredKind = {
   name: 'nginx',
   title: 'nginx',
   schema: described(
-    z.strictObject({ sites: sitesSchema(), packages: packagesSchema.optional(), 'trusted-proxies': trustedProxiesSchema.optional() }),
+    z.strictObject({
+      sites: sitesSchema(),
+      packages: packagesSchema.optional(),
+      'trusted-proxies': trustedProxiesSchema.optional(),
+    }),
     'nginx always runs on every node. Only the address moves.',
     { sites: { 'inform.test': { root: './site' } } },
   ),

@@ -32,7 +32,12 @@ const passToPhp = (environment: Environment): readonly string[] => [
   'fastcgi_pass unix:/run/php/php-fpm.sock;',
 ];
 
-export const programLines = (program: PackagedProgram, limit: readonly string[], form: Form, parameters: Environment): readonly string[] => {
+export const programLines = (
+  program: PackagedProgram,
+  limit: readonly string[],
+  form: Form,
+  parameters: Environment,
+): readonly string[] => {
   const { name, root, written, closed, answersAll } = program;
   const environment = { ...program.environment, ...parameters };
   const missing = answersAll === true ? '/index.php?$args' : '=404';

@@ -2,10 +2,9 @@
 import type { SiteConfig } from '../../../config/site-config.ts';
 import type { Form } from '../../plain-server.ts';
 import { slowestAnswerS, withSlash } from '../sites.ts';
-import { refuseHidden } from './own-site.ts';
+import { visitorScheme } from './front.ts';
 import { location } from './php-site.ts';
 import { ifStream, jumpTo } from './streams.ts';
-import { visitorScheme } from './front.ts';
 
 /**
  * The program gets a path as the visitor sent it. Slow answers, silent WebSockets and long cookies are no errors. If the URL has its own path, nginx
@@ -14,19 +13,16 @@ import { visitorScheme } from './front.ts';
  * Answers are buffered, so that a slow visitor does not hold a worker of the program.
  * @param limit refuses requests while the queue is full. Streams are exempt: a browser does not open an EventSource again after a 503.
  */
-export const proxyLines = (
-  url: string,
-  site: SiteConfig,
-  limit: readonly string[],
-  form: Form,
-): readonly string[] => {
+export const proxyLines = (url: string, site: SiteConfig, limit: readonly string[], form: Form): readonly string[] => {
   const [to, streams, jump] = isBare(url)
     ? [url.replace(/\/$/, ''), '@stream', jumpTo('@stream')]
     : [withSlash(url), `/.${form}-stream/`, `rewrite ^ /.${form}-stream$uri last;`];
   return [
     'proxy_http_version 1.1;',
     'proxy_set_header Host $host;',
-    ...(site.stack === undefined && !site.isBehindProxy ? visitorAdded : visitorAlone).map((header) => `proxy_set_header ${header};`),
+    ...(site.stack === undefined && !site.isBehindProxy ? visitorAdded : visitorAlone).map(
+      (header) => `proxy_set_header ${header};`,
+    ),
     `proxy_set_header X-Forwarded-Proto ${visitorScheme(site, form)};`,
     'proxy_set_header Upgrade $http_upgrade;',
     `proxy_set_header Connection $${form}_connection;`,

@@ -1,11 +1,11 @@
 /** Findings about membership: quorum, split brain, and links between the nodes. */
 import type { NodeConfig } from '../../../config/cluster-config.ts';
+import { isServedStatus } from '../../../config/pages.ts';
 import { type Diagnostic, fault, warning } from '../../../diagnostic/diagnostic.ts';
 import { propertyOf } from '../../../pacemaker/settings.ts';
 import type { QuorumStatus, ServiceStatus } from '../cluster-status.ts';
 import type { Find, Judged } from '../judged.ts';
 import { type Observed, viewOf } from '../observed.ts';
-import { isServedStatus } from '../../../config/pages.ts';
 
 const areVisitorsServed = (services: readonly ServiceStatus[]): boolean => {
   const pages = services.flatMap((service) => service.pages);
