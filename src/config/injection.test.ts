@@ -152,6 +152,7 @@ const files: readonly File[] = [
         },
         nginx: {
           packages: ['php-fpm'],
+          'trusted-proxies': ['198.51.100.0/24'],
           sites: {
             'php.test': {
               ...{
@@ -160,6 +161,7 @@ const files: readonly File[] = [
                 php: true,
                 writable: true,
                 aliases: ['www.php.test'],
+                'basic-auth': './users',
                 expect: '/health',
               },
               drill: { page: '/guestbook.php', form: 'text=' },
@@ -231,7 +233,7 @@ const ofPacemaker = new Set([...Object.keys(sectionShape), ...Object.keys(nodeSh
 
 /** Fields whose text is a path on the admin's own machine: any visible characters will do there. */
 const takesAnyPath =
-  /(?<!backups)\.(root|conf|busy|cert|key|ca|file|environment|folder|identityFile|knownHostsFile)(\.|$)/;
+  /(?<!backups)\.(root|conf|busy|basic-auth|cert|key|ca|file|environment|folder|identityFile|knownHostsFile)(\.|$)/;
 
 /** Lines for the shell on the nodes. */
 const takesCommand = /\.(jobs|workers)\.\w+\.run$/;

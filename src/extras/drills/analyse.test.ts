@@ -203,3 +203,8 @@ test('handing over along a line of holders never overlaps', () => {
     }),
   );
 });
+
+test('a site that asks for its password is served, although that is not its page', () => {
+  const records = [answer(0, 'one', { status: 401 }), answer(10, 'one', { status: 403 })];
+  expect(analyse(records, undefined, () => 'wrong').requests).toMatchObject({ succeeded: 1, failed: 1 });
+});
