@@ -13,8 +13,7 @@ import { type ControllerFolder, readFolder } from '../hosts/folder-content.ts';
 import { boundAddresses } from '../subjects/address/bound-address.ts';
 import { type ControllerContent, type ServiceKind, withoutContent } from '../subjects/service-kind.ts';
 import { serviceKinds } from '../subjects/service-kinds.ts';
-import { frontFaults } from '../subjects/websites/front/content-faults.ts';
-import { ownConfigurations } from '../subjects/websites/own-configurations.ts';
+import { ownFileFaults } from '../subjects/websites/own-configurations.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { checkOwnCertificate } from './own-certificate.ts';
 import { unknownContainers } from './stacks-of-service.ts';
@@ -119,10 +118,9 @@ const faultsIn = (
     ...unknownContainers(config),
     ...unfitContent(config, folders, content),
     ...boundAddresses(config, content.textOf),
-    ...ownConfigurations(config, content.textOf),
+    ...ownFileFaults(config, content),
     // An unreadable file already has a diagnostic.
     ...(found.some(isFault) ? [] : config.services.flatMap((service) => checkOwnCertificate(service, content))),
-    ...(found.some(isFault) ? [] : frontFaults(config, content)),
   ];
 };
 

@@ -1,7 +1,7 @@
 /** Makes the services of a ClusterConfig: their addresses, certificates and servers. */
 
 import type { Place } from '../diagnostic/diagnostic.ts';
-import { familyOf, parseIp, printIp } from '../net/ip.ts';
+import { familyOf, parseIp, printIp, uniqueSubnets } from '../net/ip.ts';
 import type { ComposeContent } from '../subjects/compose/compose-schema.ts';
 import {
   exceptedOf,
@@ -16,7 +16,6 @@ import { withPrograms } from '../subjects/packaged/program-sites.ts';
 import { serviceKinds } from '../subjects/service-kinds.ts';
 import type { TlsContent } from '../subjects/tls/tls-schema.ts';
 import { optionsOf, pathOf, type SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
-import { makeTrustedProxies } from '../subjects/websites/front/trusted-proxies.ts';
 import type { SitesContent } from '../subjects/websites/sites-schema.ts';
 import { besideFile } from './beside-file.ts';
 import type {
@@ -220,13 +219,13 @@ export const makeServer = (
   const { expect, ports = [] } = service;
   const stacks = siteStacksOf(at.at(-1) ?? '', service, yaml, file);
   const beside = (name: string | undefined): string | undefined => name && besideFile(file, name);
-  const trustedProxies = makeTrustedProxies(content['trusted-proxies']);
+  const trustedProxies = uniqueSubnets(content['trusted-proxies'] ?? []);
   return {
     kind,
     sites: Object.entries(content.sites ?? {}).map(([serverName, written]) => {
       const site: SiteConfig = {
         ...makeSite(serverName, written, nodes, file, yaml.keyPlace([...at, kind, 'sites', serverName])),
-        ...(trustedProxies && { isBehindProxy: true }),
+        ...(trustedProxies.length > 0 && { isBehindProxy: true }),
       };
       const stack = stacks.get(serverName);
       if (stack === undefined) return site;
@@ -234,7 +233,7 @@ export const makeServer = (
     }),
     packages: content.packages ?? [],
     modules: content.modules ?? [],
-    ...(trustedProxies && { trustedProxies }),
+    ...(trustedProxies.length > 0 && { trustedProxies }),
     unit: content.name?.replace(/(\.service)?$/, '.service'),
     conf: beside(content.conf),
     files: {

@@ -73,6 +73,10 @@ export const parseSubnet = (text: string): Subnet | undefined => {
 
 export const printSubnet = ({ base, prefix }: Subnet): string => `${printIp(base)}/${prefix}`;
 
+/** Returns each valid network once, in its standard form, sorted. */
+export const uniqueSubnets = (texts: readonly string[]): readonly string[] =>
+  [...new Set(texts.flatMap((text) => parseSubnet(text) ?? []).map(printSubnet))].toSorted();
+
 export const holds = ({ base, prefix }: Subnet, address: string): boolean => {
   const ip = parseIp(address);
   return ip !== undefined && matches(base, ip, prefix);

@@ -3,11 +3,17 @@ import type { ClusterConfig, ServerConfig, ServiceConfig } from '../../config/cl
 import type { SiteConfig } from '../../config/site-config.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import { programPorts } from '../../formats/virtual-hosts.ts';
-import type { ConfiguredKind } from '../service-kind.ts';
+import type { ConfiguredKind, ControllerContent } from '../service-kind.ts';
 import { configuredKinds } from '../service-kinds.ts';
+import { frontFaults } from './front/content-faults.ts';
 import { unlistedInFiles } from './own-ports-and-names.ts';
 import { pemFile } from './sites.ts';
 import { deletedVolumes } from './unit/deleted-volumes.ts';
+
+export const ownFileFaults = (config: ClusterConfig, content: ControllerContent): readonly Diagnostic[] => [
+  ...ownConfigurations(config, content.textOf),
+  ...frontFaults(config, content),
+];
 
 /** @param textOf reads the admin's own file */
 export const ownConfigurations = (config: ClusterConfig, textOf: (file: string) => string): readonly Diagnostic[] => [

@@ -5,7 +5,7 @@ import { textOf } from '../../../config/grammar/grammar.ts';
 import { described } from '../../../config/schema/fields.ts';
 import { valueAt } from '../../../config/yaml-path.ts';
 import { fault } from '../../../diagnostic/diagnostic.ts';
-import { holds, parseSubnet, printIp, printSubnet, sameIp } from '../../../net/ip.ts';
+import { holds, parseSubnet, printIp, printSubnet, sameIp, uniqueSubnets } from '../../../net/ip.ts';
 
 const usualRemedy = 'Write the address or network from which the proxy connects: 198.51.100.7 or 198.51.100.0/24.';
 
@@ -41,12 +41,6 @@ export const trustedProxiesSchema = described(
   ['198.51.100.0/24'],
 );
 
-/** Returns each network once, in its standard form. Undefined if there is none. */
-export const makeTrustedProxies = (written: readonly string[] = []): readonly string[] | undefined => {
-  const networks = written.flatMap((text) => parseSubnet(text) ?? []).map(printSubnet);
-  return networks.length === 0 ? undefined : [...new Set(networks)].toSorted();
-};
-
 /** All services of a kind share one server, which answers for each site at each address. */
 export const sameProxies: Rule = ({ services, isSound }, yaml) =>
   ['apache', 'nginx'].flatMap((kind) => {
@@ -54,10 +48,10 @@ export const sameProxies: Rule = ({ services, isSound }, yaml) =>
       const at = [...path, kind, 'trusted-proxies'];
       const written = valueAt(yaml.value, at) ?? [];
       if (valueAt(yaml.value, [...path, kind]) === undefined || !isSound(at) || !Array.isArray(written)) return [];
-      const networks = makeTrustedProxies(written.filter((each) => typeof each === 'string')) ?? [];
+      const networks = uniqueSubnets(written.filter((each) => typeof each === 'string'));
       return { name, networks, place: yaml.keyPlace(networks.length === 0 ? [...path, kind] : at) };
     });
-    const all = makeTrustedProxies(lists.flatMap(({ networks }) => networks)) ?? [];
+    const all = uniqueSubnets(lists.flatMap(({ networks }) => networks));
     return lists
       .filter(({ networks }) => networks.length < all.length)
       .map(({ name, place }) =>
