@@ -47,7 +47,7 @@ const subjectsOf = ({ title, change, detail = [] }: Difference): readonly Subjec
 /** Combines the virtual host of a site, its link and its content. */
 export const siteIn = (title: string): string | undefined => {
   const [, ofServer, ofContent] =
-    /^\/etc\/[^/]+\/sites-(?:available|enabled)\/(?:000-0-)?relais-(.+)\.conf$|^(?:content of )?\/srv\/relais\/([^/ ]+)/.exec(
+    /^\/etc\/[^/]+\/sites-(?:available|enabled)\/(?:000-0-)?relais-([^~]+)\.conf$|^(?:content of )?\/srv\/relais\/([^/ ]+)/.exec(
       title,
     ) ?? [];
   return ofServer ?? ofContent;

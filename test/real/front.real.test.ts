@@ -76,7 +76,9 @@ services:
     it('moves, and status sees the page behind the password', async () => {
       await relais('move', '--yes');
       await expectFront();
-      const [service] = (await status()).services;
+      const { services, findings } = await status();
+      expect(findings.map(({ code }) => code)).not.toContain('status/not-applied');
+      const [service] = services;
       expect(service?.pages).toMatchObject([{ answer: { status: 200 } }, { answer: { status: 200 } }]);
       const serving = service?.carriers[0] ?? '';
       await on(serving, 'grep -q "^203.0.113.7 " "$1"', `/var/log/${unit}/${open}-access.log`);
@@ -102,8 +104,8 @@ services:
       await relais('leave', '--keep', 'one', '--yes');
       await vi.waitFor(expectFront, patiently(10_000));
       for (const node of ['one', 'two']) {
-        // The next server needs the ports.
-        await on(node, 'systemctl --quiet disable --now "$1"', unit);
+        // The next server needs the ports, and the place of the CA.
+        await on(node, 'systemctl --quiet disable --now "$1" && rm -rf /var/lib/site/authority', unit);
         expect(await on(node, 'find "$1" -name "*relais*"', `/etc/${unit}`)).toBe('');
       }
     });

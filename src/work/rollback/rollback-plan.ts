@@ -242,7 +242,7 @@ const goneSites = (changes: readonly RestoreChange[]): readonly GoneSite[] => {
 };
 
 /** Links in sites-enabled are restored earlier, with the server's files. */
-const ofSite = /^\/srv\/relais\/([^/]+)$|\/sites-available\/relais-(.+)\.conf$/;
+const ofSite = /^\/srv\/relais\/([^/]+)$|\/sites-available\/relais-([^~]+)\.conf$/;
 
 const stopTitle = (idle: readonly KeptEntry[]): string =>
   idle.some(ranThen)

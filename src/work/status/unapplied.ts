@@ -60,6 +60,6 @@ const addressesIn = (primitive: Primitive): string =>
 
 /** The server name of an element that is a site's virtual host. */
 const siteOf = (element: string): readonly string[] => {
-  const name = /^file \/etc\/[^/]+\/sites-available\/relais-(.+)\.conf$/.exec(element)?.[1];
+  const name = /^file \/etc\/[^/]+\/sites-available\/relais-([^~]+)\.conf$/.exec(element)?.[1];
   return name === undefined ? [] : [name];
 };

@@ -28,7 +28,7 @@ export const plainWildcards = (context: ServerContext, kind: ConfiguredKind): re
 const hostsOf = ({ service, server }: ServerContext, kind: ConfiguredKind, form: Form) =>
   server.sites.flatMap((site) =>
     (site.conf === undefined ? site.aliases.filter(isWildcard) : []).map((wildcard) => {
-      // ~ sorts after every character of a name.
+      // ~ sorts after every character of a name. Plans and status know by it that the file is not a site.
       const name = `~${999 - wildcard.length}${wildcard.slice(1)}.conf`;
       return {
         pathOf: (state: 'available' | 'enabled', prefix: Form) =>
