@@ -40,7 +40,7 @@ export const apacheGate = (service: Served, site: SiteConfig): readonly string[]
   if (gated === 'none') return [];
   const lines = [
     '# In a move, file() waits until the data of this site have arrived.',
-    `<If "-f '${path}.closed' && ${isVisitor} && file('${path}.room') == '' && -f '${path}.closed'">`,
+    `<If "-f '${path}.closed' && ${isVisitor(site)} && file('${path}.room') == '' && -f '${path}.closed'">`,
     ...indented(apacheRefusal(site)),
     '</If>',
   ];

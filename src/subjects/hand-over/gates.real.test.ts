@@ -1,5 +1,5 @@
 /** Requests wait in the real web servers while the files of their site are stuck on the old node. The story `cut-moves` has the data. */
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -24,6 +24,7 @@ const requests = ['http', 'https'].flatMap((scheme) => [
   [`${scheme}://shop.test/index.php`, ...upload, '--header', 'Transfer-Encoding: chunked'],
   [`${scheme}://shop.test/index.php`, '--header', 'Accept: text/event-stream'],
   [`${scheme}://app.test/a%2Fb%3F?c=%26`, ...upload],
+  [`${scheme}://a.locked.test/`, '--user', 'anna:first'],
   [`${scheme}://below.test/a%20b?c`, '--request', 'PUT', '--data', 'd'],
 ]);
 
@@ -77,6 +78,7 @@ describe.skipIf(impossible !== undefined).each(servers)('the gates of $server', 
 
   beforeAll(async () => {
     writeFiles(folder, {
+      users: `anna:${execFileSync('openssl', ['passwd', '-6', 'first'], { encoding: 'utf8' })}`,
       large: 'x'.repeat(2_000_000),
       'static/index.html': 'static',
       'shop/index.php': echo,
@@ -93,6 +95,7 @@ services:
         static.test: { root: ./static }
         shop.test: { root: ./shop, php: yes, writable: yes }
         app.test: { proxy: "http://localhost:3000" }
+        locked.test: { proxy: "http://127.0.0.1:3000", basic-auth: ./users, aliases: ["*.locked.test"] }
         below.test: { proxy: "http://127.0.0.1:3000/below" }
 `,
     });
@@ -105,14 +108,14 @@ services:
   it('serve a static site, and pass each held request on as it came', async () => {
     const { held, late } = await inMove(async (from) => {
       const all = [...requests, ['http://other-port.test:3000/']].map(curl);
-      const files = ['/late.txt', '/.late'].map((name) => ask('shop.test', name));
+      const files = [ask('shop.test', '/late.txt'), ask('shop.test', '/.late'), ask('locked.test')];
       await on(from, 'cd /srv/relais/shop.test/current; echo late | runuser -u www-data -- tee late.txt .late');
       expect(await curl(['https://static.test/?[1-50]'])).toBe('static'.repeat(50));
       expect(await Promise.race([...all, ...files, 'all wait'])).toBe('all wait');
       return { held: all, late: files };
     });
     expect((await Promise.all(held)).slice(0, -1)).toEqual(await Promise.all(requests.map(curl)));
-    expect((await Promise.all(late)).map(isServed)).toEqual([true, false]);
+    expect((await Promise.all(late)).map(isServed)).toEqual([true, false, false]);
     expect(await relais('why')).toMatch(/ wait .*site shop\.test +[\d.]+\n/s);
   });
 

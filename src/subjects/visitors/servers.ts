@@ -54,7 +54,7 @@ export const nginxBusyLocation = (headerFile: string): string =>
   `location ^~ /.relais-busy/ { internal; alias ${pagesFolder}/; include ${headerFile}; add_header Relais-Queue full always; add_header Retry-After ${retryAfterS} always; add_header Cache-Control no-store always; }`;
 
 // ---- Apache ----
-const isVisitor = (site: Limited | undefined): string =>
+export const isVisitor = (site: Limited | undefined): string =>
   `!(${peerAddress(site)} == '127.0.0.1' && %{HTTP_USER_AGENT} == '${healthUserAgent}')`;
 
 const ifFull = (site: Limited | undefined, queue: string, more = ''): string =>

@@ -2,6 +2,7 @@
 import type { Served } from '../../../config/served.ts';
 import { isOnOneNode, type SiteConfig } from '../../../config/site-config.ts';
 import { documentRoot, isWildcard, servedSiteHeader } from '../../../config/site-names.ts';
+import { apacheGate } from '../../hand-over/gate-lines.ts';
 import { programNamed } from '../../packaged/program-list.ts';
 import { type Form, inCluster } from '../../plain-server.ts';
 import { apacheLimit, portOfProxy, siteVariable } from '../../visitors/servers.ts';
@@ -18,7 +19,8 @@ export const phpFpm = 'proxy:unix:/run/php/php-fpm.sock|fcgi://localhost';
  */
 export const siteConf = (service: Served, site: SiteConfig, pem: string, form: Form): string => {
   const { tls } = service;
-  const answer = withPassword(service, site, [...answerOf(site, form), ...behindProxyLines(site)], form);
+  const gate = inCluster(form, ...apacheGate(service, site));
+  const answer = withPassword(service, site, [...answerOf(site, form), ...behindProxyLines(site), ...gate], form);
   if (tls === undefined) return `${headOf(form)}${virtualHost(80, site, answer, form)}`;
   const hsts = tls.hsts === 'yes' ? ['Header always set Strict-Transport-Security "max-age=31536000"'] : [];
   const secured = ['SSLEngine on', `SSLCertificateFile ${pem}`, ...hsts, ...answer];

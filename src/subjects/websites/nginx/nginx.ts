@@ -20,7 +20,7 @@ import { packagesSchema, sitesSchema } from '../sites-schema.ts';
 import { blocksNamed, readBlocks } from './blocks.ts';
 import { dump } from './dump.ts';
 import { frontLines, peerAddress, phpParameters, plainBehindProxy, proxiesConf } from './front.ts';
-import { asBrought, headerFile, hiddenPath, largestBody, ownSiteConf, refuseHidden, serverFile } from './own-site.ts';
+import { asBrought, headerFile, hiddenPath, largestBody, ownSiteConf, refuseHidden, refuseHiddenPath, serverFile } from './own-site.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
 import { phpLines, programLines } from './php-site.ts';
 import { afterGate, proxyLines } from './proxy-site.ts';
@@ -141,7 +141,8 @@ const siteConf = (service: Served, site: SiteConfig, form: Form): string => {
     const listen = [`listen ${port};`, ...(hasIpv6(service) ? [`listen [::]:${port};`] : [])];
     return serverBlock([...listen, ...lines], site, form);
   };
-  const answer = [...frontLines(service, site, form), ...answerOf(site, form)];
+  const gate = inCluster(form, ...nginxGate(service, site, afterGate(site)));
+  const answer = [...frontLines(service, site, form), ...answerOf(site, form), ...gate];
   if (tls === undefined) return `${headOf(form)}${block('80', answer)}`;
   const hsts = tls.hsts === 'yes' ? ['add_header Strict-Transport-Security "max-age=31536000" always;'] : [];
   const secured = [

@@ -3,6 +3,7 @@ import type { SiteConfig } from '../../../config/site-config.ts';
 import type { Form } from '../../plain-server.ts';
 import { slowestAnswerS, withSlash } from '../sites.ts';
 import { visitorScheme } from './front.ts';
+import { refuseHidden } from './own-site.ts';
 import { location } from './php-site.ts';
 import { ifStream, jumpTo } from './streams.ts';
 
