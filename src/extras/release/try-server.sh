@@ -13,7 +13,7 @@ echo "$found"
 set -f
 for page in $OCF_RESKEY_pages; do
   curl --silent --insecure --globoff --noproxy '*' --connect-to ::127.0.0.1: --max-time 30 --output /dev/null \
-    --write-out '%{http_code} ' "$page"
+    --user-agent relais --write-out '%{http_code} ' "$page"
   echo "$page"
 done
 journalctl --quiet --no-pager --output=cat --lines=6 --unit="$unit" >&2

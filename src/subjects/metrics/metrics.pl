@@ -172,7 +172,7 @@ while (my @some = splice @pages, 0, 10) {
     for (@asked) {
         my ($out, @labels) = @$_;
         my ($status, $seconds) = split ' ', said($out);
-        push @up, [$status >= 100 && $status < 400 ? 1 : 0, @labels];
+        push @up, [$status >= 100 && $status < 400 || $status == 401 ? 1 : 0, @labels];
         push @took, [$seconds + 0, @labels] if $status >= 100;
     }
 }

@@ -669,6 +669,8 @@ sub has_error {
     my $answer = read_all($asked) // '';
     close $asked;
     my ($body, $code, $connected) = $answer =~ /^(.*)\Q$mark\E (\d+) ([\d.]+)$/s or return 0;
+    # Its password hides whether the page works there.
+    return 0 if $code == 401 && $answered{$page} != 401;
     return $code == 0 ? $connected > 0 : judge($page, $code, $body) ne 'well';
 }
 
