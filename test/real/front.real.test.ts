@@ -105,7 +105,7 @@ services:
       await vi.waitFor(expectFront, patiently(10_000));
       for (const node of ['one', 'two']) {
         // The next server needs the ports, and the place of the CA.
-        await on(node, 'systemctl --quiet disable --now "$1" && rm -rf /var/lib/site/authority', unit);
+        await on(node, 'systemctl --quiet disable --now "$1"', unit);
         expect(await on(node, 'find "$1" -name "*relais*"', `/etc/${unit}`)).toBe('');
       }
     });

@@ -87,6 +87,8 @@ for my $unit (grep { -e "$root/etc/systemd/system/$_" } @former) {
 }
 for (grep { -d "$root$_->[1]" } @{ $files{folder} }) {
     make_folder_for($_->[0]);
+    # That of an earlier leave may have the key of a CA that browsers still trust.
+    !-e $_->[0] or rename $_->[0], "$_->[0].before-leave-" . time or die "$_->[0]: $!\n";
     rename "$root$_->[1]", $_->[0] or die "$_->[1]: $!\n";
 }
 system('systemctl', 'daemon-reload') == 0 or exit 1;
