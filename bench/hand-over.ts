@@ -123,6 +123,8 @@ const measure = async (version: string, program?: string): Promise<void> => {
     },
   };
   await type('apply');
+  // Its timer would compile the programs of the nodes in the middle of a run.
+  for (const node of ['web1', 'web2']) await on(site, node, 'systemctl start relais-setup');
   for (const [title, event] of Object.entries(events)) {
     const [results, loads]: [(readonly (readonly Visit[])[])[], number[]] = [[], []];
     for (let run = 0; run < runs; run++) {
@@ -143,6 +145,8 @@ try {
   writeFiles(folder, files);
   await relais({ folder }, 'lab', 'up', '--packages', packagesOf('both-databases-and-stacks').join());
   await on({ lab: await findLab(name) }, 'web1', makeImage);
+  // Only the stack uses PostgreSQL. The image of the hosts has its driver for other tests.
+  for (const node of ['web1', 'web2']) await on({ lab: await findLab(name) }, node, 'phpdismod pgsql pdo_pgsql');
   console.log('| | version | static | PHP | stack | highest load before |\n|---|---|---|---|---|---|');
   await measure(commit, released.program);
   writeFiles(folder, { 'relais.yaml': fileText(', overlap: yes') });

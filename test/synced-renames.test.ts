@@ -22,6 +22,7 @@ const onlyMoves = 'it moves what is on the disk already';
 
 /** Programs that need no sync of their own, and why. */
 const exceptions: Readonly<Record<string, string>> = {
+  'subjects/hand-over/node/relais_handover/rooms.py': 'an empty file in /run',
   'facts/setup/setup.py': 'a cache in /run',
   'actions/known-agents.ts': 'a cache: a file that can’t be read is ignored',
   'checks/cluster.ts': 'a remedy for the admin',

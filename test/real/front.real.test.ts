@@ -104,7 +104,7 @@ services:
       await relais('leave', '--keep', 'one', '--yes');
       await vi.waitFor(expectFront, patiently(10_000));
       for (const node of ['one', 'two']) {
-        // The next server needs the ports, and the place of the CA.
+        // The next server needs the ports.
         await on(node, 'systemctl --quiet disable --now "$1"', unit);
         expect(await on(node, 'find "$1" -name "*relais*"', `/etc/${unit}`)).toBe('');
       }

@@ -111,7 +111,7 @@ services:
       const files = [ask('shop.test', '/late.txt'), ask('shop.test', '/.late'), ask('locked.test')];
       await on(from, 'cd /srv/relais/shop.test/current; echo late | runuser -u www-data -- tee late.txt .late');
       expect(await curl(['https://static.test/?[1-50]'])).toBe('static'.repeat(50));
-      expect(await Promise.race([...all, ...files, 'all wait'])).toBe('all wait');
+      expect(await Promise.race([...all, ...files, Promise.resolve('all wait')])).toBe('all wait');
       return { held: all, late: files };
     });
     expect((await Promise.all(held)).slice(0, -1)).toEqual(await Promise.all(requests.map(curl)));

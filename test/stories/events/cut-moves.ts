@@ -40,7 +40,7 @@ export const independentSites: StoryEvent = {
       await stall(scene, active, part);
       const held = statusOf(scene, waiting);
       expect([await statusOf(scene, 'static.test'), await statusOf(scene, served)]).toEqual([200, 200]);
-      expect(await Promise.race([held, 'waits'])).toBe('waits');
+      expect(await Promise.race([held, Promise.resolve('waits')])).toBe('waits');
       await scene.admin.on(active, `${endStall}; crm_resource --wait --timeout 280; ${resume}`, active);
       expect(await held).toBe(200);
       await scene.expectAllWell();

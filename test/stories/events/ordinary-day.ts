@@ -1,4 +1,5 @@
 /** The quick part of the comparison with a plain server: test/real/differential. The site needs its `shopPages`, MariaDB, and a stack. */
+import { expect } from 'vitest';
 import { enterNames, expectSame, expectStackBack, visitorHost } from '../../real/differential/compare.ts';
 import { startPlainShop } from '../../real/differential/plain-server.ts';
 import { expectSameRows, insertIntoMyisam, playRandomStatements } from '../../real/differential/sql.ts';
@@ -15,7 +16,8 @@ export const liveOrdinaryDay = async (scene: Scene): Promise<void> => {
   const { active } = await scene.roles();
   await playRandomStatements(scene, active);
   await insertIntoMyisam(scene, active);
-  await admin.relais('tables', 'convert', '--yes');
+  await admin.relais('tables', 'convert', '--yes', '--dry-run');
+  expect(await admin.relais('tables', 'convert', '--yes')).toContain('is InnoDB');
   await expectSameRows(scene);
 
   // What `systemctl reload nftables` runs. Debian's file deletes all rules, podman's included.

@@ -20,7 +20,16 @@ import { packagesSchema, sitesSchema } from '../sites-schema.ts';
 import { blocksNamed, readBlocks } from './blocks.ts';
 import { dump } from './dump.ts';
 import { frontLines, peerAddress, phpParameters, plainBehindProxy, proxiesConf } from './front.ts';
-import { asBrought, headerFile, hiddenPath, largestBody, ownSiteConf, refuseHidden, refuseHiddenPath, serverFile } from './own-site.ts';
+import {
+  asBrought,
+  headerFile,
+  hiddenPath,
+  largestBody,
+  ownSiteConf,
+  refuseHidden,
+  refuseHiddenPath,
+  serverFile,
+} from './own-site.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
 import { phpLines, programLines } from './php-site.ts';
 import { afterGate, proxyLines } from './proxy-site.ts';
