@@ -88,3 +88,14 @@ test('a visitor whose connection is held back for 4 s has not failed', async () 
   await over;
   expect(await watch.end()).toMatchObject([{ failed: 0 }]);
 });
+
+test('a static first site does not hide the wait of a site with PHP', async () => {
+  const config = recordedConfig();
+  const services = config.services.map(({ server, ...service }) => {
+    const sites = server?.sites.flatMap((site) => [site, { ...site, serverName: 'shop.test', php: true as const }]);
+    return { ...service, server: server && { ...server, sites: sites ?? [] } };
+  });
+  const askPage = async (): Promise<PageAnswer> => servedBy('lan-master');
+  const watch = await watchVisitors({ ...config, services }, { everyMs: 5, askPage });
+  expect((await watch.end()).map(({ site }) => site)).toEqual(['inform.test', 'shop.test']);
+});

@@ -148,3 +148,13 @@ for tick in range(12):
     result |= watch.is_crowded`;
   expect(python(trial)).toBe(isCrowded);
 });
+
+it('refuses requests for a stack that starts when all such stacks together hold too many threads', () => {
+  const trial = `result = []
+for own, others in (60, 0), (60, 60), (0, 120):
+    watch = watches.ProgramWatch({"name": "1", "sites": ["a.test"], "page": "http://127.0.0.1:1/"}, (80,))
+    watch.count_waiting, watch.since_start_s, watch.held_by_others = lambda _: (own, 0), lambda: 0, others
+    watch.look(100)
+    result.append(watch.queue.is_full)`;
+  expect(python(trial)).toEqual([false, true, false]);
+});
