@@ -41,8 +41,8 @@ const isAsked = `is_asked() { said=$(crm_simulate --live-check --simulate --outp
  * Waits for running actions first. If Pacemaker was in the middle of something, maintenance mode is ended and tried again, because a stopped resource would
  * stay stopped. The property is in the set with the highest priority.
  */
-const hold = `${awaitIdle}mode() { crm_attribute --quiet --type crm_config --set-name cib-bootstrap-options --attr-id "$id" "$@"; }
-id=$1 turn=0
+const hold = `mode() { crm_attribute --quiet --type crm_config --set-name cib-bootstrap-options --attr-id "$id" "$@"; }
+${awaitIdle}id=$1 turn=0
 until await_idle 30 && mode --name maintenance-mode --update true && await_idle 10; do
   mode --name maintenance-mode --delete
   turn=$((turn + 1))
