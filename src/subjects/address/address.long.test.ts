@@ -32,7 +32,7 @@ const runAddress = (action: string, more: string, interval = '2000'): readonly [
   put(
     'agent',
     text
-      .replaceAll('/sys/class/net', `${folder}/net`)
+      .replaceAll(/\/sys\/class\/net|\/proc\/sys\/net/g, `${folder}/net`)
       .replaceAll(/\/usr\/local\/lib\/relais|\/etc\/relais\/moves/g, folder),
   );
   put('ip', ip());

@@ -278,6 +278,14 @@ arrivals() {
     --xpath "//lrm_resource[@id='$OCF_RESOURCE_INSTANCE']/lrm_rsc_op[@operation='migrate_from'][@rc-code='0']" \
     2>/dev/null | sed -n 's/.* transition-key="\([^"]*\)".*/\1/p'
 }
+# Whether the old node still finishes its requests. If Pacemaker plans again, a monitor here does not wait for that.
+is_finishing() {
+  [ -n "$(find "$moving" -newermt '-15 seconds')" ] || return 1
+  last="@operation='migrate_to' and not(@call-id < ../*[@interval=0]/@call-id)"
+  timeout 1 cibadmin --query --xpath "//lrm_resource[@id='$OCF_RESOURCE_INSTANCE']/lrm_rsc_op[$last]" 2>/dev/null |
+    grep -q migrate_to
+}
+end_moving() { each forget_rules; rm -f "$moving"; }
 is_leaving() { [ -n "$(find "$leaving" -mmin -6 2>/dev/null)" ]; }
 # Whether the other node has the address. A move can be cancelled, and then this node must not wait.
 is_elsewhere() { arrivals | grep -qvxFf "$leaving"; }
@@ -316,9 +324,19 @@ take() {
   door open ${1:+live} || exit 1
 }
 
+# Containers make a node a router. It would report to visitors that the address is unreachable, and these would give up
+# instead of trying again until the next node has it.
+drop_late_packets() {
+  [ "$family" = -4 ] && ! in_tunnel && held && grep -qs 1 "/proc/sys/net/ipv4/conf/$nic/forwarding" || return 0
+  set -- to "$ip" iif "$nic" blackhole
+  ip rule add "$@" || return 0
+  setsid sh -c 'sleep 60; ip rule delete "$@"' sh "$@" </dev/null >/dev/null 2>&1 &
+}
+
 leave() {
   quiet_announcer
   forget_rules
+  drop_late_packets
   # Closes the remaining connections, so that their clients notice it at once.
   case $family in -4) ss -K src "$ip" ;; *) ss -K src "[$ip]" ;; esac >/dev/null 2>&1
   while held; do ip "$family" address delete "$ip/$prefix" dev "$nic" || exit 1; done
@@ -334,16 +352,14 @@ monitor() {
     exit 7
   fi
   [ ! -e "$marks" ] || is_leaving || is_whole || exit
+  [ ! -e "$moving" ] || is_finishing || end_moving
   each renew
-  [ ! -e "$moving" ] || rm -f "$moving"
   # A move was cancelled.
   ! in_tunnel || [ ! -e /run/relais-door/closed ] || is_leaving || door open
 }
 # Pacemaker may have forgotten a move that was half done.
 is_whole() { [ ! -e "$marks" ] || { echo "ocf-exit-reason:a move was not finished" >&2; return 1; }; }
 renew() {
-  # The first monitor runs after the old node has released the address.
-  [ ! -e "$moving" ] || forget_rules
   if is_local || held; then
     [ "$address" != "$first" ] || [ -e "$interface_file" ] || { held && echo "$nic" >"$interface_file"; }
     has_link || return
@@ -426,6 +442,7 @@ case $1 in
     choose "$first"
     held || exit 1
     : >"$sends"
+    [ ! -e "$moving" ] || end_moving
     hand_over leave-live || exit 1
     # An announcement after that of the next node would lead its new connections here, where they are reset.
     each quiet_announcer

@@ -79,7 +79,7 @@ describe.skipIf(impossible !== undefined)('an address that moves live', () => {
     });
     writeFileSync(path.join(folder, 'systemctl'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
     // As with Pacemaker, a move has arrived after migrate_from. Before that, the former node must still answer ARP.
-    const arrivals = `#!/bin/sh\ncat '${folder}/arrivals'\n`;
+    const arrivals = `#!/bin/sh\ncat '${folder}/arrivals' '${folder}/unfinished'\n`;
     writeFileSync(path.join(folder, 'cibadmin'), arrivals, { mode: 0o755 });
   });
   afterAll(() => {
@@ -98,6 +98,7 @@ describe.skipIf(impossible !== undefined)('an address that moves live', () => {
         OCF_RESKEY_CRM_meta_interval: '2000',
       },
     });
+    if (action === 'migrate_to' || action === 'stop') writeFileSync(path.join(folder, 'unfinished'), action);
     if (action === 'migrate_from') appendFileSync(path.join(folder, 'arrivals'), ` transition-key="${Date.now()}"\n`);
   };
   /** @returns once it has printed its first line; what it prints after that */
@@ -150,6 +151,8 @@ describe.skipIf(impossible !== undefined)('an address that moves live', () => {
       run('two', 'migrate_from', address);
     }
     expect(lifetime()).toMatch(host.includes(':') ? /forever preferred_lft 0/ : /forever preferred_lft forever/);
+    run('two', 'monitor', address);
+    expect(ip('netns', 'exec', space('two'), 'nft', 'list', 'tables'), 'before the stop').toContain('netdev');
     run('one', 'stop', address);
     run('two', 'monitor', address);
     const heard: Record<string, number> = JSON.parse(await end());
@@ -161,6 +164,29 @@ describe.skipIf(impossible !== undefined)('an address that moves live', () => {
         / metric 256 pref medium\n$/,
       );
     await Promise.all(servers.map(async ({ end: stop }) => stop()));
+  });
+
+  it('lets visitors try again between a stop and a start, although both nodes are routers', async () => {
+    const address = ['192.0.2.30', '24'] as const;
+    const remember = (name: string, holder: string): void => {
+      const mac = /ether (\S+)/.exec(ip('-n', space(holder), 'link', 'show', 'eth0'))?.[1] ?? '';
+      ip('-n', space(name), 'neighbour', 'replace', address[0], 'lladdr', mac, 'dev', 'eth0');
+    };
+    for (const name of ['one', 'two'])
+      ip('netns', 'exec', space(name), 'sh', '-c', 'echo 1 >/proc/sys/net/ipv4/ip_forward');
+    run('one', 'start', address);
+    const next = await start('two', server);
+    // As after a live move in each direction.
+    remember('one', 'two');
+    remember('two', 'one');
+    remember('visitor', 'one');
+    run('one', 'stop', address);
+    const { end } = await start('visitor', visitors, address[0]);
+    await new Promise((resolve) => setTimeout(resolve, 1500));
+    run('two', 'start', address);
+    remember('visitor', 'two');
+    expect(Object.keys(JSON.parse(await end()))).toEqual(['t']);
+    await next.end();
   });
 
   it('cuts off no request on a connection that stays open', async () => {
