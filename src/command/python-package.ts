@@ -5,8 +5,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 type Texts = Readonly<Record<string, string>>;
 
 /**
- * Returns the texts of the modules, by paths such as `relais_NAME/watch.py`. Each follows those that it imports: an apply writes them in this order, and
- * a program may start between any two.
+ * Returns the texts of the modules, by paths such as `relais_NAME/watch.py`. Each follows those that it imports: where a file system can't switch
+ * them at once, a program may start between any two.
  *
  * Write the call exactly like `pythonPackage(import.meta.url, './node/relais_NAME')`: scripts/build.mjs adds `texts`.
  */
