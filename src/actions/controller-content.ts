@@ -72,8 +72,8 @@ const namedFor = async (config: ClusterConfig): Promise<readonly [Held, Held]> =
     new Set(await Promise.all([...new Set(files)].map((file) => realpath(file).catch(() => file))));
   const { pacemaker: _, ...named } = config;
   const ofPrograms = new Set(serversIn(config).flatMap(({ files }) => [files?.unit, files?.environment]));
-  // Visitors see the page for a rush anyway.
-  const shown = new Set(sitesOf(config).map(({ busyPage }) => busyPage));
+  // Visitors see these pages anyway.
+  const shown = new Set(sitesOf(config).flatMap(({ busyPage, maintenance }) => [busyPage, maintenance?.page]));
   const all = absolutePathsIn(named).filter((file) => !shown.has(file));
   return [
     { holds: 'site', named: await real(all) },
@@ -172,8 +172,10 @@ const filesOf = (config: ClusterConfig): ReadonlyMap<string, Place> =>
     ...serversIn(config).flatMap(({ conf, files, place }) =>
       [conf, files?.unit, files?.environment].flatMap((name) => (name === undefined ? [] : [[name, place] as const])),
     ),
-    ...sitesOf(config).flatMap(({ conf, busyPage, basicAuth, place }) =>
-      [conf, busyPage, basicAuth?.file].flatMap((name) => (name === undefined ? [] : [[name, place] as const])),
+    ...sitesOf(config).flatMap(({ conf, busyPage, basicAuth, maintenance, place }) =>
+      [conf, busyPage, basicAuth?.file, maintenance?.page].flatMap((name) =>
+        name === undefined ? [] : [[name, place] as const],
+      ),
     ),
   ]);
 

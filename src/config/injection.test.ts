@@ -172,6 +172,7 @@ const files: readonly File[] = [
               expect: { path: '/', status: 200, text: 'Welcome' },
             },
             'old.test': { redirect: 'https://www.example.org' },
+            'closed.test': { root: './p', maintenance: './closed.html' },
             'stack.test': {
               compose: {
                 file: './reader/compose.yaml',
@@ -233,7 +234,7 @@ const ofPacemaker = new Set([...Object.keys(sectionShape), ...Object.keys(nodeSh
 
 /** Fields whose text is a path on the admin's own machine: any visible characters will do there. */
 const takesAnyPath =
-  /(?<!backups)\.(root|conf|busy|basic-auth|cert|key|ca|file|environment|folder|identityFile|knownHostsFile)(\.|$)/;
+  /(?<!backups)\.(root|conf|busy|maintenance|basic-auth|cert|key|ca|file|environment|folder|identityFile|knownHostsFile)(\.|$)/;
 
 /** Lines for the shell on the nodes. */
 const takesCommand = /\.(jobs|workers)\.\w+\.run$/;

@@ -4,7 +4,7 @@ import { programNamed } from '../subjects/packaged/program-list.ts';
 import type { SitesContent } from '../subjects/websites/sites-schema.ts';
 import { besideFile } from './beside-file.ts';
 import type { NodeConfig } from './cluster-config.ts';
-import { isYes } from './schema/fields.ts';
+import { isNo, isYes } from './schema/fields.ts';
 import type { DrillPage, SiteConfig } from './site-config.ts';
 
 export const makeSite = (
@@ -23,6 +23,7 @@ export const makeSite = (
     writable,
     drill,
     busy,
+    maintenance = false,
     'basic-auth': users,
   }: SitesContent[string],
   nodes: readonly NodeConfig[],
@@ -54,6 +55,12 @@ export const makeSite = (
     },
   }),
   expect: typeof expect === 'string' ? { path: expect } : expect && { ...expect, path: expect.path ?? '/' },
+  // The maintenance page has neither the expected words nor a form.
+  ...(!isNo(maintenance) && {
+    maintenance: isYes(maintenance) ? {} : { page: besideFile(file, String(maintenance)) },
+    expect: { path: (typeof expect === 'string' ? expect : expect?.path) ?? '/' },
+    drill: undefined,
+  }),
   place,
 });
 

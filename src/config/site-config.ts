@@ -39,6 +39,8 @@ export interface SiteConfig {
   /** Its server has `trustedProxies`. */
   readonly isBehindProxy?: true;
   readonly basicAuth?: BasicAuth;
+  /** All visitors get one page. `page` is the absolute path on the controller of the admin's own. */
+  readonly maintenance?: { readonly page?: string };
   readonly expect?: ExpectedPage;
   readonly place: Place;
 }

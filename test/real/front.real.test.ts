@@ -1,6 +1,6 @@
-/** Trusted proxies, wildcards and a password on real hosts, with each server. The lab's client stands for the proxy. */
+/** Trusted proxies, wildcards, a password and a maintenance page on real hosts, with each server. The lab's client stands for the proxy. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { execa } from 'execa';
@@ -24,7 +24,7 @@ describe.skipIf(impossible !== undefined)('the front of a site', { timeout: 600_
     const folder = mkdtempSync(path.join(tmpdir(), 'relais-front-'));
     afterAll(() => rmSync(folder, { recursive: true }));
     const { relais, readAll, status, on } = adminOf(lab, () => folder);
-    const [open, locked] = [`${server}.test`, `staging.${server}.test`];
+    const [open, locked, shop] = [`${server}.test`, `staging.${server}.test`, `z-shop.${server}.test`];
     const ip = (): string => (lab().hosts[0]?.address ?? '').replace(/\d+$/, lastByte);
     const write = (name: string, text: string): void => writeFileSync(path.join(folder, name), text);
     const setPassword = (input: string): void =>
@@ -66,6 +66,7 @@ services:
       sites:
         ${open}: { root: ./site, php: yes, aliases: ["*.${open}", "*.bücher.test"] }
         ${locked}: { root: ./site, php: yes, basic-auth: ./users, expect: { status: 200 } }
+        ${shop}: { root: ./site, php: yes, expect: { text: 127.0.0.1 }, maintenance: no }
 `,
       );
       expect(await readAll('apply', '--yes')).not.toContain('$6$');
@@ -79,7 +80,7 @@ services:
       const { services, findings } = await status();
       expect(findings.map(({ code }) => code)).not.toContain('status/not-applied');
       const [service] = services;
-      expect(service?.pages).toMatchObject([{ answer: { status: 200 } }, { answer: { status: 200 } }]);
+      expect(service?.pages).toMatchObject([open, locked, shop].map(() => ({ answer: { status: 200 } })));
       const serving = service?.carriers[0] ?? '';
       await on(serving, 'grep -q "^203.0.113.7 " "$1"', `/var/log/${unit}/${open}-access.log`);
       const fromOther = on(
@@ -100,9 +101,41 @@ services:
       await expectFront();
     });
 
+    const setMaintenance = (value: string): Promise<string> => {
+      const text = readFileSync(path.join(folder, 'relais.yaml'), 'utf8');
+      write('relais.yaml', text.replace(/maintenance: \S+/, `maintenance: ${value}`));
+      return relais('apply', '--yes');
+    };
+
+    it('closes one site for maintenance, and opens it, without a move or a warning', async () => {
+      const before = await status();
+      write('closed.html', 'Fermé: 100 %{HTTP_HOST} $uri');
+      await setMaintenance('./closed.html');
+      const pages = await visit(`https://${shop}/index.php?[1-60]`, '-d', 'order=1');
+      expect(pages).toBe('\ufeffFermé: 100 %{HTTP_HOST} $uri [503]'.repeat(60));
+      expect(await visit(`https://${shop}/`, '-I')).toMatch(/retry-after: 300/i);
+      await expectFront();
+      const { findings, services } = await status();
+      const added = findings.filter(({ code }) => !before.findings.some((each) => each.code === code));
+      expect(added).toMatchObject([{ code: 'status/maintenance-page', severity: 'note' }]);
+      expect(services[0]?.carriers).toEqual(before.services[0]?.carriers);
+      await on(
+        services[0]?.carriers[0] ?? '',
+        'grep -F "$1" "$2"; [ $? = 1 ]',
+        shop,
+        `/var/log/${unit}/relais-visitors.log`,
+      );
+      await setMaintenance('no');
+      expect(await visit(`https://${shop}/`)).toMatch(/ on \[200\]/);
+      expect((await status()).services[0]?.carriers).toEqual(before.services[0]?.carriers);
+    });
+
     it('keeps all of it after relais has left', async () => {
+      await setMaintenance('yes');
+      await relais('move', '--yes');
       await relais('leave', '--keep', 'one', '--yes');
       await vi.waitFor(expectFront, patiently(10_000));
+      expect(await visit(`https://${shop}/`, '-A', 'relais')).toMatch(/Down for maintenance.*\[503\]/s);
       for (const node of ['one', 'two']) {
         // The next server needs the ports.
         await on(node, 'systemctl --quiet disable --now "$1"', unit);

@@ -95,7 +95,9 @@ take_over() {
     reload)
       # Under load there may be no answer for a moment. That is no reason to move visitors.
       case $sound in *" $ready "*) echo updating >"/run/relais-$ready" ;; esac
-      ! is_active || systemctl reload "$unit" || failed 'could not read its configuration' ;;
+      ! is_active || systemctl reload "$unit" || failed 'could not read its configuration'
+      # The health check ends, and the next monitor starts one that expects the new pages. Old workers need a moment.
+      [ -z "$expects" ] || { rm -f "/run/relais-$ready.seen"; sleep 1; } ;;
     start)
       # Pacemaker has stopped trying there. It starts the unit when its failures are cleared.
       crm_resource --cleanup --resource "$resource" --node "$node" >/dev/null 2>&1

@@ -22,7 +22,7 @@ const hasGates = (service: Served): boolean => {
 
 /** Returns the requests of a site that wait. Apache runs PHP in any site, such as that of phpMyAdmin's package. */
 export const gatedIn = (service: Served, site: SiteConfig): 'all' | 'php' | 'none' => {
-  if (!hasGates(service) || site.redirect !== undefined) return 'none';
+  if (!hasGates(service) || (site.redirect ?? site.maintenance) !== undefined) return 'none';
   const hasUploads = service.sync?.some((folder) => `${folder}/`.startsWith(`${siteFolder(site.serverName)}/`));
   if ((site.php ?? site.program ?? site.proxy) !== undefined || hasUploads) return 'all';
   return service.server?.kind === 'apache' ? 'php' : 'none';

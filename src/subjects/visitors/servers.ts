@@ -2,6 +2,7 @@
 import type { SiteConfig } from '../../config/site-config.ts';
 import { isWildcard } from '../../config/site-names.ts';
 import { peerAddress } from '../websites/apache/front.ts';
+import { maintenanceVariable } from '../websites/front/maintenance.ts';
 import { healthUserAgent } from '../websites/sites.ts';
 
 export const runFolder = '/run/relais-visitors';
@@ -106,7 +107,8 @@ const apacheConf = (sites: readonly SiteConfig[]): string => {
     '</If>',
   ];
   const format = String.raw`a\t%v\t%>s\t%<m\t%R\t%{ms}T\t%B %{Content-Length}i\t%503{Relais-Queue}o\t%500,502,503,504U`;
-  return `${head}GlobalLog \${APACHE_LOG_DIR}/relais-visitors.log "${format}" "expr=%{HTTP_USER_AGENT} != '${healthUserAgent}'"
+  const isOpen = sites.some(({ maintenance }) => maintenance) ? ` && -z reqenv('${maintenanceVariable}')` : '';
+  return `${head}GlobalLog \${APACHE_LOG_DIR}/relais-visitors.log "${format}" "expr=%{HTTP_USER_AGENT} != '${healthUserAgent}'${isOpen}"
 
 <FilesMatch "\\.ph(?:p|tml)$">
 ${indented(limit).join('\n')}

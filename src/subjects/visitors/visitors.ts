@@ -8,6 +8,7 @@ import { inputsOf } from '../inputs.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { ControllerContent } from '../service-kind.ts';
 import type { Subject } from '../subject.ts';
+import { inUtf8 } from '../websites/front/maintenance.ts';
 import { pageName, pagesFolder } from './servers.ts';
 import { status } from './status.ts';
 import { queuesOf, visitorsUnit, type WebServer, webServersOf } from './web-servers.ts';
@@ -57,9 +58,6 @@ const usualPage = `<!DOCTYPE html>
 <p>This site can't answer all its visitors right now. If you sent a form, it was not saved: reload this page to send it again.</p>
 </html>
 `;
-
-/** Browsers believe a byte order mark more than the header, in which Apache may declare Latin-1. */
-const inUtf8 = (page: string): string => page.replace(/^\ufeff?/, '\ufeff');
 
 const settingsOf = (servers: readonly WebServer[]): string => {
   const settings = {

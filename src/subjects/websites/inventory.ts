@@ -34,6 +34,9 @@ export const inventory = (config: ClusterConfig): Inventory => {
         ...Object.fromEntries(
           (server?.sites ?? []).map(({ serverName, basicAuth }) => [`users/${serverName}/htpasswd`, basicAuth?.file]),
         ),
+        ...Object.fromEntries(
+          (server?.sites ?? []).map(({ serverName, maintenance }) => [`maintenance/${serverName}`, maintenance?.page]),
+        ),
       }),
     ),
     parts: onceParts(config),

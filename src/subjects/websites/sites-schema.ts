@@ -9,6 +9,7 @@ import { described, filled, hostName, isNo, lackingFields, path, yesOrNo } from 
 import { composeOfSiteSchema } from '../compose/compose-schema.ts';
 import { packagedPrograms } from '../packaged/program-list.ts';
 import { expectSchema, healthPath, url } from './expect-schema.ts';
+import { maintenanceSchema } from './front/maintenance.ts';
 import { aliasSchema, remedyForSiteName } from './front/wildcards.ts';
 
 const folder = () => path('Write the path of a folder, relative to relais.yaml: ./site.');
@@ -145,6 +146,9 @@ const siteFields = {
       redirect: 'Visitors are redirected to another site',
       conf: 'Ask for the password in your own configuration, with auth_basic (nginx) or AuthType Basic (Apache)',
     }),
+  maintenance: maintenanceSchema.optional().register(uselessBeside, {
+    conf: 'Answer with 503 in your own configuration, except for the health page',
+  }),
   replaces: described(
     z.array(replacedFile),
     'Files of the web server that this site replaces, such as its old configuration in sites-enabled. An apply disables them in the moment in which the site begins.',

@@ -8,6 +8,7 @@ import type { Element, FileElement, LinkElement, TreeElement } from '../../plan/
 import { adapted, type Form, type PlainFile, plainHead, rendered } from '../plain-server.ts';
 import type { ConfiguredKind, ControllerContent, ElementContext, ServerContext } from '../service-kind.ts';
 import { plainUsers, usersElements } from './front/basic-auth.ts';
+import { maintenanceElements, plainMaintenance } from './front/maintenance.ts';
 
 /** The folder whose files visitors get. */
 export const servedFolder = ({ serverName, public: shown }: Pick<SiteConfig, 'serverName' | 'public'>): string =>
@@ -81,7 +82,7 @@ export const siteElements = (
       origin: server.place,
     },
   ]);
-  return [...(runsPhp ? php : []), ...usersElements(context, kind), ...pages];
+  return [...(runsPhp ? php : []), ...usersElements(context, kind), ...maintenanceElements(context, kind), ...pages];
 };
 
 const pathsOf = (folder: string, site: SiteConfig, first: SiteConfig | undefined, form: Form) => {
@@ -113,6 +114,7 @@ export const plainSites = (
         ? rendered(availableIn, write(site))
         : adapted(availableIn('site'), availableIn('relais'), (text) => withPlainPaths(kind, complete(text, site))),
       ...plainUsers(folder, site),
+      ...plainMaintenance(folder, site),
       { kind: 'link', path: enabled, target },
       { kind: 'gone', path: `${folder}/sites-enabled/{,000-0-}relais-${site.serverName}.conf` },
     ];

@@ -6,6 +6,7 @@ import { backendsWithoutServer } from './backend-findings.ts';
 import { haproxyBackends } from './backends-fact.ts';
 import { configurationFaults } from './configurations-fact.ts';
 import { missingElsewhere } from './findings.ts';
+import { maintenanceNotes } from './front/maintenance.ts';
 import { missingInstances, pages, poorPages, serverConfigurations, silentInstances } from './service-findings.ts';
 
 const facts = { pageAnswers, haproxyBackends };
@@ -21,7 +22,7 @@ export const status: StatusPart = {
   slowFacts,
   preventsTakeover: ['status/instance-missing', 'status/instance-silent'],
   findings: {
-    pages: [pages, poorPages, backendsWithoutServer],
+    pages: [pages, poorPages, backendsWithoutServer, ({ config }) => maintenanceNotes(config)],
     takeover: [missingInstances, silentInstances, missingElsewhere, serverConfigurations],
   },
   afterApply: { lasts: ['status/server-configuration', 'status/late-page', 'status/empty-page'] },
@@ -29,6 +30,7 @@ export const status: StatusPart = {
     Services: [
       ['status/no-page status/error-page', 'a site does not answer, or with an error', 'read the log in the message'],
       ['status/empty-page', 'a site shows an empty page', 'read the log in the message'],
+      ['status/maintenance-page', 'a site shows its maintenance page', 'remove its `maintenance:`, and apply'],
       ['status/late-page', 'visitors wait more than 2 seconds for a page', '`uptime` on the node that serves'],
       ['status/unknown-server status/other-site', 'another server or another site answers', '`relais apply`'],
       ['status/served-elsewhere', 'a node without the address answers for it', 'check again: it may have just moved'],

@@ -6,6 +6,7 @@ import { apacheGate } from '../../hand-over/gate-lines.ts';
 import { programNamed } from '../../packaged/program-list.ts';
 import { type Form, inCluster } from '../../plain-server.ts';
 import { apacheLimit, portOfProxy, siteVariable } from '../../visitors/servers.ts';
+import { apacheMaintenance } from '../front/maintenance.ts';
 import { headOf, healthUserAgent, servedFolder, slowestAnswerS, withSlash } from '../sites.ts';
 import { behindProxyLines, peerAddress, rewriteToHttps } from './front.ts';
 import { withPassword } from './password.ts';
@@ -20,7 +21,9 @@ export const phpFpm = 'proxy:unix:/run/php/php-fpm.sock|fcgi://localhost';
 export const siteConf = (service: Served, site: SiteConfig, pem: string, form: Form): string => {
   const { tls } = service;
   const gate = inCluster(form, ...apacheGate(service, site));
-  const answer = withPassword(service, site, [...answerOf(site, form), ...behindProxyLines(site), ...gate], form);
+  const answer = site.maintenance
+    ? [...apacheMaintenance(site, form), ...behindProxyLines(site)]
+    : withPassword(service, site, [...answerOf(site, form), ...behindProxyLines(site), ...gate], form);
   if (tls === undefined) return `${headOf(form)}${virtualHost(80, site, answer, form)}`;
   const hsts = tls.hsts === 'yes' ? ['Header always set Strict-Transport-Security "max-age=31536000"'] : [];
   const secured = ['SSLEngine on', `SSLCertificateFile ${pem}`, ...hsts, ...answer];

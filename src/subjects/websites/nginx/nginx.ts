@@ -14,6 +14,7 @@ import { type Form, inCluster, type PlainFile, rendered } from '../../plain-serv
 import type { ConfigurationFault, ConfiguredKind, ElementContext, ServerContext } from '../../service-kind.ts';
 import { nginxBusyLocation, nginxCount, nginxLimit, portOfProxy } from '../../visitors/servers.ts';
 import { toBinding } from '../binding.ts';
+import { nginxMaintenance } from '../front/maintenance.ts';
 import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
 import { configurationOn, headOf, healthUserAgent, pemFile, plainSites, servedFolder, siteElements } from '../sites.ts';
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
@@ -151,7 +152,9 @@ const siteConf = (service: Served, site: SiteConfig, form: Form): string => {
     return serverBlock([...listen, ...lines], site, form);
   };
   const gate = inCluster(form, ...nginxGate(service, site, afterGate(site)));
-  const answer = [...frontLines(service, site, form), ...answerOf(site, form), ...gate];
+  const answer = site.maintenance
+    ? nginxMaintenance(site, form)
+    : [...frontLines(service, site, form), ...answerOf(site, form), ...gate];
   if (tls === undefined) return `${headOf(form)}${block('80', answer)}`;
   const hsts = tls.hsts === 'yes' ? ['add_header Strict-Transport-Security "max-age=31536000" always;'] : [];
   const secured = [
@@ -166,14 +169,15 @@ const siteConf = (service: Served, site: SiteConfig, form: Form): string => {
   return `${headOf(form)}${block('80', plain)}${block('443 ssl http2', secured)}`;
 };
 
-const serverBlock = (answer: readonly string[], { serverName, aliases }: SiteConfig, form: Form): string => {
+const serverBlock = (answer: readonly string[], site: SiteConfig, form: Form): string => {
+  const { serverName, aliases, maintenance } = site;
   const log = `access_log /var/log/nginx/${serverName}-access.log combined buffer=32k flush=1s`;
   const lines = [
     `include ${serverFile(form)};`,
     `server_name ${[serverName, ...aliases].join(' ')};`,
     ...inCluster(form, `add_header ${servedSiteHeader} ${serverName} always;`),
     `${[log, ...inCluster(form, 'if=$relais_logged')].join(' ')};`,
-    ...inCluster(form, nginxCount),
+    ...(maintenance ? [] : inCluster(form, nginxCount)),
     `error_log /var/log/nginx/${serverName}-error.log;`,
     largestBody,
     'large_client_header_buffers 4 32k;',
