@@ -9,6 +9,7 @@ import path from 'node:path';
 import { setTimeout as pass } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { compare } from '../bench/failover/compare.ts';
+import { galera } from '../bench/failover/databases.ts';
 import { faults as benchFaults } from '../bench/failover/faults.ts';
 import { setups } from '../bench/failover/setups.ts';
 import { entriesPerSecond } from '../src/extras/drills/entries.ts';
@@ -17,12 +18,13 @@ import { LabError } from '../src/extras/lab/lab.ts';
 import { readLab } from '../src/extras/lab/lab-folder.ts';
 import { isLabName } from '../src/extras/lab/lab-names.ts';
 import type { Report } from '../src/progress/progress.ts';
-import { causeByHand, faults, runDrill } from './demo/faults.ts';
+import { faults, tryFault } from './demo/faults.ts';
 import { createHosts, type DemoHosts, example, findOtherLab } from './demo/hosts.ts';
 import { both, DemoFailure, type Log, openLog, phase, root, say, seconds } from './demo/narrate.ts';
-import { printTable, type Round, type Row, rowsOf } from './demo/table.ts';
-import { awaitOneHolder, readDatabase, setUpTutorial, type TutorialCluster, tutorialHosts } from './demo/tutorial.ts';
-import { readOrders, shopName, startVisitors, type Visitors } from './demo/visitors.ts';
+import type { Pair } from './demo/pair.ts';
+import { printTable, type Row } from './demo/table.ts';
+import { isTutorialWhole, restartReplication, setUpTutorial, tutorialHosts } from './demo/tutorial.ts';
+import { shopName } from './demo/visitors.ts';
 
 const usage = `npm run demo [-- --name NAME] [-- --compare]
 
@@ -45,42 +47,49 @@ const interruption = new AbortController();
 const { signal } = interruption;
 
 const demo = async (log: Log): Promise<void> => {
-  say('The same shop with a database, twice: on two machines with relais, and on two set up as in most tutorials.');
+  say('The same shop with a database, twice: on two machines with relais, and on two set up as in a good tutorial.');
   say(`Visitors order in both while the machines fail. The output of all commands: ${log.file}\n`);
-  const hosts = await startMachines(log);
-  const { lab, file, relaisIp, tutorialIp } = hosts;
-  const own = lab.hosts.filter((host) => tutorialHosts.some((each) => each === host.name));
-  const cluster = { lab: { ...lab, hosts: own }, ip: tutorialIp, signal };
+  const { lab, file, relaisIp, tutorialIp } = await startMachines(log);
+  const only = (...names: readonly string[]) => ({
+    ...lab,
+    hosts: lab.hosts.filter((host) => names.includes(host.name)),
+  });
+  const ours = { lab: only('web1', 'web2'), ip: relaisIp, signal, isWhole: galera.isWhole };
+  const theirs = { lab: only(...tutorialHosts), ip: tutorialIp, signal, isWhole: isTutorialWhole };
   await phase(`relais apply ${file}, and the tutorials' commands`, signal, () =>
-    both(apply(file, log), setUpTutorial(cluster, path.join(root, example, 'site'))),
+    both(apply(file, log), setUpTutorial(theirs, path.join(root, example, 'site'))),
   );
-  const [relais, tutorial] = await orderDuringFaults(hosts, cluster, log);
+  const [relais, tutorial] = await orderDuringFaults(ours, theirs);
   const url = await startPage(file);
   say(
-    `\nVisitors sent ${entriesPerSecond} orders a second. An order is lost if the shop confirmed it, and does not have it at the end.\n`,
+    `\nVisitors sent ${entriesPerSecond} orders a second. An order is lost if the shop confirmed it, and lacks it after the repair.\n`,
   );
   say(printTable(relais, tutorial));
   say(`
-The tutorials' cluster has Corosync's default timings, no quorum and no fencing. Its MariaDB replicates from
-${tutorialHosts.join(' to ')}, and nobody turned that around after the power cut.${await locateLost(tutorial, cluster)}
+The tutorials' cluster has Corosync's default timings, no quorum and no fencing. Its MariaDB replicates in both
+directions. This shop only adds rows, which can be merged after a split brain. Two changes of one row, such as the
+stock of an item, can't.
 
 The demo took ${seconds(performance.now())}. The machines keep running, so you can look around:
   curl --resolve ${shopName}:80:${relaisIp} http://${shopName}/orders.php      (the tutorials' shop: ${tutorialIp})
-  bin/relais lab power off web1 --name ${name}
+  bin/relais drill power-off ${file}
   bin/relais status ${file}
 To remove them: bin/relais lab down --name ${name}
 
 The cluster in your browser (the address works once; for a new one: bin/relais web ${file}):
   ${url}`);
-  if (relais.some(({ lost }) => lost.length > 0)) throw new DemoFailure('the cluster of relais lost orders');
+  if (relais.some(({ lost }) => lost > 0)) throw new DemoFailure('the cluster of relais lost orders');
+  if (relais.some(({ isSplit }) => isSplit)) throw new DemoFailure('the cluster of relais had a split brain');
 };
 
 const startMachines = async (log: Log): Promise<DemoHosts> => {
   let onceMs = 0;
+  const isOnce = ({ id }: { readonly id: string }): boolean => /^lab\/(image|install)/.test(id);
   const report: Report = (event) => {
+    if (event.kind === 'started' && isOnce(event)) say(`\n  Only this first time, for some minutes: ${event.title}`);
     if (event.kind !== 'finished') return;
     log.write(`${event.title}: ${seconds(event.elapsedMs)}`);
-    if (/^lab\/(image|install)/.test(event.id)) onceMs += event.elapsedMs;
+    if (isOnce(event)) onceMs += event.elapsedMs;
   };
   const hosts = await phase('Six Debian machines in containers: two for each shop, an arbiter, a client', signal, () =>
     createHosts(place, report, signal),
@@ -96,49 +105,21 @@ const apply = async (file: string, log: Log): Promise<void> => {
   if (code !== 0) throw new DemoFailure(`relais apply ended with exit code ${code}`);
 };
 
-/** Causes each fault on both clusters at the same time. @returns the rows of relais, and those of the tutorials' cluster */
-const orderDuringFaults = async (
-  { file, relaisIp }: DemoHosts,
-  cluster: TutorialCluster,
-  log: Log,
-): Promise<readonly [readonly Row[], readonly Row[]]> => {
-  const [ours, theirs] = [startVisitors(relaisIp, signal), startVisitors(cluster.ip, signal)];
-  const [ourRounds, theirRounds]: [Round[], Round[]] = [[], []];
-  try {
-    const areOpen = await both(ours.awaitOrder(30_000), theirs.awaitOrder(30_000));
-    if (areOpen.includes(false)) throw new DemoFailure('a shop accepts no orders, even without a fault');
-    say(`  Both shops are open, at ${relaisIp} and ${cluster.ip}, and visitors order from now on.`);
-    for (const fault of faults) {
-      const round = { title: fault.title, beganMs: performance.now() };
-      const [our, their] = await phase(fault.phase, signal, () =>
-        both(runDrill(fault, file, log), causeByHand(fault, cluster, theirs)),
-      );
-      say(`  with relais:      ${our.story}\n  as in tutorials:  ${their.story}`);
-      ourRounds.push({ ...round, recovery: our.recovery });
-      theirRounds.push({ ...round, recovery: their.recovery });
-    }
-    return await both(countOrders(relaisIp, ours, ourRounds), countOrders(cluster.ip, theirs, theirRounds));
-  } finally {
-    await Promise.all([ours.stop(), theirs.stop()]);
+/** Causes each fault on both pairs at the same time. @returns the rows of each */
+const orderDuringFaults = async (ours: Pair, theirs: Pair): Promise<readonly [readonly Row[], readonly Row[]]> => {
+  const [ourRows, theirRows]: [Row[], Row[]] = [[], []];
+  const tell = (who: string, { story }: Row): void => say(`  ${who.padEnd(18)}${story.join('\n'.padEnd(21))}`);
+  for (const fault of faults) {
+    const [our, their] = await phase(fault.phase, signal, async () => {
+      await restartReplication(theirs);
+      return await both(tryFault(fault, ours), tryFault(fault, theirs));
+    });
+    tell('with relais:', our);
+    tell('as in tutorials:', their);
+    ourRows.push(our);
+    theirRows.push(their);
   }
-};
-
-const countOrders = async (ip: string, visitors: Visitors, rounds: readonly Round[]): Promise<readonly Row[]> => {
-  const endMs = performance.now();
-  await visitors.stop();
-  const shown = await readOrders(ip);
-  if (shown === undefined) throw new DemoFailure(`the shop at ${ip} does not show its orders`);
-  return rowsOf(rounds, visitors.acknowledged, shown, endMs);
-};
-
-/** Looks for the lost orders in the database that visitors do not reach. @returns a sentence, if there are any */
-const locateLost = async (rows: readonly Row[], cluster: TutorialCluster): Promise<string> => {
-  const lost = rows.flatMap((row) => row.lost);
-  if (lost.length === 0) return '';
-  const holder = await awaitOneHolder(cluster);
-  const other = tutorialHosts.find((host) => host !== holder) ?? '';
-  const there = await readDatabase(cluster, other);
-  return `\nNow ${holder} serves, and ${lost.filter((each) => there.has(each)).length} of the lost orders are only in the database of ${other}.`;
+  return [ourRows, theirRows];
 };
 
 /** Starts `relais web` in the background, for as long as the lab exists. @returns the address of its page */

@@ -18,14 +18,14 @@ export interface DatabaseFault {
 }
 
 /** Packets from these hosts vanish, as in a dead cable. */
-const dropFrom = (lab: Lab, host: string, ...peers: readonly string[]): Promise<void> =>
+export const dropFrom = (lab: Lab, host: string, ...peers: readonly string[]): Promise<void> =>
   onHost(
     lab,
     host,
     'nft "table inet bench { chain in { type filter hook input priority -300; ip saddr { $1 } drop; }; }"',
     peers.map((peer) => hostOfLab(lab, peer).address).join(','),
   );
-const hearAll = (lab: Lab, host: string): Promise<void> => onHost(lab, host, 'nft delete table inet bench');
+export const hearAll = (lab: Lab, host: string): Promise<void> => onHost(lab, host, 'nft delete table inet bench');
 
 /** A process may end by itself before it gets the signal. */
 const signal = (name: string) => (hit: Hit) =>

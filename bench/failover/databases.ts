@@ -130,8 +130,10 @@ ${databases.postgresql.makeTable}`,
 const isInStep = '"state": "standby", "since|"state": "ready", "since.*"serving": true';
 const postgresql = withRelais('postgresql', isInStep);
 
+export const galera = withRelais('mariadb', '"members": *"3".*"state": *"ready"|"state": *"ready".*"members": *"3"');
+
 export const databaseSetups: readonly DatabaseSetup[] = [
-  withRelais('mariadb', '"members": *"3".*"state": *"ready"|"state": *"ready".*"members": *"3"'),
+  galera,
   { ...postgresql, faults: [...usualFaults, 'corosync-restarted', 'with-arbiter'] },
   {
     ...withRelais('postgresql', isInStep, giveBmcs),

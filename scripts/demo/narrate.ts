@@ -15,7 +15,7 @@ export const say = (text = ''): void => {
 export const seconds = (ms: number): string =>
   ms < 9950 ? `${(ms / 1000).toFixed(1)} s` : `${Math.round(ms / 1000)} s`;
 
-/** Prints what is done, and how long it took. On a terminal the seconds count. An interruption does not wait for the work. */
+/** Prints what is done, and how long it took. On a terminal the seconds count, and a log gets two lines a minute. An interruption does not wait for the work. */
 export const phase = async <T>(title: string, signal: AbortSignal, work: () => Promise<T>): Promise<T> => {
   signal.throwIfAborted();
   const interrupted = new Promise<never>((_, reject) => {
@@ -26,10 +26,10 @@ export const phase = async <T>(title: string, signal: AbortSignal, work: () => P
   process.stderr.write(`${title} … `);
   const show = (): void => void process.stderr.write(`\r\x1B[K${title} … ${elapsed()}`);
   const fits = process.stderr.isTTY && process.stderr.columns > title.length + 10;
-  const timer = fits ? setInterval(show, 1000) : undefined;
+  const timer = fits ? setInterval(show, 1000) : setInterval(() => process.stderr.write(`${elapsed()}\n  … `), 30_000);
   const end = (how: string): void => {
     clearInterval(timer);
-    say(`${timer === undefined ? '' : `\r\x1B[K${title} … `}${how}${elapsed()}`);
+    say(`${fits ? `\r\x1B[K${title} … ` : ''}${how}${elapsed()}`);
   };
   try {
     const result = await Promise.race([work(), interrupted]);

@@ -1,84 +1,48 @@
 /**
- * The same shop on two more hosts, set up as in most tutorials: the cluster of `npm run bench:failover`, and MariaDB's standard
- * replication from the first host to the second.
+ * The same shop on two more hosts, as a good tutorial has it: the cluster of `npm run bench:failover`, and MariaDB's standard replication in both
+ * directions. It is crash-safe, and each machine has its own numbers for new rows, so that these never conflict.
  */
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as pass } from 'node:timers/promises';
-import { onHost, servePhp, tutorial } from '../../bench/failover/setups.ts';
-import type { Lab } from '../../src/extras/lab/lab.ts';
-import { runOn } from '../../src/extras/lab/log-in.ts';
-import { DemoFailure } from './narrate.ts';
-import { shopName, visitorsIn } from './visitors.ts';
+import { onAll, onHost, saveSetUp, servePhp, tutorial } from '../../bench/failover/setups.ts';
+import type { Pair } from './pair.ts';
+import { shopName } from './visitors.ts';
 
 export const tutorialHosts = ['tutorial1', 'tutorial2'] as const;
-const [primary, replica] = tutorialHosts;
 
-export interface TutorialCluster {
-  /** The lab with only these two hosts. */
-  readonly lab: Lab;
-  readonly ip: string;
-  readonly signal: AbortSignal;
-}
+export const isTutorialWhole = `${tutorial.isJoined} && mariadb -e '' && systemctl is-active --quiet apache2.service`;
 
-/** @param site the folder with the shop's pages. @throws where a step fails, or the replica does not get new rows */
-export const setUpTutorial = async (cluster: TutorialCluster, site: string): Promise<void> => {
-  const { lab, ip } = cluster;
-  const password = randomBytes(12).toString('hex');
+const password = randomBytes(12).toString('hex');
+
+/** @param site the folder with the shop's pages. @throws where a step fails */
+export const setUpTutorial = async ({ lab, ip }: Pair, site: string): Promise<void> => {
   await Promise.all([
     tutorial.install(lab, { ip, serverName: shopName }),
-    ...lab.hosts.map(({ name, address }, at) => onHost(lab, name, startDatabase, String(at + 1), address)),
+    ...lab.hosts.map(({ name, address }, at) => onHost(lab, name, startDatabase, String(at + 1), address, password)),
   ]);
-  await onHost(lab, replica, followPrimary, lab.hosts[0]?.address ?? '', password);
-  await onHost(lab, primary, createShop, password);
-  await onHost(lab, replica, awaitShop);
   const files = readdirSync(site).flatMap((name) => [name, readFileSync(path.join(site, name), 'utf8')]);
   await Promise.all(tutorialHosts.map((host) => onHost(lab, host, servePhp, ...files)));
-  // A real cluster is older than half a minute at its first power cut, so its set-up is on the disk.
-  await Promise.all(tutorialHosts.map((host) => onHost(lab, host, 'sync --file-system /')));
-  const holder = await awaitOneHolder(cluster);
-  if (holder !== primary) throw new DemoFailure(`the tutorials' cluster began on ${holder}, not on ${primary}`);
 };
 
 const startDatabase = `set -e
-printf '[mariadb]\\nlog-bin\\nlog-basename=shop\\nserver_id=%s\\nbind-address=%s\\n' "$1" "$2" >/etc/mysql/mariadb.conf.d/60-replication.cnf
-systemctl enable --quiet --now mariadb.service`;
+printf '%s\\n' '[mariadb]' log-bin log-basename=shop sync_binlog=1 slave_net_timeout=10 "server_id=$1" "gtid_domain_id=$1" \\
+  auto_increment_increment=2 "auto_increment_offset=$1" "bind-address=$2" >/etc/mysql/mariadb.conf.d/60-replication.cnf
+systemctl enable --quiet --now mariadb.service
+mariadb -e "CREATE USER replica IDENTIFIED BY '$3'; GRANT REPLICATION SLAVE ON *.* TO replica;
+CREATE DATABASE shop; CREATE USER 'www-data'@localhost IDENTIFIED VIA unix_socket; GRANT ALL ON shop.* TO 'www-data'@localhost;
+FLUSH TABLES"`;
 
-/** The replica starts to follow in `awaitShop`, when its account exists. */
-const followPrimary = `mariadb -e "CHANGE MASTER TO MASTER_HOST='$1', MASTER_USER='replica', MASTER_PASSWORD='$2', MASTER_CONNECT_RETRY=10"`;
-
-const createShop = `mariadb -e "CREATE USER replica IDENTIFIED BY '$1'; GRANT REPLICATION SLAVE ON *.* TO replica;
-CREATE DATABASE shop; CREATE USER 'www-data'@localhost IDENTIFIED VIA unix_socket; GRANT ALL ON shop.* TO 'www-data'@localhost"`;
-
-const awaitShop = `mariadb -e 'START SLAVE'
-for turn in $(seq 100); do if mariadb shop -e '' 2>/dev/null; then exit 0; fi; sleep 0.2; done
-mariadb -e 'SHOW SLAVE STATUS\\G'; exit 1`;
-
-/** Returns the hosts that have the address. */
-export const findHolders = async ({ lab, ip }: TutorialCluster): Promise<readonly string[]> => {
-  const answers = await Promise.all(
-    tutorialHosts.map((host) => runOn(lab, host, ['ip', '-o', 'address', 'show', 'to', ip])),
-  );
-  return tutorialHosts.filter((_, at) => answers[at]?.stdout.includes(ip));
-};
-
-/** Waits until both hosts are in the cluster, it has nothing left to do, and one of them has the address. */
-export const awaitOneHolder = async (cluster: TutorialCluster): Promise<string> => {
-  const { lab, signal } = cluster;
-  const wait = `for turn in $(seq 90); do if ${tutorial.isJoined}; then exec crm_resource --wait --timeout 60s; fi; sleep 1; done; exit 1`;
-  await Promise.all(tutorialHosts.map((host) => onHost(lab, host, wait)));
-  for (let turn = 0; turn < 60; turn++) {
-    const [holder, ...others] = await findHolders(cluster);
-    if (holder !== undefined && others.length === 0) return holder;
-    await pass(500, undefined, { signal });
-  }
-  throw new DemoFailure("the tutorials' cluster did not agree on one host for its address");
-};
-
-/** Reads the orders in the database of a host, whether or not it serves. @returns the visitors' numbers */
-export const readDatabase = async ({ lab }: TutorialCluster, host: string): Promise<ReadonlySet<number>> => {
-  const { exitCode, stdout, stderr } = await runOn(lab, host, ['mariadb', 'shop', '-Ne', 'SELECT name FROM orders']);
-  if (exitCode !== 0) throw new DemoFailure(`the database of ${host} can't be read: ${stderr.trim()}`);
-  return visitorsIn(stdout);
+/** Each fault begins with a sound replication and no orders, whatever the last one has done. */
+export const restartReplication = async ({ lab }: Pair): Promise<void> => {
+  const reset =
+    "STOP SLAVE; RESET SLAVE ALL; SET sql_log_bin=0; DROP TABLE IF EXISTS shop.orders; RESET MASTER; SET GLOBAL gtid_slave_pos=''";
+  await onAll(lab, () => `mariadb -e "${reset}"`);
+  await onAll(lab, (_, at) => {
+    const login = `MASTER_HOST='${lab.hosts[1 - at]?.address}', MASTER_USER='replica', MASTER_PASSWORD='${password}'`;
+    return `mariadb -e "CHANGE MASTER TO ${login}, MASTER_USE_GTID=slave_pos, MASTER_CONNECT_RETRY=1; START SLAVE" || exit
+for turn in $(seq 100); do [ "$(mariadb -Ee 'SHOW SLAVE STATUS' | grep -c '_Running: Yes')" != 2 ] || exit 0; sleep 0.2; done
+mariadb -Ee 'SHOW SLAVE STATUS'; exit 1`;
+  });
+  await saveSetUp(lab);
 };
