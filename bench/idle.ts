@@ -4,77 +4,29 @@
  *
  *     npm run bench idle [COMMIT [more]]
  */
-import { rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { realHostsImpossible } from '../src/extras/lab/choose-engine.ts';
-import { downLab } from '../src/extras/lab/down-lab.ts';
 import { findLab } from '../src/extras/lab/find-lab.ts';
 import { checkOutRelais } from '../test/real/earlier-relais.ts';
 import { runRelais } from '../test/real/run-relais.ts';
 import { writeFiles } from '../test/stories/scene.ts';
-import { networkOf } from '../test/stories/site.ts';
-import { packagesOf } from '../test/support/host-kinds.ts';
-import { networksForTests } from '../test/support/lab-for-tests.ts';
-import { makeImage } from '../test/support/php-image.ts';
+import { fileText, folder, ip, name, withLab } from './hand-over/site.ts';
 import { measurePrograms } from './idle/processor-time.ts';
-import { on, relais, untilGreen } from './two-places/site.ts';
-
-const impossible = await realHostsImpossible();
-if (impossible !== undefined) {
-  console.log(`Left out: it wants real hosts, and ${impossible}.`);
-  process.exit(0);
-}
+import { on, untilGreen } from './two-places/site.ts';
 
 const [commit = 'adfa4f22', size] = process.argv.slice(2);
 /** The period of relais-setup.timer. */
 const seconds = 180;
-const name = `idle-${process.pid}`;
-const folder = path.join(tmpdir(), `relais-${name}`);
-const { web1, web2, arbiter, addresses } = networkOf((await networksForTests(1))[0] ?? '');
 
 const more = `    valkey: yes
     sync: [/var/www/data]
     jobs: { report: { at: "03:00", run: /bin/true, site: php.test } }
 `;
 
-const files = {
-  'relais.yaml': `cluster: ${name}
-nodes: { web1: ${web1}, web2: ${web2} }
-arbiter: ${arbiter}
-fencing: none
-services:
-  web:
-    address: ${addresses[0]}/24
-    database: [postgresql, { engine: mariadb, names: [shop] }]
-    nginx:
-      packages: [php-mysql]
-      sites:
-        static.test: { root: ./static }
-        php.test: { root: ./shop, php: yes }
-        stack.test: { compose: { file: ./compose.yaml, volumes: { ./pages: copy } } }
-${size === 'more' ? more : ''}`,
-  'compose.yaml': `services:
-  app:
-    image: localhost/php:1
-    command: [php, -q, -S, "0.0.0.0:8080", -t, /pages]
-    ports: ["8080:8080"]
-    volumes: [./pages:/pages]
-  db:
-    image: postgres:17
-    environment: { POSTGRES_USER: app, POSTGRES_PASSWORD: of-a-bench }
-`,
-  'static/index.html': 'static',
-  'shop/index.php': 'shop',
-  'pages/index.php': 'stack',
-};
-
 const measure = async (version: string, program?: string): Promise<void> => {
   const { exitCode, stderr } = await runRelais(folder, ['apply', '--yes'], undefined, {}, program);
   if (exitCode !== 0) throw new Error(stderr);
   const lab = await findLab(name);
-  const isOnFirst = (await on({ lab }, 'web1', 'ip address')).includes(` ${addresses[0]}/`);
+  const isOnFirst = (await on({ lab }, 'web1', 'ip address')).includes(` ${ip}/`);
   const nodes = isOnFirst ? ['web1', 'web2'] : ['web2', 'web1'];
   // The timer reads all changes once, and watchers ask more often in their first minute.
   await Promise.all([pause(60_000), ...nodes.map((node) => on({ lab }, node, 'systemctl start relais-setup'))]);
@@ -94,16 +46,11 @@ const printTable = (version: string, nodes: readonly ReadonlyMap<string, number>
   printRow('all', programs);
 };
 
-try {
+await withLab(async () => {
   using earlier = checkOutRelais(commit);
-  writeFiles(folder, files);
-  await relais({ folder }, 'lab', 'up', '--packages', packagesOf('both-databases-and-stacks').join());
-  await on({ lab: await findLab(name) }, 'web1', makeImage);
+  if (size === 'more') writeFiles(folder, { 'relais.yaml': fileText('') + more });
   await measure(commit, earlier.program);
   await measure('this one');
   // A watcher that does not run would look cheap.
   await untilGreen({ folder });
-} finally {
-  await downLab(name);
-  rmSync(folder, { recursive: true, force: true });
-}
+});
