@@ -23,7 +23,7 @@ describe.skipIf(impossible !== undefined)('the front of a site', { timeout: 600_
   ])('with $server', ({ server, unit, lastByte }) => {
     const folder = mkdtempSync(path.join(tmpdir(), 'relais-front-'));
     afterAll(() => rmSync(folder, { recursive: true }));
-    const { relais, readAll, status, on } = adminOf(lab, () => folder);
+    const { run, relais, readAll, status, on } = adminOf(lab, () => folder);
     const [open, locked, shop] = [`${server}.test`, `staging.${server}.test`, `z-shop.${server}.test`];
     const ip = (): string => (lab().hosts[0]?.address ?? '').replace(/\d+$/, lastByte);
     const write = (name: string, text: string): void => writeFileSync(path.join(folder, name), text);
@@ -109,6 +109,7 @@ services:
 
     it('closes one site for maintenance, and opens it, without a move or a warning', async () => {
       const before = await status();
+      setPassword('first');
       write('closed.html', 'Fermé: 100 %{HTTP_HOST} $uri');
       await setMaintenance('./closed.html');
       const pages = await visit(`https://${shop}/index.php?[1-60]`, '-d', 'order=1');
@@ -125,17 +126,15 @@ services:
         shop,
         `/var/log/${unit}/relais-visitors.log`,
       );
+      expect((await run('leave', '--keep', 'one', '--yes')).stderr).toContain('leave/maintenance-page');
       await setMaintenance('no');
       expect(await visit(`https://${shop}/`)).toMatch(/ on \[200\]/);
       expect((await status()).services[0]?.carriers).toEqual(before.services[0]?.carriers);
     });
 
     it('keeps all of it after relais has left', async () => {
-      await setMaintenance('yes');
-      await relais('move', '--yes');
       await relais('leave', '--keep', 'one', '--yes');
       await vi.waitFor(expectFront, patiently(10_000));
-      expect(await visit(`https://${shop}/`, '-A', 'relais')).toMatch(/Down for maintenance.*\[503\]/s);
       for (const node of ['one', 'two']) {
         // The next server needs the ports.
         await on(node, 'systemctl --quiet disable --now "$1"', unit);

@@ -23,7 +23,7 @@ export const checkApplied = (config: ClusterConfig, applied: ClusterConfig): rea
     return own.length === 0 ? [] : [`Only in the ${where}: ${joinNames(own)}.`];
   };
   const differences = [...only('file', now, before), ...only('cluster', before, now)];
-  if (differences.length === 0) return [];
+  if (differences.length === 0) return checkOpen(applied, config);
   const file = fileWord(config.file);
   return [
     fault('leave/not-applied', {
@@ -33,6 +33,18 @@ export const checkApplied = (config: ClusterConfig, applied: ClusterConfig): rea
     }),
   ];
 };
+
+/** The plain server would show its maintenance page for good. */
+const checkOpen = ({ services }: ClusterConfig, { file }: ClusterConfig): readonly Diagnostic[] =>
+  services
+    .flatMap(({ server }) => server?.sites ?? [])
+    .filter(({ maintenance }) => maintenance !== undefined)
+    .map(({ serverName }) =>
+      fault('leave/maintenance-page', {
+        message: `Nothing was changed: ${serverName} shows its maintenance page, and only relais can open it.`,
+        remedy: `Remove its maintenance:, then: relais apply${fileWord(file)}`,
+      }),
+    );
 
 /** Names everything that the steps and the text of a leave depend on. Other changes, such as a new login, do no harm. */
 const partsOf = (config: ClusterConfig): readonly string[] => [

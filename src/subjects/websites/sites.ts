@@ -8,7 +8,7 @@ import type { Element, FileElement, LinkElement, TreeElement } from '../../plan/
 import { adapted, type Form, type PlainFile, plainHead, rendered } from '../plain-server.ts';
 import type { ConfiguredKind, ControllerContent, ElementContext, ServerContext } from '../service-kind.ts';
 import { plainUsers, usersElements } from './front/basic-auth.ts';
-import { maintenanceElements, plainMaintenance } from './front/maintenance.ts';
+import { maintenanceElements } from './front/maintenance.ts';
 
 /** The folder whose files visitors get. */
 export const servedFolder = ({ serverName, public: shown }: Pick<SiteConfig, 'serverName' | 'public'>): string =>
@@ -114,7 +114,6 @@ export const plainSites = (
         ? rendered(availableIn, write(site))
         : adapted(availableIn('site'), availableIn('relais'), (text) => withPlainPaths(kind, complete(text, site))),
       ...plainUsers(folder, site),
-      ...plainMaintenance(folder, site),
       { kind: 'link', path: enabled, target },
       { kind: 'gone', path: `${folder}/sites-enabled/{,000-0-}relais-${site.serverName}.conf` },
     ];

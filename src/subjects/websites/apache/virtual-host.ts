@@ -22,7 +22,7 @@ export const siteConf = (service: Served, site: SiteConfig, pem: string, form: F
   const { tls } = service;
   const gate = inCluster(form, ...apacheGate(service, site));
   const answer = site.maintenance
-    ? [...apacheMaintenance(site, form), ...behindProxyLines(site)]
+    ? [...apacheMaintenance(site), ...behindProxyLines(site)]
     : withPassword(service, site, [...answerOf(site, form), ...behindProxyLines(site), ...gate], form);
   if (tls === undefined) return `${headOf(form)}${virtualHost(80, site, answer, form)}`;
   const hsts = tls.hsts === 'yes' ? ['Header always set Strict-Transport-Security "max-age=31536000"'] : [];

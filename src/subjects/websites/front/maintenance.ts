@@ -5,7 +5,6 @@ import { described, isNo, isYes, path } from '../../../config/schema/fields.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
 import { type Diagnostic, note } from '../../../diagnostic/diagnostic.ts';
 import type { Element } from '../../../plan/element.ts';
-import { type Form, inCluster, type PlainFile } from '../../plain-server.ts';
 import type { ConfiguredKind, ElementContext } from '../../service-kind.ts';
 
 export const maintenanceSchema = described(
@@ -31,8 +30,7 @@ const usualPage = `<!DOCTYPE html>
 /** Browsers believe a byte order mark more than the header, in which Apache may declare Latin-1. */
 export const inUtf8 = (page: string): string => page.replace(/^\ufeff?/, '\ufeff');
 
-const pageFile = (folder: string, { serverName }: SiteConfig, form: Form): string =>
-  `${folder}/${form}/${serverName}.html`;
+const pageFile = (folder: string, { serverName }: SiteConfig): string => `${folder}/relais/${serverName}.html`;
 
 export const maintenanceElements = (
   { server, node, content }: ElementContext,
@@ -41,46 +39,41 @@ export const maintenanceElements = (
   server.sites.flatMap((site): readonly Element[] => {
     if (site.maintenance === undefined) return [];
     const text = inUtf8(site.maintenance.page === undefined ? usualPage : content.textOf(site.maintenance.page));
-    const file = { node: node.name, path: pageFile(folder, site, 'relais'), content: text };
+    const file = { node: node.name, path: pageFile(folder, site), content: text };
     return [{ kind: 'file', ...file, mode: 0o644, owner: 'root:root', of: name, origin: site.place }];
   });
-
-export const plainMaintenance = (folder: string, site: SiteConfig): readonly PlainFile[] =>
-  site.maintenance === undefined
-    ? []
-    : [{ kind: 'copy', path: pageFile(folder, site, 'site'), from: pageFile(folder, site, 'relais') }];
 
 const ownAgents = '^relais(-drill)?$';
 const headers = ['Retry-After 300', 'Cache-Control no-store'];
 
 /** In place of all that the server block answers. */
-export const nginxMaintenance = (site: SiteConfig, form: Form): readonly string[] => [
+export const nginxMaintenance = (site: SiteConfig): readonly string[] => [
   ...headers.map((header) => `add_header ${header} always;`),
   'location / {',
-  ...inCluster(form, `    if ($http_user_agent ~ "${ownAgents}") { rewrite ^ /.maintenance.html last; }`),
+  `    if ($http_user_agent ~ "${ownAgents}") { rewrite ^ /.maintenance.html last; }`,
   '    error_page 503 /.maintenance.html; return 503;',
   '}',
-  `location = /.maintenance.html { internal; alias ${pageFile('/etc/nginx', site, form)}; }`,
+  `location = /.maintenance.html { internal; alias ${pageFile('/etc/nginx', site)}; }`,
 ];
 
 /** Requests with this variable do not count as errors of the site. */
 export const maintenanceVariable = 'RELAIS_MAINTENANCE';
 
 /** In place of all that the virtual host answers. An <If> would also win over the answer to ACME. */
-export const apacheMaintenance = (site: SiteConfig, form: Form): readonly string[] => {
+export const apacheMaintenance = (site: SiteConfig): readonly string[] => {
   const answer = (status: number, condition: string): readonly string[] => [
     `<If "${condition}">`,
     `    Redirect ${status}`,
-    `    ErrorDocument ${status} "%{file:${pageFile('/etc/apache2', site, form)}}"`,
+    `    ErrorDocument ${status} "%{file:${pageFile('/etc/apache2', site)}}"`,
     '    Require all granted',
     '</If>',
   ];
   const isPage = '%{REQUEST_URI} !~ m#^/[.]well-known/acme-challenge/#';
   return [
     ...headers.map((header) => `Header always set ${header}`),
-    ['SetEnvIfExpr true suppress-error-charset', ...inCluster(form, maintenanceVariable)].join(' '),
+    `SetEnvIfExpr true suppress-error-charset ${maintenanceVariable}`,
     ...answer(503, isPage),
-    ...inCluster(form, ...answer(200, `${isPage} && %{HTTP_USER_AGENT} =~ /${ownAgents}/`)),
+    ...answer(200, `${isPage} && %{HTTP_USER_AGENT} =~ /${ownAgents}/`),
   ];
 };
 

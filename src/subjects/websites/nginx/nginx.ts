@@ -153,7 +153,7 @@ const siteConf = (service: Served, site: SiteConfig, form: Form): string => {
   };
   const gate = inCluster(form, ...nginxGate(service, site, afterGate(site)));
   const answer = site.maintenance
-    ? nginxMaintenance(site, form)
+    ? nginxMaintenance(site)
     : [...frontLines(service, site, form), ...answerOf(site, form), ...gate];
   if (tls === undefined) return `${headOf(form)}${block('80', answer)}`;
   const hsts = tls.hsts === 'yes' ? ['add_header Strict-Transport-Security "max-age=31536000" always;'] : [];
