@@ -10,6 +10,7 @@ import { bytesOf, escapeBytes } from '../formats/bytes-as-text.ts';
 import {
   BadText,
   type Claimant,
+  checkFurtherPorts,
   type Disk,
   makeStack,
   type Stack,
@@ -77,7 +78,7 @@ const secretFilesIn = (part: unknown): readonly string[] => {
 };
 
 export const withStacks = (config: ClusterConfig, cwd: string): ClusterConfig => {
-  const around: Around = { cwd, taken: portsOfSites(config), secrets: secretFilesIn(config), earlier: [] };
+  const around: Around = { config, cwd, taken: portsOfSites(config), secrets: secretFilesIn(config), earlier: [] };
   return {
     ...config,
     services: config.services.map((service) =>
@@ -95,6 +96,7 @@ export const withStacks = (config: ClusterConfig, cwd: string): ClusterConfig =>
 };
 
 interface Around {
+  readonly config: ClusterConfig;
   readonly cwd: string;
   readonly taken: ReadonlyMap<string, string>;
   /** No image gets these files. */
@@ -115,7 +117,7 @@ const withStack = (
   name: string,
   server: ServerConfig,
   service: ServiceConfig,
-  { cwd, taken, secrets, earlier }: Around,
+  { config, cwd, taken, secrets, earlier }: Around,
 ): ServerConfig => {
   const { compose: wishes, place, expect, ports } = server;
   if (wishes === undefined) return server;
@@ -130,6 +132,7 @@ const withStack = (
       taken,
     },
     earlier: [...earlier],
+    faults: checkFurtherPorts(config, service, name),
     addresses: addressesOf(service).map(({ ip }) => ip),
   });
   earlier.push({ name, claims: stack.claims });

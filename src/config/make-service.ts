@@ -94,10 +94,12 @@ export const siteStacksOf = (
       return Object.entries(sites).flatMap(([site, { compose }]) => {
         if (compose === undefined) return [];
         const place = yaml.keyPlace(['services', name, kind, 'sites', site, 'compose']);
+        const placeOf = (...path: readonly (string | number)[]) =>
+          yaml.valuePlace(['services', name, kind, 'sites', site, 'compose', ...path]);
         return [
           [
             site,
-            makeSiteStack(compose, { service: name, site, place, ports: stackPortsIn(yaml) }, (to) =>
+            makeSiteStack(compose, { service: name, site, place, placeOf, ports: stackPortsIn(yaml) }, (to) =>
               besideFile(file, to),
             ),
           ] as const,

@@ -43,8 +43,9 @@ for path in /run/relais-*; do
 done
 rm -rf /var/lib/relais-offsite /var/lib/relais-offsite-sqlite /var/lib/relais-wal /var/cache/relais-offsite \
   /var/lib/relais-images /var/lib/relais-images.new /var/lib/relais-docker /var/lib/relais-docker-work
-# A stack with `overlap: yes` may get its visitors by a table, which it deletes when it stops.
-nft list tables 2>/dev/null | awk '$3 ~ /^relais_/ && $3 !~ /^relais_stack_.*_overlap$/ { print "delete", $0 }' |
+# A stack may get its visitors by a table, which it deletes when it stops. Its isolation stays, too.
+nft list tables 2>/dev/null | awk -v role="$role" '
+  $3 ~ /^relais_/ && (role != "kept" || $3 !~ /^relais_stack_(.*_overlap|.*_ports|_.*)$/) { print "delete", $0 }' |
   nft -f - 2>/dev/null
 rmdir /srv/relais 2>/dev/null
 # Without it, `relais twin --undo` would take this machine for a copy that nobody needs.

@@ -2,7 +2,8 @@
 
 import * as z from 'zod';
 import { textOf } from '../../config/grammar/grammar.ts';
-import { described, isYes, path, yesOrNo } from '../../config/schema/fields.ts';
+import { described, isYes, path, portsSchema, yesOrNo } from '../../config/schema/fields.ts';
+import type { Place } from '../../diagnostic/diagnostic.ts';
 import { exceptSchema, storesSchema } from '../uploads/synced-folder-schema.ts';
 import type { Stack } from './stack.ts';
 
@@ -131,6 +132,11 @@ const longForm = z.strictObject({
     'Zero-downtime deploys, for a stack behind a site: a new version starts next to the old one, and gets the visitors when it is healthy. Not with an embedded database such as SQLite. Default: no.',
     'yes',
   ).optional(),
+  isolated: described(
+    yesOrNo(),
+    'no: other stacks and PHP reach its unpublished ports, PHP also its volumes and its Valkey, and it may take all database connections and memory. Default: yes.',
+    'no',
+  ).optional(),
 });
 
 export const composeSchema = described(
@@ -157,6 +163,11 @@ const longFormOfSite = longForm.extend({
     ),
     'The service that gets the visitors, and the port on which it speaks http inside its container. Default: the port for the web that compose.yaml publishes.',
     'app:8080',
+  ).optional(),
+  ports: described(
+    z.array(portsSchema.element).min(1).max(50),
+    'Further ports that compose.yaml publishes, such as that for ssh. Everybody reaches them at the IPv4 address of the site. For UDP: 5000/udp.',
+    [222],
   ).optional(),
   published: described(
     z.int().min(1024).max(65_535),
@@ -193,6 +204,8 @@ export interface ComposeConfig {
   readonly extensions: readonly string[];
   readonly pulled: string;
   readonly overlap?: true;
+  /** `isolated: no` */
+  readonly isOpen?: true;
   /** Absent if visitors come to the ports of the containers themselves. */
   readonly front?: Front;
   /** Known only if the file was read from a disk. */
@@ -211,6 +224,8 @@ export interface Front {
   readonly replaces?: string | undefined;
   /** `port:` in the file. */
   readonly target: string | undefined;
+  /** `ports:` in the file: `222`, `5000/udp`. */
+  readonly further?: readonly { readonly port: string; readonly place: Place }[];
 }
 
 export const composeConfigOf = (content: ComposeContent, absolute: (file: string) => string): ComposeConfig => {
@@ -221,6 +236,7 @@ export const composeConfigOf = (content: ComposeContent, absolute: (file: string
   return {
     ...{ file: absolute(written.file), writesAs: users, without, keep, extensions, pulled, accept: written.accept },
     ...(isYes(written.overlap) && { overlap: true }),
+    ...(written.isolated !== undefined && !isYes(written.isolated) && { isOpen: true }),
     volumes: Object.fromEntries(answers.map(([key, one]) => [key, typeof one === 'string' ? one : (one.as ?? 'sync')])),
     volumeOptions: Object.fromEntries(answers.flatMap(([key, one]) => (typeof one === 'string' ? [] : [[key, one]]))),
   };

@@ -67,6 +67,10 @@ Before=pacemaker.service
 const overlapLine = ({ overlap, front }: Partial<ComposeConfig> = {}): string =>
   overlap ? `# A new version starts next to the old one, and takes over port ${front?.port}.\n` : '';
 
+/** The process of an earlier relais would overlap without them. */
+const portsLine = ({ front }: Partial<ComposeConfig> = {}): string =>
+  front?.further?.length ? `# Further ports: ${front.further.map(({ port }) => port).join(', ')}\n` : '';
+
 const gateText = (
   service: string,
 ): string => `# Made by relais: visitors wait while the containers start, and get no error.
@@ -80,6 +84,7 @@ Type=oneshot
 RemainAfterExit=yes
 ExecStart=-${stackProgram} hold ${service}
 ExecStop=-/usr/sbin/nft delete table ip relais_stack_${service}
+ExecStop=-/bin/sh -c '[ -e /run/relais-stacks/${service} ] || nft delete table ip relais_stack_${service}_ports 2>/dev/null'
 
 [Install]
 WantedBy=multi-user.target
@@ -88,18 +93,20 @@ WantedBy=multi-user.target
 const elements = ({ service: { name: service }, server, node: { name: node } }: ElementContext): readonly Element[] => {
   const { stack, front } = server.compose ?? {};
   const [origin, restarts, gate] = [server.place, stackUnit(service), `relais-gate-${service}.service`];
+  const unit = unitText(service) + overlapLine(server.compose) + portsLine(server.compose);
   const file = (path: string, content: FileElement['content'], mode: number): FileElement => {
     return { kind: 'file', node, path, content, mode, owner: 'root:root', of: 'systemd', origin };
   };
   return [
-    file(stackProgram, programOfNodes, 0o755),
     file(saveImagesProgram, programText(import.meta.url, './save-images.sh'), 0o755),
     ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/${name}`, text, 0o644)),
+    // After the modules that it imports.
+    file(stackProgram, programOfNodes, 0o755),
     ...(front?.replaces === undefined
       ? []
       : [file(adoptProgram, programText(import.meta.url, './node/adopt-stack.py'), 0o755)]),
     file('/etc/systemd/system/libpod-.scope.d/relais.conf', scopeOrder, 0o644),
-    { ...file(`/etc/systemd/system/${restarts}`, unitText(service) + overlapLine(server.compose), 0o644), restarts },
+    { ...file(`/etc/systemd/system/${restarts}`, unit, 0o644), restarts },
     file(`/etc/systemd/system/${gate}`, gateText(service), 0o644),
     { kind: 'unit', node, unit: gate, enabled: true, active: true, origin },
     ...(stack === undefined

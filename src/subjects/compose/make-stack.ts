@@ -40,6 +40,8 @@ export interface StackWishes extends Offered {
   readonly taken: ReadonlyMap<string, string>;
   /** The stacks before it in relais.yaml. */
   readonly earlier: readonly Claimant[];
+  /** Those that relais.yaml alone shows. */
+  readonly faults?: readonly Diagnostic[];
   readonly place: Place | undefined;
 }
 
@@ -106,6 +108,7 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
       : [...new Set([front.port, front.portOfName])].map(
           (port): Claim => ({ kind: 'inner port', name: String(port) }),
         )),
+    ...(front?.further ?? []).map(({ port }): Claim => ({ kind: 'port', name: port })),
     ...ofServers.claims,
   ];
   diagnostics.push(...clashesWith(asked.earlier, { name, claims }, place));
@@ -144,7 +147,7 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
           : `${key}: ${answer === 'no' ? 'not copied' : 'copied by each apply'}`,
       ),
     ],
-    diagnostics: eachOnce([...diagnostics, ...notes, ...risks]).map(inVisibleText),
+    diagnostics: eachOnce([...diagnostics, ...(asked.faults ?? []), ...notes, ...risks]).map(inVisibleText),
   };
 };
 

@@ -52,17 +52,22 @@ interface Site {
   readonly place: Place;
   /** Of all stacks of the file, by their names: see stack-ports.ts. */
   readonly ports: ReadonlyMap<string, number>;
+  /** For a value below `compose:`. */
+  readonly placeOf: (...path: readonly (string | number)[]) => Place;
 }
 
 export const makeSiteStack = (
   content: ComposeOfSiteContent,
-  { service, site, place, ports }: Site,
+  { service, site, place, ports, placeOf }: Site,
   absolute: (file: string) => string,
 ): SiteStack => {
   const name = nameOf(site, content);
-  const { port: target, published, replaces } = longFormOf(content);
+  const { port: target, published, replaces, ports: written = [] } = longFormOf(content);
+  const further = written
+    .map((port, at) => ({ port: String(port).replace('/tcp', ''), place: placeOf('ports', at) }))
+    .filter(({ port }, at, all) => all.findIndex((each) => each.port === port) === at);
   const portOfName = ports.get(name) ?? portOf(name);
-  const front = { service, site, port: published ?? portOfName, portOfName, target, replaces };
+  const front = { service, site, port: published ?? portOfName, portOfName, target, replaces, further };
   const { unit, compose } = makeStackServer(name, content, absolute);
   const server = {
     kind: 'compose',

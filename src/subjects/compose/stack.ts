@@ -131,6 +131,8 @@ export interface Container extends PinnedImage {
   readonly command: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   readonly ports: readonly Port[];
+  /** Behind a site: those at its address. podman does not know them. */
+  readonly further?: readonly Port[];
   readonly mounts: readonly Mount[];
   /** Containers that it waits for. */
   readonly after: Readonly<Record<string, 'started' | 'healthy' | 'completed'>>;

@@ -9,6 +9,9 @@ import type { Subject } from '../subject.ts';
 import { bringImages } from './bring-images.ts';
 import { definitionFile, imagesFolder, saveImagesProgram, stacksOf, tryStack } from './compose.ts';
 import { stackUnit } from './compose-schema.ts';
+import { furtherOpenings, furtherPackages, furtherPortsFree } from './further-ports.ts';
+import { sharedAccount } from './isolation/findings.ts';
+import { isolationChanges, isolationElements, isolationUnit } from './isolation/isolation.ts';
 import { stackParts } from './parts.ts';
 import { positionOf } from './sources.ts';
 import { stackNamesOnce, stackPortsStay, volumesSyncedOnce } from './stack-config.ts';
@@ -48,7 +51,7 @@ const inventory = (config: ClusterConfig): Inventory => {
   return {
     ...emptyInventory,
     data: [{ what: 'the images', path: imagesFolder, kind: 'if there', filledBy: saveImagesProgram, afterRestore }],
-    units: assistants(...all.map(({ name }) => `relais-gate-${name}.service`)),
+    units: assistants(isolationUnit, ...all.map(({ name }) => `relais-gate-${name}.service`)),
     parts: stackParts(config),
     logs: all.flatMap(({ name, stack }) =>
       (stack?.containers ?? []).map((container) => ({
@@ -72,11 +75,15 @@ export const stacks: Subject = {
   title: '[`compose:`](containers.md)',
   rules: [stackNamesOnce, stackPortsStay, volumesSyncedOnce],
   packages: (config) =>
-    stacksOf(config).flatMap(({ stack, front }) => [...(stack?.packages ?? []), ...(front?.replaces ? ['rsync'] : [])]),
-  checks: [ownersNeedDebian13],
+    stacksOf(config)
+      .flatMap(({ stack, front }) => [...(stack?.packages ?? []), ...(front?.replaces ? ['rsync'] : [])])
+      .concat(furtherPackages(config)),
+  elements: isolationElements,
+  openings: furtherOpenings,
+  checks: [ownersNeedDebian13, sharedAccount, furtherPortsFree],
   kinds: [stackKind],
   runners: { images: bringImages },
-  changes: stackChanges,
+  changes: (compared) => [...stackChanges(compared), ...isolationChanges(compared)],
   proofs: trials,
   inventory,
   beforeMove: 'nothing',

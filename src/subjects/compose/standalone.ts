@@ -9,6 +9,7 @@ import { leaveCommand, type Standalone } from '../lifecycle.ts';
 import { plainHead, plainText } from '../plain-server.ts';
 import { definitionFile, modules, programOfNodes, stacksOf } from './compose.ts';
 import { stackUnit } from './compose-schema.ts';
+import { endIsolation, plainIsolation } from './isolation/isolation.ts';
 
 const program = '/usr/local/lib/site/stack';
 const toCompose = '/usr/local/lib/site/to-compose';
@@ -27,6 +28,7 @@ Environment=STACKS=${folder}
 ExecStart=${program} run ${service}
 ExecStopPost=${program} down ${service}
 ExecStopPost=-/usr/sbin/nft delete table ip relais_stack_${service}
+ExecStopPost=-/bin/sh -c 'nft delete table ip relais_stack_${service}_ports 2>/dev/null'
 Restart=on-failure
 RestartSec=2
 KillMode=mixed
@@ -70,5 +72,7 @@ export const standalone: Standalone = {
       ...Object.entries(modules).map(([module, text]) => plainText(`/usr/local/lib/site/${module}`, text)),
       plainText(`${folder}/${name}.file`, `${path.basename(file)}\n`),
       plainText(`/etc/systemd/system/${stackUnit(name)}`, unitText(name)),
+      ...plainIsolation,
     ]),
+  onOthers: (config) => (namesOf(config).length === 0 ? [] : [endIsolation]),
 };

@@ -4,7 +4,7 @@ import { type Diagnostic, note } from '../../diagnostic/diagnostic.ts';
 import { nearest } from '../../diagnostic/nearest.ts';
 import { unlessAccepted } from './accepted.ts';
 import type { Front } from './compose-schema.ts';
-import { allPorts, portsOf, rangesText, unnumberedPorts } from './container-options.ts';
+import { allPorts, portsOf, portText, rangesText, unnumberedPorts } from './container-options.ts';
 import { listOf, pairsOf, scalar } from './fields.ts';
 import { withoutSite } from './own-proxy.ts';
 import type { Reading, ServiceRead } from './reading.ts';
@@ -35,11 +35,15 @@ export interface Fronted {
 }
 
 export const behindFront = (containers: readonly Container[], front: Front, reading: Reading): Fronted => {
-  const chosen = chooseTarget(containers, front, reading);
+  const { further = [] } = front;
+  checkPublished(containers, further, reading);
+  const isFurther = (port: Port): boolean => further.some((each) => each.port === portText(port));
+  const rest = containers.map((each) => ({ ...each, ports: each.ports.filter((port) => !isFurther(port)) }));
+  const chosen = chooseTarget(rest.some(({ ports }) => ports.some(mayHavePage)) ? rest : containers, front, reading);
   if (chosen === undefined) return { containers, lines: [], notes: [] };
   const { name, target } = chosen;
   const visited: Port = { ip: '127.0.0.1', published: front.port, target, protocol: 'tcp' };
-  const notes = containers.flatMap((each) => {
+  const notes = rest.flatMap((each) => {
     const closed = each.ports.filter(
       (port) => each.name !== name || !(isSecured(port) || (port.target === target && port.protocol === 'tcp')),
     );
@@ -47,14 +51,42 @@ export const behindFront = (containers: readonly Container[], front: Front, read
     return note('compose/port-closed', {
       place: reading.compose.placeOf('services', each.name, 'ports'),
       message: `Port ${rangesText(closed)} of ${each.name} is not published: visitors reach only ${front.site}.`,
-      remedy: `If they need it, move compose: to a service ${reading.name} with a second address. The site keeps its HTTPS with proxy: in its place: docs/containers.md#https-and-a-second-port`,
+      remedy: `To open it for everybody, write under compose: ports: [${[...further.map(({ port }) => port), ...closed.slice(0, 5).map(portText)].join(', ')}]`,
     });
   });
+  const fronted = containers.map((each): Container => {
+    const own = new Map(each.ports.filter(isFurther).map((port) => [portText(port), { ...port, ip: '' }]));
+    return { ...each, ports: each.name === name ? [visited] : [], ...(own.size > 0 && { further: [...own.values()] }) };
+  });
   return {
-    containers: containers.map((each) => ({ ...each, ports: each.name === name ? [visited] : [] })),
-    lines: [`${front.site}: visitors get port ${target} of ${name}`],
+    containers: fronted,
+    lines: [
+      `${front.site}: visitors get port ${target} of ${name}`,
+      ...fronted.flatMap((each) =>
+        (each.further ?? []).map(
+          (port) => `port ${portText(port)}: everybody gets port ${port.target} of ${each.name}`,
+        ),
+      ),
+    ],
     notes: [...notes, ...(isSecured(visited) ? withTls(chosen, reading) : [])],
   };
+};
+
+/** Exactly one container has to publish each further port. */
+const checkPublished = (containers: readonly Container[], further: Front['further'], { refuse }: Reading): void => {
+  const all = containers.flatMap(({ name, ports }) => ports.map((port) => ({ ...port, name })));
+  for (const { port, place } of further ?? []) {
+    const [number, protocol = 'tcp'] = port.split('/');
+    const targets = [...new Set(all.filter((each) => portText(each) === port).map(textOf))];
+    if (targets.length > 1)
+      refuse('port-taken', `Port ${port} leads to ${targets.join(' and ')}.`, 'Remove one in compose.yaml.', place);
+    if (targets.length > 0) continue;
+    const meant = all.find((each) => String(each.protocol === protocol ? each.target : each.published) === number);
+    const remedy = meant
+      ? `Write the port that ${meant.name} publishes: ${portText(meant)}`
+      : `Add it to an application in compose.yaml: ports: ["${number}:${port}"]`;
+    refuse('no-such-port', `No container of compose.yaml publishes port ${port}.`, remedy, place);
+  }
 };
 
 const toPlainPort =

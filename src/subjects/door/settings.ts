@@ -3,6 +3,7 @@ import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/clus
 import { addressesOf } from '../../config/cluster-config.ts';
 import { doorOfNode, isIpv6, tunnelNetworks, tunnelPort } from '../../config/door.ts';
 import { portsOf, serverOf } from '../../config/servers.ts';
+import { furtherPortsOf } from '../compose/further-ports.ts';
 import type { ControllerContent } from '../service-kind.ts';
 import { ownPorts } from '../websites/own-ports-and-names.ts';
 
@@ -36,6 +37,7 @@ export const settingsOf = (
       ...(server === undefined ? ['80', '443'] : portsOf(server)),
       ...https,
       ...(name ? ['53', '53/udp'] : []),
+      ...furtherPortsOf(config).map(({ port }) => port),
     ]),
   ];
   const families = tunnelNetworks

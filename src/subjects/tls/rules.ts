@@ -35,7 +35,7 @@ const namesKnown: Rule = ({ services, isSound }, yaml) =>
 
 const frontOf = (kind: string): string =>
   kind === 'compose'
-    ? 'Move compose with its fields to a site of a web server: nginx: { sites: { app.example.org: { compose: ./compose.yaml } } }.\nIf it needs a second port, as for ssh, move only tls to a site with proxy: docs/containers.md#https-and-a-second-port'
+    ? 'Move compose with its fields to a site of a web server: nginx: { sites: { app.example.org: { compose: ./compose.yaml } } }.\nIf it needs a second port, as for ssh, add ports: there: docs/containers.md#https-and-a-second-port'
     : 'Add a web server in front of it: nginx: { sites: { app.example.org: { proxy: "http://127.0.0.1:3000" } } }.';
 
 /** Names that are private (RFC 6761, RFC 6762, RFC 8375), so no public authority signs certificates for them. */

@@ -111,7 +111,7 @@ class Container:
         proxies, names = [], NameServer(pid)
         try:
             self.start_names(names, resolv_conf)
-            proxies.extend(lead_to_node(pid, each) for each in self.stack.facts["servers"])
+            proxies.extend(lead_to_node(pid, each, self.stack.service) for each in self.stack.facts["servers"])
             if not self.await_others():
                 return 0
             self.pid, self.may_run = pid, True
@@ -233,6 +233,8 @@ class Container:
         path = self.path_of(mount)
         if mount["kind"] == "node" and not os.path.exists(path):
             return []
+        if mount["kind"] in ("copied", "cache"):
+            refuse_link(path)
         if "below" in mount:
             path = folder_inside(path, mount["below"])
         mode = "ro" if mount["isReadOnly"] else "O" if self.stack.is_trial and os.path.isdir(path) else "rw"
@@ -244,8 +246,7 @@ class Container:
             path = self.path_of(mount)
             if mount["kind"] not in ("copied", "cache"):
                 continue
-            if os.path.islink(path):
-                raise Failed(f"{path} is a link. A container would get the folder that it points to")
+            refuse_link(path)
             if os.path.isdir(path):
                 continue
             if mount["kind"] == "copied" and not os.path.isdir(os.path.dirname(path)):
@@ -307,29 +308,6 @@ def identity_of(path: str) -> tuple[int, int] | None:
     return found.st_dev, found.st_ino
 
 
-def folder_inside(top: str, below: str) -> str:
-    """Makes it, for the owner of the volume. A container may have put a link there, which must not be followed."""
-    found, parent = os.stat(top), os.open(top, os.O_DIRECTORY)
-    try:
-        for name in below.split("/"):
-            is_new = False
-            with suppress(FileExistsError):
-                os.mkdir(name, 0o700, dir_fd=parent)
-                is_new = True
-            try:
-                inner = os.open(name, os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=parent)
-            except OSError as error:
-                raise Failed(f"{top}/{below} is no folder, or a link: {error.strerror}") from error
-            os.close(parent)
-            parent = inner
-            if is_new:
-                os.fchown(parent, found.st_uid, found.st_gid)
-                os.fchmod(parent, found.st_mode & 0o777)
-    finally:
-        os.close(parent)
-    return f"{top}/{below}"
-
-
 def is_at_work(connection: str) -> bool:
     """Reads a line of ss(8), which leaves out zeros. An open connection is at rest once the server has spoken last."""
     unread, unsent = map(int, connection.split()[:2])
@@ -350,7 +328,7 @@ def limits():
     return [f"--ulimit=nofile={files}:{files}", f"--ulimit=nproc={processes}:{processes}"]
 
 
-def lead_to_node(pid, server):
+def lead_to_node(pid, server, service):
     """
     Listens inside the container, and connects to 127.0.0.1 of the node. So the servers need no other address, and no
     firewall is in between. A socket stays in the network in which it was made: network_namespaces(7).
@@ -371,4 +349,5 @@ def lead_to_node(pid, server):
         host, peer = server.get("host", "127.0.0.1"), server.get("peer")
         target = f"/run/postgresql/.s.PGSQL.{port}" if peer else f"{host}:{port}"
         words = ["sh", "-c", start, "sh", PROXY, "--connections-max=4096", target]
-        return subprocess.Popen(words, stdin=listener, user=peer, group=peer, extra_groups=[] if peer else None)
+        group = peer or group_of(service)
+        return subprocess.Popen(words, stdin=listener, user=peer, group=group, extra_groups=[] if peer else None)

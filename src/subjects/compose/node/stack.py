@@ -22,7 +22,10 @@ from collections import namedtuple
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 
 sys.dont_write_bytecode = True
+from relais_stacks import ports as further
+from relais_stacks.connections import group_of
 from relais_stacks.programs import Failed
+from relais_stacks.volumes import folder_inside, refuse_link
 
 # A server that relais has left has them elsewhere.
 DEFINITIONS = os.environ.get("STACKS", "/etc/relais/stacks")
@@ -215,7 +218,7 @@ class Stack:
     # ---- The network ----
     def make_network(self):
         """Each container has a fixed address. Its name server is that of relais_stacks/names.py."""
-        from relais_stacks.forwarding import allow_forwarding
+        from relais_stacks.forwarding import allow_forwarding, allow_ports
 
         if not succeeds("podman", "network", "exists", self.network):
             run("podman", "network", "create", "--disable-dns", self.network)
@@ -226,6 +229,8 @@ class Stack:
             each.ip = str(subnet[(110 if self.slot else 10) + at])
         self.bridge, self.subnet = found["network_interface"], str(subnet)
         allow_forwarding(self.bridge)
+        if further.ports_of(self):
+            allow_ports(self.bridge)
 
     def hold(self, is_held):
         with self.gate:
@@ -236,6 +241,10 @@ class Stack:
         with self.gate:
             if self.is_held or self.repairs:
                 self.put_hold(True)
+
+    def publish(self, held=()) -> None:
+        with self.gate:
+            further.publish(self, self.containers if self.is_held or self.repairs else held)
 
     @contextmanager
     def holding(self):
@@ -269,7 +278,8 @@ class Stack:
   }}
 }}
 """
-        succeeds("nft", "-f", "-", input=text)
+        succeeds("nft", "-f", "-", input=text + further.commands_for(self, self.containers if is_held else ()))
+        further.forget_udp(self)
         # For the waiting room, and for relais-visitors, which must not take those who wait for a rush.
         for port in ports if "site" in self.facts else ():
             os.makedirs(RUN, exist_ok=True)

@@ -7,6 +7,7 @@ import json
 import os
 import re
 import subprocess
+from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
@@ -28,11 +29,26 @@ def allow_forwarding(bridge: str) -> None:
     """Does what it can: a firewall may be in the middle of its reload."""
     with suppress(Failed):
         allow_in_iptables(bridge)
+    add_to_chains(lambda chain, rules: missing_rules(chain, rules, bridge))
+
+
+def allow_ports(bridge: str) -> None:
+    """For `ports:` in relais.yaml. The rule for iptables and firewalld itself accept translated connections anyway."""
+
+    def find_missing(chain: Listed, rules: list[Listed]) -> list[str]:
+        own = [json.dumps(rule["expr"]) for rule in rules if rule.get("comment") == COMMENT]
+        is_there = any(f'"{bridge}"' in each and '"dnat"' in each for each in own)
+        return [] if is_there else before_default(chain, rules, f'oifname "{bridge}" ct status dnat')
+
+    add_to_chains(find_missing)
+
+
+def add_to_chains(find_missing: Callable[[Listed, list[Listed]], list[str]]) -> None:
     with suppress(Failed, ValueError):
         for chain in filter(is_of_admin, list_nft("chain", "chains")):
             with suppress(Failed):
                 rules = list_nft("rule", "chain", chain["family"], chain["table"], chain["name"])
-                if lines := missing_rules(chain, rules, bridge):
+                if lines := find_missing(chain, rules):
                     run("nft", "-f", "-", input="".join(f"{line}\n" for line in lines))
 
 
@@ -58,19 +74,23 @@ def missing_rules(chain: Listed, rules: list[Listed], bridge: str) -> list[str]:
     """Returns commands of nft. They replace only the chain's default, so the admin's rules and bans still hold."""
     for rule in rules:
         # An admin who has rules for podman has decided what containers may do.
-        sign = f'"{bridge}"' if rule.get("comment") == COMMENT else r'"podman|"10\.89\.'
+        sign = f'"{bridge}"(?!.*"dnat")' if rule.get("comment") == COMMENT else r'"podman|"10\.89\.'
         if re.search(sign, json.dumps(rule["expr"])):
             return []
-    last = next(filter(refuses_all, rules), None)
-    if last is None and chain.get("policy") != "drop":
-        return []
-    where = f"rule {chain['family']} {chain['table']} {chain['name']}"
-    verb = f"insert {where} position {last['handle']}" if last else f"add {where}"
     matches = (
         f'iifname "{bridge}" oifname != "podman*"',
         f'iifname "{bridge}" oifname "{bridge}"',
         f'oifname "{bridge}" ct state established,related',
     )
+    return before_default(chain, rules, *matches)
+
+
+def before_default(chain: Listed, rules: list[Listed], *matches: str) -> list[str]:
+    last = next(filter(refuses_all, rules), None)
+    if last is None and chain.get("policy") != "drop":
+        return []
+    where = f"rule {chain['family']} {chain['table']} {chain['name']}"
+    verb = f"insert {where} position {last['handle']}" if last else f"add {where}"
     return [f'{verb} {each} accept comment "{COMMENT}"' for each in matches]
 
 

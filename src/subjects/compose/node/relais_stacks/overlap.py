@@ -17,6 +17,7 @@ from contextlib import suppress
 from relais_stacks.before_move import read_rows
 from relais_stacks.embedded import find_embedded
 from relais_stacks.new_version import PODMAN, await_health, find_later, is_serving
+from relais_stacks.ports import ports_of
 from relais_stacks.programs import Failed, run
 from relais_stacks.running import Container, Version, log, read_text
 
@@ -131,6 +132,7 @@ class Overlap:
                 self.others = []
                 self.stack.note_failures()
                 raise
+        self.publish(new.later)
         drain(old)
         end_threads(old)
         remove(old, self.others)
@@ -138,6 +140,11 @@ class Overlap:
         new.launch(workers)
         new.note_failures()
         await_start(new)
+        self.publish(())
+
+    def publish(self, held: Collection[str]) -> None:
+        if ports_of(self.stack):
+            self.stack.publish(held)
 
     def start(self, new: Version, background: ThreadPoolExecutor, client: socket.socket) -> None:
         log(f"the new version starts next to the old one: {', '.join(titles_of(self.others))}")
@@ -228,7 +235,8 @@ def drain(old: Version) -> None:
 
 def has_connections(container: Container) -> bool:
     """The web server opens one for each request."""
-    ports = tuple(f":{port['target']:04X}" for port in container.facts["ports"])
+    published = [*container.facts["ports"], *container.facts.get("further", [])]
+    ports = tuple(f":{port['target']:04X}" for port in published)
     for table in ("tcp", "tcp6"):
         with suppress(OSError):
             rows = read_rows(f"/proc/{container.pid}/net/{table}")

@@ -70,6 +70,7 @@ def of_program(name: str, container: dict[str, Any]) -> dict[str, Any]:
         for each in container["mounts"]
         if each["kind"] in tops
     ]
-    ports = ["{ip}:{published}:{target}/{protocol}".format(**each).lstrip(":") for each in container["ports"]]
+    published = [*container["ports"], *container.get("further", [])]
+    ports = ["{ip}:{published}:{target}/{protocol}".format(**each).lstrip(":") for each in published]
     users = [each.removeprefix("--user=") for each in container["options"] if each.startswith("--user=")]
     return {"volumes": volumes, "ports": ports, **({"user": users[-1]} if users else {})}

@@ -10,7 +10,8 @@ import struct
 import time
 from contextlib import suppress
 
-from relais_stacks.forwarding import allow_forwarding, allow_in_firewalld, list_nft
+from relais_stacks.forwarding import allow_forwarding, allow_in_firewalld, allow_ports, list_nft
+from relais_stacks.ports import ports_of, table_of
 from relais_stacks.programs import Failed, run
 from relais_stacks.running import Stack, log, read_text
 
@@ -53,6 +54,8 @@ class RuleKeeper:
         tables = {chain["table"] for chain in list_nft("chain", "chains")}
         if f"relais_stack_{stack.service}" not in tables:
             stack.restore_hold()
+        if ports_of(stack) and table_of(stack) not in tables:
+            stack.publish()
         if "overlap" in stack.facts and stack.overlap:
             stack.overlap.restore_route(tables)
         if not names or stack.ending.is_set():
@@ -68,6 +71,8 @@ class RuleKeeper:
             log("its firewall rules are gone, and are restored")
             stack.reload_network()
         allow_forwarding(stack.bridge)
+        if ports_of(stack):
+            allow_ports(stack.bridge)
         allow_in_firewalld(stack.subnet)
 
     def may_reload(self) -> bool:

@@ -35,6 +35,7 @@ def table_text(settings: Settings, stage: Stage, forwarding: dict[str, list[str]
             "route hook output priority mangle",
             [f"ct direction reply ct original {each.word} daddr {each.own_end} {mark}" for each in families],
         ),
+        chain("containers", "filter hook prerouting priority dstnat + 5", container_rules(families[0], mark)),
         chain("passed_on", "filter hook forward priority filter - 5", forward_rules(settings, forwarding)),
     ]
     return f"""table inet {TABLE}
@@ -116,6 +117,16 @@ def stay_here(family: Family) -> list[str]:
     return [f"{to_other} ct direction @held dnat {family.word} to {family.address}"] if family.other_public else []
 
 
+def container_rules(family: Family, mark: str) -> list[str]:
+    """A stack translates its further ports itself. Only the answers of its container belong into the tunnel."""
+    through_tunnel = f"ct original ip daddr {family.own_end}"
+    return [
+        f'iifname "podman*" ct direction reply {through_tunnel} {mark}',
+        f'iifname "{TUNNEL}" {through_tunnel} ip daddr != {listed([family.own_end, family.address])} '
+        f"meta mark set meta mark & {~MARK & 0xFFFFFFFF:#x}",
+    ]
+
+
 def tunnel_nat(settings: Settings) -> list[str]:
     """The answer to a call of this node has to come back through the tunnel."""
     return [
@@ -151,6 +162,8 @@ def forward_rules(settings: Settings, forwarding: dict[str, list[str]]) -> list[
         *(f"{side} {clamp}" for side in sides),
         *(f'oifname "{TUNNEL}" {each.word} daddr {each.other_end} ct status dnat accept' for each in settings.families),
         f'iifname "{TUNNEL}" ct direction reply ct status dnat accept',
+        f'iifname "{TUNNEL}" oifname "podman*" ct status dnat accept',
+        f'iifname "podman*" oifname "{TUNNEL}" ct direction reply ct status dnat accept',
         *(f"{side} drop" for side in sides),
         # The machine does not become a router for others. Published ports of containers still work.
         "ct state established,related accept",
