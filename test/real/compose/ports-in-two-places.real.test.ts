@@ -61,6 +61,8 @@ services:
     await Promise.all(nodes.map((each) => on(each, prepareNode)));
     await apply(1);
     await expectPorts(1);
+    const inside = `podman exec git-app timeout 9 bash -c 'cat </dev/tcp/${addressOf('web1')}/222'`;
+    expect(await on(await serving(), inside)).toMatch(/^1 /);
     for (const from of nodes)
       for (const to of nodes)
         expect(await on(from, `timeout 9 bash -c 'cat </dev/tcp/${addressOf(to)}/222'`)).toMatch(/^1 /);

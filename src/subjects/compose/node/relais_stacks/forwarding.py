@@ -3,6 +3,7 @@
 A packet has to pass every chain at the forward hook: nft(8). These rules are not saved. rules.py adds them again.
 """
 
+import glob
 import json
 import os
 import re
@@ -41,6 +42,10 @@ def allow_ports(bridge: str) -> None:
         return [] if is_there else before_default(chain, rules, f'oifname "{bridge}" ct status dnat')
 
     add_to_chains(find_missing)
+    # With br_netfilter, a container's call to its own port has to leave the bridge where it came in: bridge(8).
+    for path in glob.glob(f"/sys/class/net/{bridge}/brif/*"):
+        with suppress(Failed):
+            run("bridge", "link", "set", "dev", os.path.basename(path), "hairpin", "on")
 
 
 def add_to_chains(find_missing: Callable[[Listed, list[Listed]], list[str]]) -> None:
