@@ -116,7 +116,9 @@ const startNightly = async (
   // The nodes may have had another database server before.
   const all = backupsIn(seen).filter((each) => (each.engine ?? 'mariadb') === engine.name);
   const away = newestAway(seen);
-  const backup = all.find(({ isGood, name }) => isGood && name.startsWith(from ?? ''));
+  // A later backup of the same minute has the whole name of the first one at its beginning.
+  const meant = all.some(({ name }) => name === from) ? all.filter(({ name }) => name === from) : all;
+  const backup = meant.find(({ isGood, name }) => isGood && name.startsWith(from ?? ''));
   const host = hosts.get(backup?.node ?? '');
   if (backup === undefined || host === undefined) return unread[0] ?? noBackup(all, from, away);
   begin(backup.node, backup);
