@@ -11,6 +11,7 @@ import type { Host } from '../hosts/host.ts';
 import { asRootBySsh } from '../hosts/ssh-attached.ts';
 import { restartProgram } from '../plan/servers/restart-program.ts';
 import type { ActionContext, ActionEnvironment } from './action-context.ts';
+import { type ExecWishes, wordsOnNode } from './applications.ts';
 import { lockReached } from './lock-nodes.ts';
 import { hostFault, type OpenHosts, openHosts } from './open-hosts.ts';
 import { stacksOfService } from './stacks-of-service.ts';
@@ -18,23 +19,15 @@ import { stacksOfService } from './stacks-of-service.ts';
 /** These are mistakes in the command line. */
 export const usageCodes: readonly string[] = ['containers/no-stack', 'containers/no-container'];
 
-export interface ExecWishes {
-  /** A site, or the name of a stack. */
-  readonly named: string;
-  readonly container: string | undefined;
-  readonly user: string | undefined;
-  readonly words: readonly string[];
-  readonly streams: 'terminal' | 'pipes';
-}
-
 /** Returns the program that runs the command in its container, with the streams that it is given. */
 export const wordsOfExec = async (
   config: ClusterConfig,
-  { named, container, user, words, streams }: ExecWishes,
+  wishes: ExecWishes,
   context: ActionEnvironment,
 ): Promise<{ readonly argv: readonly string[] } | readonly Diagnostic[]> => {
+  const { named, container, user, words, streams } = wishes;
   const stack = stackNamed(config, named);
-  if ('code' in stack) return [stack];
+  if ('code' in stack) return await wordsOnNode(config, wishes, context);
   await using open = await openHosts(config, context);
   const found = await findRunning(stack.name, config, open);
   if (!('node' in found)) return found;

@@ -3,13 +3,19 @@ import type { ClusterConfig, ServiceConfig } from '../config/cluster-config.ts';
 import type { Served } from '../config/served.ts';
 import { type Diagnostic, fault, isFault } from '../diagnostic/diagnostic.ts';
 import { nearest } from '../diagnostic/nearest.ts';
+import { unknownMigrationContainers } from '../subjects/applications.ts';
 
 export const stacksOfService = ({ backends }: ClusterConfig, service: ServiceConfig): readonly Served[] => [
   ...(service.server?.compose === undefined ? [] : [service]),
   ...backends.filter(({ server }) => server.compose?.front?.service === service.name),
 ];
 
-export const unknownContainers = (config: ClusterConfig): readonly Diagnostic[] =>
+export const unknownContainers = (config: ClusterConfig): readonly Diagnostic[] => [
+  ...unknownOfJobs(config),
+  ...unknownMigrationContainers(config),
+];
+
+const unknownOfJobs = (config: ClusterConfig): readonly Diagnostic[] =>
   config.services.flatMap((service) => {
     const stacks = stacksOfService(config, service).map(({ server }) => server?.compose?.stack);
     // Its own fault comes first.

@@ -20,6 +20,7 @@ import { lab } from './verbs/lab.ts';
 import { leave } from './verbs/leave.ts';
 import { level } from './verbs/level.ts';
 import { logs } from './verbs/logs.ts';
+import { migration } from './verbs/migration.ts';
 import { notify } from './verbs/notify.ts';
 import { plan } from './verbs/plan.ts';
 import { maintenance, move, reboot, resume, standby } from './verbs/planned-work.ts';
@@ -38,7 +39,7 @@ import { web } from './verbs/web.ts';
 import { why } from './verbs/why.ts';
 
 export const verbsByHeading: Readonly<Record<string, readonly Verb[]>> = {
-  'Set up and deploy:': [init, check, plan, apply, history, rollback],
+  'Set up and deploy:': [init, check, plan, apply, history, rollback, migration],
   'Take over what runs, or leave:': [twin, adopt, importVerb, leave],
   'Monitor and troubleshoot:': [status, why, logs, recover, web, report],
   'Maintain:': [move, standby, resume, reboot, maintenance, upgrade, level, exec, restart, tables, rotateKey],

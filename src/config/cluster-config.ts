@@ -5,6 +5,7 @@ import type { PacemakerPart } from '../pacemaker/read-sections.ts';
 import type { ComposeConfig } from '../subjects/compose/compose-schema.ts';
 import type { DatabaseConfig } from '../subjects/database/database-config.ts';
 import type { JobConfig } from '../subjects/jobs/job-config.ts';
+import type { MigrateConfig } from '../subjects/migrations/migrate-schema.ts';
 import type { Store } from '../subjects/offsite/store-address.ts';
 import type { ProviderName } from '../subjects/provider-kinds.ts';
 import type { SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
@@ -264,6 +265,8 @@ export interface ServerConfig {
   /** Files of the program that relais copies: absolute paths on the controller. */
   readonly files?: { readonly unit?: string; readonly environment?: string; readonly folder?: string };
   readonly compose?: ComposeConfig | undefined;
+  /** Its own, or those of its sites. Absent without any. */
+  readonly migrations?: readonly MigrateConfig[];
   /** The URL that a healthy program answers on its node, in addition to the pages of the sites. */
   readonly expect?: ExpectedUrl;
   /** Ports that visitors use instead of the usual ones: `8080`, `53/udp`. */

@@ -174,6 +174,7 @@ const files: readonly File[] = [
             'old.test': { redirect: 'https://www.example.org' },
             'closed.test': { root: './p', maintenance: './closed.html' },
             'stack.test': {
+              migrate: { run: 'migrate', container: 'app' },
               compose: {
                 file: './reader/compose.yaml',
                 name: 'reader',
@@ -223,6 +224,7 @@ const files: readonly File[] = [
       },
       app: {
         unit: { name: 'app', file: './app.service', environment: './app.env', folder: './app' },
+        migrate: 'bin/migrate',
         expect: { url: 'http://127.0.0.1:3000/health', status: 200, text: 'OK' },
       },
     },
@@ -237,7 +239,7 @@ const takesAnyPath =
   /(?<!backups)\.(root|conf|busy|maintenance|basic-auth|cert|key|ca|file|environment|folder|identityFile|knownHostsFile)(\.|$)/;
 
 /** Lines for the shell on the nodes. */
-const takesCommand = /\.(jobs|workers)\.\w+\.run$/;
+const takesCommand = /\.(jobs|workers)\.\w+\.run$|\.migrate(\.run)?$/;
 
 /** Words on a page: plain ones will do there. */
 const takesWords = /\.(expect\.text|pulled)$/;

@@ -11,7 +11,7 @@ import {
   stackPortsOf,
   syncedOf,
 } from '../subjects/compose/stack-config.ts';
-import { makeDataAndWork } from '../subjects/field-list.ts';
+import { makeDataAndWork, makeMigrate } from '../subjects/field-list.ts';
 import { withPrograms } from '../subjects/packaged/program-sites.ts';
 import { serviceKinds } from '../subjects/service-kinds.ts';
 import type { TlsContent } from '../subjects/tls/tls-schema.ts';
@@ -222,6 +222,12 @@ export const makeServer = (
   const stacks = siteStacksOf(at.at(-1) ?? '', service, yaml, file);
   const beside = (name: string | undefined): string | undefined => name && besideFile(file, name);
   const trustedProxies = uniqueSubnets(content['trusted-proxies'] ?? []);
+  const migrations = [
+    ...makeMigrate(service.migrate, undefined, () => yaml.keyPlace([...at, 'migrate'])),
+    ...Object.entries(content.sites ?? {}).flatMap(([site, { migrate }]) =>
+      makeMigrate(migrate, site, () => yaml.keyPlace([...at, kind, 'sites', site, 'migrate'])),
+    ),
+  ];
   return {
     kind,
     sites: Object.entries(content.sites ?? {}).map(([serverName, written]) => {
@@ -246,6 +252,7 @@ export const makeServer = (
     expect: typeof expect === 'string' ? { url: expect } : expect,
     ports: ports.map((port) => String(port).replace('/tcp', '')),
     ...(compose && { compose }),
+    ...(migrations.length > 0 && { migrations }),
     once: isYes(service.once) || compose !== undefined ? true : undefined,
     place: yaml.keyPlace([...at, kind]),
   };

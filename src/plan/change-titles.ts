@@ -34,6 +34,7 @@ const subjectsOf = ({ title, change, detail = [] }: Difference): readonly Subjec
   if (title === 'CIB') return cibSubjects(change, detail);
   const site = siteIn(title);
   if (site !== undefined) return [{ name: `site ${site}`, change, rank: 'first' }];
+  if (/^migration of |is already migrated/.test(title)) return [{ name: title, change, rank: 'first' }];
   if (title === corosyncConfFile)
     return [{ name: change === 'add' ? newCluster : settingIn(change, detail), change, rank: 'first' }];
   if (title.startsWith(authkeyPath)) return [{ name: 'the key of the cluster', change, rank: 'third' }];

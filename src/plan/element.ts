@@ -10,6 +10,7 @@ import type { Resource } from '../formats/cib/model/resources.ts';
 import type { StackElement } from '../subjects/compose/stack.ts';
 import type { DatabaseElement } from '../subjects/database/database-element.ts';
 import type { CronLinesElement } from '../subjects/jobs/cron-lines-element.ts';
+import type { MigrationElement } from '../subjects/migrations/migration-element.ts';
 import type { ProgramElement } from '../subjects/packaged/program-element.ts';
 import type { SizesElement } from '../subjects/sizes/sizes-element.ts';
 import type { CopiedFoldersElement } from '../subjects/uploads/copied-folders-element.ts';
@@ -235,6 +236,7 @@ export type Element =
   | ClockElement
   | CopiedFoldersElement
   | DatabaseElement
+  | MigrationElement
   | ProgramElement
   | CronLinesElement
   | SizesElement

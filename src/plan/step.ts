@@ -4,6 +4,7 @@ import type { Secret } from '../command/secret.ts';
 import type { Place } from '../diagnostic/diagnostic.ts';
 import type { CibEdit } from '../formats/cib/edit/edit-cib.ts';
 import type { PinnedImage } from '../subjects/compose/stack.ts';
+import type { MigrateAction } from '../subjects/migrations/migration-element.ts';
 import type { Unadvised } from './agents/advise.ts';
 
 /** The waves of an apply, in order. Within a wave, all nodes run their steps at the same time, except in those of `oneByOne`. */
@@ -20,6 +21,7 @@ export const waves = [
   'stop',
   'prepare',
   'files',
+  'migrate',
   'proof',
   'key',
   'reload',
@@ -31,6 +33,7 @@ export const waves = [
   'down',
   'start',
   'maintenance-off',
+  'first-migrate',
   'configure',
   'clean-up',
   'standby-off',
@@ -46,6 +49,7 @@ export const oneByOne: ReadonlySet<Wave> = new Set([
   'trust-keys',
   'use-keys',
   'drop-keys',
+  'migrate',
   'device',
   'database',
   'restart',
@@ -195,6 +199,7 @@ export type Action =
   | ShareAction
   | DeviceIdsAction
   | ImagesAction
+  | MigrateAction
   | TreeAction
   | CommitAction
   | VerifyAction

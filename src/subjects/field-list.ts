@@ -16,6 +16,7 @@ import { syncSchema } from './uploads/synced-folder-schema.ts';
 import { workerConfigsOf, workersSchema } from './workers/workers-schema.ts';
 
 export { doorFields, nameSchema } from './door/door-schema.ts';
+export { makeMigrate, migrateSchema } from './migrations/migrate-schema.ts';
 
 /** In the cluster, after its nodes. */
 export const quorumFields = {

@@ -17,6 +17,7 @@ import { handOver } from './hand-over/hand-over.ts';
 import { jobs } from './jobs/jobs.ts';
 import type { Inventory, Standalone, Unit } from './lifecycle.ts';
 import { metrics } from './metrics/metrics.ts';
+import { migrations } from './migrations/migrations.ts';
 import { nodeKey } from './node-key/node-key.ts';
 import { notify } from './notify/notify.ts';
 import { offsite } from './offsite/offsite.ts';
@@ -70,6 +71,7 @@ const byName = {
   jobs,
   workers,
   stacks,
+  migrations,
   visitors,
   // After the others, whose files its servers read.
   websites,

@@ -45,7 +45,11 @@ const attempt = async (
 ): Promise<Diagnostic | undefined> => {
   const { id, node: host } = step;
   try {
-    return await runStep(step, { ...stage, onLine: (text) => report({ kind: 'line', id, host, text }) });
+    return await runStep(step, {
+      ...stage,
+      onLine: (text) => report({ kind: 'line', id, host, text }),
+      onOutput: (node, text) => report({ kind: 'said', host: node, text }),
+    });
   } catch (error) {
     if (error instanceof HostError) {
       return error.reason === 'cancelled' && isInstallation(step) ? installsOn(step) : stage.explain(error);
@@ -64,8 +68,8 @@ const installsOn = ({ node }: Step): Diagnostic =>
     host: node,
   });
 
-/** Waits can be ended early. Other steps always run to their end. */
-const isWait = ({ action }: Step): boolean => action.kind === 'settle' || action.kind === 'await-stopped';
+/** Waits can be ended early; a migration continues on its node. Other steps always run to their end. */
+const isWait = ({ action }: Step): boolean => ['settle', 'await-stopped', 'migrate'].includes(action.kind);
 
 const take = async (
   step: Step,

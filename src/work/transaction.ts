@@ -86,6 +86,8 @@ export const openTransaction = (options: TransactionOptions): Watch => {
         journal.stepsEnded(records);
         const lost = lock.lost();
         if (lost.length > 0) return [lockLost(lost, lock.whyLost())];
+        if (wave === 'migrate' && records.some(({ outcome }) => outcome === 'failed'))
+          return [await undoUnread(id, hosts, beforeProof)];
         const unproven = records.filter((record) => record.outcome === 'failed' && isProof(record));
         if (unproven.length > 0) {
           if (wave === 'proof') return [await undoUnread(id, hosts, beforeProof)];

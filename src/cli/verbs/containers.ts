@@ -8,14 +8,14 @@ const siteHelp = 'a site with compose:, or the name of a stack';
 export const exec: Verb = (program, cliContext) => {
   program
     .command('exec')
-    .summary('run a command in a container, on the node that has it')
+    .summary('run a command as a site, on the active node')
     .description(
-      'Runs a command in a container of a stack, and ends with its exit code. Without a container: the one that gets the visitors. Without a command: sh.',
+      'Runs a command with the user, folder and environment of a site, and ends with its exit code. In a stack, the default container is the one that gets the visitors. Without a command: sh.',
     )
     .usage('[options] <site> [container] [-- command...]')
-    .argument('<site>', siteHelp)
+    .argument('<site>', 'a site, a stack, or a service with unit:')
     .argument('[words...]', 'a service of its compose.yaml; then, after --, the command')
-    .option('-u, --user <user>', 'the user in the container; default: that of its program')
+    .option('-u, --user <user>', 'another user than that of the application')
     .option('--file <file>', 'the relais.yaml', 'relais.yaml')
     .passThroughOptions()
     .action(async (named: string, given: readonly string[], { user, file }: { user?: string; file: string }) => {

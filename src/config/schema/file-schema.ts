@@ -8,7 +8,14 @@ import * as z from 'zod';
 import { corosyncOfNodeSchema } from '../../pacemaker/corosync.ts';
 import { nodeShape } from '../../pacemaker/nodes.ts';
 import { sectionShape } from '../../pacemaker/read-sections.ts';
-import { dataAndWorkFields, doorFields, nameSchema, quorumFields, upkeepFields } from '../../subjects/field-list.ts';
+import {
+  dataAndWorkFields,
+  doorFields,
+  migrateSchema,
+  nameSchema,
+  quorumFields,
+  upkeepFields,
+} from '../../subjects/field-list.ts';
 import { providerNameSchema } from '../../subjects/provider/provider-schema.ts';
 import { serviceKinds } from '../../subjects/service-kinds.ts';
 import { tlsSchema } from '../../subjects/tls/tls-schema.ts';
@@ -113,6 +120,7 @@ const service = z.strictObject({
     'Runs the unit only on the node with the address, for programs that must not run twice. Without an address, that is the address of the site whose proxy it is. A move then takes as long as the start of the program. Default: no.',
     'yes',
   ).optional(),
+  migrate: migrateSchema.optional(),
   ...dataAndWorkFields,
   replaces: described(
     z.array(objectId).min(1),

@@ -110,6 +110,8 @@ const said = (element: Element): readonly unknown[] => {
       return [element.kind, element.engine];
     case 'program':
       return [element.kind, element.program, element.lacks ?? []];
+    case 'migration':
+      return [element.kind, element.id, element.version];
     case 'cron-lines':
       return [element.kind, element.lines];
     case 'sizes':

@@ -28,18 +28,16 @@ const trials = ({ config, steps, actual }: Planned): readonly Step[] =>
       const unit = actual.get(node)?.get(`unit ${stackUnit(name)}`);
       return unit?.kind === 'unit' && unit.runs === true;
     };
-    const trial = `make a backup, and try the new containers of ${name} without visitors`;
+    // The backup before the migration is the way back.
+    const isMigrated = steps.some(({ id, wave }) => wave === 'migrate' && id === `cluster/migrate compose-${name}`);
+    const names = all.map((each) => each.name);
+    const trial = `${isMigrated ? '' : 'make a backup, and '}try the new containers of ${name} without visitors`;
     return changed.map((step) => ({
       ...{ id: `${step.node}/trial of ${name}`, node: step.node, wave: 'proof', origin: place },
       title: runs(step) ? `${trial}${front ? ', if they run there' : ''}` : `check the images and volumes of ${name}`,
       action: {
         kind: 'run',
-        commands: [
-          tryStack(
-            name,
-            all.map((each) => each.name),
-          ),
-        ],
+        commands: [{ ...tryStack(name, names), ...(isMigrated && { env: { HAS_BACKUP: 'yes' } }) }],
       },
     }));
   });

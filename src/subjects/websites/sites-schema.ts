@@ -7,6 +7,7 @@ import * as z from 'zod';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described, filled, hostName, isNo, lackingFields, path, yesOrNo } from '../../config/schema/fields.ts';
 import { composeOfSiteSchema } from '../compose/compose-schema.ts';
+import { migrateSchema } from '../migrations/migrate-schema.ts';
 import { packagedPrograms } from '../packaged/program-list.ts';
 import { expectSchema, healthPath, url } from './expect-schema.ts';
 import { maintenanceSchema } from './front/maintenance.ts';
@@ -163,6 +164,7 @@ const siteFields = {
   )
     .optional()
     .register(uselessBeside, { redirect: 'Visitors are redirected to another site' }),
+  migrate: migrateSchema.optional(),
   expect: expectSchema.optional(),
   drill: drillSchema.optional(),
 };

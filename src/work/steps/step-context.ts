@@ -83,4 +83,6 @@ export interface StepContext {
   readonly onNotice: (notice: Diagnostic) => void;
   /** Reports a line of a tool's output, or the progress of a wait. */
   readonly onLine: (line: string) => void;
+  /** Prints a line from a node that stays on the screen and in logs. */
+  readonly onOutput?: (node: string, line: string) => void;
 }

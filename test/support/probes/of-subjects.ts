@@ -64,6 +64,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
     stackProbes.uploads,
     uploadsAtPort,
   ],
+  migrations: 'no data',
   visitors: 'no data',
   websites: [pages],
   updates: 'no data',

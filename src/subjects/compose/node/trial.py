@@ -1,11 +1,27 @@
 # ---- The next version, before a visitor gets it ----
-def try_next(service, *in_file):
+def check_next(service: str) -> tuple[Stack, Stack]:
     stack = Stack(service, is_trial=True)
     for each in stack.containers.values():
         check_image(each)
     old = Stack(service)
     check_volumes(old, stack)
     check_owners(old, stack)
+    return old, stack
+
+
+def migrate(service: str, name: str, command: str) -> None:
+    from relais_stacks.migrate import run_migration
+
+    old, stack = check_next(service)
+    check_database(old.facts.get("account"), stack.facts.get("account"))
+    keep_password(old.facts.get("account"), stack.facts)
+    run_trial(stack, lambda: sys.exit(run_migration(stack, name, command)))
+
+
+def try_next(service, *in_file):
+    from relais_stacks.new_version import make_backup, prepare_trial
+
+    old, stack = check_next(service)
     if in_file and is_stopped(service):
         check_renamed(stack, in_file)
     if not has_containers(old):
@@ -13,21 +29,14 @@ def try_next(service, *in_file):
         stack.hold(True)
         return
     if "overlap" in stack.facts:
-        from relais_stacks.new_version import prepare_trial
-
         prepare_trial(old, stack)
     check_database(old.facts.get("account"), stack.facts.get("account"))
     keep_password(old.facts.get("account"), stack.facts)
     # The second engine of a file has its name after that of the program.
     engine = (stack.facts.get("account") or {}).get("engine")
     backups = glob.glob(f"{PROGRAMS}/backups-{engine}") or [f"{PROGRAMS}/backups"]
-    has_backup = stack.facts.get("account") and os.path.exists(backups[0])
-    if has_backup:
-        print("makes a backup of the database", flush=True)
-        about = json.loads(run(backups[0], "now"))
-        backup = about["name"]
-        for name in about.get("deleted", []):
-            print(f"has deleted the backup {name}, because its disk has no room", flush=True)
+    has_backup = stack.facts.get("account") and os.path.exists(backups[0]) and "HAS_BACKUP" not in os.environ
+    backup = has_backup and make_backup(backups[0])
     try:
         run_trial(stack)
     except Failed as why:
@@ -38,16 +47,13 @@ def try_next(service, *in_file):
         succeeds(backups[0], "passed", backup, service)
 
 
-def run_trial(stack: Stack) -> None:
-    from relais_stacks.new_version import await_health, find_needed
+def run_trial(stack: Stack, instead=None) -> None:
+    from relais_stacks.new_version import try_page
 
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     signal.signal(signal.SIGHUP, lambda *_: sys.exit(129))
     try:
-        names = [name for name in find_needed(stack) if name not in stack.later]
-        print(f"starts {', '.join(names)}", flush=True)
-        stack.start(names)
-        await_health(stack, [stack.containers[name] for name in names])
+        instead() if instead else try_page(stack)
     finally:
         stack.stop()
         stack.remove()
@@ -210,16 +216,9 @@ def overlap(service: str) -> None:
 
 # ---- For relais restart ----
 def await_page(service: str) -> None:
-    """Asks as a visitor does, who waits while the containers start."""
-    from relais_stacks.new_version import TRIAL_S
-    from relais_stacks.pages import ask_page
+    from relais_stacks.new_version import await_visit
 
-    page, until = urllib.parse.urlsplit(Stack(service).facts.get("page") or ""), time.monotonic() + TRIAL_S
-    port = page.port or (443 if page.scheme == "https" else 80)
-    while page.scheme and not 0 < (status := ask_page(page, "127.0.0.1", port)) < 500:
-        if time.monotonic() > until:
-            raise Failed(f"After {TRIAL_S} s, {page.path} {f'answers with {status}' if status else 'gives no answer'}.")
-        time.sleep(0.5)
+    await_visit(Stack(service))
 
 
 # ---- For relais status ----
@@ -249,7 +248,7 @@ def state():
 
 
 VERBS = {"run": keep_running, "down": down, "hold": hold, "try": try_next, "await": await_page, "state": state}
-VERBS |= {"expect": expect, "stop-workers": stop_workers, "overlap": overlap}
+VERBS |= {"expect": expect, "stop-workers": stop_workers, "overlap": overlap, "migrate": migrate}
 VERBS["prepare"] = lambda service: Stack(service, is_trial=True).prepare_database()
 VERBS["rehearse"] = lambda service: run_trial(Stack(service, is_trial=True))
 

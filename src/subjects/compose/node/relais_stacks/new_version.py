@@ -1,5 +1,6 @@
 """Made by relais: chooses the containers of a new version that start next to the old one, and waits for their page."""
 
+import json
 import time
 from collections.abc import Callable, Collection
 from urllib.parse import urlsplit
@@ -14,6 +15,22 @@ from relais_stacks.running import Container, Stack, Version
 # Programs may need minutes for their migrations.
 TRIAL_S = 180
 PODMAN = ("podman", "--events-backend=none", "--runtime=runc")
+
+
+def make_backup(program: str) -> str:
+    """Returns its name."""
+    print("makes a backup of the database", flush=True)
+    about = json.loads(run(program, "now"))
+    for name in about.get("deleted", []):
+        print(f"has deleted the backup {name}, because its disk has no room", flush=True)
+    return str(about["name"])
+
+
+def try_page(stack: Version) -> None:
+    names = [name for name in find_needed(stack) if name not in stack.later]
+    print(f"starts {', '.join(names)}", flush=True)
+    stack.start(names)
+    await_health(stack, [stack.containers[name] for name in names])
 
 
 def find_needed(stack: Stack) -> list[str]:
@@ -51,6 +68,16 @@ def await_health(stack: Stack, tried: Collection[Container], check: Callable[[],
             ports = [f"{each.name}:{port['target']}" for each in tried for port in each.facts["ports"]]
             where = f" at {ports[0]}" if len(ports) == 1 else ""
             raise Failed(f"{output}\nAfter {TRIAL_S} s, the new version still {how}{where}.")
+
+
+def await_visit(stack: Stack) -> None:
+    """Asks as a visitor does, who waits while the containers start."""
+    page, until = urlsplit(stack.facts.get("page") or ""), time.monotonic() + TRIAL_S
+    port = page.port or (443 if page.scheme == "https" else 80)
+    while page.scheme and not 0 < (status := ask_page(page, "127.0.0.1", port)) < 500:
+        if time.monotonic() > until:
+            raise Failed(f"After {TRIAL_S} s, {page.path} {f'answers with {status}' if status else 'gives no answer'}.")
+        time.sleep(0.5)
 
 
 # ---- With `overlap: yes` ----

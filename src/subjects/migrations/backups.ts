@@ -1,0 +1,81 @@
+/** The backups before a migration, and the commands that restore them. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { command } from '../../command/command.ts';
+import { quote } from '../../command/quote.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import type { Host } from '../../hosts/host.ts';
+import type { StepContext } from '../../work/steps/step-context.ts';
+import { makeBackup } from '../database/backups/backup-commands.ts';
+import { backupsProgram } from '../database/backups/backups-fact.ts';
+import { backupsOf } from '../database/backups/wanted-backups.ts';
+import type { UsedEngine } from '../database/engine.ts';
+import { databaseOf } from '../database/names.ts';
+import { enginesOf } from '../database-engines.ts';
+import { definitionOf, type Migration } from './migration.ts';
+import type { MigrationRun } from './migration-element.ts';
+
+/** A stack says which one it uses. Other applications may use each of their service. */
+export const enginesFor = (migration: Migration, config: ClusterConfig): readonly UsedEngine[] =>
+  enginesOf(config).filter(({ name }) =>
+    migration.root === undefined
+      ? definitionOf(migration)?.account?.engine === name
+      : databaseOf(migration.service ?? {}, name) !== undefined,
+  );
+
+export const backedUpFor = (migration: Migration, config: ClusterConfig): readonly UsedEngine[] =>
+  backupsOf(config) === undefined ? [] : enginesFor(migration, config);
+
+/** Returns their names by engine, or why one has failed. It waits for a nightly backup. */
+export const makeBackups = async (
+  migration: Migration,
+  host: Host,
+  { config, signal, onLine, onOutput }: StepContext,
+): Promise<MigrationRun['backups'] | string> => {
+  const names: Record<string, string> = {};
+  for (const engine of backedUpFor(migration, config)) {
+    onLine(`makes a backup on ${host.name}`);
+    let answer = await host.run(makeBackup(engine), { signal });
+    for (let tried = 0; tried < 200 && answer.stderr.includes('is making a backup'); tried++) {
+      onLine('waits for another backup');
+      await pause(3000);
+      answer = await host.run(makeBackup(engine), { signal });
+    }
+    const name = /"name":"([\d-]+)"/.exec(answer.stdout)?.[1];
+    if (answer.exitCode !== 0 || name === undefined) return answer.stderr;
+    for (const line of answer.stderr.match(/^.* is deleted: .*$/gm) ?? []) onOutput?.(host.name, line);
+    names[engine.name] = name;
+  }
+  return names;
+};
+
+/** Only the last two before successful migrations stay, so that deploys do not displace the nightly ones. */
+export const markPassed = async (
+  migration: Migration,
+  { backups }: MigrationRun,
+  host: Host | undefined,
+  config: ClusterConfig,
+): Promise<void> => {
+  for (const engine of backedUpFor(migration, config))
+    await host?.run(command(backupsProgram(engine), 'passed', backups[engine.name] ?? '', migration.name));
+};
+
+/** Returns lines for a remedy. */
+export const wayBack = (
+  migration: Migration,
+  { backups, firstBackups }: MigrationRun,
+  config: ClusterConfig,
+): string => {
+  const commands = enginesFor(migration, config).flatMap(({ name: engine }) => {
+    if (backups[engine] === undefined) return [];
+    const { names = [] } = databaseOf(migration.service ?? {}, engine) ?? {};
+    const database = definitionOf(migration)?.account?.database ?? (names.length === 1 ? names[0] : undefined);
+    const ofEngine = enginesOf(config).length > 1 ? ` --engine ${engine}` : '';
+    return [
+      `relais backup restore ${quote(database ?? 'DATABASE')} --from ${backups[engine]}${ofEngine}`,
+      ...(database === undefined && names.length > 1 ? [`DATABASE is one of ${names.join(', ')}.`] : []),
+      ...(firstBackups?.[engine] ? [`The backup before the first attempt is ${firstBackups[engine]}.`] : []),
+    ];
+  });
+  if (commands.length === 0) return 'relais made no backup before it.';
+  return ['To restore the tables as they were before it, without the rows written since:', ...commands].join('\n');
+};

@@ -1,0 +1,1 @@
+"""Made by relais: runs the command of `migrate:`."""

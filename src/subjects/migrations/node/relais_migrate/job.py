@@ -1,0 +1,151 @@
+"""Made by relais: runs a migration in the unit relais-migrate-ID, so that a lost connection does not end it.
+
+migrate stage ID             unpacks the next version of /srv/relais/ID, a tar on stdin
+migrate start ID OPTION...   starts the unit with these options of systemd-run, for the Job on stdin
+migrate run ID               for that unit: runs the job, and writes its end into the record
+migrate enter ID             for run: becomes the command
+migrate follow ID            prints its output until it has ended
+"""
+
+import grp
+import json
+import os
+import pwd
+import signal
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+
+from relais_migrate.next_version import NextVersion
+
+RECORDS = "/var/lib/relais-migrations"
+WORK = "/var/cache/relais-migrate"
+SITES = "/srv/relais"
+MOST_SHOWN_BYTES = 1 << 20
+
+
+@dataclass
+class Job:
+    words: list[str]
+    address: str = ""
+    is_staged: bool = False
+    folder: str = "/"
+    user: str = "root"
+    group: str = ""
+    groups: Sequence[str] = ()
+    state_folders: Sequence[str] = ()
+
+
+def main(verb: str, name: str, *options: str) -> None:
+    verbs: dict[str, Callable[..., None]] = {each.__name__: each for each in (stage, start, run, enter, follow)}
+    try:
+        os.makedirs(f"{WORK}/{name}", mode=0o700, exist_ok=True)
+        verbs[verb](name, *options)
+    except (OSError, KeyError, subprocess.CalledProcessError) as error:
+        sys.exit(f"relais: {error}")
+
+
+def next_version(name: str) -> NextVersion:
+    return NextVersion(f"{SITES}/{name}", f"{WORK}/{name}/next")
+
+
+def read_job(name: str) -> Job:
+    with open(f"{WORK}/{name}/job.json", encoding="utf-8") as file:
+        return Job(**json.load(file))
+
+
+def is_running(name: str) -> bool:
+    words = ("systemctl", "show", "--property=ActiveState", "--value", f"relais-migrate-{name}.service")
+    return subprocess.check_output(words, text=True).strip() not in ("inactive", "failed")
+
+
+# ---- For the apply ----
+def stage(name: str) -> None:
+    if is_running(name):
+        raise OSError("another migration still runs")
+    next_version(name).unpack()
+
+
+def start(name: str, *options: str) -> None:
+    if is_running(name):
+        raise OSError("another migration still runs")
+    with open(f"{WORK}/{name}/job.json", "wb") as file, open(f"{WORK}/{name}/output", "wb") as output:
+        file.write(sys.stdin.buffer.read())
+    unit = (f"--unit=relais-migrate-{name}.service", "--collect", "--service-type=exec", "--quiet")
+    log = f"--property=StandardOutput=append:{output.name}"
+    subprocess.check_call(("systemd-run", *unit, log, *options, sys.argv[0], "run", name))
+
+
+def follow(name: str) -> None:
+    with open(f"{WORK}/{name}/output", "a+b") as output:
+        output.seek(0)
+        is_over = False
+        while not is_over:
+            time.sleep(0.5)
+            is_over = not is_running(name)
+            sys.stdout.buffer.write(output.read(MOST_SHOWN_BYTES - output.tell()))
+            sys.stdout.buffer.flush()
+        if output.read(1):
+            print(f"\nThe rest is in {output.name}")
+
+
+# ---- In the unit ----
+def run(name: str) -> None:
+    """A stop of the unit ends this process, too. So the record stays `begun`, whatever the command's exit code is."""
+    job = read_job(name)
+    had_address = has_address(job.address)
+    code = subprocess.call((sys.argv[0], "enter", name))
+    if code != 0:
+        print(f"The command ended with {f'exit code {code}' if code > 0 else f'signal {-code}'}.")
+        note_end(name, "failed")
+    elif had_address and not has_address(job.address):
+        print(f"The command succeeded, but {job.address} has left this node. Changes to files and SQLite may be lost.")
+    else:
+        note_end(name, "done")
+    if job.is_staged:
+        next_version(name).remove()
+
+
+def has_address(ip: str) -> bool:
+    return bool(ip and subprocess.check_output(("/bin/ip", "-o", "address", "show", "to", ip, "permanent")))
+
+
+def note_end(name: str, state: str) -> None:
+    path = f"{RECORDS}/{name}.json"
+    with open(path) as file:
+        record = json.load(file)
+    record["serial"] += 1
+    record["last"]["state"] = state
+    if state == "done":
+        record["done"] = [*record["done"][-99:], record["last"]["version"]]
+    with open(f"{path}.new", "w") as file:
+        os.fchmod(file.fileno(), 0o600)
+        json.dump(record, file)
+        file.flush()
+        os.fsync(file.fileno())
+    os.replace(file.name, path)
+    os.fsync(os.open(RECORDS, os.O_DIRECTORY))
+
+
+def enter(name: str) -> None:
+    job = read_job(name)
+    user = pwd.getpwuid(int(job.user)) if job.user.isdigit() else pwd.getpwnam(job.user)
+    names = (job.group or str(user.pw_gid), *job.groups)
+    group, *others = (int(each) if each.isdigit() else grp.getgrnam(each).gr_gid for each in names)
+    variables = {"HOME": user.pw_dir, **os.environ, "USER": user.pw_name, "LOGNAME": user.pw_name}
+    if folders := [f"/var/lib/{each.partition(':')[0]}" for each in job.state_folders]:
+        variables["STATE_DIRECTORY"] = ":".join(folders)
+    for folder in folders:
+        if not os.path.lexists(folder):
+            os.makedirs(folder)
+            os.lchown(folder, user.pw_uid, group)
+    if job.is_staged:
+        next_version(name).mount()
+    os.setgroups([*os.getgrouplist(user.pw_name, group), *others])
+    os.setgid(group)
+    os.setuid(user.pw_uid)
+    os.chdir(user.pw_dir if job.folder == "~" else job.folder)
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)
+    os.execve(job.words[0], job.words, variables)

@@ -1,0 +1,159 @@
+/** `migrate:` and `relais exec` for a folder, a unit and a stack, while visitors order. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setTimeout as pass } from 'node:timers/promises';
+import { afterAll, describe, expect, it, vi } from 'vitest';
+import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
+import { hostOfLab } from '../../../src/extras/lab/log-in.ts';
+import { writeFiles } from '../../stories/scene.ts';
+import { labForTests } from '../../support/lab-for-tests.ts';
+import { adminOf, patiently } from '../admin.ts';
+import { prepareNode } from '../compose/overlap-site.ts';
+import { openBrowser } from '../packaged/browser.ts';
+import { runRelais } from '../run-relais.ts';
+import { startRelais } from '../start-relais.ts';
+import { folderFiles, servicesAt, stackFiles, unitFiles, type Version } from './sites.ts';
+
+const impossible = await realHostsImpossible();
+const nodes = ['web1', 'web2'] as const;
+const sites = ['shop', 'app', 'stack'] as const;
+const apply = ['apply', '--yes', '--output', 'plain'];
+
+describe.skipIf(impossible !== undefined)('migrate', () => {
+  const { lab } = labForTests({ name: 'migrations', nodes: [...nodes, 'arbiter'], hosts: 'both-databases-and-stacks' });
+  const folder = mkdtempSync(path.join(tmpdir(), 'relais-migrations-'));
+  afterAll(() => rmSync(folder, { recursive: true }));
+  const { on, relais, readAll, run, serving } = adminOf(lab, () => folder);
+  const addressOf = (host: string): string => hostOfLab(lab(), host).address;
+  const ip = (): string => addressOf('web1').replace(/\d+$/, '100');
+  const everywhere = (script: string) => Promise.all(nodes.map((node) => on(node, script)));
+  const order = (site: string): Promise<string> =>
+    openBrowser(ip(), `${site}.test`)('/', { body: '' }).then(
+      ({ status, text }) => (status === 200 ? text : `HTTP ${status}`),
+      String,
+    );
+  const runsOfShop = () => relais('exec', 'shop.test', '--', 'cat', 'storage/runs');
+
+  const write = (number: number, others: Partial<Record<(typeof sites)[number], Version>> = {}): void => {
+    const { shop = { number }, app = { number }, stack = { number } } = others;
+    for (const site of sites) rmSync(path.join(folder, site), { recursive: true, force: true });
+    writeFiles(folder, {
+      ...{ ...folderFiles(shop), ...unitFiles(app), ...stackFiles(stack) },
+      'relais.yaml': `cluster: migrations
+nodes: { web1: ${addressOf('web1')}, web2: ${addressOf('web2')} }
+arbiter: ${addressOf('arbiter')}
+fencing: none
+failover: patient
+${servicesAt(ip())}`,
+    });
+  };
+
+  /** Each site has to give just these answers. */
+  const whileOrdering = async <T>(expected: readonly string[], work: () => Promise<T>): Promise<T> => {
+    let isOver = false;
+    const visits = sites.map(async (site) => {
+      const answers: string[] = [];
+      for (; !isOver; await pass(300)) answers.push(await order(site));
+      return [...answers, await order(site)];
+    });
+    const result = await work().finally(() => (isOver = true));
+    const answers = await Promise.all(visits);
+    process.stderr.write(`orders: ${answers.map(({ length }) => length).join(', ')}\n`);
+    expect(answers.map((each) => [...new Set(each)])).toEqual(sites.map(() => expected));
+    return result;
+  };
+
+  const fail = async (...words: readonly string[]): Promise<string> => {
+    const { exitCode, stdout, stderr } = await run(...words);
+    expect(exitCode, stdout + stderr).toBe(1);
+    return stdout + stderr;
+  };
+
+  const interrupt = async (number: number, signal: 'SIGINT' | 'SIGKILL'): Promise<void> => {
+    write(2, { shop: { number } });
+    await everywhere('touch /srv/signs/wait');
+    const when = (_: string, stderr: string): boolean => stderr.includes(`shop ${number} as`);
+    const { exitCode, stderr } = await runRelais(folder, apply, { signal, when });
+    expect(exitCode, stderr).toBeGreaterThan(128);
+  };
+
+  it('makes the tables in the first apply', async () => {
+    await everywhere(prepareNode);
+    write(1);
+    await relais(...apply);
+    expect(await Promise.all(sites.map(order))).toEqual(['1', '1', '1']);
+  });
+
+  it('runs commands as each kind of site', async () => {
+    write(1);
+    const print = ['--', 'sh', '-c', 'echo "$(id -u) $(pwd -P) $RELEASE $GREETING $0"; exit 7', '$HOME %n'];
+    for (const [words, stdout] of [
+      [['shop.test'], '33 /srv/relais/shop.test/live   $HOME %n\n'],
+      [['app.test'], '33 /srv/relais/app/live 1 100% two words $HOME %n\n'],
+      [['-u', 'root', 'app'], '0 /srv/relais/app/live 1 100% two words $HOME %n\n'],
+      [['stack.test'], '1000 /code   $HOME %n\n'],
+    ] as const)
+      expect(await run('exec', ...words, ...print)).toMatchObject({ exitCode: 7, stdout });
+  });
+
+  it('adds a column before the version that needs it gets an order', async () => {
+    write(2);
+    const output = await whileOrdering(['1', '2'], () => readAll(...apply));
+    expect(output.match(/Applying shop.m2... OK/g), output).toHaveLength(2);
+    expect(output).toContain('shop 2 as www-data');
+    expect(output).toContain('release 2 as www-data, 100% two words');
+    const [, node = '', kept] = /\[(\w+)\] Files that .* see (\S+)/.exec(output) ?? [];
+    expect(await on(node, `cat ${kept}/database/report`)).toBe('2');
+    expect(await relais('exec', 'stack', '--', 'cat', '/files/runs')).toBe('1000\n1000\n');
+    expect(await runsOfShop()).toBe('12');
+  });
+
+  it.each(sites)('leaves the old version of %s serving if it fails', async (site) => {
+    write(2, { [site]: { number: 3, fails: true } });
+    const output = await whileOrdering(['2'], () => fail(...apply));
+    expect(output).toMatch(/no_such_column[\s\S]*The old version keeps serving/);
+    expect(output).not.toContain('not-as-before');
+    if (site !== 'app') return;
+    const hasColumn = `runuser -u postgres -- psql -Atc '\\d shop_order' orders | grep -c ^c3 || :`;
+    const node = await serving();
+    expect(await on(node, hasColumn)).toBe('1');
+    await relais(...(/relais (backup restore .*)/.exec(output)?.[1] ?? '').split(' '), '--yes');
+    expect([await on(node, hasColumn), await order(site)]).toEqual(['0', '2']);
+  });
+
+  it('continues without a killed apply, and the next one waits for it', async () => {
+    await interrupt(4, 'SIGKILL');
+    expect(await fail('move', 'web', '--yes')).toContain('migration of shop.test still runs');
+    const next = startRelais(folder, ['apply', '--yes', '--output', 'ndjson']);
+    await next.says('It is not started again');
+    expect(await order('shop')).toBe('2');
+    await everywhere('rm /srv/signs/wait');
+    expect(await next.ended).toMatchObject({ exitCode: 0 });
+    expect([await order('shop'), await runsOfShop()]).toEqual(['4', '1234']);
+  });
+
+  it('runs neither in a rollback, nor after it, nor for a node without its record', async () => {
+    write(2, { shop: { number: 4 } });
+    await relais('rollback', '--yes');
+    expect(await order('shop')).toBe('2');
+    await on(await serving(), 'rm -r /var/lib/relais-migrations');
+    expect(await readAll('apply', '--yes')).toContain('already migrated');
+    expect([await order('shop'), await runsOfShop()]).toEqual(['4', '1234']);
+    expect(new Set(await everywhere('ls /var/lib/relais-migrations')).size).toBe(1);
+  });
+
+  it('asks before it runs again if the service has moved after an interruption', async () => {
+    const [from, to] = (await serving()) === 'web1' ? nodes : ([nodes[1], nodes[0]] as const);
+    await interrupt(5, 'SIGINT');
+    await on(from, `crm_resource --resource web-ip --move --node ${to}; crm_resource --wait`);
+    await vi.waitFor(async () => expect(await serving()).toBe(to), patiently(120_000));
+    await on(from, 'crm_resource --resource web-ip --clear');
+    await everywhere('rm /srv/signs/wait');
+    expect(await fail(...apply)).toContain('relais migration again shop.test');
+    expect([await order('shop'), await runsOfShop()]).toEqual(['4', '12345']);
+    await relais('migration', 'again', 'shop.test');
+    expect(await readAll(...apply)).toContain(`[${to}] shop 5 as www-data`);
+    expect([await order('shop'), await runsOfShop()]).toEqual(['5', '123455']);
+  });
+});
