@@ -69,6 +69,24 @@ lead_away() {
   attrd_updater --name "$ready" --update 0 --delay 0
 }
 lead_away_first() { [ "$how" != restart ] || lead_away; }
+# An address stays with PostgreSQL's primary, whatever its program answers. So the primary has to move.
+move_primary() {
+  [ "$how $way" = 'restart forth' ] && [ -e /usr/local/lib/relais/patroni.py ] || return 0
+  database='database-postgresql'
+  [ -x /usr/local/lib/relais/$database ] || database=database
+  needs="//rsc_location[.//@attribute='$ready'][@rsc=//rsc_location[.//@attribute='$database-ready']/@rsc]"
+  rules=$(cibadmin --query --xpath "$needs" 2>/dev/null)
+  address=$(echo "$rules" | sed -n 's/.* rsc="\([^"]*\)".*/\1/p' | head -n 1)
+  [ -n "$address" ] && [ "$(crm_resource --locate --quiet --resource "$address")" = "$node" ] || return 0
+  for other in $(crm_node --partition); do
+    for name in $(echo "$rules" | sed -n 's/.* attribute="\([^"]*-ready\)".*/\1/p'); do
+      attrd_updater --name "$name" --query --node "$other" | grep -q 'value="1"' || continue 2
+    done
+    /usr/local/lib/relais/$database hand-over "$other" >&2 && timeout 60 crm_resource --wait
+    touch "/run/relais-$ready"
+    return
+  done
+}
 # A rollback may have restored the program of an earlier relais.
 pause_visitors() {
   program=/usr/local/lib/relais/once
@@ -170,7 +188,7 @@ sound='' had_visitors='' patience=15
 case "$way $* " in forth*' restart '* | forth*' start '*) patience=70 ;; esac
 each note_sound "$@"
 each lead_away_first "$@"
-[ "$meanwhile$had_visitors" != 'others serveyes' ] || timeout 30 crm_resource --wait
+[ "$meanwhile$had_visitors" != 'others serveyes' ] || { timeout 30 crm_resource --wait; each move_primary "$@"; }
 had_visitors=
 each take_over "$@"
 well=
