@@ -54,7 +54,7 @@ ${servicesAt(ip())}`,
     let isOver = false;
     const visits = sites.map(async (site) => {
       const answers: string[] = [];
-      for (; !isOver; await pass(300)) answers.push(await order(site));
+      for (; !isOver; await pass(1000)) answers.push(await order(site));
       return [...answers, await order(site)];
     });
     const result = await work().finally(() => (isOver = true));
@@ -104,7 +104,7 @@ ${servicesAt(ip())}`,
     expect(output).toContain('shop 2 as www-data');
     expect(output).toContain('release 2 as www-data, 100% two words');
     const [, node = '', kept] = /\[(\w+)\] Files that .* see (\S+)/.exec(output) ?? [];
-    expect(await on(node, `cat ${kept}/database/report`)).toBe('2');
+    expect(await on(node, `cat ${kept}/database/report-2`)).toBe('2');
     expect(await relais('exec', 'stack', '--', 'cat', '/files/runs')).toBe('1000\n1000\n');
     expect(await runsOfShop()).toBe('12');
   });

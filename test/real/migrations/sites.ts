@@ -96,7 +96,7 @@ $db->query($_SERVER['REQUEST_METHOD'] == 'POST' ? 'INSERT INTO orders (c${number
 echo ${number};`,
   'shop/database/migrate.php': `${open}
 file_put_contents('storage/runs', '${number}', FILE_APPEND);
-file_put_contents('database/report', '${number}');
+file_put_contents('database/report-${number}', '${number}');
 echo 'shop ${number} as ', shell_exec('id -un');
 while (glob('/srv/signs/wait')) usleep(200000);
 $db->exec('PRAGMA journal_mode=WAL; CREATE TABLE IF NOT EXISTS orders (id INTEGER PRIMARY KEY)');

@@ -39,7 +39,8 @@ class Job:
 
 
 def main(verb: str, name: str, *options: str) -> None:
-    verbs: dict[str, Callable[..., None]] = {each.__name__: each for each in (stage, start, run, enter, follow)}
+    verbs: dict[str, Callable[..., None]] = {"stage": stage, "start": start, "follow": follow}
+    verbs.update(run=run, enter=enter)
     try:
         os.makedirs(f"{WORK}/{name}", mode=0o700, exist_ok=True)
         verbs[verb](name, *options)
