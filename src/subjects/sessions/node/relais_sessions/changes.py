@@ -6,7 +6,7 @@ import struct
 import sys
 import time
 
-from relais_sessions.folder import NAME, Folder
+from relais_sessions.folder import NAME, Folder, find_places
 
 CLOSE_WRITE, DELETE, Q_OVERFLOW = 0x8, 0x200, 0x4000
 
@@ -16,8 +16,12 @@ class Changes:
         self.closed: dict[str, float] = {}
         libc = ctypes.CDLL(None, use_errno=True)
         self.file: int = libc.inotify_init1(os.O_NONBLOCK | os.O_CLOEXEC)
-        if libc.inotify_add_watch(self.file, path.encode(), CLOSE_WRITE | DELETE) < 0:
-            sys.exit(f"{path}: {os.strerror(ctypes.get_errno())}")
+        self.places: dict[int, str] = {}
+        for place in find_places(path):
+            watch = libc.inotify_add_watch(self.file, os.path.join(path, place).encode(), CLOSE_WRITE | DELETE)
+            if watch < 0:
+                sys.exit(f"{path}: {os.strerror(ctypes.get_errno())}")
+            self.places[watch] = place
 
     def read(self, folder: Folder) -> list[str]:
         """Notes the changes in `folder`. Returns the sessions that the other nodes have to get, or to end."""
@@ -25,8 +29,8 @@ class Changes:
         events = os.read(self.file, 1 << 20)
         at = 0
         while at < len(events):
-            _, mask, _, length = struct.unpack_from("iIII", events, at)
-            name = os.fsdecode(events[at + 16 : at + 16 + length].rstrip(b"\0"))
+            watch, mask, _, length = struct.unpack_from("iIII", events, at)
+            name = self.places.get(watch, "") + os.fsdecode(events[at + 16 : at + 16 + length].rstrip(b"\0"))
             at += 16 + length
             if mask & Q_OVERFLOW:
                 # There were more changes than the kernel remembers. Beginning again compares everything.

@@ -16,7 +16,8 @@ from relais_sessions.compare import Copy
 from relais_sessions.removals import Removal, Removals, sync
 
 # PHP's own names (mod_files.c, ps_files_valid_key). Nothing else is sent, or written.
-NAME = re.compile(r"sess_[A-Za-z0-9,-]{1,256}")
+# A site with a user has them in its own subfolder.
+NAME = re.compile(r"(?:site-[A-Za-z0-9._-]+/)?sess_[A-Za-z0-9,-]{1,256}")
 LARGEST = 64 << 20
 # Linux writes a file to its disk after 30 s.
 UNCERTAIN_NS = 60 * 10**9
@@ -37,9 +38,21 @@ class Seen(NamedTuple):
     size: int
 
 
+def find_places(path: str) -> list[str]:
+    """Returns how the names of sessions begin. Nobody but root can replace a subfolder of root."""
+    places = [""]
+    for each in sorted(glob.glob("site-*", root_dir=path)):
+        with suppress(FileNotFoundError):
+            about = os.lstat(os.path.join(path, each))
+            if stat.S_ISDIR(about.st_mode) and about.st_uid == os.geteuid():
+                places.append(f"{each}/")
+    return places
+
+
 class Folder:
     def __init__(self, path: str, removals: Removals) -> None:
         self.path, self.removals = path, removals
+        self.places = find_places(path)
         for unfinished in glob.glob(self.at(".relais-*")):
             os.unlink(unfinished)
         found = self.scan()
@@ -59,12 +72,16 @@ class Folder:
 
     def scan(self) -> dict[str, os.stat_result]:
         found = {}
-        with os.scandir(self.path) as entries:
-            for entry in entries:
-                with suppress(FileNotFoundError):
-                    if NAME.fullmatch(entry.name) and entry.is_file(follow_symlinks=False):
-                        found[entry.name] = entry.stat(follow_symlinks=False)
+        for place in self.places:
+            with suppress(FileNotFoundError), os.scandir(self.at(place)) as entries:
+                for entry in entries:
+                    with suppress(FileNotFoundError):
+                        if NAME.fullmatch(place + entry.name) and entry.is_file(follow_symlinks=False):
+                            found[place + entry.name] = entry.stat(follow_symlinks=False)
         return found
+
+    def has_place_for(self, name: str) -> bool:
+        return NAME.fullmatch(name) is not None and name[: name.find("/") + 1] in self.places
 
     def ends_in_zeros(self, name: str) -> bool:
         session = self.read(name) if name in self.uncertain else None
@@ -203,7 +220,7 @@ class Folder:
             ctypes.CDLL(None).syncfs(folder)
             os.close(folder)
             return
-        for path in [*map(self.at, names), self.at(".")]:
+        for path in [*map(self.at, names), *{self.at(os.path.dirname(name) or ".") for name in names}]:
             # It may be gone, or not be a file.
             with suppress(OSError):
                 sync(path)

@@ -100,7 +100,7 @@ class Node:
 
     def accept(self, head: Head, content: bytes) -> None:
         folder, name = self.folder, head["name"]
-        if not NAME.fullmatch(name):
+        if not folder.has_place_for(name):
             return
         known_logout, own = folder.removals.logout_time(name), folder.look(name)
         if head.get("logout", 0) > known_logout:
