@@ -28,6 +28,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'real/examples': ['../examples'],
   'real/fencing': ['subjects/fencing'],
   'real/front': ['subjects/websites'],
+  'real/site-users': ['subjects/site-users'],
   'real/health': ['subjects/websites', 'subjects/address'],
   'real/imported-live': ['extras/import'],
   'real/job-record': ['subjects/jobs'],

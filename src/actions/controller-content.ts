@@ -97,7 +97,9 @@ const contentOf = async (
   const rules = new Map(
     await Promise.all([...folders].map(async ([root, { files }]) => [root, await accessRules(files)] as const)),
   );
-  return { ...withoutContent, ...textsOf(texts), accessRulesOf: (folder) => rules.get(folder) ?? '' };
+  const accessRulesOf = (folder: string, only?: string): string =>
+    (rules.get(folder) ?? []).flatMap(({ below, text }) => (below === (only ?? below) ? text : [])).join('\n');
+  return { ...withoutContent, ...textsOf(texts), accessRulesOf };
 };
 
 const textsOf = (texts: ReadonlyMap<string, ReadFile>): Pick<ControllerContent, 'textOf' | 'secretOf'> => ({
@@ -187,9 +189,14 @@ interface ReadFile {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-const accessRules = async (files: readonly ControllerFile[]): Promise<string> => {
+const accessRules = (files: readonly ControllerFile[]) => {
   const named = files.filter((file) => path.basename(file.path) === '.htaccess' && file.sizeBytes <= mostBytes);
-  return (await Promise.all(named.map(({ real }) => readFile(real, 'utf8').catch(() => '')))).join('\n');
+  return Promise.all(
+    named.map(async (file) => ({
+      below: path.dirname(file.path),
+      text: await readFile(file.real, 'utf8').catch(() => ''),
+    })),
+  );
 };
 
 /** Far more than any server's configuration. */
@@ -242,7 +249,14 @@ const unfitContent = (
             ]),
         ...(access === undefined || kind?.readsHtaccess === true
           ? []
-          : [unreadRules(site, access, kind, forbids.test([...site.roots.values()].map(accessRulesOf).join('\n')))]),
+          : [
+              unreadRules(
+                site,
+                access,
+                kind,
+                forbids.test([...site.roots.values()].map((root) => accessRulesOf(root)).join('\n')),
+              ),
+            ]),
       ];
     });
   });

@@ -11,7 +11,7 @@ import {
   stackPortsOf,
   syncedOf,
 } from '../subjects/compose/stack-config.ts';
-import { makeDataAndWork, makeMigrate } from '../subjects/field-list.ts';
+import { makeDataAndWork, makeMigrate, withSiteData } from '../subjects/field-list.ts';
 import { withPrograms } from '../subjects/packaged/program-sites.ts';
 import { serviceKinds } from '../subjects/service-kinds.ts';
 import type { TlsContent } from '../subjects/tls/tls-schema.ts';
@@ -56,7 +56,7 @@ export const makeService = (
   const stacks = [...siteStacksOf(name, service, yaml, file).values()].map(({ backend }) => backend);
   const volumes = [{ name, server }, ...stacks].flatMap((each) => syncedOf(each.name, each.server?.compose));
   const excepted = [{ name, server }, ...stacks].flatMap((each) => exceptedOf(each.name, each.server?.compose));
-  return withPrograms({
+  const made = withPrograms({
     name,
     address,
     moreAddresses,
@@ -70,6 +70,7 @@ export const makeService = (
     replaces: service.replaces,
     place: yaml.keyPlace(at),
   });
+  return withSiteData(made);
 };
 
 const withOncePrograms = (server: ServerConfig | undefined, backends: ClusterConfig['backends']) =>

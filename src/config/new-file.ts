@@ -81,7 +81,7 @@ export const printNewFile = (file: NewFile): string => {
     ...syncLines(file),
     ...(file.composeLines ?? []).map((line) => `    ${line}`),
     ...(sites.length === 0 ? [] : [`    ${file.server ?? 'apache'}:`, ...packageLines(file), '      sites:']),
-    ...sites.flatMap(siteLines),
+    ...sites.flatMap((site) => [...siteLines(site), ...userLines(site, file)]),
     ...programLines(file),
     '',
   ].join('\n');
@@ -93,14 +93,41 @@ export const doorLine = (word: string): string =>
     ? 'address: nodes # visitors come to either node, through your load balancer: docs/two-places.md'
     : `address: { name: ${JSON.stringify(word).replace(/^"([\w.-]+)"$/, '$1')} } # always points to the node that serves. \`relais check\` tests the DNS records`;
 
-const databaseLines = ({ database, nodes, arbiter, sites }: NewFile): readonly string[] => {
+/** Sites that a node serves already have their logins and folders as www-data. */
+const getsUsers = ({ sites, sync = [], database }: NewFile): boolean =>
+  sites.length > 1 &&
+  sites.some(runsPhp) &&
+  sync.length === 0 &&
+  (database === undefined || database.name !== undefined) &&
+  sites.every((site) => !('conf' in site) && !site.replaces?.length);
+
+const runsPhp = (site: NewSite): boolean => 'php' in site && site.php === 'yes';
+
+/** With its prefix, a name is no account of the system or of a person. */
+const userLines = (site: NewSite, file: NewFile): readonly string[] => {
+  if (!getsUsers(file) || !('root' in site)) return [];
+  const wordOf = ({ name }: NewSite): string => /^(?:www\.)?([a-z0-9]{0,20})/.exec(name.toLowerCase())?.[1] ?? '';
+  const same = file.sites.filter((each) => wordOf(each) === wordOf(site));
+  const user = `site_${wordOf(site)}${same.length === 1 ? '' : `_${same.indexOf(site) + 1}`}`;
+  const database = file.database?.name && (site === file.sites.find(runsPhp) ? file.database.name : user);
+  return [
+    `          user: ${user} # its own account: other sites can't read its data`,
+    ...(database && runsPhp(site)
+      ? [`          database: ${plain(database)} # PHP logs in at localhost as ${user}, without a password`]
+      : []),
+  ];
+};
+
+const databaseLines = (file: NewFile): readonly string[] => {
+  const { database, nodes, arbiter, sites } = file;
   if (database === undefined)
-    return sites.some((site) => 'php' in site && site.php === 'yes')
+    return sites.some(runsPhp)
       ? [
           '    # database: { engine: mariadb, names: [shop] } # needs an arbiter, and `packages: [php-mysql]` above `sites:`',
         ]
       : [];
   const { engine, name } = database;
+  if (getsUsers(file)) return [`    database: ${engine} # each site names its database below`];
   if (name !== undefined)
     return [
       `    database: { engine: ${engine}, names: [${plain(name)}] } # PHP logs in at localhost as www-data, without a password`,

@@ -16,6 +16,12 @@ export interface SiteConfig {
   readonly php?: true;
   /** Its program writes into that folder, and these files are copied to the other nodes. */
   readonly writable?: true;
+  /** The account of its PHP, files, jobs and database login. Default: www-data. */
+  readonly user?: string;
+  /** With `user`: the replicated folders on the nodes that belong to it. */
+  readonly ownFolders?: readonly string[];
+  /** The name of its database, in the first engine of its service. */
+  readonly database?: string;
   /** The page that a drill writes entries to. */
   readonly drill?: DrillPage;
   /** The URL of a program on the node that answers instead. */

@@ -12,6 +12,7 @@ import type { DatabaseElement } from '../subjects/database/database-element.ts';
 import type { CronLinesElement } from '../subjects/jobs/cron-lines-element.ts';
 import type { MigrationElement } from '../subjects/migrations/migration-element.ts';
 import type { ProgramElement } from '../subjects/packaged/program-element.ts';
+import type { SiteUsersElement } from '../subjects/site-users/users-element.ts';
 import type { SizesElement } from '../subjects/sizes/sizes-element.ts';
 import type { CopiedFoldersElement } from '../subjects/uploads/copied-folders-element.ts';
 
@@ -239,6 +240,7 @@ export type Element =
   | MigrationElement
   | ProgramElement
   | CronLinesElement
+  | SiteUsersElement
   | SizesElement
   | StackElement;
 

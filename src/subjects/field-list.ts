@@ -17,6 +17,7 @@ import { workerConfigsOf, workersSchema } from './workers/workers-schema.ts';
 
 export { doorFields, nameSchema } from './door/door-schema.ts';
 export { makeMigrate, migrateSchema } from './migrations/migrate-schema.ts';
+export { withSiteData } from './site-users/site-data.ts';
 
 /** In the cluster, after its nodes. */
 export const quorumFields = {

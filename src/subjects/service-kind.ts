@@ -132,8 +132,8 @@ export interface ControllerContent {
   readonly textOf: (file: string) => string;
   /** The content of a secret file, such as a key. */
   readonly secretOf: (file: string) => Secret;
-  /** The text of all .htaccess files in a folder. */
-  readonly accessRulesOf: (folder: string) => string;
+  /** The text of all .htaccess files in a folder. @param only the one in this folder below it, or in `.` */
+  readonly accessRulesOf: (folder: string, only?: string) => string;
 }
 
 /** Used if only IDs, packages and constraints are needed. */

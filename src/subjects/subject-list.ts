@@ -29,6 +29,7 @@ import { provider } from './provider/provider.ts';
 import { sessions } from './sessions/sessions.ts';
 import { setAside } from './set-aside/set-aside.ts';
 import { setup } from './setup/setup.ts';
+import { siteUsers } from './site-users/site-users.ts';
 import { sizes } from './sizes/sizes.ts';
 import { sqlite } from './sqlite/sqlite.ts';
 import type { StatusPart } from './status-part.ts';
@@ -52,6 +53,8 @@ const byName = {
   priority,
   firewall,
   programData,
+  // Before the copies of the folders that it gives to other owners.
+  siteUsers,
   uploads,
   sqlite,
   nodeKey,

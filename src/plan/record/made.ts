@@ -114,6 +114,7 @@ const said = (element: Element): readonly unknown[] => {
       return [element.kind, element.id, element.version];
     case 'cron-lines':
       return [element.kind, element.lines];
+    case 'site-users':
     case 'sizes':
       return [element.kind];
     case 'stack':

@@ -1,8 +1,10 @@
 /** Checks that the users of jobs and workers exist. A job of the night would otherwise fail only then, and a worker only on the node that takes over. */
+
 import type { Check } from '../../checks/check.ts';
 import { command } from '../../command/command.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
+import { ownedSites } from '../site-users/names.ts';
 import { hasPackages, packagesOf } from '../websites/checks/servers.ts';
 
 export const commandUsers: Check = {
@@ -14,7 +16,9 @@ export const commandUsers: Check = {
         ...jobs,
         ...workers.flatMap(({ name, place, command: line }) => (line === undefined ? [] : [{ ...line, name, place }])),
       ])
-      .filter(({ user }) => user !== 'root' && user !== 'www-data');
+      .filter(
+        ({ user }) => user !== 'root' && user !== 'www-data' && !ownedSites(config).some((site) => site.user === user),
+      );
     const found = [...Map.groupBy(commands, ({ user }) => user)].map(
       async ([user, [first]]): Promise<readonly Diagnostic[]> => {
         const lacking = await Promise.all(

@@ -1,9 +1,12 @@
 /** The command of a job or a worker: its fields in relais.yaml, who runs it and where, and its lines in a unit. */
+
 import * as z from 'zod';
 import type { BackendConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described } from '../../config/schema/fields.ts';
-import { documentRoot } from '../../config/site-names.ts';
+import { documentRoot, siteFolder } from '../../config/site-names.ts';
+import { programFolder } from '../packaged/packaged-program.ts';
+import { programNamed } from '../packaged/program-list.ts';
 import { usedBackends } from '../websites/backends.ts';
 import { environmentFile } from '../websites/unit/unit.ts';
 import type { CommandLine } from './job-config.ts';
@@ -44,7 +47,7 @@ export const runAsShape = {
   ).optional(),
   user: described(
     userSchema,
-    'The user that runs it. Default: www-data for a web site. Needed for a program.',
+    'The user that runs it. Default: that of its web site, or www-data. Needed for a program.',
     'myapp',
   ).optional(),
   folder: described(
@@ -64,6 +67,7 @@ export interface Surroundings extends Pick<ServiceConfig, 'name' | 'server'> {
 /** A site with a folder, or a program. */
 interface Code {
   readonly site?: string;
+  readonly user?: string | undefined;
   /** Paths on the nodes. */
   readonly folder?: string | undefined;
   readonly environment?: string | undefined;
@@ -76,7 +80,7 @@ export const codeOf = ({ name, server, backends }: Surroundings): readonly Code[
   return [
     ...(server?.sites ?? [])
       .filter(({ roots }) => roots.size > 0)
-      .map(({ serverName }) => ({ site: serverName, folder: documentRoot(serverName) })),
+      .map(({ serverName, user }) => ({ site: serverName, user, folder: documentRoot(serverName) })),
     ...programs
       .map((each) => ({
         folder: each.server?.files?.folder && documentRoot(each.name),
@@ -93,11 +97,19 @@ export const commandLineOf = (run: string, { site, user, folder }: RunAs, around
   const own = named ?? (all[0]?.site !== undefined || all.length === 1 ? all[0] : undefined);
   return {
     run: scriptOf(run),
-    user: user ?? 'www-data',
+    user: user ?? (site === undefined && folder !== undefined ? userIn(folder, around) : own?.user) ?? 'www-data',
     folder: folder ?? own?.folder ?? '/',
     environment: own?.environment,
   };
 };
+
+/** Returns the user of the site that has this folder. */
+const userIn = (folder: string, { server }: Surroundings): string | undefined =>
+  server?.sites.find(({ serverName, program }) =>
+    (program === undefined ? [siteFolder(serverName)] : [programFolder(program), programNamed(program)?.root]).some(
+      (top) => `${folder}/`.startsWith(`${top}/`),
+    ),
+  )?.user;
 
 /** Several lines end at the first that fails. Otherwise only the last one would count, and the run would seem fine. */
 export const scriptOf = (run: string): string => {

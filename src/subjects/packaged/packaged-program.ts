@@ -17,6 +17,8 @@ export interface PackagedProgram {
   readonly closed: readonly string[];
   /** Its index.php answers for paths that are not files. */
   readonly answersAll?: true;
+  /** Its site may have a `user:`: its package keeps nothing for www-data alone. */
+  readonly mayHaveUser?: true;
   /** Variables for its pages. */
   readonly environment?: Readonly<Record<string, string>>;
   /** A page for health checks. All nodes request it all the time, so it should write nothing. */
@@ -30,8 +32,9 @@ export interface PackagedProgram {
   /**
    * Files in /etc that connect the package with its database and its folder: path → text. They have no secrets.
    * @param url of the site, without a slash at the end
+   * @param user of the site, if it has its own
    */
-  readonly files: (url: string) => Readonly<Record<string, string>>;
+  readonly files: (url: string, user?: string) => Readonly<Record<string, string>>;
   /** The package's file in Apache's conf-enabled, which would add the program to every site. */
   readonly apacheConf?: string;
   /** Units of the package that would run on every node. */

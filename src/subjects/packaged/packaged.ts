@@ -55,7 +55,7 @@ const elementsOf = (service: ServiceConfig, { site, program }: ProgramSite, node
     purpose: 'password',
     make: script(makePassword, folder),
   };
-  const files = Object.entries(program.files(`${schemeOf(service, site)}://${site.serverName}`));
+  const files = Object.entries(program.files(`${schemeOf(service, site)}://${site.serverName}`, site.user));
   return [
     ...(account === undefined ? [] : [password]),
     ...files.map(

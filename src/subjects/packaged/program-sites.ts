@@ -54,7 +54,7 @@ const jobsOf = ({ site, program }: ProgramSite): readonly JobConfig[] =>
     when: `every ${every}`,
     calendar: calendarOfEvery(every) ?? '',
     run: `[ ! -e ${openMark(program.name)} ] || ${run}`,
-    user: 'www-data',
+    user: site.user ?? 'www-data',
     folder: program.root,
     // Each of them only does the work that is left.
     repeat: true,

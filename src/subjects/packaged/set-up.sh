@@ -2,18 +2,20 @@
 # copies. It replaces nothing but what an unfinished run has left.
 # $1 its name, $2 its folder, $3 the name of its site, $4 `mariadb` or nothing, $5 the file with the first password or
 # nothing, $6 statements for MariaDB's administrator, $7 its own program for sh.
-# That program runs as www-data in the folder. It has $SITE, $PASSWORD, and the functions of $tools.
+# That program runs in the folder, as its owner. It has $SITE, $PASSWORD, and the functions of $tools.
 set -eu
 name=$1 folder=$2 site=$3 database=$4 password_file=$5 grants=$6 own=$7
+owner=www-data
+! grep -qsxF "$folder" /var/lib/relais/site-users/folders || owner=$(stat -c %U "$folder")
 
 # shellcheck disable=SC2016
 tools='set -eu
-sql() { mariadb --no-defaults --user=www-data --default-character-set=utf8mb4 -NB "$NAME" "$@"; }
+sql() { mariadb --no-defaults --user="$(id -un)" --default-character-set=utf8mb4 -NB "$NAME" "$@"; }
 random_text() { LC_ALL=C tr -dc A-Za-z0-9 </dev/urandom | head -c "$1"; }
 password_hash() { php -r "echo password_hash(getenv(\"PASSWORD\"), PASSWORD_BCRYPT);"; }
 '
 refuse() { echo "$*" >&2; exit 1; }
-as_owner() { setpriv --reuid=www-data --regid=www-data --init-groups "$@" </dev/null; }
+as_owner() { setpriv --reuid="$owner" --regid="$owner" --init-groups "$@" </dev/null; }
 # Reads its statements from standard input. MariaDB's root may have a password.
 as_administrator() {
   if setpriv --reuid=mysql --regid=mysql --clear-groups mariadb --no-defaults --user=mysql -e '' 2>/dev/null
@@ -32,7 +34,7 @@ cd "$folder"
 found=$(find . -mindepth 1 -maxdepth 1 ! -name '.st*' ! -name lost+found)
 [ -z "$found" ] || [ -e .relais-unfinished ] ||
   refuse "$folder has files already, so $name was not set up. If they are the program's own, type here:" \
-    "runuser -u www-data -- touch $folder/.relais-set-up"
+    "runuser -u $owner -- touch $folder/.relais-set-up"
 if [ -n "$database" ]; then
   tables=$(echo "SELECT table_name FROM information_schema.tables WHERE table_schema = '$name'" | as_administrator)
   [ -z "$tables" ] || echo "$tables" | grep -qx relais_unfinished ||
@@ -47,8 +49,8 @@ as_owner touch .relais-unfinished
 DROP DATABASE IF EXISTS $name;
 CREATE DATABASE $name CHARACTER SET utf8mb4;
 CREATE TABLE $name.relais_unfinished (id INT PRIMARY KEY);
-CREATE USER IF NOT EXISTS 'www-data'@'localhost' IDENTIFIED VIA unix_socket;
-GRANT ALL ON $name.* TO 'www-data'@'localhost';
+CREATE USER IF NOT EXISTS '$owner'@'localhost' IDENTIFIED VIA unix_socket;
+GRANT ALL ON $name.* TO '$owner'@'localhost';
 SQL
 
 # The program's own part. PHP alone accepts uploads of 2 MB, and Zabbix asks for these times.

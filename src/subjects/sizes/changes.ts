@@ -10,7 +10,7 @@ import { sizesProgram, writtenFiles } from './program.ts';
 import type { SizesSeen } from './sizes-element.ts';
 import { usesPhp } from './users.ts';
 
-export const sizesChanges = ({ config, actual }: Pick<Compared, 'config' | 'actual'>): readonly Change[] => {
+const measure = ({ config, actual }: Pick<Compared, 'config' | 'actual'>) => {
   const nodes = config.nodes.flatMap(({ name }) => {
     const element = actual.get(name)?.get('sizes');
     return element?.kind === 'sizes' && element.seen !== undefined ? [{ ...element, seen: element.seen }] : [];
@@ -19,6 +19,17 @@ export const sizesChanges = ({ config, actual }: Pick<Compared, 'config' | 'actu
     nodes.map(({ seen }) => seen),
     config.nodes.length,
   );
+  return { nodes, machine };
+};
+
+/** Returns the workers that fit the machine, for sites with a user to share; 0 if its size is unknown. */
+export const allPhpWorkers = (compared: Pick<Compared, 'config' | 'actual'>): number => {
+  const { machine } = measure(compared);
+  return machine === undefined ? 0 : sizesOf(compared.config, machine).phpWorkers;
+};
+
+export const sizesChanges = ({ config, actual }: Pick<Compared, 'config' | 'actual'>): readonly Change[] => {
+  const { nodes, machine } = measure({ config, actual });
   if (machine === undefined) return [];
   const lines = linesFor(config, machine);
   return nodes

@@ -127,6 +127,15 @@ sub renew_workers {
     return;
 }
 
+# A site with a user has its own php-fpm.
+sub renew_site_workers {
+    for my $pool (map { m{/([\w.-]+)\.conf$} } glob in_root('/etc/site-php/*.conf')) {
+        my ($master) = qx(systemctl show --property=MainPID --value site-php-$pool.service) =~ /^([1-9]\d*)/ or next;
+        end_workers({ site => { listen => "/run/site-php/$pool.sock" } }, workers_of($master));
+    }
+    return;
+}
+
 sub master_of { return (qx(systemctl show --property=MainPID --value php$_[0]-fpm.service) =~ /^([1-9]\d*)/)[0] }
 
 # After SIGQUIT, a worker closes a connection before the web server has sent all of its request, and the visitor gets
@@ -215,5 +224,5 @@ elsif ($verb eq 'set') {
     reload_php($_) for grep { defined } php_version();
     unlink unfinished_file();
 }
-elsif ($verb eq 'new-workers') { renew_workers($_) for grep { defined } php_version() }
+elsif ($verb eq 'new-workers') { renew_workers($_) for grep { defined } php_version(); renew_site_workers() }
 else { print STDERR "sizes set|write|before-php|new-workers\n"; exit 64 }

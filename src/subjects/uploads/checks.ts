@@ -6,7 +6,7 @@ import { type Diagnostic, fault, note, type Place, warning } from '../../diagnos
 import { stackValkeysOf } from '../valkey/of-stacks.ts';
 import { copiedFolders } from './copied-folder.ts';
 import type { CopiedFolder } from './copied-folders-element.ts';
-import { ownerOf, type SeenByNode } from './folder-owner.ts';
+import { changesOwner, ownerOf, type SeenByNode } from './folder-owner.ts';
 import { askFolders, type FolderSeen, readFolders } from './folders-seen.ts';
 
 export const foldersToCopy: Check = {
@@ -50,12 +50,10 @@ const judge = (folder: CopiedFolder, seen: SeenByNode, place: Place): readonly D
   const owner = ownerOf(folder, seen);
   const found = [...seen].flatMap(([host, { folders }]) => {
     const there = folders.get(path);
+    const isSettled = changesOwner(folder, seen.get(host)) || ('isOwner' in folder.program && there?.user !== 'root');
     return there === undefined
       ? []
-      : judgeFolder(
-          { path, host, there, place },
-          owner.kind === 'user' && !('isOwner' in folder.program && there.user !== 'root') ? owner.user : '',
-        );
+      : judgeFolder({ path, host, there, place }, owner.kind === 'user' && !isSettled ? owner.user : '');
   });
   if (found.length > 0 || owner.kind === 'user') return found;
   return [

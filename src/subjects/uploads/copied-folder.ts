@@ -16,8 +16,10 @@ export const copiedFolders = (
     (service.sync ?? []).map((path): CopiedFolder => {
       const { except = [], keepDays } = service.syncOptions?.find(({ folder }) => folder === path) ?? {};
       const stack = [...services, ...backends].find(({ name }) => volumesFolder(name) === path)?.server?.compose?.stack;
+      const siteUser = service.server?.sites.find(({ ownFolders }) => ownFolders?.includes(path))?.user;
       return {
         path,
+        ...(siteUser !== undefined && { siteUser }),
         program: programOf(service, backends, path, content),
         ...(except.length === 0 ? {} : { except }),
         ...(keepDays === undefined ? {} : { keepDays }),

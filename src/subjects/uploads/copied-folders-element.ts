@@ -21,6 +21,8 @@ export interface CopiedFolder {
   readonly keepDays?: number;
   /** Its files have several owners, which are copied, too. Its user has no other folder. */
   readonly keepsOwners?: true;
+  /** The `user:` of its site, to whom an apply gives it. */
+  readonly siteUser?: string;
   /** The owner of a folder that no node has yet: a user, or the User= of a systemd unit. */
   readonly program: // `isOwner`: the folder is that user's, under whatever name a node knows its number.
   { readonly user: string; readonly isOwner?: true } | { readonly unit: string };

@@ -4,12 +4,12 @@ import { programText } from '../../command/program-text.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { Element } from '../../plan/element.ts';
 import type { Change } from '../../plan/element-kind.ts';
-import type { Step } from '../../plan/step.ts';
+import { type Step, waves } from '../../plan/step.ts';
 import { configurationXml, readConfigurationXml } from './configuration-xml.ts';
 import { configurationFile, copyUnit } from './copied-folder.ts';
 import type { CopiedFolder, CopiedFoldersElement } from './copied-folders-element.ts';
 import { copiedFoldersKind, foldersSeenIn } from './copied-folders-kind.ts';
-import { foldersByUser, type SeenByNode } from './folder-owner.ts';
+import { changesOwner, foldersByUser, type SeenByNode } from './folder-owner.ts';
 import type { FoldersSeen } from './folders-seen.ts';
 import { handOverProgram } from './hand-over.ts';
 import { rsyncChanges } from './leave-rsync.ts';
@@ -35,10 +35,22 @@ export const copiesIn = (
 
 export const copyChanges = (desired: Nodes, actual: Nodes): readonly Change[] => {
   const { wanted, seen } = copiesIn(desired, actual);
-  return wanted.flatMap((element) =>
+  const changes = wanted.flatMap((element) =>
     together(element, [...rsyncChanges(element, seen.get(element.node) ?? nothingSeen), ...nodeChanges(element, seen)]),
   );
+  const getsUser = wanted.some(({ node, folders }) =>
+    folders.some((folder) => folder.siteUser !== undefined && changesOwner(folder, seen.get(node))),
+  );
+  return getsUser ? changes.map(afterNewOwner) : changes;
 };
+
+/** The former owner copies a folder until the site's user gets it: see ../site-users/changes.ts. */
+const afterNewOwner = ({ difference, steps }: Change): Change => ({
+  difference,
+  steps: steps
+    .toSorted((one, other) => waves.indexOf(one.wave) - waves.indexOf(other.wave))
+    .map((step) => (step.wave === 'prepare' ? step : { ...step, wave: 'start' })),
+});
 
 /** Combines the changes of a node into one difference, because they have one cause. */
 const together = ({ node, origin }: CopiedFoldersElement, changes: readonly Change[]): readonly Change[] => {

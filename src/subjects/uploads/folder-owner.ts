@@ -12,7 +12,16 @@ export type FolderOwner =
 /** The keys are node names, in the order of the file. */
 export type SeenByNode = ReadonlyMap<string, FoldersSeen>;
 
-export const ownerOf = ({ path, program }: CopiedFolder, seen: SeenByNode): FolderOwner => {
+const wasGiven = (path: string, seen: SeenByNode): boolean => [...seen.values()].some(({ given }) => given?.has(path));
+
+/** Whether the apply changes its owner on that node, because its site gets a user, another one, or none. */
+export const changesOwner = ({ path, siteUser }: CopiedFolder, there: FoldersSeen | undefined): boolean => {
+  const user = there?.folders.get(path)?.user;
+  return user !== (siteUser ?? 'www-data') && (user === 'www-data' || there?.given?.has(path) === true);
+};
+
+export const ownerOf = ({ path, program, siteUser }: CopiedFolder, seen: SeenByNode): FolderOwner => {
+  if (siteUser !== undefined || wasGiven(path, seen)) return { kind: 'user', user: siteUser ?? 'www-data' };
   if ('user' in program && program.isOwner) return { kind: 'user', user: program.user };
   const folders = [...seen].flatMap(([node, { folders: there }]) => {
     const folder = there.get(path);

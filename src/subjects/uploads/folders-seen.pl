@@ -71,6 +71,7 @@ for my $folder (glob "/var/lib/relais-files/*") {
     my ($body) = $text->("$folder/cert.pem") =~ m{-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]+)-----END};
     print "certificate $user ", $body =~ s/\s//gr, "\n" if $body;
 }
+print "given $_\n" for split /\n/, $text->("/var/lib/relais/site-users/folders");
 print "rsync\n"
     if -l "/etc/systemd/system/timers.target.wants/relais-sync.timer"
     || -e "/var/lib/relais/sync/key"

@@ -15,6 +15,8 @@ export interface FoldersSeen {
   readonly copies: ReadonlyMap<string, CopySeen>;
   /** The copy by rsync of earlier versions is still set up. */
   readonly hasRsync: boolean;
+  /** The folders that an apply has given to the user of a site. */
+  readonly given?: ReadonlySet<string>;
 }
 
 export interface FolderSeen {
@@ -77,6 +79,7 @@ export const readFolders = ({ stdout }: Pick<CommandResult, 'stdout'>): FoldersS
         },
       ]),
     ),
+    given: usersOf('given'),
     hasRsync: lines.some(([first]) => first === 'rsync'),
   };
 };

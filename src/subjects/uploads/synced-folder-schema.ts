@@ -57,6 +57,11 @@ const days = textOf({
 const longForm = z
   .strictObject({
     folder: described(folder(), 'The path of the folder on the nodes.', '/srv/nextcloud/data'),
+    site: described(
+      z.string(),
+      'The site that writes there. If it has a user, the folder belongs to that user.',
+      'shop.test',
+    ).optional(),
     except: exceptSchema.optional(),
     stores: storesSchema.optional(),
     'keep-deleted': described(
@@ -90,6 +95,7 @@ export type SyncContent = z.output<typeof syncSchema>;
 
 export interface SyncOptions {
   readonly folder: string;
+  readonly site?: string;
   readonly except: readonly string[];
   readonly stores?: Readonly<z.output<typeof storesSchema>>;
   /** The default is 30. */
@@ -106,6 +112,7 @@ export const optionsOf = (content: SyncContent = []): readonly SyncOptions[] =>
     return [
       {
         folder: one.folder,
+        ...(one.site !== undefined && { site: one.site }),
         except: one.except ?? [],
         ...(one.stores && { stores: one.stores }),
         ...(keepDays > 0 ? { keepDays } : {}),

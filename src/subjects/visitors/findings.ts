@@ -69,20 +69,21 @@ const notCounted = (host: string): Diagnostic =>
 /** A script that has run for so long waits for something, or is too slow for any number of workers. */
 const blocksAfterS = 5;
 
-const restartPhp = "systemctl restart 'php*-fpm.service'";
+const restartPhp = (queue: string): string =>
+  `systemctl restart ${/^php-[\w.-]+$/.test(queue) ? `site-${queue}.service` : "'php*-fpm.service'"}`;
 
 const heldText = ({ inScript, all, script, longestS }: NonNullable<FullQueue['workers']>): string =>
   `${inScript} of PHP's ${all} workers are held by ${scriptText(script)}, for up to ${longestS} s`;
 
 /** The visitors have moved away. Its health check says whether the node could take them back. */
-const stillHeld = (host: string, { workers }: FullQueue): readonly Diagnostic[] =>
+const stillHeld = (host: string, { name, workers }: FullQueue): readonly Diagnostic[] =>
   workers === null || workers.longestS < blocksAfterS
     ? []
     : [
         warning('status/queue-blocked', {
           host,
           message: `${host} does not have the service address now, but ${heldText(workers)}.`,
-          remedy: `That script may block the other node, too: give it a time limit for what it waits for. To end these requests, type as root on ${host}: ${restartPhp}`,
+          remedy: `That script may block the other node, too: give it a time limit for what it waits for. To end these requests, type as root on ${host}: ${restartPhp(name)}`,
         }),
       ];
 
@@ -91,14 +92,14 @@ const fullQueue = (config: ClusterConfig, host: string, queue: FullQueue, { rece
   const sites = queuesOf(webServersOf(config)).find((each) => each.name === name)?.sites ?? [];
   const about = { host, place: sites[0]?.place };
   const names = joinNames(sites.map(({ serverName }) => serverName)) || 'its sites';
-  const program = name === 'php' ? 'PHP' : `the program at port ${visible(name)}`;
+  const program = name.startsWith('php') ? 'PHP' : `the program at port ${visible(name)}`;
   const refusedPerS = Math.round((recent?.refused ?? 0) / 5);
   const effect = queueText(waiting, recent?.refused ?? 0);
   if (workers !== null && workers.longestS >= blocksAfterS)
     return fault('status/queue-blocked', {
       ...about,
       message: `Visitors of ${names} get no pages on ${host}: ${heldText(workers)}. ${effect}.`,
-      remedy: `That script waits for something, such as a mail server, another site or the database. If a lock is reported, end it first. To see the script's network connections, if it has any, type as root on ${host}: ss -tnp | grep php-fpm\nTo end these requests, type there: ${restartPhp}`,
+      remedy: `That script waits for something, such as a mail server, another site or the database. If a lock is reported, end it first. To see the script's network connections, if it has any, type as root on ${host}: ss -tnp | grep php-fpm\nTo end these requests, type there: ${restartPhp(name)}`,
     });
   if (answersPerS === 0)
     return fault('status/queue-blocked', {

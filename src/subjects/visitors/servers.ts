@@ -1,6 +1,8 @@
 /** The lines by which nginx and Apache log for the counter, and refuse requests while a queue is full. See docs/decisions/visitors.md. */
+
 import type { SiteConfig } from '../../config/site-config.ts';
 import { isWildcard } from '../../config/site-names.ts';
+import { phpQueueOf } from '../site-users/names.ts';
 import { peerAddress } from '../websites/apache/front.ts';
 import { maintenanceVariable } from '../websites/front/maintenance.ts';
 import { healthUserAgent } from '../websites/sites.ts';
@@ -88,22 +90,27 @@ const isOneOf = (sites: readonly SiteConfig[]): string =>
     .map((name) => `${name} in ${namesOf(sites)}`)
     .join(' || ');
 
+const phpRefusal = (page: string): readonly string[] => [
+  '# No program is there, which gives 503. With a Redirect, mod_dir would show index.html instead of index.php.',
+  `SetHandler "proxy:unix:${runFolder}/nobody|fcgi://full"`,
+  'LogLevel proxy:crit proxy_fcgi:crit',
+  ...pageLines(page),
+  ...headerLines,
+];
+
+/** For the PHP files of a site with its own queue. */
+export const apachePhpLimit = (site: SiteConfig): readonly string[] =>
+  site.waitsWhenBusy ? [] : [ifFull(site, phpQueueOf(site)), ...indented(phpRefusal(pageName(site))), '</If>'];
+
 /** It is outside of the virtual hosts, so that it holds for the admin's own, too. */
 const apacheConf = (sites: readonly SiteConfig[]): string => {
-  const waiting = sites.filter(({ waitsWhenBusy }) => waitsWhenBusy === true);
+  const waiting = sites.filter(({ waitsWhenBusy, user }) => waitsWhenBusy === true || user !== undefined);
   const ownPages = sites
     .filter(({ busyPage }) => busyPage !== undefined)
     .flatMap((site) => [`<If "${isOneOf([site])}">`, ...indented([errorDocument(pageName(site))]), '</If>']);
   const limit = [
     ifFull(sites[0], 'php', waiting.length === 0 ? '' : ` && !(${isOneOf(waiting)})`),
-    ...indented([
-      '# No program is there, which gives 503. With a Redirect, mod_dir would show index.html instead of index.php.',
-      `SetHandler "proxy:unix:${runFolder}/nobody|fcgi://full"`,
-      'LogLevel proxy:crit proxy_fcgi:crit',
-      ...pageLines('_.html'),
-      ...headerLines,
-      ...ownPages,
-    ]),
+    ...indented([...phpRefusal('_.html'), ...ownPages]),
     '</If>',
   ];
   const format = String.raw`a\t%v\t%>s\t%<m\t%R\t%{ms}T\t%B %{Content-Length}i\t%503{Relais-Queue}o\t%500,502,503,504U`;

@@ -1,7 +1,9 @@
 /** The web servers of a file whose visitors are counted, and the queues behind them. */
+
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { serversOf } from '../../config/servers.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
+import { phpQueueOf } from '../site-users/names.ts';
 import { countedServers, portOfProxy } from './servers.ts';
 
 export const visitorsUnit = 'relais-visitors.service';
@@ -16,7 +18,7 @@ export const webServersOf = (config: ClusterConfig) =>
 export type WebServer = ReturnType<typeof webServersOf>[number];
 
 export interface Queue {
-  /** `php`, or the port of a program. */
+  /** `php`, `php-POOL` for a site with a user, or the port of a program. */
   readonly name: string;
   readonly sites: readonly SiteConfig[];
   /** The URL of a page of that program; '' for PHP. */
@@ -25,9 +27,9 @@ export interface Queue {
 
 /** The admin's own configuration of a site may use PHP without saying so in relais.yaml. */
 export const queuesOf = (servers: readonly WebServer[]): readonly Queue[] => {
-  const nameOf = ({ proxy, php, conf }: SiteConfig): string | undefined => {
+  const nameOf = ({ proxy, php, conf, ...site }: SiteConfig): string | undefined => {
     if (proxy !== undefined) return portOfProxy(proxy);
-    return php === true || conf !== undefined ? 'php' : undefined;
+    return php === true || conf !== undefined ? phpQueueOf(site) : undefined;
   };
   const all = servers.flatMap(({ sites }) => sites);
   return [...Map.groupBy(all, nameOf)].flatMap(([name, sites]) => {

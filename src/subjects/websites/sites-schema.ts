@@ -9,6 +9,7 @@ import { described, filled, hostName, isNo, lackingFields, path, yesOrNo } from 
 import { composeOfSiteSchema } from '../compose/compose-schema.ts';
 import { migrateSchema } from '../migrations/migrate-schema.ts';
 import { packagedPrograms } from '../packaged/program-list.ts';
+import { siteDatabaseSchema, siteUserSchema } from '../site-users/user-schema.ts';
 import { expectSchema, healthPath, url } from './expect-schema.ts';
 import { maintenanceSchema } from './front/maintenance.ts';
 import { aliasSchema, remedyForSiteName } from './front/wildcards.ts';
@@ -105,7 +106,7 @@ const siteFields = {
     }),
   writable: described(
     yesOrNo(),
-    'For programs that write into their own folder, as WordPress does with uploads, plugins and updates. The folder belongs to www-data, its files are copied to the other nodes, and every apply keeps them. Default: no.',
+    'For programs that write into their own folder, as WordPress does with uploads, plugins and updates. The folder belongs to the site’s user, its files are copied to the other nodes, and every apply keeps them. Default: no.',
     'yes',
   )
     .optional()
@@ -116,6 +117,17 @@ const siteFields = {
       redirect: 'Visitors are redirected to another site',
       conf: 'Your own configuration sets its folder',
     }),
+  user: siteUserSchema.optional().register(uselessBeside, {
+    compose: 'The containers have their own users',
+    proxy: 'Write User= in the unit of the program behind proxy',
+    redirect: 'Visitors are redirected to another site',
+    conf: 'Your own configuration chooses its pool of PHP',
+  }),
+  database: siteDatabaseSchema.optional().register(uselessBeside, {
+    program: 'Its database has the name of the program',
+    compose: 'compose.yaml names the database',
+    redirect: 'Visitors are redirected to another site',
+  }),
   compose: composeOfSiteSchema.optional(),
   proxy: described(
     url('config/bad-proxy', ['http', 'https'], 'Write the URL of the program on the node: http://127.0.0.1:3000.'),

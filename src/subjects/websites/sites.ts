@@ -136,7 +136,7 @@ OOMPolicy=continue
 /** @param root on the controller, of this node. */
 const siteTree = (
   service: string,
-  { serverName, writable, place }: SiteConfig,
+  { serverName, writable, user = 'www-data', place }: SiteConfig,
   node: string,
   root: string,
   content: ControllerContent,
@@ -147,7 +147,7 @@ const siteTree = (
   digest: content.digestOf(root),
   root,
   service,
-  ...(writable === true && { owner: 'www-data' }),
+  ...(writable === true && { owner: user }),
   origin: place,
 });
 

@@ -205,6 +205,26 @@ corosync_rereads() {
     corosync-cfgtool -R >/dev/null || fail 'Corosync does not read its configuration anew'
 }
 
+# ---- The users of sites: see subjects/site-users ----
+users=/usr/local/lib/relais/site-users users_file=/etc/relais/site-users.json
+
+# Runs before and after the files are restored, which may remove the program, or bring it.
+users_back() {
+  [ "$name" = "$users_file" ] && [ -x "$users" ] || return 0
+  kept=$id/snapshot/root$name
+  [ "$state" != absent ] || kept=/dev/null
+  "$users" set <"$kept" >&2 || fail 'the sites do not get their former users'
+}
+
+# The program stops the copies of folders that get another owner.
+users_switch() {
+  has path "$users_file" || return 0
+  [ ! -e "$users_file" ] || "$users" switch >&2 || fail 'the sites do not get their former users'
+  for file in /etc/relais/files/*.xml; do
+    [ ! -e "$file" ] || systemctl start "relais-files@$(basename "$file" .xml).service" || failed=1
+  done
+}
+
 # ---- The phases ----
 for phase; do
   case $phase in
@@ -216,9 +236,11 @@ for phase; do
     files)
       member=
       [ ! -e "$database_conf" ] || member=yes
+      each path users_back
       each path path_back
       each folder folder_back
       each new-folder new_folder_back
+      each path users_back
       ! has path /etc/systemd/ || systemctl daemon-reload
       # Without that file, MariaDB belongs to no group. After a restart it continues alone, with all its data.
       if [ -n "$member" ] && [ ! -e "$database_conf" ] && is_active mariadb.service; then
@@ -233,7 +255,8 @@ for phase; do
       own_addresses_back ;;
     servers)
       servers_reread
-      php_rereads ;;
+      php_rereads
+      users_switch ;;
     corosync)
       corosync_rereads
       device_restarts ;;

@@ -189,7 +189,7 @@ const reloadServers = (on: NodeRollback): readonly Step[] => {
 };
 
 const reloadPhp = (on: NodeRollback): readonly Step[] => {
-  const pools = entriesOf(on, 'path').filter(({ name }) => name.startsWith('/etc/php/'));
+  const pools = entriesOf(on, 'path').filter(({ name }) => /^\/etc\/(php\/|relais\/site-users\.json$)/.test(name));
   if (on.isStopping || pools.length === 0) return [];
   return [restoreStep(on, 'sizes', 'reload PHP gracefully', [], [restore(pools, ['servers'])])];
 };

@@ -44,6 +44,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   sessions: [logins],
   valkey: [valkey, stackProbes.valkey],
   database: [rowsIn.mariadb, stackProbes.rows],
+  siteUsers: 'no data',
   sizes: 'no data',
   // Their data come back from a backup, after a dropped table and after a fire.
   backups: [rowsIn.mariadb],

@@ -17,10 +17,12 @@ export const wordpress: PackagedProgram = {
   closed: [String.raw`/wp-content/uploads/.*\.ph(p|tml)`, String.raw`/wp-content/debug\.log`],
   answersAll: true,
   healthPath: '/',
-  files: (url) => ({
+  mayHaveUser: true,
+  // While a site gets its user, it runs as www-data first.
+  files: (url, user) => ({
     '/etc/wordpress/config-default.php': `${phpHead}// Your own settings belong into ${folder}/settings.php.
 define('DB_NAME', 'wordpress');
-define('DB_USER', 'www-data');
+define('DB_USER', ${user === undefined ? "'www-data'" : "posix_getpwuid(posix_geteuid())['name']"});
 define('DB_PASSWORD', '');
 define('DB_CHARSET', 'utf8mb4');
 define('WP_HOME', '${url}');

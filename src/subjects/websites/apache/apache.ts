@@ -1,4 +1,5 @@
 /** Apache with web sites: a virtual host for each, read from a folder that relais owns. */
+
 import * as z from 'zod';
 import type { NodeConfig, ServerConfig } from '../../../config/cluster-config.ts';
 import { textOf } from '../../../config/grammar/grammar.ts';
@@ -25,6 +26,7 @@ import { proxiesConf } from './front.ts';
 import { moduleFiles, modulesFor } from './modules.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
 import { passwordModules } from './password.ts';
+import { isGuarded, rulesFile } from './user-site.ts';
 import { phpFpm, siteConf } from './virtual-host.ts';
 import { plainWildcards, wildcardElements, withoutWildcards } from './wildcard-hosts.ts';
 
@@ -54,6 +56,11 @@ const elements = (context: ElementContext): readonly Element[] => {
     }),
     { ...file(`/etc/systemd/system/${unit}.d/relais.conf`, unitOrder, server.place), of: 'systemd' },
     file(serverFile('relais'), `${clusterConf(node.name)}${proxiesConf(server)}`, server.place),
+    ...server.sites.filter(isGuarded).map((site) => {
+      const rules = content.accessRulesOf(site.roots.get(node.name) ?? '', site.public ?? '.');
+      // SetEnv may have a password.
+      return { ...file(rulesFile(site, 'relais'), rules, site.place), mode: 0o600 };
+    }),
     ...siteElements(context, apache, (site) =>
       siteConf(service, withoutWildcards(site), pemFile(apache, service), 'relais'),
     ),
@@ -66,6 +73,9 @@ const plainFiles = (context: ServerContext): readonly PlainFile[] => [
   ...plainSites(context, apache, (site) =>
     siteConf(context.service, withoutWildcards(site), pemFile(apache, context.service, 'site'), 'site'),
   ),
+  ...context.server.sites
+    .filter(isGuarded)
+    .map((site): PlainFile => ({ kind: 'copy', path: rulesFile(site, 'site'), from: rulesFile(site, 'relais') })),
   ...plainWildcards(context, apache),
   { kind: 'gone', path: `${etc}/conf-enabled/relais{,-acme,-drill,-visitors}.conf` },
 ];

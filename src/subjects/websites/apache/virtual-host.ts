@@ -1,4 +1,5 @@
 /** Writes Apache's virtual host of a site. */
+
 import type { Served } from '../../../config/served.ts';
 import { isOnOneNode, type SiteConfig } from '../../../config/site-config.ts';
 import { documentRoot, isWildcard, servedSiteHeader } from '../../../config/site-names.ts';
@@ -11,6 +12,7 @@ import { headOf, healthUserAgent, servedFolder, slowestAnswerS, withSlash } from
 import { behindProxyLines, peerAddress, rewriteToHttps } from './front.ts';
 import { withPassword } from './password.ts';
 import { programLines } from './program-site.ts';
+import { isGuarded, ownHandler, userLines } from './user-site.ts';
 
 export const phpFpm = 'proxy:unix:/run/php/php-fpm.sock|fcgi://localhost';
 
@@ -21,9 +23,10 @@ export const phpFpm = 'proxy:unix:/run/php/php-fpm.sock|fcgi://localhost';
 export const siteConf = (service: Served, site: SiteConfig, pem: string, form: Form): string => {
   const { tls } = service;
   const gate = inCluster(form, ...apacheGate(service, site));
+  const lines = [...answerOf(site, form), ...userLines(site, form), ...behindProxyLines(site), ...gate];
   const answer = site.maintenance
     ? [...apacheMaintenance(site), ...behindProxyLines(site)]
-    : withPassword(service, site, [...answerOf(site, form), ...behindProxyLines(site), ...gate], form);
+    : withPassword(service, site, lines, form);
   if (tls === undefined) return `${headOf(form)}${virtualHost(80, site, answer, form)}`;
   const hsts = tls.hsts === 'yes' ? ['Header always set Strict-Transport-Security "max-age=31536000"'] : [];
   const secured = ['SSLEngine on', `SSLCertificateFile ${pem}`, ...hsts, ...answer];
@@ -81,7 +84,8 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig, form: Form): re
     ];
   }
   const program = programNamed(site.program);
-  if (program !== undefined) return programLines(program, phpFpm);
+  const handler = site.user === undefined ? phpFpm : ownHandler(site);
+  if (program !== undefined) return programLines(program, handler);
   const root = servedFolder(site);
   return [
     `DocumentRoot ${root}`,
@@ -97,8 +101,9 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig, form: Form): re
     ...(php === true
       ? [
           '<FilesMatch "\\.ph(?:p|tml)$">',
-          `    SetHandler "${phpFpm}"`,
-          ...inCluster(form, ...versionForPhp(site)),
+          `    SetHandler "${handler}"`,
+          // A site that writes there could make .htversion a link to any file.
+          ...(isGuarded(site) ? [] : inCluster(form, ...versionForPhp(site))),
           '</FilesMatch>',
         ]
       : []),

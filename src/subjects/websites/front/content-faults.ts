@@ -53,7 +53,7 @@ const usersFaults = ({ basicAuth, place }: SiteConfig, { secretOf }: ControllerC
 
 const accessRuleFaults = (site: SiteConfig, { accessRulesOf }: ControllerContent): readonly Diagnostic[] => {
   const { serverName, place } = site;
-  const rules = [...new Set(site.roots.values())].map(accessRulesOf).join('\n');
+  const rules = [...new Set(site.roots.values())].map((root) => accessRulesOf(root)).join('\n');
   const directive = /^[ \t]*(AuthType|AuthUserFile|Satisfy[ \t]+any)\b/im.exec(rules)?.[1];
   const ownPassword = fault('site/htaccess-password', {
     place,

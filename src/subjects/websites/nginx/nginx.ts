@@ -1,10 +1,11 @@
 /** nginx with web sites: a server block for each. */
+
 import * as z from 'zod';
 import { addressesOf, type ServerConfig } from '../../../config/cluster-config.ts';
 import { described } from '../../../config/schema/fields.ts';
 import type { Served } from '../../../config/served.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
-import { servedByHeader, servedSiteHeader } from '../../../config/site-names.ts';
+import { documentRoot, servedByHeader, servedSiteHeader } from '../../../config/site-names.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import { readVirtualHost } from '../../../formats/virtual-hosts.ts';
 import type { Element } from '../../../plan/element.ts';
@@ -12,6 +13,7 @@ import { nginxGate, nginxGatesMap } from '../../hand-over/gate-lines.ts';
 import { programNamed } from '../../packaged/program-list.ts';
 import { type Form, inCluster, type PlainFile, rendered } from '../../plain-server.ts';
 import type { ConfigurationFault, ConfiguredKind, ElementContext, ServerContext } from '../../service-kind.ts';
+import { phpQueueOf } from '../../site-users/names.ts';
 import { nginxBusyLocation, nginxCount, nginxLimit, portOfProxy } from '../../visitors/servers.ts';
 import { toBinding } from '../binding.ts';
 import { nginxMaintenance } from '../front/maintenance.ts';
@@ -20,7 +22,7 @@ import { configurationOn, headOf, healthUserAgent, pemFile, plainSites, servedFo
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
 import { blocksNamed, readBlocks } from './blocks.ts';
 import { dump } from './dump.ts';
-import { frontLines, peerAddress, phpParameters, plainBehindProxy, proxiesConf } from './front.ts';
+import { frontLines, peerAddress, plainBehindProxy, proxiesConf } from './front.ts';
 import {
   asBrought,
   headerFile,
@@ -32,7 +34,7 @@ import {
   serverFile,
 } from './own-site.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
-import { phpLines, programLines } from './php-site.ts';
+import { phpLines, programLines, refuseForeignLinks } from './php-site.ts';
 import { afterGate, proxyLines } from './proxy-site.ts';
 import { streamMap } from './streams.ts';
 
@@ -192,15 +194,14 @@ const answerOf = (site: SiteConfig, form: Form): readonly string[] => {
   if (redirect !== undefined) return [`location / { return 301 ${redirect.replace(/\/$/, '')}$request_uri; }`];
   if (proxy !== undefined) return proxyLines(proxy, site, limitOf(portOfProxy(proxy)), form);
   const program = programNamed(site.program);
-  if (program !== undefined) return programLines(program, limitOf('php'), form, phpParameters(site, form));
+  if (program !== undefined) return programLines(site, program, limitOf(phpQueueOf(site)), form);
+  const links = site.user === undefined ? '' : `${refuseForeignLinks(documentRoot(site.serverName))} `;
   return [
     `root ${servedFolder(site)};`,
     php === true ? refuseHidden(form) : refuseHiddenPath(form),
     `index ${php === true ? 'index.php ' : ''}index.html;`,
-    php === true
-      ? 'location / { try_files $uri $uri/ /index.php?$args; }'
-      : 'location / { try_files $uri $uri/ =404; }',
-    ...(php === true ? phpLines(limitOf('php'), form, phpParameters(site, form)) : []),
+    `location / { ${links}try_files $uri $uri/ ${php === true ? '/index.php?$args' : '=404'}; }`,
+    ...(php === true ? phpLines(site, limitOf(phpQueueOf(site)), form) : []),
   ];
 };
 

@@ -28,6 +28,7 @@ class Request(NamedTuple):
     ms: int
     # Only of a request that failed, and without its query.
     path: str
+    has_own_pool: bool = False
 
 
 @lru_cache(maxsize=4096)
@@ -57,6 +58,7 @@ def read_line(line: bytes) -> Request | None:
         status=status,
         ms=ms,
         path=path[:100].decode("ascii", "replace") if outcome != "served" and path.startswith(b"/") else "",
+        has_own_pool=b"/site-php/" in program,
     )
 
 

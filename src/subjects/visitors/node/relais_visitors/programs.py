@@ -84,9 +84,16 @@ def ask_workers() -> Workers:
     def setting(name: str, usual: str) -> str:
         return str([usual, *re.findall(rf"""(?m)^\s*pm\.{name}\s*=\s*["']?(/[^\s"';$]+)["']?\s*$""", pool)][-1])
 
-    path = setting("status_path", "/relais-status")
+    return ask_status(setting("status_listen", "/run/php/relais-status.sock"), setting("status_path", "/relais-status"))
+
+
+def ask_site_workers(pool: str) -> Workers:
+    return ask_status(f"/run/site-php/{pool}.d/status.sock", "/relais-status")
+
+
+def ask_status(listener: str, path: str) -> Workers:
     names = {"SCRIPT_NAME": path, "SCRIPT_FILENAME": path, "REQUEST_METHOD": "GET", "QUERY_STRING": "json&full"}
-    return read_workers(ask_fastcgi(setting("status_listen", "/run/php/relais-status.sock"), names))
+    return read_workers(ask_fastcgi(listener, names))
 
 
 def read_workers(answer: bytes) -> Workers:
@@ -123,7 +130,7 @@ def ask_fastcgi(path: str, names: dict[str, str]) -> bytes:
         server.sendall(record(1, struct.pack("!HB5x", 1, 0)) + record(4, pairs) + record(4, b"") + record(5, b""))
         answer = b""
         with server.makefile("rb") as stream:
-            while len(head := stream.read(8)) == 8 and head[1] != 3:
+            while len(head := stream.read(8)) == 8 and head[1] != 3 and len(answer) < 1 << 20:
                 length, padding = struct.unpack_from("!HB", head, 4)
                 content = stream.read(length + padding)[:length]
                 answer += content if head[1] == 6 else b""

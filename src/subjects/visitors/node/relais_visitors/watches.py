@@ -7,7 +7,7 @@ from typing import TypedDict
 
 from relais_visitors import sockets
 from relais_visitors.logs import Request
-from relais_visitors.programs import Question, Workers, ask_page, ask_workers
+from relais_visitors.programs import Question, Workers, ask_page, ask_site_workers, ask_workers
 from relais_visitors.queues import BURST_S, MOST_WAITING, PATIENCE_S, STOP_S, Queue
 
 PHP_SOCKET = "/run/php/php-fpm.sock"
@@ -25,7 +25,7 @@ THREADS_OF_A_SILENT_PROGRAM = ((BURST_S, MOST_HELD_THREADS), (STOP_S, 30))
 
 
 class Settings(TypedDict):
-    # `php`, or the port of the program.
+    # `php`, `php-POOL` for a site with a user, or the port of the program.
     name: str
     sites: list[str]
     # A page of the program; empty for PHP.
@@ -67,13 +67,16 @@ class PhpWatch(Watch):
 
     def __init__(self, settings: Settings, front_ports: tuple[int, ...]) -> None:
         super().__init__(settings, front_ports)
-        self.status = Question(ask_workers)
+        self.pool = settings["name"].partition("-")[2]
+        self.status = Question((lambda: ask_site_workers(self.pool)) if self.pool else ask_workers)
 
     def answers(self, request: Request) -> bool:
-        return request.is_php
+        if self.pool:
+            return request.is_php and request.site in self.settings["sites"]
+        return request.is_php and not request.has_own_pool
 
     def look(self, now: float) -> None:
-        waiting = sockets.unix_queue(os.path.realpath(PHP_SOCKET))
+        waiting = sockets.unix_queue(f"/run/site-php/{self.pool}.sock" if self.pool else os.path.realpath(PHP_SOCKET))
         self.queue.look(now, waiting and waiting + self.in_front(), now if waiting else None)
         stands = self.queue.stood_s(now) >= BURST_S / 2
         if stands:

@@ -1,0 +1,1 @@
+"""Gives sites their own accounts, and takes that back. commands.py has the steps."""

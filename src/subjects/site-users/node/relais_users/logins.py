@@ -1,0 +1,122 @@
+"""A site's login to its database: by its account on the node, without a password. Each node runs these statements."""
+
+import re
+from contextlib import suppress
+
+from relais_users.machine import SHARED, Failed, as_user, run
+
+
+def _checked(*names: str) -> None:
+    for name in names:
+        if not re.fullmatch(r"[A-Za-z0-9_][A-Za-z0-9_-]{0,63}", name):
+            raise Failed(f"{name!r} is not the name of a database or an account")
+
+
+class Mariadb:
+    def __init__(self, database: str) -> None:
+        _checked(database)
+        self.database = database
+        self.client = ["mariadb", "--no-defaults", "-NBr"]
+        # MariaDB's root may have a password.
+        with suppress(Failed, KeyError):
+            debians = [*as_user("mysql"), *self.client, "--user=mysql"]
+            run(*debians)
+            self.client = debians
+        if self.sql("SELECT @@wsrep_on; SHOW STATUS LIKE 'wsrep_ready'").split() != ["1", "wsrep_ready", "ON"]:
+            raise Failed("MariaDB is not connected to the other nodes")
+
+    def sql(self, text: str) -> str:
+        return run(*self.client, stdin=text)
+
+    def grant(self, user: str, connections: int, _others: list[str]) -> None:
+        """An account that exists keeps its way to log in. In a grant, _ stands for any character."""
+        _checked(user)
+        pattern = self.database.replace("_", "\\_")
+        limit = f"WITH MAX_USER_CONNECTIONS {connections:d}" if connections else ""
+        self.sql(f"""CREATE USER IF NOT EXISTS '{user}'@'localhost' IDENTIFIED VIA unix_socket;
+            GRANT ALL ON `{pattern}`.* TO '{user}'@'localhost' {limit};
+            CREATE DATABASE IF NOT EXISTS `{self.database}` CHARACTER SET utf8mb4""")
+
+    def revoke(self, former: str, _user: str) -> None:
+        """Views, triggers, routines and events run with the rights of the account that has made them."""
+        _checked(former)
+        kinds = {"views": "table", "triggers": "trigger", "routines": "routine", "events": "event"}
+        made = f"_schema = '{self.database}' AND definer = '{former}@localhost';"
+        if self.sql("".join(f"SELECT 1 FROM information_schema.{of} WHERE {by}{made}" for of, by in kinds.items())):
+            print(f"{former} keeps its rights in {self.database}, because it is the DEFINER of objects there.")
+            return
+        granted = f"SELECT Db FROM mysql.db WHERE User = '{former}' AND Host = 'localhost'"
+        for pattern in {self.database, self.database.replace("_", "\\_")} & set(self.sql(granted).splitlines()):
+            try:
+                self.sql(f"REVOKE ALL ON `{pattern}`.* FROM '{former}'@'localhost'")
+            except Failed:
+                # Another node may have been first.
+                if pattern in self.sql(granted).splitlines():
+                    raise
+
+    def give_back(self, former: str) -> None:
+        _checked(former)
+        self.grant(SHARED, 0, [])
+        self.sql(f"ALTER USER IF EXISTS '{former}'@'localhost' WITH MAX_USER_CONNECTIONS 0")
+
+
+class Postgresql:
+    def __init__(self, database: str) -> None:
+        _checked(database)
+        self.database, self.is_primary = database, True
+        run("systemctl", "is-active", "patroni.service")
+        self.is_primary = self.sql("SELECT pg_is_in_recovery()") == "f"
+
+    def sql(self, text: str, database: str = "postgres") -> str:
+        """A standby does nothing. The owner of a database could hide the system's functions behind its own."""
+        client = ["psql", "-XAtq", "-p", "5432", "-v", "ON_ERROR_STOP=1", database]
+        head = "SET search_path = pg_catalog; SET lock_timeout = '20s';\n"
+        return run(*as_user("postgres"), *client, stdin=head + text) if self.is_primary else ""
+
+    def has_role(self, name: str) -> bool:
+        _checked(name)
+        return self.sql(f"SELECT 1 FROM pg_roles WHERE rolname = '{name}'") != ""
+
+    def grant(self, user: str, connections: int, others: list[str]) -> None:
+        """The others continue as members of the new owner, until their PHP has ended on all nodes."""
+        self.sql(f"""{"ALTER" if self.has_role(user) else "CREATE"} ROLE "{user}" LOGIN
+              CONNECTION LIMIT {connections:d};
+            SELECT 'CREATE DATABASE "{self.database}" OWNER "{user}"',
+              'REVOKE ALL ON DATABASE "{self.database}" FROM PUBLIC'
+              WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '{self.database}') \\gexec""")
+        for former in filter(self.has_role, others):
+            self._reassign(former, user, f'REVOKE "{former}" FROM "{user}"; GRANT "{user}" TO "{former}"')
+
+    def revoke(self, former: str, user: str) -> None:
+        if self.has_role(former):
+            self._reassign(former, user, f'REVOKE "{user}" FROM "{former}"')
+
+    def give_back(self, former: str) -> None:
+        if not self.has_role(SHARED):
+            self.sql(f'CREATE ROLE "{SHARED}" LOGIN')
+        if self.has_role(former):
+            self.sql(f'GRANT "{former}" TO "{SHARED}"; ALTER ROLE "{former}" CONNECTION LIMIT -1')
+
+    def _reassign(self, former: str, user: str, then: str) -> None:
+        """REASSIGN OWNED also takes the role's other databases and its tablespaces. These return at once."""
+        role = f"""'"{former}"'::regrole"""
+        self.sql(
+            f"""BEGIN;
+            CREATE TEMP TABLE kept AS
+              SELECT 'DATABASE' AS kind, datname FROM pg_database WHERE datdba = {role} AND datname <> current_catalog
+              UNION SELECT 'TABLESPACE', spcname FROM pg_tablespace WHERE spcowner = {role};
+            REASSIGN OWNED BY "{former}" TO "{user}";
+            SELECT format('ALTER %s %I OWNER TO "{former}"', kind, datname) FROM pg_temp.kept \\gexec
+            {then};
+            COMMIT""",
+            self.database,
+        )
+
+
+def connect(key: str) -> Mariadb | Postgresql | None:
+    """Returns None while the server of "ENGINE DATABASE" does not run as a part of the cluster."""
+    engine, database = key.split()
+    try:
+        return Mariadb(database) if engine == "mariadb" else Postgresql(database)
+    except (Failed, FileNotFoundError):
+        return None

@@ -1,0 +1,128 @@
+/** Rules that `user:` and `database:` of a site have to keep together with other fields. */
+import type { Draft, Rule } from '../../config/draft.ts';
+import { isYes } from '../../config/schema/fields.ts';
+import { valueAt } from '../../config/yaml-path.ts';
+import type { YamlText } from '../../config/yaml-text.ts';
+import { fault, warning } from '../../diagnostic/diagnostic.ts';
+import { visible } from '../../diagnostic/text-width.ts';
+import { programNamed } from '../packaged/program-list.ts';
+
+const sitesIn = ({ services, isSound }: Draft, yaml: YamlText) =>
+  services.flatMap((service) =>
+    service.sites.map(({ name, path }) => {
+      const at = (key: string): unknown => (isSound([...path, key]) ? valueAt(yaml.value, [...path, key]) : undefined);
+      const program = programNamed(at('program'));
+      return {
+        ...{ service, name, path, program, user: at('user'), database: at('database') },
+        runsPhp: isYes(at('php') as Parameters<typeof isYes>[0]) || (program ?? at('conf')) !== undefined,
+        hasOtherWriter: (at('proxy') ?? at('compose')) !== undefined,
+        isShared: valueAt(yaml.value, [...path, 'user']) === undefined,
+        mayHaveUser: at('root') !== undefined || program?.mayHaveUser === true,
+        placeOf: (key: string) => yaml.valuePlace([...path, key]),
+      };
+    }),
+  );
+
+const programAllowsUser: Rule = (draft, yaml) =>
+  sitesIn(draft, yaml).flatMap(({ program, user, placeOf }) =>
+    program === undefined || user === undefined || program.mayHaveUser
+      ? []
+      : fault('config/site-user-unsupported', {
+          place: placeOf('user'),
+          message: `relais runs Debian's ${program.title} only as www-data.`,
+          remedy: `Remove user. Or put its files in a folder: root: ./${program.name}, php: yes, writable: yes.`,
+        }),
+  );
+
+const databaseHasServer: Rule = (draft, yaml) =>
+  sitesIn(draft, yaml).flatMap(({ service, name, database, placeOf }) =>
+    database === undefined || valueAt(yaml.value, [...service.path, 'database']) !== undefined
+      ? []
+      : fault('config/site-database-without-server', {
+          place: placeOf('database'),
+          message: `${name} has a database, but ${service.name} has no database server.`,
+          remedy: `Write next to the address of ${service.name}: database: mariadb`,
+        }),
+  );
+
+const databaseOfOneUser: Rule = (draft, yaml) =>
+  sitesIn(draft, yaml).flatMap(({ database, user, placeOf }, at, all) => {
+    const other = all.find(
+      (each, index) => each.user !== user && database === (each.program?.name ?? (index < at && each.database)),
+    );
+    return database === undefined || other === undefined
+      ? []
+      : fault('config/site-database-shared', {
+          place: placeOf('database'),
+          message: `${other.name} has the database ${database} already, and another user.`,
+          remedy: 'Give both sites the same user, or each its own database.',
+        });
+  });
+
+const othersHaveUsers: Rule = (draft, yaml) => {
+  const sites = sitesIn(draft, yaml);
+  const owned = sites.find(({ user }) => user !== undefined);
+  if (owned === undefined) return [];
+  return sites
+    .filter(({ isShared, runsPhp }) => isShared && runsPhp)
+    .map(({ name, path, mayHaveUser }) =>
+      warning('config/site-without-user', {
+        place: yaml.keyPlace(path),
+        message: `PHP of ${name} runs as the web server's account, so it can still reach the files and the PHP of ${owned.name}.`,
+        remedy: mayHaveUser
+          ? 'Give it a user, too: user: NAME'
+          : 'Keep it here only if you trust it. Otherwise serve it with root: and a user, or with compose:.',
+      }),
+    );
+};
+
+/** A folder of www-data would refuse the uploads of a site with a user. */
+const foldersHaveSites: Rule = (draft, yaml) =>
+  draft.services.flatMap((service) => {
+    const sites = sitesIn(draft, yaml).filter((site) => site.service === service);
+    const owned = sites.find(({ user, runsPhp }) => user !== undefined && runsPhp);
+    const hasOthers = sites.some(({ isShared, runsPhp, hasOtherWriter }) => hasOtherWriter || (isShared && runsPhp));
+    const written = valueAt(yaml.value, [...service.path, 'sync']);
+    return (Array.isArray(written) ? written : []).flatMap((each: unknown, index) => {
+      const at = [...service.path, 'sync', index];
+      const [folder, site] = [valueAt(each, ['folder']) ?? each, valueAt(each, ['site'])];
+      if (typeof folder !== 'string' || !draft.isSound(at)) return [];
+      const hasOwner = /^\/srv\/(relais|programs|volumes)\//.test(folder);
+      if (site !== undefined && (hasOwner || !sites.some(({ name }) => name === site)))
+        return fault('config/folder-site', {
+          place: yaml.valuePlace([...at, 'site']),
+          message: hasOwner
+            ? `The path ${visible(folder)} says already whose folder it is.`
+            : `${service.name} has no site ${visible(String(site))}.`,
+          remedy: hasOwner ? 'Remove site.' : 'Write its name as under sites, or remove site.',
+        });
+      if (site !== undefined || hasOwner || owned === undefined) return [];
+      return (hasOthers ? warning : fault)('config/folder-site', {
+        place: yaml.valuePlace(at),
+        message: `${visible(folder)} belongs to no site, so sites with a user can't use it.`,
+        remedy: `Name the site that writes there: { folder: ${visible(folder)}, site: ${owned.name} }`,
+      });
+    });
+  });
+
+/** A site would lose the login that it had as www-data. */
+const namesHaveSites: Rule = (draft, yaml) =>
+  draft.services.flatMap((service) => {
+    const sites = sitesIn(draft, yaml).filter((site) => site.service === service);
+    const without = sites.find(({ user, runsPhp, database, program }) => user && runsPhp && !(database ?? program));
+    const [name] = [valueAt(yaml.value, [...service.path, 'database'])]
+      .flat()
+      .flatMap((engine) => valueAt(engine, ['names']) ?? [])
+      .filter((each) => !sites.some(({ database }) => database === each));
+    if (without === undefined || typeof name !== 'string') return [];
+    return warning('config/database-without-site', {
+      place: without.placeOf('user'),
+      message: `${without.user} gets no login to the database ${visible(name)}.`,
+      remedy: `Add to the site that uses it: database: ${visible(name)}`,
+    });
+  });
+
+export const userRules: readonly Rule[] = [
+  ...[programAllowsUser, othersHaveUsers, foldersHaveSites],
+  ...[databaseHasServer, databaseOfOneUser, namesHaveSites],
+];

@@ -1,0 +1,73 @@
+/** The subject `user:` of a site: its own account, with its PHP, sessions, files and database login. */
+import { script } from '../../command/command.ts';
+import { programText } from '../../command/program-text.ts';
+import { pythonPackage } from '../../command/python-package.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import type { Element } from '../../plan/element.ts';
+import { assistants, emptyInventory, leaveCommand } from '../lifecycle.ts';
+import type { Subject } from '../subject.ts';
+import { expectedOf, userChanges, usersKind } from './changes.ts';
+import { freeAccounts, liveAccessRules } from './checks.ts';
+import { ownedSites, poolName } from './names.ts';
+import { userRules } from './rules.ts';
+
+/** By their paths below /usr/local/lib/relais. */
+const programFiles: Readonly<Record<string, string>> = {
+  ...pythonPackage(import.meta.url, './node/relais_users'),
+  'site-users': programText(import.meta.url, './node/site-users.py'),
+};
+
+const poolsOf = (config: Pick<ClusterConfig, 'services'>): readonly string[] =>
+  ownedSites(config).flatMap((site) => (site.php ? poolName(site) : []));
+
+const unitOf = (pool: string): string => `site-php-${pool}.service`;
+
+const removePools = `cd /etc/systemd/system || exit
+for pool; do
+  [ ! -e "site-php-$pool.socket" ] || systemctl --quiet disable --now "site-php-$pool.socket" || exit
+  rm -f "site-php-$pool.socket" "site-php-$pool.service" "/etc/site-php/$pool.conf"
+done`;
+
+const describeUsers = (config: ClusterConfig): readonly string[] =>
+  ownedSites(config).map(({ serverName, user }) => `the user ${user} of ${serverName}`);
+
+export const siteUsers: Subject = {
+  name: 'site-users',
+  title: '[`user:` of a site](websites.md#a-user-for-each-site)',
+  kinds: [usersKind],
+  rules: userRules,
+  checks: [freeAccounts, liveAccessRules],
+  packages: (config) => (ownedSites(config).length === 0 ? [] : ['python3']),
+  elements: (config, { name: node }) => {
+    const origin = ownedSites(config)[0]?.place;
+    if (origin === undefined) return [];
+    return [
+      ...Object.entries(programFiles).map(
+        ([name, content]): Element => ({
+          ...{ kind: 'file', node, origin, path: `/usr/local/lib/relais/${name}`, content },
+          ...{ mode: name === 'site-users' ? 0o755 : 0o644, owner: 'root:root', of: 'systemd' },
+        }),
+      ),
+      { kind: 'site-users', node, origin, expected: expectedOf(config) },
+    ];
+  },
+  changes: userChanges,
+  inventory: (config) => ({
+    ...emptyInventory,
+    units: assistants(...poolsOf(config).map(unitOf)),
+    logs: config.services.flatMap((service) => {
+      const units = poolsOf({ services: [service] }).map(unitOf);
+      return units.length === 0 ? [] : { of: service.name, units, identifiers: [], files: [] };
+    }),
+  }),
+  beforeMove: 'nothing',
+  newKeys: 'nothing',
+  standalone: {
+    summary: 'it stays, with its PHP and its login',
+    parts: describeUsers,
+    stays: describeUsers,
+    onOthers: (config) =>
+      poolsOf(config).length === 0 ? [] : [leaveCommand('site-php', script(removePools, ...poolsOf(config)))],
+  },
+  status: 'nothing',
+};

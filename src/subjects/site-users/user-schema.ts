@@ -1,0 +1,42 @@
+/** The fields `user:` and `database:` of a site. */
+import { textOf } from '../../config/grammar/grammar.ts';
+import { described } from '../../config/schema/fields.ts';
+
+/** Accounts and groups of Debian, of the packages that relais installs, and of the database servers. */
+const reserved = `root daemon bin sys sync games man lp mail news uucp proxy www-data backup list irc nobody nogroup adm
+tty disk sudo staff users shadow admin operator src audio video sshd messagebus hacluster haclient coroqnetd mysql postgres
+etcd redis valkey haproxy stunnel4 nsd postfix docker ssl-cert zabbix public none`.split(/\s+/);
+
+export const whyNoUser = (text: string): string | undefined => {
+  if (!/^[a-z][a-z0-9_-]{0,31}$/.test(text)) return 'is not a name of up to 32 small letters, digits, - and _';
+  return reserved.includes(text) || /^(relais(_|$|-store)|compose-|systemd-|debian-|pg_)/.test(text)
+    ? 'is an account or a group of the system'
+    : undefined;
+};
+
+export const siteUserSchema = described(
+  textOf({
+    code: 'config/bad-site-user',
+    why: whyNoUser,
+    pattern: '^[a-z][a-z0-9_-]{0,31}$',
+    remedy: 'Write a new name for this site alone: user: shop.',
+  }),
+  'The account of this site, which relais creates on all nodes. It has the site’s PHP, sessions, files, jobs and database login. Default: www-data, which all such sites share.',
+  'shop',
+);
+
+export const siteDatabaseSchema = described(
+  textOf({
+    code: 'config/bad-database-name',
+    why: (text) => {
+      if (!/^[A-Za-z0-9_]{1,63}$/.test(text)) return 'is not made of up to 63 letters, digits and _';
+      return /^(mariadb|mysql|sys|relais|(information|performance)_schema|postgres(ql)?|template[01])$/i.test(text)
+        ? 'is the name of a database server, or of its own database'
+        : undefined;
+    },
+    pattern: '^[A-Za-z0-9_]{1,63}$',
+    remedy: 'Write the name that the settings of your application have: database: shop.',
+  }),
+  'The database of this site, in the first server under the service’s database. relais creates it. The site’s user logs in at localhost without a password.',
+  'shop',
+);

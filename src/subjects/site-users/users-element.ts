@@ -1,0 +1,17 @@
+import type { Place } from '../../diagnostic/diagnostic.ts';
+
+/** The accounts of the sites on a node, with their pools and logins. Their sizes follow from all nodes: see changes.ts. */
+export interface SiteUsersElement {
+  readonly kind: 'site-users';
+  readonly node: string;
+  readonly origin: Place;
+  /** The parameters of look.pl. */
+  readonly expected: readonly string[];
+  /** Observed only. */
+  readonly seen?: {
+    /** The text of the node's settings; '' without any. */
+    readonly settings: string;
+    /** For people: what is not as the settings have it. */
+    readonly faults: readonly string[];
+  };
+}
