@@ -1,5 +1,6 @@
 /** The subject `sync:`: folders that programs write into, with the same content on every node. */
 
+import { script } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Rule } from '../../config/draft.ts';
 import { valueAt } from '../../config/yaml-path.ts';
@@ -7,7 +8,7 @@ import { fault } from '../../diagnostic/diagnostic.ts';
 import type { Change } from '../../plan/element-kind.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
 import type { Compared } from '../compared.ts';
-import { assistants, emptyInventory, type Inventory, type Standalone } from '../lifecycle.ts';
+import { assistants, emptyInventory, type Inventory, leaveCommand, type Standalone } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { beforeMove } from './before-move.ts';
 import { databasesNotCopied, foldersToCopy } from './checks.ts';
@@ -64,10 +65,15 @@ const inventory = (config: ClusterConfig): Inventory => {
 
 const pathsOf = (config: ClusterConfig): readonly string[] => copiedFolders(config).map(({ path }) => path);
 
+/** The other nodes then delete the content of their sites. The kept node must not get these deletions, also not after a boot. */
+const endCopies = `wanted=/etc/systemd/system/multi-user.target.wants
+rm -f "$wanted"/relais-files@*.service && sync "$wanted" && systemctl stop 'relais-files@*.service'`;
+
 const standalone: Standalone = {
   summary: 'plain folders at the same place',
   parts: (config) => pathsOf(config).map((folder) => `the copies of ${folder}`),
   stays: (config) => (pathsOf(config).length === 0 ? [] : [`${joinNames(pathsOf(config))}, as plain folders`]),
+  onOthers: (config) => (pathsOf(config).length === 0 ? [] : [leaveCommand('copies', script(endCopies), 300_000)]),
 };
 
 export const uploads: Subject = {
