@@ -192,7 +192,7 @@ services:
 
   it('does the same with Apache, next to a new WordPress', async () => {
     write('apache', 'own', 'news.test: { program: wordpress, user: press }');
-    await relais('apply', '--yes');
+    await relais('apply', '--yes', '--allow', 'stop:nginx');
     await expectIsolation(await serving());
     expect(await visit('shop.test', '/pretty')).toBe('200 shoppretty');
     expect(await visit('news.test')).toMatch(/^200 .*Hello world/s);
@@ -206,6 +206,7 @@ services:
     await whileOrdering('leave');
     await on(node, 'systemctl restart "php*-fpm.service" apache2');
     await expectIsolation(node);
+    expect(await visit('blog.test')).toBe('200 blog');
     expect(await order()).toEqual([]);
   });
 });

@@ -58,7 +58,7 @@ def _change_acl(folder: str, entries: Acl, state: State) -> None:
         former = bytes.fromhex(state.former_acls[folder])[len(HEAD) :]
         acl = {(tag, who): rights for tag, rights, who in struct.iter_unpack("<HHI", former)}
         if entries:
-            acl |= {**entries, MASK: acl.get(MASK, acl[GROUP]) | READ_AND_ENTER}
+            acl |= {**entries, MASK: acl.get(MASK, acl[GROUP]) | max(entries.values())}
         if _pack(acl) != _read_acl(folder):
             os.setxattr(folder, ATTRIBUTE, _pack(acl))
     except OSError as error:
