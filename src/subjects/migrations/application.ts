@@ -1,6 +1,7 @@
 /** The code behind a site or service: where it is, and who runs it. For `migrate:` and `relais exec`. */
 import { type Command, script } from '../../command/command.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { isProxyTo } from '../../config/local-url.ts';
 import type { Served } from '../../config/served.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { documentRoot } from '../../config/site-names.ts';
@@ -17,18 +18,21 @@ export interface Application {
   /** The unit whose user, folder and environment count instead. */
   readonly unit?: string | undefined;
   readonly user: string;
+  /** The one that its site names, in the first engine of the service. */
+  readonly database?: string | undefined;
 }
 
-const accountOfSite = (_site: SiteConfig): string => 'www-data';
-
 export const applicationOfSite = (site: SiteConfig, service: ServiceConfig): Application => ({
-  ...{ name: site.serverName, service, user: accountOfSite(site) },
+  ...{ name: site.serverName, service, user: site.user ?? 'www-data', database: site.database },
   folder: site.roots.size > 0 ? documentRoot(site.serverName) : (programNamed(site.program)?.root ?? '/'),
 });
 
 /** For a unit or a stack. */
 export const applicationOfServer = ({ name, server }: Served, { services, backends }: ClusterConfig): Application => ({
   ...{ name, unit: server?.unit, user: 'root' },
+  database: services
+    .flatMap((each) => each.server?.sites ?? [])
+    .find(({ proxy, database }) => database !== undefined && isProxyTo(proxy, server?.expect?.url))?.database,
   folder: server?.files?.folder === undefined ? '/' : documentRoot(name),
   service:
     services.find((each) => each.name === (server?.compose?.front?.service ?? name)) ??

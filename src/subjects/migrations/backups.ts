@@ -68,11 +68,15 @@ export const wayBack = (
   const commands = enginesFor(migration, config).flatMap(({ name: engine }) => {
     if (backups[engine] === undefined) return [];
     const { names = [] } = databaseOf(migration.service ?? {}, engine) ?? {};
-    const database = definitionOf(migration)?.account?.database ?? (names.length === 1 ? names[0] : undefined);
+    const { databases, server } = migration.service ?? {};
+    if (migration.database !== undefined && databases?.[0]?.engine !== engine) return [];
+    // With several sites, the only name may be that of another one's database.
+    const only = names.length === 1 && (server?.sites.length ?? 0) < 2 ? names[0] : undefined;
+    const database = definitionOf(migration)?.account?.database ?? migration.database ?? only;
     const ofEngine = enginesOf(config).length > 1 ? ` --engine ${engine}` : '';
     return [
       `relais backup restore ${quote(database ?? 'DATABASE')} --from ${backups[engine]}${ofEngine}`,
-      ...(database === undefined && names.length > 1 ? [`DATABASE is one of ${names.join(', ')}.`] : []),
+      ...(database === undefined && names.length > 0 ? [`DATABASE may be ${names.join(' or ')}.`] : []),
       ...(firstBackups?.[engine] ? [`The backup before the first attempt is ${firstBackups[engine]}.`] : []),
     ];
   });

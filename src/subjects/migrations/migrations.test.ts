@@ -10,7 +10,9 @@ import type { StepContext } from '../../work/steps/step-context.ts';
 import type { Compared } from '../compared.ts';
 import { withoutContent } from '../service-kind.ts';
 import { findApplication } from './application.ts';
+import { wayBack } from './backups.ts';
 import { migrationChanges } from './changes.ts';
+import { migrationsOf } from './migration.ts';
 import type { MigrationElement, MigrationRecord } from './migration-element.ts';
 import { decideRecord, newestOf } from './record.ts';
 import { runMigration } from './run-migration.ts';
@@ -29,7 +31,7 @@ services:
   );
 const site = (fields: string): string => `nginx: { sites: { shop.test: { ${fields} } } }`;
 const { config } = read(
-  'nginx: { sites: { shop.test: { root: ./a, migrate: m }, blog.test: { program: wordpress } } }',
+  'nginx: { sites: { shop.test: { root: ./a, migrate: m, database: shop }, blog.test: { program: wordpress } } }',
 );
 if (config === undefined) throw new Error('The file has a fault.');
 const link = '/srv/relais/shop.test/current';
@@ -50,6 +52,17 @@ it.each([
 
 it('runs commands for a program of Debian in its folder', () => {
   expect(findApplication(config, 'Blog.test')).toMatchObject({ user: 'www-data', folder: '/usr/share/wordpress' });
+});
+
+it('uses the account and the database of its own site, and guesses none among several sites', () => {
+  const sites = 'a.test: { root: ./a, migrate: m, user: anna, database: own }, b.test: { root: ./b, migrate: m }';
+  const { config: several = config } = read(`nginx: { sites: { ${sites} } }`);
+  const run = { state: 'failed', version: '', node: 'one', backups: { mariadb: '1' } } as const;
+  const restored = migrationsOf(several).map((each) => [
+    each.user,
+    /backup restore (\S+)/.exec(wayBack(each, run, several))?.[1],
+  ]);
+  expect(Object.fromEntries(restored)).toEqual({ anna: 'own', 'www-data': 'DATABASE' });
 });
 
 it('reads a unit with its drop-ins as systemd does', () => {

@@ -68,7 +68,7 @@ export const isolationFindings: Find = ({ answers }) =>
 const sharing = (config: Parameters<typeof stacksOf>[0]) => {
   const site = config.services
     .flatMap(({ server }) => server?.sites ?? [])
-    .find((each) => each.php && !('user' in each && each.user));
+    .find((each) => each.php && each.user === undefined);
   return stacksOf(config).flatMap(({ name, place, stack, isOpen }) =>
     site !== undefined && !isOpen && stack?.owner === wwwData ? [{ name, place, site: site.serverName }] : [],
   );
