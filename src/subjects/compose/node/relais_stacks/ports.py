@@ -74,7 +74,10 @@ def forget_udp(stack: Stack) -> None:
     numbers = [str(port["published"]) for _, port in ports_of(stack) if port["protocol"] == "udp"]
 
     def forget() -> None:
-        untranslated = [f"--orig-dst={ip}" for ip in stack.facts["addresses"] if ":" not in ip]
+        addresses = stack.facts["addresses"]
+        # After relais has left, no door translates what comes to the node itself.
+        own = run("hostname", "--all-ip-addresses").split() if IN_TUNNEL in addresses else []
+        untranslated = [f"--orig-dst={ip}" for ip in (*addresses, *own) if ":" not in ip]
         for number in numbers:
             for which in "--dst-nat", *untranslated:
                 # It fails if there is none.
