@@ -15,7 +15,7 @@ const read = (name: string): string => readFileSync(at(name), 'utf8');
 const write = (texts: Readonly<Record<string, string>>, change = (text: string) => text): number | null => {
   const files = Object.entries(texts).map(([name, text]) => ({ name, mode: 0o755, text }));
   const { argv, stdin } = switchPrograms(at(), files);
-  return spawnSync(argv[0], argv.slice(1).map(change), { input: change(String(stdin)) }).status;
+  return spawnSync(argv[0] ?? '', argv.slice(1).map(change), { input: change(String(stdin)) }).status;
 };
 
 beforeEach(() => {

@@ -89,7 +89,7 @@ ${servicesAt(ip())}`,
     write(1);
     const print = ['--', 'sh', '-c', 'echo "$(id -u) $(pwd -P) $RELEASE $GREETING $0"; exit 7', '$HOME %n'];
     for (const [words, stdout] of [
-      [['shop.test'], '33 /srv/relais/shop.test/live   $HOME %n\n'],
+      [['shop.test'], `${await on('web1', 'id -u shop')} /srv/relais/shop.test/live   $HOME %n\n`],
       [['app.test'], '33 /srv/relais/app/live 1 100% two words $HOME %n\n'],
       [['-u', 'root', 'app'], '0 /srv/relais/app/live 1 100% two words $HOME %n\n'],
       [['stack.test'], '1000 /code   $HOME %n\n'],
@@ -101,7 +101,7 @@ ${servicesAt(ip())}`,
     write(2);
     const output = await whileOrdering(['1', '2'], () => readAll(...apply));
     expect(output.match(/Applying shop.m2... OK/g), output).toHaveLength(2);
-    expect(output).toContain('shop 2 as www-data');
+    expect(output).toContain('shop 2 as shop');
     expect(output).toContain('release 2 as www-data, 100% two words');
     const [, node = '', kept] = /\[(\w+)\] Files that .* see (\S+)/.exec(output) ?? [];
     expect(await on(node, `cat ${kept}/database/report-2`)).toBe('2');
@@ -153,7 +153,7 @@ ${servicesAt(ip())}`,
     expect(await fail(...apply)).toContain('relais migration again shop.test');
     expect([await order('shop'), await runsOfShop()]).toEqual(['4', '12345']);
     await relais('migration', 'again', 'shop.test');
-    expect(await readAll(...apply)).toContain(`[${to}] shop 5 as www-data`);
+    expect(await readAll(...apply)).toContain(`[${to}] shop 5 as shop`);
     expect([await order('shop'), await runsOfShop()]).toEqual(['5', '123455']);
   });
 });

@@ -111,8 +111,8 @@ export const servicesAt = (ip: string): string => `services:
     nginx:
       packages: [php-sqlite3]
       sites:
-        shop.test: { root: ./shop, public: public, php: yes, writable: yes, migrate: php database/migrate.php }
-        app.test: { proxy: "http://127.0.0.1:8000" }
+        shop.test: { root: ./shop, public: public, php: yes, writable: yes, user: shop, migrate: php database/migrate.php }
+        app.test: { proxy: "http://127.0.0.1:8000", database: orders }
         stack.test:
           compose: { file: ./stack/compose.yaml, volumes: { /usr: no, ./code: copy, files: sync } }
           migrate: python3 manage.py migrate && id -u >>/files/runs
