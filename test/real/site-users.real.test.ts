@@ -84,8 +84,12 @@ services:
   const visit = (site: string, page = '/'): Promise<string> =>
     new Promise((resolve) => {
       const options = { host: ip(), path: page, headers: { host: site }, agent: false };
-      get({ ...options, signal: AbortSignal.timeout(60_000) }, async (answer) =>
-        resolve(`${answer.statusCode} ${await text(answer).catch(String)}`.trim()),
+      get({ ...options, signal: AbortSignal.timeout(60_000) }, (answer) =>
+        resolve(
+          text(answer)
+            .catch(String)
+            .then((body) => `${answer.statusCode} ${body}`.trim()),
+        ),
       ).on('error', (error) => resolve(String(error)));
     });
 

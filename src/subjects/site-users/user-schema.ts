@@ -7,7 +7,7 @@ const reserved = `root daemon bin sys sync games man lp mail news uucp proxy www
 tty disk sudo staff users shadow admin operator src audio video sshd messagebus hacluster haclient coroqnetd mysql postgres
 etcd redis valkey haproxy stunnel4 nsd postfix docker ssl-cert zabbix public none`.split(/\s+/);
 
-export const whyNoUser = (text: string): string | undefined => {
+const whyNoUser = (text: string): string | undefined => {
   if (!/^[a-z][a-z0-9_-]{0,31}$/.test(text)) return 'is not a name of up to 32 small letters, digits, - and _';
   return reserved.includes(text) || /^(relais(_|$|-store)|compose-|systemd-|debian-|pg_)/.test(text)
     ? 'is an account or a group of the system'
