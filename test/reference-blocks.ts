@@ -111,6 +111,10 @@ fencing:
     page: 'websites.md#healthy-pages',
     example: site('root: ./site, expect: { path: /health, status: 200 }'),
   },
+  'NAME.migrate': {
+    page: 'daily-work.md#migrations',
+    example: site('root: ./site, php: yes, migrate: php artisan migrate --force'),
+  },
   'sites.NAME.drill': {
     page: 'lab.md#drills',
     example: site('root: ./site, php: yes, drill: { page: /guestbook.php, form: "name=drill&text=" }'),

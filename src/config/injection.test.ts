@@ -182,6 +182,7 @@ const files: readonly File[] = [
                 published: 8080,
                 replaces: 'reader',
                 overlap: 'yes',
+                isolated: 'no',
               },
             },
             'own.test': { conf: './own.conf' },

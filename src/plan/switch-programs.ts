@@ -7,7 +7,7 @@ const programsFolder = '/usr/local/lib/relais';
 
 const program = programText(import.meta.url, './switch-programs.py');
 
-interface ProgramFile {
+export interface ProgramFile {
   /** Below the folder. */
   readonly name: string;
   readonly mode: number;

@@ -11,6 +11,7 @@ import { letGo, withoutMaintenanceMode } from '../../src/plan/maintenance-mode.t
 import { restartProgram } from '../../src/plan/servers/restart-program.ts';
 import { comparePages } from '../../src/plan/servers/server-pages.ts';
 import { reloadCommand, testCommand } from '../../src/plan/servers/server-reload.ts';
+import type { ProgramFile } from '../../src/plan/switch-programs.ts';
 import { apache } from '../../src/subjects/websites/apache/apache.ts';
 import { parametersOf, textOf } from './command-words.ts';
 import {
@@ -48,6 +49,16 @@ interface Tool {
 }
 
 const tools: readonly Tool[] = [
+  {
+    words: 'def make_links(',
+    runStep: ({ node: { files }, words, stdin }) => {
+      const replace = (): void => {
+        for (const { name, mode, text } of JSON.parse(stdin) as readonly ProgramFile[])
+          files.set(`${words.at(-1)}/${name}`, { kind: 'file', content: text, mode, owner: 'root:root' });
+      };
+      return { effects: [replace] };
+    },
+  },
   {
     words: installScript,
     runStep: ({ node: { files, packages, enabled }, words }) => {

@@ -102,7 +102,7 @@ const failed = (run: MigrationRun, work: Work, output: string): Diagnostic =>
   fault('migrate/failed', {
     ...{ host: run.node, place: work.migration.place, detail: output.trimEnd().split('\n').slice(-6).join('\n') },
     message: `The migration of ${work.migration.name} failed on ${run.node}.${oldServes(work)}`,
-    remedy: `Correct it, then run relais apply again. It may have changed some tables.\n${wayBack(work.migration, run, work.context.config)}`,
+    remedy: `Edit the migration that its output names, then run relais apply again. It may have changed some tables.\n${wayBack(work.migration, run, work.context.config)}`,
   });
 
 const unknownEnd = (run: MigrationRun, { migration, context }: Work): Diagnostic =>

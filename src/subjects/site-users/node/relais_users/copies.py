@@ -23,7 +23,7 @@ def refuse_if_behind(folder: str, former: str) -> None:
 @contextmanager
 def stopped(users: set[str]) -> Iterator[None]:
     """The apply or the rollback starts Syncthing again, with its new folders."""
-    units = [f"relais-files{part}@{user}.service" for user in sorted(users) for part in ("", "-flush")]
+    units = [f"{name}@{user}.service" for user in sorted(users) for name in ("relais-files", "relais-files-flush")]
     running = [unit for unit in (*units, SNAPSHOTS_UNIT) if users and is_active(unit)]
     try:
         if running:
