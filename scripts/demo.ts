@@ -86,7 +86,8 @@ const startMachines = async (log: Log): Promise<DemoHosts> => {
   let onceMs = 0;
   const isOnce = ({ id }: { readonly id: string }): boolean => /^lab\/(image|install)/.test(id);
   const report: Report = (event) => {
-    if (event.kind === 'started' && isOnce(event)) say(`\n  Only this first time, for some minutes: ${event.title}`);
+    if (event.kind === 'started' && isOnce(event) && onceMs === 0)
+      process.stderr.write('their image is built first, which takes some minutes … ');
     if (event.kind !== 'finished') return;
     log.write(`${event.title}: ${seconds(event.elapsedMs)}`);
     if (isOnce(event)) onceMs += event.elapsedMs;

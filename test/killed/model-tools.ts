@@ -54,7 +54,12 @@ const tools: readonly Tool[] = [
     runStep: ({ node: { files }, words, stdin }) => {
       const replace = (): void => {
         for (const { name, mode, text } of JSON.parse(stdin) as readonly ProgramFile[])
-          files.set(`${words.at(-1)}/${name}`, { kind: 'file', content: text, mode, owner: 'root:root' });
+          files.set(`${words.at(-1)}/${name}`, {
+            kind: 'file',
+            content: Buffer.from(text).toString('latin1'),
+            mode,
+            owner: 'root:root',
+          });
       };
       return { effects: [replace] };
     },

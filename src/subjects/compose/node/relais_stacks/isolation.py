@@ -86,8 +86,8 @@ class Isolation:
 
 
 def version() -> int:
-    """Changes when an apply replaces a module."""
-    return sum(os.stat(each).st_mtime_ns for each in glob.glob(os.path.dirname(__file__)))
+    """Changes when an apply replaces a module. The time of their folder also changes when they are compiled."""
+    return sum(os.stat(each).st_mtime_ns for each in glob.glob(f"{os.path.dirname(__file__)}/*.py"))
 
 
 def read_events(events: socket.socket) -> bytes:
