@@ -42,5 +42,5 @@ const programOf = (unit: string, name: string): string => {
   if (/^(syncthing|stunnel|conmon|valkey-server)/.test(name)) return `(${name})`;
   if (/^relais-(due|setup|files-watch)$/.test(unit)) return timers;
   if (unit === 'pacemaker' && !name.startsWith('pacemaker')) return /^(health|curl)$/.test(name) ? 'health' : timers;
-  return /^(relais|compose)-/.test(unit) ? unit : `(${unit.replace(/-[\da-f]{64}$/, '')})`;
+  return /^(relais|compose|stack)-/.test(unit) ? unit : `(${unit.replace(/-[\da-f]{64}$/, '')})`;
 };
