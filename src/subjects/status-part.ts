@@ -62,8 +62,11 @@ export const headings = [
   'Differences from the file',
 ] as const;
 
-/** Codes with the same meaning are separated by a space. Texts are Markdown; links start in docs/. A code keeps its meaning in later releases. */
-type Row = readonly [codes: string, meaning: string, remedy: string];
+/**
+ * Codes with the same meaning are separated by a space. Texts are Markdown; links start in docs/. A code keeps its
+ * meaning in later releases. Each finding prints its remedy, so `advice` is rarely needed, as for a link to a procedure.
+ */
+type Row = readonly [codes: string, meaning: string, advice?: string];
 
 export type Meanings = Readonly<Partial<Record<(typeof headings)[number], readonly Row[]>>>;
 

@@ -8,29 +8,13 @@ export const status: StatusPart = {
   afterApply: { hopeless: [keptFromServing] },
   meanings: {
     Services: [
-      [
-        'status/no-holder status/address-missing',
-        'no node has the address',
-        'solve the other problems, then `relais apply`',
-      ],
-      [
-        'status/kept-from-serving',
-        'standby or maintenance mode leaves no node for the address',
-        '`relais resume NODE`, or `relais maintenance off`',
-      ],
-      ['status/moving status/address-under-way', 'the address is moving or being checked', 'wait some seconds'],
-      ['status/double-address', 'two nodes have the same address', 'repair the connection between them'],
-      [
-        'status/active-twice',
-        'Pacemaker sees one resource on two nodes',
-        '`crm_resource --refresh --resource NAME` on a node',
-      ],
-      [
-        'status/foreign-holder status/address-not-there',
-        'Pacemaker expects the address on another node',
-        '`crm_resource --refresh --resource NAME` on a node',
-      ],
-      ['status/away-from-home', 'the service is not on the node under `prefer:`', '`relais move SERVICE NODE`'],
+      ['status/no-holder status/address-missing', 'no node has the address'],
+      ['status/kept-from-serving', 'standby or maintenance mode leaves no node for the address'],
+      ['status/moving status/address-under-way', 'the address is moving or being checked'],
+      ['status/double-address', 'two nodes have the same address'],
+      ['status/active-twice', 'Pacemaker sees one resource on two nodes'],
+      ['status/foreign-holder status/address-not-there', 'Pacemaker expects the address on another node'],
+      ['status/away-from-home', 'the service is not on the node under `prefer:`'],
     ],
   },
 };

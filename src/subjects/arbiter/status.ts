@@ -12,8 +12,8 @@ export const status: StatusPart = {
         'the arbiter does not vote',
         'see [The arbiter is lost](trouble.md#the-arbiter-is-lost)',
       ],
-      ['status/arbiter-not-set-up', 'the arbiter in the file is not in use yet', '`relais apply`'],
-      ['status/device-stopped', 'a node does not ask the arbiter', '`systemctl start corosync-qdevice` on that node'],
+      ['status/arbiter-not-set-up', 'the arbiter in the file is not in use yet'],
+      ['status/device-stopped', 'a node does not ask the arbiter'],
     ],
   },
 };

@@ -2,7 +2,7 @@
 import { script } from '../../command/command.ts';
 import { defineFact, type FactValues } from '../../facts/fact.ts';
 import { isObject, parsed, textOf } from '../../facts/json-answer.ts';
-import { inMessage, type StatusPart } from '../status-part.ts';
+import type { StatusPart } from '../status-part.ts';
 import { doorFindings, partFindings } from './findings.ts';
 import { doorProgram } from './settings.ts';
 
@@ -40,14 +40,10 @@ export const status: StatusPart = {
   afterApply: { harmless: ['status/doors-closed'] },
   meanings: {
     Services: [
-      ['status/door-broken', 'a node in [another place](two-places.md) can’t pass visitors on', inMessage],
-      [
-        'status/door-closed status/doors-closed',
-        'visitors get no page at one node’s address, or at any',
-        'open the ports in the provider’s firewall',
-      ],
-      ['status/spare-serves', 'the node that does not serve answers visitors itself', inMessage],
-      ['status/no-name-server', 'the serving node’s name server does not answer, or the tunnel is down', inMessage],
+      ['status/door-broken', 'a node in [another place](two-places.md) can’t pass visitors on'],
+      ['status/door-closed status/doors-closed', 'visitors get no page at one node’s address, or at any'],
+      ['status/spare-serves', 'the node that does not serve answers visitors itself'],
+      ['status/no-name-server', 'the serving node’s name server does not answer, or the tunnel is down'],
     ],
   },
 };

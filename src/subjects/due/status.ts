@@ -1,6 +1,6 @@
 /** The part of `relais status` about work that is late. */
 import type { FactValues } from '../../facts/fact.ts';
-import { inMessage, type StatusPart } from '../status-part.ts';
+import type { StatusPart } from '../status-part.ts';
 import { lateWork } from './late-fact.ts';
 import { late } from './late-findings.ts';
 
@@ -16,6 +16,6 @@ export const status: StatusPart = {
   findings: { work: [late] },
   afterApply: { lasts: ['status/late'] },
   meanings: {
-    Nodes: [['status/late', 'a backup, a copy, a renewal or an update is overdue', inMessage]],
+    Nodes: [['status/late', 'a backup, a copy, a renewal or an update is overdue']],
   },
 };

@@ -1,7 +1,7 @@
 /** The part of `relais status` about the conntrack table. An admin's own firewall fills it, too, so every node is asked. */
 import { look } from '../../command/command.ts';
 import { defineFact, type FactValues } from '../../facts/fact.ts';
-import { inMessage, type StatusPart } from '../status-part.ts';
+import type { StatusPart } from '../status-part.ts';
 import { fullTables } from './findings.ts';
 
 const facts = {
@@ -28,12 +28,6 @@ export const status: StatusPart = {
   findings: { address: [fullTables] },
   afterApply: { lasts: ['status/conntrack-full'] },
   meanings: {
-    Nodes: [
-      [
-        'status/conntrack-full',
-        'the [conntrack table](safety.md#limits-of-a-machine) is at least 80 % full',
-        inMessage,
-      ],
-    ],
+    Nodes: [['status/conntrack-full', 'the [conntrack table](safety.md#limits-of-a-machine) is at least 80 % full']],
   },
 };

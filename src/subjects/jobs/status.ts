@@ -1,6 +1,6 @@
 /** The part of `relais status` about jobs. */
 import type { FactValues } from '../../facts/fact.ts';
-import { inMessage, type StatusPart } from '../status-part.ts';
+import type { StatusPart } from '../status-part.ts';
 import { jobRows } from './job-status.ts';
 import { jobsSeen } from './jobs-fact.ts';
 import { jobFindings, jobStatusOf } from './judge-jobs.ts';
@@ -19,14 +19,10 @@ export const status: StatusPart = {
   afterApply: { lasts: ['status/job-failed', 'status/job-cut-off'] },
   meanings: {
     'Jobs and programs': [
-      ['status/job-failed', 'a [job](programs.md#jobs) failed', inMessage],
-      [
-        'status/job-cut-off',
-        'a failure or a move ended a [job](programs.md#jobs), and its result is unknown',
-        inMessage,
-      ],
-      ['status/job-late', 'a [job](programs.md#jobs) has not run at its time', inMessage],
-      ['status/jobs-unknown', 'no node reports whether the [jobs](programs.md#jobs) have run', inMessage],
+      ['status/job-failed', 'a [job](programs.md#jobs) failed'],
+      ['status/job-cut-off', 'a failure or a move ended a [job](programs.md#jobs), and its result is unknown'],
+      ['status/job-late', 'a [job](programs.md#jobs) has not run at its time'],
+      ['status/jobs-unknown', 'no node reports whether the [jobs](programs.md#jobs) have run'],
     ],
   },
 };

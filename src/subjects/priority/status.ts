@@ -1,7 +1,7 @@
 /** The part of `relais status` about memory. */
 import { look } from '../../command/command.ts';
 import { defineFact, type FactValues } from '../../facts/fact.ts';
-import { inMessage, type StatusPart } from '../status-part.ts';
+import type { StatusPart } from '../status-part.ts';
 import { scarceMemory } from './findings.ts';
 
 const facts = {
@@ -35,12 +35,6 @@ export const status: StatusPart = {
   findings: { address: [scarceMemory] },
   afterApply: { lasts: ['status/memory-scarce'] },
   meanings: {
-    Nodes: [
-      [
-        'status/memory-scarce',
-        'a node is slow, because it is [out of memory](safety.md#limits-of-a-machine)',
-        inMessage,
-      ],
-    ],
+    Nodes: [['status/memory-scarce', 'a node is slow, because it is [out of memory](safety.md#limits-of-a-machine)']],
   },
 };

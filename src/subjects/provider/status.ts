@@ -16,22 +16,10 @@ export const status: StatusPart = {
   findings: { address: [addressesAtProviders], takeover: [expiringLogins] },
   meanings: {
     Services: [
-      [
-        'status/login-expires',
-        'the login for a provider expires soon, or has expired',
-        'make a new one, then `relais apply`',
-      ],
-      [
-        'status/provider-silent',
-        'the provider does not report who has an address',
-        'check its status page, and your API key',
-      ],
-      ['status/provider-refused', 'the provider refuses changes', 'let the API key write, then `relais recover`'],
-      [
-        'status/provider-differs',
-        'the provider sends visitors to the wrong server',
-        'wait: corrected within 4 minutes',
-      ],
+      ['status/login-expires', 'the login for a provider expires soon, or has expired'],
+      ['status/provider-silent', 'the provider does not report who has an address'],
+      ['status/provider-refused', 'the provider refuses changes'],
+      ['status/provider-differs', 'the provider sends visitors to the wrong server, for up to 4 minutes'],
     ],
   },
 };

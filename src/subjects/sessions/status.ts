@@ -1,6 +1,6 @@
 /** The part of `relais status` about PHP’s sessions. */
 import type { FactValues } from '../../facts/fact.ts';
-import { inMessage, type StatusPart } from '../status-part.ts';
+import type { StatusPart } from '../status-part.ts';
 import { sessionsNotCopied } from './findings.ts';
 import { copiedSessions } from './sessions-fact.ts';
 
@@ -14,8 +14,6 @@ export const status: StatusPart = {
   facts,
   findings: { copies: [sessionsNotCopied] },
   meanings: {
-    'Files that programs write': [
-      ['status/sessions-not-copied', 'visitors would log in again after a move', inMessage],
-    ],
+    'Files that programs write': [['status/sessions-not-copied', 'visitors would log in again after a move']],
   },
 };

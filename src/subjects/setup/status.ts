@@ -1,7 +1,7 @@
 /** The part of `relais status` that compares the nodes. */
 import type { FactValues } from '../../facts/fact.ts';
 import { setupSummary } from '../../facts/setup/setup.ts';
-import { inMessage, type StatusPart } from '../status-part.ts';
+import type { StatusPart } from '../status-part.ts';
 import { differentNodes, foldersInNoBackup, foldersNotCompared } from './findings.ts';
 
 const slowFacts = { setup: setupSummary };
@@ -19,11 +19,10 @@ export const status: StatusPart = {
       [
         'status/spare-differs status/only-on-spare',
         'the nodes have [different packages, settings or pages](daily-work.md#a-spare-that-has-everything)',
-        '`relais level`, as in the message',
       ],
-      ['status/not-compared', 'a folder has too many files to be compared between the nodes', inMessage],
-      ['status/replaced-by-level', '`relais level` has kept the files that it replaced', inMessage],
+      ['status/not-compared', 'a folder has too many files to be compared between the nodes'],
+      ['status/replaced-by-level', '`relais level` has kept the files that it replaced'],
     ],
-    Backups: [['status/in-no-backup', 'a folder with programs or pages is not under `also:`', 'add it, and apply']],
+    Backups: [['status/in-no-backup', 'a folder with programs or pages is not under `also:`']],
   },
 };

@@ -1,14 +1,14 @@
 /** The part of `relais status` about SQLite. ../uploads/findings.ts reports these codes, since one program watches files and databases. */
-import { inMessage, type StatusPart } from '../status-part.ts';
+import type { StatusPart } from '../status-part.ts';
 
 export const status: StatusPart = {
   findings: {},
   afterApply: { lasts: ['status/entries-kept'] },
   meanings: {
     'Files that programs write': [
-      ['status/entries-kept', 'an SQLite database lacks rows that only one node had', inMessage],
-      ['status/database-not-copied', 'an SQLite database is no longer copied', inMessage],
-      ['status/database-in-files', 'a copied folder has a database that copies may damage', 'answer with `stores:`'],
+      ['status/entries-kept', 'an SQLite database lacks rows that only one node had'],
+      ['status/database-not-copied', 'an SQLite database is no longer copied'],
+      ['status/database-in-files', 'a copied folder has a database that copies may damage'],
     ],
   },
 };

@@ -17,13 +17,9 @@ export const status: StatusPart = {
   afterApply: { harmless: ['status/certificate-ended'], lasts: ['status/certificate-own', 'status/certificate-ends'] },
   meanings: {
     Certificates: [
-      ['status/certificate-own', 'the CA has not signed a certificate yet', 'check DNS and TCP port 80'],
-      ['status/certificate-lacks-name', 'a name is missing in the certificate', 'point it to the service address'],
-      [
-        'status/certificate-ends status/certificate-ended',
-        'a certificate expires soon, or has expired',
-        '`journalctl -u relais-certificates` on that node',
-      ],
+      ['status/certificate-own', 'the CA has not signed a certificate yet'],
+      ['status/certificate-lacks-name', 'a name is missing in the certificate'],
+      ['status/certificate-ends status/certificate-ended', 'a certificate expires soon, or has expired'],
     ],
   },
 };

@@ -2,7 +2,7 @@
 
 import type { FactValues } from '../../facts/fact.ts';
 import { releaseState } from '../../facts/releases.ts';
-import { inMessage, type StatusPart } from '../status-part.ts';
+import type { StatusPart } from '../status-part.ts';
 import { betweenReleases, isExplainedByRelease } from './findings.ts';
 
 const facts = { release: releaseState };
@@ -20,9 +20,8 @@ export const status: StatusPart = {
       [
         'status/release-unfinished status/releases-differ',
         'the cluster is between two [releases of Debian](updates.md#the-next-debian)',
-        inMessage,
       ],
-      ['status/database-version', 'PostgreSQL is still that of the former release', '`relais upgrade --database`'],
+      ['status/database-version', 'PostgreSQL is still that of the former release'],
     ],
   },
 };

@@ -1,6 +1,6 @@
 /** The part of `relais status` about Valkey. */
 import type { FactValues } from '../../facts/fact.ts';
-import { inMessage, type StatusPart } from '../status-part.ts';
+import type { StatusPart } from '../status-part.ts';
 import { valkeyFindings } from './findings.ts';
 import { stackValkeyStates, valkeyState } from './valkey-fact.ts';
 
@@ -16,11 +16,11 @@ export const status: StatusPart = {
   findings: { writes: [valkeyFindings] },
   meanings: {
     'Files that programs write': [
-      ['status/two-valkeys', 'Valkey accepts writes on two nodes', 'repair the connection between them'],
-      ['status/valkey-read-only status/valkey-stopped', 'Valkey refuses writes, or does not answer', inMessage],
-      ['status/valkey-not-on-disk', 'Valkey can’t write to its disk', 'delete files; `df -h` shows the disk'],
-      ['status/valkey-not-copied', 'a node does not get what programs write to Valkey', inMessage],
-      ['status/valkey-kept', 'data of Valkey that only one node had', inMessage],
+      ['status/two-valkeys', 'Valkey accepts writes on two nodes'],
+      ['status/valkey-read-only status/valkey-stopped', 'Valkey refuses writes, or does not answer'],
+      ['status/valkey-not-on-disk', 'Valkey can’t write to its disk'],
+      ['status/valkey-not-copied', 'a node does not get what programs write to Valkey'],
+      ['status/valkey-kept', 'data of Valkey that only one node had'],
     ],
   },
 };

@@ -1,6 +1,6 @@
 /** The part of `relais status` about what visitors get. */
 import type { FactValues } from '../../facts/fact.ts';
-import { inMessage, type StatusPart } from '../status-part.ts';
+import type { StatusPart } from '../status-part.ts';
 import { visitorsNotServed } from './findings.ts';
 import { visited } from './visitors-fact.ts';
 import { visitorRows } from './visitors-status.ts';
@@ -24,16 +24,12 @@ export const status: StatusPart = {
   afterApply: { lasts: ['status/visitors-lost'] },
   meanings: {
     Services: [
-      ['status/rush', 'more visitors come than the node can serve, and some are [refused](rush.md)', inMessage],
-      ['status/queue-blocked', 'all workers of PHP, or a program, wait for something', inMessage],
-      ['status/visitors-get-errors', 'real requests keep [failing](rush.md#the-last-minute)', inMessage],
-      ['status/visitors-wait', 'nearly all requests of one kind are abandoned or late', inMessage],
-      [
-        'status/visitors-lost',
-        'many requests of the last minute were refused, or most failed',
-        'check again in a minute',
-      ],
-      ['status/visitors-not-counted', 'the node that serves does not count what visitors get', '`relais apply`'],
+      ['status/rush', 'more visitors come than the node can serve, and some are [refused](rush.md)'],
+      ['status/queue-blocked', 'all workers of PHP, or a program, wait for something'],
+      ['status/visitors-get-errors', 'real requests keep [failing](rush.md#the-last-minute)'],
+      ['status/visitors-wait', 'nearly all requests of one kind are abandoned or late'],
+      ['status/visitors-lost', 'many requests of the last minute were refused, or most failed'],
+      ['status/visitors-not-counted', 'the node that serves does not count what visitors get'],
     ],
   },
 };

@@ -1,6 +1,6 @@
 /** The part of `relais status` about workers. */
 import type { FactValues } from '../../facts/fact.ts';
-import { inMessage, type StatusPart } from '../status-part.ts';
+import type { StatusPart } from '../status-part.ts';
 import { failingWorkers } from './findings.ts';
 import { failedWorkers } from './workers-fact.ts';
 
@@ -14,6 +14,6 @@ export const status: StatusPart = {
   facts,
   findings: { work: [failingWorkers] },
   meanings: {
-    'Jobs and programs': [['status/worker-failed', 'a [worker](programs.md#workers) ends with an error', inMessage]],
+    'Jobs and programs': [['status/worker-failed', 'a [worker](programs.md#workers) ends with an error']],
   },
 };
