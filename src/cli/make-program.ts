@@ -44,6 +44,13 @@ Begin with:
   relais status   see whether all is healthy, and what to do if not`;
 
 const help = `
+To go back after:
+  a bad deploy           relais rollback
+  deleted rows           relais backup restore
+  deleted files          relais files restore
+  a blocked failover     relais recover
+  the loss of all nodes  relais restore
+
 You need two machines with Debian 12 or 13 that you can log in to by ssh with a
 key, as root or with sudo, and a free address in their network. A database needs
 a small third machine. Run relais on any Linux machine, in a folder for the

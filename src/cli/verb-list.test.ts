@@ -85,3 +85,12 @@ describe('a verb that a program called for a file that is not there', () => {
     ]);
   });
 });
+
+it.each(['--out', '--output'])('init %s names the file to write', async (option) => {
+  const words = ['init', '--node', 'a=192.0.2.11', '--node', 'b=192.0.2.12', '--address', '192.0.2.10/24', option, '-'];
+  const folder = mkdtempSync(path.join(tmpdir(), 'relais-verbs-'));
+  const { stdout } = await printedBy(folder, async (cliContext) => {
+    await makeProgram(cliContext).parseAsync(words, { from: 'user' });
+  }).finally(() => rmSync(folder, { recursive: true }));
+  expect(stdout).toContain('address: 192.0.2.10/24');
+});

@@ -42,6 +42,7 @@ export const init: Verb = (program, cliContext) => {
       new Option('--failover <profile>', 'how fast a lost node is detected').choices(['fast', 'balanced', 'patient']),
     )
     .option('-o, --output <file>', 'file to create; - is standard output', 'relais.yaml')
+    .option('--out <file>', 'the same as --output')
     .option('--force', 'overwrite an existing file')
     .addHelpText(
       'after',
@@ -52,11 +53,18 @@ Examples:
               --address 192.0.2.10/24 --site www.example.org=./site
   relais init … --site app.example.org=http://127.0.0.1:3000 --unit myapp
   relais init … --site read.example.org=./reader/compose.yaml
-  relais init ./compose.yaml`,
+  relais init ./compose.yaml
+
+To take over what runs already:
+  a whole server, with its data       relais twin
+  only the sites of a web server      relais init --take-over NODE
+  a stack in Docker, after the apply  relais adopt
+  a Pacemaker or keepalived cluster   relais import
+  one object of Pacemaker             relais apply --adopt ID`,
     )
-    .action(async (compose: string | undefined, flags: InitFlags) => {
+    .action(async (compose: string | undefined, { out, ...flags }: InitFlags & { readonly out?: string }) => {
       const { runInit } = await import('../run-init.ts');
-      await runInit({ ...flags, compose }, cliContext);
+      await runInit({ ...flags, compose, output: out ?? flags.output }, cliContext);
     });
 };
 

@@ -6,7 +6,7 @@ import type { Verb } from '../verb.ts';
 export const level: Verb = (program, cliContext) => {
   program
     .command('level')
-    .summary('copy packages, settings and pages from one node to the others')
+    .summary('fix drift: copy packages, settings and pages to other nodes')
     .description(
       'Shows what one node has beyond relais.yaml and the others lack, and asks. Then it installs packages, copies files and switches a firewall on. Files that it replaces are kept, and no package is removed.',
     )
