@@ -133,7 +133,7 @@ const timeOn = async (
 const notCopied = (config: ClusterConfig, named: string): Diagnostic => {
   const folders = copiedFolders(config).map(({ path }) => path);
   return fault('files/not-copied', {
-    message: `${named} is not a copied folder in ${config.file}, so no node keeps its deleted files.`,
+    message: `${named} is not a replicated folder in ${config.file}, so no node keeps its deleted files.`,
     remedy:
       folders.length === 0
         ? 'Restore the files from your own backup. To keep deleted files in future, add the folder under sync: of its service.'

@@ -135,11 +135,13 @@ const databaseLines = (file: NewFile): readonly string[] => {
   // Two votes are not enough for a database.
   return nodes.length < 3 && arbiter === undefined
     ? [`    # database: ${engine} # copies the data of the database to every node. It needs an arbiter`]
-    : [`    database: ${engine} # its data are copied to every node`];
+    : [`    database: ${engine} # its data are replicated to every node`];
 };
 
 const syncLines = ({ sync = [] }: NewFile): readonly string[] =>
-  sync.length === 0 ? [] : [`    sync: [${sync.map(plain).join(', ')}] # what the sites write is copied to every node`];
+  sync.length === 0
+    ? []
+    : [`    sync: [${sync.map(plain).join(', ')}] # what the sites write is replicated to every node`];
 
 const packageLines = ({ database, packages = [] }: NewFile): readonly string[] => {
   const driver = database?.engine === 'mariadb' ? 'php-mysql' : 'php-pgsql';

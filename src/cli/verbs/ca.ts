@@ -6,7 +6,7 @@ export const ca: Verb = (program, cliContext) => {
     .command('ca')
     .summary('print the certificate of the cluster’s own CA (tls: own)')
     .description(
-      'Prints the certificate that browsers have to trust for tls: own, and where to import it. This authority can sign only for the domains of the sites in the file.',
+      'Prints the certificate that browsers have to trust for tls: own, and where to import it. This CA can sign only for the domains of the sites in the file.',
     )
     .argument('[file]', 'the file; - is standard input', 'relais.yaml')
     .action(async (file: string) => {

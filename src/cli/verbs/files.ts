@@ -10,7 +10,7 @@ const since = 'such as 11:00, "yesterday 11:00", "2026-12-22 11:00" or 2h (two h
 export const files: Verb = (program, cliContext) => {
   const parent = program
     .command('files')
-    .summary('restore files that were deleted in a copied folder')
+    .summary('restore files that were deleted in a replicated folder')
     .description(
       'Files that are deleted or replaced in a folder under sync:, or in the folder of a site with writable: yes, are kept on another node for 30 days.',
     );
@@ -18,7 +18,7 @@ export const files: Verb = (program, cliContext) => {
     parent
       .command(name)
       .summary(summary)
-      .argument('<folder>', 'a copied folder, one below it, or the name of a site with writable: yes')
+      .argument('<folder>', 'a replicated folder, one below it, or the name of a site with writable: yes')
       .argument('[file]', 'the file; - is standard input', 'relais.yaml')
       .addOption(new Option('--output <format>', 'output format').choices(['text', 'json']).default('text'));
   verb('list', 'list deleted and replaced files')

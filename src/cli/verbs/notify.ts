@@ -4,7 +4,7 @@ import type { Verb } from '../verb.ts';
 export const notify: Verb = (program, cliContext) => {
   program
     .command('notify')
-    .summary('send a test notification')
+    .summary('send a test alert')
     .description('Every node sends a test message to each recipient under `notify:` in the file.')
     .argument('[file]', 'the file; - is standard input', 'relais.yaml')
     .requiredOption('--test', 'send the test message')

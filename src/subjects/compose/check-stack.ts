@@ -54,7 +54,7 @@ export const checkAnswers = (
     refuse(
       'volume-without-answer',
       `relais does not know whether visitors need what is in ${keys.join(', ')}.`,
-      `${addVolumes(wishes, answers)}\n${[...answers.values()].includes('sync') ? 'sync copies it to the other node. Write no for a cache.' : 'The files of a running database can’t be copied.'}`,
+      `${addVolumes(wishes, answers)}\n${[...answers.values()].includes('sync') ? 'sync replicates it to the other node. Write no for a cache.' : 'The files of a running database can’t be copied.'}`,
     );
   for (const { name, reference, volumes } of programs)
     for (const { key } of volumes.filter((each) => isEngineSocket(each) && wishes.volumes[each.key] !== 'no'))

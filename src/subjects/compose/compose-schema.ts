@@ -78,7 +78,7 @@ const longForm = z.strictObject({
       ),
       z.union([answer, longAnswer]),
     ),
-    'An answer for each volume. sync: it is copied between the nodes. no: it may be lost, like a cache. copy: a folder of settings next to the file, which an apply copies to the nodes.',
+    'An answer for each volume. sync: it is replicated between the nodes. no: it may be lost, like a cache. copy: a folder of settings next to the file, which an apply copies to the nodes.',
     { media: 'sync', cache: 'no' },
   ).optional(),
   'writes-as': described(
@@ -93,7 +93,7 @@ const longForm = z.strictObject({
         ),
       ]),
     ),
-    'The user as which a service writes into copied volumes. any: each file keeps its owner, root included, as for a service that names no user. That needs Debian 13. root: the service is run as an ordinary user instead.',
+    'The user as which a service writes into replicated volumes. any: each file keeps its owner, root included, as for a service that names no user. That needs Debian 13. root: the service is run as an ordinary user instead.',
     { web: '33' },
   ).optional(),
   without: described(z.array(service).min(1), 'Services of the file that are left out.', ['watchtower']).optional(),

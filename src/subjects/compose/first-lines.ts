@@ -15,8 +15,8 @@ import { labelledPort } from './visited-port.ts';
 import { ownersOf, writes } from './volume-owner.ts';
 
 const meanings = {
-  sync: 'copied to the other node; no: it may be lost',
-  no: 'not copied; sync: visitors need it',
+  sync: 'replicated to the other node; no: it may be lost',
+  no: 'not replicated; sync: visitors need it',
   copy: 'settings, which each apply copies',
 } as const;
 

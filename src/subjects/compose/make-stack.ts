@@ -143,8 +143,8 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
       ...lines,
       ...Object.entries(wishes.volumes).map(([key, answer]) =>
         answer === 'sync'
-          ? `${key}: copied between the nodes${keepsOwners ? ' with the owners of its files' : ''}, as ${volumesFolder(name)}/${folderOf(key, wishes)}${exceptText(key, wishes)}`
-          : `${key}: ${answer === 'no' ? 'not copied' : 'copied by each apply'}`,
+          ? `${key}: replicated between the nodes${keepsOwners ? ' with the owners of its files' : ''}, as ${volumesFolder(name)}/${folderOf(key, wishes)}${exceptText(key, wishes)}`
+          : `${key}: ${answer === 'no' ? 'not replicated' : 'copied by each apply'}`,
       ),
     ],
     diagnostics: eachOnce([...diagnostics, ...(asked.faults ?? []), ...notes, ...risks]).map(inVisibleText),

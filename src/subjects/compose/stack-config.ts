@@ -159,7 +159,7 @@ export const volumesSyncedOnce: Rule = (draft, yaml) => {
       if (stack === undefined) return [];
       return fault('config/synced-twice', {
         place: yaml.valuePlace([...path, 'sync', index]),
-        message: `${folder} overlaps ${volumesFolder(stack.name)}, which is copied for the stack ${stack.name} already.`,
+        message: `${folder} overlaps ${volumesFolder(stack.name)}, which is replicated for the stack ${stack.name} already.`,
         remedy: 'Remove it here. To leave out a part of a volume, write under volumes: VOLUME: { except: [cache] }',
       });
     }),

@@ -74,7 +74,7 @@ export const stackChanges = ({ config, desired, actual }: Compared): readonly Ch
     const users = nodes
       .filter(({ node, owner }) => owner !== undefined && seenOn(node).owner !== owner)
       .map(({ node, owner }): Change => {
-        const title = `the user ${stackUser(service)} (${owner}), who owns the copied volumes`;
+        const title = `the user ${stackUser(service)} (${owner}), who owns the replicated volumes`;
         const action = {
           kind: 'run',
           commands: [script(makeUser, stackUser(service), String(owner), service)],

@@ -147,7 +147,7 @@ const keptDatabases: Find = ({ programs, place }) =>
     .map(({ name }) =>
       warning('compose/data-not-kept', {
         place,
-        message: `The data of ${name} are neither copied nor in the backups. After each move or takeover, it has other data, or none.`,
+        message: `The data of ${name} are neither replicated nor in the backups. After each move or takeover, it has other data, or none.`,
         remedy: 'If visitors store anything in it, run this program on one machine instead, with its own backups.',
       }),
     );

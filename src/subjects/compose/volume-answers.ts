@@ -27,7 +27,7 @@ const withoutVolume: Find = ({ place }, reading) => {
       if (outer !== undefined && answer === 'no')
         return fault('compose/no-such-volume', {
           place,
-          message: `${key} is not a volume of compose.yaml, so it would be copied with ${outer}.`,
+          message: `${key} is not a volume of compose.yaml, so it would be replicated with ${outer}.`,
           remedy: `Remove its line, and write under volumes: ${outer}: { except: [${key.slice(outer.length)}] }`,
         });
       const meant = nearest(

@@ -41,7 +41,7 @@ export const ownersOf = (programs: readonly ServiceRead[], wishes: ComposeConfig
 /** The mount(8) of Debian 12 can't translate owners: see ../uploads/as-owner.sh. */
 export const ownersNeedDebian13: Check = {
   id: 'volume-owners',
-  title: 'The owners of files in volumes can be copied',
+  title: 'The owners of files in volumes can be replicated',
   run: ({ config, nodes }) => {
     const old = nodes.find(({ facts: { osRelease } }) => ['12', '22.04'].includes(osRelease.versionId));
     return stacksOf(config).flatMap(({ name, place, stack }) =>

@@ -57,7 +57,7 @@ const copiedOnce: Rule = (draft, yaml) =>
           .map((own) =>
             fault('config/synced-twice', {
               place: yaml.valuePlace([...service.path, 'sync', index]),
-              message: `${String(folder)} is copied with ${own} of ${program.title} already.`,
+              message: `${String(folder)} is replicated with ${own} of ${program.title} already.`,
               remedy: 'Remove it from sync, or name only the folders of other programs.',
             }),
           ),

@@ -64,7 +64,7 @@ const vendorOf = (vendor: string) => providerNames.find((name) => providerKind(n
 /** Only for `relais check`, not before each apply. */
 export const rightsOfLogins: Check = {
   id: 'provider-rights',
-  title: 'logins for providers',
+  title: 'API credentials for providers',
   run: ({ config, opened }) =>
     opened !== undefined || !usesProvider(config)
       ? []

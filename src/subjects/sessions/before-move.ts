@@ -10,13 +10,13 @@ import { sessionsUnit } from './session-names.ts';
 import { copiedSessions } from './sessions-fact.ts';
 
 export const beforeMove: BeforeMove = {
-  until: 'another node copies them',
+  until: 'another node replicates them',
   stage: 'asks',
   waitOf: (move) => {
     const { nodes, services } = move.config;
     const place = phpPlace({ nodes, services: services.filter(({ name }) => move.services.includes(name)) });
     if (place === undefined || move.targets.length === 0) return undefined;
-    return { id: 'sessions', title: 'wait until another node has all logins', run: () => untilCopied(move, place) };
+    return { id: 'sessions', title: 'wait until another node has all sessions', run: () => untilCopied(move, place) };
   },
 };
 
@@ -40,6 +40,6 @@ const untilCopied = async ({ from, targets, hostOf, signal }: Move, place: Place
     host: from,
     place,
     message: `Visitors would have to log in again: PHP's sessions do not arrive on ${targets.join(' or ')} (${visible(why)}).`,
-    remedy: 'The services stay where they are. To restore the copy: relais apply',
+    remedy: 'The services stay where they are. To repair the replication: relais apply',
   });
 };

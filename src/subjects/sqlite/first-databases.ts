@@ -10,7 +10,7 @@ import { visible } from '../../diagnostic/text-width.ts';
 
 export const databasesOnSeveralNodes: Check = {
   id: 'first-databases',
-  title: 'SQLite databases that are copied are on one node',
+  title: 'SQLite databases that are replicated are on one node',
   leastNodes: 2,
   run: async (input) => {
     const services = input.config.services.filter(({ sync = [] }) => sync.length > 0);

@@ -7,8 +7,8 @@ export const status: StatusPart = {
   meanings: {
     'Files that programs write': [
       ['status/entries-kept', 'an SQLite database lacks rows that only one node had'],
-      ['status/database-not-copied', 'an SQLite database is no longer copied'],
-      ['status/database-in-files', 'a copied folder has a database that copies may damage'],
+      ['status/database-not-copied', 'an SQLite database is no longer replicated'],
+      ['status/database-in-files', 'a replicated folder has a database that file replication may damage'],
     ],
   },
 };

@@ -121,7 +121,7 @@ const shared = (config: ClusterConfig, node: NodeConfig, made: readonly Secured[
       : [
           {
             ...about,
-            title: 'the account at the ACME authority',
+            title: 'the ACME account',
             folder: acmeFolder,
             files: ['private/key.pem', 'purpose'],
             purpose: account,

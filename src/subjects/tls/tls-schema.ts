@@ -68,12 +68,12 @@ export const tlsSchema = described(
       ),
       email: described(
         email,
-        'An email address for messages of the certificate authority. Let’s Encrypt sends none. For messages of relais, see notify.',
+        'An email address for messages of the certificate authority. Let’s Encrypt sends none. For alerts of relais, see notify.',
         'admin@example.org',
       ).optional(),
       directory: described(
         directory,
-        'The directory URL of another ACME authority than Let’s Encrypt.',
+        'The directory URL of an ACME CA other than Let’s Encrypt.',
         'https://acme.example.org/directory',
       ).optional(),
       eab: described(
@@ -85,11 +85,11 @@ export const tlsSchema = described(
             './zerossl.key',
           ),
         }),
-        'For authorities that require an account first, such as ZeroSSL, Google or Sectigo (external account binding): the key of this account.',
+        'For CAs that require an account first, such as ZeroSSL, Google or Sectigo (external account binding): the key of this account.',
       ).optional(),
       ca: described(
         path('Write the path of a PEM file: ./our-ca.pem.'),
-        'The CA certificate for the web address of this authority, if that is not a public one. relais trusts it only to get certificates.',
+        'The root certificate for the URL of this CA, if that is not a public one. relais trusts it only to get certificates.',
         './our-ca.pem',
       ).optional(),
       ...ways,

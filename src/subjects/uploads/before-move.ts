@@ -25,7 +25,7 @@ export const beforeMove: BeforeMove = {
           return fault('work/files-missing', {
             host: node,
             place: synced[0]?.place,
-            message: `Some files of ${names.join(', ')} can't be copied from ${node}: ${why}.`,
+            message: `Some files of ${names.join(', ')} can't be replicated from ${node}: ${why}.`,
             remedy: 'The service stays where it is, so that no file is lost. To see the reason: relais status',
           });
         }

@@ -11,7 +11,7 @@ import { askFolders, type FolderSeen, readFolders } from './folders-seen.ts';
 
 export const foldersToCopy: Check = {
   id: 'copied-folders',
-  title: 'The folders of sync: can be copied',
+  title: 'The folders of sync: can be replicated',
   run: async (input) => {
     const folders = wantedFolders(input);
     if (folders.length === 0) return [];
@@ -80,7 +80,7 @@ const judgeFolder = ({ path, host, there, place }: OnNode, user: string): readon
     return [
       fault('check/copied-folder-link', {
         ...about,
-        message: `${path} is ${there.kind === 'link' ? 'a symbolic link' : 'not a folder'} on ${host}, and is not copied.`,
+        message: `${path} is ${there.kind === 'link' ? 'a symbolic link' : 'not a folder'} on ${host}, and is not replicated.`,
         remedy: `Write the real path under sync:. To see it, type there: readlink -f ${quote(path)}`,
       }),
     ];
@@ -98,7 +98,7 @@ const judgeFolder = ({ path, host, there, place }: OnNode, user: string): readon
     return [
       warning('check/copied-folder-unmounted', {
         ...about,
-        message: `The disk of ${path} is not mounted on ${host}, so nothing is copied there.`,
+        message: `The disk of ${path} is not mounted on ${host}, so nothing is replicated there.`,
         remedy: `Mount it on ${host}: mount -a. Then run relais apply.`,
       }),
     ];
@@ -158,7 +158,7 @@ export const databasesNotCopied: Check = {
         message:
           names.length === 1
             ? `${server} runs only on ${names[0]}. If ${names[0]} fails, sites that need it stop, and their data are missing until ${names[0]} is back.`
-            : `${server} runs on ${names.join(' and ')}, each with its own data. After a takeover, orders, posts and logins from the other node are missing.`,
+            : `${server} runs on ${names.join(' and ')}, each with its own data. After a takeover, orders, posts and sessions from the other node are missing.`,
         remedy:
           server === 'MariaDB'
             ? 'Let relais copy it: add `database: mariadb` to the service. See docs/databases.md'

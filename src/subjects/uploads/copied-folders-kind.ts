@@ -10,7 +10,7 @@ interface SeenFolders extends CopiedFoldersElement {
 
 export const copiedFoldersKind: ElementKind<CopiedFoldersElement> = {
   kind: 'copied-folders',
-  question: () => 'what is in its copied folders',
+  question: () => 'what is in its replicated folders',
   id: () => 'copied-folders',
   query: ({ folders }) => askFolders(folders),
   read: (answer, desired): SeenFolders | undefined =>

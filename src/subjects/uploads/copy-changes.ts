@@ -168,9 +168,10 @@ const userChange = (
       difference: {
         node,
         change: copy?.configuration ? 'change' : 'add',
-        title: [`${paths.join(', ')}: copied to and from ${others.join(', ')}`, ...tasks.map(({ says }) => says)].join(
-          '; ',
-        ),
+        title: [
+          `${paths.join(', ')}: replicated to and from ${others.join(', ')}`,
+          ...tasks.map(({ says }) => says),
+        ].join('; '),
         origin,
       },
       steps,
@@ -197,7 +198,7 @@ const taskFor = (path: string, user: string, node: string, seen: SeenByNode): re
     readConfigurationXml(copies.get(user)?.configuration ?? '').folders.includes(path);
   if (isCopied(there)) {
     // The disk is new or restored. With the old index, all missing files would count as deleted.
-    const says = `${path} is not the folder that was copied before (a new disk?), and gets the files of the other nodes`;
+    const says = `${path} is not the folder that was replicated before (a new disk?), and gets the files of the other nodes`;
     return [{ what: folder.isFilled ? 'index' : 'refill', path, says }];
   }
   if (!folder.isFilled) {

@@ -65,7 +65,7 @@ it.each<[Partial<CopyTrouble>, string, RegExp, RegExp]>([
     /2 files .* only on x/,
     /Start x/,
   ],
-  [{ kind: 'not-copied', count: 2, names: ['a (no)'] }, 'warning', /2 files .* are not copied/, /df -h/],
+  [{ kind: 'not-copied', count: 2, names: ['a (no)'] }, 'warning', /2 files .* are not replicated/, /df -h/],
   [{ kind: 'incomplete', peer: 'lan-slave', count: 3, items: 9 }, 'warning', /3 of 9 files/, /Wait/],
   [{ kind: 'conflicts', count: 1, names: ['a'] }, 'warning', /changed on two nodes: a/, /sync-conflict/],
   [
@@ -81,15 +81,15 @@ it.each<[Partial<CopyTrouble>, string, RegExp, RegExp]>([
     /2 entries .* only lan-slave had them/,
     /Type on lan-\w+: .* && runuser -u www-data -- sqlite3 -bail '\/srv\/it'\\''s.db' .* <\/var\/a.sql && rm \/var\/a.sql\n.* -- truncate -s 0 \/var\/a.sql$/,
   ],
-  [{ kind: 'no-snapshot', said: 'locked', at: 0 }, 'warning', /is not copied since .* locked/, /journalctl/],
+  [{ kind: 'no-snapshot', said: 'locked', at: 0 }, 'warning', /is not replicated since .* locked/, /journalctl/],
   [{ kind: 'store', folders: ['/srv/index.db'] }, 'note', /LevelDB/, /relais apply/],
   [{ kind: 'store-claimed', count: 1, names: ['index'] }, 'warning', /does not copy index of/, /Wait a minute/],
   [{ kind: 'store-away', names: ['db'], peers: ['b'] }, 'warning', /db may lack everything/, /set aside, not merged/],
   [{ kind: 'store-unmerged', names: ['db'], said: '/a/1' }, 'warning', /last entries .* \/a\/1\/db/, /rm -r \/a\/1$/],
-  [{ kind: 'not-read', count: 1, names: ['a (file changed during hashing)'] }, 'warning', /not copied/, /pauses/],
+  [{ kind: 'not-read', count: 1, names: ['a (file changed during hashing)'] }, 'warning', /not replicated/, /pauses/],
   [{ kind: 'store-kept' }, 'note', /from before a takeover/, /rm -r \S+\/.stfolder\/kept$/],
   [{ kind: 'unwatched', said: 'no space left on device' }, 'warning', /late/, /max_user_watches/],
-  [{ kind: 'late', count: 2, names: ['a', 'b'] }, 'warning', /2 new files .* copied late/, /systemctl restart/],
+  [{ kind: 'late', count: 2, names: ['a', 'b'] }, 'warning', /2 new files .* replicated late/, /systemctl restart/],
   [{ kind: 'deleted', count: 400, at: 0 }, 'warning', /400 files .* deleted/, /relais files restore/],
   [{ kind: 'written-here', names: ['a'] }, 'warning', /writes into/, /cron/],
 ])('says what is wrong, and what leads out: %j', (trouble, severity, message, remedy) => {
@@ -175,7 +175,7 @@ it.skipIf(!hasPython)('names a file whose name can not be copied, with a command
 it.skipIf(!hasPython)('says whether a file does not arrive at a node, or does not leave it', () => {
   const errors = { a: 'syncing: no space left on device', b: 'hashing: open b: permission denied' };
   expect(findingsOfErrors(uploads, errors).map(({ message }) => message)).toEqual([
-    `1 file of ${uploads} is not copied to lan-master: a (no space left on device).`,
-    `1 file of ${uploads} is not copied from lan-master: b (permission denied).`,
+    `1 file of ${uploads} is not replicated to lan-master: a (no space left on device).`,
+    `1 file of ${uploads} is not replicated from lan-master: b (permission denied).`,
   ]);
 });

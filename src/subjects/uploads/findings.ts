@@ -67,7 +67,7 @@ const lastSecond = (host: string, place: Place): Diagnostic =>
   note('status/uploads-away', {
     ...{ host, place },
     message: `Files from the last seconds before ${host} failed may be only there.`,
-    remedy: `Start ${host}: the files are then copied automatically. Do not erase its disk before.`,
+    remedy: `Start ${host}: the files are then replicated automatically. Do not erase its disk before.`,
   });
 
 const judge = (trouble: CopyTrouble, seen: Seen): readonly Diagnostic[] => {
@@ -127,18 +127,18 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     if (said === 'timed out')
       return {
         severity: passing ? 'yellow' : 'red',
-        message: `${folder} may not be copied to and from ${host}: a query to ${copyUnit(user)} timed out there.`,
+        message: `${folder} may not be replicated to and from ${host}: a query to ${copyUnit(user)} timed out there.`,
         remedy: `See the load on ${host}: uptime. If it is low, type there: systemctl restart ${copyUnit(user)}`,
       };
     if (passing)
       return {
         severity: 'yellow',
-        message: `${folder} is not copied to and from ${host} at the moment: ${copyUnit(user)} is starting there.`,
+        message: `${folder} is not replicated to and from ${host} at the moment: ${copyUnit(user)} is starting there.`,
         remedy: waitAMinute,
       };
     return {
       severity: 'red',
-      message: `${folder} is not copied to and from ${host}: ${copyUnit(user)} does not run there.`,
+      message: `${folder} is not replicated to and from ${host}: ${copyUnit(user)} does not run there.`,
       remedy: `See why on ${host}: journalctl -u ${copyUnit(user)} -n 20. Start it there: systemctl restart ${copyUnit(user)}`,
     };
   },
@@ -149,12 +149,12 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     if (passing)
       return {
         severity: 'yellow',
-        message: `${folder} is not copied between ${[host, peer].toSorted().join(' and ')} at the moment: they are connecting again.`,
+        message: `${folder} is not replicated between ${[host, peer].toSorted().join(' and ')} at the moment: they are connecting again.`,
         remedy: waitAMinute,
       };
     return {
       severity: 'red',
-      message: `${folder} is not copied between ${[host, peer].toSorted().join(' and ')}: they have no connection${said === '' ? '' : ` (${visible(said)})`}.`,
+      message: `${folder} is not replicated between ${[host, peer].toSorted().join(' and ')}: they have no connection${said === '' ? '' : ` (${visible(said)})`}.`,
       remedy: `The nodes must reach each other on TCP port 22000: check firewalls between them. ${copyUnit(user)} must run on both: relais apply starts it.`,
     };
   },
@@ -162,29 +162,29 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     /marker|path missing|no such file/i.test(said)
       ? {
           severity: 'red',
-          message: `${folder} on ${host} is empty or not mounted, so it is not copied. Nothing was deleted on the other nodes.`,
+          message: `${folder} on ${host} is empty or not mounted, so it is not replicated. Nothing was deleted on the other nodes.`,
           remedy: `Mount its disk on ${host}: mount -a. If the disk is new, relais apply copies the files from the other nodes.`,
         }
       : {
           severity: 'red',
-          message: `${folder} is not copied to ${host}: ${visible(said)}.`,
+          message: `${folder} is not replicated to ${host}: ${visible(said)}.`,
           remedy: `Check the free space and the owner on ${host}: df -h ${folder}; ls -ld ${folder}\nrelais tries again within a minute.`,
         },
   'not-copied': ({ folder, folders, host, user, count, names }) => ({
     severity: 'yellow',
-    message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} not copied to ${host}: ${names}.`,
+    message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} not replicated to ${host}: ${names}.`,
     remedy: `See that ${user === '' ? 'the folder’s owner' : user} may write there, and that the disk is not full: df -h ${quote(folders[0] ?? '/')}`,
   }),
   'not-read': ({ folder, host, user, count, names }) => ({
     severity: 'yellow',
-    message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} not copied from ${host}: ${names}.`,
+    message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} not replicated from ${host}: ${names}.`,
     remedy: names.includes('changed during hashing')
-      ? 'A file that changes all the time is copied when its program pauses. A takeover before that lacks its changes.'
+      ? 'A file that changes all the time is replicated when its program pauses. A takeover before that lacks its changes.'
       : `On ${host}, give the files that ${user} may not read to that user.`,
   }),
   'refused-name': ({ folder, folders, host, asUser, count, names, rename }) => ({
     severity: 'yellow',
-    message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} only on ${host}: ${names}. Names in Latin-1, or with separate accents as from a Mac, can't be copied.`,
+    message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} only on ${host}: ${names}. Names in Latin-1, or with separate accents as from a Mac, can't be replicated.`,
     remedy: `Rename ${count === 1 ? 'it' : 'each one'}, and change the name in the program that uses it, too.${rename === undefined ? '' : ` Type on ${host}: ${renameCommand(asUser, folders, rename)}`}`,
   }),
   missing: ({ folder, peers = [], count, names, passing }) => {
@@ -192,7 +192,7 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
     return {
       severity: passing ? 'yellow' : 'red',
       message: `${count} ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'is' : 'are'} only on ${holders}, which cannot be reached: ${names}.`,
-      remedy: `Start ${holders}: the files are then copied automatically. Do not erase its disk before.`,
+      remedy: `Start ${holders}: the files are then replicated automatically. Do not erase its disk before.`,
     };
   },
   incomplete: ({ folder, peer, count, items }) => ({
@@ -202,7 +202,7 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
   }),
   held: ({ folder, host, user, peers = [], count, names }) => ({
     severity: 'yellow',
-    message: `${count === 0 ? 'The files' : `${count} ${count === 1 ? 'file' : 'files'}`} of ${folder} on ${host} may be old or incomplete, and ${count === 1 ? 'is' : 'are'} not copied before a comparison with another node${count === 0 ? '' : `: ${names}`}.`,
+    message: `${count === 0 ? 'The files' : `${count} ${count === 1 ? 'file' : 'files'}`} of ${folder} on ${host} may be old or incomplete, and ${count === 1 ? 'is' : 'are'} not replicated before a comparison with another node${count === 0 ? '' : `: ${names}`}.`,
     remedy:
       peers.length > 0
         ? `The comparison begins when ${host} has a connection to ${peers.join(' or ')}.`
@@ -226,7 +226,7 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
   // From a node that an earlier version has set up. store-findings.ts has the words for the others.
   store: ({ folder, host }) => ({
     severity: 'note',
-    message: `${folder} on ${host} has a database of LevelDB or RocksDB. Its files are copied one by one, so after a takeover it may be damaged.`,
+    message: `${folder} on ${host} has a database of LevelDB or RocksDB. Its files are replicated one by one, so after a takeover it may be damaged.`,
     remedy: 'To learn whether it can be protected: relais apply, then relais status',
   }),
   'store-claimed': ({ folder, host, user, names }) => ({
@@ -251,15 +251,15 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
   }),
   unwatched: ({ folder, host, said }) => ({
     severity: 'yellow',
-    message: `Syncthing on ${host} is not told of all new files in ${folder}: ${visible(said)}. They are copied up to two minutes late.`,
+    message: `Syncthing on ${host} is not told of all new files in ${folder}: ${visible(said)}. They are replicated up to two minutes late.`,
     remedy: /inotify|no space left|too many/i.test(said)
       ? `Let it watch more folders. Type on ${host}: sysctl fs.inotify.max_user_watches=4194304; systemctl restart ${copyUnit('*')}`
       : `See why on ${host}: journalctl -u 'relais-files@*' -n 20`,
   }),
   late: ({ folder, host, count, names }) => ({
     severity: 'yellow',
-    message: `${count} new ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'was' : 'were'} copied late, because Syncthing on ${host} was not told of ${count === 1 ? 'it' : 'them'}: ${names}.`,
-    remedy: `They are being copied now. If this stays, restart it on ${host}: systemctl restart ${copyUnit('*')}`,
+    message: `${count} new ${count === 1 ? 'file' : 'files'} of ${folder} ${count === 1 ? 'was' : 'were'} replicated late, because Syncthing on ${host} was not told of ${count === 1 ? 'it' : 'them'}: ${names}.`,
+    remedy: `They are being replicated now. If this stays, restart it on ${host}: systemctl restart ${copyUnit('*')}`,
   }),
   'written-here': ({ folder, host, names, serving }) => ({
     severity: 'yellow',
@@ -283,7 +283,7 @@ const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) =
   },
   'no-snapshot': ({ folder, folders, host, asUser, said, at }) => ({
     severity: 'yellow',
-    message: `${folder} on ${host} is not copied since ${timeOf(at)}: ${visible(said)}`,
+    message: `${folder} on ${host} is not replicated since ${timeOf(at)}: ${visible(said)}`,
     remedy: /write-ahead log/.test(said)
       ? `Give it one. Type on ${host}: ${sqliteOn(asUser, folders)} 'pragma journal_mode = wal'`
       : `See whether its program has locked it, and whether the disk is full: journalctl -u relais-hand-over -n 20`,
@@ -299,7 +299,7 @@ const waitAMinute = 'Wait a minute before you move the services or stop a node: 
 
 const newKey = (folder: string, node: string): Words => ({
   severity: 'red',
-  message: `${folder} is not copied to and from ${node}: it has a new key (was it reinstalled?).`,
+  message: `${folder} is not replicated to and from ${node}: it has a new key (was it reinstalled?).`,
   remedy: 'To give the new key to the other nodes: relais apply',
 });
 

@@ -24,7 +24,7 @@ export const rsyncChanges = (
           difference: {
             node,
             change: 'change',
-            title: 'folders are copied by Syncthing, and no longer by rsync',
+            title: 'folders are replicated by Syncthing, and no longer by rsync',
             origin,
           },
           steps: [

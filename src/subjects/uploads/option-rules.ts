@@ -41,7 +41,7 @@ const exceptedStore = (except: readonly string[], store: string, place: Place): 
   return [
     warning('config/store-excepted', {
       place,
-      message: `The answer for ${visible(store)} has no effect: the store is not copied, because except: has ${pattern}.`,
+      message: `The answer for ${visible(store)} has no effect: the store is not replicated, because except: has ${pattern}.`,
       remedy: `Remove ${pattern} from except:. If each node is to have its own store, remove the answer instead.`,
     }),
   ];

@@ -13,17 +13,17 @@ declare module '../../work/status/observed.ts' {
 
 export const status: StatusPart = {
   facts,
-  required: { copies: 'whether files are copied' },
+  required: { copies: 'whether files are replicated' },
   findings: { copies: [copiedFolders, unprotectedStores] },
   catchesUp: ['status/copy-incomplete'],
   afterApply: { lasts: ['status/set-aside', 'status/database-in-files'] },
   meanings: {
     'Files that programs write': [
-      ['status/not-copied', 'a folder or a file is not copied'],
+      ['status/not-copied', 'a folder or a file is not replicated'],
       ['status/copy-incomplete', 'a node does not have all files yet'],
       ['status/written-late', 'a power cut would lose the files of the last 30 s'],
       ['status/files-kept', 'files that were not whole, or not the newest, were set aside'],
-      ['status/copied-late', 'files are copied up to two minutes late'],
+      ['status/copied-late', 'files are replicated up to two minutes late'],
       ['status/changed-twice', 'a file was changed on two nodes'],
       ['status/many-deleted', 'many files were deleted at once'],
       ['status/written-without-address', 'a program writes on a node without visitors'],

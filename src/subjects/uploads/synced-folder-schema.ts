@@ -27,7 +27,7 @@ const pattern = textOf({
 
 export const exceptSchema = described(
   z.array(pattern).min(1).max(50),
-  'Names that are not copied, such as caches and logs, with * for any characters.',
+  'Names that are not replicated, such as caches and logs, with * for any characters.',
   ['cache', '*.log'],
 );
 
@@ -87,7 +87,7 @@ export const syncSchema = described(
     .array(z.union([folder(), longForm]))
     .min(1)
     .max(20),
-  'Folders on the nodes into which programs write, such as uploads. They are copied to the other nodes within about a second. Folders of database servers are not allowed.',
+  'Folders on the nodes into which programs write, such as uploads. They are replicated to the other nodes within about a second. Folders of database servers are not allowed.',
   ['/var/www/uploads'],
 );
 

@@ -175,7 +175,7 @@ systemctl daemon-reload; systemctl --quiet enable --now relais-sync.timer`,
       'two',
       `systemctl disable --now relais-files@www-data; rm -rf /var/lib/relais-files /etc/relais/files ${uploads}`,
     );
-    await isNamed(/uploads is not copied/);
+    await isNamed(/uploads is not replicated/);
     await relais('apply', '--yes', '--output', 'plain');
     await haveAll(before);
   });

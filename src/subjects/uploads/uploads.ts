@@ -40,7 +40,7 @@ const syncedOnce: Rule = ({ services, isSound }, yaml) => {
       return [
         fault('config/synced-twice', {
           place: yaml.valuePlace([...path, 'sync', index]),
-          message: `${folder} is copied with ${other.folder} of ${other.service} already.`,
+          message: `${folder} is replicated with ${other.folder} of ${other.service} already.`,
           remedy: 'Write it only once, at the service whose program writes into it.',
         }),
       ];

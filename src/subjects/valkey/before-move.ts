@@ -7,7 +7,7 @@ import { stackValkeysOf } from './of-stacks.ts';
 import { stackValkeyStates, valkeyState } from './valkey-fact.ts';
 
 export const beforeMove: BeforeMove = {
-  until: 'another node copies its data',
+  until: 'another node replicates its data',
   stage: 'asks',
   waitOf: (move) => {
     const { config, services, targets } = move;

@@ -53,7 +53,7 @@ export const judgeServersBefore = (seen: readonly Before[], place: Place): reado
         fault('check/valkey-in-use', {
           ...{ host, place },
           message: `${host} has a server at port 6379 that relais did not set up, with ${keys === '?' ? 'a password' : `${keys} keys`}. Nothing was changed.`,
-          remedy: `To keep its data and copy them to the other nodes, type on ${host}: ${cli} config set appendonly yes\nTo delete them: ${cli} flushall\n${again}`,
+          remedy: `To keep its data and replicate them to the other nodes, type on ${host}: ${cli} config set appendonly yes\nTo delete them: ${cli} flushall\n${again}`,
         }),
       ),
     ...(servers.length > 1 && servers.every(({ isKept }) => isKept)
@@ -92,7 +92,7 @@ export const judgeRenamedCommands = (host: string, listed: string, place: Place)
     neededCommands.test(name)
       ? fault('check/valkey-command-renamed', {
           ...{ host, place },
-          message: `${visible(file)} on ${host} has rename-command ${name} in line ${line}. Without this command, Valkey can't take over or copy data.`,
+          message: `${visible(file)} on ${host} has rename-command ${name} in line ${line}. Without this command, Valkey can't take over or replicate data.`,
           remedy: `Delete that line. Only programs of the nodes can reach the server, and requirepass limits it further.\nThen type on ${host}: systemctl restart ${server}-server`,
         })
       : [],

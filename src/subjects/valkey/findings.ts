@@ -51,7 +51,8 @@ const judgeWriters = (seen: readonly Seen[], judged: Judged): readonly Diagnosti
       fault('status/two-valkeys', {
         place,
         message: `${title} accepts writes on ${writers.join(' and ')}. Only those of one node are kept.`,
-        remedy: 'Repair the connection between the nodes. The node without the address then copies the other one.',
+        remedy:
+          'Repair the connection between the nodes. The node without the address then becomes a replica of the other one.',
       }),
     ];
   // The server that this one copies is there, though its node did not answer in time.
@@ -84,7 +85,7 @@ const judgeServer = (seen: Seen, judged: Judged): Diagnostic | undefined => {
   if (otherPassword.length > 0 && stack === undefined)
     return warning('status/valkey-not-copied', {
       ...{ host, place },
-      message: `${host} can't copy Valkey's data, because ${visible(otherPassword.join(' and '))} has another password. If that node fails, they are lost.`,
+      message: `${host} can't replicate Valkey's data, because ${visible(otherPassword.join(' and '))} has another password. If that node fails, they are lost.`,
       remedy: `Write the same requirepass into /etc/${server}/${server}.conf on all nodes. Then type on ${host}: systemctl restart ${server}-server`,
     });
   if (role === 'copy' && copied !== true)

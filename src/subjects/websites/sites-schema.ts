@@ -74,7 +74,7 @@ const siteFields = {
   ).optional(),
   program: described(
     z.enum(packagedPrograms.map(({ name }) => name)),
-    'Instead of a folder: a program from Debian’s packages. relais installs it, and makes its database, settings, first account and jobs. Its files are copied to the other nodes.',
+    'Instead of a folder: a program from Debian’s packages. relais installs it, and makes its database, settings, first account and jobs. Its files are replicated to the other nodes.',
     'mediawiki',
   ).optional(),
   public: described(
@@ -106,7 +106,7 @@ const siteFields = {
     }),
   writable: described(
     yesOrNo(),
-    'For programs that write into their own folder, as WordPress does with uploads, plugins and updates. The folder belongs to the site’s user, its files are copied to the other nodes, and every apply keeps them. Default: no.',
+    'For programs that write into their own folder, as WordPress does with uploads, plugins and updates. The folder belongs to the site’s user, its files are replicated to the other nodes, and every apply keeps them. Default: no.',
     'yes',
   )
     .optional()

@@ -99,7 +99,7 @@ const updatesOf = ({ updates }: Machine): Cell => {
 
 const copyOf = ({ uncopied }: Machine, folder: string): Cell => {
   if (uncopied === undefined) return { text: 'not known' };
-  return uncopied.includes(folder) ? { text: 'not copied: see above', isBad: true } : { text: 'copied' };
+  return uncopied.includes(folder) ? { text: 'not replicated: see above', isBad: true } : { text: 'replicated' };
 };
 
 /** Findings begin at about the same share. */
