@@ -60,26 +60,38 @@ export const resumeNode = (node: string, on: WorkContext): Promise<void> =>
 
 export const untilWell = (on: WorkContext, context: ActionContext): Promise<void> =>
   runStep(on.report, { id: 'settle', title: 'wait until the cluster is healthy' }, async () => {
+    await askNodes(untilStarted, on, context.signal);
     const unwell = await awaitWell(on, (text) => on.report({ kind: 'line', id: 'settle', text }), context);
     context.signal.throwIfAborted();
     if (unwell !== undefined && (await newFaults(on)).length > 0) throw new StepFailed(unwell);
   });
 
-/** A node that gives no answer is left out. @param beganMs by `performance.now()` */
-export const reportHandOver = async (beganMs: number, on: WorkContext): Promise<void> => {
-  const since = `--since=-${Math.ceil((performance.now() - beganMs) / 1000) + 1}s`;
-  const query = command('journalctl', '--quiet', '--output=short-unix', `--identifier=${handOverIdentifier}`, since);
+/** Each status starts many programs on the nodes. They would slow down a stack's start, and the visitors who have waited for it. */
+const untilStarted = withTimeout(
+  script(`! timeout 20 pidwait --full '^/usr/bin/python3 .*/relais/move arrived$' || sleep 2`),
+  30_000,
+);
+
+/** Returns the output of each node, which is empty without an answer. */
+const askNodes = async (what: Command, on: WorkContext, signal?: AbortSignal): Promise<ReadonlyMap<string, string>> => {
   const ask = async ({ name }: { readonly name: string }): Promise<[string, string]> => {
     const answer = await on.hosts
       .get(name)
-      ?.run(query)
+      ?.run(what, { signal })
       .catch((error: unknown) => {
         if (error instanceof HostError) return undefined;
         throw error;
       });
     return [name, answer?.stdout ?? ''];
   };
-  const journals = new Map(await Promise.all(on.before.nodes.filter(({ ssh }) => ssh === 'reached').map(ask)));
+  return new Map(await Promise.all(on.before.nodes.filter(({ ssh }) => ssh === 'reached').map(ask)));
+};
+
+/** @param beganMs by `performance.now()` */
+export const reportHandOver = async (beganMs: number, on: WorkContext): Promise<void> => {
+  const since = `--since=-${Math.ceil((performance.now() - beganMs) / 1000) + 1}s`;
+  const query = command('journalctl', '--quiet', '--output=short-unix', `--identifier=${handOverIdentifier}`, since);
+  const journals = await askNodes(query, on);
   for (const ms of [...journals.values()].flatMap(readWritePausesMs)) on.onDatabasePause?.(ms);
   on.onHandOver?.(readPartTimes(journals));
 };

@@ -144,8 +144,9 @@ class Stack:
     def await_answer(self, is_ready=lambda status: 0 < status < 500) -> None:
         """After a minute, visitors get the program's own error."""
         until = time.monotonic() + 60
-        while not is_ready(self.status_of_page()) and time.monotonic() < until and not self.ending.wait(0.2):
-            pass
+        while not is_ready(status := self.status_of_page()) and time.monotonic() < until:
+            if self.ending.wait(0.2 if status else 0.05):
+                return
 
     def finish_requests(self) -> None:
         # A connection that has just been accepted has no request yet.
@@ -376,8 +377,7 @@ def make_account(account: dict) -> None:
 
     names = account["user"], account["password"], account["database"]
     if account["engine"] == "postgresql":
-        as_postgres = ("runuser", "-u", "postgres", "--", "psql", "-XAtq", "-v", "ON_ERROR_STOP=1")
-        run(*as_postgres, input=accounts.for_postgresql(*names))
+        run(*accounts.psql_as_postgres(), input=accounts.for_postgresql(*names))
         return
     text = accounts.for_mariadb(*names, account.get("collation", ""))
     as_mysql = ("runuser", "-u", "mysql", "--", "mariadb", "--no-defaults", "--user=mysql")

@@ -3,10 +3,11 @@
 # Every status asks for the state: what was written last is enough while somebody watches.
 state=/run/relais-database/state.json
 [ "$1" != state ] || [ -z "$(find "$state" -newermt '-15 seconds' 2>/dev/null)" ] || exec cat "$state"
-# Visitors wait while this is asked, so Python does not start for it.
+# Visitors wait while this is asked, so neither Python nor Debian's wrapper of psql starts for it.
 # A connection that rests for longer, or is old, belongs to a program that keeps it. Health checks use that, too.
 if [ "$1" = uses ]; then
-  timeout 3 runuser -u postgres -- psql -XAtq 2>/dev/null -c "SELECT pid FROM pg_stat_activity
+  for psql in /usr/lib/postgresql/*/bin/psql psql; do [ ! -x "$psql" ] || break; done
+  timeout 3 runuser -u postgres -- "$psql" -XAtq 2>/dev/null -c "SELECT pid FROM pg_stat_activity
     WHERE backend_type = 'client backend' AND usename <> 'postgres'
     AND (state <> 'idle' OR state_change > now() - interval '2 s' AND backend_start > now() - interval '15 s')"
   exit 0

@@ -29,7 +29,7 @@ import {
   hiddenPath,
   largestBody,
   ownSiteConf,
-  refuseHidden,
+  refuseHiddenInServer,
   refuseHiddenPath,
   serverFile,
 } from './own-site.ts';
@@ -198,7 +198,7 @@ const answerOf = (site: SiteConfig, form: Form): readonly string[] => {
   const links = site.user === undefined ? '' : `${refuseForeignLinks(documentRoot(site.serverName))} `;
   return [
     `root ${servedFolder(site)};`,
-    php === true ? refuseHidden(form) : refuseHiddenPath(form),
+    ...(php === true ? refuseHiddenInServer(form) : [refuseHiddenPath(form)]),
     `index ${php === true ? 'index.php ' : ''}index.html;`,
     `location / { ${links}try_files $uri $uri/ ${php === true ? '/index.php?$args' : '=404'}; }`,
     ...(php === true ? phpLines(site, limitOf(phpQueueOf(site)), form) : []),

@@ -15,6 +15,16 @@ export const hiddenPath = (form: Form): string => `$${form}_hidden`;
 /** Refuses the file, if it is in the folder of this block. */
 export const refuseHidden = (form: Form): string => `if (-e $document_root${hiddenPath(form)}) { return 404; }`;
 
+/** The same for a server block. Other requests test an empty path, for which the kernel searches no folder. */
+export const refuseHiddenInServer = (form: Form): readonly string[] => {
+  const [path, file] = [hiddenPath(form), `${hiddenPath(form)}_file`];
+  return [
+    `set ${file} "";`,
+    `if (${path} != "/.none") { set ${file} $document_root${path}; }`,
+    `if (-e ${file}) { return 404; }`,
+  ];
+};
+
 /** Needs no file test, where only files answer. Behind an alias, the file could not be looked for. */
 export const refuseHiddenPath = (form: Form): string => `if (${hiddenPath(form)} != "/.none") { return 404; }`;
 

@@ -5,7 +5,7 @@ import type { Form } from '../../plain-server.ts';
 import { phpSocketOf } from '../../site-users/names.ts';
 import { slowestAnswerS } from '../sites.ts';
 import { phpParameters } from './front.ts';
-import { refuseHidden } from './own-site.ts';
+import { refuseHiddenInServer } from './own-site.ts';
 import { ifStream, jumpTo } from './streams.ts';
 
 /**
@@ -49,7 +49,7 @@ export const programLines = (
     'index index.php;',
     `if (!-e ${openMark(name)}) { return 403 "${notSetUpText}"; }`,
     ...closed.map((path) => `if ($uri ~ "^${path}") { return 403; }`),
-    refuseHidden(form),
+    ...refuseHiddenInServer(form),
     `location / { try_files $uri $uri/ ${missing}; }`,
     ...(written === undefined
       ? []

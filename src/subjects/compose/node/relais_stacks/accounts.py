@@ -1,5 +1,14 @@
 """Made by relais: statements for the account and the database that the image of a database would have made."""
 
+import glob
+
+
+def psql_as_postgres() -> list[str]:
+    """Visitors wait for it. Debian's /usr/bin/psql first chooses among the servers, which takes longer than a query."""
+    programs, sockets = glob.glob("/usr/lib/postgresql/*/bin/psql"), glob.glob("/run/postgresql/.s.PGSQL.*[0-9]")
+    psql = programs[0] if len(programs) == 1 and sockets == ["/run/postgresql/.s.PGSQL.5432"] else "psql"
+    return ["runuser", "-u", "postgres", "--", psql, "-XAtq", "-v", "ON_ERROR_STOP=1"]
+
 
 def for_postgresql(user: str, password: str, database: str) -> str:
     """For psql. A standby refuses the last statement. The password stays out of the server's log.

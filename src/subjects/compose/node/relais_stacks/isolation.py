@@ -34,10 +34,11 @@ class Isolation:
         self.filter, self.limits = packet_filter.Table("isolation"), packet_filter.Table("connections")
         self.servers, self.memory = connections.Servers(), memory.Memory()
         self.problems: dict[str, str] = {}
-        self.review_at = 0.0
+        self.review_at, self.stamps = 0.0, read_stamps()
 
     def keep(self, events: bytes) -> None:
         """Starts no program unless something has changed or a review is due: a move causes many events."""
+        self.stamps = read_stamps()
         text = next(filter(None, map(read_text, SETTINGS)), "")
         before, self.settings = self.settings, json.loads(text) if text else self.settings
         settings, is_due = self.settings, before != self.settings or time.monotonic() >= self.review_at
@@ -47,7 +48,7 @@ class Isolation:
             table.is_doubtful |= is_due or table.name.encode() in events
         self.attempt("networks", lambda: self.filter.keep(packet_filter.rules_for(settings)))
         self.attempt("volumes", lambda: volumes.keep_closed(settings["stacks"], settings["volumes"]))
-        self.attempt("memory", lambda: self.memory.keep(settings["isolated"]))
+        self.keep_memory()
         if is_due:
             self.attempt("PHP", lambda: volumes.hide_from_php(settings["php"], settings["hidden"]))
             self.servers.ask(settings["connections"])
@@ -57,6 +58,17 @@ class Isolation:
             self.review_at = time.monotonic() + (TICK_S if self.problems else REVIEW_S)
             with suppress(Failed, OSError):
                 self.report()
+
+    def keep_memory(self) -> None:
+        self.attempt("memory", lambda: self.memory.keep(self.settings.get("isolated", [])))
+
+    def wait(self, sources: list[int]) -> list[int]:
+        """Until an event or a review. The kernel reports a lack of memory only when it is too late."""
+        while not (ready := select.select(sources, [], [], TICK_S)[0]):
+            if time.monotonic() >= self.review_at or read_stamps() != self.stamps:
+                break
+            self.keep_memory()
+        return ready
 
     def attempt(self, part: str, work: Callable[[], None]) -> None:
         try:
@@ -85,6 +97,15 @@ class Isolation:
         self.attempt("memory", lambda: memory.mark(memory.find_processes(), ""))
 
 
+def read_stamps() -> list[int]:
+    """They change with the settings, a new stack's volumes, and the modules."""
+    stamps = []
+    for path in (*SETTINGS, volumes.VOLUMES, os.path.dirname(__file__)):
+        with suppress(FileNotFoundError):
+            stamps.append(os.stat(path).st_ctime_ns)
+    return stamps
+
+
 def version() -> int:
     """Changes when an apply replaces a module. The time of their folder also changes when they are compiled."""
     return sum(os.stat(each).st_mtime_ns for each in glob.glob(f"{os.path.dirname(__file__)}/*.py"))
@@ -111,7 +132,7 @@ def main() -> None:
         while version() == started_as:
             isolation.keep(read_events(events))
             time.sleep(0.1)
-            if stopped in select.select([events.fileno(), stopped], [], [], TICK_S)[0]:
+            if stopped in isolation.wait([events.fileno(), stopped]):
                 state = subprocess.run(["systemctl", "is-system-running"], capture_output=True, check=False).stdout
                 if state.strip() != b"stopping":
                     isolation.undo()

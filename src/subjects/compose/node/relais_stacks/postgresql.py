@@ -8,6 +8,8 @@ import time
 from dataclasses import dataclass
 from typing import Any
 
+from relais_stacks.accounts import psql_as_postgres
+
 # The comment of the account while its database is made. No container starts before it is gone.
 UNFINISHED = "relais: its database is not complete"
 
@@ -121,7 +123,7 @@ PSQL = ("psql", "-XAtq", "-v", "ON_ERROR_STOP=1")
 def ask(statements: str, database: str = "postgres") -> str:
     """They stay out of the server's log, because one has the password."""
     done = subprocess.run(
-        ["runuser", "-u", "postgres", "--", *PSQL, "-d", database],
+        [*psql_as_postgres(), "-d", database],
         input=f"SET log_min_error_statement = panic; SET log_statement = none;\n{statements};\n",
         cwd="/",
         capture_output=True,

@@ -22,9 +22,9 @@ FIRST_ROOM_S, NEXT_ROOM_S = 0.5, 60
 # $1 is empty when visitors may continue. Nobody waits for longer than a minute, so their requests end with the room.
 PASS_ON = """echo open
 exec 3<&0 </dev/null >/dev/null
-for turn in $(seq 375); do
+for turn in $(seq 1500); do
   [ -s "$1" ] || LISTEN_PID=$$ LISTEN_FDS=1 exec "$2" --connections-max=1024 --exit-idle-time=10 "$3"
-  sleep 0.2
+  sleep 0.05
 done"""
 
 
