@@ -14,6 +14,7 @@ import { makeOfficeImages, office } from '../test/real/compose/office.ts';
 import { writeFiles } from '../test/stories/scene.ts';
 import { networkOf } from '../test/stories/site.ts';
 import { isServed, type Visit, visitDuring } from '../test/support/crowd.ts';
+import { packagesOf } from '../test/support/host-kinds.ts';
 import { networksForTests } from '../test/support/lab-for-tests.ts';
 import { hyperkittyPage, hyperkittySite } from '../test/support/probes/work/hyperkitty.ts';
 import { minifluxSite } from '../test/support/probes/work/miniflux.ts';
@@ -56,10 +57,12 @@ try {
   const files = office.files(network, '1');
   // The store would work on the same two processors.
   writeFiles(folder, { ...files, 'relais.yaml': files['relais.yaml']?.replace('backups: arbiter\n', '') ?? '' });
-  await relais({ folder }, 'lab', 'up');
+  await relais({ folder }, 'lab', 'up', '--packages', packagesOf('both-databases-and-stacks').join());
   const site = { lab: await findLab(office.name), folder };
   await on(site, 'web1', makeOfficeImages);
   await relais(site, 'apply', '--yes');
+  // Only the stacks use PostgreSQL, but the image of the hosts has its driver. A timer would compile programs during a run.
+  for (const node of ['web1', 'web2']) await on(site, node, 'phpdismod pgsql pdo_pgsql; systemctl start relais-setup');
   const events: Readonly<Record<string, (active: string, spare: string) => Promise<unknown>>> = {
     'planned move': (_, spare) => relais(site, 'move', 'web', spare, '--yes'),
     'new version of Miniflux': () => {

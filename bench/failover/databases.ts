@@ -69,7 +69,7 @@ const patronictl = 'patronictl -c /etc/patroni/config.yml';
 const askPatroni = (path: string): string => `/usr/bin/curl -fsm 1 -o /dev/null http://127.0.0.1:8008/${path}`;
 
 /** Patroni's documentation, "YAML Configuration Settings": only what has no default, and `use_pg_rewind` as in its sample files. */
-const patroniOn = (lab: Lab, { name, address }: LabHost): string => `set -e
+const patroniOn = (lab: Lab, { name, address }: LabHost, timings: string): string => `set -e
 version=$(ls /usr/lib/postgresql)
 pg_dropcluster --stop "$version" main 2>/dev/null || :
 cat >/etc/patroni/config.yml <<END
@@ -77,7 +77,7 @@ scope: failover
 name: ${name}
 restapi: { listen: "0.0.0.0:8008", connect_address: "${address}:8008" }
 etcd3: { host: "${hostOfLab(lab, 'arbiter').address}:2379" }
-bootstrap: { dcs: { postgresql: { use_pg_rewind: true } }, initdb: [data-checksums] }
+bootstrap: { dcs: { ${timings}postgresql: { use_pg_rewind: true } }, initdb: [data-checksums] }
 postgresql:
   listen: 0.0.0.0:5432
   connect_address: ${address}:5432
@@ -93,10 +93,11 @@ END
 systemctl enable --quiet --now patroni.service
 `;
 
-const patroni: DatabaseSetup = {
-  name: 'patroni',
-  configured:
-    "Patroni's defaults (ttl 30 s, asynchronous), one etcd on a third host; keepalived keeps the address where /primary answers",
+const isPatroniWhole = `${askPatroni('primary')} || curl -fsm 1 http://127.0.0.1:8008/replica | grep -q streaming`;
+
+const withPatroni = (title: string, timings: string): DatabaseSetup => ({
+  name: title,
+  configured: `Patroni with ${timings || 'its defaults (ttl 30 s), '}asynchronous, one etcd on a third host; keepalived keeps the address where /primary answers`,
   faults: usualFaults,
   packages: databases.postgresql.packages,
   findLost: databases.postgresql.findLost,
@@ -110,22 +111,25 @@ const patroni: DatabaseSetup = {
 systemctl enable --quiet --now etcd.service`,
       etcd,
     );
-    await onAll(lab, (host, index) => patroniOn(lab, host) + keepalivedOn(site, host, index, askPatroni('primary')));
+    await onAll(
+      lab,
+      (host, index) => patroniOn(lab, host, timings) + keepalivedOn(site, host, index, askPatroni('primary')),
+    );
     const pages = Object.entries(databases.postgresql.pages).flat();
     await Promise.all(nodesOf(lab).map(({ name }) => onHost(lab, name, servePhp, ...pages)));
     await onAll(
       lab,
       () => `set -e
-until ${patroni.isWhole}; do sleep 1; done
+until ${isPatroniWhole}; do sleep 1; done
 ${askPatroni('primary')} || exit 0
 cd /
 runuser -u postgres -- psql -qc 'CREATE ROLE "www-data" LOGIN' -c 'CREATE DATABASE relais_rows OWNER "www-data"'
 ${databases.postgresql.makeTable}`,
     );
   },
-  isWhole: `${askPatroni('primary')} || curl -fsm 1 http://127.0.0.1:8008/replica | grep -q streaming`,
+  isWhole: isPatroniWhole,
   move: ({ lab, serving, other }) => onHost(lab, serving, `${patronictl} switchover --force --candidate ${other}`),
-};
+});
 
 const isInStep = '"state": "standby", "since|"state": "ready", "since.*"serving": true';
 const postgresql = withRelais('postgresql', isInStep);
@@ -154,5 +158,7 @@ export const databaseSetups: readonly DatabaseSetup[] = [
     hosts: ['one', 'two', 'three', 'arbiter'],
     isWhole: `${areJoined(3)} && ${state} | grep -Eq '${isInStep}' && ${isApacheReady}`,
   },
-  patroni,
+  withPatroni('patroni', ''),
+  // The lowest values that it accepts: "Dynamic Configuration Settings".
+  withPatroni('patroni-tuned', 'ttl: 20, loop_wait: 1, retry_timeout: 3, primary_start_timeout: 0, '),
 ];
