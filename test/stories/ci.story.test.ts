@@ -2,6 +2,7 @@
 
 import { powerCutWithLag } from './events/faults.ts';
 import { firstApplyOfCi } from './events/first-apply.ts';
+import { withEarlyStart } from './events/hand-over.ts';
 import { fire } from './events/losses.ts';
 import { withSameRows } from './events/ordinary-day.ts';
 import { badDeploy, deploy, leave, move, rebootAlone, rebootByHand } from './events/planned.ts';
@@ -10,7 +11,7 @@ import { tell } from './story.ts';
 
 tell(siteCi, [
   firstApplyOfCi,
-  move,
+  withEarlyStart(move),
   rebootByHand,
   powerCutWithLag,
   badDeploy,

@@ -25,6 +25,7 @@ def make_parts(draw):
     data = [part(f"data{at}", "data", [], "check", "take") for at in range(draw.randint(1, 3))]
     needs = [[each.name for each in data if draw.random() < 0.7] for _ in range(draw.randint(0, 2))]
     parts = data + [part(f"program{at}", "exclusive", own, "take") for at, own in enumerate(needs)]
+    parts[-1] = parts[-1]._replace(precedes=parts[-1].needs[1:])
     parts.append(part("visitors", "gate", [each.name for each in parts], "admit", "hush"))
     return draw.sample(parts, len(parts))
 
@@ -113,7 +114,9 @@ class World:
             # The watchers of a part follow the address, unless it is marked.
             is_claimed = node.peer.has_ip and part.name not in node.peer.marks | self.absent
             require(not (node.has_ip and is_claimed), "two watchers")
-            require({*part.needs} <= node.holds - node.running, "taken before its needs")
+            missing = {*part.needs} - (node.holds - node.running)
+            require(missing <= {*part.precedes}, "taken before its needs")
+            require(not node.has_ip or missing <= node.marks, "taken before a need without a mark")
         if step == "hush":
             require(node.peer.has_ip or self.fault, "nobody has the address")
         if step == "release" and node is self.new and part.kind != "gate":

@@ -137,6 +137,7 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
     images: [...new Map(containers.map(({ pin, reference }) => [pin, { pin, reference }])).values()],
     ports: ports.filter(({ ip }) => ip === '').map(portText),
     claims,
+    awaitsServers: programs.some((each) => awaitsOthersThan(programs, each)),
     lines: [
       ...ofServers.lines,
       ...containers.map((each) => `${each.name}: ${each.reference}, on the node with the address`),
@@ -166,6 +167,11 @@ const conditions: Readonly<Record<string, Container['after'][string]>> = {
   service_healthy: 'healthy',
   service_completed_successfully: 'completed',
 };
+
+const awaitsOthersThan = (programs: readonly ServiceRead[], { fields }: ServiceRead): boolean =>
+  Object.entries(fieldsOf(fields.depends_on)).some(
+    ([other, how]) => fieldsOf(how).condition === 'service_healthy' && programs.every(({ name }) => name !== other),
+  );
 
 /** @param texts gets the files that it needs. @throws BadText */
 const containerOf = (

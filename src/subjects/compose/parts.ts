@@ -17,12 +17,21 @@ export const stackParts = (config: ClusterConfig): readonly Part[] =>
       start: step('start'),
       finish: step('finish'),
     };
-    const marks = [`.elsewhere-${name}`, `.leaving-${ip}`].map((mark) => `/run/relais-stacks/${mark}`);
+    // A process of an earlier relais knows only the second one.
+    const marksFor = (state: string) =>
+      [`.${state}-${name}`, `.leaving-${ip}`].map((mark) => `/run/relais-stacks/${mark}`);
     const hasFolderOfNode = Object.entries(volumes).some(
       ([key, answer]) => /^\/(?!etc\/)/.test(key) && answer === 'no',
     );
     const hasPostgresql = stack?.claims.some(({ engine }) => engine === 'postgresql') ?? true;
     // That folder may have the files of the service, or the socket of a server.
     const unused = hasFolderOfNode ? [] : ['files', 'Valkey', ...(hasPostgresql ? [] : ['PostgreSQL'])];
-    return [{ service: service.name, name: `stack ${name}`, role: 'program', stack: name, commands, marks, unused }];
+    const isEarly = hasPostgresql && !hasFolderOfNode && stack?.awaitsServers === false;
+    return [
+      {
+        ...{ service: service.name, name: `stack ${name}`, role: 'program', stack: name, commands, unused },
+        marks: marksFor('elsewhere'),
+        ...(isEarly && { precedes: { data: 'PostgreSQL', marks: marksFor('early') } }),
+      },
+    ];
   });

@@ -28,6 +28,8 @@ export interface Stack {
   readonly page?: string | undefined;
   /** It can't share these with another stack. */
   readonly claims: readonly Claim[];
+  /** A container has `depends_on` with a condition for a service that relais replaces. Otherwise Docker would start it before that answers, too. */
+  readonly awaitsServers?: boolean;
   /** Says what becomes of each service and volume. */
   readonly lines: readonly string[];
   /** With a fault, nothing else here counts. */

@@ -39,7 +39,7 @@ describe.skipIf(!hasPython)('the order of a hand-over', { timeout: 120_000 }, ()
     ],
     ['a program that does not stop counts as released', ', fail_if_exclusive)', ')', 'two nodes'],
     ['parts do not wait for their users', 'is_unused(part, parts, done), note', 'True, note', /in use|opens early/],
-    ['parts do not wait for their needs', ' and {*part.needs} <= done', '', 'taken before its needs'],
+    ['parts do not wait for their needs', ' and has_needs(part, done)', '', 'taken before its needs'],
     ['a failed move counts as a split', 'not is_half_moved and node.is_a', 'node.is_a', 'no release'],
     ['a node without quorum releases nothing', 'node.load().is_cut_off', 'False', 'no release'],
     ['the address comes before the gates', 'node.close_gates()', 'True', 'gate opens early'],

@@ -23,6 +23,8 @@ export interface Part {
   readonly marks?: readonly string[];
   /** For a program, the names of its service's data that it can't reach. */
   readonly unused?: readonly string[];
+  /** For a program that starts while these data still move. It holds its connections to them as long as these files exist. */
+  readonly precedes?: { readonly data: string; readonly marks: readonly string[] };
   /** A shell command that prints something as long as requests use it. */
   readonly uses?: string;
 }
@@ -31,6 +33,7 @@ export interface Part {
 export interface PlannedPart extends Pick<Part, 'name' | 'commands' | 'marks'> {
   readonly kind: 'gate' | 'exclusive' | 'data';
   readonly needs: readonly string[];
+  readonly precedes?: readonly string[];
 }
 
 /** Known without the subjects, for Pacemaker's time limits. MariaDB and PHP's sessions accept writes on all nodes, so they are no parts. */
@@ -46,8 +49,11 @@ export const planParts = (service: ServiceConfig, all: readonly Part[]): readonl
   const parts = all.filter((part) => part.service === service.name);
   const planned = parts.map((part): PlannedPart => {
     const needs = parts.filter((other) => isNeeded(other, part)).map(({ name }) => name);
-    const { name, role, commands, marks = [] } = part;
-    return { name, kind: role === 'data' ? 'data' : 'exclusive', needs, commands, marks };
+    const { name, role, commands, precedes } = part;
+    const ofPrograms = parts.flatMap((other) => (other.precedes?.data === name ? other.precedes.marks : []));
+    const marks = [...new Set([...(part.marks ?? []), ...ofPrograms])];
+    const kind = role === 'data' ? 'data' : 'exclusive';
+    return { name, kind, needs, commands, marks, ...(precedes && { precedes: [precedes.data] }) };
   });
   return [visitorsOf(service, parts), ...planned];
 };

@@ -8,12 +8,18 @@ const untilIdle = 'crm_resource --wait --timeout 280';
 const standby = 'crm_standby --node "$1" --update on';
 const resume = `crm_standby --node "$1" --delete; ${untilIdle}`;
 
-const journalSince = ({ admin }: Scene, node: string, ms: number): Promise<string> =>
-  admin.on(
-    node,
-    'journalctl --quiet --output=cat --identifier=relais-move --since="@$1"',
-    String(Math.floor(ms / 1000)),
-  );
+const journalSince = ({ admin }: Scene, node: string, ms: number, of = 'relais-move'): Promise<string> =>
+  admin.on(node, 'journalctl --quiet --output=cat --identifier="$2" --since="@$1"', String(Math.floor(ms / 1000)), of);
+
+/** The stack's first connection is made while PostgreSQL still moves. */
+export const withEarlyStart = (event: StoryEvent): StoryEvent => ({
+  ...event,
+  happen: async (scene) => {
+    const [{ spare }, beganMs] = [await scene.roles(), Date.now()];
+    await event.happen(scene);
+    expect(await journalSince(scene, spare, beganMs, 'app-app')).toContain('starts with a primary');
+  },
+});
 
 /** Whoever begins it, the containers are created ahead, and PostgreSQL moves while visitors wait. */
 const plannedMove = (

@@ -13,6 +13,14 @@ import { appService, appVolumes, dataServices } from './php-stack.ts';
 const ofShop = [rowsIn.mariadb, uploads, logins];
 const ofStack = Object.values(stackProbes);
 
+/** In a move, this runs before PostgreSQL has arrived. */
+const start = `php -d extension=pdo -d extension=pdo_pgsql <<'END'
+<?php $database = new PDO('pgsql:host=db;dbname=${databaseName}', '${databaseName}', getenv('PASSWORD'));
+echo 'starts with a ', $database->query('SELECT pg_is_in_recovery()')->fetchColumn() ? 'standby' : 'primary', PHP_EOL;
+END
+exec php "$@"
+`;
+
 /** `patient` is the manual's profile for overloaded machines, and these three may share one core. The journey has `balanced`. */
 export const shopWithStack = (name: string): Site => ({
   name,
@@ -41,13 +49,14 @@ services:
         ${siteName}: { root: ./shop, php: yes }
         ${stackSite}: { compose: { file: ./compose.yaml, volumes: { ${appVolumes} } } }
 `,
-    'compose.yaml': `${appService('php')}    user: "1000"
+    'compose.yaml': `${appService('dash /pages/start.sh')}    user: "1000"
     depends_on: [db, cache]
 ${dataServices}volumes: { uploads: , db: }
 `,
     '.env': 'PASSWORD=of-a-story\n',
     ...pagesIn('pages', ofStack),
     'pages/index.php': pageOfVersion(version),
+    'pages/start.sh': start,
     ...inFolder('shop', shopPages),
     ...pagesIn('shop', ofShop),
     'shop/index.php': pageOfVersion(version),

@@ -1,9 +1,4 @@
 # ---- One container ----
-# Inside a container, the names of the database and of Redis point to this address.
-SERVERS = "127.0.0.77"
-PROXY = "/lib/systemd/systemd-socket-proxyd"
-LIBC = ctypes.CDLL(None, use_errno=True)
-CLONE_NEWNET = 0x40000000
 # `process` is a descriptor for `pid`.
 Made = namedtuple("Made", "pid process resolv_conf folders")
 
@@ -111,7 +106,7 @@ class Container:
         proxies, names = [], NameServer(pid)
         try:
             self.start_names(names, resolv_conf)
-            proxies.extend(lead_to_node(pid, each, self.stack.service) for each in self.stack.facts["servers"])
+            proxies.extend(self.stack.proxies.start(pid, each) for each in self.stack.facts["servers"])
             if not self.await_others():
                 return 0
             self.pid, self.may_run = pid, True
@@ -326,28 +321,3 @@ def limits():
         return []
     files, processes = (resource.getrlimit(each)[1] for each in (resource.RLIMIT_NOFILE, resource.RLIMIT_NPROC))
     return [f"--ulimit=nofile={files}:{files}", f"--ulimit=nproc={processes}:{processes}"]
-
-
-def lead_to_node(pid, server, service):
-    """
-    Listens inside the container, and connects to 127.0.0.1 of the node. So the servers need no other address, and no
-    firewall is in between. A socket stays in the network in which it was made: network_namespaces(7).
-    """
-    port = server["port"]
-    own, inner = (os.open(f"/proc/{whose}/ns/net", os.O_RDONLY) for whose in ("thread-self", pid))
-    try:
-        if LIBC.setns(inner, CLONE_NEWNET) != 0:
-            raise OSError(ctypes.get_errno(), "setns")
-        listener = socket.create_server((SERVERS, server.get("inside", port)), backlog=1024)
-    finally:
-        LIBC.setns(own, CLONE_NEWNET)
-        os.close(own)
-        os.close(inner)
-    with listener:
-        # sd_listen_fds(3)
-        start = 'LISTEN_PID=$$ LISTEN_FDS=1 exec "$@" 3<&0 </dev/null'
-        host, peer = server.get("host", "127.0.0.1"), server.get("peer")
-        target = f"/run/postgresql/.s.PGSQL.{port}" if peer else f"{host}:{port}"
-        words = ["sh", "-c", start, "sh", PROXY, "--connections-max=4096", target]
-        group = peer or group_of(service)
-        return subprocess.Popen(words, stdin=listener, user=peer, group=group, extra_groups=[] if peer else None)

@@ -16,15 +16,15 @@
 #
 # /etc/relais/stacks/SERVICE.json describes them. A container is called SERVICE-NAME: podman exec -it web-app sh
 # Behind a site, SERVICE is the name of the stack, and a run has containers only while the address is on this node.
-import ctypes, glob, ipaddress, json, os, re, select, shutil, signal, socket, subprocess, sys
+import glob, ipaddress, json, os, re, select, shutil, signal, socket, subprocess, sys
 import resource, threading, time, urllib.parse
 from collections import namedtuple
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 
 sys.dont_write_bytecode = True
 from relais_stacks import ports as further
-from relais_stacks.connections import group_of
 from relais_stacks.programs import Failed
+from relais_stacks.proxies import SERVERS, Proxies, await_removal
 from relais_stacks.volumes import folder_inside, refuse_link
 
 # A server that relais has left has them elsewhere.
@@ -80,7 +80,7 @@ class Stack:
         self.facts = read_json(f"{DEFINITIONS}/{service}{'.next' if is_trial else ''}.json") or {}
         self.containers = {each["name"]: Container(self, each) for each in self.facts.get("containers", [])}
         self.ending, self.may_start = threading.Event(), threading.Event()
-        self.bridge, self.subnet = "", ""
+        self.bridge, self.subnet, self.proxies = "", "", Proxies(service)
         # Visitors wait while the stack does not serve, and during each repair.
         self.gate, self.is_held, self.repairs = threading.Lock(), False, 0
         # For `overlap: yes`: see Version in relais_stacks/running.py
@@ -130,10 +130,16 @@ class Stack:
         readers = [each for each in names if "writes" not in self.containers[each].facts]
         for name in sorted(names, key=readers.__contains__) if "keepsOwners" in self.facts else names:
             self.containers[name].make_folders()
-        # They are created while the database still starts.
-        self.launch([name for name in names if name not in self.later])
-        self.prepare_database()
-        self.await_valkey()
+        # They are created while the database still starts. With this mark of parts.ts, they also run while it moves.
+        mark = f"{RUN}/.early-{self.name}"
+        is_early = os.path.exists(mark)
+        with self.proxies.holding_database() if is_early else nullcontext():
+            self.launch([name for name in names if name not in self.later])
+            self.await_valkey()
+            if is_early:
+                self.may_start.set()
+                await_removal(mark, self.ending)
+            self.prepare_database()
         self.may_start.set()
 
     def launch(self, names) -> None:

@@ -13,8 +13,7 @@ import time
 from collections.abc import Iterator
 
 from relais_stacks.programs import Failed, run
-
-PROXY = "/lib/systemd/systemd-socket-proxyd"
+from relais_stacks.proxies import PROXY
 
 # The first one is there when the kernel tries again. A room ends by itself, so a long start gets further ones.
 FIRST_ROOM_S, NEXT_ROOM_S = 0.5, 60

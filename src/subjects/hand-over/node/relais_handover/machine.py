@@ -55,6 +55,9 @@ class Machine:
         self.gates: Gates | None = None
         self.lock, self.state_file = f"{RUN}/{self.ip}.lock", f"{RUN}/{self.ip}.json"
         self.state: State | None = None
+        # Behind gates, a stack starts as soon as it is taken. The next action reports the time since then.
+        self.taken_file = f"{RUN}/{self.ip}.taken"
+        self.taken_at: dict[str, float] = {}
         self.running: dict[int, Command] = {}
         self.group: Group | None = None
 
@@ -90,7 +93,11 @@ class Machine:
         environment = {**self.agent, "RELAIS_MOVE_TO": self.target, "PYTHONPATH": FOLDER}
         output, now = os.memfd_create("output"), self.now()
         process = subprocess.Popen([*guards, *part.commands[step]], stdout=output, stderr=output, env=environment)
-        self.running[os.pidfd_open(process.pid)] = Command(part, step, process, output, now, now + limit_s + GRACE_S)
+        began = now
+        if step == "start" and part.precedes:
+            with suppress(OSError, ValueError, KeyError), open(self.taken_file) as file:
+                began = json.load(file)[part.name]
+        self.running[os.pidfd_open(process.pid)] = Command(part, step, process, output, began, now + limit_s + GRACE_S)
 
     async def wait(self, limit_s: float) -> Event | None:
         group = self.group
@@ -145,6 +152,9 @@ class Machine:
                 os.unlink(mark)
         if self.gates:
             self.gates.open(taken)
+            self.taken_at = dict.fromkeys(taken, self.now()) | self.taken_at
+        with suppress(OSError), open(self.taken_file, "w") as file:
+            json.dump(self.taken_at, file)
 
     def mark_elsewhere(self, part: Part) -> None:
         for mark in part.marks:

@@ -18,6 +18,8 @@ class Part(NamedTuple):
     commands: Mapping[Step, Sequence[str]]
     # While these files exist, its programs act as if the address were on another node.
     marks: Sequence[str] = ()
+    # It may be taken before these needs, because it holds its own connections to them while they have a mark.
+    precedes: Sequence[str] = ()
 
 
 class State(NamedTuple):

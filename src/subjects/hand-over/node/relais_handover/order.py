@@ -175,7 +175,11 @@ async def take(steps: Steps, is_released: Callable[[Part], bool]) -> None:
         steps.node.save(state._replace(released=[name for name in state.released if name not in taken]))
         steps.node.open_gates(taken)
 
-    await steps.run("take", steps.node.parts, lambda part, done: is_released(part) and {*part.needs} <= done, note)
+    await steps.run("take", steps.node.parts, lambda part, done: is_released(part) and has_needs(part, done), note)
+
+
+def has_needs(part: Part, done: Collection[str]) -> bool:
+    return all(name in done or name in part.precedes for name in part.needs)
 
 
 def is_unused(part: Part, parts: Sequence[Part], done: Collection[str]) -> bool:
