@@ -8,7 +8,7 @@ import { lockableHost } from '../../../test/support/recorded-host.ts';
 import type { Command, CommandResult } from '../../command/command.ts';
 import { shellLine } from '../../command/quote.ts';
 import { cibInForce, clusterXmlAnswer } from '../../facts/cib.ts';
-import type { Host } from '../../hosts/host.ts';
+import { type Host, HostError } from '../../hosts/host.ts';
 import { type ActionContext, reportTo } from '../action-context.ts';
 import { carryOutWork, predictWork } from './planned-work.ts';
 import { unservedFile } from './unserved.ts';
@@ -100,6 +100,18 @@ test('a node whose services do not leave it serves again', async () => {
     result: { outcome: 'put back', diagnostics: [{ severity: 'error' }] },
   });
   expect(done.filter((each) => !each.startsWith('lock'))).toEqual(['standby on', 'standby off']);
+});
+
+test('the remedy of a move that loses its node does not move the service back', async () => {
+  const config = recordedConfig();
+  const anywhere = { ...config, services: config.services.map((each) => ({ ...each, prefer: undefined })) };
+  const { context } = aCluster((line, node) => {
+    if (line.includes('crm_resource --move')) throw new HostError(node, 'lost', '');
+    return {};
+  });
+  expect(await carryOutWork({ kind: 'move', service: 'web' }, anywhere, {}, context)).toMatchObject({
+    result: { outcome: 'failed', diagnostics: [{ remedy: expect.stringMatching(/relais move web lan-slave$/) }] },
+  });
 });
 
 test('a move is not done where the address is on its former node in the end', async () => {

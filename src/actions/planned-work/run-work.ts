@@ -53,7 +53,7 @@ export const runWork = async (work: PlannedWork, on: WorkContext, context: Actio
   const carriedOut = (): Promise<void> => inDowntime(leaving, on, () => carryOut(work, timed, context));
   const ended = await outcomeOf(carriedOut, on.config, context);
   const now = await lookAgain(on);
-  const result = ended.outcome === 'done' ? (cameBack(work, now) ?? ended) : ended;
+  const result = ended.outcome === 'done' ? (cameBack(work, now) ?? ended) : withMoveRemedy(work, ended);
   return {
     ...{ work, ...result, visitors: await visitors.end(), verdict: now.verdict, headline: now.headline },
     ...(databasePauseMs === undefined ? {} : { databasePauseMs }),
@@ -74,6 +74,14 @@ const cameBack = (work: PlannedWork, { services }: ClusterStatus): WorkOutcome |
     remedy: 'To see the reason: relais why',
   });
   return { outcome: 'failed', diagnostics: [diagnostic] };
+};
+
+/** Pacemaker continues without relais. `relais move` without a node would then move the service back. */
+const withMoveRemedy = (work: PlannedWork, ended: WorkOutcome): WorkOutcome => {
+  if (work.kind !== 'move') return ended;
+  const remedy = `The cluster may finish the move by itself. To see where ${work.service} is: relais status\nTo try again: relais move ${work.service} ${work.node}`;
+  const diagnostics = ended.diagnostics.map((each) => (each.code === 'host/lost' ? { ...each, remedy } : each));
+  return { ...ended, diagnostics };
 };
 
 const carryOut = async (work: PlannedWork, on: WorkContext, context: ActionContext): Promise<void> => {
