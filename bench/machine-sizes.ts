@@ -13,6 +13,7 @@ import type { Lab } from '../src/extras/lab/lab.ts';
 import { runOn } from '../src/extras/lab/log-in.ts';
 import { raiseLab } from '../src/extras/lab/raise-lab.ts';
 import { writeRowsWhile } from '../test/support/numbered-rows.ts';
+import { usedMib } from './beside/memory.ts';
 import { databaseSetups } from './failover/databases.ts';
 
 const impossible = await realHostsImpossible();
@@ -21,8 +22,8 @@ if (impossible !== undefined) {
   process.exit(0);
 }
 
-/** Prints MiB of memory and of disk. Pages that processes share count once. */
-const look = `cat /proc/[0-9]*/smaps_rollup 2>/dev/null | awk '/^Pss:/ { sum += $2 } END { print int(sum / 1024) }'
+/** Prints MiB of memory and of disk. */
+const look = `${usedMib}
 du -sm --exclude=/var/cache/apt /etc /srv /usr /var 2>/dev/null | awk '{ sum += $1 } END { print sum }'`;
 
 const sizesOf = (lab: Lab): Promise<readonly (readonly number[])[]> =>

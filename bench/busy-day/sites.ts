@@ -9,12 +9,14 @@ import { type DatabaseName, databases } from '../../test/support/numbered-databa
 export const servers = ['nginx', 'apache'] as const;
 export type ServerName = (typeof servers)[number];
 
-export const [phpSite, proxySite] = ['shop.test', 'app.test'];
+export const [phpSite, proxySite, staticSite] = ['shop.test', 'app.test', 'static.test'];
 
 const logins = {
   mariadb: "'mysql:host=localhost;dbname=shop', 'www-data', null",
   postgresql: "'pgsql:dbname=shop', null, null",
 };
+
+const staticPage = `${'A shop. '.repeat(100)}\n`;
 
 /** PHP keeps its connection. */
 const pagesOf = (engine: DatabaseName): Readonly<Record<string, string>> => {
@@ -22,7 +24,7 @@ const pagesOf = (engine: DatabaseName): Readonly<Record<string, string>> => {
   const insert = `$db->exec("INSERT INTO orders (item) VALUES ('a book')"); echo 'ok';`;
   const key = engine === 'mariadb' ? 'INT AUTO_INCREMENT' : 'SERIAL';
   return {
-    'index.html': `${'A shop. '.repeat(100)}\n`,
+    'index.html': staticPage,
     'prepare.php': `${open} $db->exec('CREATE TABLE IF NOT EXISTS orders (id ${key} PRIMARY KEY, item TEXT)'); for ($n = 0; $n < 10; $n++) { ${insert} }`,
     'read.php': `${open} echo json_encode($db->query('SELECT * FROM orders ORDER BY id LIMIT 10')->fetchAll());`,
     'write.php': `${open} ${insert}`,
@@ -61,7 +63,8 @@ export const addressOf = ({ hosts }: Lab, name: string): string =>
   hosts.find((host) => host.name === name)?.address ?? '';
 
 export const setUpPair = async (lab: Lab, folder: string, engine: DatabaseName, server: ServerName): Promise<void> => {
-  mkdirSync(path.join(folder, 'site'), { recursive: true });
+  for (const name of ['site', 'static']) mkdirSync(path.join(folder, name), { recursive: true });
+  writeFileSync(path.join(folder, 'static/index.html'), staticPage);
   for (const [name, text] of Object.entries(pagesOf(engine))) writeFileSync(path.join(folder, 'site', name), text);
   writeFileSync(
     path.join(folder, 'relais.yaml'),
@@ -78,6 +81,7 @@ services:
       packages: [${databases[engine].phpPackage}]
       sites:
         ${phpSite}: { root: ./site, php: yes }
+        ${staticSite}: { root: ./static }
         ${proxySite}: { proxy: "http://127.0.0.1:3000" }
 `,
   );
@@ -105,6 +109,7 @@ server {
   location / { try_files $uri $uri/ /index.php?$args; }
   location ~ \\.php$ { include snippets/fastcgi-php.conf; fastcgi_pass unix:/run/php/php-fpm.sock; }
 }
+server { listen 80; server_name ${staticSite}; root /var/www/shop; location / { try_files $uri $uri/ =404; } }
 server { listen 80; server_name ${proxySite}; location / { proxy_pass http://127.0.0.1:3000; } }
 END
 systemctl restart nginx`,
@@ -113,6 +118,7 @@ a2enmod -q proxy_fcgi proxy_http; a2enconf -q 'php*-fpm'
 cat >/etc/apache2/sites-enabled/000-default.conf <<'END'
 <VirtualHost *:80>
   ServerName ${phpSite}
+  ServerAlias ${staticSite}
   DocumentRoot /var/www/shop
   CustomLog /var/log/apache2/access.log combined
   <Directory /var/www/shop>

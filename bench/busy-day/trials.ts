@@ -6,7 +6,7 @@ import type { ClusterStatus } from '../../src/work/status/cluster-status.ts';
 import { runRelais } from '../../test/real/run-relais.ts';
 import { startCrowd, visit } from '../../test/support/crowd.ts';
 import { median } from '../beside/median.ts';
-import { onHost, phpSite, proxySite } from './sites.ts';
+import { onHost, phpSite, proxySite, staticSite } from './sites.ts';
 
 export interface Bench {
   readonly lab: Lab;
@@ -28,23 +28,24 @@ const requestsPerS = async (ip: string, site: string, path: string, clients: num
   return Number(/Requests\/sec:\s+([\d.]+)/.exec(stdout)?.[1]);
 };
 
-const pages = [
-  ['a static page, 8 clients', '/index.html', 8],
+const pages: readonly (readonly [what: string, path: string, clients: number, site?: string])[] = [
+  ['a static site, 8 clients', '/index.html', 8, staticSite],
+  ['a static page of a PHP site, 8 clients', '/index.html', 8],
   ['a page that reads 10 rows, 4 clients', '/read.php', 4],
   ['a page that writes a row, 1 client', '/write.php', 1],
   // The last one, because the pair still copies these sessions when the turn is over.
   ['a page that begins a session, 4 clients', '/session.php', 4],
-] as const;
+];
 
 const speed = async ({ pair, plain }: Bench): Promise<readonly Row[]> => {
   const rows: Row[] = [];
-  for (const [what, path, clients] of pages) {
+  for (const [what, path, clients, site = phpSite] of pages) {
     const rounds: (readonly [number, number])[] = [];
     // The machine's speed changes within seconds, so turns are short. A short one would hide the copying of sessions.
     const [count, seconds] = path === '/session.php' ? [3, 3] : [9, 1];
     for (let round = 0; round < count; round++) {
-      const alone = await requestsPerS(plain, phpSite, path, clients, seconds);
-      rounds.push([(await requestsPerS(pair, phpSite, path, clients, seconds)) / alone, alone]);
+      const alone = await requestsPerS(plain, site, path, clients, seconds);
+      rounds.push([(await requestsPerS(pair, site, path, clients, seconds)) / alone, alone]);
       if (path === '/session.php') await pause(3000);
     }
     const [ratio, alone] = [median(rounds.map(([each]) => each)), median(rounds.map(([, each]) => each))];
@@ -172,7 +173,7 @@ const costs = async (bench: Bench): Promise<readonly Row[]> => {
   const read = (hosts: readonly string[]) =>
     Promise.all(hosts.map(async (host) => Number(await onHost(bench.lab, host, ticks))));
   const rows: Row[] = [];
-  for (const [what, path, clients] of pages.slice(2)) {
+  for (const [what, path, clients] of pages.slice(-2)) {
     const measure = async (ip: string, hosts: readonly string[]): Promise<readonly string[]> => {
       const before = await read(hosts);
       const requests = 4 * (await requestsPerS(ip, phpSite, path, clients, 4));
