@@ -28,6 +28,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'real/examples': ['../examples'],
   'real/fencing': ['subjects/fencing'],
   'real/front': ['subjects/websites'],
+  'real/site-restore': ['extras/site-restore', 'subjects/offsite'],
   'real/site-users': ['subjects/site-users'],
   'real/health': ['subjects/websites', 'subjects/address'],
   'real/imported-live': ['extras/import'],

@@ -64,6 +64,8 @@ const nobodyThere = (config: ClusterConfig): Diagnostic =>
   });
 
 export interface PlanWishes {
+  /** Digests that count instead of those of these folders on the controller. Such a folder can't be copied. */
+  readonly versions?: ReadonlyMap<string, string>;
   /** Unmanaged objects of the cluster that relais may take over. */
   readonly adoption?: Adoption;
   /** `allow`: change the other nodes when one can't be reached. `needed`: the command can't work without all nodes. */

@@ -29,6 +29,7 @@ export interface ReadContent {
 export const readControllerContent = async (
   config: ClusterConfig,
   { cwd }: Pick<ActionEnvironment, 'cwd'>,
+  versions?: ReadonlyMap<string, string>,
 ): Promise<ReadContent> => {
   const file = path.resolve(cwd, config.file);
   const programs = new Map(programsOf(config));
@@ -36,7 +37,11 @@ export const readControllerContent = async (
   const shown = shownFolders(config);
   const [folders, texts] = await Promise.all([
     readAll(foldersOf(config), (root, place) =>
-      readFolder(root, { file, place, ...(programs.has(root) ? ofProgram : { ...ofSite, shown: shown.get(root) }) }),
+      readFolder(root, {
+        file,
+        place,
+        ...(programs.has(root) ? ofProgram : { ...ofSite, shown: shown.get(root) }),
+      }).then((folder) => ({ ...folder, digest: versions?.get(root) ?? folder.digest })),
     ),
     readAll(filesOf(config), readText),
   ]);

@@ -33,6 +33,8 @@ export interface RestoreWishes {
   readonly into?: string | undefined;
   /** Needed only if there are two, and the name does not tell. */
   readonly engine?: string | undefined;
+  /** By default, MariaDB's tables stay if the backup does not have them. */
+  readonly newerTables?: 'set aside' | undefined;
 }
 
 export interface Trial {
@@ -67,7 +69,7 @@ export const restoreBackup = async (
   context: ActionEnvironment,
   { begin, decide }: Steering,
 ): Promise<RestoreEnd> => {
-  const { what, when, into } = wishes;
+  const { what, when, into, newerTables } = wishes;
   if (config.databases.length === 0) return { diagnostics: [noDatabase(config)] };
   if (when !== undefined && config.store === undefined)
     return { diagnostics: [noStore(config, 'Going back to a moment')] };
@@ -82,12 +84,12 @@ export const restoreBackup = async (
   const started =
     when === undefined
       ? await startNightly(wishes, engine, open.hosts, context, begin)
-      : await startAt({ what, when, folder }, engine, open.hosts, context, begin);
+      : await startAt({ what, when, folder, newerTables }, engine, open.hosts, context, begin);
   if ('code' in started) return { diagnostics: [...(started.host ? asWarnings(failures) : failures), started] };
   const { host, trial } = started;
   const { backup } = trial;
   const diagnostics = asWarnings(failures);
-  const { restoreTried, endTrial } = restoreCommands(engine.backups, backup.folder);
+  const { restoreTried, endTrial } = restoreCommands(engine.backups, backup.folder, newerTables);
   try {
     const broken = trial.tables.filter((table) => table.fault !== undefined);
     if (broken.length > 0) return { trial, diagnostics: [...diagnostics, unreadable(backup, broken)] };
@@ -131,7 +133,7 @@ const startNightly = async (
 };
 
 const startAt = async (
-  { what, when, folder }: { readonly what: string; readonly when: string; readonly folder: string },
+  { what, when, folder, newerTables }: RestoreWishes & { readonly when: string; readonly folder: string },
   engine: UsedEngine,
   hosts: ReadonlyMap<string, Host>,
   context: ActionEnvironment,
@@ -145,7 +147,7 @@ const startAt = async (
   const started = await host.run(startMoment(what, when, engine), { signal });
   if (started.exitCode !== 0) return noMoment(host.name, started);
   const moment = momentSchema.parse(JSON.parse(started.stdout));
-  const { showTried, endTrial } = restoreCommands(engine.backups, folder);
+  const { showTried, endTrial } = restoreCommands(engine.backups, folder, newerTables);
   // Not interrupted: the second server has to be ended whatever happens.
   const shown = await host.run(showTried(`The state of ${moment.time}`, what));
   if (shown.exitCode === 0) {

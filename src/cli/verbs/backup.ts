@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { StartFlags } from '../../subjects/offsite/single-server/wishes.ts';
 import { answerPrograms } from '../answer-programs.ts';
 import type { CliContext } from '../cli-context.ts';
+import type { ConfirmFlags } from '../confirm.ts';
 import { dryRunHelp } from '../options.ts';
 import type { BackupFlags, RestoreFlags } from '../run-backup.ts';
 import type { Verb } from '../verb.ts';
@@ -75,6 +76,7 @@ export const backup: Verb = (program, cliContext) => {
         runBackupRestore(what, path, flags, heard),
       );
     });
+  addRestoreSite(parent, cliContext);
   parent
     .command('test')
     .summary('restore from the store, and compare with what is in use')
@@ -107,6 +109,34 @@ export const backup: Verb = (program, cliContext) => {
       await runCheckPassword(path, cliContext);
     });
   addSingleServer(parent, cliContext);
+};
+
+const afterRestore = ['undo', 'continue', 'abandon'] as const;
+
+type SiteFlags = ConfirmFlags & { readonly to?: string } & Partial<Record<(typeof afterRestore)[number], true>>;
+
+const addRestoreSite = (parent: Command, cliContext: CliContext): void => {
+  parent
+    .command('restore-site')
+    .summary('restore the database, files and version of one site')
+    .description(
+      'Shows what it replaces, asks, and keeps that. The site shows its maintenance page meanwhile; the others keep serving. Needs off-site backups.',
+    )
+    .argument('<site>', 'its name, as under sites:')
+    .argument('[file]', 'the file', 'relais.yaml')
+    .option('--to <time>', 'as it was then, by the clock of the nodes: 14:29, "yesterday 14:29:30", 2h (ago)', readTime)
+    .option('--undo', 'as it was before its last restore')
+    .option('--continue', 'finish an interrupted restore')
+    .option('--abandon', 'leave an interrupted restore half done, as after the loss of a node')
+    .option('--dry-run', dryRunHelp)
+    .option('-y, --yes', 'do not ask')
+    .action(async (site: string, path: string, { to, ...flags }: SiteFlags, self: Command) => {
+      const [wish, second] = [...(to === undefined ? [] : [{ to }]), ...afterRestore.filter((name) => flags[name])];
+      if (wish === undefined || second !== undefined)
+        self.error('error: give one of --to, --undo, --continue and --abandon', { exitCode: 2 });
+      const { runSiteRestore } = await import('../run-site-restore.ts');
+      await runSiteRestore(site, path, wish, flags, cliContext);
+    });
 };
 
 const addSingleServer = (parent: Command, cliContext: CliContext): void => {

@@ -14,7 +14,7 @@ const recordFile = (id: string): string => `${recordsFolder}/${id}.json`;
 
 const backups = z.record(z.string(), z.string().regex(/^[\d-]+$/));
 
-const recordSchema = z.object({
+export const recordSchema = z.object({
   format: z.literal(1),
   serial: z.int(),
   done: z.array(z.string()),

@@ -24,6 +24,7 @@ import {
   siteFolder,
   walUnit,
 } from './node-files.ts';
+import { noSiteHalfRestored } from './one-site/record.ts';
 import { ownFiles } from './own-files.ts';
 import { offsiteRules } from './rules.ts';
 import { status } from './status.ts';
@@ -45,7 +46,7 @@ export const offsite: Subject = {
   elements: (config, node, content, site) =>
     config.backups === undefined ? [] : nodeElements(config, config.backups, node, content, site),
   arbiter: arbiterPart,
-  checks: [storeFarEnough],
+  checks: [storeFarEnough, noSiteHalfRestored],
   proofs: (planned) => (planned.config.backups === undefined ? [] : connectSteps(planned, planned.config.backups)),
   inventory,
   beforeMove: 'nothing',

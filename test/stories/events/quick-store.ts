@@ -10,7 +10,10 @@ const replaceKey = `set -e; cd "$(dirname "$1")"
 cp -p "$1" ../key.new; printf %s "$3" >../key.new; sync ../key.new; mv ../key.new "$2"; rm "$1"; sync .`;
 
 /** @param store the folder on the arbiter that has both repositories */
-export const quickenStore = async ({ admin, folder }: Scene, store: string): Promise<void> => {
+export const quickenStore = async (
+  { admin, folder }: Pick<Scene, 'admin' | 'folder'>,
+  store: string,
+): Promise<void> => {
   const password = readFileSync(path.join(folder, 'backup-password'), 'utf8').trim();
   const files = (await admin.on('arbiter', 'ls "$1"/*/keys/*', store)).split('\n');
   expect(files).toHaveLength(2);

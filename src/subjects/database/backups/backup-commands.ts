@@ -24,12 +24,17 @@ export interface RestoreCommands {
   readonly endTrial: Command;
 }
 
+/** Held while the database of a site is being replaced. */
+export const restoreLock = '/run/relais-site-restore.lock';
+
 export const restoreCommands = (
   { restoreProgram }: Pick<EngineBackups, 'restoreProgram'>,
   folder: string,
+  newerTables?: 'set aside',
 ): RestoreCommands => {
+  const before = newerTables === undefined ? [] : ['flock', restoreLock, 'env', 'RELAIS_NOTHING_NEWER=1'];
   const restoring = (...words: readonly string[]): Command =>
-    withTimeout(command(...restoreProgram, folder, ...words), 6 * hourMs);
+    withTimeout(command(...before, ...restoreProgram, folder, ...words), 6 * hourMs);
   return {
     tryBackup: ({ name }, what) => restoring('try', name, what),
     showTried: (title, what) => restoring('show', title, what),

@@ -8,6 +8,7 @@
 #   end                     ends that server, and deletes its data
 #
 # WHAT: all, a database, or DATABASE.TABLE.
+# With RELAIS_NOTHING_NEWER, WHAT is a database, and all that the backup does not have of it is set aside, too.
 # relais sends this program with the others that it uses, and gives the backups' folder as $ARGV[0].
 use strict;
 use warnings;
@@ -92,6 +93,7 @@ sub end {
 # ---- What the backup has. ----
 sub show {
     my ($name, $what) = @_;
+    refuse_references({ name => $what, replaced => [tables(\@here, $what)] }) if $ENV{RELAIS_NOTHING_NEWER};
     my @tables = map {
         my $database = $_;
         map { table($database->{name}, $_) } tables(\@there, @$database{qw(name table)})

@@ -27,7 +27,8 @@ sub replace {
             $database->{stage} = "${stage}_$number";
             $database->{tables} = [tables(\@there, @$database{qw(name table)})];
             my %is_there = map { $_ => 1 } @{ $database->{tables} };
-            $database->{replaced} = [grep { $is_there{$_} } tables(\@here, @$database{qw(name table)})];
+            $database->{replaced} =
+                [grep { $is_there{$_} || $ENV{RELAIS_NOTHING_NEWER} } tables(\@here, @$database{qw(name table)})];
         }
         refuse_references(@databases);
         @accounts = make_accounts() if $is_all;
@@ -47,6 +48,7 @@ sub replace {
     check_counting(@databases);
     make_triggers(@$_{qw(name name)}, @{ $_->{tables} }) for @databases;
     my @whole = grep { !defined $_->{table} } @databases;
+    drop_newer_objects($_->{name}) for $ENV{RELAIS_NOTHING_NEWER} ? @whole : ();
     my %rights = map { $_ => [rights(\@here, $_)] } @whole ? accounts(\@here) : ();
     make_programs(@$_{qw(name name)}) for @whole;
     make_views(map { [@$_{qw(name name)}] } @whole);

@@ -141,6 +141,19 @@ sub make_programs {
     return wake_events($from, $into);
 }
 
+# A migration that runs again would find them in its way. set_programs_aside has saved them.
+sub drop_newer_objects {
+    my ($database) = @_;
+    my $name = literal($database);
+    my $list = "SELECT 'VIEW', table_name FROM information_schema.views WHERE table_schema = $name;
+        SELECT routine_type, routine_name FROM information_schema.routines WHERE routine_schema = $name;
+        SELECT 'EVENT', event_name FROM information_schema.events WHERE event_schema = $name";
+    my %is_wanted = map { ("@$_" => 1) } rows(\@there, $list);
+    statement("DROP $_->[0] IF EXISTS " . path_of($database, $_->[1]))
+        for grep { !$is_wanted{"@$_"} } rows(\@here, $list);
+    return;
+}
+
 # An event rests on all nodes but the one where it was made.
 # The list relais.events has those that are on, and the backup has that list.
 sub wake_events {

@@ -1,0 +1,1 @@
+"""Made by relais: the part of `relais backup restore-site` that runs on a node."""
