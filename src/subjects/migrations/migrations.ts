@@ -11,6 +11,7 @@ import { containerOf, definitionOf, type Migration, migrationsOf, migrationUnit,
 import { isRunningOn, migrationKind, recordsFolder } from './record.ts';
 import { migrateHasVersions } from './rules.ts';
 import { runMigration, stillRuns } from './run-migration.ts';
+import { status } from './status.ts';
 
 const programs = {
   ...pythonPackage(import.meta.url, './node/relais_migrate'),
@@ -54,7 +55,7 @@ export const migrations: Subject = {
   beforeMove,
   newKeys: 'nothing',
   standalone: 'ends',
-  status: 'nothing',
+  status,
 };
 
 const elementsOf = (migration: Migration, node: string, content: ControllerContent): readonly Element[] => {

@@ -26,7 +26,7 @@ export const recordSchema = z.object({
     .optional(),
 });
 
-const parseRecord = (text: string): MigrationRecord | undefined => {
+export const parseRecord = (text: string): MigrationRecord | undefined => {
   try {
     return recordSchema.parse(JSON.parse(text));
   } catch {
