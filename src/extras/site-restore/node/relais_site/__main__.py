@@ -24,14 +24,14 @@ from relais_site.writers import pause, release_jobs, resume
 
 def find(store: Store, when: str) -> object:
     at = store.offsite.read_time(when)
-    before, after = (each and {"id": each["id"], **moment(each["at"])} for each in store.around(at))
-    return {**moment(at), "before": before, "after": after}
+    before, after = (moment(each["at"], id=each["id"]) if each else None for each in store.around(at))
+    return moment(at, before=before, after=after)
 
 
-def moment(at: int) -> dict[str, object]:
+def moment(at: int, **more: object) -> dict[str, object]:
     """As --to accepts it."""
     text = time.strftime("%Y-%m-%d %H:%M:%S %z", time.localtime(at))
-    return {"at": at, "time": f"{text[:-2]}:{text[-2:]}".replace("+00:00", "UTC")}
+    return {"at": at, "time": f"{text[:-2]}:{text[-2:]}".replace("+00:00", "UTC"), **more}
 
 
 def compare(store: Store, copy: str) -> object:

@@ -40,7 +40,8 @@ class Store:
 
     def around(self, at: int) -> tuple[Snapshot | None, Snapshot | None]:
         """The last snapshot until then, and the next one."""
-        found = sorted(self.offsite.sent_files(self.offsite.snapshots("all")), key=lambda each: each["at"])
+        found: list[Snapshot] = self.offsite.sent_files(self.offsite.snapshots("all"))
+        found.sort(key=lambda each: each["at"])
         before = next((each for each in reversed(found) if each["at"] <= at), None)
         return before, next((each for each in found if each["at"] > at), None)
 
