@@ -16,7 +16,7 @@ export const status: StatusPart = {
   required: { copies: 'whether files are replicated' },
   findings: { copies: [copiedFolders, unprotectedStores] },
   catchesUp: ['status/copy-incomplete'],
-  afterApply: { lasts: ['status/set-aside', 'status/database-in-files'] },
+  afterApply: { lasts: ['status/set-aside', 'status/database-in-files', 'status/many-deleted'] },
   meanings: {
     'Files that programs write': [
       ['status/not-copied', 'a folder or a file is not replicated'],
