@@ -40,5 +40,5 @@ it.each([
     const answer = { stdout: `shop.test ${JSON.stringify(record)}\n`, stderr: '', exitCode: 0, elapsedMs: 0 };
     return [at, { kind: 'reached', migrationRecords: migrationRecords.read(answer) }] as const;
   });
-  expect(unfinishedMigrations({ config, answers: new Map(answers) } as never)).toHaveLength(findings);
+  expect(unfinishedMigrations({ config, answers: new Map(answers) } as never, {} as never)).toHaveLength(findings);
 });
