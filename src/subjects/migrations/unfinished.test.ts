@@ -3,8 +3,8 @@ import { readConfig } from '../../config/read-config.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Compared } from '../compared.ts';
 import { settingsOf } from '../site-users/settings.ts';
+import { migrationRecords, unfinishedMigrations } from './findings.ts';
 import { migrationsWithNewUser } from './new-user.ts';
-import { migrationRecords, unfinishedMigrations } from './status.ts';
 
 const { config } = readConfig(
   `cluster: shop
