@@ -11,8 +11,8 @@ import { comparePages } from './server-pages.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-pages-'));
 const log = path.join(folder, 'error.log');
-let status = 200;
-const server = createServer((_, response) => response.writeHead(status).end());
+let [status, headers] = [200, {}];
+const server = createServer((_, response) => response.writeHead(status, headers).end());
 
 beforeAll(async () => {
   writeFileSync(log, 'open() "/srv/nowhere/index.html" failed\n');
@@ -24,9 +24,9 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-const run = (way: 'note' | 'compare', answers: number): Promise<readonly [number, string]> =>
+const run = (way: 'note' | 'compare', answers: number, more = {}): Promise<readonly [number, string]> =>
   new Promise((resolve) => {
-    status = answers;
+    [status, headers] = [answers, more];
     const url = `http://a.test:${(server.address() as AddressInfo).port}/`;
     execFile('sh', ['-c', comparePages, 'relais', way, path.join(folder, 'noted'), url, log], (error, _, stderr) =>
       resolve([error === null ? 0 : Number(error.code), stderr]),
@@ -53,4 +53,9 @@ it.each([
 ])('takes it where %i becomes %i', async (before, after) => {
   await run('note', before);
   expect(await run('compare', after)).toEqual([0, '']);
+});
+
+it('lets a site without a first page leave its maintenance', async () => {
+  await run('note', 200, { 'Retry-After': '300' });
+  expect(await run('compare', 404)).toEqual([0, '']);
 });

@@ -6,9 +6,10 @@ way=$1 noted=$2
 shift 2
 
 # Asked of this very node, whatever host the URL names. $1 the URL, $2 what to print of the answer.
+# A maintenance page answers 200 only to relais. Behind it, the site may have answered 404 all along.
 ask() {
   curl --silent --insecure --max-time 5 --noproxy '*' --connect-to '::127.0.0.1:' --user-agent relais \
-    --output /dev/null --write-out "$2" -- "$1"
+    --output /dev/null --write-out "%header{retry-after}|$2" -- "$1" | sed 's/^300|200/|503/; s/^[^|]*|//'
 }
 
 # Prints the status of the page that visitors end up with: a site that leads to https is looked at there.
