@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { headings, inMessage } from '../src/subjects/status-part.ts';
+import { headings } from '../src/subjects/status-part.ts';
 import { statusParts } from '../src/subjects/subject-list.ts';
 import { clusterMeanings } from '../src/work/status/findings/finding-meanings.ts';
 
@@ -37,8 +37,8 @@ const printFindings = (): string =>
   Object.entries(findingMeanings)
     .map(([title, rows]) => {
       const lines = rows.map(
-        ([codes, meaning, advice = inMessage]) =>
-          `| \`${codes.replaceAll(' ', '`, `')}\` | ${advice === inMessage ? meaning : `${meaning}: ${advice}`} |`,
+        ([codes, meaning, advice]) =>
+          `| \`${codes.replaceAll(' ', '`, `')}\` | ${advice === undefined ? meaning : `${meaning}: ${advice}`} |`,
       );
       return [`## ${title}`, '| code | meaning |', '|---|---|', ...lines, ''].join('\n');
     })

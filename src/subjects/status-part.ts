@@ -69,5 +69,3 @@ export const headings = [
 type Row = readonly [codes: string, meaning: string, advice?: string];
 
 export type Meanings = Readonly<Partial<Record<(typeof headings)[number], readonly Row[]>>>;
-
-export const inMessage = 'see the message';

@@ -1,6 +1,6 @@
 /** The part of `relais status` about migrations. */
 import type { FactValues } from '../../facts/fact.ts';
-import { inMessage, type StatusPart } from '../status-part.ts';
+import type { StatusPart } from '../status-part.ts';
 import { migrationRecords, unfinishedMigrations } from './findings.ts';
 
 const facts = { migrationRecords };
@@ -13,5 +13,5 @@ export const status: StatusPart = {
   facts,
   findings: { work: [unfinishedMigrations] },
   afterApply: { lasts: ['status/migration-unfinished'] },
-  meanings: { Database: [['status/migration-unfinished', '`migrate:` has begun, and its end is unknown', inMessage]] },
+  meanings: { Database: [['status/migration-unfinished', '`migrate:` has begun, and its end is unknown']] },
 };

@@ -1,6 +1,6 @@
 /** The part of `relais status` about the backups off the site. */
 import type { FactValues } from '../../facts/fact.ts';
-import { inMessage, type StatusPart } from '../status-part.ts';
+import type { StatusPart } from '../status-part.ts';
 import { offsiteFindings, offsiteStatusOf } from './judge-offsite.ts';
 import { offsiteSeen } from './offsite-fact.ts';
 import { offsiteRows } from './offsite-status.ts';
@@ -20,14 +20,10 @@ export const status: StatusPart = {
   afterApply: { lasts: ['status/site-restore-unfinished'] },
   meanings: {
     Backups: [
-      ['status/offsite-late', 'the [store](backups.md#off-site-backups) lacks recent changes', inMessage],
-      ['status/offsite-trouble', 'the store is nearly full, a clock is wrong, or a part is not sent', inMessage],
+      ['status/offsite-late', 'the [store](backups.md#off-site-backups) lacks recent changes'],
+      ['status/offsite-trouble', 'the store is nearly full, a clock is wrong, or a part is not sent'],
       ['status/offsite-test-failed', 'the weekly restore failed, or is overdue', '`relais backup test`'],
-      [
-        'status/site-restore-unfinished',
-        'the [restore of a site](backups.md#restore-one-site) has not ended',
-        inMessage,
-      ],
+      ['status/site-restore-unfinished', 'the [restore of a site](backups.md#restore-one-site) has not ended'],
     ],
   },
 };
