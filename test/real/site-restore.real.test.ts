@@ -56,6 +56,12 @@ volumes: { files: }
 `,
 });
 
+/** Prints the second before the first snapshot with the stack's last order. */
+const beforeSecondOrderIsStored = `restic='/usr/local/lib/relais/offsite restic all'
+ids=$($restic find --no-lock "$(ls /srv/volumes/stack/files | tail -n 1)" | awk '/^Found matching/ { print $6 }'); [ -n "$ids" ] || exit
+at=$($restic snapshots --no-lock $ids | grep -o 'at=[0-9]*' | sort | head -n 1 | cut -c 4-)
+date -d "@$((at - 1))" '+%F %T'`;
+
 describe.skipIf(impossible !== undefined)('relais backup restore-site', { timeout: 900_000 }, () => {
   const { lab } = labForTests({ name: 'site', nodes: [...nodes, 'arbiter'], hosts: 'both-databases-and-stacks' });
   const folder = (): string => path.join(tmpdir(), lab().name);
@@ -151,7 +157,7 @@ services:
   });
 
   it('refuses a moment whose files are unknown, and changes nothing in a dry run', async () => {
-    const between = await on('web1', 'date -d "$1 + 1 second" "+%F %T"', await moment());
+    const between = await vi.waitFor(() => on('web1', beforeSecondOrderIsStored), patiently(120_000));
     for (const time of ['3d', between]) {
       const { exitCode, stderr } = await run(...restore('stack', '--to', time, '--dry-run'));
       expect([exitCode, stderr]).toEqual([1, expect.stringContaining('Take the moment of a snapshot')]);
