@@ -67,7 +67,11 @@ const chooseMachine = (nodes: readonly SizesSeen[], nodesInFile: number): Machin
 
 /** PHP always gets a number, because php-fpm may be installed by hand. */
 const sizesOf = (config: ClusterConfig, machine: Machine) =>
-  fitSizes(machine, { hasPhp: true, engines: engineNamesOf(config) });
+  fitSizes(machine, {
+    hasPhp: true,
+    engines: engineNamesOf(config),
+    stacks: [...config.services, ...config.backends].filter(({ server }) => server?.compose !== undefined).length,
+  });
 
 /** The line `php` makes a change when a site gets PHP: the new php-fpm has started without these settings. */
 const linesFor = (config: ClusterConfig, machine: Machine): readonly string[] => {

@@ -60,3 +60,12 @@ describe('sizes that fit a machine', () => {
     expect(smallestOf(nodes)).toEqual({ memoryMb: 2000, processors: 2 });
   });
 });
+
+it('leaves memory for stacks, and half of it for PHP and the database', () => {
+  const beside = (stacks: number) => Object.values(fitSizes({ memoryMb: 3900, processors: 4 }, { ...both, stacks }));
+  expect([0, 3, 50].map(beside)).toEqual([
+    [21, 768, 151],
+    [16, 640, 151],
+    [10, 384, 151],
+  ]);
+});

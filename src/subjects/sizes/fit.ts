@@ -9,6 +9,7 @@ export interface Machine {
 export interface Programs {
   readonly hasPhp: boolean;
   readonly engines: readonly ('mariadb' | 'postgresql')[];
+  readonly stacks?: number;
 }
 
 /** None is below Debian's default. A size is 0 if its program is not used. */
@@ -29,6 +30,8 @@ const debianDefaults = {
 
 /** Debian, the cluster, the web server and the copies of files. */
 const systemMb = 640;
+/** A guess for each stack. All together count for half of the rest at most. */
+const stackMb = 256;
 /** A worker with WordPress and some plugins, and its connection in the database. */
 const workerMb = 96;
 /** Further workers only wait for a processor, and make each page slower. */
@@ -38,9 +41,10 @@ const maxWorkers = (engines: Programs['engines']): number => (engines.includes('
 /** Jobs, backups, relais and the admin. */
 const spareConnections = 40;
 
-export const fitSizes = (machine: Machine, { hasPhp, engines }: Programs): Sizes => {
+export const fitSizes = (machine: Machine, { hasPhp, engines, stacks = 0 }: Programs): Sizes => {
   const engine = engines.includes('mariadb') ? 'mariadb' : engines[0];
-  const freeMb = nominalMemoryMb(machine.memoryMb) - systemMb;
+  const restMb = nominalMemoryMb(machine.memoryMb) - systemMb;
+  const freeMb = restMb - Math.min(stacks * stackMb, restMb / 2);
   // A quarter leaves room for the kernel's cache, and for programs that relais does not know.
   const shareMb = Math.min(freeMb / 4, machine.processors * 512, 8192);
   const databaseMb =
