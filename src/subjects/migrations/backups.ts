@@ -11,8 +11,9 @@ import { backupsOf } from '../database/backups/wanted-backups.ts';
 import type { UsedEngine } from '../database/engine.ts';
 import { databaseOf } from '../database/names.ts';
 import { enginesOf } from '../database-engines.ts';
-import { definitionOf, type Migration } from './migration.ts';
+import { definitionOf, type Migration, migrateProgram } from './migration.ts';
 import type { MigrationRun } from './migration-element.ts';
+import { sqliteWayBack } from './sqlite-backups.ts';
 
 /** A stack says which one it uses. Other applications may use each of their service. */
 export const enginesFor = (migration: Migration, config: ClusterConfig): readonly UsedEngine[] =>
@@ -51,21 +52,19 @@ export const makeBackups = async (
 /** Only the last two before successful migrations stay, so that deploys do not displace the nightly ones. */
 export const markPassed = async (
   migration: Migration,
-  { backups }: MigrationRun,
+  { backups, sqlite }: MigrationRun,
   host: Host | undefined,
   config: ClusterConfig,
 ): Promise<void> => {
   for (const engine of backedUpFor(migration, config))
     await host?.run(command(backupsProgram(engine), 'passed', backups[engine.name] ?? '', migration.name));
+  if (sqlite !== undefined) await host?.run(command(migrateProgram, 'passed', migration.id, sqlite.name));
 };
 
 /** Returns lines for a remedy. */
-export const wayBack = (
-  migration: Migration,
-  { backups, firstBackups }: MigrationRun,
-  config: ClusterConfig,
-): string => {
-  const commands = enginesFor(migration, config).flatMap(({ name: engine }) => {
+export const wayBack = (migration: Migration, run: MigrationRun, config: ClusterConfig): string => {
+  const { backups, firstBackups } = run;
+  const ofServers = enginesFor(migration, config).flatMap(({ name: engine }) => {
     if (backups[engine] === undefined) return [];
     const { names = [] } = databaseOf(migration.service ?? {}, engine) ?? {};
     const { databases, server } = migration.service ?? {};
@@ -80,6 +79,7 @@ export const wayBack = (
       ...(firstBackups?.[engine] ? [`The backup before the first attempt is ${firstBackups[engine]}.`] : []),
     ];
   });
+  const commands = [...ofServers, ...sqliteWayBack(migration, run)];
   if (commands.length === 0) return 'relais made no backup before it.';
   return ['To restore the tables as they were before it, without the rows written since:', ...commands].join('\n');
 };

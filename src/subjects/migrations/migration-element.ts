@@ -31,6 +31,15 @@ export interface MigrationRun {
   readonly backups: Readonly<Record<string, string>>;
   /** Those before the first of several attempts. */
   readonly firstBackups?: Readonly<Record<string, string>> | undefined;
+  readonly sqlite?: SqliteBackup | undefined;
+  readonly firstSqlite?: SqliteBackup | undefined;
+}
+
+export interface SqliteBackup {
+  readonly node: string;
+  readonly name: string;
+  /** Their paths. */
+  readonly databases: readonly string[];
 }
 
 /** Runs a migration on the node that is the primary by then, unless the record has this version. */

@@ -7,6 +7,7 @@ import { type Host, HostError } from '../../hosts/host.ts';
 import type { ElementKind } from '../../plan/element-kind.ts';
 import { migrationUnit } from './migration.ts';
 import type { MigrationElement, MigrationRecord } from './migration-element.ts';
+import { sqliteBackupSchema } from './sqlite-backups.ts';
 
 export const recordsFolder = '/var/lib/relais-migrations';
 
@@ -22,6 +23,7 @@ export const recordSchema = z.object({
     .object({
       ...{ state: z.enum(['begun', 'done', 'failed']), version: z.string(), node: z.string().regex(/^[\w.-]+$/) },
       ...{ backups, firstBackups: backups.optional() },
+      ...{ sqlite: sqliteBackupSchema.optional(), firstSqlite: sqliteBackupSchema.optional() },
     })
     .optional(),
 });

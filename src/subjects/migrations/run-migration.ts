@@ -9,6 +9,7 @@ import { makeBackups, markPassed, wayBack } from './backups.ts';
 import { type Migration, migrateProgram, migrationsOf, migrationUnit } from './migration.ts';
 import type { MigrateAction, MigrationRecord, MigrationRun } from './migration-element.ts';
 import { isRunningOn, readRecord, writeRecord } from './record.ts';
+import { backUpSqlite } from './sqlite-backups.ts';
 import { findPrimary, prepareStart } from './start-migration.ts';
 
 interface Work {
@@ -47,10 +48,16 @@ const begin = async (version: string, record: MigrationRecord, work: Work): Prom
   if (typeof start === 'string') return notStarted(work, `${host.name} could not prepare it`, start);
   const backups = await makeBackups(migration, host, context);
   if (typeof backups === 'string') return notStarted(work, `the backup on ${host.name} failed`, backups);
+  const sqlite = await backUpSqlite(migration, host, context);
+  if (typeof sqlite === 'string') return notStarted(work, `the backup of SQLite on ${host.name} failed`, sqlite);
   if ((await findPrimary(migration, nodes, context)) !== host) return notStarted(work, `its service left ${host.name}`);
-  const firstBackups = record.last?.state === 'failed' ? (record.last.firstBackups ?? record.last.backups) : undefined;
-  if (firstBackups) context.onOutput?.(host.name, `The last migration of ${migration.name} failed. It runs again.`);
-  const last: MigrationRun = { state: 'begun', version, node: host.name, backups, firstBackups };
+  const tried = record.last?.state === 'failed' ? record.last : undefined;
+  const first = {
+    firstBackups: tried?.firstBackups ?? tried?.backups,
+    firstSqlite: tried?.firstSqlite ?? tried?.sqlite,
+  };
+  if (tried) context.onOutput?.(host.name, `The last migration of ${migration.name} failed. It runs again.`);
+  const last: MigrationRun = { state: 'begun', version, node: host.name, backups, sqlite, ...first };
   await writeRecord(migration.id, { ...record, serial: record.serial + 1, last }, nodes);
   // Even after an error it may run. Only the record tells.
   const { exitCode, stderr } = await host.run(start, { whenLost: 'finish' });

@@ -78,6 +78,16 @@ ${servicesAt(ip())}`,
     expect(exitCode, stderr).toBeGreaterThan(128);
   };
 
+  /** The failed migration has deleted the orders of version 1. */
+  const restoreSqlite = async (output: string): Promise<void> => {
+    const [, node = '', restore = '', file] = /on (\w+): (\S+ restore \S+ \S+ (\S+))/.exec(output) ?? [];
+    const hasFirst = `runuser -u shop -- sqlite3 -readonly -cmd '.timeout 5000' ${file} 'SELECT COUNT(c1) > 0 FROM orders'`;
+    expect(await on(node, hasFirst), output).toBe('0');
+    expect(await on(node, restore)).toContain('Its present content is in the backup');
+    await vi.waitFor(async () => expect(await everywhere(hasFirst)).toEqual(['1', '1']), patiently(60_000));
+    expect(await order('shop')).toBe('2');
+  };
+
   it('makes the tables in the first apply', async () => {
     await everywhere(prepareNode);
     write(1);
@@ -114,6 +124,7 @@ ${servicesAt(ip())}`,
     const output = await whileOrdering(['2'], () => fail(...apply));
     expect(output).toMatch(/no_such_column[\s\S]*The old version keeps serving/);
     expect(output).not.toContain('not-as-before');
+    if (site === 'shop') await restoreSqlite(output);
     if (site !== 'app') return;
     const hasColumn = `runuser -u postgres -- psql -Atc '\\d shop_order' orders | grep -c ^c3 || :`;
     const node = await serving();

@@ -100,6 +100,7 @@ file_put_contents('database/report-${number}', '${number}');
 echo 'shop ${number} as ', shell_exec('id -un');
 while (glob('/srv/signs/wait')) usleep(200000);
 $db->exec('PRAGMA journal_mode=WAL; CREATE TABLE IF NOT EXISTS orders (id INTEGER PRIMARY KEY)');
+${fails ? "$db->exec('DELETE FROM orders');" : ''}
 if (!$db->query("SELECT ${fails ? 'no_such_column' : 1} FROM pragma_table_info('orders') WHERE name = 'c${number}'")->fetchAll())
   $db->exec('ALTER TABLE orders ADD COLUMN c${number}');`,
 });

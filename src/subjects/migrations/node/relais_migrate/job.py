@@ -5,6 +5,9 @@ migrate start ID OPTION...   starts the unit with these options of systemd-run, 
 migrate run ID               for that unit: runs the job, and writes its end into the record
 migrate enter ID             for run: becomes the command
 migrate follow ID            prints its output until it has ended
+migrate back-up ID FOLDER... copies the SQLite databases in these folders
+migrate passed ID BACKUP     its migration has succeeded, so older backups may go
+migrate restore ID BACKUP DATABASE
 """
 
 import grp
@@ -18,6 +21,7 @@ import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
+from relais_migrate import sqlite_backups
 from relais_migrate.next_version import NextVersion
 
 RECORDS = "/var/lib/relais-migrations"
@@ -40,7 +44,8 @@ class Job:
 
 def main(verb: str, name: str, *options: str) -> None:
     verbs: dict[str, Callable[..., None]] = {"stage": stage, "start": start, "follow": follow}
-    verbs.update(run=run, enter=enter)
+    verbs.update(run=run, enter=enter, restore=restore)
+    verbs.update({"back-up": sqlite_backups.back_up, "passed": sqlite_backups.mark_passed})
     try:
         os.makedirs(f"{WORK}/{name}", mode=0o700, exist_ok=True)
         verbs[verb](name, *options)
@@ -90,6 +95,15 @@ def follow(name: str) -> None:
             sys.stdout.buffer.flush()
         if output.read(1):
             print(f"\nThe rest is in {output.name}")
+
+
+# ---- For the admin ----
+def restore(name: str, backup: str, database: str = "") -> None:
+    if is_running(name):
+        raise OSError("a migration still runs")
+    if not has_address(read_job(name).address):
+        raise OSError("this node is not the active one. First bring the service here, with relais move")
+    sqlite_backups.restore(name, backup, database)
 
 
 # ---- In the unit ----

@@ -1,0 +1,54 @@
+/** The backup of SQLite before a migration: see node/relais_migrate/sqlite_backups.py */
+import * as z from 'zod';
+import { command, withTimeout } from '../../command/command.ts';
+import { quote } from '../../command/quote.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { visible } from '../../diagnostic/text-width.ts';
+import type { Host } from '../../hosts/host.ts';
+import type { StepContext } from '../../work/steps/step-context.ts';
+import { sitesOf } from '../offsite/one-site/parts.ts';
+import { type Migration, migrateProgram } from './migration.ts';
+import type { MigrationRun, SqliteBackup } from './migration-element.ts';
+
+export const sqliteBackupSchema = z.object({
+  node: z.string().regex(/^[\w.-]+$/),
+  name: z.string().regex(/^[\d-]+$/),
+  databases: z.array(z.string()),
+});
+
+/** A service without a site may write into each of its folders. */
+const foldersOf = ({ id, service }: Migration, config: ClusterConfig): readonly string[] => {
+  const sites = sitesOf(config).filter(({ parts }) => parts.migration === id);
+  return sites.length === 0 ? (service?.sync ?? []) : [...new Set(sites.flatMap(({ parts }) => parts.folders))];
+};
+
+/** Returns undefined without a database, or why it has failed. */
+export const backUpSqlite = async (
+  migration: Migration,
+  host: Host,
+  { config, signal, onOutput }: StepContext,
+): Promise<SqliteBackup | string | undefined> => {
+  const folders = foldersOf(migration, config);
+  if (folders.length === 0) return undefined;
+  const backUp = withTimeout(command(migrateProgram, 'back-up', migration.id, ...folders), 3_600_000);
+  const { exitCode, stdout, stderr } = await host.run(backUp, { signal });
+  if (exitCode !== 0) return stderr;
+  if (stderr !== '') onOutput?.(host.name, stderr.trim());
+  return stdout === '' ? undefined : sqliteBackupSchema.parse({ ...JSON.parse(stdout), node: host.name });
+};
+
+const mostShown = 5;
+
+/** A folder may be shared with other sites, so each database has its own command. */
+export const sqliteWayBack = ({ id }: Migration, { sqlite, firstSqlite: first }: MigrationRun): readonly string[] => {
+  const earlier =
+    first === undefined ? [] : [`SQLite’s backup before the first attempt is ${first.name}, on ${first.node}.`];
+  if (sqlite === undefined) return earlier;
+  const { node, name, databases } = sqlite;
+  const restore = `on ${node}: ${migrateProgram} restore ${id} ${name}`;
+  return [
+    ...databases.slice(0, mostShown).map((path) => `${restore} ${quote(visible(path))}`),
+    ...(databases.length > mostShown ? [`Without the last word, it lists all ${databases.length} databases.`] : []),
+    ...earlier,
+  ];
+};
