@@ -31,12 +31,18 @@ class Database:
     set_up: dict[str, Any]
 
     def prepare(self) -> None:
-        if ask("SELECT pg_is_in_recovery()") != "f":
+        """Visitors wait for this in each move, so the usual case asks only once."""
+        is_marked = f"rolname = {text(self.user)} AND shobj_description(oid, 'pg_authid') = {text(UNFINISHED)}"
+        is_standby, is_unfinished, is_there = ask(
+            f"SELECT pg_is_in_recovery(), EXISTS (SELECT FROM pg_roles WHERE {is_marked}),"
+            f" EXISTS (SELECT FROM pg_database WHERE datname = {text(self.name)})"
+        ).split("|")
+        if is_standby != "f":
             raise NotNow("PostgreSQL accepts no writes here")
-        note = ask(f"SELECT shobj_description(oid, 'pg_authid') FROM pg_roles WHERE rolname = {text(self.user)}")
-        if note == UNFINISHED:
+        if is_unfinished == "t":
             self.set_aside()
-        if self.exists():
+            self.create()
+        elif is_there == "t":
             self.create_extensions()
         else:
             self.create()
