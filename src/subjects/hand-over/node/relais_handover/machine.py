@@ -181,7 +181,10 @@ class Machine:
 
     def are_both_announced(self) -> bool:
         versions = pacemaker.read_attribute(f"relais-move-{self.resource}")
-        return versions.get(self.source) == versions.get(self.target) == VERSION
+        others = [node for node in (self.source, self.target) if versions.get(node) != VERSION]
+        if others and self.planned_gates:
+            self.log(f"all sites wait together: {others[0]} has not announced this version of relais")
+        return not others
 
     def is_peer_member(self) -> bool:
         return self.source in pacemaker.list_members()
@@ -192,8 +195,11 @@ class Machine:
         for path in glob.glob("/run/relais-*.seen"):
             with suppress(OSError, IndexError), open(path, "rb") as file:
                 if file.readline().split()[1] != b"well":
+                    self.log(f"all sites wait together: the last health check has failed, says {path}")
                     return True
-        return succeeds(f"{FOLDER}/dependent-work", "is-urgent", self.ip, limit_s=5)
+        if is_urgent := succeeds(f"{FOLDER}/dependent-work", "is-urgent", self.ip, limit_s=5):
+            self.log("all sites wait together: a database accepts no writes here")
+        return is_urgent
 
     def has_address(self) -> bool:
         return bool(find_present([self.ip]))
