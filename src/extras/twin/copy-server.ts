@@ -4,6 +4,7 @@ import { command } from '../../command/command.ts';
 import { quote } from '../../command/quote.ts';
 import { saveToDisk } from '../../command/save-to-disk.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
+import { visible } from '../../diagnostic/text-width.ts';
 import { readOrigin } from '../../facts/setup/origin.ts';
 import type { Host } from '../../hosts/host.ts';
 import { printableLine } from '../../hosts/printable.ts';
@@ -24,9 +25,11 @@ import {
 } from './copy/copy-commands.ts';
 import { type CopyPlan, copyPlan } from './copy/copy-plan.ts';
 import { guardedService, guardFile, guardJobs, guardProgram } from './copy/cron-guard.ts';
+import { describeFolders, makeFolders } from './copy/empty-folders.ts';
 import { copyFirewall, exchanged } from './copy/firewall.ts';
 import { needsOfTwin, whyNoRoom } from './copy/room.ts';
 import { sizeText } from './describe-server.ts';
+import { unreplicatedSessions } from './moved-folders.ts';
 import { guardOf } from './only-once.ts';
 import type { Machine } from './open-machines.ts';
 import { findOrigin, lackedOf, leftWithMachine, withoutOwn } from './own-files.ts';
@@ -103,6 +106,11 @@ const runCopy = async (
     if (replaced.length > 0) notes.push(hadBefore(second, replaced));
     if (stayed.length > 0) notes.push(writtenThere(second, stayed));
   });
+  if (plan.empty.length > 0) {
+    const described = await on(first).run('list the folders for logs and sessions', describeFolders(plan.empty));
+    await run('make the folders for logs and sessions', makeFolders(described));
+  }
+  notes.push(...unreplicatedSessions(server).map(ownSessions));
   await run(`disable sites and modules as on ${first.host.name}`, disableOthers(plan.switches));
   notes.push(...(await copyJobs({ first, second, address, plan }, on)));
   const certificate = plan.sites && continueCertificate(plan.sites, webService, certbotAfter(first));
@@ -263,4 +271,10 @@ const noSuchPackages = ({ host }: Machine, names: readonly string[]): Diagnostic
     host: host.name,
     message: `${host.name} finds no package ${printableLine(names.slice(0, 10).join(', '))}${names.length > 10 ? ` and ${names.length - 10} more` : ''}.`,
     remedy: 'If the sites need it, install it there in the way in which you did on the running server.',
+  });
+
+const ownSessions = (folder: string): Diagnostic =>
+  warning('twin/own-sessions', {
+    message: `PHP’s sessions in ${visible(folder)} are not replicated, so a failover logs their visitors out.`,
+    remedy: 'Delete session.save_path from that pool on both machines, and reload php-fpm.',
   });

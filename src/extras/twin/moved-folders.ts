@@ -17,7 +17,7 @@ export interface MovedFolders {
 }
 
 export const movedFolders = (server: RunningServer): MovedFolders => {
-  const served = servedFolders(server);
+  const served = [...servedFolders(server), ...homeFoldersOfPools(server)];
   const ofStacks = foldersOfStacks(server);
   const folders = server.folders.folders.filter(
     ({ path }) =>
@@ -65,11 +65,41 @@ const servedFolders = (server: RunningServer): readonly string[] => [
     .filter((path) => path !== ''),
 ];
 
+const isOfPool = (owner: string, { php }: RunningServer): boolean =>
+  php.some(({ pools }) => pools.some(({ user }) => user === owner));
+
+/** Such a site often has its data next to its pages. */
+const homeFoldersOfPools = (server: RunningServer): readonly string[] => {
+  const work = workFolders(server);
+  return server.folders.folders.flatMap(({ path, owner }) =>
+    /^\/home\/[^/]+\//.test(path) && isOfPool(owner, server) && !work.includes(path) ? [path] : [],
+  );
+};
+
+/** Each machine has its own logs, sockets and temporary files. But PHP and the web server do not start without their folders. */
+export const workFolders = ({ php, web }: RunningServer): readonly string[] => [
+  ...php.flatMap((each) => each.workFolders),
+  ...web.sites
+    .flatMap(({ text }) => [
+      ...text.matchAll(/^[ \t]*(?:access_log|error_log|CustomLog|ErrorLog)[ \t]+"?([^\s";]+)\//gim),
+    ])
+    .map(([, folder = '']) => folder.replace(/^\$\{APACHE_LOG_DIR\}/, '/var/log/apache2')),
+];
+
+/** The pools' own folders for sessions that neither `sync:` nor the copy of Debian's folder includes. */
+export const unreplicatedSessions = (server: RunningServer): readonly string[] => {
+  const replicated = ['/var/lib/php/sessions', ...movedFolders(server).synced.map(({ path }) => path)];
+  return sessionFolders(server).filter((folder) => !replicated.some((top) => `${folder}/`.startsWith(`${top}/`)));
+};
+
+export const sessionFolders = ({ php }: RunningServer): readonly string[] =>
+  php.flatMap(({ pools }) => pools.map(({ sessions }) => sessions).filter(Boolean));
+
 /** Syncthing runs as the owner. People who are logged in have processes, too. */
-const isWrittenByProgram = ({ path, owner, isWritten }: DataFolder, { accounts, units }: RunningServer): boolean => {
-  const user = accounts.users.find(({ name }) => name === owner);
-  const isOfUnit = units.added.some((unit) => unit.user === owner);
-  const isProgram = user !== undefined && user.id > 0 && (user.id < 1000 || isOfUnit || user.login === 'none');
+const isWrittenByProgram = ({ path, owner, isWritten }: DataFolder, server: RunningServer): boolean => {
+  const user = server.accounts.users.find(({ name }) => name === owner);
+  const isOfService = server.units.added.some((unit) => unit.user === owner) || isOfPool(owner, server);
+  const isProgram = user !== undefined && user.id > 0 && (user.id < 1000 || isOfService || user.login === 'none');
   return isWritten && isProgram && !path.startsWith('/usr/') && whyNotCopied(path) === undefined;
 };
 

@@ -5,6 +5,7 @@ import { desiredState } from '../../plan/desired.ts';
 import { withoutContent } from '../../subjects/service-kind.ts';
 import { copyPlan } from './copy/copy-plan.ts';
 import { needsOfTwin, whyNoRoom } from './copy/room.ts';
+import { movedFolders, unreplicatedSessions } from './moved-folders.ts';
 import { findOnlyOnce } from './only-once.ts';
 import { type RunningServer, serverLooks } from './server.ts';
 import { twinFile } from './twin-file.ts';
@@ -274,4 +275,29 @@ it('continues the backups of a single server, with the folders that are copied o
     also: ['/home/anna/invoices', '/opt/shop'],
   });
   expect(server.units.added).toEqual([]);
+});
+
+it('replicates what a pool writes, also if its user can log in, but not its logs', () => {
+  const server = serverOf({
+    php: [
+      ['runs', '8.4', 'fpm', 'active'],
+      ['pool', '8.4', 'club', 'club', '/run/php/club.sock', '/tmp/club'],
+      ['work', '8.4', '/home/club/logs'],
+    ],
+    accounts: [['user', 'club', '1000', '1000', '/home/club', '/bin/bash', 'password']],
+    folders: ['/home/club', '/home/club/data', '/home/club/logs', '/var/www/club'].map((path) => [
+      'folder',
+      path,
+      'club',
+      'club',
+      '0755',
+      '3',
+      '900',
+      '1',
+      '1',
+    ]),
+  });
+  expect(movedFolders(server).synced.map(({ path }) => path)).toEqual(['/home/club/data', '/var/www/club']);
+  expect(copyPlan(server, serverOf({}), 'web').empty).toEqual(['/home/club/logs', '/tmp/club']);
+  expect(unreplicatedSessions(server)).toEqual(['/tmp/club']);
 });

@@ -140,6 +140,7 @@ describe.skipIf(impossible !== undefined).each(tried)('a running server: $name',
     const file = readFileSync(path.join(folder, 'relais.yaml'), 'utf8');
     process.stderr.write(file);
     read(file);
+    if (name === 'club') expect(file).toMatch(/- \/home\/club\/data .*- \/var\/lib\/php\/club-sessions /s);
     expect(await relais('twin', '--compare', ...servers)).toMatch(/^([1-9]\d*) of \1 pages are the same/m);
   });
 

@@ -1,7 +1,7 @@
 /** Decides what the second machine gets from a running server: accounts, packages, configuration, programs and pages. */
 import { isSwitch, ofRelaisInEtc } from '../../../facts/setup/of-machine.ts';
 import { isForEachMachine } from '../../../facts/setup/setup.ts';
-import { foldersOfStacks, movedFolders } from '../moved-folders.ts';
+import { foldersOfStacks, movedFolders, sessionFolders, workFolders } from '../moved-folders.ts';
 import { type MovedSites, movedSites } from '../moved-sites.ts';
 import { ownFiles } from '../own-files.ts';
 import type { RunningServer } from '../server.ts';
@@ -15,6 +15,8 @@ export interface CopyPlan {
   readonly paths: readonly string[];
   /** Parts of them that an apply brings. */
   readonly without: readonly string[];
+  /** Folders that are made without their content. */
+  readonly empty: readonly string[];
   /** Paths that can't be copied, because of the characters in them. */
   readonly odd: readonly string[];
   /** Links that enable sites and modules. */
@@ -48,6 +50,7 @@ export const copyPlan = (running: RunningServer, second: RunningServer, service:
     accounts: accountLines(server),
     packages: server.packages.installed.filter((name) => !there.has(name) && !isForEachMachine(name)),
     paths: [...new Set(paths.filter((path) => isPlain(path) && !isSeparate(path)))].toSorted(),
+    empty: [...new Set([...workFolders(server), ...sessionFolders(server)])].filter(isPlain),
     odd: paths.filter((path) => !isPlain(path)),
     without: [
       ...folders.synced.map(({ path }) => path),

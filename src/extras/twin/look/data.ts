@@ -1,6 +1,6 @@
 /** Where data are: databases, folders that programs write, SQLite files, and containers. */
 import { programText } from '../../../command/program-text.ts';
-import { lookBy, numberOf, timeOf } from './rows.ts';
+import { lookBy, numberOf, poolsProgram, timeOf } from './rows.ts';
 
 export interface DatabaseServer {
   /** `mariadb`, `mysql`, `postgresql`, `redis`, … */
@@ -55,20 +55,24 @@ interface Folders {
   readonly isComplete: boolean;
 }
 
-export const folders = lookBy('folders', programText(import.meta.url, './folders.pl'), (rows): Folders => {
-  return {
-    folders: rows('folder', 8)
-      .map(([path = '', owner = '', group = '', mode = '', files = '', bytes = '', newest = '', runs]) => ({
-        ...{ path, owner, group, mode, files: numberOf(files), bytes: numberOf(bytes), newest: timeOf(newest) },
-        isWritten: runs === '1',
-      }))
-      .toSorted((a, b) => (a.path < b.path ? -1 : 1)),
-    sqlite: rows('sqlite', 3).map(([file = '', owner = '', bytes = '']) => ({ file, owner, bytes: numberOf(bytes) })),
-    ofDatabases: rows('of-database', 1).map(([path = '']) => path),
-    mounts: rows('mount', 3).map(([folder = '', type = '', source = '']) => ({ folder, type, source })),
-    isComplete: rows('incomplete', 0).length === 0,
-  };
-});
+export const folders = lookBy(
+  'folders',
+  poolsProgram + programText(import.meta.url, './folders.pl'),
+  (rows): Folders => {
+    return {
+      folders: rows('folder', 8)
+        .map(([path = '', owner = '', group = '', mode = '', files = '', bytes = '', newest = '', runs]) => ({
+          ...{ path, owner, group, mode, files: numberOf(files), bytes: numberOf(bytes), newest: timeOf(newest) },
+          isWritten: runs === '1',
+        }))
+        .toSorted((a, b) => (a.path < b.path ? -1 : 1)),
+      sqlite: rows('sqlite', 3).map(([file = '', owner = '', bytes = '']) => ({ file, owner, bytes: numberOf(bytes) })),
+      ofDatabases: rows('of-database', 1).map(([path = '']) => path),
+      mounts: rows('mount', 3).map(([folder = '', type = '', source = '']) => ({ folder, type, source })),
+      isComplete: rows('incomplete', 0).length === 0,
+    };
+  },
+);
 
 export interface Container {
   readonly engine: string;

@@ -5,6 +5,9 @@ my (%user, %group, %running, %file_system);
 while (my ($name, undef, $id) = getpwent) { $user{$id} //= $name }
 while (my ($name, undef, $id) = getgrent) { $group{$id} //= $name }
 for (glob '/proc/[0-9]*') { my $id = (stat)[4]; $running{$id} = 1 if defined $id }
+# With `pm = ondemand`, an idle pool has no process.
+my @pools = map { values %{ { pools_in(glob "$_/*.conf") } } } glob '/etc/php/*/fpm/pool.d';
+for (@pools) { $running{ getpwnam($$_{user} // '') // 0 } = 1 }
 my %working_in = map { ((readlink "$_/cwd") // '', 1) }
     grep { text_of("$_/comm") =~ /^(?:mariadbd|mysqld|postgres)$/ } glob '/proc/[0-9]*';
 # Files on other machines are not looked at.
@@ -41,6 +44,11 @@ for my $root (qw(/var/www /srv /opt), glob('/home/*'), qw(/root /usr/local /var/
         if (-d _) { walk($path, part($path, @stat)) }
         else { count($path, $about, @stat) }
     }
+}
+for my $path (map { $$_{sessions} // () } @pools) {
+    next if "$path/" =~ m{^/(var/lib/php/sessions|(var/)?tmp|run|dev)/} || grep { $$_{path} eq $path } @folders;
+    my @stat = lstat $path;
+    part($path, @stat) if -d _;
 }
 for (@folders) { row('folder', @$_{qw(path user group mode files bytes newest running)}) if $$_{files} || $$_{running} }
 row('incomplete') if time > $end;

@@ -18,11 +18,12 @@ for my $folder (glob '/etc/php/*') {
         next unless %$usual;
         for (sort keys %$own) { row('setting', $version, $way, $_, $$own{$_}) if ($$usual{$_} // '') ne $$own{$_} }
     }
-    for my $pool (glob "$folder/fpm/pool.d/*.conf") {
-        my $text = text_of($pool);
-        my ($name) = $text =~ /^\s*\[([^\]]+)\]/m;
-        my %set = $text =~ /^\s*(user|listen)\s*=\s*(\S+)/mg;
-        row('pool', $version, $name, $set{user}, $set{listen}) if defined $name;
+    my %pools = pools_in(glob "$folder/fpm/pool.d/*.conf");
+    for my $name (sort keys %pools) {
+        my %set = %{ $pools{$name} };
+        row('pool', $version, $name, @set{qw(user listen sessions)});
+        my @of_files = map { ($_ // '') =~ m{^(/.+)/} } @set{qw(listen access.log slowlog error_log)};
+        row('work', $version, $_) for @of_files, map { ($_ // '') =~ m{^(/.+?)/*$} } @set{qw(upload_tmp_dir sys_temp_dir)};
     }
 }
 

@@ -9,6 +9,9 @@ const patienceMs = 60_000;
 /** Defines `row` for the programs after it. */
 export const rowsProgram = programText(import.meta.url, './rows.pl');
 
+/** Defines `pools_in`. */
+export const poolsProgram = programText(import.meta.url, './pools.pl');
+
 /** The rows of one kind, in the order of the answer. Each has `width` fields; missing ones are ''. */
 export type Rows = (kind: string, width: number) => readonly (readonly string[])[];
 

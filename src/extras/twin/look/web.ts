@@ -2,7 +2,7 @@
 import { programText } from '../../../command/program-text.ts';
 import { namesOfHost, readVirtualHost, type VirtualHost } from '../../../formats/virtual-hosts.ts';
 import { configuredKinds } from '../../../subjects/service-kinds.ts';
-import { lookBy, type Rows } from './rows.ts';
+import { lookBy, poolsProgram, type Rows } from './rows.ts';
 import { hideSecrets } from './secrets.ts';
 
 export interface WebSite extends VirtualHost {
@@ -69,12 +69,20 @@ interface Php {
   /** `apache2` is PHP inside Apache, `fpm` its own program. */
   readonly runsAs: readonly string[];
   readonly modules: readonly string[];
-  readonly pools: readonly { readonly name: string; readonly user: string; readonly listen: string }[];
+  readonly pools: readonly {
+    readonly name: string;
+    readonly user: string;
+    readonly listen: string;
+    /** Its own `session.save_path`, or ''. */
+    readonly sessions: string;
+  }[];
+  /** Where the pools have their sockets, logs and temporary files. */
+  readonly workFolders: readonly string[];
   /** Settings in php.ini that differ from Debian's. */
   readonly settings: readonly { readonly runsAs: string; readonly name: string; readonly value: string }[];
 }
 
-export const php = lookBy('PHP', programText(import.meta.url, './php.pl'), (rows): readonly Php[] => {
+export const php = lookBy('PHP', poolsProgram + programText(import.meta.url, './php.pl'), (rows): readonly Php[] => {
   const of = <T>(kind: string, width: number, version: string, read: (fields: readonly string[]) => T): readonly T[] =>
     rows(kind, width)
       .filter(([each]) => each === version)
@@ -83,7 +91,13 @@ export const php = lookBy('PHP', programText(import.meta.url, './php.pl'), (rows
     version,
     runsAs: of('runs', 3, version, ([way = '', state]) => (state === 'active' ? way : '')).filter(Boolean),
     modules: [...new Set(of('module', 3, version, ([, name = '']) => name))].toSorted(),
-    pools: of('pool', 4, version, ([name = '', user = '', listen = '']) => ({ name, user, listen })),
+    pools: of('pool', 5, version, ([name = '', user = '', listen = '', sessions = '']) => ({
+      name,
+      user,
+      listen,
+      sessions,
+    })),
+    workFolders: [...new Set(of('work', 2, version, ([path = '']) => path))],
     settings: of('setting', 4, version, ([runsAs = '', name = '', value = '']) => {
       return { runsAs, name, value: hideSecrets(`${name}=${value}`).slice(name.length + 1) };
     }),
