@@ -15,6 +15,7 @@ import {
 } from '../../facts/setup/setup.ts';
 import { StepFailed } from '../../progress/run-step.ts';
 import { rememberSecond, settleSecond } from '../twin/copy/copy-commands.ts';
+import { makePoolFolders } from '../twin/copy/empty-folders.ts';
 import { timedServices, withoutNetwork } from '../twin/copy/copy-plan.ts';
 import { guardFile } from '../twin/copy/cron-guard.ts';
 import { copyFirewall, exchanged } from '../twin/copy/firewall.ts';
@@ -204,6 +205,7 @@ const bringFiles = async (
   // The lost machine may have been the one that renewed.
   const isRenewed =
     isNew && (await source.host.run(command('systemctl', 'is-enabled', 'certbot.timer'), { signal })).exitCode === 0;
+  await run('make the folders of PHP’s pools', makePoolFolders());
   await run(
     'prepare the start of programs',
     settleSecond(isNew ? target.name : '', isRenewed ? 'off' : 'stays', units),

@@ -301,3 +301,14 @@ it('replicates what a pool writes, also if its user can log in, but not its logs
   expect(copyPlan(server, serverOf({}), 'web').empty).toEqual(['/home/club/logs', '/tmp/club']);
   expect(unreplicatedSessions(server)).toEqual(['/tmp/club']);
 });
+
+it('gives a replaced machine the user of a site with the mark by which the apply knows it', () => {
+  const accounts = [
+    ['user', 'shop', '85107', '995', '/var/lib/site-users/shop', '/usr/sbin/nologin', 'none', '0700', 'web site'],
+    ['group', 'shop', '995', ''],
+  ];
+  expect(copyPlan(serverOf({ accounts }), serverOf({}), 'web').accounts).toEqual([
+    'group:shop:995',
+    'user:shop:85107:shop:/var/lib/site-users/shop:/usr/sbin/nologin:0700:web site',
+  ]);
+});

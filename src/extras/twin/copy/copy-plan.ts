@@ -1,6 +1,7 @@
 /** Decides what the second machine gets from a running server: accounts, packages, configuration, programs and pages. */
 import { isSwitch, ofRelaisInEtc } from '../../../facts/setup/of-machine.ts';
 import { isForEachMachine } from '../../../facts/setup/setup.ts';
+import { accountComment } from '../../../subjects/site-users/names.ts';
 import { foldersOfStacks, movedFolders, sessionFolders, workFolders } from '../moved-folders.ts';
 import { type MovedSites, movedSites } from '../moved-sites.ts';
 import { ownFiles } from '../own-files.ts';
@@ -128,9 +129,8 @@ export const accountLines = (server: RunningServer): readonly string[] => {
     ...server.php.flatMap(({ pools }) => pools.map(({ user }) => user)),
   ]);
   const needed = users.filter(
-    ({ name, id, home, shell }) =>
-      id < 60_000 &&
-      (id >= 1000 || (id >= 100 && owners.has(name))) &&
+    ({ name, id, home, shell, isOfSite }) =>
+      (isOfSite || (id < 60_000 && (id >= 1000 || (id >= 100 && owners.has(name))))) &&
       isName(name) &&
       [home, shell].every((path) => /^\/[\w./+-]*$/.test(path)),
   );
@@ -140,15 +140,15 @@ export const accountLines = (server: RunningServer): readonly string[] => {
     ({ name, id }) =>
       isName(name) &&
       id >= 100 &&
-      id < 60_000 &&
-      (needed.some(({ groupId }) => groupId === id) || groupNames.has(name)),
+      id !== 65_534 &&
+      (needed.some(({ groupId }) => groupId === id) || (id < 60_000 && groupNames.has(name))),
   );
   const groupOf = (id: number): string => groups.find((each) => each.id === id)?.name ?? 'nogroup';
   return [
     ...neededGroups.map(({ name, id }) => `group:${name}:${id}`),
     ...needed.map(
-      ({ name, id, groupId, home, shell, homeMode }) =>
-        `user:${name}:${id}:${groupOf(groupId)}:${home}:${shell}:${/^0[0-7]{3}$/.test(homeMode) ? homeMode : '0755'}`,
+      ({ name, id, groupId, home, shell, homeMode, isOfSite }) =>
+        `user:${name}:${id}:${groupOf(groupId)}:${home}:${shell}:${/^0[0-7]{3}$/.test(homeMode) ? homeMode : '0755'}${isOfSite ? `:${accountComment}` : ''}`,
     ),
     // A web server reads the folders of a group that it is in.
     ...groups.flatMap(({ name, members }) =>

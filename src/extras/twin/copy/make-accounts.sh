@@ -1,8 +1,8 @@
 # Makes the groups and users that this machine lacks, with the numbers that they have on the other one.
 # They come as lines:
-# group:NAME:ID, user:NAME:ID:GROUP:HOME:SHELL:MODE OF ITS HOME, member:USER:GROUP.
+# group:NAME:ID, user:NAME:ID:GROUP:HOME:SHELL:MODE OF ITS HOME:COMMENT, member:USER:GROUP.
 # Prints those that got another number.
-while IFS=: read -r kind name id group home shell mode; do
+while IFS=: read -r kind name id group home shell mode comment; do
   case $kind in
     group)
       getent group "$name" >/dev/null || groupadd --gid "$id" -- "$name" 2>/dev/null ||
@@ -10,9 +10,8 @@ while IFS=: read -r kind name id group home shell mode; do
       ;;
     user)
       getent passwd "$name" >/dev/null && continue
-      useradd --no-create-home --uid "$id" --gid "$group" --home-dir "$home" --shell "$shell" -- "$name" 2>/dev/null ||
-        { useradd --no-create-home --gid "$group" --home-dir "$home" --shell "$shell" -- "$name" && echo "$name"; } ||
-        exit
+      set -- --no-create-home --gid "$group" --home-dir "$home" --shell "$shell" --comment "$comment" -- "$name"
+      useradd --uid "$id" "$@" 2>/dev/null || { useradd "$@" && echo "$name"; } || exit
       case $mode:$home in
         0000:*) ;;
         *:/home/*)

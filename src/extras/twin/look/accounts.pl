@@ -1,11 +1,12 @@
 # Users and groups with their numbers. Passwords stay where they are.
 my %locked = text_of('/etc/shadow') =~ /^([^:]+):([!*])/mg;
-while (my ($name, undef, $id, $group, undef, undef, undef, $home, $shell) = getpwent) {
+while (my ($name, undef, $id, $group, undef, undef, $comment, $home, $shell) = getpwent) {
     my $login =
           $shell =~ m{/(nologin|false|sync)$} ? 'none'
         : -s "$home/.ssh/authorized_keys" ? 'key'
         : $locked{$name} ? 'none'
         : 'password';
-    row('user', $name, $id, $group, $home, $shell, $login, sprintf '%04o', ((stat $home)[2] // 0) & 0777);
+    my $mode = sprintf '%04o', ((stat $home)[2] // 0) & 0777;
+    row('user', $name, $id, $group, $home, $shell, $login, $mode, $comment);
 }
 while (my ($name, undef, $id, $members) = getgrent) { row('group', $name, $id, $members) }

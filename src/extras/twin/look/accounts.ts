@@ -1,5 +1,6 @@
 /** Users and groups, and mail. */
 import { programText } from '../../../command/program-text.ts';
+import { accountComment } from '../../../subjects/site-users/names.ts';
 import { lookBy, numberOf } from './rows.ts';
 
 export interface User {
@@ -12,6 +13,8 @@ export interface User {
   readonly shell: string;
   /** How somebody can log in. */
   readonly login: 'key' | 'password' | 'none';
+  /** The `user:` of a site. */
+  readonly isOfSite?: true;
 }
 
 interface Accounts {
@@ -21,9 +24,10 @@ interface Accounts {
 
 export const accounts = lookBy('accounts', programText(import.meta.url, './accounts.pl'), (rows): Accounts => {
   return {
-    users: rows('user', 7).map(([name = '', id = '', group = '', home = '', shell = '', login, homeMode = '']) => ({
+    users: rows('user', 8).map(([name = '', id = '', group = '', home = '', shell = '', login, homeMode = '', comment]) => ({
       ...{ name, id: numberOf(id), groupId: numberOf(group), home, homeMode, shell },
       login: login === 'key' || login === 'password' ? login : 'none',
+      ...(comment === accountComment && { isOfSite: true }),
     })),
     groups: rows('group', 3).map(([name = '', id = '', members = '']) => {
       return { name, id: numberOf(id), members: members.split(' ').filter((each) => each !== '') };
