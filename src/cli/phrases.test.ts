@@ -22,3 +22,8 @@ it('the last line of an apply that failed does not contradict what was said abov
   expect(told('rolled back', 'packages')).toBe('2 of 4 steps were done, and all of them were undone.');
   expect(told('rolled back', 'packages', 'apply/not-all-back')).toContain('not all of them could be undone');
 });
+
+it('does not say that a failed migration has changed nothing', () => {
+  const result = { outcome: 'failed', steps: [], diagnostics: [{ code: 'migrate/failed' }] };
+  expect(tellUndone(result as never, '')).toBe('nothing was deployed. What a migration has changed stays: see above.');
+});

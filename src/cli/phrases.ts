@@ -6,7 +6,15 @@ import type { CliContext } from './cli-context.ts';
  * "3 of 9 steps were done, and all of them were undone.", for an apply or a rollback that did not finish.
  * @param goesOn how to continue, printed when some changes stay.
  */
-export const tellUndone = ({ outcome, steps, diagnostics }: ApplyResult, goesOn: string): string => {
+export const tellUndone = (result: ApplyResult, goesOn: string): string => {
+  const told = tellSteps(result, goesOn);
+  if (!result.diagnostics.some(({ code }) => /^migrate\/(done|failed|unknown-end|still-runs)$/.test(code))) return told;
+  return `${told === unchanged ? 'nothing was deployed.' : told} What a migration has changed stays: see above.`;
+};
+
+const unchanged = 'nothing was changed.';
+
+const tellSteps = ({ outcome, steps, diagnostics }: ApplyResult, goesOn: string): string => {
   const done = steps.filter((step) => step.outcome === 'done');
   const isTold = (...codes: readonly string[]): boolean => diagnostics.some(({ code }) => codes.includes(code));
   const counted = `${done.length} of ${steps.length} steps were done`;
@@ -15,7 +23,7 @@ export const tellUndone = ({ outcome, steps, diagnostics }: ApplyResult, goesOn:
       ? `${counted}, and not all of them could be undone: see above.`
       : `${counted}, and all of them were undone.`;
   }
-  if (done.every(({ wave }) => wave === 'stage')) return 'nothing was changed.';
+  if (done.every(({ wave }) => wave === 'stage')) return unchanged;
   if (isTold('apply/files-back')) return `${counted}, and the files that they changed were restored.`;
   return `${counted}, ${steps.filter((step) => step.outcome === 'not reached').length} not started. ${goesOn}`;
 };

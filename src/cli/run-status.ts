@@ -265,7 +265,7 @@ const printHolder = (carriers: readonly string[], prefer: string | undefined): s
 };
 
 const printPage = (site: string, answer: PageAnswer): string => {
-  const from = `, asked from ${answer.askedFrom}${answer.askedFrom === 'this machine' ? '' : ', because this machine can’t reach it'}`;
+  const from = `, asked from ${answer.askedFrom}`;
   if (answer.kind === 'failed') return `no page: ${visible(answer.reason)}${from}`;
   const by = answer.node === undefined ? '' : ` from ${answer.node}`;
   const other =

@@ -102,6 +102,8 @@ const unknownKey = (path: YamlPath, yaml: YamlText): Found => {
   // In `password: {x}`, x is the password.
   const isSecret = parent.some((step) => isSecretName(String(step)));
   const meant = why === undefined ? nearest(key, known) : undefined;
+  const isOfServer = parent.at(-2) === 'sites' && keysOf(schemaAt(fileSchema, parent.slice(0, -2))).includes(key);
+  const otherwise = isOfServer ? 'Move it up, next to sites.' : `Use one of ${known.join(', ')}, or take it out.`;
   const diagnostic = fault('config/unknown-key', {
     place,
     message: `${fieldName(parent)} has no field ${isSecret ? 'like this one' : shown(key)}${meant === undefined ? '.' : `; did you mean “${meant}”?`}`,
@@ -110,7 +112,7 @@ const unknownKey = (path: YamlPath, yaml: YamlText): Found => {
       : why !== undefined
         ? `Remove ${key}. ${why}.`
         : meant === undefined
-          ? `Use one of ${known.join(', ')}, or take it out.`
+          ? otherwise
           : `Write ${meant}.`,
   });
   return { path, diagnostic, ...(meant !== undefined && { meant: [...parent, meant] }) };

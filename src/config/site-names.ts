@@ -22,3 +22,6 @@ export const toAsciiName = (text: string): string => {
   const [, star = '', name = ''] = /^(\*\.)?([\p{L}\p{M}\p{N}.-]{1,253})$/u.exec(text) ?? [];
   return /\P{ASCII}/u.test(name) ? `${star}${URL.parse(`http://${name}`)?.hostname ?? name}` : text;
 };
+
+/** The comment in /etc/passwd by which relais knows the accounts of sites. */
+export const accountComment = 'web site';

@@ -23,7 +23,7 @@ export const exec: Verb = (program, cliContext) => {
       const [[container, ...more], words] = [given.slice(0, at), given.slice(at + 1)];
       if (more.length > 0 || container?.startsWith('-')) {
         cliContext.err(
-          'error: options come before the site, and the command after --\nExample: relais exec -u root read app -- ls -l\n',
+          'error: options come before the site, and the command after --\nExamples: relais exec shop.test -- php -v\n          relais exec -u root read app -- ls -l\n',
         );
         return cliContext.exit(2);
       }

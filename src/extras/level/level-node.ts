@@ -15,9 +15,9 @@ import {
 } from '../../facts/setup/setup.ts';
 import { StepFailed } from '../../progress/run-step.ts';
 import { rememberSecond, settleSecond } from '../twin/copy/copy-commands.ts';
-import { makePoolFolders } from '../twin/copy/empty-folders.ts';
 import { timedServices, withoutNetwork } from '../twin/copy/copy-plan.ts';
 import { guardFile } from '../twin/copy/cron-guard.ts';
+import { makePoolFolders } from '../twin/copy/empty-folders.ts';
 import { copyFirewall, exchanged } from '../twin/copy/firewall.ts';
 import { whyNoRoom } from '../twin/copy/room.ts';
 import { askServer } from '../twin/look-at-server.ts';

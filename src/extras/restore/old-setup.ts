@@ -6,8 +6,8 @@ import { ofNode, usualPackages } from '../../facts/setup/of-machine.ts';
 import { expressionOf, firstOf, isNamedIn, readSetup, setupDetails } from '../../facts/setup/setup.ts';
 import type { Host } from '../../hosts/host.ts';
 import { settleSecond } from '../twin/copy/copy-commands.ts';
-import { makePoolFolders } from '../twin/copy/empty-folders.ts';
 import { guardFile, guardProgram } from '../twin/copy/cron-guard.ts';
+import { makePoolFolders } from '../twin/copy/empty-folders.ts';
 import { copyFirewall, exchanged } from '../twin/copy/firewall.ts';
 import { stepsOn } from '../twin/steps.ts';
 import type { NewMachine } from './new-machines.ts';
@@ -86,7 +86,12 @@ export const bringJobsAndFirewall = async (
   );
   if (hasConditions) await host.write(guardFile, guardProgram, { mode: 0o755, owner: 'root:root' });
   const certbot = isFirst && !isRehearsal(prepared.run) ? 'stays' : 'off';
-  await runStep(host, 'prepare the start of programs', [makePoolFolders(), settleSecond(name, certbot, units)], watched);
+  await runStep(
+    host,
+    'prepare the start of programs',
+    [makePoolFolders(), settleSecond(name, certbot, units)],
+    watched,
+  );
   if (prepared.config.mayDiffer?.includes('firewall')) return [];
   const root = `${restoreHome}/old`;
   const look = { ...setupDetails({ mayDiffer: [], skipped: [] }), env: { RELAIS_ROOT: root } };

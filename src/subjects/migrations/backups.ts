@@ -74,12 +74,19 @@ export const wayBack = (migration: Migration, run: MigrationRun, config: Cluster
     const database = definitionOf(migration)?.account?.database ?? migration.database ?? only;
     const ofEngine = enginesOf(config).length > 1 ? ` --engine ${engine}` : '';
     return [
-      `relais backup restore ${quote(database ?? 'DATABASE')} --from ${backups[engine]}${ofEngine}`,
-      ...(database === undefined && names.length > 0 ? [`DATABASE may be ${names.join(' or ')}.`] : []),
+      database === undefined
+        ? `If it has a database in ${engine}, name that, and no other site’s: relais backup restore DATABASE --from ${backups[engine]}${ofEngine}`
+        : `relais backup restore ${quote(database)} --from ${backups[engine]}${ofEngine}`,
       ...(firstBackups?.[engine] ? [`The backup before the first attempt is ${firstBackups[engine]}.`] : []),
     ];
   });
-  const commands = [...ofServers, ...sqliteWayBack(migration, run)];
+  const commands = [...sqliteWayBack(migration, run), ...ofServers];
   if (commands.length === 0) return 'relais made no backup before it.';
-  return ['To restore the tables as they were before it, without the rows written since:', ...commands].join('\n');
+  return [
+    'To restore the tables as they were before it, without the rows written since:',
+    ...commands,
+    ...(ofServers.length === 0
+      ? []
+      : ['relais backup restore keeps the replaced tables, and leaves those that the migration has added.']),
+  ].join('\n');
 };

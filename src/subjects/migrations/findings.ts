@@ -1,6 +1,6 @@
 /** Finds migrations that may have changed only some tables. */
 import { look } from '../../command/command.ts';
-import { warning } from '../../diagnostic/diagnostic.ts';
+import { note, warning } from '../../diagnostic/diagnostic.ts';
 import { defineFact } from '../../facts/fact.ts';
 import type { Find } from '../../work/status/judged.ts';
 import { migrationsOf, migrationUnit } from './migration.ts';
@@ -27,6 +27,11 @@ export const unfinishedMigrations: Find = ({ config, answers }) =>
     const { last } = newestOf(
       [...answers.values()].map((answer) => (answer.kind === 'reached' ? answer.migrationRecords?.get(id) : undefined)),
     );
+    if (last?.state === 'failed')
+      return note('status/migration-failed', {
+        ...{ place, message: `The last migration of ${name} has failed, and may have changed some tables.` },
+        remedy: `Edit the migration, then run relais apply. Its output is on ${last.node}, in /var/cache/relais-migrate/${id}/output`,
+      });
     if (last?.state !== 'begun') return [];
     return warning('status/migration-unfinished', {
       ...{ place, message: `The migration of ${name} on ${last.node} still runs, or was interrupted.` },

@@ -45,7 +45,7 @@ export const sqliteWayBack = ({ id }: Migration, { sqlite, firstSqlite: first }:
     first === undefined ? [] : [`SQLite’s backup before the first attempt is ${first.name}, on ${first.node}.`];
   if (sqlite === undefined) return earlier;
   const { node, name, databases } = sqlite;
-  const restore = `on ${node}: ${migrateProgram} restore ${id} ${name}`;
+  const restore = `as root on ${node}: ${migrateProgram} restore ${id} ${name}`;
   return [
     ...databases.slice(0, mostShown).map((path) => `${restore} ${quote(visible(path))}`),
     ...(databases.length > mostShown ? [`Without the last word, it lists all ${databases.length} databases.`] : []),

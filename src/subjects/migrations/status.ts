@@ -12,6 +12,11 @@ declare module '../../work/status/observed.ts' {
 export const status: StatusPart = {
   facts,
   findings: { work: [unfinishedMigrations] },
-  afterApply: { lasts: ['status/migration-unfinished'] },
-  meanings: { Database: [['status/migration-unfinished', '`migrate:` has begun, and its end is unknown']] },
+  afterApply: { lasts: ['status/migration-unfinished', 'status/migration-failed'] },
+  meanings: {
+    Database: [
+      ['status/migration-unfinished', '`migrate:` has begun, and its end is unknown'],
+      ['status/migration-failed', 'the last `migrate:` has failed'],
+    ],
+  },
 };

@@ -33,6 +33,7 @@ it.each([
 
 it.each([
   [['done', 'begun'], 1],
+  [['done', 'failed'], 1],
   [['begun', 'done'], 0],
 ])('status goes by the newest of the records %j', (states, findings) => {
   const answers = states.map((state, at) => {

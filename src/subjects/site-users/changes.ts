@@ -3,13 +3,14 @@ import { createHash } from 'node:crypto';
 import { type Command, command, look, script, withStdin, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { accountComment } from '../../config/site-names.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { Unclear } from '../../facts/answer.ts';
 import type { Change, ElementKind } from '../../plan/element-kind.ts';
 import type { Step, Wave } from '../../plan/step.ts';
 import type { Compared } from '../compared.ts';
 import { allPhpWorkers } from '../sizes/changes.ts';
-import { accountComment, ownedSites, usersFile, usersProgram } from './names.ts';
+import { ownedSites, usersFile, usersProgram } from './names.ts';
 import { type Settings, settingsOf } from './settings.ts';
 import type { SiteUsersElement } from './users-element.ts';
 

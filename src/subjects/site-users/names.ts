@@ -22,6 +22,3 @@ export const phpQueueOf = (site: Pooled): string => (site.user === undefined ? '
 export const usersProgram = '/usr/local/lib/relais/site-users';
 
 export const usersFile = '/etc/relais/site-users.json';
-
-/** The comment in /etc/passwd by which relais knows its own accounts. */
-export const accountComment = 'web site';

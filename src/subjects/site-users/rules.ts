@@ -3,7 +3,7 @@ import type { Draft, Rule } from '../../config/draft.ts';
 import { isYes } from '../../config/schema/fields.ts';
 import { valueAt } from '../../config/yaml-path.ts';
 import type { YamlText } from '../../config/yaml-text.ts';
-import { fault, warning } from '../../diagnostic/diagnostic.ts';
+import { fault, note, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { programNamed } from '../packaged/program-list.ts';
 
@@ -59,6 +59,18 @@ const databaseOfOneUser: Rule = (draft, yaml) =>
         });
   });
 
+const sharedUsers: Rule = (draft, yaml) =>
+  sitesIn(draft, yaml).flatMap(({ name, user, placeOf }, at, all) => {
+    const other = all.slice(0, at).find((each) => user !== undefined && each.user === user);
+    return other === undefined
+      ? []
+      : note('config/site-user-shared', {
+          place: placeOf('user'),
+          message: `${name} has the same user as ${other.name}, so each can read the other’s files and database.`,
+          remedy: 'To isolate them, give each its own user.',
+        });
+  });
+
 const othersHaveUsers: Rule = (draft, yaml) => {
   const sites = sitesIn(draft, yaml);
   const owned = sites.find(({ user }) => user !== undefined);
@@ -80,7 +92,7 @@ const othersHaveUsers: Rule = (draft, yaml) => {
 const foldersHaveSites: Rule = (draft, yaml) =>
   draft.services.flatMap((service) => {
     const sites = sitesIn(draft, yaml).filter((site) => site.service === service);
-    const owned = sites.find(({ user, runsPhp }) => user !== undefined && runsPhp);
+    const owned = sites.filter(({ user, runsPhp }) => user !== undefined && runsPhp);
     const hasOthers = sites.some(({ isShared, runsPhp, hasOtherWriter }) => hasOtherWriter || (isShared && runsPhp));
     const written = valueAt(yaml.value, [...service.path, 'sync']);
     return (Array.isArray(written) ? written : []).flatMap((each: unknown, index) => {
@@ -96,11 +108,14 @@ const foldersHaveSites: Rule = (draft, yaml) =>
             : `${service.name} has no site ${visible(String(site))}.`,
           remedy: hasOwner ? 'Remove site.' : 'Write its name as under sites, or remove site.',
         });
-      if (site !== undefined || hasOwner || owned === undefined) return [];
+      if (site !== undefined || hasOwner || owned.length === 0) return [];
       return (hasOthers ? warning : fault)('config/folder-site', {
         place: yaml.valuePlace(at),
         message: `${visible(folder)} belongs to no site, so sites with a user can't use it.`,
-        remedy: `Name the site that writes there: { folder: ${visible(folder)}, site: ${owned.name} }`,
+        remedy: `Name the site that writes there: ${owned
+          .slice(0, 3)
+          .map(({ name }) => `{ folder: ${visible(folder)}, site: ${name} }`)
+          .join(' or ')}`,
       });
     });
   });
@@ -123,6 +138,6 @@ const namesHaveSites: Rule = (draft, yaml) =>
   });
 
 export const userRules: readonly Rule[] = [
-  ...[programAllowsUser, othersHaveUsers, foldersHaveSites],
+  ...[programAllowsUser, sharedUsers, othersHaveUsers, foldersHaveSites],
   ...[databaseHasServer, databaseOfOneUser, namesHaveSites],
 ];

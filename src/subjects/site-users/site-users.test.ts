@@ -48,6 +48,7 @@ describe('user: of a site', () => {
     ['site-user-unsupported', 13, { blog: 'program: dokuwiki, user: blog' }],
     ['site-database-without-server', 12, { shop: withDatabase }],
     ['site-database-shared', 13, { shop: withDatabase, blog: `${php}, user: blog, database: shop`, more: mariadb }],
+    ['site-user-shared', 13, { blog: `${php}, user: shop` }],
     ['site-without-user', 13, { blog: php }],
     ['database-without-site', 12, { more: 'database: { engine: mariadb, names: [shop] }' }],
     ['folder-site', 8, { more: 'sync: [/srv/invoices]' }],

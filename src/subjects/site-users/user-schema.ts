@@ -19,7 +19,7 @@ export const siteUserSchema = described(
     code: 'config/bad-site-user',
     why: whyNoUser,
     pattern: '^[a-z][a-z0-9_-]{0,31}$',
-    remedy: 'Write a new name for this site alone: user: shop.',
+    remedy: 'Write a new name of small letters, which no other site has.',
   }),
   'The account of this site, which relais creates on all nodes. It has the site’s PHP, sessions, files, jobs and database login. Default: www-data, which all such sites share.',
   'shop',

@@ -1,7 +1,8 @@
 /** Decides what the second machine gets from a running server: accounts, packages, configuration, programs and pages. */
+
+import { accountComment } from '../../../config/site-names.ts';
 import { isSwitch, ofRelaisInEtc } from '../../../facts/setup/of-machine.ts';
 import { isForEachMachine } from '../../../facts/setup/setup.ts';
-import { accountComment } from '../../../subjects/site-users/names.ts';
 import { foldersOfStacks, movedFolders, sessionFolders, workFolders } from '../moved-folders.ts';
 import { type MovedSites, movedSites } from '../moved-sites.ts';
 import { ownFiles } from '../own-files.ts';

@@ -1,6 +1,6 @@
 /** Users and groups, and mail. */
 import { programText } from '../../../command/program-text.ts';
-import { accountComment } from '../../../subjects/site-users/names.ts';
+import { accountComment } from '../../../config/site-names.ts';
 import { lookBy, numberOf } from './rows.ts';
 
 export interface User {
@@ -24,11 +24,13 @@ interface Accounts {
 
 export const accounts = lookBy('accounts', programText(import.meta.url, './accounts.pl'), (rows): Accounts => {
   return {
-    users: rows('user', 8).map(([name = '', id = '', group = '', home = '', shell = '', login, homeMode = '', comment]) => ({
-      ...{ name, id: numberOf(id), groupId: numberOf(group), home, homeMode, shell },
-      login: login === 'key' || login === 'password' ? login : 'none',
-      ...(comment === accountComment && { isOfSite: true }),
-    })),
+    users: rows('user', 8).map(
+      ([name = '', id = '', group = '', home = '', shell = '', login, homeMode = '', comment]) => ({
+        ...{ name, id: numberOf(id), groupId: numberOf(group), home, homeMode, shell },
+        login: login === 'key' || login === 'password' ? login : 'none',
+        ...(comment === accountComment && { isOfSite: true }),
+      }),
+    ),
     groups: rows('group', 3).map(([name = '', id = '', members = '']) => {
       return { name, id: numberOf(id), members: members.split(' ').filter((each) => each !== '') };
     }),

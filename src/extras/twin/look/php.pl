@@ -23,7 +23,8 @@ for my $folder (glob '/etc/php/*') {
         my %set = %{ $pools{$name} };
         row('pool', $version, $name, @set{qw(user listen sessions)});
         my @of_files = map { ($_ // '') =~ m{^(/.+)/} } @set{qw(listen access.log slowlog error_log)};
-        row('work', $version, $_) for @of_files, map { ($_ // '') =~ m{^(/.+?)/*$} } @set{qw(upload_tmp_dir sys_temp_dir)};
+        my @temporary = map { ($_ // '') =~ m{^(/.+?)/*$} } @set{qw(upload_tmp_dir sys_temp_dir)};
+        row('work', $version, $_) for @of_files, @temporary;
     }
 }
 

@@ -5,7 +5,8 @@ sub pools_in {
         if (/^\s*\[([^\]]+)\]/) { $name = $1; next }
         my ($key, @value) = /^\s*([\w.\[\]]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^;]*[^;\s]))/ or next;
         next if lc($name // 'global') eq 'global';
-        $pools{$name}{ $key =~ s/^php_(?:admin_)?value\[(.*)\]$/$1/r } = (grep {defined} @value)[0] =~ s/\$pool/$name/gr;
+        $key =~ s/^php_(?:admin_)?value\[(.*)\]$/$1/;
+        $pools{$name}{$key} = (grep {defined} @value)[0] =~ s/\$pool/$name/gr;
     }
     for my $pool (values %pools) {
         $$pool{user} = getpwuid($1) // $1 if ($$pool{user} // '') =~ /^(\d+)$/;
