@@ -7,6 +7,7 @@ import { delegatedName } from '../../support/probes/work/delegated-name.ts';
 import { noticesUrl } from '../../support/probes/work/listener.ts';
 import { jobs, notices, reportingJobs, reportingWorker, worker } from '../../support/probes/work/reported.ts';
 import { certificate, oneHolder, pageOfVersion, pages, wordpress } from '../../support/probes/work/served.ts';
+import { siteUsers } from '../../support/probes/work/site-users.ts';
 import { siteName } from '../../support/probes/work/work-probe.ts';
 import { busyPages } from '../events/busy.ts';
 import { pagesIn, type Site } from '../site.ts';
@@ -19,7 +20,7 @@ export const siteA: Site = {
   isApart: true,
   engines: ['mariadb'],
   services: [probes],
-  work: [oneHolder, delegatedName, pages, certificate, jobs, worker, notices, wordpress],
+  work: [oneHolder, delegatedName, pages, certificate, jobs, worker, notices, wordpress, siteUsers],
   files: ({ web1, web2, arbiter, gateway, client }, version) => ({
     'relais.yaml': `cluster: story-a
 nodes: { web1: ${web1}, web2: ${web2} }
@@ -33,8 +34,8 @@ services:
   web:
     address: { name: at.${siteName} }
     tls: { issuer: auto, redirect: no, directory: "https://${client}:14000/dir", ca: ./ca.pem }
-    database: { engine: mariadb, names: [${databaseName}] }
-    sync: [${syncedFolder}]
+    database: mariadb
+    sync: [{ folder: ${syncedFolder}, site: ${siteName} }]
     jobs:
 ${reportingJobs(gateway, siteName)}
     workers:
@@ -42,8 +43,8 @@ ${reportingJobs(gateway, siteName)}
     apache:
       packages: [php-mysql, php-sqlite3]
       sites:
-        ${siteName}: { root: ./shop, php: yes, busy: ./busy.html }
-        blog.test: { program: wordpress }
+        ${siteName}: { root: ./shop, php: yes, user: shop, database: ${databaseName}, busy: ./busy.html }
+        blog.test: { program: wordpress, user: blog }
 `,
     ...pagesIn('shop', probes),
     ...busyPages('shop'),

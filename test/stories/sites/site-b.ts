@@ -18,6 +18,7 @@ import {
   pages,
   wordpress,
 } from '../../support/probes/work/served.ts';
+import { siteUsers } from '../../support/probes/work/site-users.ts';
 import { siteName } from '../../support/probes/work/work-probe.ts';
 import { busyPages } from '../events/busy.ts';
 import { pagesIn, type Site } from '../site.ts';
@@ -73,6 +74,7 @@ export const siteB: Site = {
     containersOfSite,
     containersOnce,
     owners,
+    siteUsers,
     notices,
     wordpress,
     miniflux,
@@ -92,15 +94,15 @@ services:
   web:
     address: ${addresses[0]}/24
     tls: { issuer: own, redirect: no }
-    database: [postgresql, { engine: mariadb, names: [${databaseName}] }]
+    database: [mariadb, postgresql]
     sync: [${notes.data}]
     valkey: yes${version === 'half' ? brokenWorker : ''}
     nginx:
       packages: [php-mysql]
       sites:
-        ${siteName}: { root: ./members, php: yes, busy: ./busy.html }
+        ${siteName}: { root: ./members, php: yes, user: shop, database: ${databaseName}, busy: ./busy.html }
         ${stackSite}: { compose: { file: ./compose.yaml, volumes: { ${appVolumes}, settings: sync } } }
-        blog.test: { program: wordpress }
+        blog.test: { program: wordpress, user: blog }
         ${minifluxSite}: { compose: ./reader/compose.yaml }
         ${notes.site}: { proxy: "${notes.url}" }
 ${notesService}

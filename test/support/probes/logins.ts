@@ -3,7 +3,7 @@ import { copiedWithinMs, linesOn, makeText, type Probe, pageOf, textValue } from
 
 /** An empty file is no login: PHP itself makes one for each unknown visitor. */
 const list = `import glob
-for path in glob.glob("/var/lib/php/sessions/sess_probe*"):
+for path in glob.glob("/var/lib/php/sessions/**/sess_probe*", recursive=True):
     try:
         with open(path, "rb") as file:
             print(path.partition("sess_probe")[2], repr(file.read())[2:-1])

@@ -21,6 +21,7 @@ import {
   wordpress,
 } from './work/served.ts';
 import { settings } from './work/settings.ts';
+import { siteUsers } from './work/site-users.ts';
 import type { WorkProbe } from './work/work-probe.ts';
 
 type Probes = readonly [Probe | WorkProbe, ...(Probe | WorkProbe)[]];
@@ -44,7 +45,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   sessions: [logins],
   valkey: [valkey, stackProbes.valkey],
   database: [rowsIn.mariadb, stackProbes.rows],
-  siteUsers: 'no data',
+  siteUsers: [siteUsers],
   sizes: 'no data',
   // Their data come back from a backup, after a dropped table and after a fire.
   backups: [rowsIn.mariadb],

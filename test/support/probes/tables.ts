@@ -43,7 +43,7 @@ if ($do != 'prepare' && $statement->rowCount() == 0) absent();`),
 export const rowsIn = {
   mariadb: probeOfTable({
     ...{ name: 'rows', driver: 'php-mysql', mayLoseMs: 0, counter: 'INT AUTO_INCREMENT PRIMARY KEY' },
-    login: `'mysql:host=localhost;dbname=${databaseName}', 'www-data', null`,
+    login: `'mysql:host=localhost;dbname=${databaseName}', posix_getpwuid(posix_geteuid())['name'], null`,
     ask: `mariadb --no-defaults -NB ${databaseName} -e "$1"`,
   }),
   postgresql: probeOfTable({
@@ -61,5 +61,5 @@ const sqliteFile = `${syncedFolder}/visitors' book.db`;
 export const sqlite = probeOfTable({
   ...{ name: 'sqlite', driver: 'php-sqlite3', mayLoseMs: copiedWithinMs, counter: 'INTEGER PRIMARY KEY' },
   login: `"sqlite:${sqliteFile}", null, null`,
-  ask: `runuser -u www-data -- sqlite3 -readonly -cmd '.timeout 5000' ${quote(sqliteFile)} "$1"`,
+  ask: `runuser -u "$(stat -c %U ${quote(sqliteFile)})" -- sqlite3 -readonly -cmd '.timeout 5000' ${quote(sqliteFile)} "$1"`,
 });
