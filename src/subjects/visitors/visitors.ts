@@ -60,9 +60,11 @@ const usualPage = `<!DOCTYPE html>
 `;
 
 const settingsOf = (servers: readonly WebServer[]): string => {
+  const proxies = servers.flatMap((server) => server.proxies);
   const settings = {
     logs: servers.map(({ log }) => log),
     frontPorts: servers.some(({ hasThreads }) => hasThreads) ? [80, 443] : [],
+    proxies: proxies.length === 0 ? undefined : proxies,
     queues: queuesOf(servers).map(({ name, sites, page }) => {
       return { name, sites: sites.map(({ serverName }) => serverName), page };
     }),

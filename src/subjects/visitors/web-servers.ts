@@ -12,7 +12,8 @@ export const webServersOf = (config: ClusterConfig) =>
   serversOf(config).flatMap(({ kind, services }) => {
     const [counted, place] = [countedServers[kind.name], services[0]?.server?.place];
     const sites = services.flatMap(({ server }) => server?.sites ?? []);
-    return counted === undefined || place === undefined ? [] : [{ ...counted, kind, sites, place }];
+    const proxies = services[0]?.server?.trustedProxies ?? [];
+    return counted === undefined || place === undefined ? [] : [{ ...counted, kind, sites, place, proxies }];
   });
 
 export type WebServer = ReturnType<typeof webServersOf>[number];

@@ -88,6 +88,22 @@ it('counts the waiting requests as the kernel has them', () => {
   expect(python(trial)).toEqual([3, 0, 4, 4, [5], []]);
 });
 
+it.each(['AF_INET', 'AF_INET6'])('counts all trusted proxies as one client, at a listener for %s', (family) => {
+  const trial = `from ipaddress import ip_network
+is_dual = socket.${family} == socket.AF_INET6
+server = socket.create_server(("::ffff:127.0.0.1" if is_dual else "127.0.0.1", 0), family=socket.${family}, dualstack_ipv6=is_dual)
+port = server.getsockname()[1]
+clients = [socket.create_connection(("127.0.0.1", port), source_address=(f"127.0.{at}", 0)) for at in ("7.1", "7.2", "8.1", "9.1")]
+for each in clients:
+    each.send(b"GET")
+proxies = [ip_network(each) for each in ("2001:db8::/32", "127.0.7.0/24", "127.0.8.1/32")]
+result = [sorted(sockets.active_connections((port,), 60, each)) for each in ([], proxies)]`;
+  expect(python(trial)).toEqual([
+    [1, 1, 1, 1],
+    [1, 3],
+  ]);
+});
+
 it.each([
   ['wait for a stack that starts', 'held', 3600, 40, 0, false],
   ['are in its waiting room', 'held', 3600, 40, 99, false],

@@ -69,6 +69,14 @@ describe('trusted proxies', () => {
     ]);
   });
 
+  it('names them to load shedding, as networks', () => {
+    const { nodes } = desiredState(configOf({ proxies: '10.0.0.1, "2001:DB8::/32"' }), withoutContent);
+    const settings = [...(nodes.get('one')?.values() ?? [])].flatMap((each) =>
+      each.kind === 'file' && each.path === '/etc/relais/visitors.json' ? JSON.parse(String(each.content)) : [],
+    );
+    expect(settings).toMatchObject([{ proxies: ['10.0.0.1/32', '2001:db8::/32'] }]);
+  });
+
   it('gives a second service the list of the first, in a form that can be typed', () => {
     const second = (field = '') => ({
       proxies: '10.0.0.1, "2001:DB8::/32", "::1"',

@@ -17,6 +17,7 @@ import signal
 import socket
 import sys
 import time
+from ipaddress import ip_network
 from typing import Any
 
 from relais_visitors.counts import Counts
@@ -41,8 +42,9 @@ class Service:
         self.history = History(f"{state}/minutes")
         self.unserved = Unserved(f"{state}/unserved")
         front = tuple(settings["frontPorts"])
+        proxies = [ip_network(each) for each in settings.get("proxies", [])]
         self.watches: list[Watch] = [
-            (ProgramWatch if each["page"] else PhpWatch)(each, front) for each in settings["queues"]
+            (ProgramWatch if each["page"] else PhpWatch)(each, front, proxies) for each in settings["queues"]
         ]
         self.written: dict[str, str | None] = {}
         self.reported_at = 0

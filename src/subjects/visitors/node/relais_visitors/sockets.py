@@ -3,7 +3,8 @@
 import socket
 import struct
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
 from typing import NamedTuple
 
 NETLINK_SOCK_DIAG, SOCK_DIAG_BY_FAMILY, DUMP_REQUEST, NLMSG_ERROR, NLMSG_DONE = 4, 20, 0x301, 2, 3
@@ -11,8 +12,10 @@ ESTABLISHED, SYN_SENT, LISTEN = 1, 2, 10
 UDIAG_SHOW_NAME, UDIAG_SHOW_RQLEN, UNIX_DIAG_NAME, UNIX_DIAG_RQLEN = 0x1, 0x10, 0, 4
 INET_DIAG_INFO = 2
 # Positions in struct inet_diag_msg, and in struct tcp_info.
-STATE, OWN_PORT, PEER, READ_QUEUE, INET_HEAD = 1, 4, 24, 56, 72
+FAMILY, STATE, OWN_PORT, PEER, READ_QUEUE, INET_HEAD = 0, 1, 4, 24, 56, 72
 LAST_SENT, LAST_RECEIVED, BYTES_RECEIVED = 44, 52, 128
+
+Networks = Sequence[IPv4Network | IPv6Network]
 
 
 def unix_queue(path: str) -> int:
@@ -38,10 +41,17 @@ def accept_queue(ports: tuple[int, ...]) -> int:
     )
 
 
-def active_connections(ports: tuple[int, ...], within_s: float) -> list[int]:
-    """Returns for each client address its connections at these TCP ports that have sent something within that time."""
+def active_connections(ports: tuple[int, ...], within_s: float, proxies: Networks = ()) -> list[int]:
+    """Returns for each client its connections at these TCP ports that have sent something within that time.
+
+    All `proxies` count as one client: a CDN spreads the requests of one browser over many of its addresses.
+    """
     active = (each for each in connections(0) if each.has_received and each.received_ms < 1000 * within_s)
-    return list(Counter(each.peer for each in active if each.own_port in ports).values())
+    clients: Counter[bytes] = Counter()
+    for peer, count in Counter(each.peer for each in active if each.own_port in ports).items():
+        address = IPv4Address(peer) if len(peer) == 4 else IPv6Address(peer).ipv4_mapped or IPv6Address(peer)
+        clients[b"" if any(address in network for network in proxies) else peer] += count
+    return list(clients.values())
 
 
 class Connection(NamedTuple):
@@ -65,7 +75,7 @@ def connections(to_port: int) -> Iterator[Connection]:
         if len(info) >= BYTES_RECEIVED + 8:
             yield Connection(
                 own_port=struct.unpack_from("!H", message, OWN_PORT)[0],
-                peer=message[PEER : PEER + 16],
+                peer=message[PEER : PEER + (4 if message[FAMILY] == socket.AF_INET else 16)],
                 is_made=message[STATE] == ESTABLISHED,
                 has_received=struct.unpack_from("=Q", info, BYTES_RECEIVED)[0] > 0,
                 sent_ms=struct.unpack_from("=I", info, LAST_SENT)[0],

@@ -35,10 +35,10 @@ class Settings(TypedDict):
 class Watch:
     fewest = 1
 
-    def __init__(self, settings: Settings, front_ports: tuple[int, ...]) -> None:
+    def __init__(self, settings: Settings, front_ports: tuple[int, ...], proxies: sockets.Networks = ()) -> None:
         """Apache needs a thread for each request that waits. Further ones wait at its own ports: `front_ports`."""
         self.settings, self.front_ports = settings, front_ports
-        self.queue = Queue(self.fewest, lambda: sockets.active_connections(WEB_PORTS, PATIENCE_S))
+        self.queue = Queue(self.fewest, lambda: sockets.active_connections(WEB_PORTS, PATIENCE_S, proxies))
         # Visitors are the reason if a page is late. They would be just as many on another node.
         self.is_crowded = False
         # Scripts hold all workers, and none ends. That may or may not be the fault of this node.
@@ -65,8 +65,8 @@ class Watch:
 class PhpWatch(Watch):
     """The kernel knows how many requests wait for a worker."""
 
-    def __init__(self, settings: Settings, front_ports: tuple[int, ...]) -> None:
-        super().__init__(settings, front_ports)
+    def __init__(self, settings: Settings, front_ports: tuple[int, ...], proxies: sockets.Networks = ()) -> None:
+        super().__init__(settings, front_ports, proxies)
         self.pool = settings["name"].partition("-")[2]
         self.status = Question((lambda: ask_site_workers(self.pool)) if self.pool else ask_workers)
 
@@ -99,8 +99,8 @@ class ProgramWatch(Watch):
 
     fewest = SUSPECT
 
-    def __init__(self, settings: Settings, front_ports: tuple[int, ...]) -> None:
-        super().__init__(settings, front_ports)
+    def __init__(self, settings: Settings, front_ports: tuple[int, ...], proxies: sockets.Networks = ()) -> None:
+        super().__init__(settings, front_ports, proxies)
         self.page = Question(lambda: ask_page(settings["page"], settings["sites"][0]))
         self.looked_at = float("-inf")
         # nginx makes a connection for each request. Without TLS, its first byte from the program is the answer.
