@@ -111,6 +111,12 @@ fencing:
     page: 'websites.md#healthy-pages',
     example: site('root: ./site, expect: { path: /health, status: 200 }'),
   },
+  'sites.NAME.database': {
+    page: 'websites.md#a-user-for-each-site',
+    example: `arbiter: 192.168.78.140
+${site('root: ./shop, php: yes, user: shop, database: { name: shop, engine: mariadb }')}
+    database: [postgresql, mariadb]`,
+  },
   'NAME.migrate': {
     page: 'daily-work.md#migrations',
     example: site('root: ./site, php: yes, migrate: php artisan migrate --force'),

@@ -20,8 +20,10 @@ export interface SiteConfig {
   readonly user?: string;
   /** With `user`: the replicated folders on the nodes that belong to it. */
   readonly ownFolders?: readonly string[];
-  /** The name of its database, in the first engine of its service. */
+  /** The name of its database. */
   readonly database?: string;
+  /** The server that has `database`. */
+  readonly databaseEngine?: 'mariadb' | 'postgresql' | undefined;
   /** The page that a drill writes entries to. */
   readonly drill?: DrillPage;
   /** The URL of a program on the node that answers instead. */

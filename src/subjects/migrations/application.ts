@@ -18,21 +18,22 @@ export interface Application {
   /** The unit whose user, folder and environment count instead. */
   readonly unit?: string | undefined;
   readonly user: string;
-  /** The one that its site names, in the first engine of the service. */
-  readonly database?: string | undefined;
+  /** Its site, if that names a database. */
+  readonly ofSite?: Pick<SiteConfig, 'database' | 'databaseEngine'> | undefined;
 }
 
 export const applicationOfSite = (site: SiteConfig, service: ServiceConfig): Application => ({
-  ...{ name: site.serverName, service, user: site.user ?? 'www-data', database: site.database },
+  ...{ name: site.serverName, service, user: site.user ?? 'www-data' },
+  ofSite: site.database === undefined ? undefined : site,
   folder: site.roots.size > 0 ? documentRoot(site.serverName) : (programNamed(site.program)?.root ?? '/'),
 });
 
 /** For a unit or a stack. */
 export const applicationOfServer = ({ name, server }: Served, { services, backends }: ClusterConfig): Application => ({
   ...{ name, unit: server?.unit, user: 'root' },
-  database: services
+  ofSite: services
     .flatMap((each) => each.server?.sites ?? [])
-    .find(({ proxy, database }) => database !== undefined && isProxyTo(proxy, server?.expect?.url))?.database,
+    .find(({ proxy, database }) => database !== undefined && isProxyTo(proxy, server?.expect?.url)),
   folder: server?.files?.folder === undefined ? '/' : documentRoot(name),
   service:
     services.find((each) => each.name === (server?.compose?.front?.service ?? name)) ??

@@ -67,11 +67,11 @@ export const wayBack = (migration: Migration, run: MigrationRun, config: Cluster
   const ofServers = enginesFor(migration, config).flatMap(({ name: engine }) => {
     if (backups[engine] === undefined) return [];
     const { names = [] } = databaseOf(migration.service ?? {}, engine) ?? {};
-    const { databases, server } = migration.service ?? {};
-    if (migration.database !== undefined && databases?.[0]?.engine !== engine) return [];
+    const { ofSite, service } = migration;
+    if (ofSite !== undefined && ofSite.databaseEngine !== engine) return [];
     // With several sites, the only name may be that of another one's database.
-    const only = names.length === 1 && (server?.sites.length ?? 0) < 2 ? names[0] : undefined;
-    const database = definitionOf(migration)?.account?.database ?? migration.database ?? only;
+    const only = names.length === 1 && (service?.server?.sites.length ?? 0) < 2 ? names[0] : undefined;
+    const database = definitionOf(migration)?.account?.database ?? ofSite?.database ?? only;
     const ofEngine = enginesOf(config).length > 1 ? ` --engine ${engine}` : '';
     return [
       database === undefined

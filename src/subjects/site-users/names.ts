@@ -22,3 +22,7 @@ export const phpQueueOf = (site: Pooled): string => (site.user === undefined ? '
 export const usersProgram = '/usr/local/lib/relais/site-users';
 
 export const usersFile = '/etc/relais/site-users.json';
+
+/** As a site writes it. @param at the place of its server under the service's `database:` */
+export const databaseField = ({ name, engine, at }: { name: string; engine: string; at: number }): string =>
+  `database: ${at === 0 ? name : `{ name: ${name}, engine: ${engine} }`}`;

@@ -1,19 +1,24 @@
 /** Rules that `user:` and `database:` of a site have to keep together with other fields. */
 import type { Draft, Rule } from '../../config/draft.ts';
 import { isYes } from '../../config/schema/fields.ts';
-import { valueAt } from '../../config/yaml-path.ts';
+import { valueAt, type YamlPath } from '../../config/yaml-path.ts';
 import type { YamlText } from '../../config/yaml-text.ts';
 import { fault, note, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
+import { writtenDatabases } from '../database/database-config.ts';
 import { programNamed } from '../packaged/program-list.ts';
+import { databaseField } from './names.ts';
 
 const sitesIn = ({ services, isSound }: Draft, yaml: YamlText) =>
   services.flatMap((service) =>
     service.sites.map(({ name, path }) => {
       const at = (key: string): unknown => (isSound([...path, key]) ? valueAt(yaml.value, [...path, key]) : undefined);
-      const program = programNamed(at('program'));
+      const [program, written] = [programNamed(at('program')), at('database')];
+      const [database, chosen] = [valueAt(written, ['name']) ?? written, valueAt(written, ['engine'])];
+      const servers = serversOf(service.path, yaml);
       return {
-        ...{ service, name, path, program, user: at('user'), database: at('database') },
+        ...{ service, name, path, program, user: at('user'), database, chosen, servers },
+        engine: program?.database ?? chosen ?? servers[0]?.engine,
         runsPhp: isYes(at('php') as Parameters<typeof isYes>[0]) || (program ?? at('conf')) !== undefined,
         hasOtherWriter: (at('proxy') ?? at('compose')) !== undefined,
         isShared: valueAt(yaml.value, [...path, 'user']) === undefined,
@@ -22,6 +27,12 @@ const sitesIn = ({ services, isSound }: Draft, yaml: YamlText) =>
       };
     }),
   );
+
+const serversOf = (service: YamlPath, yaml: YamlText) =>
+  writtenDatabases(yaml.value, service).map(({ engine, at }) => ({
+    engine,
+    names: [valueAt(yaml.value, [...at, 'names'])].flat().filter((name) => typeof name === 'string'),
+  }));
 
 const programAllowsUser: Rule = (draft, yaml) =>
   sitesIn(draft, yaml).flatMap(({ program, user, placeOf }) =>
@@ -35,22 +46,42 @@ const programAllowsUser: Rule = (draft, yaml) =>
   );
 
 const databaseHasServer: Rule = (draft, yaml) =>
-  sitesIn(draft, yaml).flatMap(({ service, name, database, placeOf }) =>
-    database === undefined || valueAt(yaml.value, [...service.path, 'database']) !== undefined
-      ? []
-      : fault('config/site-database-without-server', {
-          place: placeOf('database'),
-          message: `${name} has a database, but ${service.name} has no database server.`,
-          remedy: `Write next to the address of ${service.name}: database: mariadb`,
-        }),
-  );
+  sitesIn(draft, yaml).flatMap(({ service, name, database, chosen, servers, placeOf }) => {
+    const engine = typeof chosen === 'string' ? chosen : undefined;
+    const isWritten = valueAt(yaml.value, [...service.path, 'database']) !== undefined;
+    const isOther = engine !== undefined && servers.length > 0 && servers.every((each) => each.engine !== engine);
+    if (database === undefined || (isWritten && !isOther)) return [];
+    return fault('config/site-database-without-server', {
+      place: placeOf('database'),
+      message: `${name} has a database, but ${service.name} has no ${isOther ? engine : 'database server'}.`,
+      remedy: isOther
+        ? `Change its engine, or add the server to ${service.name}: database: [${visible(servers[0]?.engine ?? '')}, ${engine}]`
+        : `Write next to the address of ${service.name}: database: ${engine ?? 'mariadb'}`,
+    });
+  });
+
+/** The site would get an empty database in the first server, and its restore would take that one back. */
+const databaseInFirstServer: Rule = (draft, yaml) =>
+  sitesIn(draft, yaml).flatMap(({ name: site, database, chosen, servers, placeOf }) => {
+    const at = servers.findIndex(({ names }) => names.some((name) => name === database));
+    const [first = '', engine = ''] = [servers[0]?.engine, servers[at]?.engine];
+    if (typeof database !== 'string' || chosen !== undefined || at < 1) return [];
+    return fault('config/site-database-engine', {
+      place: placeOf('database'),
+      message: visible(`${database} is a database of ${engine}, but ${site} would get a new one in ${first}.`),
+      remedy: visible(`Name its server: ${databaseField({ name: database, engine, at })}`),
+    });
+  });
 
 const databaseOfOneUser: Rule = (draft, yaml) =>
-  sitesIn(draft, yaml).flatMap(({ database, user, placeOf }, at, all) => {
+  sitesIn(draft, yaml).flatMap(({ database, engine, user, placeOf }, at, all) => {
     const other = all.find(
-      (each, index) => each.user !== user && database === (each.program?.name ?? (index < at && each.database)),
+      (each, index) =>
+        each.user !== user &&
+        each.engine === engine &&
+        database === (each.program?.name ?? (index < at && each.database)),
     );
-    return database === undefined || other === undefined
+    return typeof database !== 'string' || other === undefined
       ? []
       : fault('config/site-database-shared', {
           place: placeOf('database'),
@@ -125,19 +156,18 @@ const namesHaveSites: Rule = (draft, yaml) =>
   draft.services.flatMap((service) => {
     const sites = sitesIn(draft, yaml).filter((site) => site.service === service);
     const without = sites.find(({ user, runsPhp, database, program }) => user && runsPhp && !(database ?? program));
-    const [name] = [valueAt(yaml.value, [...service.path, 'database'])]
-      .flat()
-      .flatMap((engine) => valueAt(engine, ['names']) ?? [])
-      .filter((each) => !sites.some(({ database }) => database === each));
-    if (without === undefined || typeof name !== 'string') return [];
+    const unclaimed = without?.servers
+      .flatMap(({ engine, names }, at) => names.map((name) => ({ name, engine, at })))
+      .find(({ name, engine }) => !sites.some((site) => site.database === name && site.engine === engine));
+    if (without === undefined || unclaimed === undefined) return [];
     return warning('config/database-without-site', {
       place: without.placeOf('user'),
-      message: `${without.user} gets no login to the database ${visible(name)}.`,
-      remedy: `Add to the site that uses it: database: ${visible(name)}`,
+      message: `${without.user} gets no login to the database ${visible(unclaimed.name)}.`,
+      remedy: `Add to the site that uses it: ${visible(databaseField(unclaimed))}`,
     });
   });
 
 export const userRules: readonly Rule[] = [
   ...[programAllowsUser, sharedUsers, othersHaveUsers, foldersHaveSites],
-  ...[databaseHasServer, databaseOfOneUser, namesHaveSites],
+  ...[databaseHasServer, databaseInFirstServer, databaseOfOneUser, namesHaveSites],
 ];

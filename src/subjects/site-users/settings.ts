@@ -50,9 +50,9 @@ const shareOf = (allWorkers: number, pools: number) => {
 const allSites = ({ services }: ClusterConfig): readonly SiteConfig[] =>
   services.flatMap(({ server }) => server?.sites ?? []);
 
-const loginsOf = ({ server, databases }: ServiceConfig): readonly Login[] =>
-  (server?.sites ?? []).filter(hasUser).flatMap(({ user, program, database = program }) => {
-    const engine = program === undefined ? databases?.[0]?.engine : programNamed(program)?.database;
+const loginsOf = ({ server }: ServiceConfig): readonly Login[] =>
+  (server?.sites ?? []).filter(hasUser).flatMap(({ user, program, database = program, databaseEngine }) => {
+    const engine = databaseEngine ?? programNamed(program)?.database;
     return engine === undefined || database === undefined ? [] : { engine, database, user };
   });
 

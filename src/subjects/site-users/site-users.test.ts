@@ -3,6 +3,7 @@ import { printNewFile } from '../../config/new-file.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { desiredState } from '../../plan/desired.ts';
 import { textOf } from '../../plan/element.ts';
+import { sitesOf } from '../one-site.ts';
 import { copiedFolders } from '../uploads/copied-folder.ts';
 import { foldersByUser } from '../uploads/folder-owner.ts';
 import { readFolders } from '../uploads/folders-seen.ts';
@@ -38,6 +39,8 @@ const configOf = (text: string) => {
 };
 
 const [withDatabase, mariadb] = [`${php}, user: shop, database: shop`, 'database: mariadb'];
+const inMariadb = `${php}, user: shop, database: { name: shop, engine: mariadb }`;
+const bothServers = 'database: [postgresql, { engine: mariadb, names: [shop] }]';
 
 describe('user: of a site', () => {
   it.each([
@@ -47,6 +50,8 @@ describe('user: of a site', () => {
     ['field-without-root', 13, { blog: 'conf: ./a.conf, user: blog' }],
     ['site-user-unsupported', 13, { blog: 'program: dokuwiki, user: blog' }],
     ['site-database-without-server', 12, { shop: withDatabase }],
+    ['site-database-without-server', 12, { shop: inMariadb, more: 'database: postgresql' }],
+    ['site-database-engine', 12, { shop: withDatabase, more: bothServers }],
     ['site-database-shared', 13, { shop: withDatabase, blog: `${php}, user: blog, database: shop`, more: mariadb }],
     ['site-user-shared', 13, { blog: `${php}, user: shop` }],
     ['site-without-user', 13, { blog: php }],
@@ -67,6 +72,20 @@ describe('user: of a site', () => {
       hidden: ['/srv/relais/blog.test', '/var/log/nginx'],
     });
     expect(config.services[0]?.databases?.[0]?.names).toEqual(['blog']);
+  });
+
+  it('gives a site its database in the second server, by the remedy of the warning', () => {
+    const { diagnostics } = readConfig(fileWith({ more: bothServers }), 'relais.yaml');
+    const { remedy = '' } = diagnostics.find(({ code }) => code === 'config/database-without-site') ?? {};
+    const [shop, blog] = [`${php}, user: shop, ${remedy.split('uses it: ')[1]}`, `${php}, user: blog, database: shop`];
+    const more = bothServers.replace('postgresql', '{ engine: postgresql, names: [shop] }');
+    const config = configOf(fileWith({ shop, blog, more }));
+    expect(settingsOf(config, 16).logins).toMatchObject([
+      { engine: 'mariadb', database: 'shop', user: 'shop' },
+      { engine: 'postgresql', database: 'shop', user: 'blog' },
+    ]);
+    expect(config.services[0]?.databases?.map(({ names }) => names)).toEqual([[], []]);
+    expect(sitesOf(config).map(({ database }) => database?.engine)).toEqual(['mariadb', 'postgresql']);
   });
 
   it.each([

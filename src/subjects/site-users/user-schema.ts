@@ -1,4 +1,5 @@
 /** The fields `user:` and `database:` of a site. */
+import * as z from 'zod';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described } from '../../config/schema/fields.ts';
 
@@ -25,7 +26,7 @@ export const siteUserSchema = described(
   'shop',
 );
 
-export const siteDatabaseSchema = described(
+const name = described(
   textOf({
     code: 'config/bad-database-name',
     why: (text) => {
@@ -37,6 +38,14 @@ export const siteDatabaseSchema = described(
     pattern: '^[A-Za-z0-9_]{1,63}$',
     remedy: 'Write the name that the settings of your application have: database: shop.',
   }),
-  'The database of this site, in the first server under the service’s database. relais creates it. The site’s user logs in at localhost without a password.',
+  'The name of the database.',
+  'shop',
+);
+
+const engine = described(z.enum(['mariadb', 'postgresql']), 'The server of the service that has it.', 'mariadb');
+
+export const siteDatabaseSchema = described(
+  z.union([name, z.strictObject({ name, engine })]),
+  'The database of this site. relais creates it, by default in the first server under the service’s database. The site’s user logs in at localhost without a password.',
   'shop',
 );

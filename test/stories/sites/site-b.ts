@@ -94,13 +94,13 @@ services:
   web:
     address: ${addresses[0]}/24
     tls: { issuer: own, redirect: no }
-    database: [mariadb, postgresql]
+    database: [postgresql, mariadb]
     sync: [${notes.data}]
     valkey: yes${version === 'half' ? brokenWorker : ''}
     nginx:
       packages: [php-mysql]
       sites:
-        ${siteName}: { root: ./members, php: yes, user: shop, database: ${databaseName}, busy: ./busy.html }
+        ${siteName}: { root: ./members, php: yes, user: shop, database: { name: ${databaseName}, engine: mariadb }, busy: ./busy.html }
         ${stackSite}: { compose: { file: ./compose.yaml, volumes: { ${appVolumes}, settings: sync } } }
         blog.test: { program: wordpress, user: blog }
         ${minifluxSite}: { compose: ./reader/compose.yaml }

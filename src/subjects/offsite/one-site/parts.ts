@@ -12,7 +12,7 @@ import { jobUnit } from '../../jobs/job-units.ts';
 import { migrationsOf } from '../../migrations/migration.ts';
 import { programFolder } from '../../packaged/packaged-program.ts';
 import { programNamed } from '../../packaged/program-list.ts';
-import { poolName } from '../../site-users/names.ts';
+import { databaseField, poolName } from '../../site-users/names.ts';
 import { usedBackends } from '../../websites/backends.ts';
 
 export interface OneSite {
@@ -101,15 +101,15 @@ const describe = (site: SiteConfig, service: ServiceConfig, config: ClusterConfi
     pool: php && user !== undefined ? poolName(site) : undefined,
     scripts: php && user === undefined ? (code ?? programNamed(program)?.root) : undefined,
   };
-  return { site, service, backend, roots, parts, database: databaseOf(site, service, backend) };
+  return { site, service, backend, roots, parts, database: databaseOf(site, backend) };
 };
 
-const databaseOf = (site: SiteConfig, service: ServiceConfig, backend?: BackendConfig): OneSite['database'] => {
+const databaseOf = (site: SiteConfig, backend?: BackendConfig): OneSite['database'] => {
   const definition = backend?.server.compose?.stack?.definition.reveal();
   const account = definition ? (JSON.parse(definition) as StackDefinition).account : undefined;
   if (account !== undefined) return { engine: account.engine, name: account.database };
   const { program, database: name = program } = site;
-  const engine = program === undefined ? service.databases?.[0]?.engine : programNamed(program)?.database;
+  const engine = site.databaseEngine ?? programNamed(program)?.database;
   return engine === undefined || name === undefined ? undefined : { engine, name };
 };
 
@@ -140,8 +140,13 @@ const findUnknown = (one: OneSite, others: readonly OneSite[]): Refusal | undefi
   if (roots.length === 0 && (backend ?? site.program) === undefined) return ['relais does not run its application'];
   if (database?.name === 'all') return ['the name of its database stands for all databases'];
   const unclaimed = service.databases
-    ?.flatMap(({ names = [] }) => names)
-    .find((name) => others.every((other) => other.database?.name !== name));
+    ?.flatMap(({ engine, names = [] }, at) => names.map((name) => ({ name, engine, at })))
+    .find(({ name, engine }) =>
+      others.every(({ database: theirs }) => theirs?.name !== name || theirs.engine !== engine),
+    );
   if (database !== undefined || unclaimed === undefined || !writesAnywhere(site)) return undefined;
-  return [`it may use the database ${unclaimed}`, `Add this to the site that uses it: database: ${unclaimed}`];
+  return [
+    `it may use the database ${unclaimed.name}`,
+    `Add this to the site that uses it: ${databaseField(unclaimed)}`,
+  ];
 };
