@@ -1,13 +1,11 @@
 import { setTimeout as pass } from 'node:timers/promises';
 
-/** On a slow machine, looks and the cluster take longer alike. So it gives up only after the limit and so many looks. */
-const fewestLooks = 12;
-
 /**
  * Repeats a look until it does not throw. Unlike `vi.waitFor`, it pauses as long as the last look took: a status of a large site needs all processors for
  * seconds, and the cluster that it waits for needs them, too. Prints what it waits for.
+ * @param fewestLooks On a slow machine, looks and the cluster take longer alike. So it gives up only after the limit and so many looks.
  */
-export const lookUntil = async <T>(look: () => Promise<T>, limitMs: number): Promise<T> => {
+export const lookUntil = async <T>(look: () => Promise<T>, limitMs: number, fewestLooks = 12): Promise<T> => {
   const endMs = Date.now() + limitMs;
   for (let looks = 1; ; looks += 1) {
     const beganMs = Date.now();

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { expect, vi } from 'vitest';
 import type { Lab } from '../../src/extras/lab/lab.ts';
 import { bytesOf } from '../../src/formats/bytes-as-text.ts';
-import { adminOf, patiently } from '../real/admin.ts';
+import { adminOf } from '../real/admin.ts';
 import type { Probe } from '../support/probes/probe.ts';
 import { startVisitors, type Visitors } from '../support/probes/visitors.ts';
 import { resolveName } from '../support/probes/work/delegated-name.ts';
@@ -200,9 +200,10 @@ export class Scene implements WatchedSite {
     if (problems.length > 0) throw new Error(problems.join('\n'));
   }
 
+  /** No look is cut short: that of WordPress reads one more article after each event. */
   async #expectAllWork(): Promise<void> {
     for (const { name, look } of this.#looks)
-      await vi.waitFor(async () => expect(await look(), name).toEqual([]), patiently(copyLimitMs));
+      await lookUntil(async () => expect(await look(), name).toEqual([]), copyLimitMs, 1);
   }
 
   async #expectGreen(): Promise<void> {
