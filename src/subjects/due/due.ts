@@ -25,6 +25,8 @@ const programHead = `#!/usr/bin/perl
 
 const watchService = `[Unit]
 Description=Looks whether work is late that nobody would miss at once, and sends a message
+# Its timer starts it after each daemon-reload, and an apply has several in a row.
+StartLimitIntervalSec=0
 
 [Service]
 Type=oneshot
