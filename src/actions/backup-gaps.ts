@@ -50,6 +50,8 @@ export const describeGaps = (what: string, { missing, rights }: Kept): readonly 
 /** Says which numbers no new row gets, so that an invoice of a lost order does not come to stand below another one. */
 export const describeNumbers = ({ table, from, to, isKnown }: LostNumbers): string => {
   const range = `${from.toLocaleString('en')} to ${to.toLocaleString('en')}`;
+  if (isKnown && from === to)
+    return `${visible(table)}: the row with the number ${to.toLocaleString('en')} is missing or was never written. No new row gets this number.`;
   return isKnown
     ? `${visible(table)}: rows with the numbers ${range} are missing or were never written. No new row gets these numbers.`
     : `${visible(table)}: rows that were entered after the backup are missing. They had numbers from ${from.toLocaleString('en')} on; new rows begin after ${to.toLocaleString('en')}.`;

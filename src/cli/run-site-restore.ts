@@ -59,7 +59,8 @@ const proposalLines = ({ parts, database }: OneSite, proposal: Proposal): readon
       ({ change, count, first }) => `            ${count} ${change}: ${first.join(', ')}${count > 3 ? ', …' : ''}`,
     ),
     ...(stopped.length === 0 ? [] : [`  pauses    ${stopped.join(', ')}`]),
-    'Its visitors get the maintenance page meanwhile. All that is replaced is kept.',
+    'The site loses what was written since then, such as orders. All that is replaced is kept.',
+    'Its visitors get the maintenance page meanwhile.',
     'Sessions, Valkey and settings stay as they are.',
   ];
 };
@@ -71,7 +72,10 @@ const endLines = (site: OneSite, { record, state, tables }: Outcome, config: Clu
     state === undefined ? `${name} runs again.` : `${name} is back at ${state.time}.`,
     ...(site.site.maintenance === undefined ? [] : ['To open it, remove its maintenance:, and run relais apply.']),
     ...(tables?.numbers ?? []).map(describeNumbers),
-    ...(tables?.databases ?? []).map((each) => `The replaced tables stay in the database ${each}, until you drop it.`),
+    ...(tables?.databases ?? []).map(
+      (each) =>
+        `The replaced tables, with the newer rows, stay in the database ${each} until you drop it. Read them as root.`,
+    ),
     ...site.roots.map((root) => `${root} is unchanged. The next apply deploys the version that is there.`),
     ...(kept === undefined
       ? []

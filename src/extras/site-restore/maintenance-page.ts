@@ -5,7 +5,9 @@ import { command, script } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { isFault } from '../../diagnostic/diagnostic.ts';
+import type { Difference } from '../../plan/difference.ts';
 import { isEmpty } from '../../plan/plan.ts';
+import { apartFromRelais } from '../../plan/record/new-in-relais.ts';
 import { migrationsOf } from '../../subjects/applications.ts';
 import { halfRestored, sitesOf } from '../../subjects/one-site.ts';
 import { unconfirmed } from '../../work/rollback-timer/timer-commands.ts';
@@ -26,19 +28,29 @@ export const applyFront = async (nodes: SiteNodes, front: Front): Promise<void> 
 
 /** A difference that both plans have is not about the maintenance page. */
 export const refuseOtherChanges = async (nodes: SiteNodes): Promise<void> => {
-  const differencesOf = async (front: Front): Promise<readonly string[]> => {
+  const differencesOf = async (front: Front): Promise<readonly Difference[]> => {
     await using planned = await planFront(nodes, front);
-    return planned.plan.differences
-      .filter(({ title }) => !/^record of the last apply|may not have read its/.test(title))
-      .map(({ node, title }) => `${node}: ${title}`);
+    return planned.plan.differences.filter(
+      ({ title }) => !/^record of the last apply|may not have read its/.test(title),
+    );
   };
-  const whenOpen = await differencesOf('as in the file');
-  const other = whenOpen.length > 0 && (await differencesOf('closed')).find((each) => whenOpen.includes(each));
-  if (other)
+  const nameOf = ({ node, title }: Difference): string => `${node}: ${title}`;
+  const whenOpen = (await differencesOf('as in the file')).map(nameOf);
+  if (whenOpen.length === 0) return;
+  const inBoth = (await differencesOf('closed')).filter((each) => whenOpen.includes(nameOf(each)));
+  const [other] = apartFromRelais(inBoth).others;
+  const deploys = 'An apply also deploys your folders, with their migrations.';
+  if (other !== undefined)
     throw refusal(
       'site-restore/not-applied',
-      `${nodes.config.file} has changes that are not applied, such as ${other}.`,
-      'Apply them first, or take them out of the file. To see them: relais plan',
+      `The nodes differ from ${nodes.config.file}, such as in ${nameOf(other)}.`,
+      `Apply the file first, or take its changes out. To see them: relais plan\n${deploys}`,
+    );
+  if (inBoth.length > 0)
+    throw refusal(
+      'site-restore/not-applied',
+      'The last apply was made by another version of relais.',
+      `Restore with that version, or run relais apply first.\n${deploys}`,
     );
 };
 

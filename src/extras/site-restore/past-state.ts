@@ -1,6 +1,6 @@
 /** Gets the files and the version of a moment ready next to the live ones, or refuses that moment. */
 import * as z from 'zod';
-import { quote } from '../../command/quote.ts';
+import { fileWord, quote } from '../../command/quote.ts';
 import { migrationsSchema, type RestoreRecord, restoreCommand, sitesOf } from '../../subjects/one-site.ts';
 import { call, callAll, keptFolder, refusal, type SiteNodes, type Stopped } from './site-nodes.ts';
 
@@ -78,15 +78,27 @@ const fetchStored = async (nodes: SiteNodes, when: string, copy: string): Promis
   return { ...compared, target: { at }, time };
 };
 
-const notInStore = ({ parts, config }: SiteNodes, { time, before, after }: z.output<typeof foundSchema>): Stopped =>
-  refusal(
+const notInStore = (nodes: SiteNodes, { at, time, before, after }: z.output<typeof foundSchema>): Stopped => {
+  const { parts, database, config } = nodes;
+  const restore = (one: z.output<typeof moment>): string =>
+    `  ${restoreCommand(parts.name, config)} --to ${quote(one.time)}`;
+  const why = before ? 'they changed between the snapshots around that time' : 'its snapshots begin later';
+  return refusal(
     'site-restore/no-moment',
-    `The store does not have the files of ${parts.name} as of ${time}: ${before ? 'they changed after the snapshot before' : 'its snapshots begin later'}.`,
+    `The store does not have the files of ${parts.name} as of ${time}: ${why}.`,
     [
-      'Take the moment of a snapshot:',
-      ...[before, after].flatMap((one) => (one ? `${restoreCommand(parts.name, config)} --to ${quote(one.time)}` : [])),
+      `Take the moment of a snapshot${database ? ', for files and rows' : ''}.`,
+      ...(before ? [`${at - before.at} s earlier:`, restore(before)] : []),
+      ...(after ? [`${after.at - at} s later, which may have the damage:`, restore(after)] : []),
+      ...(before && database
+        ? [
+            'To get the rows of your time afterwards, if no migration ran in between:',
+            `  relais backup restore ${quote(database.name)}${fileWord(config.file)} --engine ${database.engine} --to ${quote(time)}`,
+          ]
+        : []),
     ].join('\n'),
   );
+};
 
 const findObstacle = (
   { parts, database, roots, config }: SiteNodes,
