@@ -239,7 +239,7 @@ const serviceRows = (
     ...asked.map((page, index) => [
       '',
       index === 0 ? site : '',
-      `${moreAddresses.length === 0 || visitedAt !== undefined ? '' : `${page.address}: `}${printPage(site, page.answer)}`,
+      `${moreAddresses.length === 0 || visitedAt !== undefined ? '' : `${page.address}: `}${page.isClosed ? 'maintenance page (visitors get 503): ' : ''}${printPage(site, page.answer)}`,
     ]),
     ...printCertificates(site, nodes).map((text) => ['', '', text]),
   ]),

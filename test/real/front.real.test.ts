@@ -119,6 +119,7 @@ services:
       const { findings, services } = await status();
       const added = findings.filter(({ code }) => !before.findings.some((each) => each.code === code));
       expect(added).toMatchObject([{ code: 'status/maintenance-page', severity: 'note' }]);
+      expect(services[0]?.pages.flatMap(({ site, isClosed }) => (isClosed ? site : []))).toEqual([shop]);
       expect(services[0]?.carriers).toEqual(before.services[0]?.carriers);
       await on(
         services[0]?.carriers[0] ?? '',

@@ -197,6 +197,8 @@ export interface PageStatus {
   readonly address: string;
   readonly site: string;
   readonly answer: PageAnswer;
+  /** The file closes the site. relais gets the maintenance page with HTTP 200, and visitors with 503. */
+  readonly isClosed?: true;
 }
 
 export type PageAnswer =

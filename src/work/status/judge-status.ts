@@ -56,7 +56,11 @@ export const judgeStatus = (observed: Observed): ClusterStatus => {
       })),
       prefer: service.prefer,
       routed: routedOf(service, observed.answers),
-      pages: observed.pages.get(service.name) ?? [],
+      pages: (observed.pages.get(service.name) ?? []).map((page) =>
+        service.server?.sites.some(({ serverName, maintenance }) => serverName === page.site && maintenance)
+          ? { ...page, isClosed: true as const }
+          : page,
+      ),
       ...(service.address.door && { visitedAt: visitedAt(service.address), doors: observed.doors ?? [] }),
     }),
   );
