@@ -119,14 +119,15 @@ const faultsIn = (
   content: ControllerContent,
 ): readonly Diagnostic[] => {
   const found = [...folders.values(), ...texts.values()].flatMap(({ diagnostics }) => diagnostics);
+  const unreadable = new Set([...texts.values()].flatMap(({ diagnostics }) => diagnostics.map(({ place }) => place)));
   return [
     ...found,
     ...[...config.services, ...config.backends].flatMap(({ server }) => server?.compose?.stack?.diagnostics ?? []),
     ...unknownContainers(config),
     ...unfitContent(config, folders, content),
     ...boundAddresses(config, content.textOf),
-    ...ownFileFaults(config, content),
     // An unreadable file already has a diagnostic.
+    ...ownFileFaults(config, content).filter(({ place }) => !unreadable.has(place)),
     ...(found.some(isFault) ? [] : config.services.flatMap((service) => checkOwnCertificate(service, content))),
   ];
 };
@@ -179,9 +180,9 @@ const filesOf = (config: ClusterConfig): ReadonlyMap<string, Place> =>
     ...serversIn(config).flatMap(({ conf, files, place }) =>
       [conf, files?.unit, files?.environment].flatMap((name) => (name === undefined ? [] : [[name, place] as const])),
     ),
-    ...sitesOf(config).flatMap(({ conf, busyPage, basicAuth, maintenance, place }) =>
+    ...sitesOf(config).flatMap(({ conf, busyPage, basicAuth, maintenance, place, filePlaces }) =>
       [conf, busyPage, basicAuth?.file, maintenance?.page].flatMap((name) =>
-        name === undefined ? [] : [[name, place] as const],
+        name === undefined ? [] : [[name, filePlaces?.get(name) ?? place] as const],
       ),
     ),
   ]);

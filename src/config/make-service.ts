@@ -233,7 +233,9 @@ export const makeServer = (
     kind,
     sites: Object.entries(content.sites ?? {}).map(([serverName, written]) => {
       const site: SiteConfig = {
-        ...makeSite(serverName, written, nodes, file, yaml.keyPlace([...at, kind, 'sites', serverName])),
+        ...makeSite(serverName, written, nodes, file, (...field) =>
+          yaml.keyPlace([...at, kind, 'sites', serverName, ...field]),
+        ),
         ...(trustedProxies.length > 0 && { isBehindProxy: true }),
       };
       const stack = stacks.get(serverName);

@@ -9,6 +9,20 @@ import type { DrillPage, SiteConfig } from './site-config.ts';
 
 export const makeSite = (
   serverName: string,
+  written: SitesContent[string],
+  nodes: readonly NodeConfig[],
+  file: string,
+  placeOf: (...field: readonly string[]) => Place,
+): SiteConfig => {
+  const site = makeFields(serverName, written, nodes, file, placeOf());
+  const { conf, busyPage: busy, basicAuth, maintenance } = site;
+  const files = Object.entries({ conf, busy, 'basic-auth': basicAuth?.file, maintenance: maintenance?.page });
+  const places = files.flatMap(([field, path]) => (path === undefined ? [] : [[path, placeOf(field)] as const]));
+  return places.length === 0 ? site : { ...site, filePlaces: new Map(places) };
+};
+
+const makeFields = (
+  serverName: string,
   {
     root,
     public: shown,

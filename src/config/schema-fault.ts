@@ -101,9 +101,8 @@ const unknownKey = (path: YamlPath, yaml: YamlText): Found => {
   const why = schemas.map((schema) => lackingFields.get(schema)?.[key]).find((each) => each !== undefined);
   // In `password: {x}`, x is the password.
   const isSecret = parent.some((step) => isSecretName(String(step)));
-  const meant = why === undefined ? nearest(key, known) : undefined;
-  const isOfServer = parent.at(-2) === 'sites' && keysOf(schemaAt(fileSchema, parent.slice(0, -2))).includes(key);
-  const otherwise = isOfServer ? 'Move it up, next to sites.' : `Use one of ${known.join(', ')}, or take it out.`;
+  const meant = why === undefined ? (nearest(key, known) ?? withSameStem(key, known)) : undefined;
+  const otherwise = rightPlace(key, parent) ?? `Use one of ${known.join(', ')}, or take it out.`;
   const diagnostic = fault('config/unknown-key', {
     place,
     message: `${fieldName(parent)} has no field ${isSecret ? 'like this one' : shown(key)}${meant === undefined ? '.' : `; did you mean “${meant}”?`}`,
@@ -116,6 +115,21 @@ const unknownKey = (path: YamlPath, yaml: YamlText): Found => {
           : `Write ${meant}.`,
   });
   return { path, diagnostic, ...(meant !== undefined && { meant: [...parent, meant] }) };
+};
+
+/** `migrations` for `migrate`. */
+const withSameStem = (key: string, known: readonly string[]): string | undefined => {
+  const [only, second] = known.filter((each) => key.length > 6 && each.startsWith(key.slice(0, 6)));
+  return second === undefined ? only : undefined;
+};
+
+/** For a field of the web server at a site, and for a field of a site at its service or web server. */
+const rightPlace = (key: string, parent: YamlPath): string | undefined => {
+  const isAt = (...path: YamlPath): boolean => keysOf(schemaAt(fileSchema, path)).includes(key);
+  if (parent.at(-2) === 'sites' && isAt(...parent.slice(0, -2))) return 'Move it up, next to sites.';
+  return isAt(...parent, 'sites', 'site.test') || isAt(...parent, 'nginx', 'sites', 'site.test')
+    ? 'Move it down, into one of the sites.'
+    : undefined;
 };
 
 /** Whether a map of names and values has `nvpairs`, which belongs into a list of sets. */
@@ -176,7 +190,7 @@ const wrongKind = (path: YamlPath, yaml: YamlText, choices: readonly string[] = 
 
 /** `packages: php-mysql php-gd` instead of a list. */
 const isListOfWords = (value: unknown, example: string): value is string =>
-  typeof value === 'string' && /^\w+: \[ [\w.-]+/.test(example) && /^\s*[\w.+-]+([\s,]+[\w.+-]+)*\s*$/.test(value);
+  typeof value === 'string' && /^[\w-]+: \[ [\w.-]+/.test(example) && /^\s*[\w./+-]+([\s,]+[\w./+-]+)*\s*$/.test(value);
 
 const kindOf = (value: unknown): string => {
   if (value === null) return 'empty';

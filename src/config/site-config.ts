@@ -51,6 +51,8 @@ export interface SiteConfig {
   readonly maintenance?: { readonly page?: string };
   readonly expect?: ExpectedPage;
   readonly place: Place;
+  /** The lines that name its files on the controller, by their paths. */
+  readonly filePlaces?: ReadonlyMap<string, Place>;
 }
 
 interface BasicAuth {

@@ -112,7 +112,7 @@ const leftOut = (folder: string, paths: readonly string[], place?: Place): reado
         note('site/left-out', {
           message: `relais copies ${folder} to the web server, but not ${some(paths)}.`,
           remedy:
-            'relais does not copy hidden files (except .well-known, .htaccess and .user.ini), backup copies of editors (~) and its own files. If the program of the site needs a hidden file such as .env, name the folder that visitors see: public: public. All other files are then copied for the program.',
+            'relais does not copy hidden files (except .well-known, .htaccess and .user.ini), backup copies of editors (~), its own files, and keys or passwords that they name. If the program of the site needs a hidden file such as .env, name the folder that visitors see: public: public. All other files are then copied for the program.',
           place,
         }),
       ];

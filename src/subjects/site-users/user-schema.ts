@@ -32,11 +32,12 @@ const name = described(
     why: (text) => {
       if (!/^[A-Za-z0-9_]{1,63}$/.test(text)) return 'is not made of up to 63 letters, digits and _';
       return /^(mariadb|mysql|sys|relais|(information|performance)_schema|postgres(ql)?|template[01])$/i.test(text)
-        ? 'is the name of a database server, or of its own database'
+        ? 'is the name of a database server, or of a system database'
         : undefined;
     },
     pattern: '^[A-Za-z0-9_]{1,63}$',
-    remedy: 'Write the name that the settings of your application have: database: shop.',
+    remedy:
+      'Write a name of letters, digits and _ that no other site has, here and in the settings of your application.',
   }),
   'The name of the database.',
   'shop',

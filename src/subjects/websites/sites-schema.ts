@@ -57,7 +57,7 @@ const usersRemedy =
 const usersPath = z.string().check(({ value, issues }) => {
   if (!value.includes(':') && path(usersRemedy).safeParse(value).success) return;
   const params = { code: 'config/bad-path', remedy: usersRemedy };
-  issues.push({ code: 'custom', input: value, message: 'is not the path of an htpasswd file.', params });
+  issues.push({ code: 'custom', input: value, message: 'this is not the path of an htpasswd file.', params });
 });
 
 /** The fields that define what visitors get. A site has exactly one of them. */

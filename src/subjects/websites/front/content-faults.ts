@@ -24,9 +24,10 @@ const hashes = [
 ];
 
 /** No message quotes the file: a wrong line may be a password. */
-const usersFaults = ({ basicAuth, place }: SiteConfig, { secretOf }: ControllerContent): readonly Diagnostic[] => {
+const usersFaults = ({ basicAuth, filePlaces }: SiteConfig, { secretOf }: ControllerContent): readonly Diagnostic[] => {
   if (basicAuth === undefined) return [];
   const { file } = basicAuth;
+  const place = filePlaces?.get(file);
   const add = `echo "anna:$(openssl passwd -6)" >>${quote(file)}`;
   const lines = userLines(secretOf(file).reveal());
   if (lines.length === 0)

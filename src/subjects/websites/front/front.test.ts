@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { checkControllerContent } from '../../../actions/controller-content.ts';
 import { secret } from '../../../command/secret.ts';
 import { readConfig } from '../../../config/read-config.ts';
 import { isFault } from '../../../diagnostic/diagnostic.ts';
@@ -51,6 +52,27 @@ const textOf = (fields: Fields): string =>
   filesOf(fields)
     .map(({ content }) => (typeof content === 'string' ? content : ''))
     .join('');
+
+describe('a field in the wrong place or form', () => {
+  it.each([
+    ['trusted-proxies: []', 'trusted-proxies: 10.0.0.0/8', 'Write a list: trusted-proxies: [10.0.0.0/8]'],
+    ['tls: own', 'maintenance: yes', 'Move it down, into one of the sites.'],
+    ['trusted-proxies: []', 'basic-auth: ./users', 'Move it down, into one of the sites.'],
+    ['root: ./a', 'root: ./a, migrations: make', 'Write migrate.'],
+  ])('in place of %s gets a remedy: %s', (good, bad, remedy) => {
+    const { diagnostics } = readConfig(fileWith({}).replace(good, bad), 'relais.yaml');
+    expect(diagnostics.filter(isFault)).toMatchObject([{ remedy }]);
+  });
+
+  it.each(['basic-auth', 'maintenance', 'busy'])(
+    'is reported once, at its line, if %s names no file',
+    async (field) => {
+      const config = configOf({ site: `proxy: "http://127.0.0.1:1",\n          ${field}: ./not-there.html` });
+      const { diagnostics } = await checkControllerContent(config, { cwd: '/' });
+      expect(diagnostics.filter(isFault)).toMatchObject([{ code: 'site/no-file', place: { line: 12 } }]);
+    },
+  );
+});
 
 describe('trusted proxies', () => {
   it.each([
