@@ -11,7 +11,8 @@ import type { StoryEvent } from '../story.ts';
 export const busyPages = (folder: string): Readonly<Record<string, string>> => ({
   'busy.html': '<meta charset="utf-8"><p>Trop de visiteurs à la fois.</p>\n',
   [`${folder}/failing.php`]: '<?php http_response_code(500);',
-  [`${folder}/slow.php`]: "<?php usleep(800000); echo 'ok';",
+  // The site has half of 16 workers, so it answers 20 a second. The 120 that may wait before a crowd is known then take 6 s.
+  [`${folder}/slow.php`]: "<?php usleep(400000); echo 'ok';",
   [`${folder}/stuck.php`]:
     "<?php for ($turn = 0; $turn < 100 && file_exists('/run/stuck'); $turn++) { usleep(200000); clearstatcache(); }",
 });
