@@ -20,7 +20,8 @@ const sitesIn = ({ services, isSound }: Draft, yaml: YamlText) =>
         ...{ service, name, path, program, user: at('user'), database, chosen, servers },
         engine: program?.database ?? chosen ?? servers[0]?.engine,
         runsPhp: isYes(at('php') as Parameters<typeof isYes>[0]) || (program ?? at('conf')) !== undefined,
-        hasOtherWriter: (at('proxy') ?? at('compose')) !== undefined,
+        isProxy: at('proxy') !== undefined,
+        isStack: at('compose') !== undefined,
         isShared: valueAt(yaml.value, [...path, 'user']) === undefined,
         mayHaveUser: at('root') !== undefined || program?.mayHaveUser === true,
         placeOf: (key: string) => yaml.valuePlace([...path, key]),
@@ -124,7 +125,9 @@ const foldersHaveSites: Rule = (draft, yaml) =>
   draft.services.flatMap((service) => {
     const sites = sitesIn(draft, yaml).filter((site) => site.service === service);
     const owned = sites.filter(({ user, runsPhp }) => user !== undefined && runsPhp);
-    const hasOthers = sites.some(({ isShared, runsPhp, hasOtherWriter }) => hasOtherWriter || (isShared && runsPhp));
+    // The folder may be theirs already, and a site with a user would take it from them.
+    const others = sites.filter(({ isShared, runsPhp, isProxy }) => isProxy || (isShared && runsPhp));
+    const hasOthers = others.length > 0 || sites.some(({ isStack }) => isStack);
     const written = valueAt(yaml.value, [...service.path, 'sync']);
     return (Array.isArray(written) ? written : []).flatMap((each: unknown, index) => {
       const at = [...service.path, 'sync', index];
@@ -143,8 +146,7 @@ const foldersHaveSites: Rule = (draft, yaml) =>
       return (hasOthers ? warning : fault)('config/folder-site', {
         place: yaml.valuePlace(at),
         message: `${visible(folder)} belongs to no site, so sites with a user can't use it.`,
-        remedy: `Name the site that writes there: ${owned
-          .slice(0, 3)
+        remedy: `Name the site that writes there: ${[...others.slice(0, 2), ...owned.slice(0, 2)]
           .map(({ name }) => `{ folder: ${visible(folder)}, site: ${name} }`)
           .join(' or ')}`,
       });

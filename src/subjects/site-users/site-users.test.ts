@@ -63,6 +63,13 @@ describe('user: of a site', () => {
     expect(diagnostics.map(({ code, place }) => [code, place?.line])).toContainEqual([`config/${name}`, line]);
   });
 
+  it('proposes the site of an application first for a folder that may be its own', () => {
+    const text = fileWith({ blog: 'proxy: "http://127.0.0.1:3000"', more: 'sync: [/srv/notes]' });
+    const { remedy } =
+      readConfig(text, 'relais.yaml').diagnostics.find(({ code }) => code === 'config/folder-site') ?? {};
+    expect(remedy?.match(/\w+\.test/g)).toEqual(['blog.test', 'shop.test']);
+  });
+
   it('shares out the machine, and keeps the user out of a site without one', () => {
     const more = `${mariadb}\n    sync: [{ folder: /srv/invoices, site: shop.test }]`;
     const config = configOf(fileWith({ shop: withDatabase, blog: `${php}, database: blog`, more }));
