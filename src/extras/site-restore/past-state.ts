@@ -82,7 +82,8 @@ const notInStore = (nodes: SiteNodes, { at, time, before, after }: z.output<type
   const { parts, database, config } = nodes;
   const restore = (one: z.output<typeof moment>): string =>
     `  ${restoreCommand(parts.name, config)} --to ${quote(one.time)}`;
-  const why = before ? 'they changed between the snapshots around that time' : 'its snapshots begin later';
+  const changed = `they changed ${after ? 'between the snapshots around that time' : 'after the last snapshot'}`;
+  const why = before ? changed : 'its snapshots begin later';
   return refusal(
     'site-restore/no-moment',
     `The store does not have the files of ${parts.name} as of ${time}: ${why}.`,
