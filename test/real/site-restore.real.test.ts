@@ -28,6 +28,7 @@ foreach ([${databases.map((each) => `new PDO(${each})`).join(', ')}] as $db) {
   if ($id) $db->exec("INSERT INTO orders VALUES ('$id')");
   $counts[] = $db->query('SELECT COUNT(*) FROM orders')->fetchColumn();
 }
+if (isset($_GET['late-file'])) sleep(5);
 if ($id) file_put_contents("${folder}/order-$id", $id);
 echo 'v${version} ', implode(' ', $counts), ' ', count(glob('${folder}/order-*'));`;
 
@@ -80,6 +81,7 @@ describe.skipIf(impossible !== undefined)('relais backup restore-site', { timeou
   const count = (site: string) => visit(site, '?count');
   const restore = (site: string, ...words: readonly string[]) => ['backup', 'restore-site', `${site}.test`, ...words];
   const moment = () => on('web1', 'cat /root/moment');
+  let refusal = '';
 
   /** Returns the answers of the site. */
   const orderDuring = async (site: string, work: Promise<unknown>): Promise<readonly string[]> => {
@@ -151,7 +153,9 @@ services:
     await everywhere('mkdir -p /run/systemd/system/relais-offsite.service.d');
     await everywhere(`printf '[Service]\\nRuntimeMaxSec=9min\\n' >/run/systemd/system/relais-offsite.service.d/test.conf
       systemctl daemon-reload`);
-    for (const site of ['shop', 'app', 'stack']) expect(await order(site)).toMatch(/^v1( 2)+$/);
+    for (const site of ['shop', 'app']) expect(await order(site)).toMatch(/^v1( 2)+$/);
+    // So the row is older than the last second before any snapshot that has the file.
+    expect(await order('stack', '?late-file')).toBe('v1 2 2');
     writeFiles(folder(), filesOf(2));
     await relais('apply', '--yes');
   });
@@ -161,6 +165,7 @@ services:
     for (const time of ['3d', between]) {
       const { exitCode, stderr } = await run(...restore('stack', '--to', time, '--dry-run'));
       expect([exitCode, stderr]).toEqual([1, expect.stringContaining('Take the moment of a snapshot')]);
+      refusal = stderr;
     }
     const shown = await readAll(...restore('shop', '--to', await moment(), '--dry-run', '-y'));
     expect(shown).toMatch(/replaces.*orders: 1 rows, 2 now.*1 removed.*Nothing was changed/s);
@@ -194,9 +199,13 @@ services:
     expect((await everywhere('pgrep -cu shop sleep || :')).toSorted()).toEqual(['0', '1']);
   });
 
-  it('takes a stack back with PostgreSQL', async () => {
+  it('takes a stack back with PostgreSQL, and gets its later rows by the command of the refusal', async () => {
     await whileBlogWrites(relais(...restore('stack', '--to', await moment(), '-y')));
-    expect([await count('stack'), await order('stack')]).toEqual(['v1 1 1', 'v1 2 2']);
+    expect(await count('stack')).toBe('v1 1 1');
+    const [, words = '', time = ''] = /relais (backup restore stack .*--to) '(.*)'/.exec(refusal) ?? [];
+    expect(words, refusal).toContain('--engine postgresql');
+    await whileBlogWrites(relais(...words.split(' '), time, '--yes'));
+    expect([await count('stack'), await order('stack')]).toEqual(['v1 2 1', 'v1 3 2']);
   });
 
   it('moves a site that is in maintenance, and continues the restore of its unit there', async () => {
