@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
@@ -16,7 +16,10 @@ beforeEach(() => {
   folder = mkdtempSync(path.join(tmpdir(), 'relais-unit-'));
   put(
     'agent',
-    text.replaceAll('/usr/local/lib/relais/health', `${folder}/health`).replaceAll('/proc/uptime', `${folder}/uptime`),
+    text
+      .replaceAll('/usr/local/lib/relais/health', `${folder}/health`)
+      .replaceAll('/proc/uptime', `${folder}/uptime`)
+      .replaceAll('/run/systemd/units', folder),
   );
   // Stand-ins for what the agent calls: the unit's state, what its pages answer, the node attribute here and there, a clock that only sleep moves.
   put(
@@ -42,14 +45,19 @@ const seen = (found: string, forSeconds = 5): void =>
   put('relais-apache2-ready.seen', `       999 ${found.padEnd(11)} ${1000 - forSeconds} http://inform.test/|||3|2\n`);
 
 /** @returns its exit code, and what the node attribute is then */
-const run = (action: string, interval = '5000', unit = 'apache2.service'): readonly [number | null, string] => {
+const run = (
+  action: string,
+  interval = '5000',
+  unit = 'apache2.service',
+  pages = 'http://inform.test/',
+): readonly [number | null, string] => {
   const { status } = spawnSync(path.join(folder, 'agent'), [action], {
     env: {
       PATH: `${folder}:${process.env.PATH ?? ''}`,
       HA_RSCTMP: folder,
       OCF_RESKEY_unit: unit,
       OCF_RESKEY_ready: 'apache2-ready',
-      OCF_RESKEY_pages: 'http://inform.test/',
+      OCF_RESKEY_pages: pages,
       OCF_RESKEY_CRM_meta_interval: interval,
     },
     timeout: 10_000,
@@ -60,6 +68,17 @@ const run = (action: string, interval = '5000', unit = 'apache2.service'): reado
 it('has visitors with its start where it answers at once', () => {
   expect(run('start')).toEqual([0, '1']);
   expect(read('relais-apache2-ready')).toBe('well');
+});
+
+it('starts no program for a stack that runs, and notices its end', () => {
+  const [unit, link] = ['compose-shop.service', path.join(folder, 'invocation:compose-shop.service')];
+  put('relais-apache2-ready.seen', '999 well 995 |||3|2\n');
+  symlinkSync('85e39d5c', link);
+  expect(run('monitor', '5000', unit, '')).toEqual([0, '']);
+  expect(read('called')).toBe('');
+  rmSync(link);
+  put('active', 'failed');
+  expect(run('monitor', '5000', unit, '')).toEqual([7, '0']);
 });
 
 it.each(['silent', 'errors', 'unavailable'])(

@@ -147,7 +147,7 @@ monitor() {
   if ! watched; then
     watch
     found=
-  elif [ "$found" = well ] && [ -n "$OCF_RESKEY_pages$OCF_RESKEY_listens" ]; then
+  elif [ "$found" = well ] && { [ -n "$OCF_RESKEY_pages$OCF_RESKEY_listens" ] || is_running_stack; }; then
     return
   fi
   state=$(cat "$state_file" 2>/dev/null)
@@ -165,6 +165,8 @@ monitor() {
   echo "ocf-exit-reason:$unit: still $found after $((now - since)) s" >&2
   exit 1
 }
+# Starts no program. systemd keeps this link for journald until the unit has ended; without it, systemd is asked.
+is_running_stack() { case $unit in compose-*) [ -L "/run/systemd/units/invocation:$unit" ] ;; *) false ;; esac }
 # Errors of a web server come from a program behind it, so a restart does not help.
 makes_no_pages() { case $unit in apache2.service | haproxy.service | nginx.service) ;; *) false ;; esac }
 serves_elsewhere() {
