@@ -195,14 +195,20 @@ const answerOf = (site: SiteConfig, form: Form): readonly string[] => {
   if (proxy !== undefined) return proxyLines(proxy, site, limitOf(portOfProxy(proxy)), form);
   const program = programNamed(site.program);
   if (program !== undefined) return programLines(site, program, limitOf(phpQueueOf(site)), form);
-  const links = site.user === undefined ? '' : `${refuseForeignLinks(documentRoot(site.serverName))} `;
   return [
     `root ${servedFolder(site)};`,
     ...(php === true ? refuseHiddenInServer(form) : [refuseHiddenPath(form)]),
     `index ${php === true ? 'index.php ' : ''}index.html;`,
-    `location / { ${links}try_files $uri $uri/ ${php === true ? '/index.php?$args' : '=404'}; }`,
+    `location / { ${fileLookup(site)} }`,
     ...(php === true ? phpLines(site, limitOf(phpQueueOf(site)), form) : []),
   ];
+};
+
+/** nginx answers 404 without try_files, too, and then looks each file up only once. */
+const fileLookup = ({ serverName, user, php }: SiteConfig): string => {
+  const tries = `try_files $uri $uri/ ${php === true ? '/index.php?$args' : '=404'};`;
+  if (user !== undefined) return `${refuseForeignLinks(documentRoot(serverName))} ${tries}`;
+  return php === true ? tries : 'log_not_found off;';
 };
 
 /** @param words what `nginx -t` printed: `… [emerg] 12#12: unknown directive "x" in FILE:3`. */
