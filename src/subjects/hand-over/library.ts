@@ -4,7 +4,7 @@ import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { FileElement } from '../../plan/element.ts';
 import { hasParts } from './parts.ts';
 
-const library = pythonPackage(import.meta.url, './node/relais_node');
+export const library = pythonPackage(import.meta.url, './node/relais_node');
 
 export const libraryFiles = (config: ClusterConfig, node: NodeConfig): readonly FileElement[] =>
   config.services.some(hasParts) ? programFiles(config, node, library) : [];

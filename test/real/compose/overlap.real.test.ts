@@ -211,6 +211,7 @@ pgrep -fa '/code/[aw]' || :`);
 
 /** Its page is a number that changes with each start. */
 const deployWhileVisited = `set -e; cd "$(mktemp -d)"
+trap 'touch over' EXIT
 ask() { curl -s -m 10 http://127.0.0.1:61000/ || printf failed; echo; }
 for turn in $(seq 60); do [ -e /run/relais-stacks/.work-shop/overlap ] || sleep 1; done
 for turn in $(seq 3000); do ask; [ ! -e over ] || break; sleep 0.05; done >answers &

@@ -1,5 +1,6 @@
 /** One host with the real program `stack` under systemd and podman, and without a cluster. */
 import { modules, programOfNodes } from '../../../src/subjects/compose/compose.ts';
+import { library } from '../../../src/subjects/hand-over/library.ts';
 
 /** Runs a script of sh as root, which has to succeed. */
 export type On = (script: string, ...words: readonly string[]) => Promise<string>;
@@ -54,7 +55,7 @@ export const prepareHost = async (on: On): Promise<void> => {
     application,
     'relais/stack': programOfNodes,
     'relais/notify': '#!/bin/sh\necho "$2" >>/srv/alerts\n',
-    ...Object.fromEntries(Object.entries(modules).map(([name, text]) => [`relais/${name}`, text])),
+    ...Object.fromEntries(Object.entries({ ...library, ...modules }).map(([name, text]) => [`relais/${name}`, text])),
   });
   for (const [name, text] of files) await put(on, `/usr/local/lib/${name}`, text);
   await on(prepare);
