@@ -72,6 +72,8 @@ const answerOf = ({ proxy, redirect, php, ...site }: SiteConfig, form: Form): re
     const fresh = isOnOneNode(site) ? 'disablereuse=On ' : '';
     return [
       'ProxyPreserveHost On',
+      // As nginx does. Otherwise curl's uploads hang where the application never answers `Expect: 100-continue`.
+      'Proxy100Continue Off',
       'RequestHeader set X-Forwarded-Proto expr=%{REQUEST_SCHEME}',
       ...(site.stack === undefined ? [] : visitorAlone),
       // The program gets a path as the visitor sent it: /a%2Fb.
