@@ -116,6 +116,10 @@ const readers: readonly Reader[] = [
     }),
   },
   {
+    pattern: /^MariaDB is being stopped or restarted;/,
+    read: (_, by) => ({ says: `MariaDB was stopped or restarted on ${by}`, about: [by], trouble: { node: by } }),
+  },
+  {
     pattern: /^(\w+ was killed), because memory ran out/,
     read: ([what], by) => ({
       says: `${what} on ${by}, because memory ran out`,

@@ -176,6 +176,9 @@ sub leave {
     my $is_shutdown = qx(systemctl is-system-running 2>/dev/null) =~ /^stopping/;
     # After a crash, systemd names no process.
     my @locks = $ENV{MAINPID} && serves() && ($is_shutdown || ready_elsewhere()) ? end_work($latest) : ();
+    # `relais why` reads this.
+    note('MariaDB is being stopped or restarted; writes go to another node')
+        if $ENV{MAINPID} && !$is_shutdown && serves();
     write_file(run_file('.leaving'), '');
     set_attribute(ready_attribute(), 0);
     my $until = now() + 15;
