@@ -90,7 +90,7 @@ const nothingToDo = (
     cliContext.out(`${JSON.stringify({ format: 'relais.rollback/1', outcome: 'unchanged', plan: plainPlan(plan) })}\n`);
   else
     cliContext.err(
-      `${plan.cluster}: nothing to undo. Everything is as it was before ${target.about.id}${keyAside(target)}.${older === undefined ? '' : ` To go back to the version before: relais rollback ${older}${fileWord(plan.file)}`}\n`,
+      `${plan.cluster}: nothing to undo. Everything is as it was before ${target.about.id}${keyAside(target)}.${older === undefined ? '' : ` To undo the entry before it in relais history, too: relais rollback ${older}${fileWord(plan.file)}`}\n`,
     );
 };
 

@@ -31,10 +31,10 @@ const trials = ({ config, steps, actual }: Planned): readonly Step[] =>
     // The backup before the migration is the way back.
     const isMigrated = steps.some(({ id, wave }) => wave === 'migrate' && id === `cluster/migrate compose-${name}`);
     const names = all.map((each) => each.name);
-    const trial = `${isMigrated ? '' : 'make a backup, and '}try the new containers of ${name} without visitors`;
+    const trial = `start the new version of ${name} without visitors${isMigrated ? '' : ', after a backup'}`;
     return changed.map((step) => ({
       ...{ id: `${step.node}/trial of ${name}`, node: step.node, wave: 'proof', origin: place },
-      title: runs(step) ? `${trial}${front ? ', if they run there' : ''}` : `check the images and volumes of ${name}`,
+      title: runs(step) ? `${trial}${front ? ', if it runs there' : ''}` : `check the images and volumes of ${name}`,
       action: {
         kind: 'run',
         commands: [{ ...tryStack(name, names), ...(isMigrated && { env: { HAS_BACKUP: 'yes' } }) }],

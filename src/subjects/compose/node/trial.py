@@ -40,7 +40,7 @@ def try_next(service, *in_file):
     try:
         run_trial(stack)
     except Failed as why:
-        kept = f" If it has changed tables, the backup {backup} has them as they were." if has_backup else ""
+        kept = f" If the new one has changed tables, the backup {backup} has them as they were." if has_backup else ""
         again = "To fetch a corrected image with the same tag, change pulled: under compose:"
         raise Failed(f"{why}\nThe old version keeps running.{kept} {again}") from why
     if has_backup:

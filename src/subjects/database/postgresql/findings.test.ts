@@ -54,7 +54,7 @@ it('names the risk while the other node lacks writes', () => {
     `warning status/database-copying two gets a full copy of the database. ${risk}`,
   ]);
   expect(judge({ one: report('ready'), two: report('behind') })[0]).toBe(
-    `warning status/database-copying two lacks writes. ${risk}`,
+    `warning status/database-copying PostgreSQL on two lacks writes. ${risk}`,
   );
 });
 

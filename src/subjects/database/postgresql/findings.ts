@@ -139,7 +139,7 @@ const standbyTrouble = (node: string, leader: string, { seen, away, silent, plac
     return [
       warning('status/database-copying', {
         ...{ host: node, place },
-        message: `${node} lacks writes${since}, and ${leader} no longer has the log of that time. It needs a new copy of the database, but ${report.blocked}. ${risk}`,
+        message: `PostgreSQL on ${node} lacks writes${since}, and ${leader} no longer has the log of that time. It needs a new copy of the database, but ${report.blocked}. ${risk}`,
         remedy: `Put that right; the copy begins within a minute. df -h shows the disks of ${node}.`,
       }),
     ];
@@ -157,7 +157,9 @@ const standbyTrouble = (node: string, leader: string, { seen, away, silent, plac
   return [
     warning(isDown ? 'status/database-stopped' : 'status/database-copying', {
       ...{ host: node, place },
-      message: isDown ? `PostgreSQL does not run on ${node}${since}. ${risk}` : `${node} lacks writes${since}. ${risk}`,
+      message: isDown
+        ? `PostgreSQL does not run on ${node}${since}. ${risk}`
+        : `PostgreSQL on ${node} lacks writes${since}. ${risk}`,
       remedy: isDown
         ? `Start ${node}, if it is off; it catches up automatically. If it runs: relais apply`
         : `Wait: it gets them automatically, by a new copy if it was off for long. If this stays for 5 minutes, see why on ${node}: journalctl -u ${patroniUnit} -n 20`,
