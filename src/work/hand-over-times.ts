@@ -39,6 +39,9 @@ export const readPartTimes = (journals: ReadonlyMap<string, string>): readonly P
 export const readWritePausesMs = (journal: string): readonly number[] =>
   [...journal.matchAll(/ says: no writes for ([\d.]+) s$/gm)].map(([, seconds]) => Number(seconds) * 1000);
 
+export const countCutUploads = (journal: string): number =>
+  [...journal.matchAll(/ visitors says: uploads cut: (\d+)$/gm)].reduce((sum, [, count]) => sum + Number(count), 0);
+
 /** Pacemaker's limit for one action. */
 const longestMs = 300_000;
 /** The first steps after an arrival may end before Pacemaker has logged it. */

@@ -5,7 +5,7 @@ import { type Diagnostic, isFault } from '../../diagnostic/diagnostic.ts';
 import { HostError } from '../../hosts/host.ts';
 import { awaitIdle } from '../../plan/maintenance-mode.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
-import { handOverIdentifier, readPartTimes, readWritePausesMs } from '../../work/hand-over-times.ts';
+import { countCutUploads, handOverIdentifier, readPartTimes, readWritePausesMs } from '../../work/hand-over-times.ts';
 import type { ActionContext } from '../action-context.ts';
 import { awaitWell } from '../await-well.ts';
 import { servicesOn, untilReadyToLeave } from './ready-to-leave.ts';
@@ -93,6 +93,7 @@ export const reportHandOver = async (beganMs: number, on: WorkContext): Promise<
   const query = command('journalctl', '--quiet', '--output=short-unix', `--identifier=${handOverIdentifier}`, since);
   const journals = await askNodes(query, on);
   for (const ms of [...journals.values()].flatMap(readWritePausesMs)) on.onDatabasePause?.(ms);
+  for (const journal of journals.values()) on.onCutUploads?.(countCutUploads(journal));
   on.onHandOver?.(readPartTimes(journals));
 };
 

@@ -24,6 +24,8 @@ export interface WorkResult extends WorkOutcome {
   /** Interruptions of the services whose pages this machine can reach. */
   readonly visitors: readonly VisitorsSaw[];
   readonly unserved?: Unserved;
+  /** Uploads that were still running when the old node stopped accepting them. */
+  readonly cutUploads?: number;
   /** For how long no node accepted writes, because the database moved. */
   readonly databasePauseMs?: number;
   /** Absent if only addresses moved. */
@@ -45,8 +47,10 @@ export const runWork = async (work: PlannedWork, on: WorkContext, context: Actio
   const leaving = 'node' in work && work.kind !== 'move' ? work.node : undefined;
   let databasePauseMs: number | undefined;
   const handOver: PartTime[] = [];
+  let cutUploads = 0;
   const timed: WorkContext = {
     ...on,
+    onCutUploads: (count) => (cutUploads += count),
     onHandOver: (times) => handOver.push(...times),
     onDatabasePause: (ms) => (databasePauseMs = (databasePauseMs ?? 0) + ms),
   };
@@ -57,6 +61,7 @@ export const runWork = async (work: PlannedWork, on: WorkContext, context: Actio
   return {
     ...{ work, ...result, visitors: await visitors.end(), verdict: now.verdict, headline: now.headline },
     ...(databasePauseMs === undefined ? {} : { databasePauseMs }),
+    ...(cutUploads === 0 ? {} : { cutUploads }),
     ...(handOver.length === 0 ? {} : { handOver }),
     ...(await unservedSince(began, on.hosts, now)),
     elapsedMs: Math.round(performance.now() - began),

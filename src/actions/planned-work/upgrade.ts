@@ -50,6 +50,7 @@ export interface UpgradeResult extends WorkOutcome {
   readonly nodes: readonly UpgradedNode[];
   readonly visitors: readonly VisitorsSaw[];
   readonly unserved?: Unserved;
+  readonly cutUploads?: number;
   /** For how long no node accepted writes, in all, because the database moved. */
   readonly databasePauseMs?: number;
   readonly verdict: Verdict;
@@ -196,7 +197,12 @@ const upgradeAll = async (
   const visitors = await watchVisitors(on.config, { everyMs: askEveryMs, askPage: on.askPage });
   let nodes: readonly UpgradedNode[] = [];
   let databasePauseMs: number | undefined;
-  const timed: WorkContext = { ...on, onDatabasePause: (ms) => (databasePauseMs = (databasePauseMs ?? 0) + ms) };
+  let cutUploads = 0;
+  const timed: WorkContext = {
+    ...on,
+    onCutUploads: (count) => (cutUploads += count),
+    onDatabasePause: (ms) => (databasePauseMs = (databasePauseMs ?? 0) + ms),
+  };
   const ended = await outcomeOf(
     async () => {
       const found = await upgradables(on, on.before, context);
@@ -221,6 +227,7 @@ const upgradeAll = async (
   const now = await lookAgain(on);
   return {
     ...{ nodes, ...ended, visitors: await visitors.end(), verdict: now.verdict, headline: now.headline },
+    ...(cutUploads === 0 ? {} : { cutUploads }),
     ...(databasePauseMs === undefined ? {} : { databasePauseMs }),
     ...(await unservedSince(began, on.hosts, now)),
     elapsedMs: Math.round(performance.now() - began),

@@ -28,6 +28,7 @@ export interface WorkContext {
   readonly onDatabasePause?: (ms: number) => void;
   /** Called after services have moved. */
   readonly onHandOver?: (times: readonly PartTime[]) => void;
+  readonly onCutUploads?: (count: number) => void;
 }
 
 export interface WorkOutcome {

@@ -77,8 +77,9 @@ const unservedText = ({ errors, refused }: Unserved): string => {
 export const visitorsText = ({
   visitors,
   unserved,
+  cutUploads,
   databasePauseMs,
-}: Pick<WorkResult, 'visitors' | 'unserved' | 'databasePauseMs'>): string =>
+}: Pick<WorkResult, 'visitors' | 'unserved' | 'cutUploads' | 'databasePauseMs'>): string =>
   visitors
     .map(({ service, site, requests, failed, longestGapMs }) => {
       const count =
@@ -91,6 +92,7 @@ export const visitorsText = ({
     .join('')
     .concat(
       unserved === undefined ? '' : unservedText(unserved),
+      cutUploads === undefined ? '' : `${cutUploads} slow ${cutUploads === 1 ? 'upload was' : 'uploads were'} cut. `,
       databasePauseMs === undefined
         ? ''
         : `The database moved: nothing could be entered for ${(databasePauseMs / 1000).toFixed(1)} s. `,

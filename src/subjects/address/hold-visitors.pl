@@ -18,12 +18,23 @@ sub release {
     return system 'nft delete table inet ' . table($first) . ' 2>/dev/null';
 }
 
+# By the last results of /usr/local/lib/relais/health.
+sub has_failing_server {
+    return grep { my $seen; open $seen, '<', $_ and (<$seen> // '') !~ / well\b/ } glob '/run/relais-*.seen';
+}
+
+# Gets a line of `connections`. Slow clients send in bursts.
+sub is_uploading {
+    my ($line) = @_;
+    my ($bytes, $silent_ms) = map { $line =~ /\b$_:(\d+)/ ? $1 : 0 } qw(bytes_received lastrcv);
+    return $bytes > 32768 && $silent_ms < 2000;
+}
+
 # A request that waits on an open connection may end with a reset. Browsers send it again, but programs may not.
 # So these connections first get 3 s to end by themselves, while all visitors are served.
 sub end_connections {
     my (@visited) = @_;
-    # Nobody waits for that where a server fails: /usr/local/lib/relais/health
-    return if grep { my $seen; open $seen, '<', $_ and (<$seen> // '') !~ / well\b/ } glob '/run/relais-*.seen';
+    return if has_failing_server();
     open my $mark, '>>', closing() or return;
     my $began = time;
     my $is_kept = sub { /\bbytes_sent:/ && /\blastsnd:(\d+)/ && $1 < 3000 && $1 > 1000 * (time - $began) - 100 };
@@ -72,11 +83,11 @@ sub additions {
 
 # Requests under way come to their end, for 5 s at most, and downloads go on.
 # Connections that nobody used for 3 s are closed, because their server may close them while their next request waits.
-# That is dropped first, so that none is carried out and gets no answer.
+# That is dropped first, so that none is carried out and gets no answer. Returns the number of cut uploads.
 sub finish_requests {
     my (@visited) = @_;
     my $filter = filter_of(@visited);
-    my ($began, %is_ended) = time;
+    my ($began, $cut, %is_ended) = (time, 0);
     while (1) {
         my ($is_busy, @ending, @closing);
         # A connection without a request so far stays: on a busy machine its first one may be under way.
@@ -98,7 +109,10 @@ sub finish_requests {
             # A browser often asks for more as soon as it has an answer.
             # With TLS 1.3 the server speaks last while it works on the first request.
             if ($waited < 5 && $is_at_work || $waited < 1 && ($has_spoken || $sent < 1000)) { $is_busy = 1 }
-            elsif (!$is_ended{"$ip . $port"}++) { push @ending, "$ip . $port" }
+            elsif (!$is_ended{"$ip . $port"}++) {
+                push @ending, "$ip . $port";
+                $cut++ if $is_at_work && $has_spoken && is_uploading($line);
+            }
             elsif (!$has_spoken && $sent >= 3000 && $has_answer) {
                 push @closing, 'dst ' . ($ip =~ /:/ ? "[$ip]" : $ip) . ":$port";
             }
@@ -111,5 +125,5 @@ sub finish_requests {
         last if !$is_busy;
         sleep 0.02;
     }
-    return;
+    return $cut;
 }

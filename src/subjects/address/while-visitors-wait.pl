@@ -20,13 +20,43 @@ my @visited = split /,/, $visited;
 sub hold_and_drain {
     my $until = time + 8;
     hold(@visited) or return 0;
-    finish_requests(@visited);
+    my $cut = finish_requests(@visited);
+    # src/work/hand-over-times.ts reads this.
+    print "uploads cut: $cut\n" if $cut && $step;
     # A first request that is at work looks like a connection at rest where it uses TLS.
     while ($uses ne '' && time < $until && (() = connections(@visited)) && `$uses` =~ /\S/) { sleep 0.1 }
     return 1;
 }
 
-end_connections(@visited) if $step eq '--end-keep-alive';
+# Uploads get this time while everybody is served; in the drain, they would hold up all sites. Later ones are not waited
+# for, or a busy site would always take the whole time. A MariaDB that stops has 54 s, of which its jobs may take 30.
+sub await_uploads {
+    my ($until, %first) = (time + 15, find_uploads());
+    while (%first && time < $until && !has_failing_server()) {
+        # PostgreSQL moves first, and everybody waits already.
+        last if `nft list tables` =~ /relais_hold_/;
+        sleep 0.2;
+        my %now = find_uploads();
+        # One that gets more than it sends only asks for many pages.
+        delete @first{ grep { !defined $now{$_} || $now{$_} < $first{$_} - 4096 } keys %first };
+    }
+    return;
+}
+
+# Returns for each client and port how many more bytes it has sent than received.
+sub find_uploads {
+    my %surplus;
+    for my $line (grep { is_uploading($_) } connections(@visited)) {
+        my ($in, $out) = map { $line =~ /\b$_:(\d+)/ ? $1 : 0 } qw(bytes_received bytes_sent);
+        $surplus{ (split ' ', $line)[3] } = $in - $out;
+    }
+    return %surplus;
+}
+
+if ($step eq '--end-keep-alive') {
+    await_uploads();
+    end_connections(@visited);
+}
 hold_and_drain() or die "nft does not accept the rules that hold visitors\n" if $step eq '--hold';
 release(@visited) if $step eq '--release';
 exit 0 if $step;

@@ -1,5 +1,6 @@
 /** Requests wait in the real web servers while the files of their site are stuck on the old node. The story `cut-moves` has the data. */
 import { execFile, execFileSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -17,7 +18,8 @@ const impossible = await realHostsImpossible();
 
 const echo = `<?php echo gethostname(), " $_SERVER[REMOTE_ADDR] $_SERVER[REQUEST_METHOD] $_SERVER[REQUEST_URI] ", md5_file('php://input');`;
 
-const upload = ['--data-binary', '@large', '--header', 'Expect:'];
+const large = 'x'.repeat(2_000_000);
+const upload = ['--data-binary', '@large'];
 const requests = ['http', 'https'].flatMap((scheme) => [
   [`${scheme}://shop.test/`],
   [`${scheme}://shop.test/index.php/a%20b?c=%26`, ...upload],
@@ -41,7 +43,7 @@ const servers = [
 describe.skipIf(impossible !== undefined).each(servers)('the gates of $server', ({ server, etc, crowd, foreign }) => {
   const { lab } = labForTests({ name: server, nodes: ['one', 'two'], hosts: 'both-databases-and-stacks' });
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-gates-'));
-  const { on, relais, status } = adminOf(lab, () => folder);
+  const { on, readAll, relais, status } = adminOf(lab, () => folder);
   const addressOf = (host: string): string => hostOfLab(lab(), host).address;
   const ip = (): string => addressOf('one').replace(/\d+$/, '100');
   const ask = (site: string, page = '/') => visit({ ip: ip(), site, path: page, patienceMs: 60_000 });
@@ -79,7 +81,7 @@ describe.skipIf(impossible !== undefined).each(servers)('the gates of $server', 
   beforeAll(async () => {
     writeFiles(folder, {
       users: `anna:${execFileSync('openssl', ['passwd', '-6', 'first'], { encoding: 'utf8' })}`,
-      large: 'x'.repeat(2_000_000),
+      large,
       'static/index.html': 'static',
       'shop/index.php': echo,
       'relais.yaml': `cluster: gates
@@ -117,6 +119,18 @@ services:
     expect((await Promise.all(held)).slice(0, -1)).toEqual(await Promise.all(requests.map(curl)));
     expect((await Promise.all(late)).map(isServed)).toEqual([true, false, false]);
     expect(await relais('why')).toMatch(/ wait .*site shop\.test +[\d.]+\n/s);
+  });
+
+  it('let running uploads end first, and report one that is too slow', async () => {
+    const [from, to] = await rolesWhenReady();
+    const send = (url: string, seconds: number) => curl([url, ...upload, '--limit-rate', `${2000 / seconds}k`]);
+    const slow = send('http://shop.test/index.php', 50).catch(() => 'cut');
+    // Longer than the drain.
+    const uploads = Promise.all(['http://app.test/', 'https://shop.test/index.php'].map((url) => send(url, 16)));
+    const [answers, report] = await Promise.all([uploads, readAll('move', 'web', to, '--yes')]);
+    const whole = expect.stringMatching(`^${from} .* ${hash('md5', large)}$`);
+    expect([...answers, await slow]).toEqual([whole, whole, 'cut']);
+    expect(report).toContain('1 slow upload was cut.');
   });
 
   it('keep the address on the old node if a site has no gate', async () => {

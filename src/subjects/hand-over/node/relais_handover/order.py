@@ -6,7 +6,7 @@ A service has parts that run or write on one node only: its visitors, a stack, P
     step      node   visitors    for example
     check     old    served      PostgreSQL has already left, so this move leaves it out
     expect    new    served      containers are created, and the gates of the web server close: gates.py
-    prepare   old    served      workers stop, most files are sent, keep-alive ends
+    prepare   old    served      workers stop, most files are sent, uploads and keep-alive end
     admit     new    at a gate   it gets the address. Sites that need no part are served
     hush      old    at a gate   it no longer announces the address
     release   old    at a gate   requests end, then containers; then the last files are sent
