@@ -117,7 +117,11 @@ const readers: readonly Reader[] = [
   },
   {
     pattern: /^MariaDB is being stopped or restarted;/,
-    read: (_, by) => ({ says: `MariaDB was stopped or restarted on ${by}`, about: [by], trouble: { node: by } }),
+    read: (_, by) => ({
+      says: `MariaDB was stopped or restarted on ${by}`,
+      about: [by],
+      trouble: { node: by, task: 'restart' },
+    }),
   },
   {
     pattern: /^(\w+ was killed), because memory ran out/,

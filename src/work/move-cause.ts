@@ -96,6 +96,8 @@ const stillHolds =
           (taken !== undefined && taken.node === node && taken.resource === of)
         );
       if (event.trouble?.task === 'cut') return answers !== undefined && answers.node === node;
+      if (event.trouble?.task === 'restart')
+        return answers !== undefined && answers.node === node && answers.server.startsWith('database');
       // A node is also emptied when it is lost. It is back in use when a server answers there.
       if (isStandby)
         return (

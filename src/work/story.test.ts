@@ -41,6 +41,16 @@ it('names a database that stopped accepting writes as the cause', () => {
   expect(latest?.cause).toMatch(/^the database on one does not accept writes \(silent\)/);
 });
 
+it('names a restart of MariaDB as the cause, unless it was over before', () => {
+  const restart = '95.0 one relais[5]: MariaDB is being stopped or restarted; writes go to another node\n';
+  const over = '98.0 one pacemaker-attrd[8]:  notice: Setting database-ready[one]: 0 -> 1\n';
+  const moved = decision('Move       web-ip     ( one -> two )') + start;
+  const causeAfter = (lines: string) =>
+    tellMoves(new Map(Object.entries({ one: one + lines, two: moved })), services)[0]?.cause;
+  expect(causeAfter(restart)).toBe('MariaDB was stopped or restarted on one');
+  expect(causeAfter(restart + over)).toBeUndefined();
+});
+
 /** Of two alone: it had the address at 10 s, gave it back to one at 40 s, and one's power was cut at 100 s. */
 const survivor = `10.000000 two pacemaker-schedulerd[7]:  notice: Actions: Move       web-ip     ( one -> two )
 10.500000 two pacemaker-controld[9]:  notice: Result of start operation for web-ip on two: OK
