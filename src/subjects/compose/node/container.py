@@ -17,7 +17,7 @@ class Container:
         self.is_restarted = False
 
     def keep_running(self):
-        pause, stopped = 0.5, request_at(self.file("stopped"))
+        pause, stopped = 0.5, Request(self.file("stopped"))
         while not self.stack.ending.is_set():
             if stopped.is_open():
                 self.stack.ending.wait(0.5)

@@ -23,20 +23,22 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext, supp
 
 sys.dont_write_bytecode = True
 from relais_stacks import ports as further
+from relais_stacks.before_move import Request
+from relais_stacks.databases import await_valkey, prepare_database
+from relais_stacks.hold import put_hold
+from relais_stacks.podman import PODMAN
 from relais_stacks.programs import Failed
 from relais_stacks.proxies import SERVERS, Proxies, await_removal
+from relais_stacks.running import RUN, has_modules
 from relais_stacks.volumes import folder_inside, refuse_link
+from relais_stacks.workers import stop_workers
 
 # A server that relais has left has them elsewhere.
 DEFINITIONS = os.environ.get("STACKS", "/etc/relais/stacks")
-RUN = "/run/relais-stacks"
 PROGRAMS = "/usr/local/lib/relais"
 # Requests under way get so long before the containers stop, as with Apache and nginx.
 REQUESTS_S = 5
 
-# Its events would fill the journal between the lines of the programs.
-# podman prefers crun if that is installed, too, and crun does not run with both kinds of cgroups.
-PODMAN = ("podman", "--events-backend=none", "--runtime=runc")
 os.environ["PODMAN_IGNORE_CGROUPSV1_WARNING"] = "1"
 
 
@@ -103,7 +105,7 @@ class Stack:
 
     def follow_requests(self) -> None:
         """While the address is elsewhere. A container that can't be created now is created at its start."""
-        asked, created = request_at(f"{RUN}/.expected-{self.service}"), request_at(f"{self.work}/created")
+        asked, created = Request(f"{RUN}/.expected-{self.service}"), Request(f"{self.work}/created")
         with suppress(Failed, OSError):
             if self.gateway and (asked.is_open() or not created.is_open()):
                 self.gateway = ""
@@ -135,11 +137,11 @@ class Stack:
         is_early = os.path.exists(mark)
         with self.proxies.holding_database() if is_early else nullcontext():
             self.launch([name for name in names if name not in self.later])
-            self.await_valkey()
+            await_valkey(self)
             if is_early:
                 self.may_start.set()
                 await_removal(mark, self.ending)
-            self.prepare_database()
+            prepare_database(self)
         self.may_start.set()
 
     def launch(self, names) -> None:
@@ -242,12 +244,12 @@ class Stack:
     def hold(self, is_held):
         with self.gate:
             self.is_held = is_held
-            self.put_hold(is_held or self.repairs > 0)
+            put_hold(self, is_held=is_held or self.repairs > 0)
 
     def restore_hold(self) -> None:
         with self.gate:
             if self.is_held or self.repairs:
-                self.put_hold(True)
+                put_hold(self, is_held=True)
 
     def publish(self, held=()) -> None:
         with self.gate:
@@ -257,7 +259,7 @@ class Stack:
     def holding(self):
         with self.gate:
             if not (self.is_held or self.repairs):
-                self.put_hold(True)
+                put_hold(self, is_held=True)
             self.repairs += 1
         try:
             yield
@@ -265,34 +267,7 @@ class Stack:
             with self.gate:
                 self.repairs -= 1
                 if not (self.is_held or self.repairs):
-                    self.put_hold(False)
-
-    def put_hold(self, is_held):
-        """A browser tries a new connection again for half a minute. This comes before podman's own rules."""
-        if self.is_in_docker():
-            return
-        ports = {port["published"] for each in self.facts.get("containers", []) for port in each["ports"]}
-        addresses = [each for each in self.facts.get("addresses", []) if ":" not in each]
-        # Behind a site, its web server waits in the same way. The other sites have the same address and port.
-        hook, addresses = ("output", ["127.0.0.1"]) if "site" in self.facts else ("prerouting", addresses)
-        table = f"table ip relais_stack_{self.service}"
-        text = f"{table}\ndelete {table}\n"
-        if is_held and ports and addresses:
-            text += f"""{table} {{
-  chain visitors {{
-    type filter hook {hook} priority -400;
-    ip daddr {{ {", ".join(addresses)} }} tcp dport {{ {", ".join(map(str, ports))} }} tcp flags syn drop
-  }}
-}}
-"""
-        succeeds("nft", "-f", "-", input=text + further.commands_for(self, self.containers if is_held else ()))
-        further.forget_udp(self)
-        # For the waiting room, and for relais-visitors, which must not take those who wait for a rush.
-        for port in ports if "site" in self.facts else ():
-            os.makedirs(RUN, exist_ok=True)
-            # With "w", it would be empty for a moment, and a room would let its visitors go.
-            with open(f"{RUN}/.held-{port}", "a") as mark:
-                mark.truncate(1 if is_held else 0)
+                    put_hold(self, is_held=False)
 
     def waiting_room(self) -> AbstractContextManager[None]:
         """Takes the place of the rule that holds visitors, until `hold` is called again."""
@@ -318,77 +293,12 @@ class Stack:
                     return ask_page(page, each.ip, port["target"]) if each.pid else 0
         return 200
 
-    # ---- The database ----
-    def prepare_database(self):
-        """Waits until it accepts writes here. Makes the account that its image would have made."""
-        account = self.facts.get("account")
-        told = time.monotonic()
-        while account and not self.ending.is_set():
-            try:
-                if "database" in self.facts and has_modules():
-                    self.set_up_database(account)
-                make_account(account)
-                return
-            except Failed as why:
-                if self.is_trial:
-                    raise
-                if time.monotonic() - told > 10:
-                    told = time.monotonic()
-                    say(f"waits for the database: {why}")
-                self.ending.wait(0.3)
-
-    def set_up_database(self, account: dict) -> None:
-        from relais_stacks.postgresql import Database, NotNow, Wrong
-
-        try:
-            Database(account["database"], account["user"], account["password"], self.facts["database"]).prepare()
-        except NotNow as why:
-            raise Failed(str(why)) from why
-        except Wrong as why:
-            if not self.is_trial:
-                say(f"the database {account['database']} can't be set up: {why}")
-                self.ending.wait(15)
-            raise Failed(str(why)) from why
-
-    def await_valkey(self) -> None:
-        """A Valkey of the stack follows the address, too."""
-        told = time.monotonic()
-        for server in (each for each in self.facts["servers"] if "host" in each and has_modules()):
-            from relais_stacks.valkey import why_no_writes
-
-            while why := why_no_writes(server["host"], server["port"], server.get("password", "")):
-                if time.monotonic() - told > 10:
-                    told = time.monotonic()
-                    if self.is_trial:
-                        raise Failed(f"Valkey accepts no writes: {why}")
-                    say(f"waits for Valkey: {why}")
-                if self.ending.wait(0.1):
-                    return
-
     def note_failures(self):
         failures = {each.name: each.failures for each in self.containers.values() if each.failures}
         new = f"{self.folder}/failures.{threading.get_ident()}"
         with open(new, "w") as file:
             json.dump(failures, file)
         os.replace(new, f"{self.folder}/failures.json")
-
-
-def has_modules() -> bool:
-    """A server that relais has left lacks the programs that most of them need. Its stacks and databases are set up."""
-    return "STACKS" not in os.environ
-
-
-def make_account(account: dict) -> None:
-    from relais_stacks import accounts
-
-    names = account["user"], account["password"], account["database"]
-    if account["engine"] == "postgresql":
-        run(*accounts.psql_as_postgres(), input=accounts.for_postgresql(*names))
-        return
-    text = accounts.for_mariadb(*names, account.get("collation", ""))
-    as_mysql = ("runuser", "-u", "mysql", "--", "mariadb", "--no-defaults", "--user=mysql")
-    if not succeeds(*as_mysql, input=text):
-        run("mariadb", "--no-defaults", "--skip-print-query-on-error", input=text)
 
 
 # ---- The commands run, down and hold ----
@@ -484,30 +394,10 @@ def hold(service):
         Stack(service).remove()
 
 
-# ---- The commands expect and stop-workers: see relais_stacks/before_move.py ----
-def request_at(path: str) -> "Request":
-    from relais_stacks.before_move import Request
-
-    return Request(path)
-
-
+# ---- The command expect: see relais_stacks/before_move.py ----
 def expect(service: str) -> None:
     stack = Stack(service)
     if "site" in stack.facts and not (os.path.exists(stack.folder) or stack.is_in_docker() or is_stopped(service)):
-        request = request_at(f"{RUN}/.expected-{service}")
+        request = Request(f"{RUN}/.expected-{service}")
         request.make()
         request.await_end(20)
-
-
-def stop_workers(service: str) -> None:
-    from relais_stacks.before_move import find_workers, may_serve
-
-    containers = Stack(service).containers
-    lines = run("podman", "ps", f"--filter=label=relais.stack={service}", "--format={{.Names}} {{.Pid}}").splitlines()
-    silent = {title for title, pid in map(str.split, lines) if not may_serve(f"/proc/{pid}/net")}
-    silent |= {each.title for each in containers.values() if request_at(each.file("stopped")).is_open()}
-    needed = [name for name, each in containers.items() if each.title not in silent or each.facts["ports"]]
-    if names := find_workers({name: each.facts["after"] for name, each in containers.items()}, needed):
-        for name in names:
-            request_at(containers[name].file("stopped")).make()
-        run("podman", "stop", "--ignore", *(containers[name].title for name in names))

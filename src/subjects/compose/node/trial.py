@@ -248,8 +248,9 @@ def state():
 
 
 VERBS = {"run": keep_running, "down": down, "hold": hold, "try": try_next, "await": await_page, "state": state}
-VERBS |= {"expect": expect, "stop-workers": stop_workers, "overlap": overlap, "migrate": migrate}
-VERBS["prepare"] = lambda service: Stack(service, is_trial=True).prepare_database()
+VERBS |= {"expect": expect, "overlap": overlap, "migrate": migrate}
+VERBS["prepare"] = lambda service: prepare_database(Stack(service, is_trial=True))
+VERBS["stop-workers"] = lambda service: stop_workers(Stack(service))
 VERBS["rehearse"] = lambda service: run_trial(Stack(service, is_trial=True))
 
 if __name__ == "__main__":

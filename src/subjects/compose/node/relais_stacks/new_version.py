@@ -9,12 +9,12 @@ from relais_stacks.before_move import may_serve
 from relais_stacks.embedded import find_embedded
 from relais_stacks.mentions import names_host
 from relais_stacks.pages import ask_page
+from relais_stacks.podman import PODMAN
 from relais_stacks.programs import Failed, run
 from relais_stacks.running import Container, Stack, Version
 
 # Programs may need minutes for their migrations.
 TRIAL_S = 180
-PODMAN = ("podman", "--events-backend=none", "--runtime=runc")
 
 
 def make_backup(program: str) -> str:

@@ -16,7 +16,8 @@ from contextlib import suppress
 
 from relais_stacks.before_move import read_rows
 from relais_stacks.embedded import find_embedded
-from relais_stacks.new_version import PODMAN, await_health, find_later, is_serving
+from relais_stacks.new_version import await_health, find_later, is_serving
+from relais_stacks.podman import PODMAN
 from relais_stacks.ports import ports_of
 from relais_stacks.programs import Failed, run
 from relais_stacks.running import Container, Version, log, read_text

@@ -6,6 +6,8 @@ import threading
 from collections.abc import Collection, Mapping
 from typing import Any, Protocol
 
+RUN = "/run/relais-stacks"
+
 
 class Container(Protocol):
     name: str
@@ -19,6 +21,7 @@ class Container(Protocol):
     completed: threading.Event
     stack: "Version"
 
+    def file(self, kind: str) -> str: ...
     def has_network(self) -> bool: ...
     def last_lines(self, count: int) -> str: ...
     def path_of(self, mount: Mapping[str, Any]) -> str: ...
@@ -30,6 +33,7 @@ class Overlap(Protocol):
 
 class Stack(Protocol):
     service: str
+    is_trial: bool
     folder: str
     bridge: str
     subnet: str
@@ -38,6 +42,7 @@ class Stack(Protocol):
     ending: threading.Event
     overlap: Overlap | None
 
+    def is_in_docker(self) -> bool: ...
     def restore_hold(self) -> None: ...
     def publish(self, held: Collection[str] = ()) -> None: ...
     def reload_network(self) -> None: ...
@@ -63,6 +68,11 @@ class Version(Stack, Protocol):
     def finish_requests(self) -> None: ...
     def stop(self) -> None: ...
     def note_failures(self) -> None: ...
+
+
+def has_modules() -> bool:
+    """A server that relais has left lacks the programs that most of them need. Its stacks and databases are set up."""
+    return "STACKS" not in os.environ
 
 
 def log(text: str) -> None:
