@@ -1,6 +1,6 @@
 /**
  * What visitors notice when the host that serves fails. For a page: relais, the tutorial that most begin with, and
- * keepalived. For a database: the same, and Patroni by its defaults. One after the other, on the same faults.
+ * keepalived. For a database: the same, and Patroni, also tuned. One after the other, on the same faults.
  * `npm run bench:failover -- --record`
  */
 import { endWith, invalid, readOptions } from '../scripts/read-options.ts';
@@ -23,7 +23,7 @@ const releases = ['13', '12'] as const;
 const usage = `npm run bench:failover -- [--runs 3] [--setup SETUP]… [--fault FAULT]… [--debian ${releases.join('|')}] [--output ${outputs.join('|')}] [--record]
 
   --record  measures the table of docs/measured.md, keeps its figures in bench/failover/recorded.jsonl, and prints them
-            into the manual and both READMEs. It takes 45 minutes, and chooses runs, setups and faults itself
+            into the manual and both READMEs. It takes 55 minutes, and chooses runs, setups and faults itself
 
 Setups for a page: ${namesOf(setups).join(', ')}
   Faults: ${namesOf(faults).join(', ')}

@@ -16,6 +16,7 @@ const columns = {
   'tutorial-mariadb': 'the tutorials',
   'keepalived-mariadb': 'keepalived',
   patroni: 'Patroni',
+  'patroni-tuned': 'Patroni, tuned',
 };
 
 const frenchRows = {
