@@ -125,7 +125,7 @@ describe.skipIf(impossible !== undefined).each(releases)('a cluster made by hand
     await crm(`set failover-ip.ip ${other}`);
     await crm('property cluster-delay=61s');
     await crm('primitive queue ocf:pacemaker:Dummy');
-    const plan = await run('plan', '--detailed-exitcode');
+    const plan = await run('plan', '--detailed-exitcode', '--verbose');
     expect(plan.exitCode, plan.stdout + plan.stderr).toBe(2);
     const both = ['primitive failover-ip', `- params ip = ${other}`, `+ params ip = ${vip}`];
     expect(plan.stdout.replaceAll(/ +/g, ' ')).toMatch(new RegExp(both.map(escaped).join('\\s+'), 'm'));

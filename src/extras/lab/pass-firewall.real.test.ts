@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
-import { realHostsImpossible } from './choose-engine.ts';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { needPackage, realHostsImpossible } from './choose-engine.ts';
 import { askTool } from './tool.ts';
 
 const impossible = await realHostsImpossible();
@@ -15,6 +15,8 @@ const inOwnNetwork = async (chain: string): Promise<readonly string[]> => {
 };
 
 describe.skipIf(impossible !== undefined)('a firewall of this machine', () => {
+  beforeAll(() => needPackage('nft', 'nftables', () => undefined));
+
   const chain = (policy: string): string =>
     `table ip filter { chain FORWARD { type filter hook forward priority 0; policy ${policy}; ip daddr 10.9.9.9 drop; }; }`;
 
