@@ -62,31 +62,36 @@ expect_anew() {
 is_front() { [ "$how" = reload ] || [ "$how" = await ]; }
 # Notes the web servers that must answer afterwards.
 note_sound() { ! is_front || { [ $way = forth ] && ! is_ready; } || sound="$sound $ready "; }
-# Sends the visitors to other nodes.
+tell() { attrd_updater --name "$ready" --update "$1" --delay 0; }
+keep_mark() { echo updating >"/run/relais-$ready"; }
+# Sends the visitors to other nodes, as after a failure.
 lead_away() {
-  echo updating >"/run/relais-$ready"
+  keep_mark
   ! is_ready || had_visitors=yes
-  attrd_updater --name "$ready" --update 0 --delay 0
+  tell 0
 }
-lead_away_first() { [ "$how" != restart ] || lead_away; }
-# An address stays with PostgreSQL's primary, whatever its program answers. So the primary has to move.
-move_primary() {
-  [ "$how $way" = 'restart forth' ] && [ -e /usr/local/lib/relais/patroni.py ] || return 0
-  database='database-postgresql'
-  [ -x /usr/local/lib/relais/$database ] || database=database
-  needs="//rsc_location[.//@attribute='$ready'][@rsc=//rsc_location[.//@attribute='$database-ready']/@rsc]"
-  rules=$(cibadmin --query --xpath "$needs" 2>/dev/null)
-  address=$(echo "$rules" | sed -n 's/.* rsc="\([^"]*\)".*/\1/p' | head -n 1)
-  [ -n "$address" ] && [ "$(crm_resource --locate --quiet --resource "$address")" = "$node" ] || return 0
-  for other in $(crm_node --partition); do
-    for name in $(echo "$rules" | sed -n 's/.* attribute="\([^"]*-ready\)".*/\1/p'); do
-      attrd_updater --name "$name" --query --node "$other" | grep -q 'value="1"' || continue 2
-    done
-    /usr/local/lib/relais/$database hand-over "$other" >&2 && timeout 60 crm_resource --wait
-    touch "/run/relais-$ready"
-    return
+# `leaving` asks Pacemaker for a planned move: jobs may end first, and PostgreSQL's primary goes along.
+ask_for_move() {
+  [ "$how" = restart ] && is_ready && can_primary_move || return 0
+  keep_mark
+  tell leaving
+  had_visitors=yes
+  # Until the CIB has it, Pacemaker looks idle.
+  for turn in 1 2 3 4 5 6 7 8 9 10; do
+    [ "$(crm_attribute --quiet --query --lifetime reboot --name "$ready" 2>/dev/null)" != leaving ] || break
+    sleep 0.3
   done
 }
+# Nothing can refuse a move once it has begun.
+can_primary_move() {
+  [ -e /usr/local/lib/relais/patroni.py ] || return 0
+  database=/usr/local/lib/relais/database-postgresql
+  [ -x $database ] || database=/usr/local/lib/relais/database
+  $database can-move >&2
+}
+lead_away_first() { [ "$how" != restart ] || attribute | grep -q 'value="leaving"' || lead_away; }
+# If the primary has not arrived, this draws the address back to it.
+end_move() { [ "$how" != restart ] || lead_away; }
 # A rollback may have restored the program of an earlier relais.
 pause_visitors() {
   program=/usr/local/lib/relais/once
@@ -112,7 +117,7 @@ take_over() {
     await) ;;
     reload)
       # Under load there may be no answer for a moment. That is no reason to move visitors.
-      case $sound in *" $ready "*) echo updating >"/run/relais-$ready" ;; esac
+      case $sound in *" $ready "*) keep_mark ;; esac
       ! is_active || systemctl reload "$unit" || failed 'could not read its configuration'
       # The health check ends, and the next monitor starts one that expects the new pages. Old workers need a moment.
       [ -z "$expects" ] || { rm -f "/run/relais-$ready.seen"; sleep 1; } ;;
@@ -174,7 +179,7 @@ answer() {
 welcome() {
   case $well in *" $ready "*) ;; *) return 0 ;; esac
   echo well >"/run/relais-$ready"
-  attrd_updater --name "$ready" --update 1 --delay 0
+  tell 1
 }
 
 # ---- Their order ----
@@ -187,8 +192,11 @@ sound='' had_visitors='' patience=15
 # mod_proxy without retry=0 does not use a restarted program for a minute.
 case "$way $* " in forth*' restart '* | forth*' start '*) patience=70 ;; esac
 each note_sound "$@"
+[ "$meanwhile" = interrupted ] || each ask_for_move "$@"
 each lead_away_first "$@"
-[ "$meanwhile$had_visitors" != 'others serveyes' ] || { timeout 30 crm_resource --wait; each move_primary "$@"; }
+# A mark lasts two minutes.
+[ "$meanwhile$had_visitors" != 'others serveyes' ] || timeout 110 crm_resource --wait
+each end_move "$@"
 had_visitors=
 each take_over "$@"
 well=

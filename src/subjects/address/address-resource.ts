@@ -110,10 +110,7 @@ export const addressConstraints = (
     ];
   }
   if (server === undefined) return home({});
-  const used = usedBackends(service, backends).filter((each) => !runsOnce(each));
-  const perhapsUsed = backendsOfOwnSites(service, backends).filter(
-    (backend) => !runsOnce(backend) && !used.some(({ unit }) => unit === backend.unit),
-  );
+  const { used, perhapsUsed } = programsBehind(service, backends);
   const answers = Object.fromEntries([server, ...used].map((each) => [readyAttribute(each), '1']));
   return [
     // A returned node gets the address only when its server answers.
@@ -132,6 +129,23 @@ export const addressConstraints = (
     ),
     ...onceConstraints(service, backends),
   ];
+};
+
+const programsBehind = (service: ServiceConfig, backends: readonly BackendConfig[]) => {
+  const used = usedBackends(service, backends).filter((each) => !runsOnce(each));
+  const perhapsUsed = backendsOfOwnSites(service, backends).filter(
+    (backend) => !runsOnce(backend) && !used.some(({ unit }) => unit === backend.unit),
+  );
+  return { used, perhapsUsed };
+};
+
+/** The node attributes that an apply sets to `leaving` before it restarts a program of this address: restart-servers.sh. */
+export const leavingAttributes = (service: ServiceConfig, backends: readonly BackendConfig[]): readonly string[] => {
+  const server = serverOf(service);
+  if (server === undefined || runsOnce(server)) return [];
+  const { used, perhapsUsed } = programsBehind(service, backends);
+  // A web server is only reloaded.
+  return [server, ...used, ...perhapsUsed].filter(({ kind }) => kind.unit === '').map(readyAttribute);
 };
 
 /** The server stops after the address has left, and after a live move also after it has arrived. Nothing waits for its start. */

@@ -3,7 +3,9 @@
 import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { location, xmlId } from '../../formats/cib/build.ts';
+import type { Expression } from '../../formats/cib/model/attributes.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
+import { leavingAttributes } from '../address/address-resource.ts';
 import { engines, enginesOf } from '../database-engines.ts';
 import { assistants, emptyInventory, type Inventory, type NewKeys, type Unit } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
@@ -89,9 +91,11 @@ export const database: Subject = {
   openings: (config, node) => ofAll(config, (engine) => engine.openings?.(config, node)),
   constraints: (config) =>
     config.services.flatMap((service) =>
-      enginesOfService(config, service).map((engine, _, all) =>
-        besideWrites(addressId(service), engine, all.length > 1 ? engine.scoreNextToOther : readyScore),
-      ),
+      enginesOfService(config, service).map((engine, _, all) => {
+        const score = all.length > 1 ? engine.scoreNextToOther : readyScore;
+        const unlessLeaving = engine.commands === undefined ? [] : leavingAttributes(service, config.backends);
+        return besideWrites(addressId(service), engine, score, unlessLeaving);
+      }),
     ),
   arbiter: {
     packages: (config) => ofAll(config, (engine) => engine.arbiter?.packages(config)),
@@ -105,7 +109,8 @@ export const database: Subject = {
   status,
 };
 
-const besideWrites = (address: string, named: Named, score: string): Constraint => {
+/** @param unlessLeaving attributes of programs. A primary moves with the address, so it does not keep it from a planned move. */
+const besideWrites = (address: string, named: Named, score: string, unlessLeaving: readonly string[]): Constraint => {
   const id = `${address}-where-database${named.suffix ?? ''}-accepts-writes`;
   const rule = xmlId(id, 'rule');
   const expression = { kind: 'expression', id: xmlId(rule, 'expression') } as const;
@@ -114,7 +119,12 @@ const besideWrites = (address: string, named: Named, score: string): Constraint 
     rules: [
       {
         ...{ kind: 'rule', id: rule, score, booleanOp: 'and' },
-        conditions: [{ ...expression, attribute: readyAttributeOf(named), operation: 'eq', value: '1' }],
+        conditions: [
+          { ...expression, attribute: readyAttributeOf(named), operation: 'eq', value: '1' },
+          ...unlessLeaving.map((attribute): Expression => {
+            return { kind: 'expression', id: xmlId(rule, attribute), attribute, operation: 'ne', value: 'leaving' };
+          }),
+        ],
       },
     ],
   });

@@ -9,23 +9,20 @@ const folder = mkdtempSync(path.join(tmpdir(), 'relais-dependent-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const programs = {
-  attrd_updater: 'case $3 in well) echo \'value="1"\' ;; lost) echo \'value="0"\' ;; *) exit 1 ;; esac',
+  attrd_updater:
+    'case $3 in well) echo \'value="1"\' ;; lost) echo \'value="0"\' ;; stops) echo \'value="leaving"\' ;; *) exit 1 ;; esac',
   // It can only end if the worker is ended at the same time.
   jobs: 'until [ -e "ended-$2" ]; do sleep 0.01; done; echo "jobs $*"',
   worker: 'echo "worker $*"; touch "ended-$2"',
-  nft: 'cat tables',
-  flock: '! grep -qs locked lock',
   stack: 'echo "stack $*"',
 };
 for (const [name, body] of Object.entries(programs))
   writeFileSync(path.join(folder, name), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
-const list = '192.0.2.1 well\n192.0.2.10 well\n192.0.2.10 lost\n192.0.2.2 silent\n';
+const list = '192.0.2.1 well\n192.0.2.10 well\n192.0.2.10 lost\n192.0.2.2 silent\n192.0.2.4 stops\n';
 writeFileSync(path.join(folder, 'dependent-work'), list);
 for (const ip of ['192.0.2.1', '192.0.2.10']) mkdirSync(path.join(folder, '.at', ip, 'shop'), { recursive: true });
 
-const text = dependentWork
-  .replaceAll('/run/relais-work-', '')
-  .replaceAll(/\/(usr\/\S+|etc|run)\/relais(-stacks)?\b/g, folder);
+const text = dependentWork.replaceAll(/\/(usr\/\S+|etc|run)\/relais(-stacks)?\b/g, folder);
 const call = (...words: readonly string[]) =>
   spawnSync('sh', ['-c', text, 'sh', ...words], {
     ...{ cwd: folder, encoding: 'utf8' },
@@ -33,22 +30,13 @@ const call = (...words: readonly string[]) =>
   });
 
 it.each([
-  ['accepts writes', '192.0.2.1', 1],
-  ['is one of two, and accepts none', '192.0.2.10', 0],
-  ['is unknown to the cluster', '192.0.2.2', 1],
-  ['is not used at that address', '192.0.2.3', 1],
-])('tells whether a database is lost that %s', (_, ip, exitCode) => {
-  expect(call('is-lost', ip).status).toBe(exitCode);
-});
-
-it.each([
-  ['has failed', '', '', 0],
-  ['serves its last visitors before a stop', 'locked', '', 1],
-  ['has moved, while its visitors wait', 'locked', 'table inet relais_hold_process7_192_0_2_10', 0],
-])('tells whether a move is urgent whose database %s', (_, lock, tables, exitCode) => {
-  for (const [name, content] of Object.entries({ lock, tables, 'rests-192.0.2.10': '' }))
-    writeFileSync(path.join(folder, name), content);
-  expect(['192.0.2.10', '192.0.2.1'].map((ip) => call('is-urgent', ip).status)).toEqual([exitCode, 1]);
+  ['accepts writes', '192.0.2.1', []],
+  ['is one of two, and accepts none', '192.0.2.10', ['is-lost']],
+  ['serves its last visitors before a stop', '192.0.2.4', ['is-leaving']],
+  ['is unknown to the cluster', '192.0.2.2', []],
+  ['is not used at that address', '192.0.2.3', []],
+])('tells the state of a database that %s', (_, ip, answers) => {
+  expect(['is-lost', 'is-leaving'].filter((question) => call(question, ip).status === 0)).toEqual(answers);
 });
 
 it('ends jobs and workers together, and then the workers in containers', () => {

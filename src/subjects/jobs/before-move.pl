@@ -3,7 +3,7 @@
 # The address leaves this node after this. A job may end first, but visitors must not wait for it.
 sub release {
     unlink "$state/$service.turn";
-    await_runs(20);
+    await_runs(has_database('is-leaving') ? 5 : 20);
     # A node that was frozen may have overwritten the copies with its older record.
     update_others('all');
     return 0;
@@ -29,7 +29,7 @@ sub await_runs {
         # The move was interrupted.
         last if turn() ne '' && !is_resting();
         # After a failure, and on a node without quorum, the address has to leave at once.
-        my ($waiting, $ending) = is_updated() ? (15, 5) : is_served() ? ($patience, $grace) : (0, 2);
+        my ($waiting, $ending) = is_served() ? ($patience, $grace) : (0, 2);
         if (uptime() >= $began + $waiting) { end_runs($ending, @names); last }
         # Its unit may have been lost without a result.
         for (@names) { unlink "$state/$service:$_.runs" if !is_active($_) }
@@ -47,8 +47,13 @@ sub end_runs {
     unlink "$state/$service.leaving";
 }
 
-# An apply restarts a program here as soon as the address has left, and waits 30 s for that.
-sub is_updated { return grep { text_of($_) eq "updating\n" } glob '/run/relais-*-ready' }
+# $question is a command of that program.
+sub has_database {
+    my ($question) = @_;
+    my ($row) = grep { $_->[0] eq $service } rows('service') or return 0;
+    my $program = '/usr/local/lib/relais/dependent-work';
+    return -x $program && system($program, $question, $row->[1]) == 0;
+}
 
 # Whether visitors get their pages from this node.
 sub is_served {
@@ -56,7 +61,6 @@ sub is_served {
     return 0 if `timeout 2 crm_node --quorum 2>/dev/null` !~ /^1/;
     my (undef, $address, $ready) = @$row;
     return 0 if `ip -o address show to '$address'` eq '';
-    my $databases = '/usr/local/lib/relais/dependent-work';
-    return 0 if -x $databases && system($databases, 'is-lost', $address) == 0;
-    return !$ready || `attrd_updater --query --name '$ready' 2>/dev/null` =~ /value="1"/;
+    return 0 if has_database('is-lost');
+    return !$ready || `attrd_updater --query --name '$ready' 2>/dev/null` =~ /value="(?:1|leaving)"/;
 }

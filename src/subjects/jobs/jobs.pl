@@ -50,7 +50,7 @@ sub jobs { return grep { $_->[0] eq $service } rows('job') }
 # The turn of this node while Pacemaker has the jobs here, otherwise ''.
 sub turn { return text_of("$state/$service.turn") }
 
-# Whether a database is about to leave this node: /usr/local/lib/relais/dependent-work
+# Whether PostgreSQL is about to move first: /usr/local/lib/relais/dependent-work
 sub is_resting {
     my ($row) = grep { $_->[0] eq $service } rows('service') or return 0;
     open my $lock, '<', "/run/relais-work-rests-$row->[1]" or return 0;

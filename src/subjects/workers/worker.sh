@@ -6,7 +6,7 @@
 #
 #   ended UNIT TITLE   the unit's ExecStopPost=
 #   excuse, prove      an apply, before and after it brings a new version
-#   rest ADDRESS       before a database leaves: ends the workers at that address
+#   rest ADDRESS       before PostgreSQL moves first: ends the workers at that address
 unit=${OCF_RESKEY_unit:-$2} title=${OCF_RESKEY_title:-$3}
 address=$OCF_RESKEY_address ready=$OCF_RESKEY_ready
 state=/run/relais-workers
@@ -26,7 +26,7 @@ is_older() { [ -n "$(find "$1" -mmin "+$2" 2>/dev/null)" ]; }
 is_ending() { systemctl list-jobs --no-legend "$unit" | grep -Eq ' (stop|restart) '; }
 # While systemd itself restarts, it gives no answer. That does not mean that the unit has ended.
 has_ended() { case $(systemctl is-active "$unit") in inactive | failed) ;; *) false ;; esac }
-# Whether a database is about to leave this node: /usr/local/lib/relais/dependent-work
+# Whether PostgreSQL is about to move first: /usr/local/lib/relais/dependent-work
 is_resting() { [ -e "/run/relais-work-rests-$address" ] && ! flock -sn "/run/relais-work-rests-$address" true; }
 
 # As Pacemaker's user, and apart from the worker, which must not wait for it.
@@ -124,7 +124,7 @@ prove() {
 is_served() {
   [ "$(timeout 2 crm_node --quorum 2>/dev/null)" = 1 ] && [ -n "$(ip -o address show to "$address")" ] || return 1
   ! /usr/local/lib/relais/dependent-work is-lost "$address" 2>/dev/null || return 1
-  [ -z "$ready" ] || attrd_updater --query --name "$ready" 2>/dev/null | grep -q 'value="1"'
+  [ -z "$ready" ] || attrd_updater --query --name "$ready" 2>/dev/null | grep -Eq 'value="(1|leaving)"'
 }
 
 stop() {
@@ -155,11 +155,7 @@ end_unit() {
     # The move was interrupted, and the worker may have started again.
     [ ! -e "$here" ] || is_resting || return 0
     seconds
-    if [ -z "$address" ] || [ "$patience" = 2 ]; then :
-    # An apply restarts a program here as soon as the address has left, and waits 30 s for that.
-    elif grep -qsx updating /run/relais-*-ready; then patience=20
-    elif ! is_served; then patience=2
-    fi
+    [ -z "$address" ] || [ "$patience" = 2 ] || is_served || patience=2
     [ $((now - began)) -lt $patience ] || systemctl kill --signal=KILL "$unit"
     [ $((now - began)) -lt $((patience + 10)) ] || break
     sleep 0.2

@@ -28,9 +28,11 @@ interface Wish {
   readonly tickS?: number;
   /** The attribute, by node. */
   readonly ready: Readonly<Record<string, string>>;
+  /** Of PostgreSQL, whose primary is here. */
+  readonly standby?: 'complete' | 'behind';
 }
 
-const run = ({ how, way = 'forth', looks = ['well'], tickS = 5, ready }: Wish) => {
+const run = ({ how, way = 'forth', looks = ['well'], tickS = 5, ready, standby }: Wish) => {
   put(
     'systemctl',
     `echo "$*" >>${folder}/called
@@ -40,8 +42,18 @@ case $* in is-active*) [ ${how} != start ] ;; *ExecMainStatus*) echo 1 ;; esac`,
   put(
     'attrd_updater',
     `echo "attrd_updater $*" >>${folder}/called
-case $* in *--all*) printf '%s\\n' '${lines.join("' '")}' ;; *) echo '${lines[0]}' ;; esac`,
+case $* in
+  *--update*) echo "$4" >${folder}/value ;;
+  *--all*) printf '%s\\n' '${lines.join("' '")}' ;;
+  *) echo "value=\\"$(cat ${folder}/value)\\"" ;;
+esac`,
   );
+  writeFileSync(path.join(folder, 'value'), ready.one ?? '');
+  put('crm_attribute', `cat ${folder}/value`);
+  if (standby !== undefined) {
+    put('patroni.py', '');
+    put('database', `[ "$1 ${standby}" = 'can-move complete' ]`);
+  }
   put('crm_resource', `echo "crm_resource $*" >>${folder}/called`);
   put('crm_failcount', 'echo "scope=status name=fail-count-x value=INFINITY"');
   writeFileSync(path.join(folder, 'looks'), looks.map((look) => `${look}\n`).join(''));
@@ -54,7 +66,7 @@ head -n 1 ${folder}/looks; [ "$(wc -l <${folder}/looks)" = 1 ] || sed -i 1d ${fo
   put('sleep', '');
   const program = restartProgram
     .replaceAll('/usr/lib/ocf/resource.d/relais/unit', `${folder}/agent`)
-    .replaceAll(/\/(run|var\/lib\/relais)\//g, `${folder}/`);
+    .replaceAll(/\/(run|var\/lib\/relais|usr\/local\/lib\/relais)\//g, `${folder}/`);
   const { status, stderr, stdout } = spawnSync(
     'sh',
     ['-c', program, 'sh', 'others serve', way, how, 'x.service', 'x-ready', 'x', ''],
@@ -66,11 +78,21 @@ head -n 1 ${folder}/looks; [ "$(wc -l <${folder}/looks)" = 1 ] || sed -i 1d ${fo
 it('leads visitors to a new version once it answers, and tells how long it has not', () => {
   const { status, stderr, called } = run({ how: 'restart', looks: ['silent', 'well'], ready: { one: '1', two: '1' } });
   expect([status, stderr]).toEqual([0, 'still waiting after 5 s: x.service runs, but does not answer\n']);
-  expect(called.split('\n').filter((line) => /--update|restart/.test(line))).toEqual([
+  expect(called.split('\n').filter((line) => /--update|--wait|restart/.test(line))).toEqual([
+    'attrd_updater --name x-ready --update leaving --delay 0',
+    'crm_resource --wait',
     'attrd_updater --name x-ready --update 0 --delay 0',
     'restart x.service',
     'attrd_updater --name x-ready --update 1 --delay 0',
   ]);
+});
+
+it.each([
+  ['complete', true],
+  ['behind', false],
+] as const)("asks for a planned move if PostgreSQL's standby is %s: %s", (standby, isAsked) => {
+  const { status, called } = run({ how: 'restart', ready: { one: '1', two: '1' }, standby });
+  expect([status, called.includes('--update leaving')]).toEqual([0, isAsked]);
 });
 
 it('gives up one that runs and does not answer for three minutes', () => {

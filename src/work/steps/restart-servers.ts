@@ -24,7 +24,8 @@ const restart = ({ servers, meanwhile }: RestartAction, way: 'forth' | 'back'): 
       ...[meanwhile, way],
       ...servers.flatMap(({ how, unit, ready, resource, expects }) => [how, unit, ready, resource, expects]),
     ),
-    300_000,
+    // A standby that catches up, the move, and the start.
+    (60 + 110 + 280) * 1000,
   );
 
 export const restartServers = async (

@@ -146,9 +146,9 @@ services:
     /** A job and a worker need a page with a database, later than visitors can be held. */
     const withLongTasks = async (url: string, work: () => Promise<void>): Promise<void> => {
       const node = await serving();
-      const task = `until [ -e /run/relais-work-rests-${ip()} ] || [ ! -e /run/relais-jobs/web.turn ]; do sleep 0.2; done; sleep 20
+      const task = `while [ -e /run/relais-jobs/web.turn ]; do sleep 0.2; done; sleep 20
 curl -sk -m 5 -o /dev/null -w '%{http_code} ' --connect-to ::${ip()}: ${url} >>/tmp/tasks`;
-      await on(node, 'rm -f /tmp/tasks /run/relais-work-rests-*; echo "$1" >/tmp/task', task);
+      await on(node, 'rm -f /tmp/tasks; echo "$1" >/tmp/task', task);
       await on(node, 'systemctl start relais-job-web:slow');
       await work();
       expect(await on(node, 'rm /tmp/task; cat /tmp/tasks')).toBe('200 200');

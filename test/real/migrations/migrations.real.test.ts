@@ -119,6 +119,13 @@ ${servicesAt(ip())}`,
     expect(await runsOfShop()).toBe('12');
   });
 
+  it('has moved the primary behind gates, before each restart of the unit', async () => {
+    for (const journal of await everywhere('journalctl --quiet --output=cat --identifier=relais-move')) {
+      expect(journal).toContain('admit visitors took');
+      expect(journal).toMatch(/PostgreSQL says: no writes.*\n.*release PostgreSQL took/);
+    }
+  });
+
   it.each(sites)('leaves the old version of %s serving if it fails', async (site) => {
     write(2, { [site]: { number: 3, fails: true } });
     const output = await whileOrdering(['2'], () => fail(...apply));

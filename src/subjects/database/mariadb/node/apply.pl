@@ -144,9 +144,8 @@ sub can_other_database_move {
     return !defined $program || !-x $program || !serves() || !ready_elsewhere() || system($program, 'before-move') == 0;
 }
 
-# The stop of MariaDB has less than a minute for that. But an address first waits for its files.
+# The stop of MariaDB has less than a minute for that. But an address first waits for its jobs and files.
 sub send_visitors_away {
-    my @locks = serves() && ready_elsewhere() ? end_work(now() + 60) : ();
     my $until = now() + 120;
     while (serves() && ready_elsewhere() && (now() < $until || is_address_leaving())) {
         write_file(run_file('.leaving'), '');

@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { nodeProgram } from './program.ts';
 
 const [own, other] = ['7e08d1ee-fe1f-11f1-b0d3-0fa0c8e3d0eb', '86197937-fe29-11f1-a17e-7fd85c5f93db'];
@@ -41,6 +41,7 @@ case $* in *REPLACE*) while [ -e "$NODE/rows-wait" ]; do sleep 0.2; done; [ ! -e
 while read -r line; do case $line in *Uptime*) [ ! -e "$NODE/silent" ] || continue; [ -e "$NODE/status" ] || exit 1; cat "$NODE/status"; printf 'Uptime\\t1\\n'; [ ! -e "$NODE/hangs-up" ] || exit ;; esac; done`,
     galera_new_cluster: `echo "new cluster" >>"$NODE/log"; cp "$NODE/ready" "$NODE/status"`,
     crm_attribute: 'cat "$NODE/database-ready"',
+    crm_resource: '[ ! -e "$NODE/pacemaker-works" ] || exit 124',
     'corosync-quorumtool':
       'echo "Nodes:            2"; echo "Quorate:          $(cat "$NODE/quorate" 2>/dev/null || echo Yes)"',
     sync: 'echo "sync $*" >>"$NODE/log"; [ ! -e "$NODE/disk-fails" ]',
@@ -99,8 +100,6 @@ const makeNode = (name: string, plan: NodePlan): string => {
   const replaced: readonly (readonly [string, string])[] = [
     ['/usr/local/lib/relais/set-aside', `RELAIS_SET_ASIDE=${node}/list perl ${setAside}`],
     ['/run/relais-database', `${node}/run`],
-    ['/usr/local/lib/relais/dependent-work', `${node}/work`],
-    ['/run/relais-work-rests-', `${node}/rests-`],
     ['now() + 15;', 'now();'],
     ['/run/relais-sends-', `${node}/sends-`],
     ['/var/lib/relais/database', `${node}/memory`],
@@ -367,7 +366,7 @@ it('restarts with other settings only after its visitors have left', async () =>
   watch(one);
   await soon(() => expect(read(one, 'database-ready')).toBe('1\n'));
   running.push(spawn('perl', [path.join(one, 'database'), 'restart'], { ...environment(one), stdio: 'ignore' }));
-  await soon(() => expect(read(one, 'database-ready')).toBe('0\n'));
+  await soon(() => expect(read(one, 'database-ready')).toBe('leaving\n'));
   expect(read(one, 'log')).not.toContain('restart mariadb');
   rmSync(path.join(one, 'address'));
   await soon(() => expect(read(one, 'log')).toContain('restart mariadb'));
@@ -639,17 +638,44 @@ it.each([
   60_000,
 );
 
-it('ends the work before it sends visitors away, and stops only when their files have gone over', async () => {
-  const one = makeNode('one', { status: status('ready'), member: 'no' });
-  for (const node of [one, makeNode('two', {})]) writeFileSync(path.join(node, 'database-ready'), '1');
-  for (const name of ['address', 'sends-web']) writeFileSync(path.join(one, name), '');
-  const work = '#!/bin/sh\nflock -sn "$NODE/rests-$2" true || echo "work $1" >>"$NODE/attributes"\n';
-  writeFileSync(path.join(one, 'work'), work, { mode: 0o755 });
-  const stop = spawn('env', ['MAINPID=1', 'perl', path.join(one, 'database'), 'leave'], environment(one));
-  running.push(stop);
-  await soon(() => expect(read(one, 'attributes')).toBe('work end\ndatabase-ready 0\n'));
-  await new Promise((resolve) => setTimeout(resolve, 1000));
-  expect(stop.exitCode).toBeNull();
-  rmSync(path.join(one, 'address'));
-  await soon(() => expect(stop.exitCode).toBe(0));
+describe('a stop on the node with the address', () => {
+  const stop = (value: string, ...files: readonly string[]) => {
+    const one = makeNode('one', { status: status('ready'), member: 'no' });
+    writeFileSync(path.join(one, 'database-ready'), value);
+    writeFileSync(path.join(makeNode('two', {}), 'database-ready'), '1');
+    for (const name of ['address', ...files]) writeFileSync(path.join(one, name), '');
+    const child = spawn('env', ['MAINPID=1', 'perl', path.join(one, 'database'), 'leave'], environment(one));
+    running.push(child);
+    return { one, child };
+  };
+
+  it('asks for a planned move, and serves until the address has left', async () => {
+    const { one, child } = stop('1', 'pacemaker-works');
+    await soon(() => expect(read(one, 'attributes')).toBe('database-ready leaving\n'));
+    await new Promise((resolve) => setTimeout(resolve, 1000));
+    expect(child.exitCode).toBeNull();
+    rmSync(path.join(one, 'address'));
+    await soon(() => expect(child.exitCode).toBe(0));
+    expect(read(one, 'attributes')).toBe('database-ready leaving\ndatabase-ready 0\n');
+  });
+
+  it('does not wait if Pacemaker moves nothing', async () => {
+    const { one, child } = stop('1');
+    await soon(() => expect([child.exitCode, read(one, 'database-ready')]).toEqual([0, '0\n']));
+  });
+
+  it('lets no job wait for a server that accepts no writes', async () => {
+    const { one, child } = stop('0');
+    await soon(() => expect([child.exitCode, read(one, 'attributes')]).toEqual([0, 'database-ready 0\n']));
+  });
 });
+
+it('reports a server as lost if it fails while its visitors leave', async () => {
+  const one = makeNode('one', { status: status('ready') });
+  watch(one);
+  await soon(() => expect(read(one, 'database-ready')).toBe('1\n'));
+  writeFileSync(path.join(one, 'run.leaving'), '');
+  await soon(() => expect(read(one, 'database-ready')).toBe('leaving\n'));
+  writeFileSync(path.join(one, 'status'), status('alone'));
+  await soon(() => expect(read(one, 'database-ready')).toBe('0\n'));
+}, 60_000);

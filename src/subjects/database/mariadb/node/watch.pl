@@ -66,9 +66,10 @@ sub watch {
         # A server that lets relais in no more goes on as it was: its visitors have accounts of their own.
         # Nor is there a better one while the rows of all nodes wait.
         my $is_as_before = $state eq 'closed' || ($seen->{why} // '') eq 'stalled';
-        my $value = ($state eq 'ready' || $is_as_before && $ready_start eq $start) && !is_leaving() ? 1 : 0;
+        my $value = ($state eq 'ready' || $is_as_before && $ready_start eq $start) ? 1 : 0;
+        $value = $told eq '0' ? 0 : 'leaving' if $value && is_leaving();
         # Pacemaker gives up a move half-way when its reason is gone. Then no node has the address for a while.
-        $value = 0 if $value && $told eq '0' && is_address_leaving() && ready_elsewhere();
+        $value = $told if $value && is_away($told) && is_address_leaving() && ready_elsewhere();
         if ($value ne $told) { $told = set_attribute(ready_attribute(), $value) ? $value : '' }
         if ($state eq 'ready' && ($seen->{history} // $told_history) ne $told_history) {
             $told_history = $seen->{history} if set_attribute('database-history', $seen->{history});
@@ -174,19 +175,21 @@ sub leave {
     # systemd ends this program after 60 s.
     my $latest = now() + 54;
     my $is_shutdown = qx(systemctl is-system-running 2>/dev/null) =~ /^stopping/;
+    my %ready = attributes(ready_attribute());
     # After a crash, systemd names no process.
-    my @locks = $ENV{MAINPID} && serves() && ($is_shutdown || ready_elsewhere()) ? end_work($latest) : ();
+    my $is_planned = $ENV{MAINPID} && ($ready{ own_name() } // '0') ne '0';
     # `relais why` reads this.
     note('MariaDB is being stopped or restarted; writes go to another node')
         if $ENV{MAINPID} && !$is_shutdown && serves();
     write_file(run_file('.leaving'), '');
-    set_attribute(ready_attribute(), 0);
+    set_attribute(ready_attribute(), $is_planned ? 'leaving' : 0);
     my $until = now() + 15;
     while (now() < $latest && serves() && ($is_shutdown || ready_elsewhere())) {
-        # Visitors are still served while their files go over.
-        last if now() >= $until && !($ENV{MAINPID} && is_address_leaving());
+        # Visitors are still served while jobs end, and while their files go over.
+        last if now() >= $until && !($ENV{MAINPID} && is_pacemaker_busy());
         select undef, undef, undef, 0.1;
     }
+    set_attribute(ready_attribute(), 0) if $is_planned;
     return if !is_started_as_member();
     # When all machines are shut down at once, the other nodes say so within a moment.
     $until = now() + ($is_shutdown ? 2 : 0);
@@ -199,27 +202,10 @@ sub leave {
     return;
 }
 
-# Jobs and workers end while they have the database. None starts as long as the returned locks exist.
-sub end_work {
-    my ($latest) = @_;
-    my ($program, $left) = ('/usr/local/lib/relais/dependent-work', int($latest - now()));
-    return if !-x $program || $left < 1;
-    my @locks = map { lock_file("/run/relais-work-rests-$_") } listed('address');
-    system 'timeout', $left, $program, 'end', listed('address');
-    return @locks;
-}
+sub is_pacemaker_busy { return system('timeout 2 crm_resource --wait >/dev/null 2>&1') >> 8 == 124 }
 
-# Others hold it for a moment to test it. If that takes longer, PostgreSQL has it for the same purpose.
-sub lock_file {
-    my ($path) = @_;
-    require Fcntl;
-    sysopen my $lock, $path, Fcntl::O_WRONLY() | Fcntl::O_CREAT(), 0600 or return;
-    for (1 .. 10) {
-        return $lock if flock $lock, Fcntl::LOCK_EX() | Fcntl::LOCK_NB();
-        select undef, undef, undef, 0.05;
-    }
-    return;
-}
+# Gets a value of the node attribute. `leaving` asks Pacemaker for a planned move, while MariaDB still accepts writes.
+sub is_away { return ($_[0] // '') =~ /^(?:0|leaving)$/ }
 
 # Other nodes with data that are not about to leave, too. Where nobody knows, they stay.
 sub others_stay {
@@ -227,7 +213,7 @@ sub others_stay {
     my ($is_known, $members) = run_sql('SELECT node_name FROM mysql.wsrep_cluster_members', 3);
     return 1 if !$is_known;
     my %node = map { $_ => 1 } listed('node');
-    return grep { $node{$_} && $_ ne own_name() && ($ready{$_} // '1') ne '0' } split /\n/, $members;
+    return grep { $node{$_} && $_ ne own_name() && !is_away($ready{$_}) } split /\n/, $members;
 }
 
 # The address agent makes these marks during a live move.

@@ -197,7 +197,7 @@ class Machine:
                 if file.readline().split()[1] != b"well":
                     self.log(f"all sites wait together: the last health check has failed, says {path}")
                     return True
-        if is_urgent := succeeds(f"{FOLDER}/dependent-work", "is-urgent", self.ip, limit_s=5):
+        if is_urgent := succeeds(f"{FOLDER}/dependent-work", "is-lost", self.ip, limit_s=5):
             self.log("all sites wait together: a database accepts no writes here")
         return is_urgent
 

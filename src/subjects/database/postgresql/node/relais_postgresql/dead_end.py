@@ -47,7 +47,8 @@ def find_better_nodes(server: str, own: str, writes: str, read: Callable[[str], 
     """`writes` is PostgreSQL's attribute. `read` returns the values of an attribute by node."""
     answers = read(server)
     of_mariadb = [read(name) for name in DATABASES if name != writes]
-    well = [node for node, value in answers.items() if value == "1" and all(of.get(node) != "0" for of in of_mariadb)]
+    away = {node for values in of_mariadb for node, value in values.items() if value in ("0", "leaving")}
+    well = [node for node, value in answers.items() if value == "1" and node not in away]
     return well if answers.get(own) == "0" else []
 
 
