@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { journalQuery } from './journal-events.ts';
+import { journalQuery } from './read-journal.ts';
 import { tellMoves } from './story.ts';
 
 /** As Debian 13's journals have it: the power of one was cut at 100 s, and it came back. */
@@ -29,6 +29,17 @@ it('tells what was lost, what was decided, and who has it now', () => {
     '100600 a node was silent for 500 ms',
     '100680 one is lost',
     '100750 Pacemaker decided: start web-ip (two)',
+    '100810 two has web-ip',
+  ]);
+});
+
+it('tells that visitors came before the end of a hand-over', () => {
+  const moved = `95.000000 two pacemaker-schedulerd[7]:  notice: Actions: Migrate    web-ip     ( one -> two )
+96.200000 two relais-move[11]: web: admit visitors took 90 ms
+100.810000 two pacemaker-controld[9]:  notice: Result of migrate_from operation for web-ip on two: OK\n`;
+  const [latest] = tellMoves(new Map(Object.entries({ one, two: moved })), services);
+  expect(latest?.lines.slice(1).map(({ atMs, says }) => `${atMs} ${says}`)).toEqual([
+    '96200 visitors of web come to two; each site waits there for its data',
     '100810 two has web-ip',
   ]);
 });

@@ -1,7 +1,8 @@
 /** Tells from the nodes' journals why an address moved: what was lost, what Pacemaker decided, and when the address answered again. */
 import { type PartTime, readPartTimes, timesOfMove } from './hand-over-times.ts';
-import { type JournalEvent, readJournal } from './journal-events.ts';
+import type { JournalEvent } from './journal-events.ts';
 import { causeMs, causeOf, isTrouble, programBehind, settledMs, type Told, withContext } from './move-cause.ts';
+import { readJournal } from './read-journal.ts';
 import { type TakeoverPart, takeoverParts } from './takeover-parts.ts';
 
 export interface StoryLine {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readJournal } from './journal-events.ts';
+import { readJournal } from './read-journal.ts';
 import { printParts, takeoverParts } from './takeover-parts.ts';
 
 /** As Debian 13's journal has it, after the power of two was cut. */

@@ -19,7 +19,7 @@ import type { Host } from '../../hosts/host.ts';
 import { openLocalHost } from '../../hosts/local.ts';
 import { sendForm } from '../../hosts/send-form.ts';
 import type { DrillResult } from '../../work/drill-result.ts';
-import { journalQuery, readJournal } from '../../work/journal-events.ts';
+import { journalQuery, readJournal } from '../../work/read-journal.ts';
 import { type TakeoverPart, takeoverParts } from '../../work/takeover-parts.ts';
 import { cutCable, heal, healCable, isolate } from '../lab/cut-cable.ts';
 import { findLabFor } from '../lab/find-lab.ts';

@@ -6,7 +6,7 @@ import { afterAll, expect, it } from 'vitest';
 import { recordedConfig } from '../../../test/status-of-recording.ts';
 import { commandKey, type Recording, recordedHost } from '../../../test/support/recorded-host.ts';
 import type { ActionEnvironment } from '../../actions/action-context.ts';
-import { journalQuery } from '../../work/journal-events.ts';
+import { journalQuery } from '../../work/read-journal.ts';
 import { addUp, countsText } from './counts.ts';
 import { readMarks } from './marks.ts';
 import { minutesIn, type NodeMinutes, type Period, readVisitors, visitorsOf } from './visitors.ts';

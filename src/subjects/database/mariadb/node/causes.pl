@@ -158,7 +158,7 @@ sub describe_lock {
 sub note_stop {
     return if ($ENV{SERVICE_RESULT} // '') ne 'oom-kill';
     write_file(run_file('.memory'), time . "\n");
-    # `relais why` reads this: see src/work/journal-events.ts.
+    # `relais why` reads this: see src/work/journal-readers.ts.
     note('MariaDB was killed, because memory ran out');
     return;
 }

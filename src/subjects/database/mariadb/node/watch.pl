@@ -41,7 +41,7 @@ sub watch {
         if ($state ne $last) {
             # It counts as waiting since it left the group.
             $since = time if !($last =~ /^(joining|waiting|damaged)$/ && $state =~ /^(joining|waiting|damaged)$/);
-            # `relais why` reads the first of these: see src/work/journal-events.ts.
+            # `relais why` reads the first of these: see src/work/journal-readers.ts.
             note($last eq 'ready' ? "mariadb.service: $state; writes go to another node" : "MariaDB is $state here")
                 if $last ne '';
             $last = $state;

@@ -15,7 +15,7 @@ EVERY_S = 2
 # A kill is over at once. The admin should still find it.
 SHOW_KILL_S = 600
 TOO_MANY_CONNECTIONS = "53300"
-# `relais why` reads these: see src/work/journal-events.ts.
+# `relais why` reads these: see src/work/journal-readers.ts.
 NOTES = {
     "connections": "PostgreSQL has no free connection",
     "killedForMemory": "PostgreSQL was killed, because memory ran out",
