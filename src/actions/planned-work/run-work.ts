@@ -13,21 +13,18 @@ import type { ActionContext } from '../action-context.ts';
 import { untilCaughtUp } from './catch-up.ts';
 import { inDowntime } from './downtime.ts';
 import { leaveNode, reportHandOver, resumeNode, untilWell } from './leave-node.ts';
+import { countMoveCosts, type MoveCosts } from './move-costs.ts';
 import { untilReadyToLeave } from './ready-to-leave.ts';
 import { rebootNode } from './reboot-node.ts';
 import { type Unserved, unservedSince } from './unserved.ts';
 import { type VisitorsSaw, watchVisitors } from './watch-visitors.ts';
 import { hostOf, lookAgain, mustRun, outcomeOf, type WorkContext, type WorkOutcome } from './work-step.ts';
 
-export interface WorkResult extends WorkOutcome {
+export interface WorkResult extends WorkOutcome, MoveCosts {
   readonly work: PlannedWork;
   /** Interruptions of the services whose pages this machine can reach. */
   readonly visitors: readonly VisitorsSaw[];
   readonly unserved?: Unserved;
-  /** Uploads that were still running when the old node stopped accepting them. */
-  readonly cutUploads?: number;
-  /** For how long no node accepted writes, because the database moved. */
-  readonly databasePauseMs?: number;
   /** Absent if only addresses moved. */
   readonly handOver?: readonly PartTime[];
   readonly verdict: Verdict;
@@ -45,23 +42,16 @@ export const runWork = async (work: PlannedWork, on: WorkContext, context: Actio
     askPage: on.askPage,
   });
   const leaving = 'node' in work && work.kind !== 'move' ? work.node : undefined;
-  let databasePauseMs: number | undefined;
   const handOver: PartTime[] = [];
-  let cutUploads = 0;
-  const timed: WorkContext = {
-    ...on,
-    onCutUploads: (count) => (cutUploads += count),
-    onHandOver: (times) => handOver.push(...times),
-    onDatabasePause: (ms) => (databasePauseMs = (databasePauseMs ?? 0) + ms),
-  };
+  const costs = countMoveCosts(on);
+  const timed: WorkContext = { ...costs.context, onHandOver: (times) => handOver.push(...times) };
   const carriedOut = (): Promise<void> => inDowntime(leaving, on, () => carryOut(work, timed, context));
   const ended = await outcomeOf(carriedOut, on.config, context);
   const now = await lookAgain(on);
   const result = ended.outcome === 'done' ? (cameBack(work, now) ?? ended) : withMoveRemedy(work, ended);
   return {
     ...{ work, ...result, visitors: await visitors.end(), verdict: now.verdict, headline: now.headline },
-    ...(databasePauseMs === undefined ? {} : { databasePauseMs }),
-    ...(cutUploads === 0 ? {} : { cutUploads }),
+    ...costs.sum(),
     ...(handOver.length === 0 ? {} : { handOver }),
     ...(await unservedSince(began, on.hosts, now)),
     elapsedMs: Math.round(performance.now() - began),

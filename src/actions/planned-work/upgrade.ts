@@ -18,6 +18,7 @@ import { pageAsker } from '../page-asker.ts';
 import { untilCaughtUp } from './catch-up.ts';
 import { inDowntime } from './downtime.ts';
 import { leaveNode, resumeNode, untilWell } from './leave-node.ts';
+import { countMoveCosts, type MoveCosts } from './move-costs.ts';
 import { lookAndPredict } from './planned-work.ts';
 import { awaitMember, rebootNode } from './reboot-node.ts';
 import { type Unserved, unservedSince } from './unserved.ts';
@@ -46,13 +47,10 @@ type UpgradePrediction =
   | { readonly kind: 'refused'; readonly diagnostics: readonly Diagnostic[] }
   | { readonly kind: 'interrupted' };
 
-export interface UpgradeResult extends WorkOutcome {
+export interface UpgradeResult extends WorkOutcome, MoveCosts {
   readonly nodes: readonly UpgradedNode[];
   readonly visitors: readonly VisitorsSaw[];
   readonly unserved?: Unserved;
-  readonly cutUploads?: number;
-  /** For how long no node accepted writes, in all, because the database moved. */
-  readonly databasePauseMs?: number;
   readonly verdict: Verdict;
   readonly headline: string;
   readonly elapsedMs: number;
@@ -196,13 +194,7 @@ const upgradeAll = async (
   const began = performance.now();
   const visitors = await watchVisitors(on.config, { everyMs: askEveryMs, askPage: on.askPage });
   let nodes: readonly UpgradedNode[] = [];
-  let databasePauseMs: number | undefined;
-  let cutUploads = 0;
-  const timed: WorkContext = {
-    ...on,
-    onCutUploads: (count) => (cutUploads += count),
-    onDatabasePause: (ms) => (databasePauseMs = (databasePauseMs ?? 0) + ms),
-  };
+  const costs = countMoveCosts(on);
   const ended = await outcomeOf(
     async () => {
       const found = await upgradables(on, on.before, context);
@@ -218,7 +210,7 @@ const upgradeAll = async (
         const isForetold = found[0]?.upgrade !== 'begun' || each.upgrade === 'begun';
         if (!isForetold && interruptions === 'as predicted') await mustGoUnnoticed(each.node, on, context);
         told(each.node, 'unfinished');
-        await inDowntime(each.node, on, async () => told(each.node, await upgradeNode(each, timed, context)));
+        await inDowntime(each.node, on, async () => told(each.node, await upgradeNode(each, costs.context, context)));
       }
     },
     on.config,
@@ -227,8 +219,7 @@ const upgradeAll = async (
   const now = await lookAgain(on);
   return {
     ...{ nodes, ...ended, visitors: await visitors.end(), verdict: now.verdict, headline: now.headline },
-    ...(cutUploads === 0 ? {} : { cutUploads }),
-    ...(databasePauseMs === undefined ? {} : { databasePauseMs }),
+    ...costs.sum(),
     ...(await unservedSince(began, on.hosts, now)),
     elapsedMs: Math.round(performance.now() - began),
   };

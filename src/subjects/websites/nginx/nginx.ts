@@ -1,41 +1,27 @@
 /** nginx with web sites: a server block for each. */
 
 import * as z from 'zod';
-import { addressesOf, type ServerConfig } from '../../../config/cluster-config.ts';
+import type { ServerConfig } from '../../../config/cluster-config.ts';
 import { described } from '../../../config/schema/fields.ts';
-import type { Served } from '../../../config/served.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
-import { documentRoot, servedByHeader, servedSiteHeader } from '../../../config/site-names.ts';
+import { servedByHeader } from '../../../config/site-names.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import { readVirtualHost } from '../../../formats/virtual-hosts.ts';
 import type { Element } from '../../../plan/element.ts';
-import { nginxGate, nginxGatesMap } from '../../hand-over/gate-lines.ts';
-import { programNamed } from '../../packaged/program-list.ts';
-import { type Form, inCluster, type PlainFile, rendered } from '../../plain-server.ts';
+import { nginxGatesMap } from '../../hand-over/gate-lines.ts';
+import { type Form, type PlainFile, rendered } from '../../plain-server.ts';
 import type { ConfigurationFault, ConfiguredKind, ElementContext, ServerContext } from '../../service-kind.ts';
-import { phpQueueOf } from '../../site-users/names.ts';
-import { nginxBusyLocation, nginxCount, nginxLimit, portOfProxy } from '../../visitors/servers.ts';
+import { nginxBusyLocation } from '../../visitors/servers.ts';
 import { toBinding } from '../binding.ts';
-import { nginxMaintenance } from '../front/maintenance.ts';
 import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
-import { configurationOn, headOf, healthUserAgent, pemFile, plainSites, servedFolder, siteElements } from '../sites.ts';
+import { configurationOn, headOf, healthUserAgent, pemFile, plainSites, siteElements } from '../sites.ts';
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
 import { blocksNamed, readBlocks } from './blocks.ts';
 import { dump } from './dump.ts';
-import { frontLines, peerAddress, plainBehindProxy, proxiesConf } from './front.ts';
-import {
-  asBrought,
-  headerFile,
-  hiddenPath,
-  largestBody,
-  ownSiteConf,
-  refuseHiddenInServer,
-  refuseHiddenPath,
-  serverFile,
-} from './own-site.ts';
+import { peerAddress, proxiesConf } from './front.ts';
+import { asBrought, headerFile, hiddenPath, ownSiteConf, serverFile } from './own-site.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
-import { phpLines, programLines, refuseForeignLinks } from './php-site.ts';
-import { afterGate, proxyLines } from './proxy-site.ts';
+import { siteConf } from './server-block.ts';
 import { streamMap } from './streams.ts';
 
 const etc = '/etc/nginx';
@@ -65,7 +51,12 @@ const elements = (context: ElementContext): readonly Element[] => {
     file(serverFile('relais'), clusterServerConf(node.name), server.place),
     // Debian's page would answer for unknown names. The link is not removed but made empty, because a later installation would create it again.
     link(defaultSite, '/dev/null', server.place),
-    ...siteElements(context, nginx, (site) => siteConf(service, site, 'relais'), ownSiteConf),
+    ...siteElements(
+      context,
+      nginx,
+      (site) => siteConf(service, site, pemFile(nginx, service, 'relais'), 'relais'),
+      ownSiteConf,
+    ),
   ];
 };
 
@@ -76,7 +67,7 @@ const plainFiles = (context: ServerContext): readonly PlainFile[] => [
   ...plainSites(
     context,
     nginx,
-    (site) => siteConf(context.service, site, 'site'),
+    (site) => siteConf(context.service, site, pemFile(nginx, context.service, 'site'), 'site'),
     (text, site) => ownSiteConf(asBrought(text), site, 'site'),
   ),
   { kind: 'gone', path: `${etc}/conf.d/relais{,-long-names,-visitors}.conf` },
@@ -142,74 +133,6 @@ include ${drillConf.replace('.conf', '*.conf')};
 ${serverLines('relais')}
 ${nginxBusyLocation(headerFile)}
 `;
-
-/** nginx would not start with an IPv6 address if the kernel has no IPv6. */
-const hasIpv6 = (service: Served): boolean => addressesOf(service).some(({ ip }) => ip.includes(':'));
-
-/** No site has default_server, because nginx would reject a second one. */
-const siteConf = (service: Served, site: SiteConfig, form: Form): string => {
-  const { tls } = service;
-  const block = (port: string, lines: readonly string[]): string => {
-    const listen = [`listen ${port};`, ...(hasIpv6(service) ? [`listen [::]:${port};`] : [])];
-    return serverBlock([...listen, ...lines], site, form);
-  };
-  const gate = inCluster(form, ...nginxGate(service, site, afterGate(site)));
-  const answer = site.maintenance
-    ? nginxMaintenance(site)
-    : [...frontLines(service, site, form), ...answerOf(site, form), ...gate];
-  if (tls === undefined) return `${headOf(form)}${block('80', answer)}`;
-  const hsts = tls.hsts === 'yes' ? ['add_header Strict-Transport-Security "max-age=31536000" always;'] : [];
-  const secured = [
-    `ssl_certificate ${pemFile(nginx, service, form)};`,
-    `ssl_certificate_key ${pemFile(nginx, service, form)};`,
-    ...hsts,
-    ...answer,
-  ];
-  const direct = tls.http === 'serve' ? answer : ['location / { return 301 https://$host$request_uri; }'];
-  const plain = site.isBehindProxy ? [...plainBehindProxy(tls, form), ...hsts, ...answer] : direct;
-  // Debian 12 does not know "http2 on", and 13 takes this with a warning.
-  return `${headOf(form)}${block('80', plain)}${block('443 ssl http2', secured)}`;
-};
-
-const serverBlock = (answer: readonly string[], site: SiteConfig, form: Form): string => {
-  const { serverName, aliases, maintenance } = site;
-  const log = `access_log /var/log/nginx/${serverName}-access.log combined buffer=32k flush=1s`;
-  const lines = [
-    `include ${serverFile(form)};`,
-    `server_name ${[serverName, ...aliases].join(' ')};`,
-    ...inCluster(form, `add_header ${servedSiteHeader} ${serverName} always;`),
-    `${[log, ...inCluster(form, 'if=$relais_logged')].join(' ')};`,
-    ...(maintenance ? [] : inCluster(form, nginxCount)),
-    `error_log /var/log/nginx/${serverName}-error.log;`,
-    largestBody,
-    'large_client_header_buffers 4 32k;',
-    ...answer,
-  ];
-  return `server {\n${lines.map((line) => `    ${line}\n`).join('')}}\n`;
-};
-
-const answerOf = (site: SiteConfig, form: Form): readonly string[] => {
-  const { proxy, redirect, php } = site;
-  const limitOf = (queue: string | undefined): readonly string[] => inCluster(form, ...nginxLimit(site, queue));
-  if (redirect !== undefined) return [`location / { return 301 ${redirect.replace(/\/$/, '')}$request_uri; }`];
-  if (proxy !== undefined) return proxyLines(proxy, site, limitOf(portOfProxy(proxy)), form);
-  const program = programNamed(site.program);
-  if (program !== undefined) return programLines(site, program, limitOf(phpQueueOf(site)), form);
-  return [
-    `root ${servedFolder(site)};`,
-    ...(php === true ? refuseHiddenInServer(form) : [refuseHiddenPath(form)]),
-    `index ${php === true ? 'index.php ' : ''}index.html;`,
-    `location / { ${fileLookup(site)} }`,
-    ...(php === true ? phpLines(site, limitOf(phpQueueOf(site)), form) : []),
-  ];
-};
-
-/** nginx answers 404 without try_files, too, and then looks each file up only once. */
-const fileLookup = ({ serverName, user, php }: SiteConfig): string => {
-  const tries = `try_files $uri $uri/ ${php === true ? '/index.php?$args' : '=404'};`;
-  if (user !== undefined) return `${refuseForeignLinks(documentRoot(serverName))} ${tries}`;
-  return php === true ? tries : 'log_not_found off;';
-};
 
 /** @param words what `nginx -t` printed: `… [emerg] 12#12: unknown directive "x" in FILE:3`. */
 const readFault = (words: string): ConfigurationFault => {
