@@ -87,7 +87,7 @@ can_primary_move() {
   [ -e /usr/local/lib/relais/patroni.py ] || return 0
   database=/usr/local/lib/relais/database-postgresql
   [ -x $database ] || database=/usr/local/lib/relais/database
-  $database can-move >&2
+  $database before-move >&2
 }
 lead_away_first() { [ "$how" != restart ] || attribute | grep -q 'value="leaving"' || lead_away; }
 # If the primary has not arrived, this draws the address back to it.

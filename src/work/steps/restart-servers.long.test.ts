@@ -52,7 +52,7 @@ esac`,
   put('crm_attribute', `cat ${folder}/value`);
   if (standby !== undefined) {
     put('patroni.py', '');
-    put('database', `[ "$1 ${standby}" = 'can-move complete' ]`);
+    put('database', `[ "$1 ${standby}" = 'before-move complete' ]`);
   }
   put('crm_resource', `echo "crm_resource $*" >>${folder}/called`);
   put('crm_failcount', 'echo "scope=status name=fail-count-x value=INFINITY"');

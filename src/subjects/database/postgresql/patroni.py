@@ -6,7 +6,7 @@
 #                            by which visitors find the node that accepts writes
 #   database state           prints how PostgreSQL is here, as JSON
 #   database hand-over NODE  makes that node accept writes, or any other one. The addresses follow
-#   database before-move, can-move, prepare-move, release   for a move that begins with an address
+#   database before-move, prepare-move, release   for a move that begins with an address
 #   database uses            prints something as long as requests of visitors use PostgreSQL
 #   database pause, resume   for maintenance: Patroni changes nothing
 #   database begin           for relais apply: Patroni takes over the PostgreSQL of this node, while it runs

@@ -246,7 +246,6 @@ VERBS = {
     "settle": settle,
     "hand-over": hand_over,
     "before-move": before_move,
-    "can-move": lambda: Cluster().leads() and await_standby(Cluster(), None, 60),
     "prepare-move": prepare_move,
     "release": release_primary,
     "make": make,
