@@ -27,8 +27,17 @@ each() {
 }
 attribute() { attrd_updater --name "$ready" --query "$@" 2>/dev/null; }
 is_ready() { attribute | grep -q 'value="1"'; }
+is_leaving() { attribute | grep -q 'value="leaving"'; }
 is_ready_elsewhere() { attribute --all | grep -v "host=\"$node\"" | grep -q 'value="1"'; }
 is_active() { systemctl is-active --quiet "$unit"; }
+within_half_a_minute() {
+  turns=30
+  until "$1"; do
+    turns=$((turns - 1))
+    [ $turns -gt 0 ] || return 1
+    sleep 1
+  done
+}
 failed() {
   echo "$unit $1" >&2
   # The newest log of a web server has the reason for an error page.
@@ -50,7 +59,7 @@ ended() { failed "$(OCF_RESKEY_unit=$unit "$agent" how-ended)"; }
 # ---- The steps ----
 # Refuses to restart the last server that answers.
 spare() {
-  [ "$how" = restart ] && is_ready && ! is_ready_elsewhere || return 0
+  [ "$how" = restart ] && is_ready && ! within_half_a_minute is_ready_elsewhere || return 0
   echo "$unit does not answer on any other node, so it was not changed" >&2
   exit 3
 }
@@ -76,11 +85,6 @@ ask_for_move() {
   keep_mark
   tell leaving
   had_visitors=yes
-  # Until the CIB has it, Pacemaker looks idle.
-  for turn in 1 2 3 4 5 6 7 8 9 10; do
-    [ "$(crm_attribute --quiet --query --lifetime reboot --name "$ready" 2>/dev/null)" != leaving ] || break
-    sleep 0.3
-  done
 }
 # Nothing can refuse a move once it has begun.
 can_primary_move() {
@@ -89,7 +93,15 @@ can_primary_move() {
   [ -x $database ] || database=/usr/local/lib/relais/database
   $database before-move >&2
 }
-lead_away_first() { [ "$how" != restart ] || attribute | grep -q 'value="leaving"' || lead_away; }
+lead_away_first() { [ "$how" != restart ] || is_leaving || lead_away; }
+# The web server of a node that has just restarted its program asks for no visitors for some seconds.
+await_move() { ! is_leaving || { within_half_a_minute has_no_address; keep_mark; }; }
+has_no_address() {
+  rules=$(cibadmin --query --xpath "//rsc_location[.//@attribute='$ready']" 2>/dev/null)
+  for address in $(echo "$rules" | sed -n 's/.* rsc="\([^"]*\)".*/\1/p' | sort -u); do
+    [ "$(crm_resource --locate --quiet --resource "$address" 2>/dev/null)" != "$node" ] || return 1
+  done
+}
 # If the primary has not arrived, this draws the address back to it.
 end_move() { [ "$how" != restart ] || lead_away; }
 # A rollback may have restored the program of an earlier relais.
@@ -178,6 +190,8 @@ answer() {
 # Lets visitors return to the servers that answer.
 welcome() {
   case $well in *" $ready "*) ;; *) return 0 ;; esac
+  # The health check ends, or it would count the errors of the last seconds. The next monitor starts a new one.
+  [ "$how" != restart ] || rm -f "/run/relais-$ready.seen"
   echo well >"/run/relais-$ready"
   tell 1
 }
@@ -194,8 +208,9 @@ case "$way $* " in forth*' restart '* | forth*' start '*) patience=70 ;; esac
 each note_sound "$@"
 [ "$meanwhile" = interrupted ] || each ask_for_move "$@"
 each lead_away_first "$@"
+each await_move "$@"
 # A mark lasts two minutes.
-[ "$meanwhile$had_visitors" != 'others serveyes' ] || timeout 110 crm_resource --wait
+[ "$meanwhile$had_visitors" != 'others serveyes' ] || timeout 80 crm_resource --wait
 each end_move "$@"
 had_visitors=
 each take_over "$@"

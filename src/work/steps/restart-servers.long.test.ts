@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -28,11 +28,13 @@ interface Wish {
   readonly tickS?: number;
   /** The attribute, by node. */
   readonly ready: Readonly<Record<string, string>>;
+  /** The number of looks that still find the address here. */
+  readonly staysFor?: number;
   /** Of PostgreSQL, whose primary is here. */
   readonly standby?: 'complete' | 'behind';
 }
 
-const run = ({ how, way = 'forth', looks = ['well'], tickS = 5, ready, standby }: Wish) => {
+const run = ({ how, way = 'forth', looks = ['well'], tickS = 5, ready, standby, staysFor = 0 }: Wish) => {
   put(
     'systemctl',
     `echo "$*" >>${folder}/called
@@ -49,12 +51,16 @@ case $* in
 esac`,
   );
   writeFileSync(path.join(folder, 'value'), ready.one ?? '');
-  put('crm_attribute', `cat ${folder}/value`);
+  put('cibadmin', `echo '<rsc_location id="web-ip-where-x-answers" rsc="web-ip">'`);
   if (standby !== undefined) {
     put('patroni.py', '');
     put('database', `[ "$1 ${standby}" = 'before-move complete' ]`);
   }
-  put('crm_resource', `echo "crm_resource $*" >>${folder}/called`);
+  put(
+    'crm_resource',
+    `echo "crm_resource $*" >>${folder}/called
+[ "$1" != --locate ] || [ "$(grep -c locate ${folder}/called)" -gt ${staysFor} ] || echo one`,
+  );
   put('crm_failcount', 'echo "scope=status name=fail-count-x value=INFINITY"');
   writeFileSync(path.join(folder, 'looks'), looks.map((look) => `${look}\n`).join(''));
   put(
@@ -85,6 +91,17 @@ it('leads visitors to a new version once it answers, and tells how long it has n
     'restart x.service',
     'attrd_updater --name x-ready --update 1 --delay 0',
   ]);
+});
+
+it('restarts only after the address has left, if the other node is late', () => {
+  const { called } = run({ how: 'restart', ready: { one: '1', two: '1' }, staysFor: 5 });
+  expect(called.split('restart x.service')[0]?.match(/--locate/g)).toHaveLength(6);
+});
+
+it('forgets the bad answers of the old version', () => {
+  writeFileSync(path.join(folder, 'relais-x-ready.seen'), 'errors');
+  expect(run({ how: 'restart', ready: { one: '1', two: '1' } }).status).toBe(0);
+  expect(existsSync(path.join(folder, 'relais-x-ready.seen'))).toBe(false);
 });
 
 it.each([

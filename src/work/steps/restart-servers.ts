@@ -24,8 +24,8 @@ const restart = ({ servers, meanwhile }: RestartAction, way: 'forth' | 'back'): 
       ...[meanwhile, way],
       ...servers.flatMap(({ how, unit, ready, resource, expects }) => [how, unit, ready, resource, expects]),
     ),
-    // A standby that catches up, the move, and the start.
-    (60 + 110 + 280) * 1000,
+    // The other node and its standby get ready, the address moves, and the program starts.
+    (90 + 110 + 280) * 1000,
   );
 
 export const restartServers = async (
