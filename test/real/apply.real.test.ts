@@ -65,9 +65,16 @@ describe.skipIf(impossible !== undefined).each(tried)('relais apply on Debian %s
     withMore('');
   });
 
-  it('makes two bare hosts a cluster whose page answers at the address', async () => {
+  it("waits for dpkg's lock, and makes two bare hosts a cluster whose page answers at the address", async () => {
+    const hold =
+      'open(F, ">>", "/var/lib/dpkg/lock-frontend"); my $l = pack("ssx4qqlx4", 1, 0, 0, 0, 0); fcntl(F, 6, $l) or die; open(U, ">", "/run/held"); sleep 30';
+    await tryOn(
+      'two',
+      `setsid perl -e '${hold}' </dev/null >/dev/null 2>&1 & for turn in $(seq 100); do [ -e /run/held ] && break; sleep 0.1; done`,
+    );
     const { exitCode, stderr } = await run('apply', '--output', 'plain');
     expect(exitCode, stderr).toBe(0);
+    expect(stderr).toMatch(/\[two\] warning\[check\/dpkg-locked\]: perl .*\(process \d+\) holds dpkg's lock/);
     const answer = await visit(project.ip);
     expect(answer).toMatchObject({ kind: 'answered', status: 200, node: 'one', bytes: project.page.length });
   });

@@ -1,5 +1,5 @@
 /** What keeps an apply from beginning is said in words, all at once, and nothing is changed anywhere. */
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
@@ -78,27 +78,6 @@ export const refusedApplyCases = (lab: () => Lab): void => {
     await tryOn('client', `ip address del ${project.ip}/24 dev eth0`);
     expect(said).toContain('error[check/address-in-use]');
     expect(said).toMatch(/([0-9a-f]{2}:){5}[0-9a-f]{2}/);
-  });
-
-  it("when somebody holds dpkg's lock", async () => {
-    const hold =
-      'open(F, ">>", "/var/lib/dpkg/lock-frontend"); my $l = pack("ssx4qqlx4", 1, 0, 0, 0, 0); fcntl(F, 6, $l) or die; open(U, ">", "/run/held"); sleep 300';
-    await tryOn(
-      'two',
-      `setsid perl -e '${hold}' </dev/null >/dev/null 2>&1 & echo $! > /run/holder; for turn in $(seq 100); do [ -e /run/held ] && break; sleep 0.1; done`,
-    );
-    const said = await refusal();
-    // To plan is not to change: what it would be is shown all the same.
-    const plan = await run('plan', '--verbose', '--out', 'kept.plan');
-    await tryOn('two', 'kill $(cat /run/holder)');
-    expect(plan).toMatchObject({
-      exitCode: 1,
-      stdout: expect.stringContaining('steps, in this order'),
-      stderr: expect.stringMatching(/check\/dpkg-locked[\s\S]*Fix the problems above first/),
-    });
-    expect(existsSync(at('kept.plan'))).toBe(false);
-    expect(said).toContain('[two] error[check/dpkg-locked]');
-    expect(said).toMatch(/perl .*\(process \d+\) holds dpkg's lock/);
   });
 
   it('when a host is dead', async () => {
