@@ -17,10 +17,10 @@ const nodes = ['one', 'two'] as const;
 
 /**
  * All that an apply replaces on a node: bytes, modes, owners, links, units, and the configuration of the cluster.
- * The notes of timers (due) are left out, because they come at any time.
+ * The notes of timers (due, origin) are left out, because they come at any time.
  */
 const look = `cd /
-find etc/corosync etc/apache2/*-available etc/apache2/*-enabled etc/hosts srv/relais var/lib/relais \\( -path '*/versions' -o -path var/lib/relais/history -o -path var/lib/relais/due \\) \\
+find etc/corosync etc/apache2/*-available etc/apache2/*-enabled etc/hosts srv/relais var/lib/relais \\( -path '*/versions' -o -path var/lib/relais/history -o -path var/lib/relais/due -o -path "var/lib/relais/origin*" \\) \\
   -prune -o -printf '%y %m %u:%g %p %l\\n' 2>/dev/null | grep -v 'relais-status\\|mods-' | sort
 find etc/corosync etc/apache2/*-available etc/hosts var/lib/relais/applied.json -type f -exec sha256sum {} + 2>/dev/null | grep -v mods- | sort -k 2
 for unit in corosync pacemaker apache2; do systemctl is-active $unit; done
