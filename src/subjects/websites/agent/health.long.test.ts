@@ -37,6 +37,7 @@ beforeEach(async () => {
       .replace('/proc/$pid', `${folder}/proc/$pid`)
       .replace('/var/lib/corosync', folder)
       .replace('/run/php', folder)
+      .replace('/run/apache2', folder)
       .replace('/etc/corosync', folder),
   );
   putPressure(0);
@@ -295,6 +296,17 @@ const watchHanging = async (): Promise<void> => {
 
 it('notices that a server hangs without waiting for its page, though it has just given one', async () => {
   await watchHanging();
+  await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
+});
+
+it('keeps its visitors while Apache starts new processes after a reload, but no longer', async () => {
+  delay('$age_s < 3', '$age_s < 600');
+  const pidFile = path.join(folder, 'apache2.pid');
+  writeFileSync(pidFile, '7\n');
+  await watchHanging();
+  await untilRounds(3);
+  expect(ready()).toEqual(['1']);
+  utimesSync(pidFile, 0, 0);
   await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
 });
 

@@ -207,6 +207,7 @@ sub is_silent {
         return 0;
     }
     return 0 if now() - $sign_at < 30 && (is_overrun() || is_starved());
+    return 0 if was_reloaded();
     # It may have had its turn just before that look.
     hear(0, $sign_at, keys %open);
     return patience() <= 0;
@@ -230,6 +231,12 @@ sub accepts_others {
 # Whether all workers of Apache may wait for programs that lack a processor. It accepts nothing until one is free.
 sub is_overrun {
     return $unit =~ /^apache2\b/ && !%refused && (is_busy() || crowded()) && !is_stopped();
+}
+
+# After a reload, Apache may start its new processes only after a second. It writes this file at each reload.
+sub was_reloaded {
+    my $age_s = abs(time - changed_at('/run/apache2/apache2.pid'));
+    return $unit =~ /^apache2\b/ && !%refused && $age_s < 3 && !is_stopped();
 }
 
 # Whether one of its threads waits for a processor. Then it is late, and does not hang.
