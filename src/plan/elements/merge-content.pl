@@ -167,6 +167,7 @@ sub bring {
     # PHP's cache knows a file by its time.
     my $time = (lstat $staged)[9];
     utime $time + 1, $time + 1, $staged if @now && $now[9] == $time;
+    $has_replaced_php = 1 if @now && $name =~ /\.(?:php|phtml|inc)\z/;
     if ($job->{keeps}) {
         aside_folder($folder // '');
         my $copy = "$kept/$job->{path}";

@@ -34,7 +34,7 @@ my $site = $1;
 my ($live, $versions, $brought, $from, $stage) = map { "$site/$_" } qw(live versions brought live.from .stage);
 my $kept = POSIX::strftime("$site/kept/%Y-%m-%dT%H-%M-%S", localtime);
 umask 022;
-my $new;
+my ($new, $has_replaced_php);
 END {
     my $code = $?;
     remove(grep { defined } $new, $stage);
@@ -47,6 +47,8 @@ my %does = (place => \&place, back => \&back, away => \&away, keep => \&keep);
 ($does{$what} // refuse(64, "no such work: $what"))->(@rest);
 # One syncfs(2) for all renames, however many files the site has.
 run('sync', '-f', $site) if -d $site;
+# Until PHP looks at a file again, visitors and the check of this version get the old one: opcache.revalidate_freq.
+sleep 3 if $has_replaced_php && grep { -S } glob '/run/php/*.sock /run/site-php/*.sock';
 exit 0;
 
 # ---- Files, folders and links ----
