@@ -31,6 +31,10 @@ $alone -e 'INSERT INTO \`www.shop.test\`.orders VALUES (5000, "only here")'
 mariadb-admin --no-defaults --socket=/run/mysqld/alone.sock shutdown && wait
 sed -i 's/^uuid:.*/uuid:    11111111-fe9d-11f1-880f-efcdc938a4a2/; s/^seqno:.*/seqno:   9/' "$1/grastate.dat"`;
 
+/** sh: a crash, after which the log has only zeros behind its header. MariaDB reads only its end. $1 the data. */
+const damageAria = `systemctl kill --signal=KILL mariadb
+log=$(ls "$1"/aria_log.0* | tail -n 1); size=$(stat -c %s "$log"); truncate -s 8192 "$log"; truncate -s "$size" "$log"`;
+
 describe.skipIf(impossible !== undefined)('a MariaDB that was there before', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-mariadb-own-'));
   const { lab } = labForTests({ name: 'mariadb-own', nodes: ['one', 'two', 'arbiter'], hosts: 'mariadb' });
@@ -102,11 +106,7 @@ services:
   it('gets all data again where its own are damaged', async () => {
     const damaged = (await serving()) === 'one' ? 'two' : 'one';
     const data = damaged === 'one' ? '/var/lib/mysql' : '/srv/data';
-    await on(
-      damaged,
-      'systemctl kill --signal=KILL mariadb; dd if=/dev/zero of="$1/aria_log.00000001" bs=4096 seek=20 count=200 conv=notrunc',
-      data,
-    );
+    await on(damaged, damageAria, data);
     await vi.waitFor(
       async () => expect(await on(damaged, `${program} state`)).toContain('"state":"copying"'),
       patience,
@@ -117,11 +117,7 @@ services:
   it('is repaired by recover where the last node has a damaged log of Aria', async () => {
     await powerOff(lab(), 'two');
     await vi.waitFor(async () => expect(await serving()).toBe('one'), patience);
-    await on(
-      'one',
-      `${program} sql 'CREATE USER late'; systemctl kill --signal=KILL mariadb
-dd if=/dev/zero of="$(ls /var/lib/mysql/aria_log.0* | tail -n 1)" bs=4096 seek=20 count=200 conv=notrunc`,
-    );
+    await on('one', `${program} sql 'CREATE USER late'; ${damageAria}`, '/var/lib/mysql');
     await vi.waitFor(async () => expect(await on('one', `${program} state`)).toContain('"state":"damaged"'), patience);
     expect(await remedyFor('one waits for two')).toContain('relais recover');
     await relais('recover', '--off', 'two');
