@@ -33,9 +33,10 @@ export type ReadBy = (server: Server, node: string) => ReadonlySet<string>;
 export const inTurn = (cluster: Cluster, steps: readonly Step[], readBy: ReadBy): readonly Step[] => {
   const { config } = cluster;
   const seen = { ...cluster, there: namesThere(config, cluster.observed), steps, readBy };
-  const turns = serversOf(config)
-    .flatMap((server) => (isProgram(server) ? turnsOf(server, seen) : []))
-    .toSorted((one, other) => rank(one) - rank(other) || one.at - other.at);
+  const turns = sorted(
+    serversOf(config).flatMap((server) => (isProgram(server) ? turnsOf(server, seen) : [])),
+    seen,
+  );
   const last = new Map(turns.filter(({ how }) => how !== undefined).map((turn) => [turn.node, turn]));
   const fronts = new Map([...last.keys()].map((node) => [node, frontsOf(node, seen)]));
   const turned = [
@@ -111,6 +112,13 @@ interface Turn extends ServerState {
   readonly effect: 'interrupted' | 'unnoticed';
   readonly expects: string;
 }
+
+/** If visitors have to move, their node is the last: a program may read its new files before they have left. */
+const sorted = (turns: readonly Turn[], { live, config }: Seen): readonly Turn[] => {
+  const isMoved = live !== undefined && turns.some(({ effect }) => effect === 'unnoticed');
+  const isLate = ({ node, at }: Turn): number => Number(isMoved && at >= 0 && holdsAddress(live, node, config));
+  return turns.toSorted((one, other) => rank(one) - rank(other) || isLate(one) - isLate(other) || one.at - other.at);
+};
 
 /** Nodes on which the program does not answer come first, because they have no visitors. Nodes on which it does not run come last, because they would start a version that may fail. */
 const rank = ({ how, answers }: Turn): number => (how === undefined ? 2 : answers === 'yes' ? 1 : 0);

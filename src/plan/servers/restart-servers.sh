@@ -80,8 +80,9 @@ lead_away() {
   tell 0
 }
 # `leaving` asks Pacemaker for a planned move: jobs may end first, and PostgreSQL's primary goes along.
+# The program may fail already, if it has read its new files.
 ask_for_move() {
-  [ "$how" = restart ] && is_ready && can_primary_move || return 0
+  [ "$how" = restart ] && is_ready_elsewhere && can_primary_move || return 0
   keep_mark
   tell leaving
   had_visitors=yes

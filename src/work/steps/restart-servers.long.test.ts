@@ -93,6 +93,11 @@ it('leads visitors to a new version once it answers, and tells how long it has n
   ]);
 });
 
+it('moves visitors away from a program that has failed since it got its new files', () => {
+  const { called } = run({ how: 'restart', ready: { one: '0', two: '1' }, standby: 'complete' });
+  expect(called).toMatch(/--update leaving.*--wait.*restart x.service/s);
+});
+
 it('restarts only after the address has left, if the other node is late', () => {
   const { called } = run({ how: 'restart', ready: { one: '1', two: '1' }, staysFor: 5 });
   expect(called.split('restart x.service')[0]?.match(/--locate/g)).toHaveLength(6);

@@ -119,11 +119,10 @@ ${servicesAt(ip())}`,
     expect(await runsOfShop()).toBe('12');
   });
 
-  it('has moved the primary behind gates, before each restart of the unit', async () => {
-    for (const journal of await everywhere('journalctl --quiet --output=cat --identifier=relais-move')) {
-      expect(journal).toContain('admit visitors took');
-      expect(journal).toMatch(/PostgreSQL says: no writes.*\n.*release PostgreSQL took/);
-    }
+  it('has moved the primary once, behind gates, for the new version of the unit', async () => {
+    const journals = (await everywhere('journalctl --quiet --output=cat --identifier=relais-move')).join('\n');
+    expect(journals.match(/admit visitors took/g)).toHaveLength(1);
+    expect(journals).toMatch(/PostgreSQL says: no writes.*\n.*release PostgreSQL took/);
   });
 
   it.each(sites)('leaves the old version of %s serving if it fails', async (site) => {

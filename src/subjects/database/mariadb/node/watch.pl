@@ -202,7 +202,11 @@ sub leave {
     return;
 }
 
-sub is_pacemaker_busy { return system('timeout 2 crm_resource --wait >/dev/null 2>&1') >> 8 == 124 }
+# `crm_resource --wait` would not do: it takes two seconds in an idle cluster, too.
+sub is_pacemaker_busy {
+    my $state = qx(timeout 3 sh -c 'crmadmin --status "\$(crmadmin --quiet --dc_lookup)"' 2>/dev/null);
+    return $state =~ /\bS_(?:TRANSITION|POLICY)_ENGINE\b/;
+}
 
 # Gets a value of the node attribute. `leaving` asks Pacemaker for a planned move, while MariaDB still accepts writes.
 sub is_away { return ($_[0] // '') =~ /^(?:0|leaving)$/ }
