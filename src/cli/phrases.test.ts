@@ -9,7 +9,7 @@ const step = (wave: string, outcome: StepRecord['outcome']): StepRecord => ({
 });
 const told = (outcome: ApplyResult['outcome'], done: string, ...codes: readonly string[]): string => {
   const steps = [step('stage', 'done'), step(done, 'done'), step('files', 'failed'), step('settle', 'not reached')];
-  const diagnostics = codes.map((code) => note(code, { message: '', remedy: '' }));
+  const diagnostics = codes.map((code) => note(code, { message: '', remedy: '', host: 'one' }));
   return tellUndone({ outcome, steps, diagnostics, elapsedMs: 1 }, 'It goes on.');
 };
 
@@ -18,6 +18,9 @@ it('the last line of an apply that failed does not contradict what was said abov
   expect(told('failed', 'packages')).toBe('2 of 4 steps were done, 1 not started. It goes on.');
   expect(told('failed', 'packages', 'apply/files-back')).toBe(
     '2 of 4 steps were done, and the files that they changed were restored.',
+  );
+  expect(told('failed', 'packages', 'apply/version-back')).toBe(
+    '2 of 4 steps were done, 1 not started. one has the old version again; the other changes stay.',
   );
   expect(told('rolled back', 'packages')).toBe('2 of 4 steps were done, and all of them were undone.');
   expect(told('rolled back', 'packages', 'apply/not-all-back')).toContain('not all of them could be undone');

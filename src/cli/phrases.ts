@@ -25,7 +25,11 @@ const tellSteps = ({ outcome, steps, diagnostics }: ApplyResult, goesOn: string)
   }
   if (done.every(({ wave }) => wave === 'stage')) return unchanged;
   if (isTold('apply/files-back')) return `${counted}, and the files that they changed were restored.`;
-  return `${counted}, ${steps.filter((step) => step.outcome === 'not reached').length} not started. ${goesOn}`;
+  const left = `${counted}, ${steps.filter((step) => step.outcome === 'not reached').length} not started.`;
+  const restored = diagnostics.find(({ code }) => code === 'apply/version-back')?.host;
+  return restored === undefined
+    ? `${left} ${goesOn}`
+    : `${left} ${restored} has the old version again; the other changes stay.`;
 };
 
 /** "40 ms", "1.2 s", "34 s", "2 min 5 s". */
