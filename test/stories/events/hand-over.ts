@@ -66,8 +66,12 @@ export const killedHalfway: StoryEvent = {
     const [{ active, spare }, beganMs] = [await scene.roles(), Date.now()];
     await scene.untilStored(2);
     const pid = await scene.admin.on(active, freezeHalfway, active, scene.addresses[0] ?? '');
-    await scene.admin.on(active, `kill -KILL "$2"; ${untilIdle}; ${resume}`, active, pid.trim());
+    await scene.admin.on(active, `kill -KILL "$1"; ${untilIdle}`, pid.trim());
     expect(await journalSince(scene, spare, beganMs)).toContain('hand-over failed');
+    // A primary that has stayed follows the address. An earlier resume would draw the address back to it.
+    const isStandby = "cd /; runuser -u postgres -- psql -XAtc 'SELECT pg_is_in_recovery()'";
+    await vi.waitFor(async () => expect((await scene.admin.on(spare, isStandby)).trim()).toBe('f'), patiently(limitMs));
+    await scene.admin.on(active, resume, active);
     await vi.waitFor(async () => expect((await scene.roles()).active).toBe(spare), patiently(limitMs));
   },
 };
