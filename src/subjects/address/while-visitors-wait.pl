@@ -29,7 +29,7 @@ sub hold_and_drain {
 }
 
 # Uploads get this time while everybody is served; in the drain, they would hold up all sites. Later ones are not waited
-# for, or a busy site would always take the whole time. A MariaDB that stops has 54 s, of which its jobs may take 30.
+# for, or a busy site would always take the whole time.
 sub await_uploads {
     my ($until, %first) = (time + 15, find_uploads());
     while (%first && time < $until && !has_failing_server()) {

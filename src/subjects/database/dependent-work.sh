@@ -1,18 +1,16 @@
 #!/bin/sh
 # Made by relais: jobs and workers need the databases of their address, and the address waits for their end.
 #
-#   is-lost ADDRESS     succeeds if a database accepts no writes here. Then visitors must not wait for them
-#   is-leaving ADDRESS  succeeds if MariaDB serves its last visitors. It stops within a minute
-#   end ADDRESS...      before PostgreSQL moves first: they end while visitors are still served
+#   is-lost ADDRESS   succeeds if a database accepts no writes here. Then visitors must not wait for them
+#   end ADDRESS...    before PostgreSQL moves first: they end while visitors are still served
 #
 # The caller of `end` locks /run/relais-work-rests-ADDRESS. They start again after that, if the address has stayed.
 agents=/usr/lib/ocf/resource.d/relais stack=/usr/local/lib/relais/stack
 
-# Whether the node attribute of a database at the address $1 is $2.
-has_state() {
+is_lost() {
   while read -r user attribute; do
     [ "$user" = "$1" ] || continue
-    case $(timeout 2 attrd_updater --query --name "$attribute" 2>/dev/null) in *"value=\"$2\""*) return 0 ;; esac
+    case $(timeout 2 attrd_updater --query --name "$attribute" 2>/dev/null) in *'value="0"'*) return 0 ;; esac
   done </etc/relais/dependent-work
   return 1
 }
@@ -25,7 +23,7 @@ end_at() {
   wait
   # After the jobs, which may run in these containers.
   for mark in "/run/relais-stacks/.at/$1"/*; do
-    [ -e "$mark" ] && ! has_state "$1" 0 || break
+    [ -e "$mark" ] && ! is_lost "$1" || break
     # --foreground: podman itself must finish its stop.
     timeout --foreground 10 "$stack" stop-workers "${mark##*/}" &
   done
@@ -33,8 +31,7 @@ end_at() {
 }
 
 case $1 in
-  is-lost) has_state "$2" 0 ;;
-  is-leaving) has_state "$2" leaving ;;
+  is-lost) is_lost "$2" ;;
   end)
     shift
     for address; do end_at "$address" & done

@@ -30,13 +30,13 @@ const call = (...words: readonly string[]) =>
   });
 
 it.each([
-  ['accepts writes', '192.0.2.1', []],
-  ['is one of two, and accepts none', '192.0.2.10', ['is-lost']],
-  ['serves its last visitors before a stop', '192.0.2.4', ['is-leaving']],
-  ['is unknown to the cluster', '192.0.2.2', []],
-  ['is not used at that address', '192.0.2.3', []],
-])('tells the state of a database that %s', (_, ip, answers) => {
-  expect(['is-lost', 'is-leaving'].filter((question) => call(question, ip).status === 0)).toEqual(answers);
+  ['accepts writes', '192.0.2.1', 1],
+  ['is one of two, and accepts none', '192.0.2.10', 0],
+  ['serves its last visitors before a stop', '192.0.2.4', 1],
+  ['is unknown to the cluster', '192.0.2.2', 1],
+  ['is not used at that address', '192.0.2.3', 1],
+])('tells whether a database is lost that %s', (_, ip, exitCode) => {
+  expect(call('is-lost', ip).status).toBe(exitCode);
 });
 
 it('ends jobs and workers together, and then the workers in containers', () => {

@@ -3,7 +3,7 @@
 # The address leaves this node after this. A job may end first, but visitors must not wait for it.
 sub release {
     unlink "$state/$service.turn";
-    await_runs(has_database('is-leaving') ? 5 : 20);
+    await_runs(20);
     # A node that was frozen may have overwritten the copies with its older record.
     update_others('all');
     return 0;
@@ -47,20 +47,13 @@ sub end_runs {
     unlink "$state/$service.leaving";
 }
 
-# $question is a command of that program.
-sub has_database {
-    my ($question) = @_;
-    my ($row) = grep { $_->[0] eq $service } rows('service') or return 0;
-    my $program = '/usr/local/lib/relais/dependent-work';
-    return -x $program && system($program, $question, $row->[1]) == 0;
-}
-
 # Whether visitors get their pages from this node.
 sub is_served {
     my ($row) = grep { $_->[0] eq $service } rows('service') or return 0;
     return 0 if `timeout 2 crm_node --quorum 2>/dev/null` !~ /^1/;
     my (undef, $address, $ready) = @$row;
     return 0 if `ip -o address show to '$address'` eq '';
-    return 0 if has_database('is-lost');
+    my $databases = '/usr/local/lib/relais/dependent-work';
+    return 0 if -x $databases && system($databases, 'is-lost', $address) == 0;
     return !$ready || `attrd_updater --query --name '$ready' 2>/dev/null` =~ /value="(?:1|leaving)"/;
 }

@@ -144,7 +144,7 @@ sub can_other_database_move {
     return !defined $program || !-x $program || !serves() || !ready_elsewhere() || system($program, 'before-move') == 0;
 }
 
-# The stop of MariaDB has less than a minute for that. But an address first waits for its jobs and files.
+# An address first waits for its jobs and files.
 sub send_visitors_away {
     my $until = now() + 120;
     while (serves() && ready_elsewhere() && (now() < $until || is_address_leaving())) {

@@ -41,6 +41,7 @@ case $* in *REPLACE*) while [ -e "$NODE/rows-wait" ]; do sleep 0.2; done; [ ! -e
 while read -r line; do case $line in *Uptime*) [ ! -e "$NODE/silent" ] || continue; [ -e "$NODE/status" ] || exit 1; cat "$NODE/status"; printf 'Uptime\\t1\\n'; [ ! -e "$NODE/hangs-up" ] || exit ;; esac; done`,
     galera_new_cluster: `echo "new cluster" >>"$NODE/log"; cp "$NODE/ready" "$NODE/status"`,
     crm_attribute: 'cat "$NODE/database-ready"',
+    'systemd-notify': 'echo "$*" >>"$NODE/log"',
     crmadmin: 'if [ -e "$NODE/pacemaker-works" ]; then echo S_TRANSITION_ENGINE; else echo S_IDLE; fi',
     'corosync-quorumtool':
       'echo "Nodes:            2"; echo "Quorate:          $(cat "$NODE/quorate" 2>/dev/null || echo Yes)"',
@@ -654,6 +655,7 @@ describe('a stop on the node with the address', () => {
     await soon(() => expect(read(one, 'attributes')).toBe('database-ready leaving\n'));
     await new Promise((resolve) => setTimeout(resolve, 1000));
     expect(child.exitCode).toBeNull();
+    await soon(() => expect(read(one, 'log')).toContain('--pid=1 EXTEND_TIMEOUT_USEC='));
     rmSync(path.join(one, 'address'));
     await soon(() => expect(child.exitCode).toBe(0));
     expect(read(one, 'attributes')).toBe('database-ready leaving\ndatabase-ready 0\n');

@@ -172,8 +172,8 @@ sub remembers_too_much {
 # Runs at every stop: an update of the package, a reboot, an admin.
 # It does not wait where no other node could take over.
 sub leave {
-    # systemd ends this program after 60 s.
-    my $latest = now() + 54;
+    # On a busy node, Pacemaker ends jobs and workers one after the other.
+    my $latest = now() + 240;
     my $is_shutdown = qx(systemctl is-system-running 2>/dev/null) =~ /^stopping/;
     my %ready = attributes(ready_attribute());
     # After a crash, systemd names no process.
@@ -186,7 +186,11 @@ sub leave {
     my $until = now() + 15;
     while (now() < $latest && serves() && ($is_shutdown || ready_elsewhere())) {
         # Visitors are still served while jobs end, and while their files go over.
-        last if now() >= $until && !($ENV{MAINPID} && is_pacemaker_busy());
+        if (now() >= $until) {
+            last if !$ENV{MAINPID} || !is_pacemaker_busy();
+            extend_stop();
+            $until = now() + 1;
+        }
         select undef, undef, undef, 0.1;
     }
     set_attribute(ready_attribute(), 0) if $is_planned;
@@ -200,6 +204,12 @@ sub leave {
     run_sql('FLUSH LOCAL TABLES', 5);
     system qw(systemctl kill --signal=KILL mariadb.service);
     return;
+}
+
+# systemd would end this program after 60 s: sd_notify(3). It only listens to the main process, which root may name.
+sub extend_stop {
+    local $ENV{NOTIFY_SOCKET} = '/run/systemd/notify';
+    return system 'systemd-notify', '--no-block', "--pid=$ENV{MAINPID}", 'EXTEND_TIMEOUT_USEC=60000000';
 }
 
 # `crm_resource --wait` would not do: it takes two seconds in an idle cluster, too.
