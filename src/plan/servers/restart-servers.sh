@@ -72,7 +72,13 @@ is_front() { [ "$how" = reload ] || [ "$how" = await ]; }
 # Notes the web servers that must answer afterwards.
 note_sound() { ! is_front || { [ $way = forth ] && ! is_ready; } || sound="$sound $ready "; }
 tell() { attrd_updater --name "$ready" --update "$1" --delay 0; }
-keep_mark() { echo updating >"/run/relais-$ready"; }
+marked=
+keep_mark() {
+  echo updating >"/run/relais-$ready"
+  marked="$marked /run/relais-$ready"
+}
+# A mark lasts two minutes, and one server may wait for the others.
+renew_marks() { [ -z "$marked" ] || touch -c $marked; }
 # Sends the visitors to other nodes, as after a failure.
 lead_away() {
   keep_mark
@@ -96,11 +102,12 @@ can_primary_move() {
 }
 lead_away_first() { [ "$how" != restart ] || is_leaving || lead_away; }
 # The web server of a node that has just restarted its program asks for no visitors for some seconds.
-await_move() { ! is_leaving || { within_half_a_minute has_no_address; keep_mark; }; }
+await_move() { ! is_leaving || { within_half_a_minute has_no_address; renew_marks; }; }
 has_no_address() {
-  rules=$(cibadmin --query --xpath "//rsc_location[.//@attribute='$ready']" 2>/dev/null)
+  # 105: no rule has this attribute.
+  rules=$(cibadmin --query --xpath "//rsc_location[.//@attribute='$ready']" 2>/dev/null) || [ $? = 105 ] || return 1
   for address in $(echo "$rules" | sed -n 's/.* rsc="\([^"]*\)".*/\1/p' | sort -u); do
-    [ "$(crm_resource --locate --quiet --resource "$address" 2>/dev/null)" != "$node" ] || return 1
+    holder=$(crm_resource --locate --quiet --resource "$address" 2>/dev/null) && [ "$holder" != "$node" ] || return 1
   done
 }
 # If the primary has not arrived, this draws the address back to it.
@@ -125,6 +132,7 @@ overlap() {
 }
 # Puts the new version in use.
 take_over() {
+  renew_marks
   ! overlap || return 0
   case $how in
     await) ;;
@@ -172,6 +180,7 @@ answer() {
       told=$after
       echo "still waiting after $after s: $unit runs, but $found" >&2
       [ "$how" = start ] || touch "/run/relais-$ready"
+      renew_marks
     fi
     if ! is_front; then
       [ $after -lt $start_seconds ] || failed "runs, but $found within $start_seconds s: $asked"
@@ -210,7 +219,6 @@ each note_sound "$@"
 [ "$meanwhile" = interrupted ] || each ask_for_move "$@"
 each lead_away_first "$@"
 each await_move "$@"
-# A mark lasts two minutes.
 [ "$meanwhile$had_visitors" != 'others serveyes' ] || timeout 80 crm_resource --wait
 each end_move "$@"
 had_visitors=

@@ -30,11 +30,22 @@ interface Wish {
   readonly ready: Readonly<Record<string, string>>;
   /** The number of looks that still find the address here. */
   readonly staysFor?: number;
+  /** What those looks do. */
+  readonly look?: 'echo one' | 'exit 102';
   /** Of PostgreSQL, whose primary is here. */
   readonly standby?: 'complete' | 'behind';
 }
 
-const run = ({ how, way = 'forth', looks = ['well'], tickS = 5, ready, standby, staysFor = 0 }: Wish) => {
+const run = ({
+  how,
+  way = 'forth',
+  looks = ['well'],
+  tickS = 5,
+  ready,
+  standby,
+  staysFor = 0,
+  look = 'echo one',
+}: Wish) => {
   put(
     'systemctl',
     `echo "$*" >>${folder}/called
@@ -59,7 +70,7 @@ esac`,
   put(
     'crm_resource',
     `echo "crm_resource $*" >>${folder}/called
-[ "$1" != --locate ] || [ "$(grep -c locate ${folder}/called)" -gt ${staysFor} ] || echo one`,
+[ "$1" != --locate ] || [ "$(grep -c locate ${folder}/called)" -gt ${staysFor} ] || ${look}`,
   );
   put('crm_failcount', 'echo "scope=status name=fail-count-x value=INFINITY"');
   writeFileSync(path.join(folder, 'looks'), looks.map((look) => `${look}\n`).join(''));
@@ -98,8 +109,11 @@ it('moves visitors away from a program that has failed since it got its new file
   expect(called).toMatch(/--update leaving.*--wait.*restart x.service/s);
 });
 
-it('restarts only after the address has left, if the other node is late', () => {
-  const { called } = run({ how: 'restart', ready: { one: '1', two: '1' }, staysFor: 5 });
+it.each([
+  ['the other node is late', 'echo one'],
+  ['Pacemaker does not answer at first', 'exit 102'],
+] as const)('restarts only after the address has left, if %s', (_, look) => {
+  const { called } = run({ how: 'restart', ready: { one: '1', two: '1' }, staysFor: 5, look });
   expect(called.split('restart x.service')[0]?.match(/--locate/g)).toHaveLength(6);
 });
 

@@ -42,7 +42,9 @@ while read -r line; do case $line in *Uptime*) [ ! -e "$NODE/silent" ] || contin
     galera_new_cluster: `echo "new cluster" >>"$NODE/log"; cp "$NODE/ready" "$NODE/status"`,
     crm_attribute: 'cat "$NODE/database-ready"',
     'systemd-notify': 'echo "$*" >>"$NODE/log"',
-    crmadmin: 'if [ -e "$NODE/pacemaker-works" ]; then echo S_TRANSITION_ENGINE; else echo S_IDLE; fi',
+    crmadmin: `[ ! -e "$NODE/pacemaker-silent" ] || exit 124
+if [ -e "$NODE/pacemaker-works" ]; then echo S_TRANSITION_ENGINE; else echo S_IDLE; fi`,
+    pidof: '[ ! -e "$NODE/pacemaker-stopped" ]',
     'corosync-quorumtool':
       'echo "Nodes:            2"; echo "Quorate:          $(cat "$NODE/quorate" 2>/dev/null || echo Yes)"',
     sync: 'echo "sync $*" >>"$NODE/log"; [ ! -e "$NODE/disk-fails" ]',
@@ -661,8 +663,19 @@ describe('a stop on the node with the address', () => {
     expect(read(one, 'attributes')).toBe('database-ready leaving\ndatabase-ready 0\n');
   });
 
-  it('does not wait if Pacemaker moves nothing', async () => {
-    const { one, child } = stop('1');
+  it('waits for a Pacemaker that does not answer, and keeps its request for the move alive', async () => {
+    const { one, child } = stop('1', 'pacemaker-silent');
+    await soon(() => expect(read(one, 'log')).toContain('EXTEND_TIMEOUT_USEC='));
+    rmSync(path.join(one, 'run.leaving'), { force: true });
+    await soon(() => expect(existsSync(path.join(one, 'run.leaving'))).toBe(true));
+    expect(child.exitCode).toBeNull();
+  });
+
+  it.each([
+    ['moves nothing', []],
+    ['does not run', ['pacemaker-silent', 'pacemaker-stopped']],
+  ])('does not wait if Pacemaker %s', async (_, files) => {
+    const { one, child } = stop('1', ...files);
     await soon(() => expect([child.exitCode, read(one, 'database-ready')]).toEqual([0, '0\n']));
   });
 

@@ -179,7 +179,7 @@ sub leave {
     # After a crash, systemd names no process.
     my $is_planned = $ENV{MAINPID} && ($ready{ own_name() } // '0') ne '0';
     # `relais why` reads this.
-    note('MariaDB is being stopped or restarted; writes go to another node')
+    note('MariaDB is being stopped or restarted; writes go to another node, if one is ready')
         if $ENV{MAINPID} && !$is_shutdown && serves();
     write_file(run_file('.leaving'), '');
     set_attribute(ready_attribute(), $is_planned ? 'leaving' : 0);
@@ -189,6 +189,7 @@ sub leave {
         if (now() >= $until) {
             last if !$ENV{MAINPID} || !is_pacemaker_busy();
             extend_stop();
+            write_file(run_file('.leaving'), '');
             $until = now() + 1;
         }
         select undef, undef, undef, 0.1;
@@ -213,9 +214,10 @@ sub extend_stop {
 }
 
 # `crm_resource --wait` would not do: it takes two seconds in an idle cluster, too.
+# A Pacemaker that runs and does not answer may be overloaded, or in an election.
 sub is_pacemaker_busy {
     my $state = qx(timeout 3 sh -c 'crmadmin --status "\$(crmadmin --quiet --dc_lookup)"' 2>/dev/null);
-    return $state =~ /\bS_(?:TRANSITION|POLICY)_ENGINE\b/;
+    return $state !~ /\bS_IDLE\b/ && system('pidof -q pacemaker-controld') == 0;
 }
 
 # Gets a value of the node attribute. `leaving` asks Pacemaker for a planned move, while MariaDB still accepts writes.
