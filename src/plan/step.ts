@@ -25,6 +25,7 @@ export const waves = [
   'proof',
   'key',
   'reload',
+  'rejoin',
   'restart',
   'sizes',
   'device',
@@ -52,6 +53,7 @@ export const oneByOne: ReadonlySet<Wave> = new Set([
   'migrate',
   'device',
   'database',
+  'rejoin',
   'restart',
   'sizes',
 ]);

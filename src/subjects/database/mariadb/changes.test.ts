@@ -93,6 +93,20 @@ const stepsOf = (...machines: readonly Machine[]) =>
     steps.filter(({ wave }) => wave === 'database'),
   );
 
+it.each([
+  ['a stopped member starts before programs restart', { ...member, isRunning: false }, member, ['rejoin']],
+  ['a new node keeps its turn', { ...member, isRunning: false, history: '' }, member, ['database']],
+  [
+    'a stopped member keeps its turn if the other one has a change, too',
+    { ...member, isRunning: false },
+    { ...member, started: { configuration: 'old', keys: 'k' } },
+    ['database', 'database'],
+  ],
+])('%s', (_, one, two, expected) => {
+  const changes = groupChanges([machine('one', one), machine('two', two)], { isIncomplete: false });
+  expect(changes.flatMap(({ steps }) => steps).map(({ wave }) => wave)).toEqual(expected);
+});
+
 it('converts the tables that it has named before they are replicated, with consent, and never on a member', () => {
   const old = { ...shop, isRunning: true, unsafeTables: ['shop/old@002dstats'] };
   expect(stepsOf(machine('one'), machine('two', old))).toMatchObject([

@@ -7,6 +7,7 @@ import type { ServiceImpact, Step } from '../../../plan/step.ts';
 import { whileVisitorsWait } from '../../address/hold-visitors.ts';
 import type { DatabaseElement } from '../database-element.ts';
 import { keysFolderOf, type Named, programOf } from '../names.ts';
+import { rejoinEarly } from '../rejoin.ts';
 import { count, list } from './checks/names.ts';
 import { chooseFirst, type GroupState, isMember, ownersOf, writtenApart } from './choose-first.ts';
 import { voteUnit } from './configuration.ts';
@@ -28,7 +29,7 @@ export const groupChanges = (machines: readonly Machine[], state: GroupState): r
   const keys = keysChange(machines);
   const first = chooseFirst(nodes, state);
   const source = nodes.find((node) => node === first || isMember(node.seen));
-  return [
+  const changes = [
     ...(keys === undefined ? [] : [keys]),
     ...(first === undefined ? [] : [...convertChanges(first), beginChange(first, nodes)]),
     ...machines
@@ -44,6 +45,9 @@ export const groupChanges = (machines: readonly Machine[], state: GroupState): r
       }),
     ...nodes.filter(({ seen }) => seen.state === 'ready' && isMember(seen) && seen.lacksTimeZones).map(timeZonesChange),
   ];
+  const stopped = nodes.filter(({ seen }) => !isMember(seen));
+  const wereMembers = stopped.every(({ seen }) => !seen.hasRunAlone && seen.history === source?.seen.history);
+  return first === undefined && wereMembers && stopped.length === changes.length ? rejoinEarly(changes) : changes;
 };
 
 const isCurrent = ({ configuration }: DatabaseElement, { started, isEnabled }: MachineSeen): boolean =>

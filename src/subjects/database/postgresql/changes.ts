@@ -6,6 +6,7 @@ import type { BackupTarget, ServiceImpact } from '../../../plan/step.ts';
 import { whileVisitorsWait } from '../../address/hold-visitors.ts';
 import { programUnit } from '../../websites/backends.ts';
 import { databaseOf, type Named, programOf } from '../names.ts';
+import { rejoinEarly } from '../rejoin.ts';
 import { chooseFirst, type Incomplete } from './choose-first.ts';
 import { patroniUnit, storeFolder, storeUnit } from './configuration.ts';
 import { keyChanges } from './keys.ts';
@@ -24,13 +25,19 @@ export const memberChanges = (
   const source = first ?? leaders[0];
   const others = nodes.filter((node) => node !== first);
   const hasPrimary = leaders.some(({ seen }) => seen.servers.some(({ isMember, isPrimary }) => isMember && isPrimary));
-  return [
+  const stopped = others.filter(({ seen }) => !seen.isRunning);
+  const joins = stopped.map((node) => joinChange(node, source?.element.node));
+  const ofMembers = [
     ...keyChanges(config, machines),
     ...(store === undefined ? [] : storeChange(store, first !== undefined || hasPrimary ? 'allowed' : 'refused')),
     ...(first === undefined ? [] : [beginChange(first, nodes)]),
     // Those that run come first, because they have to let in a node with a new address.
     ...others.filter((node) => node.seen.isRunning && !isCurrent(node)).map(settleChange),
-    ...others.filter(({ seen }) => !seen.isRunning).map((node) => joinChange(node, source?.element.node)),
+    ...joins,
+  ];
+  const wereMembers = stopped.every(({ seen }) => seen.servers.some(({ isMember }) => isMember));
+  return [
+    ...(hasPrimary && wereMembers && joins.length === ofMembers.length ? rejoinEarly(joins) : ofMembers),
     ...config.services.flatMap((service) =>
       nodes.flatMap((node) => namedChange(service, programUnit(service, config.backends), node)),
     ),

@@ -20,14 +20,17 @@ const elements = [
   storeElement(config),
 ].flatMap((element) => (element?.kind === 'database' ? [element] : []));
 
-const stepsOf = (...seen: readonly Partial<MachineSeen>[]): readonly string[] =>
+const plannedFor = (...seen: readonly Partial<MachineSeen>[]) =>
   memberChanges(
     config,
     elements.map((element, index): Machine => ({ element, seen: { ...nothingSeen, ...seen[index] } })),
     { isIncomplete: false },
-  )
-    .flatMap(({ steps }) => steps)
-    .map(({ id, action }) => `${id}${action.kind === 'run' ? ` ${action.commands[0]?.argv.at(-1)}` : ''}`);
+  ).flatMap(({ steps }) => steps);
+
+const stepsOf = (...seen: readonly Partial<MachineSeen>[]): readonly string[] =>
+  plannedFor(...seen).map(
+    ({ id, action }) => `${id}${action.kind === 'run' ? ` ${action.commands[0]?.argv.at(-1)}` : ''}`,
+  );
 
 const keys = { authority: 'a', signs: true, isReadable: true, keys: ['192.0.2.11', '192.0.2.12', '192.0.2.30'] };
 const empty = {
@@ -88,6 +91,15 @@ it('the node that runs learns the address of a new one before that one joins', (
     'two/database settle',
     'one/database join',
   ]);
+});
+
+it('a stopped member starts before programs restart, unless it depends on another change', () => {
+  const off = { ...keys, servers: [{ ...empty, isMember: true }] };
+  const primary = { ...runs(1), servers: [{ ...empty, isMember: true, isRunning: true, isPrimary: true }] };
+  const wavesOf = (...seen: readonly Partial<MachineSeen>[]) => plannedFor(...seen, runs(2)).map(({ wave }) => wave);
+  expect(wavesOf(off, primary)).toEqual(['rejoin']);
+  expect(wavesOf(keys, primary)).toEqual(['database']);
+  expect(wavesOf(off, { ...primary, started: 'old' })).toEqual(['database', 'database']);
 });
 
 it('a node that lacks what an apply can install gets it', () => {
