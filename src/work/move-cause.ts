@@ -60,7 +60,10 @@ export const causeOf = (
   const nearest = held.findLast(({ emptied }) => emptied === undefined) ?? held.at(-1) ?? restarted ?? behind;
   const isWork = (event: JournalEvent): boolean =>
     event.work?.state === 'began' && (moving.has(event.work.verb) || nearest === undefined);
-  const work = before.findLast((event) => isWork(event) && isUnderWay(event, decidedMs, events));
+  // A command may have begun minutes before it moves something.
+  const work = events.findLast(
+    (event) => event.atMs <= decidedMs + lateMs && isWork(event) && isUnderWay(event, decidedMs, events),
+  );
   if (nearest !== undefined && from !== undefined && !(work !== undefined && work.atMs > nearest.atMs))
     return withContext(rootOf(nearest, { from, told, held }, events), events);
   // A service that runs elsewhere, and prefers no node, stays there.

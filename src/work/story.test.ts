@@ -229,6 +229,11 @@ ${at}.3 two pacemaker-controld[3]:  notice: Result of migrate_from operation for
       'one was lost: its own journal may show the reason when it can be read (during relais apply of relais.yaml by anna at desk)',
     ],
     [
+      'a move late in a long apply',
+      [relais(20, 'apply'), moved(81, 'Migrate'), relais(90, 'end of apply')],
+      'relais apply of relais.yaml by anna at desk',
+    ],
+    [
       'a move by hand after a server died and was started again',
       [killed(60), relais(68, 'move'), moved(69, 'Migrate')],
       'relais move of relais.yaml by anna at desk',
