@@ -1,6 +1,7 @@
-import { beforeEach, expect, test } from 'vitest';
+import { assert, beforeEach, expect, test } from 'vitest';
 import { recordedConfig, servedBy } from '../../../test/status-of-recording.ts';
 import { skipWaits } from '../../../test/support/skip-waits.ts';
+import { readConfig } from '../../config/read-config.ts';
 import type { PageAnswer } from '../../work/status/cluster-status.ts';
 import type { PageAsker } from '../page-asker.ts';
 import { watchVisitors } from './watch-visitors.ts';
@@ -25,6 +26,28 @@ test('visitors who get no page for a while are counted, and so is how long they 
   expect(others).toEqual([]);
   expect(saw).toMatchObject({ service: 'web', site: 'inform.test', failed: 5 });
   expect(saw?.longestGapMs).toBeGreaterThanOrEqual(25);
+});
+
+test('an application is watched next to a PHP site, because it waits for other things', async () => {
+  const { config } = readConfig(
+    `cluster: shop
+nodes: {one: 192.0.2.11, two: 192.0.2.12}
+fencing: none
+services:
+  web:
+    address: 192.0.2.100/24
+    nginx:
+      sites:
+        static.test: {root: ./static}
+        blog.test: {root: ./blog, php: yes}
+        wiki.test: {root: ./wiki, php: yes}
+        app.test: {proxy: "http://127.0.0.1:3000"}
+`,
+    'relais.yaml',
+  );
+  assert(config);
+  const watch = await watchVisitors(config, { everyMs: 5, askPage: async () => servedBy('one') });
+  expect((await watch.end()).map(({ site }) => site)).toEqual(['static.test', 'blog.test', 'app.test']);
 });
 
 test('a page that this machine does not get is not judged', async () => {

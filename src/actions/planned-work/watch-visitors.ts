@@ -4,7 +4,7 @@ import { isServedStatus, type PageQuery, pagesOf } from '../../config/pages.ts';
 import type { PageAnswer } from '../../work/status/cluster-status.ts';
 import type { PageAsker } from '../page-asker.ts';
 
-/** Requests and interruptions of one site: the first of a service, its first with PHP or an application, or one with a stack. */
+/** Requests and interruptions of one site: the first of a service, its first with PHP, its first with `proxy:`, or one with a stack. */
 export interface VisitorsSaw {
   readonly service: string;
   readonly site: string;
@@ -50,11 +50,14 @@ export const watchVisitors = async (
     const page = pages.find((each) => each.site === site);
     return page === undefined || page === pages[0] ? [] : [watch(service, page, paceOfStacks)];
   });
-  // A static site at the same address does not wait with them.
+  // A static site at the same address does not wait with them, and PHP does not wait for an application.
   const sitesWithData = services.flatMap((service) => {
-    const site = service.server?.sites.find(({ stack, php, program, proxy }) => !stack && (php ?? program ?? proxy));
-    const page = pagesOf(service).find((each, at) => at > 0 && each.site === site?.serverName);
-    return page === undefined ? [] : [watch(service.name, page, { everyMs: 5 * everyMs, visitors: 'one' })];
+    const sites = service.server?.sites.filter(({ stack }) => !stack) ?? [];
+    const firsts = [sites.find(({ php, program }) => php ?? program), sites.find(({ proxy }) => proxy)];
+    return firsts.flatMap((site) => {
+      const page = pagesOf(service).find((each, at) => at > 0 && each.site === site?.serverName);
+      return page === undefined ? [] : [watch(service.name, page, { everyMs: 5 * everyMs, visitors: 'one' })];
+    });
   });
   const watches = await Promise.all([...firstSites, ...sitesWithData, ...sitesOfStacks]);
   return { end: async () => (await Promise.all(watches.map((end) => end()))).flatMap((saw) => saw ?? []) };
