@@ -50,9 +50,13 @@ ${servicesAt(ip())}`,
   };
 
   /** Each site has to give just these answers. */
-  const whileOrdering = async <T>(expected: readonly string[], work: () => Promise<T>): Promise<T> => {
+  const whileOrdering = async <T>(
+    expected: readonly string[],
+    work: () => Promise<T>,
+    visited: readonly string[] = sites,
+  ): Promise<T> => {
     let isOver = false;
-    const visits = sites.map(async (site) => {
+    const visits = visited.map(async (site) => {
       const answers: string[] = [];
       for (; !isOver; await pass(1000)) answers.push(await order(site));
       return [...answers, await order(site)];
@@ -60,7 +64,7 @@ ${servicesAt(ip())}`,
     const result = await work().finally(() => (isOver = true));
     const answers = await Promise.all(visits);
     process.stderr.write(`orders: ${answers.map(({ length }) => length).join(', ')}\n`);
-    expect(answers.map((each) => [...new Set(each)])).toEqual(sites.map(() => expected));
+    expect(answers.map((each) => [...new Set(each)])).toEqual(visited.map(() => expected));
     return result;
   };
 
@@ -172,5 +176,41 @@ ${servicesAt(ip())}`,
     await relais('migration', 'again', 'shop.test');
     expect(await readAll(...apply)).toContain(`[${to}] shop 5 as shop`);
     expect([await order('shop'), await runsOfShop()]).toEqual(['5', '123455']);
+  });
+
+  describe('a new version of the unit', () => {
+    const writeUnit = (files: Readonly<Record<string, string>>): void => {
+      write(2, { shop: { number: 5 } });
+      writeFiles(folder, files);
+    };
+    const releases = () => everywhere("grep -z ^RELEASE= /proc/$(systemctl show -P MainPID app)/environ | tr -d '\\0'");
+
+    it('gets no order if it does not start', async () => {
+      writeUnit({ 'app.service': unitFiles({ number: 2 })['app.service'].replace('core.wsgi', 'core.typo') });
+      expect(await whileOrdering(['2'], () => fail(...apply), ['app'])).toContain('django.core.typo');
+    });
+
+    it('starts after the standby that somebody has stopped', async () => {
+      await on((await serving()) === 'web1' ? 'web2' : 'web1', 'systemctl stop patroni');
+      writeUnit({ 'app.env': 'RELEASE=6\n' });
+      await whileOrdering(['2'], () => relais(...apply), ['app']);
+      expect(await releases()).toEqual(['RELEASE=6', 'RELEASE=6']);
+    });
+
+    it('loses no order to Ctrl-C in the middle of its move, and the next apply completes it', async () => {
+      writeUnit({ 'app.env': 'RELEASE=7\n' });
+      const isLeaving = `until attrd_updater -n app-ready -Q | grep -q leaving; do sleep 0.2; done`;
+      const from = await serving();
+      const interruptMove = async (): Promise<void> => {
+        const first = startRelais(folder, apply);
+        await on(from, `timeout 120 sh -c '${isLeaving}'`);
+        first.kill('SIGINT');
+        expect(await first.ended).toMatchObject({ exitCode: 130 });
+        await relais(...apply);
+      };
+      await whileOrdering(['2'], interruptMove, ['app']);
+      expect(await releases()).toEqual(['RELEASE=7', 'RELEASE=7']);
+      await vi.waitFor(() => relais('status'), patiently(60_000));
+    });
   });
 });
