@@ -107,7 +107,14 @@ describe('a saved plan held against what is now', () => {
     expect(says({ fileDigest: 'g' })).toEqual(['the file has changed since then']);
     expect(says({ folders: { '/home/a/site': 'e' } })).toEqual(['the content of /home/a/site has changed since then']);
     expect(says({ configuration: 'd' })).toEqual(["the cluster's configuration has changed since then"]);
-    expect(says({ relais: '0.2.0' })).toEqual(['it was made by relais 0.1.0, but this is 0.2.0']);
+  });
+
+  it('names another version of relais only if the plan is not the same', () => {
+    expect(says({ relais: '1.0.0' })).toEqual([]);
+    expect(says({ relais: '1.0.0', fileDigest: 'g' })).toEqual([
+      'it was made by relais 0.1.0, but this is 1.0.0',
+      'the file has changed since then',
+    ]);
   });
 
   it('says which differences came, went and changed', () => {

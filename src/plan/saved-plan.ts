@@ -139,10 +139,14 @@ const hasComeTrue = (then: Fingerprint, now: Fingerprint): boolean =>
  */
 export const staleness = (then: Fingerprint, now: Fingerprint): readonly string[] => {
   if (hasComeTrue(then, now)) return [];
+  const reasons = whatChanged(then, now);
+  return reasons.length === 0 || then.basis.relais === now.basis.relais
+    ? reasons
+    : [`it was made by relais ${then.basis.relais}, but this is ${now.basis.relais}`, ...reasons];
+};
+
+const whatChanged = (then: Fingerprint, now: Fingerprint): readonly string[] => {
   const reasons = [
-    ...(then.basis.relais === now.basis.relais
-      ? []
-      : [`it was made by relais ${then.basis.relais}, but this is ${now.basis.relais}`]),
     ...(then.basis.fileDigest === now.basis.fileDigest ? [] : ['the file has changed since then']),
     ...changedFolders(then.basis.folders, now.basis.folders).map(
       (folder) => `the content of ${folder} has changed since then`,
