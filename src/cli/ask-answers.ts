@@ -1,12 +1,12 @@
 /** Asks on a terminal for the answers that the options of `relais init` do not give. */
 import { networkInterfaces } from 'node:os';
-import { cancel, intro, log, outro, select } from '@clack/prompts';
 import { isDoorWord, seemApart } from '../config/door.ts';
 import type { NewFile } from '../config/new-file.ts';
 import { profiles } from '../config/schema/fields.ts';
 import { holds, parseSubnet } from '../net/ip.ts';
 import { ask, Cancelled, given, output, problemOf } from './ask-one.ts';
 import { askServed, type Served, type TakeOver } from './ask-served.ts';
+import { cancel, intro, log, outro, select } from './prompts.ts';
 
 export type Answers = Partial<NewFile>;
 

@@ -1,6 +1,7 @@
 /** Asks one question of `relais init`, and checks its answer. */
-import { isCancel, text } from '@clack/prompts';
+
 import { faultsOfParts, type NewFile } from '../config/new-file.ts';
+import { isCancel, text } from './prompts.ts';
 
 /** The admin pressed Ctrl-C or Esc. */
 export class Cancelled extends Error {}

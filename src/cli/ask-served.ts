@@ -1,9 +1,9 @@
 /** The questions of `relais init` about what the address serves. */
 import { existsSync } from 'node:fs';
-import { log, select, spinner } from '@clack/prompts';
 import type { NewFile } from '../config/new-file.ts';
 import type { Diagnostic } from '../diagnostic/diagnostic.ts';
 import { ask, Cancelled, given, output, problemOf } from './ask-one.ts';
+import { log, select, spinner } from './prompts.ts';
 
 export type Served = Pick<NewFile, 'sites' | 'server' | 'tls' | 'unit' | 'program' | 'database' | 'sync' | 'packages'>;
 

@@ -31,7 +31,7 @@ export const askYes = async (query: string, { signal }: CliContext): Promise<boo
 
 /** Asks without showing what is typed. @returns undefined when the admin cancelled. */
 export const askSecret = async (what: string, { signal }: CliContext): Promise<string | undefined> => {
-  const { isCancel, password } = await import('@clack/prompts');
+  const { isCancel, password } = await import('./prompts.ts');
   const answer = await password({ message: what, output: process.stderr, signal });
   return isCancel(answer) ? undefined : answer;
 };

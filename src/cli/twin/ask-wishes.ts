@@ -1,5 +1,5 @@
 /** Asks for what no machine can know of a second copy: the addresses, and the third machine. */
-import { text as askText, isCancel, select } from '@clack/prompts';
+
 import { isDoorWord } from '../../config/door.ts';
 import { faultsOfParts } from '../../config/new-file.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
@@ -9,6 +9,7 @@ import type { Machines } from '../../extras/twin/open-machines.ts';
 import { databasesOf } from '../../extras/twin/twin-file.ts';
 import type { CliContext } from '../cli-context.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
+import { text as askText, isCancel, select } from '../prompts.ts';
 
 export interface WishFlags {
   readonly address?: string;
