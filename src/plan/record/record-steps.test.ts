@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { assert, expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
 import { withoutContent } from '../../subjects/service-kind.ts';
 import { desiredState } from '../desired.ts';
@@ -33,4 +33,17 @@ it('ends what an apply before has begun and nobody ended, though nothing else is
   expect(again.before).toEqual([]);
   expect(recordOf(again.after[0])?.apply).toBeUndefined();
   expect(recordSteps(config, desired, new Map([['one', recordOf(again.after[0])]]))).toEqual({ before: [], after: [] });
+});
+
+it('keeps the record of a secret that this shell does not have', () => {
+  const stateWith = (target: string) => {
+    const text = `cluster: c\nnodes: { one: 192.0.2.11 }\nfencing: none\nnotify: [{ ntfy: ${target} }]\nservices: { web: { address: 192.0.2.20/24 } }\n`;
+    const read = readConfig(text, 'relais.yaml').config;
+    assert(read);
+    return desiredState(read, withoutContent);
+  };
+  const applied = recordOf(recordSteps(config, stateWith('https://ntfy.test/a'), new Map()).after[0]);
+  const stepsWith = (target: string) => recordSteps(config, stateWith(target), new Map([['one', applied]])).after;
+  expect(stepsWith('{ env: TOPIC }')).toEqual([]);
+  expect(stepsWith('https://ntfy.test/b')).toHaveLength(1);
 });

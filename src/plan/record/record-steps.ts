@@ -44,7 +44,7 @@ export const recordSteps = (
       toRead.quorumDevice === 'as it is'
         ? last.quorumDevice !== undefined
         : namesDevice(textOf(elements.get(`file ${corosyncConfFile}`)));
-    const next = { ...appliedOf(config, elements, desired.configuration), ...(isManaged ? managed : {}) };
+    const next = { ...appliedOf(config, elements, desired.configuration, last), ...(isManaged ? managed : {}) };
     const { corosync: _, ...kept } = last;
     const under = {
       ...kept,
@@ -83,9 +83,15 @@ const appliedOf = (
   config: ClusterConfig,
   elements: ReadonlyMap<string, Element>,
   configuration: Configuration | undefined,
+  last: Applied,
 ): Applied => ({
   ...nothingApplied(config.cluster),
-  elements: Object.fromEntries([...elements].map(([id, element]) => [id, elementDigest(element)])),
+  elements: Object.fromEntries(
+    [...elements].map(([id, element]) => [
+      id,
+      (isLeftAsItIs(element) ? last.elements[id] : undefined) ?? elementDigest(element),
+    ]),
+  ),
   made: Object.fromEntries(
     [...elements.values()].flatMap((element) => {
       const made = madeOf(element);
@@ -95,6 +101,13 @@ const appliedOf = (
   packages: [...elements.values()].flatMap((element) => (element.kind === 'packages' ? element.names : [])),
   cib: configuration === undefined ? '' : rememberedCib(configuration),
 });
+
+/** A file with a secret that is not at hand, for example because its variable is not set. */
+const isLeftAsItIs = (element: Element): boolean =>
+  element.kind === 'file' &&
+  typeof element.content !== 'string' &&
+  element.content.kind === 'digest' &&
+  element.content.sha256 === '';
 
 const writeStep = (
   config: ClusterConfig,
