@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { setTimeout as pass } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { adminOf, patiently } from '../../../test/real/admin.ts';
 import { isAll } from '../../../test/real/extent.ts';
@@ -136,7 +137,8 @@ chmod 755 /usr/local/sbin/restic`,
       await on('shop', 'runuser -u www-data -- sh -c "echo picture >/srv/shop/uploads/a.jpg"');
       expect((await run(...restore)).stderr).toContain('restore/old-machine-answers');
       const dump = '/usr/local/lib/relais/offsite restic all dump latest /srv/shop/uploads/a.jpg --tag kind=files';
-      await vi.waitFor(() => on('shop', dump), patiently(120_000));
+      // Rows are sent every 20 s, apart from the files.
+      await Promise.all([vi.waitFor(() => on('shop', dump), patiently(120_000)), pass(40_000)]);
       await powerOff(lab(), 'shop');
     });
     process.stdout.write(await readAll(...restore));
