@@ -58,6 +58,9 @@ const firstFiles = async (lab: Lab, host: LabHost, resolvers: readonly string[])
     })),
     { path: `${home}/.ssh/`, mode: 0o700, uid: labUserId },
     { path: `${home}/.ssh/authorized_keys`, mode: 0o600, uid: labUserId, content: authorized },
+    // A file for rented servers often has `user: root`.
+    { path: 'root/.ssh/', mode: 0o700 },
+    { path: 'root/.ssh/authorized_keys', mode: 0o600, content: authorized },
     ...(host.disk === undefined ? [] : [{ path: 'usr/local/bin/sync', mode: 0o755, content: syncOfOneHost }]),
   ];
 };
