@@ -47,7 +47,7 @@ const whomToLead = async (config: ClusterConfig, plan: Plan): Promise<string> =>
   const delegation = delegationOf(config);
   if (delegation !== undefined)
     return plan.steps.some(({ action }) => action.kind === 'write' && action.path.endsWith('.zone'))
-      ? `${adviseRecords(delegation)}\nTo test them: ${nameFile('relais check', config.file)}\n`
+      ? `${adviseRecords(delegation, { isApplied: true })}\nTo test them: ${nameFile('relais check', config.file)}\n`
       : '';
   if (serviceWithDoor(config) !== undefined)
     return plan.steps.some(({ action }) => action.kind === 'write' && action.path.endsWith('/relais-serving.service'))

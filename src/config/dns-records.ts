@@ -95,12 +95,15 @@ export const printRecords = (records: readonly DnsRecord[]): readonly string[] =
 };
 
 /** Returns what to enter, for people. @param records default: all */
-export const adviseRecords = (delegation: Delegation, records = dnsRecordsOf(delegation)): string => {
+export const adviseRecords = (
+  delegation: Delegation,
+  { records = dnsRecordsOf(delegation), isApplied = false } = {},
+): string => {
   const bare = siteNamesOf(delegation).filter(
     (site) => needsAddresses(site, delegation) && records.some(({ name }) => name === site),
   );
   return [
-    'Enter at your DNS host, in place of other addresses of these names, but not before the first apply:',
+    `Enter at your DNS host, in place of other addresses of these names${isApplied ? '' : ', but not before the first apply'}:`,
     ...printRecords(records).map((line) => `  ${line}`),
     ...bare.map(
       (site) =>

@@ -144,7 +144,10 @@ export const whatIsLeft = (prepared: Prepared, elapsedMs: number): string => {
       : ['New entries get numbers after a gap, so that none gets the number of a lost one.']),
     ...moved.map(({ name, address }) => `${name} has another address. Point its names in the DNS to ${address.ip}.`),
     ...(delegation !== undefined && Object.keys(prepared.rewritten.moved).length > 0
-      ? [...adviseRecords(delegation).split('\n'), 'relais check names the old records, which you have to delete.']
+      ? [
+          ...adviseRecords(delegation, { isApplied: true }).split('\n'),
+          'relais check names the old records, which you have to delete.',
+        ]
       : []),
     ...(variables.length === 0 ? [] : [`${file} takes secrets from the environment: ${variables.join(', ')}.`]),
     `The old settings of network and ssh are on each node in ${restoreHome}/old/etc. Accounts have no passwords and no ssh keys yet.`,

@@ -30,7 +30,7 @@ export const packagesKind: ElementKind<PackagesElement> = {
     };
   },
   change: (desired, actual) => {
-    const missing = desired.names.filter((name) => actual?.names.includes(name) !== true);
+    const missing = [...new Set(desired.names)].filter((name) => actual?.names.includes(name) !== true);
     if (missing.length === 0 && actual?.unfinished === undefined) {
       return undefined;
     }

@@ -1,4 +1,5 @@
 /** The effect of Pacemaker's actions on a service: on its address and its server. */
+import { isInTunnel } from '../../config/door.ts';
 import type { Transition, TransitionAction } from '../../formats/transition/transition.ts';
 import { type DrilledGaps, type ExpectedGap, expectedGap, longestGap } from './expected-gap.ts';
 import { type Effect, joinNames, nodesIn, type PredictionKind } from './impact.ts';
@@ -16,7 +17,7 @@ export const serviceEffect = (parts: ServiceParts, seen: Seen): Effect | undefin
   const about = { of: 'service', name: parts.name } as const;
   if (seen.transition === undefined) {
     return seen.prediction === 'nothing-runs' && parts.inFile === 'yes'
-      ? { ...about, effect: 'starts', says: [`starts with the address ${parts.ipsAfter.join(' and ')}`.trimEnd()] }
+      ? { ...about, effect: 'starts', says: [startSays(parts)] }
       : undefined;
   }
   const { actions } = seen.transition;
@@ -54,6 +55,10 @@ const leaves = ({ ipsBefore, inFile }: ServiceParts): readonly string[] =>
   inFile === 'no' && ipsBefore.length > 0 ? [noneAt(ipsBefore)] : [];
 
 const noneAt = (ips: readonly string[]): string => `visitors get no answer at ${ips.join(' or ')}`;
+
+/** In two places, no visitor ever sees the address that moves. */
+const startSays = ({ ipsAfter }: ServiceParts): string =>
+  ipsAfter.some(isInTunnel) ? 'starts' : `starts with the address ${ipsAfter.join(' and ')}`.trimEnd();
 
 const changeOf = ({ ipsBefore, ipsAfter }: ServiceParts): readonly string[] => {
   if (ipsBefore.length === 0 || ipsAfter.length === 0) return [];

@@ -97,9 +97,10 @@ export const judgeRecords = async (written: Delegation, place: Place, ask: AskDn
           warning('check/dns-records', {
             place,
             message: `The DNS does not point to both nodes yet: ${wrong.map(({ name }) => name).join(', ')}.`,
-            remedy: [adviseRecords(delegation, toEnter), ...(surplus.length ? ['Delete:', ...toDelete] : [])].join(
-              '\n',
-            ),
+            remedy: [
+              adviseRecords(delegation, { records: toEnter }),
+              ...(surplus.length ? ['Delete:', ...toDelete] : []),
+            ].join('\n'),
           }),
         ]),
   ];

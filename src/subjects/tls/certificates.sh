@@ -174,7 +174,7 @@ refused() {
 in_words() {
   ! grep -q 'requires external credentials' "$work/said" ||
     { echo "it wants to know your account there: write tls: { issuer: auto, eab: … }"; return; }
-  sed -n 's/^.*"detail": *"\(.*\)",\{0,1\}$/\1/p' "$work/said" | tail -n 1 | grep . ||
+  sed -n 's/^.*"detail": *"\(.*\)",\{0,1\}$/\1/p' "$work/said" | tail -n 1 | sed 's/\\"/"/g' | grep . ||
     tail -n 4 "$work/said" | tr '\n' ' '
 }
 fetch() {
