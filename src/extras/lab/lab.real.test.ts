@@ -74,6 +74,10 @@ describe.skipIf(impossible !== undefined)('a lab of Debian 13', () => {
     expect((await ssh(lab(), 'one', `sudo sh -c '${install}' >&2; systemctl is-active cron`)).stdout).toBe('active\n');
   });
 
+  it("lets root log in with the lab's key, as on a rented server", async () => {
+    expect((await ssh({ ...lab(), ssh: { ...lab().ssh, user: 'root' } }, 'one', 'id -u')).stdout).toBe('0\n');
+  });
+
   it('lets nobody in whose host key is not the one that it knows', async () => {
     const other = {
       ...lab(),
