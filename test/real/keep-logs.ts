@@ -6,7 +6,7 @@ import type { Lab } from '../../src/extras/lab/lab.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { findDecisiveLines } from './decisive-lines.ts';
 
-const now = `crm_mon -1rfA; systemctl --failed --no-pager; ip -o address; cat /run/relais-sessions/state /run/relais-visitors/state
+const now = `crm_mon -1rfA; corosync-quorumtool; systemctl --failed --no-pager; ip -o address; cat /run/relais-sessions/state /run/relais-visitors/state
 for each in database files valkey; do /usr/local/lib/relais/$each state; done
 tail -n 200 /var/log/valkey/*.log /var/log/redis/*.log /var/log/apache2/*error.log /var/log/nginx/*error.log; nft list ruleset
 find /var/www /var/lib/relais-files /var/lib/php/sessions -type f -printf '%T+ %s %p\\n' | sort | tail -n 3000`;

@@ -5,6 +5,7 @@ import { needPackage } from '../../src/extras/lab/choose-engine.ts';
 import { takenSubnets } from '../../src/extras/lab/choose-subnets.ts';
 import { downLab } from '../../src/extras/lab/down-lab.ts';
 import type { DebianRelease, HostPlan, Lab } from '../../src/extras/lab/lab.ts';
+import { readLab } from '../../src/extras/lab/lab-folder.ts';
 import { raiseLab } from '../../src/extras/lab/raise-lab.ts';
 import { overlap, parseSubnet } from '../../src/net/ip.ts';
 import { keepLogs } from '../real/keep-logs.ts';
@@ -49,7 +50,8 @@ export const labForTests = ({
   afterEach(async ({ task: { name: title, result } }) => {
     if (raised === undefined || result?.state !== 'fail' || hasLogs) return;
     hasLogs = true;
-    const folder = await keepLogs(raised, (result.startTime ?? 0) - 30_000, {});
+    // A test may have replaced hosts.
+    const folder = await keepLogs((await readLab(unique)) ?? raised, (result.startTime ?? 0) - 30_000, {});
     process.stderr.write(`The logs of "${title}" are in ${folder}\n`);
   });
   afterAll(async () => {
