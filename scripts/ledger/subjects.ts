@@ -48,6 +48,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'real/quorum-device': ['subjects/arbiter'],
   'real/rehearsal': ofRestore,
   'real/release/': ['extras/release'],
+  'real/released-backups': ['subjects/database'],
   'real/released-with-data': ofData,
   'real/restore': ofRestore,
   'real/running-cluster': [...ofApply, 'checks'],
