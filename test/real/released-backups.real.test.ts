@@ -13,6 +13,7 @@ import { arbiter, nodes, siteWithData } from './site-with-data.ts';
 const impossible = (await realHostsImpossible()) ?? (isEarlierRelaisThere ? undefined : 'no history of relais is here');
 
 const released = '201a5436';
+const everyMs = 400;
 
 describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as const)('%s', (engine) => {
   const { lab } = labForTests({ name: `nightly-${engine}`, nodes: [...nodes, arbiter], hosts: engine });
@@ -20,7 +21,7 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
   let site: ReturnType<typeof siteWithData>;
   let visitors: Visitors;
   let inBackup: Awaited<ReturnType<typeof rows.read>>;
-  const { relais, status } = adminOf(lab, () => site.folder);
+  const { relais, readAll, status } = adminOf(lab, () => site.folder);
   const readRows = async (node: string) =>
     (await rows.read(lab(), node)).toSorted((one, other) => one.key.localeCompare(other.key));
 
@@ -33,7 +34,7 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
       expect(exitCode, stderr).toBe(0);
     };
     await runEarlier('apply', '--yes');
-    visitors = await startVisitors(site, [rows]);
+    visitors = await startVisitors(site, [rows], everyMs);
     await vi.waitUntil(() => visitors.writes(rows).filter(({ acknowledged }) => acknowledged).length > 20, 120_000);
     await visitors.pause();
     await runEarlier('backup', 'now');
@@ -45,10 +46,16 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
     if (site !== undefined) rmSync(site.folder, { recursive: true });
   });
 
-  it('takes the new version without a failed request or a lost row', async () => {
+  it('takes the new version without a lost row, and fails requests only in a restart that the plan names', async () => {
     const sinceMs = Date.now();
-    await relais('apply', '--yes', '--output', 'plain');
-    expect(await visitors.failures(rows, sinceMs)).toEqual([]);
+    const said = await readAll('apply', '--yes', '--output', 'plain');
+    const failures = await visitors.failures(rows, sinceMs);
+    if (engine === 'mariadb') expect(failures).toEqual([]);
+    else {
+      // That release listened on all addresses, which only a restart changes.
+      expect(said).toMatch(/PostgreSQL starts again .*in about 3 s/);
+      expect(failures.length * everyMs, failures.join('\n')).toBeLessThanOrEqual(3000);
+    }
     await vi.waitFor(async () => expect(await status()).toMatchObject({ verdict: 'green' }), patiently(240_000));
     expect((await visitors.check(rows, 60_000)).problems).toEqual([]);
     await relais('plan', '--detailed-exitcode');
