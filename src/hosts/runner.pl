@@ -124,15 +124,19 @@ sub take {
 }
 
 # ---- Slowness ----
-# The factor for time limits, and when it was measured.
-my ($SLOWNESS, $MEASURED) = (1, 0);
+# The factor for time limits, when it was measured, and when with many rounds.
+my ($SLOWNESS, $MEASURED, $CONFIRMED) = (1, 0, 0);
+# On a fast core, the few rounds may fit into the 10 ms that a small quota gives at a time.
+my ($FEW, $MANY) = (150, 600);
 
 # Times a fixed piece of work by the clock, so that emulation, a quota and other load all count. A core of 2 GHz needs
 # 0.18 ms for a round. The factor falls only step by step, because load comes in bursts.
 sub measure {
+    my ($most) = @_ or return;
     my ($began, $rounds, $text) = (now(), 0);
-    while ($rounds < 150 && now() - $began < 0.5) { $text = "$_" x 2 for 1 .. 1000; $rounds++ }
+    while ($rounds < $most && now() - $began < 0.5) { $text = "$_" x 2 for 1 .. 1000; $rounds++ }
     $MEASURED = now();
+    $CONFIRMED = $MEASURED if $most == $MANY;
     my $found = int(($MEASURED - $began) / ($rounds || 1) / 0.0003);
     $found = $SLOWNESS - 1 if $found < $SLOWNESS;
     $SLOWNESS = $found < 1 ? 1 : $found > $slowest ? $slowest : $found;
@@ -148,11 +152,12 @@ sub stretch {
 }
 
 # Quick jobs cause no measurement. Nor do those that only wait for hours, such as a lock.
-sub needs_measurement {
+sub rounds_for {
     my ($j) = @_;
     my $now = now();
-    return 0 if $j->{kill} || $j->{ms} > 3_600_000 || $now - $j->{start} < 0.7;
-    $now - $MEASURED > ($now >= $j->{deadline} ? 1 : 15);
+    return if $j->{kill} || $j->{ms} > 3_600_000 || $now - $j->{start} < 0.7;
+    return $now - $CONFIRMED > 1 ? $MANY : () if $now >= $j->{deadline};
+    return $now - $MEASURED > 15 ? $FEW : ();
 }
 
 # Returns the age of this process in seconds: starttime in proc_pid_stat(5).
@@ -256,7 +261,7 @@ nonblock(*STDOUT);
 $HEARD = now();
 $SELF = who($>);
 $TX = "\n$ready\n";
-measure() if age() > 0.15;
+measure($FEW) if age() > 0.15;
 while (1) {
     # Starts the jobs that wait for no other.
     for my $id (sort { $a <=> $b } keys %J) {
@@ -312,7 +317,7 @@ while (1) {
             }
         }
         $now = now();
-        measure() if needs_measurement($j);
+        measure(rounds_for($j));
         if ($now >= $j->{deadline} && !$j->{timeout} && !$j->{kill}) { $j->{timeout} = 1; stop($j, 2) }
         if ($j->{kill} && $now >= $j->{kill}) { kill('KILL', -$j->{pid}); $j->{kill} = $now + 1 }
         reap($id, $j);
