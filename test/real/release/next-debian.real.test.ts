@@ -123,9 +123,7 @@ describe.skipIf(impossible !== undefined).each(tried)(
         expect([exitCode, refused], stderr).toEqual([0, []]);
         expect(stderr).toMatch(/one keeps its changed configuration files.*journald.conf.dpkg-dist/);
         // Its own visitors keep a connection open, too.
-        expect(stderr.match(/\w+(?= of \d+ requests failed)/g)).toEqual(
-          engine === 'mariadb' ? ['none', 'none'] : ['none'],
-        );
+        expect(stderr.match(/\w+(?= of \d+ requests failed)/g)).toEqual(['none', 'none']);
       });
       expect(written.flatMap(({ errors }) => [...errors])).toEqual([]);
       expect(await example.findMissing(place, entries)).toEqual([]);
