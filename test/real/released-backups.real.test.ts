@@ -48,12 +48,13 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
 
   it('takes the new version without a lost row, and fails requests only in a restart that the plan names', async () => {
     const sinceMs = Date.now();
-    const said = await readAll('apply', '--yes', '--output', 'plain');
+    const plan = await readAll('plan');
+    await relais('apply', '--yes', '--output', 'plain');
     const failures = await visitors.failures(rows, sinceMs);
     if (engine === 'mariadb') expect(failures).toEqual([]);
     else {
       // That release listened on all addresses, which only a restart changes.
-      expect(said).toMatch(/PostgreSQL starts again .*in about 3 s/);
+      expect(plan).toMatch(/PostgreSQL starts again .*in about 3 s/);
       expect(failures.length * everyMs, failures.join('\n')).toBeLessThanOrEqual(3000);
     }
     await vi.waitFor(async () => expect(await status()).toMatchObject({ verdict: 'green' }), patiently(240_000));
