@@ -1,7 +1,8 @@
 import { createServer } from 'node:net';
 import { expect, it } from 'vitest';
 import { printSubnet } from '../../net/ip.ts';
-import { ofResolvers, ofSessions } from './choose-subnets.ts';
+import { packageServers } from './apt-sources.ts';
+import { chooseSubnets, ofPackageServers, ofResolvers, ofSessions } from './choose-subnets.ts';
 import { hasSshd } from './raise-lab.ts';
 
 const printed = (taken: ReturnType<typeof ofResolvers>): readonly string[] =>
@@ -24,6 +25,22 @@ it('keeps those of its resolvers', () => {
   const text =
     'search example.org\nnameserver 127.0.0.53\n#nameserver 192.0.2.1\nnameserver 10.255.255.53\nnameserver fe80::1%eth0\n';
   expect(printed(ofResolvers(text))).toEqual(['10.255.255.53/32']);
+});
+
+it('refuses a lab that would hide a mirror or a proxy of apt', async () => {
+  const names = packageServers({
+    sources: 'deb [trusted=yes] http://mirror.test/debian trixie main\ndeb http://gone.test/debian trixie main\n',
+    aptConf: 'Acquire::http::Proxy "http://apt:secret@proxy.test:3142/";\nAcquire::https::Proxy "DIRECT";\n',
+  });
+  expect(names).toEqual(['gone.test', 'mirror.test', 'proxy.test']);
+  const known = new Map([
+    ['mirror.test', ['198.51.100.80']],
+    ['proxy.test', ['127.0.0.1', '192.0.2.9']],
+  ]);
+  const taken = await ofPackageServers(names, async (name) => known.get(name) ?? Promise.reject(new Error(name)));
+  expect(printed(taken)).toEqual(['198.51.100.80/32', '192.0.2.9/32']);
+  const plan = { name: 'shop', debian: '13', hosts: [{ name: 'one', addresses: ['198.51.100.11'] }] } as const;
+  expect(() => chooseSubnets(plan, taken)).toThrow('198.51.100.80: apt gets its packages from mirror.test');
 });
 
 it.each([

@@ -1,6 +1,8 @@
 /** Chooses the networks of a lab: those of its addresses, or a free one. */
 
+import { lookup } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
+import { setTimeout } from 'node:timers/promises';
 import {
   familyOf,
   holds,
@@ -12,6 +14,7 @@ import {
   printSubnet,
   type Subnet,
 } from '../../net/ip.ts';
+import { machineRecipe, packageServers } from './apt-sources.ts';
 import { LabError, type LabPlan } from './lab.ts';
 import { isBridge } from './lab-names.ts';
 import { askTool, runTool } from './tool.ts';
@@ -116,7 +119,7 @@ interface Route {
   readonly dev?: string;
 }
 
-/** Finds the networks that this machine already uses: interfaces, routes, other labs, DNS servers, and ssh clients that are logged in. */
+/** Finds the networks that this machine already uses: interfaces, routes, other labs, DNS and package servers, and ssh clients that are logged in. */
 export const takenSubnets = async (): Promise<readonly TakenSubnet[]> => {
   const routes = JSON.parse(await runTool(['ip', '-j', '-4', 'route', 'show', 'table', 'all'])) as readonly Route[];
   const { stdout: connections } = await askTool(['ss', '-Htnp', 'state', 'established']);
@@ -128,6 +131,7 @@ export const takenSubnets = async (): Promise<readonly TakenSubnet[]> => {
     ...ofRoutes(routes),
     ...ofSessions(connections, process.env.SSH_CONNECTION),
     ...ofResolvers(resolvers.join('\n')),
+    ...(await ofPackageServers(packageServers(await machineRecipe('13')))),
   ];
 };
 
@@ -162,6 +166,20 @@ export const ofResolvers = (text: string): readonly TakenSubnet[] =>
     [...text.matchAll(/^\s*nameserver\s+(\S+)/gm)].map(([, address = '']) => address),
     'a DNS server in /etc/resolv.conf',
   );
+
+const lookupMs = 2000;
+
+/** Neither the hosts nor this machine could install a package. A name without an answer is of no use to them anyway. */
+export const ofPackageServers = async (
+  names: readonly string[],
+  resolve = async (name: string) => (await lookup(name, { all: true, family: 4 })).map(({ address }) => address),
+): Promise<readonly TakenSubnet[]> => {
+  const found = names.map(async (name) => {
+    const addresses = await Promise.race([resolve(name).catch(() => []), setTimeout(lookupMs, [], { ref: false })]);
+    return hosts(addresses, `apt gets its packages from ${name}`);
+  });
+  return (await Promise.all(found)).flat();
+};
 
 const hosts = (addresses: readonly string[], by: string): readonly TakenSubnet[] =>
   [...new Set(addresses)].flatMap((address) => {

@@ -1,10 +1,11 @@
 /** Builds the image of lab hosts, and finds it again by the digest of its recipe. */
 
-import { chmod, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { Report } from '../../progress/progress.ts';
 import { runStep } from '../../progress/run-step.ts';
+import { machineRecipe } from './apt-sources.ts';
 import { needPackage } from './choose-engine.ts';
 import type { LabEngine } from './engine.ts';
 import {
@@ -17,7 +18,7 @@ import {
 } from './image-recipe.ts';
 import { codenames, type DebianRelease } from './lab.ts';
 import { lockImage } from './lab-lock.ts';
-import { askTool, runTool } from './tool.ts';
+import { runTool } from './tool.ts';
 
 /**
  * Returns the tag of the image. Builds it first if it does not exist, which takes half a minute.
@@ -143,98 +144,3 @@ const answers = (host: string, port: number, timeoutMs: number): Promise<boolean
     const timer = setTimeout(end(false), timeoutMs);
     socket.once('connect', end(true)).once('error', end(false));
   });
-
-/** Settings of apt that may be necessary to reach this machine's sources. Others are ignored. */
-const carried =
-  /^Acquire::(Check-Date|Check-Valid-Until|https?::Proxy(::\S+)?|https?::Proxy-Auto-Detect|Retries) "[^"']*";$/i;
-
-/** Makes the recipe with this machine's own apt sources and settings. */
-const machineRecipe = async (release: DebianRelease): Promise<ImageRecipe> => {
-  const dump = await askTool(['apt-config', 'dump']);
-  const settings = dump.stdout.split('\n').filter((line) => carried.test(line) && !line.endsWith(' "";'));
-  return {
-    release,
-    sources: debianSources(await sourceTexts(), release),
-    aptConf: settings.map((line) => `${line}\n`).join(''),
-  };
-};
-
-const sourceTexts = async (): Promise<readonly string[]> => {
-  const folder = '/etc/apt/sources.list.d';
-  const names = await readdir(folder).catch(() => []);
-  const paths = names.filter((name) => /\.(list|sources)$/.test(name)).sort();
-  const texts = await Promise.all(
-    ['/etc/apt/sources.list', ...paths.map((name) => join(folder, name))].map((path) =>
-      readFile(path, 'utf8').catch(() => ''),
-    ),
-  );
-  return texts;
-};
-
-interface Entry {
-  readonly options: string;
-  readonly uri: string;
-  readonly suite: string;
-  readonly components: readonly string[];
-}
-
-const suitePattern =
-  /^(bullseye|bookworm|trixie|forky|sid|stable|oldstable|testing)(-updates|-security|-proposed-updates)?$/;
-
-/**
- * One-line sources (sources.list(5)) for the release, from the texts of the machine's own `.list` and `.sources` files.
- * Uses only archives with Debian itself. Without any, uses Debian's official ones.
- */
-export const debianSources = (texts: readonly string[], release: DebianRelease): string => {
-  const entries = texts.flatMap((text) => (/^\s*Types:/m.test(text) ? deb822(text) : oneLine(text)));
-  const lines = entries.flatMap(({ options, uri, suite, components }) => {
-    const match = suitePattern.exec(suite);
-    if (match === null || !components.includes('main')) return [];
-    return [`deb ${options}${uri} ${codenames[release]}${match[2] ?? ''} main`];
-  });
-  const unique = [...new Set(lines)];
-  return `${(unique.some((line) => line.includes(` ${codenames[release]} `)) ? unique : debianOwn(release)).join('\n')}\n`;
-};
-
-const debianOwn = (release: DebianRelease): readonly string[] => {
-  const name = codenames[release];
-  return [
-    `deb http://deb.debian.org/debian ${name} main`,
-    `deb http://deb.debian.org/debian ${name}-updates main`,
-    `deb http://security.debian.org/debian-security ${name}-security main`,
-  ];
-};
-
-const oneLine = (text: string): readonly Entry[] =>
-  text.split('\n').flatMap((line) => {
-    const match = /^\s*deb\s+(\[[^\]]*\]\s+)?(\S+)\s+(\S+)\s+([^#]+)/.exec(line);
-    if (match === null) return [];
-    const [, options = '', uri = '', suite = '', components = ''] = match;
-    return [{ options: keepOptions(options), uri, suite, components: words(components) }];
-  });
-
-const deb822 = (text: string): readonly Entry[] =>
-  text.split(/\n\s*\n/).flatMap((stanza) => {
-    const fields = new Map<string, string>();
-    let last = '';
-    for (const line of stanza.split('\n')) {
-      if (line.startsWith('#')) continue;
-      const match = /^([A-Za-z-]+):\s*(.*)$/.exec(line);
-      if (match !== null) {
-        last = (match[1] ?? '').toLowerCase();
-        fields.set(last, match[2] ?? '');
-      } else if (/^\s/.test(line)) fields.set(last, `${fields.get(last) ?? ''} ${line.trim()}`);
-    }
-    if (!words(fields.get('types') ?? '').includes('deb') || /^(no|false)$/i.test(fields.get('enabled') ?? ''))
-      return [];
-    const components = words(fields.get('components') ?? '');
-    const trusted = /^yes$/i.test(fields.get('trusted') ?? '') ? '[trusted=yes] ' : '';
-    return words(fields.get('uris') ?? '').flatMap((uri) =>
-      words(fields.get('suites') ?? '').map((suite) => ({ options: trusted, uri, suite, components })),
-    );
-  });
-
-/** Drops paths to keyrings, which exist only on this machine. Every host trusts Debian's keys anyway. */
-const keepOptions = (options: string): string => (/trusted=yes/.test(options) ? '[trusted=yes] ' : '');
-
-const words = (text: string): readonly string[] => text.split(/\s+/).filter((word) => word !== '');

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { debianSources } from './image.ts';
+import { debianSources } from './apt-sources.ts';
 
 describe('the apt sources of a lab host', () => {
   it("are this machine's own, told for the other release", () => {
