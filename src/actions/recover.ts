@@ -5,7 +5,7 @@ import type { ClusterConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { acceptsLogin } from '../hosts/accepts-login.ts';
 import type { Host } from '../hosts/host.ts';
-import { databasesIn, enginesOf } from '../subjects/database-engines.ts';
+import { databasesIn, enginesOf, wentBack } from '../subjects/database-engines.ts';
 import type { Failure } from '../work/forget-failure.ts';
 import { awaitPacemaker, forgetFailures, isStillTried } from '../work/forget-failures.ts';
 import type { ClusterStatus, QuorumStatus } from '../work/status/cluster-status.ts';
@@ -73,6 +73,10 @@ export const waitingEngines = (status: Pick<ClusterStatus, 'database' | 'secondD
     )
     .map(({ engine }) => engine);
 
+/** The only node with the newest rows has lost them. */
+export const hasGoneBack = ({ findings }: Pick<ClusterStatus, 'findings'>): boolean =>
+  findings.some(({ code }) => code === wentBack);
+
 /**
  * Confirms to the cluster that the lost nodes are off, and starts the databases that wait.
  * @returns the reasons when it refuses or fails
@@ -88,7 +92,7 @@ export const continueWithRemaining = async (
   const faults = lost.length === 0 ? [] : [...(await confirmOff(recovery, open.hosts, config))];
   if (faults.length > 0) return faults;
   const hosts = [...open.hosts.values()].filter(({ name }) => !lost.some(({ node }) => node === name));
-  const waiting = lost.length === 0 ? [] : waitingEngines(status);
+  const waiting = lost.length > 0 ? waitingEngines(status) : hasGoneBack(status) ? ['postgresql'] : [];
   for (const engine of enginesOf(config))
     if (waiting.includes(engine.name) || (vote !== undefined && engine.lostVote !== undefined))
       faults.push(...(await continueDatabase(engine, { hosts, vote, onNewest }, config, context)));

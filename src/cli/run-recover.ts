@@ -3,6 +3,7 @@ import { setTimeout as pass } from 'node:timers/promises';
 import {
   continueWithRemaining,
   findLostNodes,
+  hasGoneBack,
   type LostNode,
   type Recovery,
   tryAgain,
@@ -40,7 +41,7 @@ export const runRecover = async (file: string, { off }: RecoverFlags, cliContext
     printDiagnostics([arbiterIsNew(config)], cliContext);
     return cliContext.exit(1);
   }
-  if (lost.length === 0 && vote === undefined) {
+  if (lost.length === 0 && vote === undefined && !hasGoneBack(status)) {
     // Without quorum, Pacemaker starts nothing.
     const tried = status.quorum?.quorate === 'no' ? [] : await tryAgain(status, config, cliContext);
     if (tried.length > 0) {

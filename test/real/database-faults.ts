@@ -9,7 +9,8 @@ import { openEngine } from '../../src/extras/lab/choose-engine.ts';
 import { cutCable, healCable } from '../../src/extras/lab/cut-cable.ts';
 import type { Lab } from '../../src/extras/lab/lab.ts';
 import { hostOfLab, runOn } from '../../src/extras/lab/log-in.ts';
-import { freeze, powerOff, powerOn, thaw } from '../../src/extras/lab/power.ts';
+import { freeze, powerOff, powerOffAll, powerOn, thaw } from '../../src/extras/lab/power.ts';
+import { revertHost, snapshotHost } from '../../src/extras/lab/snapshot.ts';
 import { printRows, type RowsSite, writeRowsWhile } from '../support/numbered-rows.ts';
 import { on } from './admin.ts';
 import { isAll } from './extent.ts';
@@ -120,6 +121,17 @@ cp -a /below/. "$data/"
 systemctl start "$1"`;
 const toDiskBelow = 'data=$(echo $2); systemctl stop "$1"; umount --lazy "$data" /below; systemctl start "$1"';
 
+/** It is alone with the arbiter for longer than any lock lasts. */
+const bootSnapshotFirst = async ({ lab }: DatabaseSite, first: string, last: string): Promise<void> => {
+  await snapshotHost(lab, first);
+  await pass(15);
+  await powerOffAll(lab, [first, last]);
+  await revertHost(lab, first);
+  await powerOn(lab, first);
+  await pass(45);
+  await powerOn(lab, last);
+};
+
 export const databaseFaults: Readonly<Record<string, Fault>> = {
   'the server is killed': async ({ signalServer }, serving) => {
     await signalServer(serving, 'KILL');
@@ -167,6 +179,10 @@ export const databaseFaults: Readonly<Record<string, Fault>> = {
     await pass(60);
     await powerOn(lab, serving);
   },
+  'both nodes lose their power, and the one that served is back first, from a snapshot': (site, serving, other) =>
+    bootSnapshotFirst(site, serving, other),
+  'both nodes lose their power, and the other one is back first, from a snapshot': (site, serving, other) =>
+    bootSnapshotFirst(site, other, serving),
   'all machines are shut down in order': async ({ lab }, ...nodes) => {
     const all = [...nodes, 'arbiter'];
     const engine = await openEngine(lab.engine);
@@ -210,6 +226,7 @@ export const databaseFaults: Readonly<Record<string, Fault>> = {
 const alwaysTried: readonly string[] = [
   'the server is killed',
   'the other node is cut off from all, and the one that went on dies',
+  'both nodes lose their power, and the one that served is back first, from a snapshot',
 ];
 
 /** Returns the faults of this run, with their names: all of them with RELAIS_TESTS=all. */

@@ -32,6 +32,9 @@ const ofOtherRows: Readonly<Record<string, string>> = {
   'status/database-unlogged-tables': 'postgresql',
 };
 
+/** Code of a finding: no node is lost, but the database waits for `relais recover`. */
+export const wentBack = 'status/database-went-back';
+
 /** A row is a list of cells. */
 export const databaseRows = (
   status: Shown & { readonly findings: readonly { readonly code: string }[] },

@@ -47,6 +47,10 @@ export const status: StatusPart = {
         'no node accepts writes',
         'see [nothing can be saved](trouble.md#no-node-accepts-writes)',
       ],
+      [
+        'status/database-went-back',
+        'the only node with the newest rows was [restored from a snapshot](trouble.md#no-node-accepts-writes)',
+      ],
       ['status/database-refuses', 'the database runs, but refuses writes'],
       ['status/database-lock', 'statements wait for a lock that another connection holds'],
       ['status/database-behind', 'a node needs long for a statement of the other one, and rows wait'],

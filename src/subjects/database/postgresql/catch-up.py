@@ -12,8 +12,10 @@ def catch_up():
     leader = next((node for node in cluster.nodes if node != cluster.own and cluster.leads(node)), None)
     if leader is None or cluster.ask("/patroni", node=leader).get("pause"):
         return
-    if state == "behind" and lacks_log() or state == "starting" and can_not_start():
-        copy_again(cluster, leader)
+    if state in ("behind", "standby", "starting") and is_forked():
+        copy_again(cluster, leader, "The WAL here is that of a snapshot")
+    elif state == "behind" and lacks_log() or state == "starting" and can_not_start():
+        copy_again(cluster, leader, f"{leader} no longer has the log that PostgreSQL needs here")
     elif os.path.exists(BLOCKED):
         os.remove(BLOCKED)
 
@@ -90,7 +92,7 @@ def lacks_log():
 STANDS_STILL_S = 40
 
 
-def copy_again(cluster, leader):
+def copy_again(cluster, leader, why):
     """Looks once more at what would be replaced: rows that no other node has are kept,
     and a copy that can't fit is not begun.
     """
@@ -106,7 +108,7 @@ def copy_again(cluster, leader):
     room = free_mb() + (0 if is_own else folder_mb(folder))
     if room < needed:
         return blocked(f"there is no room for it: {needed} MB are needed, and {room} MB are free")
-    note(f"{leader} no longer has the log that PostgreSQL needs here: this node gets a new copy")
+    note(f"{why}: this node gets a new copy")
     if is_own:
         run("systemctl", "stop", "patroni.service")
         set_aside(folder)
@@ -135,7 +137,7 @@ def has_own_rows(folder):
     Data that can't be read may have some.
     """
     try:
-        timeline, write = write_position(folder)
+        timeline, write = read_fork() or write_position(folder)
         now = int(rows("SELECT timeline_id FROM pg_control_checkpoint()", WRITER)[0])
         if timeline == now:
             return False

@@ -86,7 +86,7 @@ for position, free in given["cases"]:
     database.run = lambda *words, **wishes: did.append(" ".join(words[1:]))
     database.set_aside = lambda folder: did.append("set aside")
     cluster.patroni = lambda method, path, *words, **wishes: did.append(path) or (200, "")
-    database.copy_again(cluster, "one")
+    database.copy_again(cluster, "one", "")
     found.append(did)
 found.append(open(database.BLOCKED).read())
 print(json.dumps(found))`,

@@ -65,7 +65,7 @@ def look_as_leader(tries=2):
 
 def look_as_follower(state, seconds):
     """A node that lacks writes for longer than it takes to connect gets help."""
-    if state in ("behind", "starting") and seconds > 30:
+    if state in ("behind", "starting") and seconds > 30 or is_forked():
         subprocess.run([PROGRAM, "catch-up"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     found = {}
     if os.path.exists(BLOCKED):

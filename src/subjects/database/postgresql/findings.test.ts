@@ -65,6 +65,14 @@ it('names the machine that has the newest data, where only the other one is ther
   );
 });
 
+it('says that no node has all rows, where the only one that had them went back to a snapshot', () => {
+  const waiting = report('waiting', { complete: ['(nobody)'] });
+  expect(judge({ one: waiting, two: waiting }).map((text) => text.split(' ')[1])).toEqual([
+    'status/database-no-writes',
+    'status/database-went-back',
+  ]);
+});
+
 it('names the way out where the arbiter has lost its note, or is away', () => {
   const lost = { complete: undefined, arbiter: 'stopped' } as const;
   expect(judge({ one: report('waiting', lost), two: report('starting', lost) })).toEqual([

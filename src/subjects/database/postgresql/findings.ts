@@ -2,6 +2,7 @@
 import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Find } from '../../../work/status/judged.ts';
+import { wentBack } from '../database-status.ts';
 import { databasesOn, findSilentNode } from '../judge-database.ts';
 import { causeFindings } from './cause-findings.ts';
 import { addedByApply, readNeeds, remedyFor } from './check-needs.ts';
@@ -48,7 +49,12 @@ const judgeRoles = (nodes: Nodes): readonly Diagnostic[] => {
   const leader = names.find((node) => ['ready', 'promoting', 'full'].includes(seen.get(node)?.state ?? ''));
   // A standby follows somebody: a node that did not answer in time.
   const isLedByAnother = names.some((node) => !seen.has(node)) && [...seen.values()].some(isFollowing);
-  if (leader === undefined) return isLedByAnother || nodes.silent !== undefined ? [] : [withoutLeader(nodes)];
+  if (leader === undefined) {
+    if (isLedByAnother || nodes.silent !== undefined) return [];
+    return [...seen.values()].some(({ complete }) => complete?.includes(nobody))
+      ? withoutCompleteNode(place)
+      : [withoutLeader(nodes)];
+  }
   const isArbiterAway = ['away', 'stopped'].includes(seen.get(leader)?.arbiter ?? '');
   // Without the arbiter a standby does not know that somebody leads. It gets every write all the same.
   const isUninformed = (node: string): boolean => isArbiterAway && seen.get(node)?.state === 'waiting';
@@ -111,6 +117,24 @@ const withoutLeader = ({ names, seen, place }: Nodes): Diagnostic => {
     remedy: `Wait some seconds. If it stays so, see why on each node: journalctl -u ${patroniUnit} -n 20`,
   });
 };
+
+/** NOBODY in generation.py. */
+const nobody = '(nobody)';
+
+const withoutCompleteNode = (place: Place): readonly Diagnostic[] => [
+  fault('status/database-no-writes', {
+    place,
+    message: 'PostgreSQL accepts writes on no node: none has every acknowledged row.',
+    remedy: 'Start all nodes. To continue with the newest data that they have: relais recover',
+  }),
+  warning(wentBack, {
+    place,
+    message:
+      'The only node with the newest rows of PostgreSQL went back to an older state of its disk, as by a snapshot.',
+    remedy:
+      'If you still have its newer disk, boot from that. Otherwise, only a backup can have those rows: relais backup list',
+  }),
+];
 
 const standbyTrouble = (node: string, leader: string, { seen, away, silent, place }: Nodes): readonly Diagnostic[] => {
   const report = seen.get(node);

@@ -21,7 +21,7 @@
 #   database keep            before Patroni starts: moves rows aside that no other node has
 #   database kept FOLDER     lists what is in such a folder;
 #                            with a database and a table, prints its rows as INSERT statements
-#   database catch-up        a new copy for this node, if the others no longer have the log that it needs
+#   database catch-up        a new copy for this node, if it can't follow the others with the log that it has
 #   database upgrade…        for relais upgrade --database: the next version of PostgreSQL
 import base64, ctypes, fcntl, glob, grp, hashlib, http.client, json, os, re, select, shlex, shutil, socket, ssl
 import struct, subprocess, sys, syslog, tempfile, threading, time
@@ -30,6 +30,7 @@ from relais_node.addresses import find_held, find_present
 from relais_postgresql.causes import Causes
 from relais_postgresql.dead_end import DeadEnd, find_better_nodes, find_failing_server, is_worked_on
 from relais_postgresql.follow import Follower, is_settled
+from relais_postgresql.generation import check_generation, complete, encoded, is_forked, keep_counting, read_fork
 from relais_postgresql.move import WAIT, await_departure, move_first, visitors_waiting, work_ended
 from relais_postgresql.move import wait_for_shutdown, wait_for_stop
 from relais_postgresql.needs import STAMP, Needs
@@ -218,10 +219,6 @@ class Cluster:
     def others_complete(self):
         """Names of the other nodes that have every acknowledged write. Raises OSError."""
         return [name for name in complete(json.loads(self.stored("sync") or "{}")) if name != self.own]
-
-
-def encoded(text):
-    return base64.b64encode(text.encode()).decode()
 
 
 # ---- How it is. ----

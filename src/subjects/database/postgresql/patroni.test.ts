@@ -16,6 +16,7 @@ spec.loader.exec_module(database)
 database.SETTINGS = sys.argv[2]
 cluster = database.Cluster()
 database.has_room = lambda: True
+database.check_generation = lambda *words: None
 database.data_folder = lambda: os.path.dirname(sys.argv[2])
 database.output = lambda *words, **wishes: "active\\n"
 `;
@@ -187,7 +188,8 @@ it.skipIf(!hasPython)('keeps what only a node had that was given up, and nothing
     ['it has no more than the others', true, '[5, 100]', [5, 100], false],
     ['it had taken over from the others', true, '[5, 100]', [6, 50], true],
     ['the others took over from it', true, '[6, 50]', [5, 100], false],
-    ['it only followed', false, '[5, 100]', [5, 200], false],
+    ['it followed, and has no more', false, '[5, 100]', [5, 100], false],
+    ['it followed, and the other one went back to a snapshot', false, '[5, 100]', [5, 200], true],
     ['nobody gave it up', true, null, [5, 200], false],
   ];
   const kept = await python(

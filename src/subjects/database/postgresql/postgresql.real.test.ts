@@ -24,6 +24,7 @@ import {
 import { realHostsImpossible } from '../../../extras/lab/choose-engine.ts';
 import { hostOfLab } from '../../../extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../../extras/lab/power.ts';
+import { revertHost, snapshotHost } from '../../../extras/lab/snapshot.ts';
 
 const impossible = await realHostsImpossible();
 const nodes = ['one', 'two'] as const;
@@ -175,6 +176,25 @@ services:
     await on(gone, bringBackKept, kept);
     await pass(2);
     for (const node of nodes) expect(await site.findLost(node, lost)).toEqual([]);
+  });
+
+  it('waits for the admin where the only node with the newest rows goes back to a snapshot', async () => {
+    const [leader, other] = await untilWhole();
+    await sql(leader, 'CREATE TABLE steps AS SELECT 1 AS n');
+    await snapshotHost(lab(), leader);
+    await sql(leader, 'INSERT INTO steps VALUES (2)');
+    await powerOff(lab(), other);
+    await vi.waitFor(() => sql(leader, 'INSERT INTO steps VALUES (3)'), patience);
+    await pass(10);
+    await powerOff(lab(), leader);
+    await revertHost(lab(), leader);
+    await Promise.all(nodes.map((node) => powerOn(lab(), node)));
+    expect(await remedyFor(/none has every acknowledged row/)).toContain('relais recover');
+    for (const node of nodes)
+      await vi.waitFor(async () => expect(await reportOf(node)).toMatchObject({ state: 'waiting' }), patience);
+    expect(await readAll('recover')).toContain(`${other} has the newest data`);
+    await untilWhole();
+    for (const node of nodes) expect(await sql(node, 'SELECT n FROM steps ORDER BY n')).toBe('1\n2');
   });
 
   it('brings back a node that was off for longer than the log is kept, with every row', async () => {

@@ -27,7 +27,7 @@ def write_position(folder):
 
 
 def position():
-    timeline, write = write_position(data_folder())
+    timeline, write = read_fork() or write_position(data_folder())
     print(json.dumps({"timeline": timeline, "write": write}))
 
 
@@ -45,7 +45,7 @@ def alone():
     or when this one has the newest.
     """
     cluster = Cluster()
-    own = json.dumps(write_position(data_folder()))
+    own = json.dumps(read_fork() or write_position(data_folder()))
     for node in cluster.nodes:
         # A node that answers follows this one, and may serve later: it is not given up.
         if node != cluster.own and not cluster.ask("/patroni", node=node):
@@ -77,7 +77,7 @@ def keep():
     """
     Before Patroni starts. A node that was given up by `relais recover` may come back, with rows that no other one has:
     Patroni would take them away, to follow the others. Its data are moved aside first, and it gets a copy.
-    One that only followed has nothing of its own.
+    A standby can have such rows, too, if the node that went on came from a snapshot.
     """
     settle_upgrade()
     folder = data_folder()
@@ -85,15 +85,15 @@ def keep():
     cluster = Cluster()
     name = f"kept/{cluster.own}"
     try:
+        check_generation(cluster, folder, write_position)
         given_up = cluster.stored(name)
     except OSError as error:
         # Patroni could not start either.
         give_up(f"The arbiter does not answer ({error})", journal="")
     if given_up is None:
         return
-    has_led = os.path.exists(f"{folder}/PG_VERSION") and not os.path.exists(f"{folder}/standby.signal")
     # A later timeline: it took over from the node that goes on now, and its rows since then are nowhere else.
-    if has_led and list(write_position(folder)) > json.loads(given_up):
+    if os.path.exists(f"{folder}/PG_VERSION") and list(read_fork() or write_position(folder)) > json.loads(given_up):
         set_aside(folder)
     # Left there, it would count against this node after it has taken over.
     cluster.remove(name)

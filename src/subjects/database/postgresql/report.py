@@ -43,8 +43,3 @@ def report(cluster, seen):
         return {**found, "arbiter": "stopped"}
     except (OSError, ValueError):
         return {**found, "arbiter": "away"}
-
-
-def complete(sync):
-    """Nodes that have every acknowledged write."""
-    return [name for name in [sync.get("leader"), *(sync.get("sync_standby") or "").split(",")] if name]

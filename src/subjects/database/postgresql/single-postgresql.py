@@ -216,7 +216,8 @@ def tidy():
         if sql(port, f"SELECT current_setting('{setting}', true) IS DISTINCT FROM '{quoted}'") == "t":
             sql(port, f"ALTER SYSTEM SET {setting} = '{quoted}'")
     sql(port, "SELECT pg_reload_conf()")
-    for file in glob.glob(f"/var/lib/postgresql/{'/'.join(folder.split('/')[-2:])}/patroni.dynamic.json*"):
+    copies = glob.glob(f"/var/lib/postgresql/{'/'.join(folder.split('/')[-2:])}/patroni.dynamic.json*")
+    for file in copies + glob.glob("/var/lib/postgresql/relais-generation*"):
         os.remove(file)
     os.remove(NOTE)
 

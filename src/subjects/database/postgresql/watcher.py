@@ -21,6 +21,7 @@ def watch():
     watcher = Watcher(cluster)
     for work in (keep_report, keep_looking, keep_taking_over, keep_knocking):
         threading.Thread(target=work, args=(Cluster(), watcher), daemon=True).start()
+    threading.Thread(target=keep_counting, args=(Cluster(), data_folder, write_position), daemon=True).start()
     threading.Thread(target=watcher.causes.keep_looking, args=(watcher.changed.set,), daemon=True).start()
     while read_change_times() == started_with:
         began = time.monotonic()
