@@ -18,6 +18,7 @@ from relais_stacks.docker import ask_page, containers_of
 from relais_stacks.keys import copy_keys
 from relais_stacks.programs import Failed, keep_trying, run, say
 from relais_stacks.project import OWN_FILE, own_file, write_sources
+from relais_stacks.running import RUN
 from relais_stacks.servers import Servers, server_names
 from relais_stacks.tables import compare_tables, copy_tables
 
@@ -98,8 +99,11 @@ class Handover:
             say(f"{copy_keys(keys, redis)} keys of Valkey are copied")
             redis.ask_all([["SAVE"]])
 
+    def list_ports(self) -> list[int]:
+        return [port["published"] for each in self.stack["containers"] for port in each["ports"]]
+
     def hold_visitors(self) -> None:
-        ports = [port["published"] for each in self.stack["containers"] for port in each["ports"]]
+        ports = self.list_ports()
         if "site" in self.stack:
             waiting.open_room(*self.gate, ports[0])
         elif ports:
@@ -137,6 +141,10 @@ class Handover:
             with contextlib.suppress(Failed):
                 self.compose("stop")
             raise Failed(f"{why}\n{self.unit} continues as before.") from why
+        # While it stopped, the stack has taken visitors into a room of its own, for a next start that will not come.
+        for port in self.list_ports():
+            with contextlib.suppress(Failed):
+                waiting.release(f"relais_stack_{self.name}", f"{RUN}/.held-{port}")
         with contextlib.suppress(Failed):
             run("systemctl", "disable", "--now", f"stack-valkey-{self.name}.service")
         say(f"Docker Compose runs {self.name} now, in {self.folder}.")
