@@ -121,9 +121,19 @@ cp -a /below/. "$data/"
 systemctl start "$1"`;
 const toDiskBelow = 'data=$(echo $2); systemctl stop "$1"; umount --lazy "$data" /below; systemctl start "$1"';
 
+/** The lab may freeze the host for its copy, so that the other node takes over. Then the service moves back. */
+export const takeSnapshot = async ({ lab, relais, untilWhole }: DatabaseSite, node: string): Promise<void> => {
+  const [serving] = await untilWhole();
+  if ((await snapshotHost(lab, node)) === 0) return;
+  await untilNoticed();
+  if ((await untilWhole())[0] !== serving) await relais('move', '--yes');
+  await untilWhole();
+};
+
 /** It is alone with the arbiter for longer than any lock lasts. */
-const bootSnapshotFirst = async ({ lab }: DatabaseSite, first: string, last: string): Promise<void> => {
-  await snapshotHost(lab, first);
+const bootSnapshotFirst = async (site: DatabaseSite, first: string, last: string): Promise<void> => {
+  const { lab } = site;
+  await takeSnapshot(site, first);
   await pass(15);
   await powerOffAll(lab, [first, last]);
   await revertHost(lab, first);

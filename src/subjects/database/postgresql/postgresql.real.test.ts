@@ -11,6 +11,7 @@ import {
   dieAlone,
   findLostWhile,
   pass,
+  takeSnapshot,
   triedFaults,
 } from '../../../../test/real/database-faults.ts';
 import { isAll } from '../../../../test/real/extent.ts';
@@ -24,7 +25,7 @@ import {
 import { realHostsImpossible } from '../../../extras/lab/choose-engine.ts';
 import { hostOfLab } from '../../../extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../../extras/lab/power.ts';
-import { revertHost, snapshotHost } from '../../../extras/lab/snapshot.ts';
+import { revertHost } from '../../../extras/lab/snapshot.ts';
 
 const impossible = await realHostsImpossible();
 const nodes = ['one', 'two'] as const;
@@ -181,7 +182,7 @@ services:
   it('waits for the admin where the only node with the newest rows goes back to a snapshot', async () => {
     const [leader, other] = await untilWhole();
     await sql(leader, 'CREATE TABLE steps AS SELECT 1 AS n');
-    await snapshotHost(lab(), leader);
+    await takeSnapshot(site, leader);
     await sql(leader, 'INSERT INTO steps VALUES (2)');
     await powerOff(lab(), other);
     await vi.waitFor(() => sql(leader, 'INSERT INTO steps VALUES (3)'), patience);
