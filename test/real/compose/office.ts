@@ -43,6 +43,7 @@ services:
 `,
     ...pagesIn('members', [rowsIn.mariadb]),
     'members/index.php': pageOfVersion(version),
+    'members/failing.php': '<?php http_response_code(500);',
     ...minifluxFiles('reader', 'trust'),
     ...hyperkittyFiles('lists'),
     'lists/app/version': version,
