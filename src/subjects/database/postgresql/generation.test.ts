@@ -85,6 +85,14 @@ describe.skipIf(!hasPython)('at its start', () => {
     expect(await python(code, null)).toEqual(['one', ['one', 'two'], null]);
   });
 
+  it('writes through no link that the user postgres has made', async () => {
+    const code = `lead("one", "two")
+os.symlink(f"{folder}/PG_VERSION", f"{g.GENERATION}.new")
+count()
+print(json.dumps(open(f"{folder}/PG_VERSION").read()))`;
+    expect(await python(code, null)).toBe('17\n');
+  });
+
   it('does not overwrite a takeover of the same moment, and tries again', async () => {
     const code = `lead("one", "two,three"); go_back()
 store.meanwhile = lambda: lead("three", None)

@@ -29,8 +29,10 @@ import struct, subprocess, sys, syslog, tempfile, threading, time
 from relais_node.addresses import find_held, find_present
 from relais_postgresql.causes import Causes
 from relais_postgresql.dead_end import DeadEnd, find_better_nodes, find_failing_server, is_worked_on
+from relais_postgresql.files import write_text
 from relais_postgresql.follow import Follower, is_settled
 from relais_postgresql.generation import check_generation, complete, encoded, is_forked, keep_counting, read_fork
+from relais_postgresql.generation import may_have_more
 from relais_postgresql.move import WAIT, await_departure, move_first, visitors_waiting, work_ended
 from relais_postgresql.move import wait_for_shutdown, wait_for_stop
 from relais_postgresql.needs import STAMP, Needs
@@ -56,20 +58,6 @@ def read_json(path):
 # Next to MariaDB, the names of this engine may end with "-postgresql".
 NAME = "database" + read_json(SETTINGS).get("suffix", "")
 PROGRAM, READY, WATCH_UNIT = f"/usr/local/lib/relais/{NAME}", f"{NAME}-ready", f"relais-{NAME}.service"
-
-
-def write_text(path: str, text: str) -> None:
-    """Whole or not at all, also after a power cut. In /run, a sync costs nothing."""
-    with open(f"{path}.new", "w") as file:
-        file.write(text)
-        file.flush()
-        os.fsync(file.fileno())
-    os.replace(f"{path}.new", path)
-    folder = os.open(os.path.dirname(path), os.O_RDONLY)
-    try:
-        os.fsync(folder)
-    finally:
-        os.close(folder)
 
 
 def note(text):

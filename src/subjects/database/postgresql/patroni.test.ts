@@ -190,6 +190,7 @@ it.skipIf(!hasPython)('keeps what only a node had that was given up, and nothing
     ['the others took over from it', true, '[6, 50]', [5, 100], false],
     ['it followed, and has no more', false, '[5, 100]', [5, 100], false],
     ['it followed, and the other one went back to a snapshot', false, '[5, 100]', [5, 200], true],
+    ['it went back to a snapshot that could not be read', true, '[5, 100]', [0, 0], true],
     ['nobody gave it up', true, null, [5, 200], false],
   ];
   const kept = await python(

@@ -93,7 +93,7 @@ def keep():
     if given_up is None:
         return
     # A later timeline: it took over from the node that goes on now, and its rows since then are nowhere else.
-    if os.path.exists(f"{folder}/PG_VERSION") and list(read_fork() or write_position(folder)) > json.loads(given_up):
+    if os.path.exists(f"{folder}/PG_VERSION") and may_have_more(read_fork() or write_position(folder), given_up):
         set_aside(folder)
     # Left there, it would count against this node after it has taken over.
     cluster.remove(name)

@@ -15,6 +15,8 @@ import time
 from collections.abc import Callable
 from typing import Any, Protocol
 
+from relais_postgresql.files import write_text
+
 GENERATION = "/var/lib/postgresql/relais-generation"
 # Has the position of a primary that went back. database-copy deletes it.
 WENT_BACK = "/var/lib/postgresql/relais-went-back"
@@ -22,6 +24,8 @@ LOCK = "/run/relais-generation.lock"
 PAUSE_S = 5
 # In the key `sync`, where no node has every acknowledged write. Without any name, Patroni would promote any node.
 NOBODY = "(nobody)"
+# The position of data that could not be read. `relais recover` prefers any other node, and these data are kept.
+UNKNOWN = (0, 0)
 
 # The keys of the cluster by name, as etcd's gateway has them.
 Keys = dict[str, dict[str, str]]
@@ -63,7 +67,7 @@ def count(store: Store, folder: str, read_position: ReadPosition) -> None:
             withdraw(store, keys, folder, read_position)
             return
         number = max(read_file(GENERATION).get("number", 0), read_noted(store.own, keys)) + 1
-        write_file(GENERATION, {"number": number, "primary": int(is_primary(folder))})
+        write_text(GENERATION, json.dumps({"number": number, "primary": int(is_primary(folder))}))
         store.put(f"generation/{store.own}", str(number))
         if store.own not in complete(read_sync(keys)):
             return
@@ -114,9 +118,9 @@ def withdraw(store: Store, keys: Keys, folder: str, read_position: ReadPosition)
         try:
             timeline, write = read_position(folder)
         except (OSError, LookupError, AttributeError):
-            timeline, write = 0, 0
-        write_file(WENT_BACK, {"timeline": timeline, "write": write})
-    write_file(GENERATION, {"number": read_noted(store.own, keys)})
+            timeline, write = UNKNOWN
+        write_text(WENT_BACK, json.dumps({"timeline": timeline, "write": write}))
+    write_text(GENERATION, json.dumps({"number": read_noted(store.own, keys)}))
     syslog.openlog("relais", 0, syslog.LOG_DAEMON)
     syslog.syslog(syslog.LOG_WARNING, "The disk of PostgreSQL went back to an older state: this node lacks writes")
 
@@ -130,6 +134,11 @@ def read_fork() -> tuple[int, int] | None:
     """How far the data went before that checkpoint, which would make them look newer than they are."""
     found = read_file(WENT_BACK)
     return (found["timeline"], found["write"]) if {"timeline", "write"} <= found.keys() else None
+
+
+def may_have_more(position: tuple[int, int], given_up: str) -> bool:
+    """`given_up`: the position of the node that went on without this one."""
+    return tuple(position) == UNKNOWN or list(position) > list(json.loads(given_up))
 
 
 def is_primary(folder: str) -> bool:
@@ -158,26 +167,10 @@ def read_noted(node: str, keys: Keys) -> int:
     return int(read_value(keys, f"generation/{node}") or 0)
 
 
-# ---- The files. Their folder belongs to the user postgres. ----
+# ---- The files. ----
 def read_file(path: str) -> dict[str, int]:
     try:
         with open(path) as file:
             return {name: int(value) for name, value in json.load(file).items()}
     except (FileNotFoundError, ValueError, TypeError, AttributeError):
         return {}
-
-
-def write_file(path: str, values: dict[str, int]) -> None:
-    """Whole or not at all. Follows no link."""
-    with contextlib.suppress(FileNotFoundError):
-        os.remove(f"{path}.new")
-    with open(f"{path}.new", "x") as file:
-        json.dump(values, file)
-        file.flush()
-        os.fsync(file.fileno())
-    os.replace(f"{path}.new", path)
-    folder = os.open(os.path.dirname(path), os.O_RDONLY)
-    try:
-        os.fsync(folder)
-    finally:
-        os.close(folder)
