@@ -26,8 +26,9 @@ import { givePower } from './power.ts';
 import { ensureProviders, refuseMovingAddresses } from './provider-host.ts';
 import { ensureNameServers } from './sites/name-servers.ts';
 import { layRoutes } from './sites/routes.ts';
-import { limitOfEmulation, refuseVms, withVms } from './vm/choose-vms.ts';
+import { refuseVms, withVms } from './vm/choose-vms.ts';
 import { thawGuest } from './vm/in-guest.ts';
+import { limitOfEmulation } from './vm/kvm.ts';
 import { ensureVmImages } from './vm/vm-images.ts';
 
 /**

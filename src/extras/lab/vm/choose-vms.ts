@@ -1,5 +1,4 @@
 /** Reads `lab up --vm`, and decides which hosts of a lab are virtual machines. */
-import { existsSync } from 'node:fs';
 import { diskOf } from '../disks/own-disk.ts';
 import { type HostPlan, type Lab, LabError, type LabPlan, type VmKind, vmKinds } from '../lab.ts';
 
@@ -68,9 +67,3 @@ export const withVms = (lab: Lab, plan: LabPlan): Lab => ({
     return { ...host, vm: { memoryMb: 2048, ...vm, folder: diskOf(lab.name, host.name) } };
   }),
 });
-
-/** One line on what to expect; undefined with KVM. */
-export const limitOfEmulation = (): string | undefined =>
-  existsSync('/dev/kvm')
-    ? undefined
-    : 'There is no /dev/kvm, so virtual machines are emulated: each needs an idle core, and minutes to boot. Use failover: patient.';

@@ -13,6 +13,7 @@ import type { Lab, VmHost } from '../lab.ts';
 import { clientKeyPath } from '../lab-folder.ts';
 import { runTool } from '../tool.ts';
 import { guestFiles } from './guest-files.ts';
+import { hasKvm, kvmDevice } from './kvm.ts';
 import { ensureVmImages } from './vm-images.ts';
 
 /** What a container would get, too. */
@@ -34,7 +35,7 @@ export const makeVm = async (engine: LabEngine, lab: Lab, host: VmHost, identity
     ...creation,
     image: images.qemu,
     mounts: [{ from: vm.folder, to: '/vm' }],
-    devices: ['/dev/net/tun', '/dev/kvm'].filter((device) => existsSync(device)),
+    devices: ['/dev/net/tun', ...(hasKvm() ? [kvmDevice] : [])].filter((device) => existsSync(device)),
     init: [
       ...['sh', '-c', programText(import.meta.url, './run-vm.sh'), 'run-vm', String(vm.memoryMb)],
       process.env.RELAIS_LAB_FLUSH === 'no' ? 'unsafe' : 'writeback',
