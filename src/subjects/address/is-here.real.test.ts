@@ -17,8 +17,16 @@ const python = (subject: string, imports: string, asks: string): readonly string
 const askers = {
   stacks: python('hand-over', 'from relais_node.addresses import is_local', 'is_local(ip)'),
   sessions: python('sessions', 'from relais_sessions.link import Node', 'Node.is_serving(Of(addresses=[ip]))'),
-  uploads: python('uploads', 'from relais_files.settings import Folder', 'Folder.has_visitors(Of(address=ip))'),
-  Valkey: python('valkey', 'from relais_valkey.machine import Machine', 'Machine.has_address(Of(address=ip))'),
+  uploads: python(
+    'uploads',
+    'from relais_files.settings import Folder',
+    'Folder.has_visitors(Of(address=ip, path="/uploads"))',
+  ),
+  Valkey: python(
+    'valkey',
+    'from relais_valkey.machine import Machine',
+    'Machine.has_address(Of(address=ip, title="valkey"))',
+  ),
   'SQLite, and the hand-over of files': ['perl', '-le', `${isHereText}\nprint join ' ', grep { is_here($_) } @ARGV`],
 };
 
