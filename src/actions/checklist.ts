@@ -45,7 +45,7 @@ export const checklistOf = (config: ClusterConfig, status: ClusterStatus, noted:
     {
       item: 'fencing',
       done: status.fencing?.grade === 'A' || status.fencing?.grade === 'B',
-      purpose: 'a node that hangs is certainly off before another one takes over',
+      purpose: 'a node that hangs is switched off or reset before another one takes over',
       remedy: add('a device under fencing:, or fencing: watchdog,'),
     },
     {

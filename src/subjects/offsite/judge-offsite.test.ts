@@ -23,7 +23,7 @@ const messages = (...nodes: Parameters<typeof seen>) =>
 it('shows the older of files and log, and the last test', () => {
   expect(offsiteRows(statusOf(seen({ room: { free: 9e9, used: 1.2e9 } }))).flat()).toEqual([
     'off-site, in arbiter://192.0.2.13/shop: complete 15 s ago, from two, 1.2 GB',
-    'restored on Sunday: 3 min 10 s, 0 rows missing of 1,200, 300 files',
+    'last test: restored on Sunday: 3 min 10 s, 0 rows missing of 1,200, 300 files',
   ]);
   expect(messages({})).toEqual([]);
 });

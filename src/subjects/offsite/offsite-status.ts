@@ -29,8 +29,8 @@ const testText = (test: NonNullable<OffsiteStatus['test']>): string => {
   const day = new Date(test.at).toLocaleDateString('en', { weekday: 'long' });
   const when = test.ageSeconds < 6.5 * 86_400 ? `on ${day}` : `${ageText(test.ageSeconds)} ago`;
   return test.why === undefined
-    ? `restored ${when}: ${resultText(test)}`
-    : `not restored ${when}: ${visible(test.why)}`;
+    ? `last test: restored ${when}: ${resultText(test)}`
+    : `last test: not restored ${when}: ${visible(test.why)}`;
 };
 
 /** Such as `3 min 10 s, 0 rows missing of 808,239, 300 files`. */

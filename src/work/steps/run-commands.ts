@@ -52,7 +52,7 @@ export const runCommands = async (
 const notFetched = ({ node, origin }: Step, { stderr }: CommandResult): Diagnostic =>
   warning('apply/no-certificate-yet', {
     message: `${node} got no certificate: ${visible(stderr.trim().replace(/^relais: /, '')).slice(0, 500) || 'no reason was given'}.`,
-    remedy: `Check that the sites' names point to the service's address in DNS, and that TCP port 80 is open from the internet. ${node} tries again every hour. To try now, type on ${node}: systemctl start relais-certificates`,
+    remedy: `This is normal until the sites' DNS records point to the cluster. If they do, check that TCP port 80 is open from the internet. ${node} tries again every hour. To try now, type on ${node}: systemctl start relais-certificates`,
     host: node,
     place: origin,
   });

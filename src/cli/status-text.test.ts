@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { aStatus } from '../../test/support/sample-cluster.ts';
 import { warning } from '../diagnostic/diagnostic.ts';
 import type { ClusterStatus } from '../work/status/cluster-status.ts';
-import { statusText } from './run-status.ts';
+import { statusText } from './status-text.ts';
 
 const withPage: ClusterStatus = {
   ...aStatus,
@@ -66,4 +66,15 @@ test('colours are there when they are wanted, and change no word', () => {
   expect(coloured).toContain('\u001B[');
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the colours.
   expect(coloured.replaceAll(/\u001B\[\d+m/g, '')).toBe(statusText(withPage, 'plain'));
+});
+
+test('a certificate names its issuer, or says that it is self-signed', () => {
+  const about = { site: 'inform.test', names: ['inform.test'], until: '2027-04-01T00:00:00Z', daysLeft: 87 };
+  const nodes = withPage.nodes.map((node, at) => ({
+    ...node,
+    certificates: [{ ...about, issuer: at === 0 ? 'R13' : 'inform.test' }],
+  }));
+  expect(statusText({ ...withPage, nodes }, 'plain')).toMatch(
+    /certificate issued by R13, 87 days left, on lan-master\n +self-signed certificate, 87 days left, on lan-slave\n/,
+  );
 });
