@@ -87,7 +87,8 @@ export const galeraServers = (debian: DebianRelease): Servers => {
     tool = engine.kind;
     const isThere = (await tryOn('two', 'mariadb -e "DO 1"')).exitCode === 0;
     if (isThere) return void (await Promise.all(servers.map(install)));
-    const image = await ensureImage(engine, debian, [...packages, 'php-cli', 'php-mysql', 'sysbench'], () => {});
+    const clients = ['php-cli', 'php-mysql', 'python3', 'sysbench'];
+    const image = await ensureImage(engine, debian, [...packages, ...clients], () => {});
     const limits = (await machineRights()).filter((word, at, all) => [word, all[at - 1]].includes('--ulimit'));
     const keys = keysFolder(configOf('one'));
     for (const server of servers) {

@@ -1,6 +1,6 @@
 /** The same SQL on a plain MariaDB and on relais's pair: clients get the same answers, and all three have the same rows. */
 import { readFileSync } from 'node:fs';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { runs } from '../../../../test/fuzz/runs.ts';
 import { releases } from '../../../../test/real/releases.ts';
 import { galeraServers, type Server } from '../../../../test/support/galera-servers.ts';
@@ -10,7 +10,9 @@ import {
   type Statement,
   schemaWith,
 } from '../../../../test/support/sql-statements.ts';
+import { quote } from '../../../command/quote.ts';
 import { realHostsImpossible } from '../../../extras/lab/choose-engine.ts';
+import { makeDatabases } from './named-databases.ts';
 import { readTablesAnswer, tablesProgram } from './tables/program.ts';
 
 const impossible = await realHostsImpossible();
@@ -36,8 +38,19 @@ do {
 try { $first->commit(); echo 'committed'; } catch (mysqli_sql_exception $error) { echo $error->getCode(); }
 $second->reap_async_query();`;
 
+const readOfUsers = (name: string): string =>
+  readFileSync(new URL(`../../site-users/node/relais_users/${name}.py`, import.meta.url), 'utf8');
+
+/** Programs of an apply that create a database, by its name. */
+const creators = {
+  named: makeDatabases(undefined, ['named']).argv.map(quote).join(' '),
+  owned: `mkdir -p /tmp/relais_users && cd /tmp
+${['machine', 'logins'].map((name) => `printf %s ${quote(readOfUsers(name))} >relais_users/${name}.py`).join('\n')}
+python3 -c 'from relais_users.logins import Mariadb; Mariadb("owned").grant("shop", 0, [])'`,
+};
+
 describe.skipIf(impossible !== undefined).each(releases)('SQL on Debian %s', (debian) => {
-  const { on, sql } = galeraServers(debian);
+  const { on, tryOn, sql } = galeraServers(debian);
   const manual = readFileSync(new URL('../../../../docs/databases.md', import.meta.url), 'utf8');
   const onPlainAndPair = <T>(work: (server: Server) => Promise<T>) => Promise.all([work('plain'), work('one')]);
   const onNodes = (words: string) =>
@@ -113,6 +126,18 @@ describe.skipIf(impossible !== undefined).each(releases)('SQL on Debian %s', (de
       await create(schemaWith('InnoDB', 'InnoDB'));
       expect(await onPlainAndPair((server) => on(server, 'php', migration(change)))).toEqual(['committed', '1213']);
       expect(manual.includes('error 1213')).toBe(true);
+    },
+  );
+
+  it.each(Object.entries(creators))(
+    'refuses CREATE while a backup ends, as the manual says, but an apply waits for its %s database',
+    async (name, program) => {
+      await sql('one', `DROP DATABASE IF EXISTS ${name}`);
+      const backup = on('one', "mariadb -e 'BACKUP STAGE START; BACKUP STAGE BLOCK_DDL; DO SLEEP(8)'");
+      const tryCreate = async () => (await tryOn('one', "mariadb -e 'CREATE DATABASE IF NOT EXISTS shop'")).stderr;
+      await vi.waitFor(async () => expect(await tryCreate()).toContain('Aborting TOI'), 30_000);
+      await on('one', program).finally(() => backup);
+      expect(await sql('two', `SHOW DATABASES LIKE '${name}'`)).toBe(name);
     },
   );
 

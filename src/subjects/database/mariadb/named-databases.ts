@@ -37,8 +37,19 @@ export const namedDatabases = (
   });
 };
 
-/** The database comes last: where its folder is there, its user is, too. An account that exists keeps its way to log in. */
-const program = `sql() { setpriv --reuid=mysql --regid=mysql --clear-groups mariadb --no-defaults --user=mysql -e "$1" 2>/dev/null || mariadb --no-defaults -e "$1"; }
+/**
+ * The database comes last: where its folder is there, its user is, too. An account that exists keeps its way to log in.
+ * Galera refuses with one of these three errors while a backup ends on this node, or while the node rejoins after a stall.
+ */
+const program = `try() { setpriv --reuid=mysql --regid=mysql --clear-groups mariadb --no-defaults --user=mysql -e "$1" || mariadb --no-defaults -e "$1"; }
+sql() {
+  for _ in $(seq 30); do
+    said=$(try "$1" 2>&1) && return
+    case $said in *'ERROR 1047 '* | *'ERROR 1205 '* | *'ERROR 1213 '*) sleep 1 ;; *) break ;; esac
+  done
+  echo "$said" >&2
+  return 1
+}
 unit=$1; shift
 user=www-data
 [ -z "$unit" ] || user=$(systemctl show --property=User --value "$unit")
@@ -49,5 +60,5 @@ CREATE DATABASE IF NOT EXISTS \\\`$name\\\` CHARACTER SET utf8mb4" || exit 1
 done`;
 
 /** Web servers and php-fpm run as www-data in Debian. */
-const makeDatabases = (unit: string | undefined, names: readonly string[]) =>
+export const makeDatabases = (unit: string | undefined, names: readonly string[]) =>
   withTimeout(script(program, unit ?? '', ...names), 120_000);

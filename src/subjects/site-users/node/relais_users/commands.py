@@ -65,7 +65,8 @@ def prepare(settings: Settings, state: State) -> None:
     folders.set_access(settings, state)
     pools.provide([(site, state.runs_as[site["name"]]) for site in settings["sites"] if site["pool"]])
     for login in settings["logins"]:
-        _grant(login, state)
+        if server := logins.connect(_key(login)):
+            _grant(server, login, state)
 
 
 def _is_live(site: Site) -> bool:
@@ -107,21 +108,20 @@ def _key(login: Login) -> str:
     return f"{login['engine']} {login['database']}"
 
 
-def _grant(login: Login, state: State) -> bool:
-    server, user = logins.connect(_key(login)), login["user"]
-    if server is not None:
-        grantees = state.grantees.setdefault(_key(login), [SHARED])
-        add_once(grantees, user)
-        state.save()
-        server.grant(user, login["connections"], [each for each in grantees if each != user])
-    return server is not None
+def _grant(server: logins.Mariadb | logins.Postgresql, login: Login, state: State) -> None:
+    user, grantees = login["user"], state.grantees.setdefault(_key(login), [SHARED])
+    add_once(grantees, user)
+    state.save()
+    server.grant(user, login["connections"], [each for each in grantees if each != user])
 
 
 # ---- switch ----
 def switch(settings: Settings, state: State) -> None:
     for login in settings["logins"]:
-        if not _grant(login, state):
+        server = logins.connect_patiently(_key(login))
+        if server is None:
             raise Failed(f"{login['user']} gets no login, because {login['engine']} does not run. See: relais status")
+        _grant(server, login, state)
     wanted = {folder: site["user"] for site in settings["sites"] for folder in site["written"]}
     for folder, user in wanted.items():
         for former in _formers(folder, user, state):
@@ -184,7 +184,7 @@ def revoke(settings: Settings, state: State) -> None:
     for login in settings["logins"]:
         key, user = _key(login), login["user"]
         for former in sorted(set(state.grantees[key]) - {user}):
-            server = logins.connect(key)
+            server = logins.connect_patiently(key)
             if server is None:
                 raise Failed(f"{former} keeps its rights, because {login['engine']} does not run. See: relais status")
             server.revoke(former, user)

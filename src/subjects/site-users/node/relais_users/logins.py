@@ -1,9 +1,15 @@
 """A site's login to its database: by its account on the node, without a password. Each node runs these statements."""
 
 import re
+import time
 from contextlib import suppress
 
 from relais_users.machine import SHARED, Failed, as_user, run
+
+PATIENCE_S = 30
+
+# Galera refuses a statement while a backup ends on this node, or while the node rejoins after a stall.
+NOT_NOW = re.compile(r"\bERROR (1047|1205|1213) ")
 
 
 def _checked(*names: str) -> None:
@@ -26,7 +32,15 @@ class Mariadb:
             raise Failed("MariaDB is not connected to the other nodes")
 
     def sql(self, text: str) -> str:
-        return run(*self.client, stdin=text)
+        """The statements must be safe to repeat."""
+        until = time.monotonic() + PATIENCE_S
+        while True:
+            try:
+                return run(*self.client, stdin=text)
+            except Failed as why:
+                if not NOT_NOW.search(str(why)) or time.monotonic() > until:
+                    raise
+            time.sleep(1)
 
     def grant(self, user: str, connections: int, _others: list[str]) -> None:
         """An account that exists keeps its way to log in. In a grant, _ stands for any character."""
@@ -120,3 +134,11 @@ def connect(key: str) -> Mariadb | Postgresql | None:
         return Mariadb(database) if engine == "mariadb" else Postgresql(database)
     except (Failed, FileNotFoundError):
         return None
+
+
+def connect_patiently(key: str) -> Mariadb | Postgresql | None:
+    """For steps that can't do without the server: it may be rejoining."""
+    until = time.monotonic() + PATIENCE_S
+    while (server := connect(key)) is None and time.monotonic() < until:
+        time.sleep(1)
+    return server
