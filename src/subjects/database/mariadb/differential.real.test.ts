@@ -136,7 +136,7 @@ describe.skipIf(impossible !== undefined).each(releases)('SQL on Debian %s', (de
       const backup = on('one', "mariadb -e 'BACKUP STAGE START; BACKUP STAGE BLOCK_DDL; DO SLEEP(8)'");
       const tryCreate = async () => (await tryOn('one', "mariadb -e 'CREATE DATABASE IF NOT EXISTS shop'")).stderr;
       await vi.waitFor(async () => expect(await tryCreate()).toContain('Aborting TOI'), 30_000);
-      await on('one', program).finally(() => backup);
+      await Promise.all([on('one', program), backup]);
       expect(await sql('two', `SHOW DATABASES LIKE '${name}'`)).toBe(name);
     },
   );
