@@ -117,13 +117,14 @@ services:
     const all = [orders, orders, orders].join('\n');
     await vi.waitFor(async () => expect(await onBoth(count)).toEqual([all, all]), patiently(120_000));
     expect(await visit('shop.test')).toBe(`200 ${user}`);
-    expect(JSON.parse(await relais('plan', '--output', 'json')).differences).toEqual([]);
     await vi.waitFor(async () => {
       const { findings } = await status();
       expect(findings.filter(({ severity, code }) => severity !== 'note' && !/visitors|fencing/.test(code))).toEqual(
         [],
       );
     }, patiently(90_000));
+    // Only now: a plan fails as long as a node's last look has the blog's workers blocked.
+    expect(JSON.parse(await relais('plan', '--output', 'json')).differences).toEqual([]);
   };
 
   const readByBlog = async (): Promise<string> => {
