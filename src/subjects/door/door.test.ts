@@ -78,7 +78,7 @@ it('names the records to enter, and keeps names below the delegated one in the n
     'example.org.           A      203.0.113.10',
     'example.org.           A      198.51.100.20',
   ]);
-  expect(config.nodes.map((node) => zoneText(delegation, node).match(/^.* A .*$/gm))).toEqual(
+  expect(config.nodes.map((node) => zoneText(delegation, node, 10).match(/^.* A .*$/gm))).toEqual(
     ['203.0.113.10', '198.51.100.20'].map((ip) => [`at.example.org. 10 A ${ip}`, `a.at.example.org. 10 A ${ip}`]),
   );
 });

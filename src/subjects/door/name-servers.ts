@@ -1,6 +1,7 @@
 /**
- * NSD on each node, with zones that never change. Port 53 goes through the door, too, so only the serving node's answers get out.
- * `own` names this node. `other` names the other one, for resolvers whose visitors can't reach this one: see node/relais_door/rules.py.
+ * NSD on each node, with zones that never change. Port 53 goes through the door, too, so the serving node answers.
+ * `own` names this node. `other` names the other one: for resolvers whose visitors can't reach this one (node/relais_door/rules.py), and while the
+ * serving node is silent (names.py).
  */
 import { script } from '../../command/command.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
@@ -23,6 +24,9 @@ const folder = '/etc/relais/name';
 
 export const nameUnits = { own: 'relais-name.service', other: 'relais-name-detour.service' } as const;
 
+/** In seconds. `other` may name a node that has just died. */
+const ttls = { own: nameTtl, other: 2 } as const;
+
 /** Returns the texts by their paths. @param families those of the tunnel */
 export const nameServerFiles = (
   config: ClusterConfig,
@@ -34,7 +38,7 @@ export const nameServerFiles = (
   const filesOf = (which: keyof typeof nameUnits, named: NodeConfig, addresses: readonly string[]) => ({
     [`/etc/systemd/system/${nameUnits[which]}`]: unitText(which, named),
     [`${folder}/${which}.conf`]: `# Made by relais.\n${serverText(addresses, withoutState, delegation.name, `${folder}/${which}.zone`)}`,
-    [`${folder}/${which}.zone`]: zoneText(delegation, named),
+    [`${folder}/${which}.zone`]: zoneText(delegation, named, ttls[which]),
   });
   return {
     ...filesOf(
@@ -108,14 +112,14 @@ ${more}zone:
   zonefile: ${zoneFile}
 `;
 
-export const zoneText = ({ name, nodes, sites }: Delegation, named: NodeConfig): string => {
+export const zoneText = ({ name, nodes, sites }: Delegation, named: NodeConfig, ttl: number): string => {
   const names = new Set([name, ...siteNamesOf({ sites }).filter((site) => isWithin(site, name))]);
   const lines = [
     `${name}. 3600 SOA ${nameServerOf(name, named.name)}. hostmaster.${parentOf(name)}. 1 3600 600 604800 60`,
     ...nodes.map(({ node }) => `${name}. 3600 NS ${nameServerOf(name, node)}.`),
     ...[...names]
       .flatMap((each) => addressRecords(each, doorOfNode(named).addresses))
-      .map((record) => `${record.name}. ${nameTtl} ${record.type} ${record.value}`),
+      .map((record) => `${record.name}. ${ttl} ${record.type} ${record.value}`),
   ];
   return `${lines.join('\n')}\n`;
 };

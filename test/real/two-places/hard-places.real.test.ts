@@ -3,6 +3,7 @@
  * Story A has the plain case.
  */
 import { createHash, randomBytes } from 'node:crypto';
+import { Resolver } from 'node:dns/promises';
 import { readFileSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
@@ -155,6 +156,27 @@ const expectOwnCalls = async (scene: Scene): Promise<void> => {
   expect(await scene.admin.on(active, ask, '--local-port', '600-1023', addressOf(scene, spare))).toBe(spare);
 };
 
+/** A spare that was silent, too, would be avoided by resolvers when it takes over. */
+const expectStandIn = async (scene: Scene): Promise<void> => {
+  const { active, spare } = await scene.roles();
+  const untilSpareAnswers = async (ttl: number): Promise<void> => {
+    for (const server of [addressOf(scene, spare), ipv6Of(addressOf(scene, spare))]) {
+      const resolver = new Resolver({ timeout: 1000, tries: 1 });
+      resolver.setServers([server]);
+      const ask = () => resolver.resolve4(`at.${siteName}`, { ttl: true });
+      await lookUntil(async () => expect(await ask()).toEqual([{ address: addressOf(scene, active), ttl }]), 60_000);
+    }
+  };
+  const dropQueries =
+    'table inet own { chain in { type filter hook input priority 0; iif != lo udp dport 53 drop; }; }';
+  await scene.admin.on(active, 'nft "$1"', dropQueries);
+  await untilSpareAnswers(2);
+  await scene.admin.on(spare, 'nft delete table inet relais_door');
+  await untilSpareAnswers(2);
+  await scene.admin.on(active, 'nft delete table inet own');
+  await untilSpareAnswers(10);
+};
+
 const portByHand: StoryEvent = {
   name: 'a port is added by hand',
   happen: async (scene) => {
@@ -183,6 +205,7 @@ const moves: StoryEvent = {
     for (const _ of scene.nodes) {
       await expectAllDoors(scene);
       await expectOwnCalls(scene);
+      await expectStandIn(scene);
       const { spare } = await scene.roles();
       const plan = { site: siteName, path: '/', perS: 5 };
       const crowds = scene.nodes.map((node) => startCrowd({ ...plan, ip: addressOf(scene, node) }));

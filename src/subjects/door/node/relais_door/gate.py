@@ -17,6 +17,8 @@ CLOSED = f"{RUN}/closed"
 OPEN = f"{RUN}/open"
 # Its time is the last moment at which it served.
 LEFT = f"{RUN}/left"
+# Exists while this node answers resolvers itself.
+UNHEARD = f"{RUN}/unheard"
 WAITING, STARTED = f"{RUN}/waiting", f"{RUN}/started"
 # From now on this node never serves by itself.
 USED = "/var/lib/relais/door-used"
@@ -89,7 +91,8 @@ def keep(settings: Settings) -> None:
             write(STARTED, "")
             remove(WAITING)
         is_open = is_held and not os.path.exists(CLOSED)
-        flags = set_flags(open=is_open, held=is_held)
+        wanted = {"open": is_open, "held": is_held, "unheard": os.path.exists(UNHEARD)}
+        flags = set_flags(**wanted)
         text = table_text(ports.with_noted(settings), stage(), routes.forwarding_for_door())
         ensure(
             "rules",
@@ -97,7 +100,7 @@ def keep(settings: Settings) -> None:
             lambda: attempt("nft", "--stateless", "--terse", "list", "table", "inet", TABLE),
             lambda: run("nft", "-f", "-", text=text + flags),
         )
-        if (is_open, is_held) != (has_flag("open"), has_flag("held")):
+        if any(has_flag(name) != is_set for name, is_set in wanted.items()):
             run("nft", "-f", "-", text=flags)
         note_state(is_open=is_open)
 
@@ -108,6 +111,17 @@ def note_state(*, is_open: bool) -> None:
     elif not is_open and os.path.exists(OPEN):
         write(LEFT, "")
         remove(OPEN)
+
+
+def note_unheard(*, is_unheard: bool) -> None:
+    if is_unheard == os.path.exists(UNHEARD):
+        return
+    with locked():
+        if is_unheard:
+            write(UNHEARD, "")
+        else:
+            remove(UNHEARD)
+        run("nft", "-f", "-", text=set_flags(unheard=is_unheard))
 
 
 def switch(settings: Settings, *, is_open: bool) -> None:

@@ -4,9 +4,11 @@ import glob
 import os
 import socket
 import struct
+import time
 from contextlib import suppress
 
-from relais_door.machine import RUN, attempt, ensure, read
+from relais_door import gate
+from relais_door.machine import RUN, Failed, attempt, ensure, read
 
 FOLDER = "/etc/relais/name"
 UNITS = ("relais-name.service", "relais-name-detour.service")
@@ -35,3 +37,15 @@ def answers(server: str, name: str) -> bool:
                 _, flags, _, count = struct.unpack_from("!4H", asker.recv(512))
                 return bool(flags & 0x840F == 0x8400 and count > 0)
     return False
+
+
+def stand_in(server: str, name: str) -> None:
+    """Never returns. While the serving node's name server is silent, this node answers, and names the other node.
+
+    Resolvers avoid an address that was silent, for up to 15 minutes. They would then miss a takeover by this node.
+    """
+    while True:
+        # The watch sets the flag, too, when it has restored the table.
+        with suppress(Failed, OSError):
+            gate.note_unheard(is_unheard=not os.path.exists(gate.OPEN) and not answers(server, name))
+        time.sleep(1)

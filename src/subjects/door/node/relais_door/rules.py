@@ -43,6 +43,7 @@ delete table inet {TABLE}
 table inet {TABLE} {{
   set open {{ type ct_dir; comment "not empty while this node serves"; }}
   set held {{ type ct_dir; comment "not empty while it has the address, also during a move"; }}
+  set unheard {{ type ct_dir; comment "not empty while the serving name server does not answer"; }}
   set reached {{ type ct_dir; size 1024; flags dynamic,timeout; timeout {PATIENCE_S}s; }}
   set named {{ type ct_dir; size 1024; flags dynamic,timeout; timeout 1m; }}
 {"".join(chains)}}}
@@ -73,8 +74,8 @@ def visitor_rules(settings: Settings, stage: Stage) -> list[str]:
 
 def rules_of_family(settings: Settings, family: Family) -> list[str]:
     """`ct direction` is always `original` here, so each set is a flag."""
-    word = family.word
-    at_end = f"{word} daddr {family.own_end}"
+    word, own_end = family.word, family.own_end
+    at_end = f"{word} daddr {own_end}"
     rules = [f"{at_end} ct direction != @open drop"]
     if settings.name is not None:
         # A resolver asks through the other node, and nobody has come to this one since it was last named: its own door
@@ -96,6 +97,7 @@ def rules_of_family(settings: Settings, family: Family) -> list[str]:
     return [
         *rules,
         f"{at_door} ct direction @open dnat {word} to {family.address}",
+        *([] if settings.name is None else [f"{at_door} th dport 53 ct direction @unheard dnat {word} to {own_end}"]),
         f"{at_door} dnat {word} to {family.other_end}",
     ]
 

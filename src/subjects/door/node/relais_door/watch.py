@@ -4,6 +4,7 @@ import glob
 import os
 import select
 import socket
+import threading
 import time
 from collections.abc import Callable
 from contextlib import suppress
@@ -100,6 +101,8 @@ def watch(settings: Settings) -> None:
     """Returns when an apply has changed its files. systemd then starts the new program."""
     files = own_files()
     sockets = [subscribe(*each) for each in SUBSCRIPTIONS]
+    if settings.name is not None:
+        threading.Thread(target=names.stand_in, args=(settings.families[0].address, settings.name), daemon=True).start()
     due_at, asked_at = 0.0, time.monotonic()
     before: list[str] = []
     processes = ""
