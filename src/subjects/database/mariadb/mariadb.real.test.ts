@@ -116,6 +116,28 @@ services:
     for (const node of nodes) expect(await on(node, convert), node).toBe('2026-01-01 13:00:00');
   });
 
+  it('waits for the upgrade that Debian runs after a full copy', async () => {
+    const [, other] = await untilWhole();
+    await on(other, 'systemctl stop mariadb && find /var/lib/mysql -mindepth 1 -delete');
+    const join = '/usr/local/lib/relais/database join >/dev/null && cat /var/lib/mysql/m*_upgrade_info';
+    expect(await on(other, join)).toContain('MariaDB');
+  });
+
+  // The deadlock was seen only on Debian 13.
+  it.runIf(debian !== '12')('ends a deadlock of that upgrade with accounts that the other node makes', async () => {
+    const [serving, other] = await untilWhole();
+    const repeat = (node: string, script: string) =>
+      on(node, 'systemd-run --quiet --unit=again sh -c "$1"', `until [ -e /run/enough ]; do ${script}; done`);
+    await repeat(serving, `mariadb -e 'CREATE USER passing; DROP USER passing'`);
+    await repeat(other, 'mariadb-upgrade --force');
+    const said = await vi.waitFor(() => on(other, 'journalctl -qt relais | grep -m1 "held up all rows"'), patience);
+    const end = 'touch /run/enough; while systemctl -q is-active again; do sleep 0.2; done';
+    await Promise.all(nodes.map((node) => on(node, end)));
+    await on(other, said.split('To complete it: ')[1] ?? 'false');
+    await untilWhole();
+    expect((await writeRowsWhile(site.rows, () => pass(2))).acknowledged).not.toEqual([]);
+  });
+
   const faults: typeof databaseFaults = {
     ...databaseFaults,
     // The one that is back must not go on with old data, though it waits for longer than any program does before it tries something else.

@@ -208,6 +208,7 @@ sub await {
         give_up("$words, after $patience s") if now() - $since > $patience;
         select undef, undef, undef, $state eq 'copying' ? 1 : 0.2;
     }
+    await_upgrade();
     return;
 }
 

@@ -48,6 +48,7 @@
 #   server        how MariaDB is: the words above
 #   entries       whether entries arrive
 #   causes        why visitors wait: locks, and statements of another node
+#   upgrade       Debian's mariadb-upgrade, next to statements of other nodes
 #   events        events run only on the node with the address
 #   join-group    when, and as who, MariaDB joins the others
 #   own-data      data that only this node may have: keep

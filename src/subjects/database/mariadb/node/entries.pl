@@ -47,7 +47,10 @@ sub refused_rows {
 # So each tells the others that its row waits.
 sub waiting_row {
     my ($seconds) = @_;
-    tell_slow(1) if $seconds > 5;
+    if ($seconds > 5) {
+        tell_slow(1);
+        end_deadlock_of_upgrade();
+    }
     return if $seconds < (is_busy() ? 60 : 20);
     my %slow = attributes('database-slow');
     return 'no answer' if grep { ($slow{$_} // '0') ne '1' } ready_elsewhere();

@@ -120,6 +120,7 @@ const makeNode = (name: string, plan: NodePlan): string => {
     ['sleep until_noticed();', ''],
     ['until_noticed() + 2', '2'],
     ['sleep 10;', ''],
+    ['now() - $began < 60)', '0)'],
     ['$seconds > 10;', '1;'],
     ['now()) > 60) { $state', 'now()) > 1) { $state'],
     ['(is_unsettled() ? 3 : 60)', '0.5'],

@@ -20,6 +20,7 @@ export const nodeProgram = [
   programText(import.meta.url, './server.pl'),
   programText(import.meta.url, './entries.pl'),
   programText(import.meta.url, './causes.pl'),
+  programText(import.meta.url, './upgrade.pl'),
   programText(import.meta.url, './events.pl'),
   programText(import.meta.url, './join-group.pl'),
   programText(import.meta.url, './own-data.pl'),
