@@ -58,6 +58,8 @@ export const visitorsCutOff: StoryEvent = {
 
 const signalWatch = 'systemctl kill --kill-whom=main --signal="$1" relais-door-watch';
 
+const trackingChain = 'chain input { type filter hook input priority 0; ct state established accept; };';
+
 /** As Debian's nftables.service does at a reload. The new firewall forwards nothing, as ufw and Docker have it. */
 export const rulesDeleted: StoryEvent = {
   name: 'rules deleted',
@@ -74,6 +76,12 @@ export const rulesDeleted: StoryEvent = {
     await on(spare, signalWatch, 'CONT');
     await vi.waitFor(async () => expect(await servedAt(scene, door)).toBe(active), patiently(limitMs));
     await scene.unnoticed(() => on(active, 'nft flush ruleset'));
-    await on(spare, 'nft delete table inet own');
+    // This firewall tracks connections, also those that begin before the rules are back.
+    await scene.unnoticed(async () => {
+      await on(active, signalWatch, 'STOP');
+      await on(active, 'nft "$1"; sleep 2', `flush ruleset; table inet own { ${trackingChain} }`);
+      await on(active, signalWatch, 'CONT');
+    });
+    await Promise.all(scene.nodes.map((node) => on(node, 'nft delete table inet own')));
   },
 };

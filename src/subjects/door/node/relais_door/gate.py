@@ -6,6 +6,7 @@ import socket
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from itertools import product
 
 from relais_door import ports, routes
 from relais_door.machine import RUN, TABLE, TUNNEL, Failed, Settings, attempt, ensure, remove, run, write
@@ -93,16 +94,29 @@ def keep(settings: Settings) -> None:
         is_open = is_held and not os.path.exists(CLOSED)
         wanted = {"open": is_open, "held": is_held, "unheard": os.path.exists(UNHEARD)}
         flags = set_flags(**wanted)
-        text = table_text(ports.with_noted(settings), stage(), routes.forwarding_for_door())
+        with_ports = ports.with_noted(settings)
+        text = table_text(with_ports, stage(), routes.forwarding_for_door())
         ensure(
             "rules",
             text,
             lambda: attempt("nft", "--stateless", "--terse", "list", "table", "inet", TABLE),
-            lambda: run("nft", "-f", "-", text=text + flags),
+            lambda: install(with_ports, text + flags),
         )
         if any(has_flag(name) != is_set for name, is_set in wanted.items()):
             run("nft", "-f", "-", text=flags)
         note_state(is_open=is_open)
+
+
+def install(settings: Settings, table: str) -> None:
+    """A visitor who came while the table was gone has a conntrack entry without NAT, which each retry keeps alive."""
+    run("nft", "-f", "-", text=table)
+    if stage() != "on":
+        return
+    udp = [("-p", "udp", "--orig-port-dst", str(number)) for protocol, number in settings.ports if protocol == "udp"]
+    for family in settings.families:
+        for door, which in product(family.doors, [("-p", "tcp", "--state", "SYN_SENT"), *udp]):
+            untranslated = ("--orig-dst", door, "--reply-src", door)
+            attempt("conntrack", "--delete", "--family", f"ipv{family.number}", *untranslated, *which)
 
 
 def note_state(*, is_open: bool) -> None:
