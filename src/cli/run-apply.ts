@@ -33,8 +33,13 @@ type Output = 'text' | 'plain' | 'ndjson' | 'json';
 const roundTripsOf = (hosts: ReadonlyMap<string, Host>): Readonly<Record<string, number>> =>
   Object.fromEntries([...hosts].map(([name, host]) => [name, host.roundTrips]));
 
-const whatAnswers = (config: ClusterConfig, { steps }: Plan): string => {
-  const answers = answeringSites(config, steps).map(({ site, ip }) => `${site} answers at ${ip}`);
+const writesZone = ({ steps }: Plan): boolean =>
+  steps.some(({ action }) => action.kind === 'write' && action.path.endsWith('.zone'));
+
+const whatAnswers = (config: ClusterConfig, plan: Plan): string => {
+  // The name leads nowhere until its records are entered.
+  if (delegationOf(config) !== undefined && writesZone(plan)) return '';
+  const answers = answeringSites(config, plan.steps).map(({ site, ip }) => `${site} answers at ${ip}`);
   return answers.length === 0 ? '' : `; ${answers.join(', ')}`;
 };
 
@@ -46,7 +51,7 @@ const whomToTrust = ({ steps }: Plan): string =>
 const whomToLead = async (config: ClusterConfig, plan: Plan): Promise<string> => {
   const delegation = delegationOf(config);
   if (delegation !== undefined)
-    return plan.steps.some(({ action }) => action.kind === 'write' && action.path.endsWith('.zone'))
+    return writesZone(plan)
       ? `${adviseRecords(delegation, { isApplied: true })}\nTo test them: ${nameFile('relais check', config.file)}\n`
       : '';
   if (serviceWithDoor(config) !== undefined)
