@@ -5,9 +5,9 @@ import { type Diagnostic, fault, isFault, warning } from '../diagnostic/diagnost
 import { visible } from '../diagnostic/text-width.ts';
 import { appliedFile } from '../facts/last-apply.ts';
 import type { Host } from '../hosts/host.ts';
-import { askRole, makeBackup } from '../subjects/database/backups/backup-commands.ts';
 import { type Backup, backupsFactOf, backupsProgram } from '../subjects/database/backups/backups-fact.ts';
 import { type Away, newestAway, newestFirst, type OnNode } from '../subjects/database/backups/judge-backups.ts';
+import { askRole, isAnotherRunning, makeBackup } from '../subjects/database/backups/make-backup.ts';
 import type { UsedEngine } from '../subjects/database-engines.ts';
 import type { Moments } from '../subjects/offsite/offsite-commands.ts';
 import type { ActionEnvironment } from './action-context.ts';
@@ -123,7 +123,7 @@ interface Made {
 export const backUpNow = async (
   config: BackedUp,
   context: ActionEnvironment,
-  begin: (node: string) => void,
+  say: (line: string) => void,
 ): Promise<Made> => {
   if (config.databases.length === 0 && config.store === undefined)
     return { made: [], diagnostics: [noDatabase(config)] };
@@ -131,7 +131,7 @@ export const backUpNow = async (
   const failures = open.failures.map((error) => hostFault(error, config.nodes));
   const [made, faults]: [FoundBackup[], Diagnostic[]] = [[], []];
   for (const { engine } of config.databases) {
-    const result = await backUpOne(engine, open.hosts, context, begin);
+    const result = await backUpOne(engine, open.hosts, context, say);
     if ('code' in result) faults.push(result);
     else made.push(result);
   }
@@ -152,7 +152,7 @@ const backUpOne = async (
   engine: UsedEngine,
   hosts: ReadonlyMap<string, Host>,
   { signal }: ActionEnvironment,
-  begin: (node: string) => void,
+  say: (line: string) => void,
 ): Promise<FoundBackup | Diagnostic> => {
   const roles = new Map(
     await Promise.all(
@@ -166,8 +166,9 @@ const backUpOne = async (
   )[0];
   const host = hosts.get(node ?? '');
   if (node === undefined || host === undefined) return noneReady(roles);
-  begin(node);
-  const answer = await host.run(makeBackup(engine), { signal, whenLost: 'finish' });
+  say(`Making a backup on ${node} …`);
+  const sayWaiting = (): void => say('Another backup is running. Waiting up to ten minutes for its end …');
+  const answer = await makeBackup(engine, host, { signal, whenLost: 'finish' }, sayWaiting);
   if (answer.exitCode !== 0) return notMade(node, answer);
   return { ...(JSON.parse(answer.stdout) as Backup), isGood: true, node, folder: '' };
 };
@@ -196,5 +197,5 @@ const notMade = (host: string, answer: CommandResult): Diagnostic =>
   fault('backup/not-made', {
     host,
     message: `No backup was made: ${lastSentence(answer)}`,
-    remedy: `${answer.stderr.includes(' is making a backup.') ? 'Wait until it has ended' : 'Correct that'}, and run the same command again. Earlier backups are still there: relais backup list`,
+    remedy: `${isAnotherRunning(answer) ? 'Wait until it has ended' : 'Correct that'}, and run the same command again. Earlier backups are still there: relais backup list`,
   });

@@ -65,11 +65,7 @@ export const runBackupList = async (file: string, flags: BackupFlags, cliContext
 export const runBackupNow = async (file: string, flags: BackupFlags, cliContext: CliContext): Promise<void> => {
   const config = await loadBackedUp(file, flags, cliContext);
   if (config === undefined) return;
-  const {
-    made: backups,
-    sentTo,
-    ...rest
-  } = await backUpNow(config, cliContext, (node) => cliContext.err(`Making a backup on ${node} …\n`));
+  const { made: backups, sentTo, ...rest } = await backUpNow(config, cliContext, (line) => cliContext.err(`${line}\n`));
   printDiagnostics(rest.diagnostics, cliContext);
   if (failed(rest)) cliContext.exit(1);
   if (backups.length === 0 && sentTo === undefined) return;

@@ -25,7 +25,7 @@ export const backup: Verb = (program, cliContext) => {
     .command('now')
     .summary('make a backup now')
     .description(
-      'Makes a backup on a node without visitors, if there is one, and sends it to the store. Visitors notice nothing.',
+      'Makes a backup on a node without visitors, if there is one, and sends it to the store. If another backup is running, it waits. Visitors notice nothing.',
     )
     .argument(...file)
     .option(...server)

@@ -1,12 +1,11 @@
 /** The backups before a migration, and the commands that restore them. */
-import { setTimeout as pause } from 'node:timers/promises';
 import { command } from '../../command/command.ts';
 import { quote } from '../../command/quote.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { StepContext } from '../../work/steps/step-context.ts';
-import { makeBackup } from '../database/backups/backup-commands.ts';
 import { backupsProgram } from '../database/backups/backups-fact.ts';
+import { makeBackup } from '../database/backups/make-backup.ts';
 import { backupsOf } from '../database/backups/wanted-backups.ts';
 import type { UsedEngine } from '../database/engine.ts';
 import { databaseOf } from '../database/names.ts';
@@ -35,12 +34,7 @@ export const makeBackups = async (
   const names: Record<string, string> = {};
   for (const engine of backedUpFor(migration, config)) {
     onLine(`makes a backup on ${host.name}`);
-    let answer = await host.run(makeBackup(engine), { signal });
-    for (let tried = 0; tried < 200 && answer.stderr.includes('is making a backup'); tried++) {
-      onLine('waits for another backup');
-      await pause(3000);
-      answer = await host.run(makeBackup(engine), { signal });
-    }
+    const answer = await makeBackup(engine, host, { signal }, () => onLine('waits for another backup'));
     const name = /"name":"([\d-]+)"/.exec(answer.stdout)?.[1];
     if (answer.exitCode !== 0 || name === undefined) return answer.stderr;
     for (const line of answer.stderr.match(/^.* is deleted: .*$/gm) ?? []) onOutput?.(host.name, line);

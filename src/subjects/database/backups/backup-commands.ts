@@ -1,16 +1,10 @@
-/** Commands for backups on a node: make one, try one in a second database server, and restore tables from there. */
+/** Commands for backups on a node: try one in a second database server, and restore tables from there. */
 import * as z from 'zod';
 import { type Command, command, withTimeout } from '../../../command/command.ts';
 import type { EngineBackups } from '../engine.ts';
-import type { Named } from '../names.ts';
-import { type Backup, backupsProgram } from './backups-fact.ts';
+import type { Backup } from './backups-fact.ts';
 
 const hourMs = 3_600_000;
-
-/** Prints `standby`, `serving`, or in which state the database is that can't be backed up. */
-export const askRole = (named: Named): Command => withTimeout(command(backupsProgram(named), 'role'), 10_000);
-
-export const makeBackup = (named: Named): Command => withTimeout(command(backupsProgram(named), 'now'), 12 * hourMs);
 
 /** Commands for a backup on its node, as the database's engine has them. */
 export interface RestoreCommands {

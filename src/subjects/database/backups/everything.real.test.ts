@@ -103,6 +103,12 @@ services:
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
+  it('waits for a backup that runs, and then makes its own', async () => {
+    const holdLock = 'mkdir -p /var/backups/relais; systemd-run --quiet flock /var/backups/relais/.lock sleep 20';
+    await Promise.all(['one', 'two'].map((node) => on(node, holdLock)));
+    expect(await readAll('backup', 'now')).toContain('Another backup is running.');
+  });
+
   it('comes back whole after everything was deleted', async () => {
     const before = await run(['sh', '-c', server.print]);
     await relais('backup', 'now');
