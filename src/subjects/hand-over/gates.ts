@@ -20,11 +20,13 @@ const hasGates = (service: Served): boolean => {
   return isByArp && hasParts(service) && sites.length > 0 && sites.every(({ conf }) => conf === undefined);
 };
 
+export const servesUploads = ({ sync = [] }: Served, { serverName }: SiteConfig): boolean =>
+  sync.some((folder) => `${folder}/`.startsWith(`${siteFolder(serverName)}/`));
+
 /** Returns the requests of a site that wait. Apache runs PHP in any site, such as that of phpMyAdmin's package. */
 export const gatedIn = (service: Served, site: SiteConfig): 'all' | 'php' | 'none' => {
   if (!hasGates(service) || (site.redirect ?? site.maintenance) !== undefined) return 'none';
-  const hasUploads = service.sync?.some((folder) => `${folder}/`.startsWith(`${siteFolder(site.serverName)}/`));
-  if ((site.php ?? site.program ?? site.proxy) !== undefined || hasUploads) return 'all';
+  if ((site.php ?? site.program ?? site.proxy) !== undefined || servesUploads(service, site)) return 'all';
   return service.server?.kind === 'apache' ? 'php' : 'none';
 };
 

@@ -2,7 +2,7 @@
 
 # The address leaves this node after this. A job may end first, but visitors must not wait for it.
 sub release {
-    unlink "$state/$service.turn";
+    unlink "$state/$service.turn", "$state/$service.waits";
     await_runs(20);
     # A node that was frozen may have overwritten the copies with its older record.
     update_others('all');

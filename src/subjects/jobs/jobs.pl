@@ -57,6 +57,10 @@ sub is_resting {
     return !flock $lock, LOCK_SH | LOCK_NB;
 }
 
+# Returns the kinds of data of which this node may lack a part. With `files`, that holds for the record, too.
+sub marks { return map { m{([^/]+)\z} } glob "$state/../relais-behind/*" }
+sub may_lack_runs { return scalar grep { $_ eq 'files' } marks() }
+
 # As Pacemaker's user, and apart from the job, which must not wait for it.
 sub send_notice {
     my $notify = '/usr/local/lib/relais/notify';
@@ -70,6 +74,10 @@ sub begin {
     # Started by its timer, or by catch_up() below. Otherwise by an admin, at any time.
     my $by_clock = unlink("$state/$service:$job.late") || $ENV{TRIGGER_UNIT};
     my $turn = turn();
+    if (marks()) {
+        print "$job does not run, because this node may lack data. See: relais status\n" if !$by_clock;
+        return 1;
+    }
     if ($turn eq '') {
         print "$job runs only on the node with the address of $service.\n" if !$by_clock;
         return 1;
@@ -253,7 +261,9 @@ sub await_count {
 # Pacemaker ------------------------------------------------------------------------------------------------------------
 
 # The jobs begin to run on this node. A run that another node has begun and not ended was cut off.
+# A new turn would make an old record the newest one, so it waits until this node is current: see monitor().
 sub take {
+    if (may_lack_runs()) { write_text("$state/$service.waits", ''); return 0 }
     my @shared = values %{ shared_records($service) };
     my @turns = values %{ values_of("relais-turn-$service") };
     my @cut;
@@ -274,6 +284,7 @@ sub take {
     set_value("relais-turn-$service", $record->{turn}, node_name());
     unlink "$state/$service.leaving", "$state/$service.ring";
     write_text("$state/$service.turn", $record->{turn});
+    unlink "$state/$service.waits";
     report(@$_, 'cut') for @cut;
     apart('catch-up');
     return 0;
@@ -304,6 +315,7 @@ sub catch_up {
         set_value("relais-turn-$service", turn(), node_name());
     }
     update_others('behind');
+    return 0 if marks();
     my $runs = own_record($service)->{jobs};
     for my $row (jobs()) {
         my $name = $row->[1];
@@ -325,6 +337,7 @@ sub monitor {
         my $latest = learn_record($service, values %{ shared_records($service) });
         share_record($service, $latest, node_name()) if $latest->{turn};
     }
+    return take() if -e "$state/$service.waits";
     return 7 if turn() eq '';
     apart('catch-up') if $ENV{OCF_RESKEY_CRM_meta_interval};
     return 0;

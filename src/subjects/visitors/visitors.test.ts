@@ -38,7 +38,9 @@ it.each(['Désolé', '\ufeffDésolé'])('marks the page %j as UTF-8, once', (pag
 
 it('lets Apache refuse only while the queue is full, and never with busy: wait', () => {
   const gives = (busy: string) =>
-    textOf(busy, 'sites-available/relais-a.test.conf').match(/ProxyPass |max=|acquire=|REQUEST_STATUS|Redirect 503/g);
+    textOf(busy, 'sites-available/relais-a.test.conf')
+      .replace(/# This node may lack.*/s, '')
+      .match(/ProxyPass |max=|acquire=|REQUEST_STATUS|Redirect 503/g);
   expect([gives('./busy.html'), gives('wait')]).toEqual([['ProxyPass ', 'Redirect 503'], ['ProxyPass ']]);
 });
 

@@ -28,6 +28,8 @@ is_ending() { systemctl list-jobs --no-legend "$unit" | grep -Eq ' (stop|restart
 has_ended() { case $(systemctl is-active "$unit") in inactive | failed) ;; *) false ;; esac }
 # Whether PostgreSQL is about to move first: /usr/local/lib/relais/dependent-work
 is_resting() { [ -e "/run/relais-work-rests-$address" ] && ! flock -sn "/run/relais-work-rests-$address" true; }
+# Whether this node may lack data that visitors have stored.
+is_behind() { set -- /run/relais-behind/*; [ -e "$1" ]; }
 
 # As Pacemaker's user, and apart from the worker, which must not wait for it.
 send_notice() {
@@ -83,6 +85,8 @@ renew() (
     [ "$(systemctl show --property=NeedDaemonReload --value "$unit")" != yes ] || systemctl daemon-reload
     echo "$new" >"$here"
   fi
+  # A later monitor starts it.
+  [ "$how" = restart ] || ! is_behind || exit 0
   # Such a failure has no ExecStopPost=.
   systemctl --no-block "$how" "$unit" || note_failure refused
 ) 9>"$state/$unit.lock"

@@ -9,6 +9,7 @@ import { isWildcard, servedByHeader } from '../../../config/site-names.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import { readVirtualHost } from '../../../formats/virtual-hosts.ts';
 import type { Element, LinkElement } from '../../../plan/element.ts';
+import { apacheBehind } from '../../current/marks.ts';
 import { type Form, type PlainFile, rendered } from '../../plain-server.ts';
 import type {
   ConfigurationFault,
@@ -65,8 +66,18 @@ const elements = (context: ElementContext): readonly Element[] => {
       siteConf(service, withoutWildcards(site), pemFile(apache, service), 'relais'),
     ),
     ...wildcardElements(context, apache),
+    ...server.sites.flatMap((site) => {
+      if (site.conf === undefined) return [];
+      const text = content.textOf(site.conf);
+      const lines = apacheBehind(service, site, { text, hasProgram: namesProgram.test(text) });
+      const path = `${etc}/conf-enabled/relais-behind-${site.serverName}.conf`;
+      return [file(path, `${headOf('relais')}${lines.join('\n')}\n`, site.place)];
+    }),
   ];
 };
+
+/** Directives that send requests to a program. PHP's files are known by their names. */
+const namesProgram = /^\s*(ProxyPass|SetHandler|ScriptAlias|WSGIScriptAlias|Passenger|RewriteRule.*[[,]P[\],])/im;
 
 const plainFiles = (context: ServerContext): readonly PlainFile[] => [
   rendered(serverFile, `${headOf('site')}${serverLines}${proxiesConf(context.server)}`),
@@ -78,6 +89,7 @@ const plainFiles = (context: ServerContext): readonly PlainFile[] => [
     .map((site): PlainFile => ({ kind: 'copy', path: rulesFile(site, 'site'), from: rulesFile(site, 'relais') })),
   ...plainWildcards(context, apache),
   { kind: 'gone', path: `${etc}/conf-enabled/relais{,-acme,-drill,-visitors}.conf` },
+  { kind: 'gone', path: `${etc}/conf-enabled/relais-behind-*.conf` },
 ];
 
 const serverFile = (form: Form): string => `${etc}/conf-enabled/${form}.conf`;

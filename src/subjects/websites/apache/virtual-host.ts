@@ -3,6 +3,7 @@
 import type { Served } from '../../../config/served.ts';
 import { isOnOneNode, type SiteConfig } from '../../../config/site-config.ts';
 import { documentRoot, isWildcard, servedSiteHeader } from '../../../config/site-names.ts';
+import { apacheBehind } from '../../current/marks.ts';
 import { apacheGate } from '../../hand-over/gate-lines.ts';
 import { programNamed } from '../../packaged/program-list.ts';
 import { type Form, inCluster } from '../../plain-server.ts';
@@ -22,7 +23,7 @@ export const phpFpm = 'proxy:unix:/run/php/php-fpm.sock|fcgi://localhost';
  */
 export const siteConf = (service: Served, site: SiteConfig, pem: string, form: Form): string => {
   const { tls } = service;
-  const gate = inCluster(form, ...apacheGate(service, site));
+  const gate = inCluster(form, ...apacheGate(service, site), ...apacheBehind(service, site));
   const lines = [...answerOf(site, form), ...userLines(site, form), ...behindProxyLines(site), ...gate];
   const answer = site.maintenance
     ? [...apacheMaintenance(site), ...behindProxyLines(site)]

@@ -8,6 +8,7 @@ import { servedByHeader } from '../../../config/site-names.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import { readVirtualHost } from '../../../formats/virtual-hosts.ts';
 import type { Element } from '../../../plan/element.ts';
+import { marksOf, nginxBehindLocation, nginxMarksMap } from '../../current/marks.ts';
 import { nginxGatesMap } from '../../hand-over/gate-lines.ts';
 import { type Form, type PlainFile, rendered } from '../../plain-server.ts';
 import type { ConfigurationFault, ConfiguredKind, ElementContext, ServerContext } from '../../service-kind.ts';
@@ -55,7 +56,7 @@ const elements = (context: ElementContext): readonly Element[] => {
       context,
       nginx,
       (site) => siteConf(service, site, pemFile(nginx, service, 'relais'), 'relais'),
-      ownSiteConf,
+      (text, site) => ownSiteConf(text, site, 'relais', (hasProgram) => marksOf(service, site, { text, hasProgram })),
     ),
   ];
 };
@@ -99,7 +100,7 @@ const clusterHttpConf = (
     "127.0.0.1 ${healthUserAgent}" 0;
     default 1;
 }
-${nginxGatesMap}${connectionMap('relais')}map "$server_protocol $http_upgrade" $relais_close {
+${nginxGatesMap}${nginxMarksMap}${connectionMap('relais')}map "$server_protocol $http_upgrade" $relais_close {
     "HTTP/1.1 " close;
     default "";
 }
@@ -132,6 +133,7 @@ if (-e /run/relais-closing) { set $relais_closing $relais_close; }
 include ${drillConf.replace('.conf', '*.conf')};
 ${serverLines('relais')}
 ${nginxBusyLocation(headerFile)}
+${nginxBehindLocation(headerFile)}
 `;
 
 /** @param words what `nginx -t` printed: `… [emerg] 12#12: unknown directive "x" in FILE:3`. */

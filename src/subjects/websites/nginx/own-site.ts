@@ -1,4 +1,5 @@
 /** Adds relais's lines to the admin's own nginx configuration of a site. */
+import { type Mark, nginxBehind } from '../../current/marks.ts';
 import type { Form } from '../../plain-server.ts';
 import { type Limited, nginxCount, nginxLimit } from '../../visitors/servers.ts';
 import { type Block, blocksNamed, isBlock, readBlocks, type Statement } from './blocks.ts';
@@ -34,10 +35,19 @@ const phpIsHidden = (form: Form): string => `if ($uri ~ "\\.ph(p|tml)$") { set $
 /**
  * Adds them to the line of the opening brace, so that nginx reports the line numbers of the admin's file. They must come before the admin's lines,
  * because a redirect of the whole server would answer first.
+ * @param marksOf returns the marks with which a server block refuses visitors
  */
-export const ownSiteConf = (text: string, site: Limited, form: Form = 'relais'): string =>
+export const ownSiteConf = (
+  text: string,
+  site: Limited,
+  form: Form = 'relais',
+  marksOf: (hasProgram: boolean) => readonly Mark[] = () => [],
+): string =>
   blocksNamed('server', readBlocks(text))
-    .flatMap((server) => [...forAnyServer(server, form), ...(form === 'relais' ? forCluster(server, site) : [])])
+    .flatMap((server) => [
+      ...forAnyServer(server, form, nginxBehind(marksOf(runsPrograms(server)))),
+      ...(form === 'relais' ? forCluster(server, site) : []),
+    ])
     .toSorted((one, other) => other.at - one.at)
     .reduce((done, { at, text: added }) => `${done.slice(0, at)} ${added}${done.slice(at)}`, text);
 
@@ -46,7 +56,7 @@ interface Insertion {
   readonly text: string;
 }
 
-const forAnyServer = (server: Block, form: Form): readonly Insertion[] => [
+const forAnyServer = (server: Block, form: Form, behind: readonly string[]): readonly Insertion[] => [
   {
     at: server.start,
     text: [
@@ -54,6 +64,7 @@ const forAnyServer = (server: Block, form: Form): readonly Insertion[] => [
       ...(setsBodySize(server) ? [] : [largestBody]),
       ...(isFolderAlone(server) ? [phpIsHidden(form)] : []),
       ...(rootOf(server) === 'named' ? [refuseHidden(form)] : []),
+      ...behind,
     ].join(' '),
   },
   // The lines of the block (set) may define its folder.
@@ -82,7 +93,7 @@ export const asBrought = (text: string): string =>
   [phpIsHidden('relais'), refuseHidden('relais'), refuseHiddenPath('relais'), nginxCount].reduce(
     (written, added) => written.replaceAll(` ${added}`, ''),
     text.replaceAll(
-      / (include \/etc\/nginx\/relais\/(server|header)\.conf|client_max_body_size 1g);| if \(-e \$relais_queue-php\) \{[^}]*\}/g,
+      / (include \/etc\/nginx\/relais\/(server|header)\.conf|client_max_body_size 1g);| if \(-e \$relais_(queue-php|behind\/\w+)\) \{[^}]*\}/g,
       '',
     ),
   );

@@ -4,6 +4,7 @@ import { addressesOf } from '../../../config/cluster-config.ts';
 import type { Served } from '../../../config/served.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
 import { documentRoot, servedSiteHeader } from '../../../config/site-names.ts';
+import { marksOf, nginxBehind } from '../../current/marks.ts';
 import { nginxGate } from '../../hand-over/gate-lines.ts';
 import { programNamed } from '../../packaged/program-list.ts';
 import { type Form, inCluster } from '../../plain-server.ts';
@@ -26,7 +27,9 @@ export const siteConf = (service: Served, site: SiteConfig, pem: string, form: F
     const listen = [`listen ${port};`, ...(hasIpv6(service) ? [`listen [::]:${port};`] : [])];
     return serverBlock([...listen, ...lines], site, form);
   };
-  const gate = inCluster(form, ...nginxGate(service, site, afterGate(site)));
+  // A move may bring the data, so a request waits at the gate first.
+  const behind = nginxBehind(marksOf(service, site));
+  const gate = inCluster(form, ...nginxGate(service, site, [...behind, ...afterGate(site)]), ...behind);
   const answer = site.maintenance
     ? nginxMaintenance(site)
     : [...frontLines(service, site, form), ...answerOf(site, form), ...gate];
