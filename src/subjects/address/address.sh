@@ -346,6 +346,7 @@ leave() {
 monitor() {
   if [ "${OCF_RESKEY_CRM_meta_interval:-0}" = 0 ]; then
     announce_parts
+    end_old_move
     choose "$first"
     ! find_nic 2>/dev/null || echo "$nic" >"$interface_file"
     for address in "$first" $more; do choose "$address"; ! held || { is_whole; exit; }; done
@@ -407,20 +408,33 @@ hand_over_as_released() {
   /usr/local/lib/relais/while-visitors-wait "$ips" '' /usr/local/lib/relais/door close >&2
 }
 
+# Reads of MariaDB wait for the rows that another node has acknowledged.
+await_rows() {
+  [ ! -x /usr/local/lib/relais/await-rows ] || /usr/local/lib/relais/await-rows "$1" "$OCF_RESKEY_ip" >&2 || true
+}
+
 # Pacemaker forgets at each start what relais-move-SERVICE.service has announced.
 announce_parts() {
   name=relais-move-$OCF_RESOURCE_INSTANCE
   [ ! -d "/run/$name" ] || timeout 5 attrd_updater --private --name "$name" --update 1
 }
 
+# `relais move` has left its constraint if all nodes lost their power meanwhile.
+end_old_move() {
+  grep -qs "id=\"relais-moves-$OCF_RESOURCE_INSTANCE\"" /var/lib/pacemaker/cib/cib.xml || return 0
+  timeout 5 cibadmin --delete --scope constraints --xml-text "<rsc_location id='relais-moves-$OCF_RESOURCE_INSTANCE'/>"
+}
+
 # ---- The action that Pacemaker asks for ----
 case $1 in
   start)
+    await_rows arrive
     hand_over arrive
     take || exit
     hand_over arrived ;;
   # `nodad`: the old node still has the address, and the search for duplicates would find it.
   migrate_from)
+    await_rows arrive
     hand_over arrive-live || exit 1
     : >"$moving"
     [ -e "$arriving" ] || each lead_on
@@ -442,6 +456,7 @@ case $1 in
     choose "$first"
     held || exit 1
     : >"$sends"
+    await_rows leave
     [ ! -e "$moving" ] || end_moving
     hand_over leave-live || exit 1
     # An announcement after that of the next node would lead its new connections here, where they are reset.

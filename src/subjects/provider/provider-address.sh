@@ -131,16 +131,28 @@ hand_over_as_released() {
   done
 }
 
+# Reads of MariaDB wait for the rows that another node has acknowledged.
+await_rows() {
+  [ ! -x /usr/local/lib/relais/await-rows ] || /usr/local/lib/relais/await-rows "$1" "$OCF_RESKEY_ip" >&2 || true
+}
+
 # Pacemaker forgets at each start what relais-move-SERVICE.service has announced.
 announce_parts() {
   name=relais-move-$OCF_RESOURCE_INSTANCE
   [ ! -d "/run/$name" ] || timeout 5 attrd_updater --private --name "$name" --update 1
 }
 
+# `relais move` has left its constraint if all nodes lost their power meanwhile.
+end_old_move() {
+  grep -qs "id=\"relais-moves-$OCF_RESOURCE_INSTANCE\"" /var/lib/pacemaker/cib/cib.xml || return 0
+  timeout 5 cibadmin --delete --scope constraints --xml-text "<rsc_location id='relais-moves-$OCF_RESOURCE_INSTANCE'/>"
+}
+
 # ---- The action that Pacemaker asks for ----
 case $1 in
   start | migrate_from)
     began=$(date +%s)
+    await_rows arrive
     if [ "$1" = start ]; then hand_over arrive; else hand_over arrive-live || exit 1; fi
     rm -f "$leaving" "$sends"
     take || exit
@@ -150,6 +162,7 @@ case $1 in
     choose "$OCF_RESKEY_ip"
     held || exit 1
     : >"$sends"
+    await_rows leave
     hand_over leave-live || exit 1
     : >"$leaving"
     for address in $addresses; do choose "$address"; set_lifetime 900; done ;;
@@ -163,6 +176,7 @@ case $1 in
     choose "$OCF_RESKEY_ip"
     if [ "${OCF_RESKEY_CRM_meta_interval:-0}" = 0 ]; then
       announce_parts
+      end_old_move
       # The ids of servers and addresses are remembered from here on, which makes a takeover faster.
       (LIMIT=30 "$provider" servers; LIMIT=30 "$provider" holder "$ip") </dev/null >/dev/null 2>&1 &
       held || exit 7
