@@ -7,8 +7,8 @@ import type { Find } from '../../work/status/judged.ts';
 import type { AnswerOnNode } from './answers-fact.ts';
 
 /**
- * Pages that are there for visitors, and missing, forbidden or grossly different on another node. The cluster itself treats such answers as healthy,
- * because a site may have no first page. Server errors have their own finding.
+ * Pages that are there for visitors, and missing, forbidden or grossly different on another node. With 403 or 404, the health check of that node fails,
+ * too, and this names the page. Server errors have their own finding.
  */
 export const missingElsewhere: Find = ({ config, answers }, { services, nodes, unapplied }) =>
   serversOf(config).flatMap(({ services: served }) =>

@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir, uptime } from 'node:os';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 
 const text = readFileSync(new URL('./health.pl', import.meta.url), 'utf8');
 
@@ -381,6 +381,48 @@ it('keeps its visitors while the pages of the other node have the same error, an
   other.close();
 });
 
+it('takes 404 for an error only while the other node has the page', async () => {
+  let elsewhere = 404;
+  const other = createServer((_, response) => response.writeHead(elsewhere).end());
+  await once(other.listen((server.address() as AddressInfo).port, '127.0.0.9'), 'listening');
+  onTestFinished(() => void other.close());
+  const nodes = ['1', '9'].map((last) => `node {\n ring0_addr: 127.0.0.${last}\n name: n${last}\n}\n`);
+  writeFileSync(path.join(folder, 'corosync.conf'), nodes.join(''));
+  const attributes = `[ "$3" = --query ] || { echo "$4" >>${folder}/ready; exit; }; echo 'host="n9" value="1"'`;
+  writeFileSync(path.join(folder, 'attrd_updater'), `#!/bin/sh\n${attributes}\n`);
+  const pages = { OCF_RESKEY_pages: url('/') };
+  answers = { '/': 404 };
+  expect(await look(pages)).toBe('well');
+  elsewhere = 200;
+  expect(await look(pages)).toBe('errors');
+  expect(await look({ ...pages, OCF_RESKEY_expected: `404 ${url('/')}` })).toBe('well');
+  answers = {};
+  writeFileSync(path.join(folder, 'relais-address-web-ip'), '\n');
+  children.push(spawn('perl', [program, 'watch'], { env: environment(pages), stdio: 'inherit' }));
+  await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
+  answers = { '/': 403 };
+  await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
+  expect(readFileSync(path.join(folder, 'logged'), 'utf8')).toContain('HTTP 403');
+});
+
+it('asks for no visitors while curl brings no answer, and sends them away when it hangs', async () => {
+  const curl = path.join(folder, 'curl');
+  const real = readFileSync(curl, 'utf8');
+  writeFileSync(curl, '#!/bin/sh\nexec sleep 10\n');
+  writeFileSync(path.join(folder, 'relais-apache2-ready'), 'starting\n');
+  children.push(
+    spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
+  );
+  const seen = path.join(folder, 'relais-apache2-ready.seen');
+  await vi.waitFor(() => expect(readFileSync(seen, 'utf8')).toContain(' unknown '), within);
+  expect(ready()).toEqual([]);
+  writeFileSync(curl, real);
+  await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
+  writeFileSync(curl, '#!/bin/sh\nexec sleep 10\n');
+  process.kill(Number(readFileSync(path.join(folder, 'curls'), 'utf8').trim().split('\n').at(-1)), 'SIGSTOP');
+  await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
+}, 40_000);
+
 /** Resolves when a node that has the address is ready. The other node's workers were blocked so long ago. */
 const watchServing = async (blockedAgoS = 3600): Promise<void> => {
   const attributes = `#!/bin/sh
@@ -459,7 +501,7 @@ it('takes a page that hangs for trouble behind the server, and one that is late 
 });
 
 it('leaves visitors on a busy machine for as long as its late page comes, and names a page that does not', async () => {
-  delay('($heard_at{$page} // 0) < 30', '($heard_at{$page} // 0) < 9');
+  delay('// $began_at) < 30', '// $began_at) < 9');
   delay('max($limit, 20)', '5');
   putPressure(95);
   children.push(

@@ -6,8 +6,9 @@
 #
 # It finds a server
 #   well           all pages are as they should be
+#   unknown        a page has not answered yet. Visitors neither come nor leave because of that
 #   unavailable    a page answers 502, 503 or 504, or nothing in time: a program or database behind it is in trouble
-#   errors         a page is an error, or not what is expected of it
+#   errors         a page is an error, is not what is expected of it, or is missing or forbidden only on this node
 #   silent         the server itself answers nothing
 #   cut            the interface that visitors come by has no link
 #
@@ -38,6 +39,7 @@ my $seen  = "$state.seen";                         # contains the last result, f
 my $crowded = $ENV{RELAIS_CROWDED} // '/run/relais-visitors/crowded';
 my $blocked = $crowded =~ s/crowded$/blocked/r;
 
+my $began_at = now();
 my @pages = split ' ', $pages;
 my %expected;                                      # by page: a list of [status or "any", words]
 for my $expectation (split /;/, $expected) {
@@ -53,6 +55,7 @@ my %size;          # the bytes of its last answer, noted again when they have ch
 my %took;          # seconds for each of its last three answers
 my %heard_at;      # when it last answered in time
 my %secured;       # the https URL that it leads visitors to
+my %is_lacking;    # whether it gives 403 or 404 here, while another node has it
 my %is_plain;      # whether nobody answers that https URL on this node
 
 # The curl that asks for the pages.
@@ -61,6 +64,7 @@ my ($rounds, $round_s);    # how often it asks for all pages, and the seconds fr
 my $waits_s = $limit;      # how long it waits for an answer
 my $unread;                # what it has printed since its last whole answer
 my $answers;               # how many answers it has brought
+my $printed_at;            # when it last reported on a page, with or without an answer
 my $is_changed;            # whether it has to ask for other URLs
 my $is_worse;              # whether a page that was well has just given a bad answer
 my $mark = sprintf 'relais-%08x%08x', rand 2**32, rand 2**32;    # ends an answer; no page can know it
@@ -83,9 +87,9 @@ sub look {
         last if grep { $_ eq 'silent' } values %found;
     }
     stop_asking();
-    unlink "$state.$$.asks";
     return 'silent' if grep { !exists $found{$_} } @pages;
-    return worst(values %found);
+    compare_missing(0);
+    return worst(values %found, %is_lacking ? 'errors' : ());
 }
 
 sub watch {
@@ -96,7 +100,7 @@ sub watch {
     my ($last, $since, $confirmed_at, $tick) = ('', now(), now(), 0);
     my ($membership_at, $regrouped_at) = (membership_at(), -30);
     my $program_at = changed_at($0);
-    my $revived_at = now();
+    my $revived_at = $printed_at = now();
     gave_sign();
 
     # It ends when this program is replaced, too. The agent then starts the new version.
@@ -111,7 +115,8 @@ sub watch {
         system 'journalctl --sync >/dev/null 2>&1 &' if now() < $regrouped_at + 5;
         # Ports are checked every five seconds.
         next if !@pages && $tick++ % 5;
-        next if awaits_https();
+        give_up_curl() if @pages && now() - $printed_at > $round_s + $waits_s + (is_busy() ? 20 : 2);
+        compare_missing(3);
 
         my $found = is_cut() ? 'cut' : found_now();
         ($last, $since) = ($found, now()) if $found ne $last;
@@ -159,13 +164,16 @@ sub listen_for_a_second {
     }
     hear(0, $began, keys %open, $curl ? fileno $curl : ());
     # If this program itself was held up, it has heard nothing. That says nothing about the server.
-    gave_sign() if now() - $began > 2;
+    gave_sign($printed_at = now()) if now() - $began > 2;
 }
 
-# Whether the first answer by https is still to come.
-sub awaits_https {
-    my @unanswered = grep { !$found{$_} } keys %secured;
-    return @unanswered && now() - $started_at < $limit;
+# A curl that hangs or does not start has brought no answer. The next second begins with a new one.
+sub give_up_curl {
+    stop_asking();
+    $printed_at = now();
+    for my $page (@pages) {
+        ($found{$page}, $answered{$page}) = ('silent', 0);
+    }
 }
 
 # ---- 3. From answers to one result ----
@@ -174,25 +182,27 @@ sub found_now {
     return 'silent' if is_silent();
     # A server that has ended is not late.
     my $is_busy = !%refused && is_busy();
-    return worst(map { found_of_page($_, $is_busy) } keys %found);
+    return worst(map { found_of_page($_, $is_busy) } @pages);
 }
 
 sub found_of_page {
     my ($page, $is_busy) = @_;
-    my $last = $found{$page};
+    return 'errors' if $is_lacking{$page};
+    my $last = $found{$page} // return 'unknown';
     # Bad answers count for three seconds, so that visitors are not led to and fro.
     $last = $bad{$page}[0] if $last eq 'well' && $bad{$page} && now() - $bad{$page}[1] < 3;
     return $last if $last ne 'silent';
+    my $excused = $heard_at{$page} ? 'well' : 'unknown';
     # A page without an answer says something only if the server itself has just given one.
-    return 'well' if $closes && %open;
-    return 'well' if is_crowded($page);
-    return 'well' if $is_busy && now() - ($heard_at{$page} // 0) < 30;
+    return $excused if $closes && %open;
+    return $excused if is_crowded($page);
+    return $excused if $is_busy && now() - ($heard_at{$page} // $began_at) < 30;
     return 'unavailable';
 }
 
 sub worst {
     my @results = @_;
-    for my $result (qw(silent cut errors unavailable)) {
+    for my $result (qw(silent cut errors unavailable unknown)) {
         return $result if grep { $_ eq $result } @results;
     }
     return 'well';
@@ -300,11 +310,12 @@ sub is_cut {
 sub start_asking {
     my ($count, $seconds) = @_;
     ($rounds, $waits_s) = ($count, $seconds ? seconds_for_an_answer() : $limit);
-    my $file = $seconds ? "$state.asks" : "$state.$$.asks";
+    # Two watches run for a moment when one replaces the other. Each must get its own mark from its curl.
+    my $file = "$state.$$.asks";
+    stop_asking();
     open my $asks, '>', $file or die "$file: $!\n";
     print $asks curl_config($seconds);
     close $asks;
-    stop_asking();
     ($unread, $answers, $round_s, $started_at) = ('', 0, $seconds, now());
     $curl_pid = open $curl, "exec curl --config '$file' 2>&1 |";
     undef $curl if !$curl_pid;
@@ -335,8 +346,9 @@ END
 }
 
 sub stop_asking {
-    kill 'TERM', $curl_pid if $curl;
+    kill 'KILL', $curl_pid if $curl;
     close $curl if $curl;
+    unlink "$state.$$.asks";
     undef $curl;
 }
 
@@ -350,6 +362,7 @@ sub read_answers {
         my $body = substr $unread, 0, $-[0];
         $unread = substr $unread, $+[0];
         my $page = $pages[$answers++ % @pages];
+        $printed_at = now();
         my $is_elsewhere = is_elsewhere($page, $code, $failure, $leads_to);
         $is_changed = 1 if $is_elsewhere;
         # All pages have their turn first: a new start begins with the first one.
@@ -539,9 +552,12 @@ sub lead {
     my $age_s = time - changed_at($state);
     # An apply restarts the server. If the apply is cut off, its mark holds for two minutes.
     return if $is eq 'updating' && $age_s < 120;
+    return if $found eq 'unknown';
     if ($found eq 'well') {
         # Pacemaker gives up a move half-way when its reason is gone. That would cost visitors more than the move.
         return if $is eq 'well' || is_left() || ($is eq 'away' && $age_s < 10);
+        # A page with an excuse for its silence keeps visitors here, but asks for no others.
+        return if grep { $_ eq 'silent' } values %found;
         note('well') if set_ready(1);
     }
     elsif ($is !~ /^(starting|away)$/) {
@@ -591,7 +607,7 @@ sub was_blocked_before {
 
 # For the journal. A query may hold a secret.
 sub bad_answer {
-    my ($page) = grep { ($found{$_} // 'well') ne 'well' } @pages or return '';
+    my ($page) = grep { $is_lacking{$_} || ($found{$_} // 'well') ne 'well' } @pages or return '';
     return sprintf ' (%s: %s)', $page =~ s/\?.*//r, $answered{$page} == 0 ? 'no answer' : "HTTP $answered{$page}";
 }
 
@@ -646,11 +662,8 @@ sub has_visitors {
 
 # Whether each other node that is ready has an error on one of the first three bad pages, too.
 sub fails_everywhere {
-    my $values = qx(attrd_updater --name '$ready' --query --all 2>/dev/null);
-    my @ready_nodes = $values =~ /host="([^"]*)" value="1"/g;
-    my %address_of = addresses();
-    my @others = grep { defined && !is_own($_) } map { $address_of{$_} } @ready_nodes;
-    my @bad = grep { $found{$_} ne 'well' } @pages;
+    my @others = ready_others();
+    my @bad = grep { ($found{$_} // 'well') ne 'well' } @pages;
     splice @bad, 3 if @bad > 3;
     return 0 if !@others || !@bad;
     for my $other (@others) {
@@ -659,8 +672,56 @@ sub fails_everywhere {
     return 1;
 }
 
+# A site may have no first page, so 403 and 404 are errors only if another node has the page.
+# A new version reaches the nodes one after the other, so a page is first compared after $patience_s.
+my %compare_at;
+
+sub compare_missing {
+    my ($patience_s) = @_;
+    for my $page (@pages) {
+        if (($found{$page} // '') ne 'well' || !is_missing($answered{$page}) || expects_status($page)) {
+            delete $is_lacking{$page};
+            delete $compare_at{$page};
+            next;
+        }
+        next if now() < ($compare_at{$page} //= now() + $patience_s);
+        my $is_elsewhere = grep { (ask_node($_, $page))[0] =~ /^2/ } ready_others();
+        # A rule may refuse 127.0.0.1 alone. So this node is asked in the same way as the others.
+        my %address_of = $is_elsewhere ? addresses() : ();
+        my $is_lacking = grep { is_own($_) && is_missing((ask_node($_, $page))[0]) } values %address_of;
+        $is_lacking ? ($is_lacking{$page} = 1) : delete $is_lacking{$page};
+        $compare_at{$page} = now() + ($is_lacking ? 5 : 30);
+        next if !$patience_s;
+        # A watch compares one page at a time, because it hears nothing of its own server meanwhile.
+        return gave_sign($printed_at = now());
+    }
+}
+
+sub is_missing { return $_[0] =~ /^40[34]$/ }
+
+sub expects_status {
+    my ($page) = @_;
+    return grep { $_->[0] ne 'any' } @{ $expected{$page} || [] };
+}
+
+# Returns the addresses of the other nodes that ask for visitors.
+sub ready_others {
+    my %address_of = addresses() or return;
+    my @nodes = qx(timeout 2 attrd_updater --name '$ready' --query --all 2>/dev/null) =~ /host="([^"]*)" value="1"/g;
+    return grep { defined && !is_own($_) } map { $address_of{$_} } @nodes;
+}
+
 # It is an error, too, if the node accepts the request and gives no answer in time.
 sub has_error {
+    my ($address, $page) = @_;
+    my ($code, $body, $is_connected) = ask_node($address, $page);
+    # Its password hides whether the page works there.
+    return 0 if $code == 401 && $answered{$page} != 401;
+    return $code == 0 ? $is_connected : judge($page, $code, $body) ne 'well';
+}
+
+# Returns the HTTP status, 0 without an answer; the body; and whether the node has accepted the connection.
+sub ask_node {
     my ($address, $page) = @_;
     $address = "[$address]" if $address =~ /:/;
     my @ask = (
@@ -676,9 +737,7 @@ sub has_error {
     my $answer = read_all($asked) // '';
     close $asked;
     my ($body, $code, $connected) = $answer =~ /^(.*)\Q$mark\E (\d+) ([\d.]+)$/s or return 0;
-    # Its password hides whether the page works there.
-    return 0 if $code == 401 && $answered{$page} != 401;
-    return $code == 0 ? $connected > 0 : judge($page, $code, $body) ne 'well';
+    return ($code, $body, $connected > 0);
 }
 
 # Returns the addresses by the names of the nodes: corosync.conf(5), nodelist.
