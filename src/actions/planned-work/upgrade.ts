@@ -32,7 +32,7 @@ import {
   type Upgradable,
   upgradePackages,
 } from './upgrade-node.ts';
-import { type VisitorsSaw, watchVisitors } from './watch-visitors.ts';
+import { askBehindPassword, type VisitorsSaw, watchVisitors } from './watch-visitors.ts';
 import { hostOf, lookAgain, mustRun, outcomeOf, type WorkContext, type WorkOutcome } from './work-step.ts';
 import { namesOf } from './work-text.ts';
 
@@ -192,7 +192,7 @@ const upgradeAll = async (
   context: ActionContext,
 ): Promise<UpgradeResult> => {
   const began = performance.now();
-  const visitors = await watchVisitors(on.config, { everyMs: askEveryMs, askPage: on.askPage });
+  const visitors = await watchVisitors(on.config, { everyMs: askEveryMs, askPage: askBehindPassword(on) });
   let nodes: readonly UpgradedNode[] = [];
   const costs = countMoveCosts(on);
   const ended = await outcomeOf(

@@ -2,9 +2,10 @@ import { assert, beforeEach, expect, test } from 'vitest';
 import { recordedConfig, servedBy } from '../../../test/status-of-recording.ts';
 import { skipWaits } from '../../../test/support/skip-waits.ts';
 import { readConfig } from '../../config/read-config.ts';
+import type { Host } from '../../hosts/host.ts';
 import type { PageAnswer } from '../../work/status/cluster-status.ts';
 import type { PageAsker } from '../page-asker.ts';
-import { watchVisitors } from './watch-visitors.ts';
+import { askBehindPassword, watchVisitors } from './watch-visitors.ts';
 
 beforeEach(skipWaits);
 
@@ -121,4 +122,21 @@ test('a static first site does not hide the wait of a site with PHP', async () =
   const askPage = async (): Promise<PageAnswer> => servedBy('lan-master');
   const watch = await watchVisitors({ ...config, services }, { everyMs: 5, askPage });
   expect((await watch.end()).map(({ site }) => site)).toEqual(['inform.test', 'shop.test']);
+});
+
+test('a broken site behind a password counts as failed', async () => {
+  const site = 'inform.test: { root: /var/www/html, basic-auth: ./users }';
+  const { config } = readConfig(
+    `cluster: c\nnodes: { a: 192.0.2.1, b: 192.0.2.2 }\nfencing: none\nservices: { web: { address: 192.0.2.9/24, nginx: { sites: { ${site} } } } }`,
+    'relais.yaml',
+  );
+  assert(config);
+  const run = async () => ({ exitCode: 0, stdout: '500 0 0.01 a inform.test', stderr: '', elapsedMs: 1 });
+  const ask = askBehindPassword({
+    ...{ config, hosts: new Map([['a', { name: 'a', run } as unknown as Host]]) },
+    askPage: async () => ({ ...servedBy('a'), status: 401 }),
+  });
+  const page = { ip: '192.0.2.9', port: 80, path: '/' };
+  expect(await ask({ ...page, site: 'inform.test' })).toMatchObject({ status: 500 });
+  expect(await ask({ ...page, site: 'own-password.test' })).toMatchObject({ status: 401 });
 });

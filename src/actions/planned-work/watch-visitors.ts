@@ -2,7 +2,9 @@
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { isServedStatus, type PageQuery, pagesOf } from '../../config/pages.ts';
 import type { PageAnswer } from '../../work/status/cluster-status.ts';
+import { askAsHealthCheck } from '../../work/status/observe-status.ts';
 import type { PageAsker } from '../page-asker.ts';
+import type { WorkContext } from './work-step.ts';
 
 /** Requests and interruptions of one site: the first of a service, its first with PHP, its first with `proxy:`, or one with a stack. */
 export interface VisitorsSaw {
@@ -61,6 +63,30 @@ export const watchVisitors = async (
   });
   const watches = await Promise.all([...firstSites, ...sitesWithData, ...sitesOfStacks]);
   return { end: async () => (await Promise.all(watches.map((end) => end()))).flatMap((saw) => saw ?? []) };
+};
+
+/**
+ * A web server asks for the password even if the application has failed. So the node that has answered requests the page, too. It asks the service
+ * address, which may have left it by then. Requests share that one while it is under way.
+ */
+export const askBehindPassword = ({
+  config,
+  hosts,
+  askPage,
+}: Pick<WorkContext, 'config' | 'hosts' | 'askPage'>): PageAsker => {
+  const sites = config.services.flatMap(({ server }) => server?.sites ?? []);
+  const open = new Map<string, Promise<PageAnswer | undefined>>();
+  return async (query) => {
+    const answer = await askPage(query);
+    if (answer.kind === 'failed' || answer.status !== 401) return answer;
+    const host = hosts.get(answer.node ?? '');
+    if (host === undefined || !sites.some((site) => site.serverName === query.site && site.basicAuth)) return answer;
+    const key = `${host.name} ${query.site}`;
+    const asking = open.get(key) ?? askAsHealthCheck(host, query).finally(() => open.delete(key));
+    open.set(key, asking);
+    const behind = await asking;
+    return behind?.kind === 'answered' ? behind : answer;
+  };
 };
 
 interface Pace {

@@ -7,6 +7,7 @@ import type { KeptResult } from '../../actions/drill-records.ts';
 import { lockReached } from '../../actions/lock-nodes.ts';
 import { hostsOnDemand, openHost } from '../../actions/open-hosts.ts';
 import { pageAsker } from '../../actions/page-asker.ts';
+import { askBehindPassword } from '../../actions/planned-work/watch-visitors.ts';
 import { type Secret, secret } from '../../command/secret.ts';
 import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
@@ -97,7 +98,7 @@ export const holdDrill = async (
       askEntryPage: askerOf(service, login),
       askStatus: async () => {
         const [page] = queriesOf(service);
-        const answer = page && (await pageAsker()(page));
+        const answer = page && (await askBehindPassword({ config, hosts: open.hosts, askPage: pageAsker() })(page));
         return answer?.kind === 'answered' ? answer.status : undefined;
       },
       pages: await pagesOf(service, path.resolve(cwd, config.file)),

@@ -7,7 +7,7 @@ import { hostsOnDemand } from '../../actions/open-hosts.ts';
 import { pageAsker } from '../../actions/page-asker.ts';
 import { resumeNode } from '../../actions/planned-work/leave-node.ts';
 import { type Unserved, unservedSince } from '../../actions/planned-work/unserved.ts';
-import { type VisitorsSaw, watchVisitors } from '../../actions/planned-work/watch-visitors.ts';
+import { askBehindPassword, type VisitorsSaw, watchVisitors } from '../../actions/planned-work/watch-visitors.ts';
 import { hostOf, lookAgain, outcomeOf, type WorkOutcome } from '../../actions/planned-work/work-step.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { arbiterHost } from '../../config/cluster-config.ts';
@@ -54,7 +54,8 @@ export const carryOutRelease = async (
   await using open = hostsOnDemand(all, context);
   const hosts = new Map([...open.hosts].filter(([name]) => name !== arbiterHost));
   const askPage = context.askPage ?? pageAsker();
-  const visitors = await watchVisitors(config, { everyMs: 500, askPage, answerMs: 60_000 });
+  const asVisitor = askBehindPassword({ config, hosts, askPage });
+  const visitors = await watchVisitors(config, { everyMs: 500, askPage: asVisitor, answerMs: 60_000 });
   let databasePauseMs: number | undefined;
   // The longest one, since they are minutes apart.
   const onDatabasePause = (ms: number): number => (databasePauseMs = Math.max(databasePauseMs ?? 0, ms));

@@ -123,10 +123,12 @@ const lookBehindPassword = async (
   const host = hosts.get(answer.node ?? '');
   const site = service.server?.sites.find(({ serverName }) => serverName === query.site);
   if (host === undefined || site?.basicAuth === undefined) return answer;
-  return (
-    (await askPageFromNode(host, { ...query, ip: '127.0.0.1' }, '--user-agent', 'relais', '--noproxy', '*')) ?? answer
-  );
+  return (await askAsHealthCheck(host, { ...query, ip: '127.0.0.1' })) ?? answer;
 };
+
+/** Such a request needs no password: see basic-auth.ts. @returns undefined when that node could not request the page */
+export const askAsHealthCheck = (host: Host, query: PageQuery): Promise<PageAnswer | undefined> =>
+  askPageFromNode(host, query, '--user-agent', 'relais', '--noproxy', '*');
 
 /** Servers also listen on the nodes' own addresses: any answer there, even a refusal, proves that this machine reaches the network. */
 const reachesNetwork = async (query: PageQuery, { config, service, askPage }: Asked): Promise<boolean> => {
