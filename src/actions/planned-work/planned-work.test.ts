@@ -106,7 +106,7 @@ test('the remedy of a move that loses its node does not move the service back', 
   const config = recordedConfig();
   const anywhere = { ...config, services: config.services.map((each) => ({ ...each, prefer: undefined })) };
   const { context } = aCluster((line, node) => {
-    if (line.includes('crm_resource --move')) throw new HostError(node, 'lost', '');
+    if (line.includes('--allow-create')) throw new HostError(node, 'lost', '');
     return {};
   });
   expect(await carryOutWork({ kind: 'move', service: 'web' }, anywhere, {}, context)).toMatchObject({

@@ -13,11 +13,12 @@ import type { ActionContext } from '../action-context.ts';
 import { untilCaughtUp } from './catch-up.ts';
 import { inDowntime } from './downtime.ts';
 import { leaveNode, reportHandOver, resumeNode, untilWell } from './leave-node.ts';
+import { awaitLastMove, moveAddress } from './move-address.ts';
 import { countMoveCosts, type MoveCosts } from './move-costs.ts';
 import { untilReadyToLeave } from './ready-to-leave.ts';
 import { rebootNode } from './reboot-node.ts';
 import { type Unserved, unservedSince } from './unserved.ts';
-import { type VisitorsSaw, watchVisitors } from './watch-visitors.ts';
+import { askBehindPassword, type VisitorsSaw, watchVisitors } from './watch-visitors.ts';
 import { hostOf, lookAgain, mustRun, outcomeOf, type WorkContext, type WorkOutcome } from './work-step.ts';
 
 export interface WorkResult extends WorkOutcome, MoveCosts {
@@ -39,7 +40,7 @@ export const runWork = async (work: PlannedWork, on: WorkContext, context: Actio
   const began = performance.now();
   const visitors = await watchVisitors(on.config, {
     everyMs: askEveryMs[work.kind === 'reboot' ? 'long' : 'short'],
-    askPage: on.askPage,
+    askPage: askBehindPassword(on),
   });
   const leaving = 'node' in work && work.kind !== 'move' ? work.node : undefined;
   const handOver: PartTime[] = [];
@@ -61,11 +62,11 @@ export const runWork = async (work: PlannedWork, on: WorkContext, context: Actio
 /** Pacemaker brings an address back if the new node stops answering, or if the former one looks better to it. */
 const cameBack = (work: PlannedWork, { services }: ClusterStatus): WorkOutcome | undefined => {
   if (work.kind !== 'move') return undefined;
-  const [node, ...others] = services.find(({ name }) => name === work.service)?.carriers ?? [];
-  if (node === undefined || [node, ...others].includes(work.node)) return undefined;
+  const carriers = services.find(({ name }) => name === work.service)?.carriers ?? [];
+  if (carriers.length === 1 && carriers[0] === work.node) return undefined;
   const diagnostic = fault('work/came-back', {
     host: work.node,
-    message: `${work.service} did not stay on ${work.node}: it is on ${node}.`,
+    message: `${work.service} did not stay on ${work.node}: it is on ${carriers.join(' and ') || 'no node'}.`,
     remedy: 'To see the reason: relais why',
   });
   return { outcome: 'failed', diagnostics: [diagnostic] };
@@ -88,9 +89,11 @@ const carryOut = async (work: PlannedWork, on: WorkContext, context: ActionConte
       const [from = ''] = before.services.find(({ name }) => name === work.service)?.carriers ?? [];
       await untilReadyToLeave({ from, to: work.node, services: [work.service] }, on, context);
       await runStep(on.report, { id: 'move', title: `move ${work.service} to ${work.node}` }, () =>
-        mustRun(asked, move(addressId({ name: work.service }), work.node)),
+        moveAddress(addressId({ name: work.service }), work.node, on),
       );
-      break;
+      await untilWell(on, context);
+      await awaitLastMove(on);
+      return await reportHandOver(beganMs, on);
     }
     case 'standby':
       return await leaveNode(work.node, 'forever', on, context);
@@ -123,38 +126,6 @@ const pauseDatabases = async (mode: 'on' | 'off', { config, hosts }: WorkContext
     await Promise.all([...hosts.values()].map((host) => host.run(tell)));
   }
 };
-
-/** Upper limit: services that first wait for their files take longer, see relais_handover/steps.py. */
-const longestMoveS = 240;
-
-/**
- * crm_resource moves by a location constraint. The node itself removes it, even if relais has been killed. If the node dies, the
- * constraint expires after five minutes. The address then stays where it is.
- */
-const move = (resource: string, node: string): Command =>
-  withTimeout(
-    script(
-      `${awaitIdle}clear() { crm_resource --clear --resource "$resource"; }
-resource=$1
-trap clear EXIT
-trap 'exit 143' HUP INT TERM
-move() { crm_resource --move --resource "$resource" --node "$1" --lifetime PT5M; }
-move "$2"
-code=$?
-# 109: it moves already, and is on both nodes for a moment.
-if [ "$code" = 109 ]; then
-  await_idle 60
-  move "$2"
-  code=$?
-fi
-# 108: it is there already, because it has followed the database.
-[ "$code" = 0 ] || [ "$code" = 108 ] || exit "$code"
-await_idle ${longestMoveS}`,
-      resource,
-      node,
-    ),
-    (longestMoveS + 20) * 1000,
-  );
 
 /** Waits for running actions first: a resource that is just stopped would stay stopped. */
 const maintenance = (mode: 'on' | 'off'): Command =>
