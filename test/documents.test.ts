@@ -1,7 +1,8 @@
 /** Every example of a relais.yaml in the documents is one, read without a fault; every path that they name is there. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
+import { riskFaults } from '../src/actions/unaccepted-risks.ts';
 import { readConfig } from '../src/config/read-config.ts';
 
 const root = path.join(import.meta.dirname, '..');
@@ -14,6 +15,7 @@ const documents = [
 const usual = `cluster: cluster-ha
 nodes: { NODES }
 fencing: none
+accept: [split-brain]
 services: { web: { address: 192.0.2.50/24 } }`.split('\n');
 
 /** Adds them to an example that is not a whole file. */
@@ -47,7 +49,8 @@ describe('the examples in the documents', () => {
   it.each(examples)('$what is a sound file', ({ what, text }) => {
     const { config, diagnostics } = readConfig(text, what);
     expect(diagnostics.filter(({ severity }) => severity === 'error')).toEqual([]);
-    expect(config).toBeDefined();
+    assert(config);
+    expect(riskFaults(config)).toEqual([]);
   });
 });
 

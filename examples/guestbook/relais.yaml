@@ -5,6 +5,7 @@ nodes:
   web1: 192.168.78.133
   web2: 192.168.78.134
 fencing: none
+accept: [split-brain] # only to try it on two machines. For real visitors, write arbiter: ADDRESS instead
 failover: balanced
 services:
   web:

@@ -21,6 +21,7 @@ import { openArbiter } from './open-arbiter.ts';
 import { hostFault, type OpenHosts, openHosts } from './open-hosts.ts';
 import { readConfigFile } from './read-config.ts';
 import { stacksOfService } from './stacks-of-service.ts';
+import { riskFaults } from './unaccepted-risks.ts';
 import { validateConfig } from './validate.ts';
 
 interface CheckWishes {
@@ -102,7 +103,7 @@ const checkFile = async (
   if (whole === undefined) return { diagnostics };
   const { content, diagnostics: ofContent } = await checkControllerContent(whole, context);
   const { isAsked, diagnostics: ofSchema } = await validateConfig(whole, diagnostics, context, schemas);
-  const all = [...diagnostics, ...ofSchema, ...ofContent, ...contentOnOneNode(whole)];
+  const all = [...diagnostics, ...ofSchema, ...ofContent, ...riskFaults(whole), ...contentOnOneNode(whole)];
   return config === undefined
     ? { diagnostics: inOrder(all) }
     : { config, content, validated: isAsked === 'yes' ? seedSchema : undefined, diagnostics: all };

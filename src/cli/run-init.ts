@@ -4,6 +4,7 @@ import path from 'node:path';
 import { disk } from '../actions/read-stacks.ts';
 import { siteAsFound, withVirtualHosts } from '../actions/site-as-found.ts';
 import { type TakenOver, takeOverSites } from '../actions/take-over-sites.ts';
+import { riskWarnings } from '../actions/unaccepted-risks.ts';
 import { writeFirstFile } from '../actions/write-first-file.ts';
 import { seemApart } from '../config/door.ts';
 import {
@@ -14,6 +15,7 @@ import {
   printProgramUnit,
   programUnit,
 } from '../config/new-file.ts';
+import { readConfig } from '../config/read-config.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { type FirstLines, firstLines, type NewStack } from '../subjects/compose/first-lines.ts';
 import { databaseLine } from '../subjects/database-engines.ts';
@@ -206,6 +208,9 @@ const write = async (
   if ('code' in written) return stop(1, [written], cliContext);
   cliContext.err([`Wrote ${flags.output}.`, ...written, ''].join('\n'));
   if (taken !== undefined) printDiagnostics(taken.diagnostics, cliContext);
+  const { config } = readConfig(text, flags.output, undefined, cliContext.cwd);
+  const risks = config === undefined ? [] : riskWarnings(config);
+  if (risks.length > 0) printDiagnostics(risks, cliContext);
   const named = flags.output === 'relais.yaml' ? '' : ` ${flags.output}`;
   cliContext.err(`Next: relais check${named}\n`);
 };

@@ -10,6 +10,7 @@ import type { Store } from '../subjects/offsite/store-address.ts';
 import type { ProviderName } from '../subjects/provider-kinds.ts';
 import type { SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
 import type { WorkerConfig } from '../subjects/workers/worker-config.ts';
+import type { RiskName } from './accept.ts';
 import type { ExpectedUrl, SiteConfig } from './site-config.ts';
 
 export interface ClusterConfig {
@@ -21,6 +22,8 @@ export interface ClusterConfig {
   /** The third vote, on a machine that is not a node. */
   readonly arbiter?: ArbiterConfig;
   readonly fencing: FencingConfig;
+  /** Risks that the admin knows. */
+  readonly accept?: readonly RiskName[];
   readonly failover: FailoverConfig;
   readonly services: readonly ServiceConfig[];
   /** Programs without an address. They run on every node, for other programs on the same node. */

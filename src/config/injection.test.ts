@@ -32,6 +32,7 @@ const files: readonly File[] = [
     adopt: ['web-ip'],
     metrics: 'textfile',
     updates: 'unattended',
+    accept: ['split-brain'],
     mayDiffer: ['/etc/munin', 'munin-node'],
     failover: { token: '1s', consensus: '2s', budget: '9s', monitor: '5s' },
   },

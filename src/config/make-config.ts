@@ -81,6 +81,7 @@ export const makeConfig = (
     metrics: content.metrics,
     updates: content.updates,
     mayDiffer: content.mayDiffer,
+    accept: content.accept,
     adopt: content.adopt,
     pacemaker,
     place: yaml.keyPlace(['cluster']),

@@ -4,6 +4,7 @@ import { stringify } from 'yaml';
 import { type Diagnostic, isFault } from '../diagnostic/diagnostic.ts';
 import { parseIp } from '../net/ip.ts';
 import { isPrivateName } from '../subjects/tls/rules.ts';
+import { splitBrainComment } from './accept.ts';
 import { isDoorWord } from './door.ts';
 import { readConfig } from './read-config.ts';
 import { packageOfProgram } from './runtime-packages.ts';
@@ -63,6 +64,7 @@ export const printNewFile = (file: NewFile): string => {
     arbiter === undefined
       ? '# arbiter: ADDRESS # any third Debian machine. Without it, both nodes may serve at once when they lose their connection'
       : `arbiter: ${plain(arbiter)} # the third vote: decides which node continues when the nodes lose their connection`,
+    ...(arbiter === undefined && nodes.length === 2 ? [splitBrainComment] : []),
     file.fencing === 'watchdog'
       ? 'fencing: watchdog # a node that hangs or has lost the others resets itself. Safer is a BMC that cuts its power: { NAME: { ipmi: ADDRESS, … }, … }'
       : 'fencing: none # no node can switch off another one that hangs. With BMCs it can: { NAME: { ipmi: ADDRESS, … }, … }',

@@ -1,12 +1,13 @@
 /** A subject of relais.yaml: what it needs on the nodes, the arbiter and in the cluster, and its part in each command. It is a folder here and a line in subject-list.ts. */
 
 import type { Check } from '../checks/check.ts';
+import type { Risk } from '../config/accept.ts';
 import type { ClusterConfig, NodeConfig } from '../config/cluster-config.ts';
 import type { ConfigurationRule } from '../config/configuration-rules/configuration-rule.ts';
 import type { Rule } from '../config/draft.ts';
 import type { Diagnostic } from '../diagnostic/diagnostic.ts';
 import type { Values } from '../formats/cib/build.ts';
-import type { Alert } from '../formats/cib/model/cib.ts';
+import type { Alert, Configuration } from '../formats/cib/model/cib.ts';
 import type { Constraint } from '../formats/cib/model/constraints.ts';
 import type { Resource } from '../formats/cib/model/resources.ts';
 import type { Element, Opening, UnitElement } from '../plan/element.ts';
@@ -29,6 +30,8 @@ export interface Installation {
   readonly rules?: readonly Rule[];
   /** The same for Pacemaker objects in the file. */
   readonly configurationRules?: readonly ConfigurationRule[];
+  /** What the file has to name under `accept:`. @param wanted the CIB's configuration after an apply */
+  readonly risks?: (config: ClusterConfig, wanted: Configuration) => readonly Risk[];
   /** Debian packages, on every node. */
   readonly packages?: (config: ClusterConfig) => readonly string[];
   /** Everything that one node must have, except packages. @param inventory of all subjects */

@@ -31,6 +31,7 @@ import { type AllowRule, modelHost } from './model-host.ts';
 const file = (prefer: string, failover: string, rest = '', more = ''): string => `cluster: c
 nodes: { one: 192.0.2.1, two: 192.0.2.2 }
 fencing: none
+accept: [split-brain]
 failover: ${failover}
 services:
   web:

@@ -57,6 +57,7 @@ describe.skipIf(impossible !== undefined)('the front of a site', { timeout: 600_
         `cluster: front
 nodes: { ${nodes.join(', ')} }
 fencing: none
+accept: [split-brain]
 services:
   web:
     address: ${ip()}/24

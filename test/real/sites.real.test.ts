@@ -64,6 +64,7 @@ nodes: { ${lab()
         .hosts.map(({ name, address }) => `${name}: ${address}`)
         .join(', ')} }
 fencing: none
+accept: [split-brain]
 services:
   web:
     address: ${ip}/24

@@ -29,9 +29,14 @@ describe.skipIf(impossible !== undefined)('a cluster of an earlier relais', () =
   let project: Project;
   let earlier: EarlierRelais;
 
-  const today = (...words: readonly string[]): Promise<Ended> => runRelais(project.folder, words);
-  const before = (...words: readonly string[]): Promise<Ended> =>
-    runRelais(project.folder, words, undefined, {}, earlier.program);
+  /** The site has data and no arbiter. The earlier relais does not know the line that accepts this. */
+  const runWith = (line: string, words: readonly string[], program?: string): Promise<Ended> => {
+    const file = path.join(project.folder, 'relais.yaml');
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/^accept: .*\n/m, '') + line);
+    return runRelais(project.folder, words, undefined, {}, program);
+  };
+  const today = (...words: readonly string[]): Promise<Ended> => runWith('accept: [split-brain]\n', words);
+  const before = (...words: readonly string[]): Promise<Ended> => runWith('', words, earlier.program);
   const sound = async (ended: Promise<Ended>): Promise<string> => {
     const { exitCode, stdout, stderr } = await ended;
     expect(exitCode, stderr).toBe(0);

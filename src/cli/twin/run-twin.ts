@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { openHost } from '../../actions/open-hosts.ts';
+import { riskWarnings } from '../../actions/unaccepted-risks.ts';
 import { writeFirstFile } from '../../actions/write-first-file.ts';
 import type { ClusterConfig, SshConfig } from '../../config/cluster-config.ts';
 import { readConfig } from '../../config/read-config.ts';
@@ -135,7 +136,7 @@ const writeFile = async (
   }
   cliContext.err([`Wrote ${fileName}.`, ...written, ''].join('\n'));
   printDiagnostics(
-    findOnlyOnce(first.server).filter(({ code }) => !isSettled(code)),
+    [...findOnlyOnce(first.server).filter(({ code }) => !isSettled(code)), ...riskWarnings(config)],
     cliContext,
   );
   return result;

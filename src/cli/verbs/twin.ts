@@ -29,7 +29,7 @@ export const twin: Verb = (program, cliContext) => {
       'a new address for visitors, or in different networks a name; you change the DNS later',
     )
     .option('--own-address <address>', 'a new address for the running server; visitors keep its present one')
-    .option('--arbiter <address>', 'a third Debian machine; a database needs it')
+    .option('--arbiter <address>', 'a third Debian machine; sites with data need it')
     .option('-y, --yes', 'copy without a question')
     .addOption(
       new Option('--output <format>', 'output format of --look and --compare')

@@ -20,6 +20,7 @@ import { providerNameSchema } from '../../subjects/provider/provider-schema.ts';
 import { serviceKinds } from '../../subjects/service-kinds.ts';
 import { tlsSchema } from '../../subjects/tls/tls-schema.ts';
 import { expectUrlSchema } from '../../subjects/websites/expect-schema.ts';
+import { acceptSchema } from '../accept.ts';
 import { nameOf, textOf } from '../grammar/grammar.ts';
 import {
   described,
@@ -186,6 +187,7 @@ export const fileSchema = z
     ),
     nodes: nodesSchema,
     ...quorumFields,
+    accept: acceptSchema.optional(),
     adopt: described(
       z.union([z.literal('all'), z.array(objectId)]),
       'Objects that already exist in the cluster and that relais may take over: all that are also in the file, or those with these IDs.',

@@ -1,6 +1,9 @@
 /** Rewrites the relais.yaml of a backup for new machines and a new folder. Comments and all other lines stay. */
 import path from 'node:path';
 import { type Document, isMap, isScalar, isSeq, parseDocument, visit } from 'yaml';
+import { unacceptedRisks } from '../../actions/unaccepted-risks.ts';
+import { hasOpenTie } from '../../config/corosync-conf.ts';
+import { readConfig } from '../../config/read-config.ts';
 import { parseIp, sameIp, sameNetwork } from '../../net/ip.ts';
 import type { Store } from '../../subjects/offsite/store-address.ts';
 import { serviceKinds } from '../../subjects/service-kinds.ts';
@@ -61,6 +64,7 @@ export const newFile = (oldText: string, wishes: Wishes): NewFile => {
   ];
   renameNodes(file, new Map(placed.map(({ old, machine }) => [old.name, machine.name])));
   keepPathsInside(file);
+  notes.push(...acceptSplitBrain(file));
   const moved = placed.flatMap(
     ({
       old: {
@@ -70,6 +74,19 @@ export const newFile = (oldText: string, wishes: Wishes): NewFile => {
     }) => (old && old !== address ? [[old, address]] : []),
   );
   return { text: print(file, oldText), oldNodes, oldAddresses, moved: Object.fromEntries(moved), notes, services };
+};
+
+/** A restore must not stop for want of a third machine. The files of stacks are not here yet, so each may have data. */
+const acceptSplitBrain = (file: Document): readonly string[] => {
+  const { config } = readConfig(file.toString(), 'relais.yaml');
+  if (config === undefined || config.accept?.includes('split-brain')) return [];
+  const hasStacks = [...config.services, ...config.backends].some(({ server }) => server?.compose !== undefined);
+  const isAtRisk = unacceptedRisks(config).some(({ name }) => name === 'split-brain');
+  if (!isAtRisk && !(hasStacks && hasOpenTie(config))) return [];
+  set(file, ['accept'], [...(config.accept ?? []), 'split-brain']);
+  return [
+    'The file has accept: [split-brain], because both nodes store data when they lose their connection. Afterwards, replace that line by an arbiter or fence devices.',
+  ];
 };
 
 // ---- Nodes ----

@@ -3,7 +3,7 @@ import type { Document } from 'yaml';
 import { keysAt, pathsLike, remove, set, textAt, textsLike } from './document.ts';
 
 /** A section that relais learns later is left out, too, until somebody has thought about it. */
-const harmless = ['cluster', 'nodes', 'fencing', 'failover', 'services', 'metrics', 'updates', 'mayDiffer'];
+const harmless = ['cluster', 'nodes', 'fencing', 'accept', 'failover', 'services', 'metrics', 'updates', 'mayDiffer'];
 
 /** @param arbiter a spare machine. @returns sentences about what was changed */
 export const makeRehearsal = (file: Document, arbiter: string | undefined): readonly string[] => {

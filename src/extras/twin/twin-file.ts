@@ -1,6 +1,7 @@
 /** Writes a relais.yaml for a running server and its second machine. Each line has a comment that names what was found. */
 
 import { stringify } from 'yaml';
+import { splitBrainComment } from '../../config/accept.ts';
 import { isDoorWord } from '../../config/door.ts';
 import { doorLine } from '../../config/new-file.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
@@ -78,6 +79,7 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
           `arbiter: ${withLogin(arbiter, { user: second?.ssh?.user })}`,
           'the third vote: decides which machine continues when the two lose their connection',
         ),
+    ...(arbiter === undefined ? [splitBrainComment] : []),
     line(0, 'fencing: none', 'no machine can switch off another one that hangs: docs/safety.md'),
     ...backupsLines(server),
     'services:',

@@ -14,6 +14,7 @@ import {
   watchdogElements,
 } from './fencing-elements.ts';
 import { fenceDevices, fencingSaid, watchdogHasArbiter, withoutFencing } from './rules.ts';
+import { splitBrain } from './split-brain.ts';
 import { status } from './status.ts';
 import { fencedByItself, fenceRace, fencesAnother, oneBoardForTwo, pretendedFencing } from './useless-devices.ts';
 import { watchdogs } from './watchdog-checks.ts';
@@ -23,6 +24,7 @@ export const fencing: Subject = {
   name: 'fencing',
   title: '[`fencing:`](safety.md)',
   rules: [fencingSaid, withoutFencing, watchdogHasArbiter, fenceDevices],
+  risks: splitBrain,
   configurationRules: [
     ...[fencingOff, fencingWithoutDevice, fencedNodes, needsFencing, quorumIgnored],
     ...[fencesAnother, oneBoardForTwo, pretendedFencing, fencedByItself, fenceRace],

@@ -87,6 +87,7 @@ describe.skipIf(impossible !== undefined).each(servers)('the gates of $server', 
       'relais.yaml': `cluster: gates
 nodes: { one: ${addressOf('one')}, two: ${addressOf('two')} }
 fencing: none
+accept: [split-brain]
 failover: patient
 services:
   web:

@@ -52,6 +52,7 @@ describe.skipIf(impossible !== undefined)('folders that programs write into', ()
       `cluster: copied
 nodes: { one: ${one?.address}, two: ${two?.address} }
 fencing: none
+accept: [split-brain]
 services:
   web:
     address: ${one?.address.replace(/\d+$/, '100')}/24

@@ -43,6 +43,7 @@ describe.skipIf(impossible !== undefined)('a stack with overlap', () => {
       'relais.yaml': `cluster: stack-overlap
 nodes: { web1: ${addressOf('web1')}, web2: ${addressOf('web2')} }
 fencing: none
+accept: [split-brain]
 failover: patient
 services:
   web:

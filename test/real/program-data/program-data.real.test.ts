@@ -57,6 +57,7 @@ describe.skipIf(impossible !== undefined)('a site whose program writes into its 
       `cluster: blog
 nodes: { one: ${first?.address}, two: ${second?.address} }
 fencing: none
+accept: [split-brain]
 failover: { token: 1s, budget: 60s }
 services:
   web:

@@ -1,5 +1,5 @@
 /** A running server gives its address to visitors, and goes on: through the copy, the apply, a power cut, the end of the cluster and its return. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -80,6 +80,7 @@ describe.skipIf(impossible !== undefined)('a running server gives its address to
 
   it('in relais twin', async () => {
     await whileVisited('twin', () => relais('twin', 'old-shop', 'new-shop', '--own-address', own, '--yes'));
+    appendFileSync(path.join(folder, 'relais.yaml'), 'accept: [split-brain]\n');
     expect(await addresses('old-shop')).toBe(`${address}/32 ${own}/24`);
     expect(await on('old-shop', 'ip route get 192.0.2.1')).toContain(` src ${own} `);
   });

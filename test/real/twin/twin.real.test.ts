@@ -3,7 +3,7 @@
  * plain server. Nobody loses a request or an entry, and each difference that stays on a machine is explained.
  */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -136,6 +136,7 @@ describe.skipIf(impossible !== undefined).each(tried)('a running server: $name',
     );
     beganAt = performance.now();
     await visitedWhile([own, own], 'twin', ...servers);
+    appendFileSync(path.join(folder, 'relais.yaml'), 'accept: [split-brain]\n');
     await visitedWhile([own, own], 'apply');
     const file = readFileSync(path.join(folder, 'relais.yaml'), 'utf8');
     process.stderr.write(file);
