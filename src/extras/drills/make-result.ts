@@ -164,7 +164,7 @@ const whyTwoHeld = ({ arbiter, fencing }: ClusterConfig): string => {
   if (fencing.kind !== 'none') return 'The lost node still ran although its fence device reported it as off.';
   return arbiter === undefined
     ? 'Each node assumed that the other was dead. To prevent this, add an arbiter or fencing.'
-    : 'The lost node released the address too late. Only fencing can prevent this.';
+    : 'The lost node kept the address after its lease should have ended. Check relais-lease.service there.';
 };
 
 const judgeEntries = (entries: EntryCount | undefined): readonly string[] => {

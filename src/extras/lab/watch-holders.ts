@@ -5,6 +5,7 @@ import { setTimeout as pass } from 'node:timers/promises';
 import { openEngine } from './choose-engine.ts';
 import type { LabEngine } from './engine.ts';
 import type { Lab, LabHost } from './lab.ts';
+import { askTool } from './tool.ts';
 import { throughContainer } from './vm/in-guest.ts';
 
 export interface HoldersWatched {
@@ -38,13 +39,49 @@ export const watchHolders = async (lab: Lab, ip: string): Promise<HolderWatch> =
   const watchers = await Promise.all(
     lab.hosts.map((host) => watchHost(engine, host, ip, (atMs, has) => events.push({ host: host.name, atMs, has }))),
   );
+  const stopLeases = watchLeases(engine, lab, events);
   return {
     stop: async () => {
-      await Promise.all(watchers.map((stop) => stop()));
+      await Promise.all([...watchers, stopLeases].map((stop) => stop()));
       return readHolders(events, Date.now());
     },
   };
 };
+
+/**
+ * A frozen host keeps the address, but its kernel drops all packets of it when the lease has ended: src/subjects/address/lease.ts. That causes no event,
+ * so hosts are asked while several have the address. Adds to `events`.
+ */
+const watchLeases = (engine: LabEngine, lab: Lab, events: HolderEvent[]): (() => Promise<void>) => {
+  let isOver = false;
+  const own = new Set<HolderEvent>();
+  const following = (async () => {
+    for (; !isOver; await pass(lookAgainMs)) {
+      const lastOf = (name: string, among = events) => among.findLast(({ host }) => host === name)?.has;
+      const ofKernel = events.filter((event) => !own.has(event));
+      const holders = lab.hosts.filter(({ name }) => lastOf(name, ofKernel) === 'yes');
+      const isAnySilent = holders.some(({ name }) => lastOf(name) === 'no');
+      for (const { name, container, vm } of holders.length > 1 || isAnySilent ? holders : []) {
+        const [atMs, pid] = [Date.now(), vm === undefined ? await engine.pidOf(container) : undefined];
+        if (pid === undefined) continue;
+        const { stdout } = await askTool(['nsenter', '--target', String(pid), '--net', '--mount', ...listLease]);
+        const has = stdout.includes('set lease') && !stdout.includes('expires') ? 'no' : 'yes';
+        // It may have removed the address meanwhile.
+        if (has === lastOf(name) || events.some((event) => event.host === name && event.atMs >= atMs)) continue;
+        const event = { host: name, atMs, has } as const;
+        own.add(event);
+        events.push(event);
+      }
+    }
+  })();
+  return async () => {
+    isOver = true;
+    await following;
+  };
+};
+
+/** With the host's own nft: an older one can't read its sets. */
+const listLease = ['nft', 'list', 'set', 'inet', 'relais_lease', 'lease'];
 
 const watchHost = async (
   engine: LabEngine,

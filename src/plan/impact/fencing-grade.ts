@@ -35,7 +35,7 @@ const grades: Readonly<Record<FencingGrade['grade'], FencingGrade>> = {
   B: { grade: 'B', means: 'before another node takes over, the lost node resets itself' },
   C: {
     grade: 'C',
-    means: 'a lost node should release the address by itself, but nothing guarantees it',
+    means: 'the kernel of a lost node silences the address, but nothing stops its programs',
     better:
       'Add a device under `fencing:` that can switch off each node (its BMC, its hypervisor, a switched socket), or write `fencing: watchdog`.',
   },

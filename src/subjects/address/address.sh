@@ -339,7 +339,7 @@ leave() {
   drop_late_packets
   # Closes the remaining connections, so that their clients notice it at once.
   case $family in -4) ss -K src "$ip" ;; *) ss -K src "[$ip]" ;; esac >/dev/null 2>&1
-  while held; do ip "$family" address delete "$ip/$prefix" dev "$nic" || exit 1; done
+  while held; do ip "$family" address delete "$ip/$prefix" dev "$nic" || ! held || exit 1; done
   for file in "$dropins"/*.d/relais-"$ip".conf; do [ ! -e "$file" ] || rm -f "$file"; done
 }
 
@@ -464,6 +464,8 @@ case $1 in
     arrivals >"$leaving"
     setsid "$0" let-go </dev/null >/dev/null 2>&1 & ;;
   let-go) let_go ;;
+  # For relais-lease.service. The next monitor reports it to Pacemaker.
+  give-way) each leave ;;
   # Two steps of a hand-over.
   admit) admit ;;
   hush) each hush ;;

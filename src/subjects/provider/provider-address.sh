@@ -42,7 +42,7 @@ show() {
   held || ip "$family" address add "$ip/$all" dev "$nic" "$@"
 }
 interfaces() { ip -o "$family" address show to "$ip/$all" | awk '{ print $2 }'; }
-hide() { for nic in $(interfaces); do ip "$family" address delete "$ip/$all" dev "$nic" || exit 1; done; }
+hide() { for nic in $(interfaces); do ip "$family" address delete "$ip/$all" dev "$nic" || ! held || exit 1; done; }
 # Others see by its lifetime that the address is leaving. $1 seconds or forever.
 set_lifetime() {
   case $family:$1 in -4:forever) preferred=forever ;; *) preferred=0 ;; esac
@@ -196,6 +196,8 @@ case $1 in
       case " $OCF_RESKEY_more " in *" $address "*) ;; *) choose "$address"; hide ;; esac
     done
     take ;;
+  # For relais-lease.service. The next monitor reports it to Pacemaker, and does not take the route back.
+  give-way) for address in $addresses; do choose "$address"; hide; done ;;
   validate-all) ;;
   meta-data) cat <<END
 <?xml version="1.0"?>

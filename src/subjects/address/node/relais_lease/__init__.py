@@ -1,0 +1,1 @@
+"""Without fencing, the kernel silences the service addresses unless this program renews their lease."""
