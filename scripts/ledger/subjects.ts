@@ -39,6 +39,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'real/leave/': ['extras/leave'],
   'real/membership': ['plan'],
   'real/migrations/': ['subjects/migrations', 'actions/applications.ts', 'subjects/compose/node'],
+  'real/one-holder': ['subjects/address', 'actions/planned-work'],
   'real/packaged': ['subjects/packaged'],
   'real/power-cuts': [...ofData, 'subjects/power-outage'],
   'real/predicted': ['plan/impact', 'work/predict.ts'],

@@ -32,7 +32,8 @@ done
 wait`;
 
 /** A node that lost the address within seconds of the first apply may take its last upload for that of a cron job. */
-const isTrouble = ({ severity, message }: Diagnostic): boolean => severity !== 'note' && !/but visitors use/.test(message);
+const isTrouble = ({ severity, message }: Diagnostic): boolean =>
+  severity !== 'note' && !/but visitors use/.test(message);
 
 describe.skipIf(impossible !== undefined)('the address of a cluster without fencing', () => {
   const { lab } = labForTests({ name: 'one-holder', nodes: [...nodes, arbiter], hosts: 'mariadb' });
@@ -138,7 +139,8 @@ describe.skipIf(impossible !== undefined)('the address of a cluster without fenc
       await on(holder, 'kill -STOP $(pidof pacemakerd); kill -KILL $(pidof pacemaker-controld)');
       await vi.waitFor(async () => expect(await hasAddress(spare)).toBe(true), { timeout: 60_000, interval: 1000 });
       await pass(3000);
-    }).finally(signal('CONT', 'pacemakerd'));
+    });
+    await signal('CONT', 'pacemakerd')();
     process.stderr.write(`no controller: both served for ${Math.max(...old) - Math.min(...next)} ms\n`);
     expect(Math.max(...old) - Math.min(...next)).toBeLessThan(500);
   });
