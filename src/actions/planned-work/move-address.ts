@@ -53,6 +53,9 @@ until look; do
   [ "$code" != 105 ] || [ "$turn" -lt 30 ] || exit 0
   sleep 1
 done
+# Most moves are over by then, and visitors should not wait for a second scheduler.
+sleep 5
+look || [ $? != 105 ] || exit 0
 await_idle ${longestMoveS}
 until remove; do sleep 1; done`;
 
