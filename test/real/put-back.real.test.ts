@@ -26,7 +26,7 @@ find etc/corosync etc/apache2/*-available etc/hosts var/lib/relais/applied.json 
 for unit in corosync pacemaker apache2; do systemctl is-active $unit; done
 cibadmin --query --scope configuration 2>/dev/null
 corosync-cmapctl -g runtime.config.totem.token 2>/dev/null
-nft -s list ruleset`;
+nft -s list ruleset | sed '/^table .* relais_lease /,/^}/d'`;
 
 /** ssh is let in, and what a running cluster and its visitors need; only HTTPS is left for relais to open. */
 const firewall = `cat > /etc/nftables.conf <<'END'

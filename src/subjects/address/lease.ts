@@ -34,7 +34,7 @@ Before=corosync.service pacemaker.service
 StartLimitIntervalSec=0
 
 [Service]
-Type=exec
+Type=notify
 ExecStart=/usr/local/lib/relais/lease
 Restart=always
 WatchdogSec=5

@@ -69,7 +69,8 @@ describe.skipIf(impossible !== undefined).each(servers)('the gates of $server', 
       return await work(from, to);
     } finally {
       await on(from, `${endStall}; while [ -n "$(ip address show to $1)" ]; do sleep 0.2; done`, ip());
-      const left = 'find /run/relais-* -name "*.closed" -o -name "files:*"; nft list tables | grep relais_; true';
+      const left =
+        'find /run/relais-* -name "*.closed" -o -name "files:*"; nft list tables | grep relais_ | grep -v relais_lease; true';
       await vi.waitFor(
         async () => expect([await on(from, left), await on(to, left)]).toEqual(['', '']),
         patiently(60_000),

@@ -50,6 +50,11 @@ class Node:
             if link.get("link_type") == "ether" and each.version == 4 and any(ip in each.network for _, ip in wanted)
         }
 
+    def may_get_visitors(self) -> bool:
+        """A node accepts a provider's address without having it, and gets its visitors until the route has changed."""
+        routed = (each.id for each in self.resources if each.agent == "provider-address")
+        return bool(self.present) or any(os.path.exists(f"/run/relais-address-{each}") for each in routed)
+
     def list_held(self) -> frozenset[str]:
         started = (each for each in self.present if os.path.exists(f"/run/relais-address-{each}"))
         return frozenset(each for each in started if not self.is_leaving(each))

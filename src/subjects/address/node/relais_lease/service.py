@@ -34,9 +34,10 @@ def main() -> None:
     watchdog = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK)
     turns = 0
     while thread.is_alive():
-        keeper.turn()
+        # sd_notify(3). The watchdog begins with READY, so a slow machine has time for the start of Python.
         with suppress(OSError, KeyError):
-            watchdog.sendto(b"WATCHDOG=1", os.environ["NOTIFY_SOCKET"])
+            watchdog.sendto(b"WATCHDOG=1" if turns else b"READY=1\nWATCHDOG=1", os.environ["NOTIFY_SOCKET"])
+        keeper.turn()
         turns += 1
         if turns % 10 == 0 and versions != [read_version(each) for each in own_files]:
             # The tables stay, and the lease outlasts this start.
@@ -72,7 +73,7 @@ class Keeper:
         if self.renewer.left_s() > 0:
             self.end_silence()
             self.guard()
-        elif self.is_guarding and self.node.present:
+        elif self.is_guarding and self.node.may_get_visitors():
             self.stay_silent(min(1, now() - began_at))
         else:
             # An admin can set the address by hand while the cluster is down.
