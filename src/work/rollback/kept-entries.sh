@@ -33,7 +33,10 @@ same() {
 plain() { sed 's/\[[0-9]*:[0-9]*\]/[0:0]/'; }
 # $1 a table of nftables. These depend on what runs on the node now, so the saved ones would be wrong after a move.
 is_of_moment() {
-  case $1 in netavark | relais_stack_* | relais_once_* | relais_hold_* | relais_lease | relais_valkey) ;; *) false ;; esac
+  case $1 in
+    netavark | relais_stack_* | relais_once_* | relais_hold_* | relais_lease | relais_valkey) ;;
+    *) false ;;
+  esac
 }
 # The same for single lines: those of podman, and those that stacks add for their networks.
 of_containers='NETAVARK|comment "relais stack"|^-A FORWARD -[io] podman[0-9]+ (-m conntrack [^ ]+ [^ ]+ )?-j ACCEPT'
