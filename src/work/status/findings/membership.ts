@@ -87,7 +87,7 @@ export const noQuorum: Find = ({ answers, config }, judged) => {
   // A database needs a third vote.
   const withoutArbiter = config.services.some(({ databases }) => databases !== undefined)
     ? `write another machine under arbiter in ${config.file}`
-    : `remove arbiter from ${config.file}`;
+    : `remove arbiter from ${config.file}${config.accept?.includes('split-brain') ? '' : ', add the line accept: [split-brain]'}`;
   const lost = [...missing, ...(isArbiterLost ? [`the arbiter ${arbiter.host}`] : [])];
   return [
     (isServed ? warning : fault)('status/no-quorum', {
