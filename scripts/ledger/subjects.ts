@@ -25,6 +25,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
     ...['subjects/websites', 'subjects/visitors', 'subjects/door', 'subjects/compose/node'],
     '../test/real/differential',
   ],
+  'real/faults-in-work/': [...ofMoves, 'subjects/database', '../test/real/faults-in-work'],
   'real/examples': ['../examples'],
   'real/fencing': ['subjects/fencing'],
   'real/front': ['subjects/websites'],

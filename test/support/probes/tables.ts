@@ -28,10 +28,11 @@ export const probeOfTable = ({ name, driver, login, counter, ask, mayLoseMs }: T
   'store' => ['INSERT INTO entries (n, content) VALUES (?, ?)', [$key, $value]],
   'replace' => ['UPDATE entries SET content = ? WHERE n = ?', [$value, $key]],
   'delete' => ['DELETE FROM entries WHERE n = ?', [$key]],
+  'find' => ['SELECT n FROM entries WHERE n = ?', [$key]],
 ][$do];
 $statement = $db->prepare($sql);
 $statement->execute($values);
-if ($do != 'prepare' && $statement->rowCount() == 0) absent();`),
+if ($do == 'find' ? !$statement->fetch() : $do != 'prepare' && $statement->rowCount() == 0) absent();`),
   },
   read: async (lab, node) =>
     (await linesOn(lab, node, ask, 'SELECT n, content FROM entries')).map((line) => {

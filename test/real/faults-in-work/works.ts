@@ -1,0 +1,79 @@
+/** Each piece of relais's own work, as an admin begins it, and finishes it after a fault. */
+import { appendFileSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as pass } from 'node:timers/promises';
+import { powerOff, powerOn } from '../../../src/extras/lab/power.ts';
+import type { Scene } from './watched-site.ts';
+
+export interface Work {
+  readonly name: string;
+  /** About how long it takes. A fault comes within that time. */
+  readonly spanMs: number;
+  readonly prepare?: (scene: Scene) => Promise<unknown>;
+  /** The words of relais. Without them, the work is what the nodes do after `prepare`. */
+  readonly command?: (scene: Scene) => readonly string[];
+  /** It is typed again if the fault has cut it off. */
+  readonly isRepeated?: true;
+  /** It puts a node into standby, which only the admin ends. */
+  readonly usesStandby?: true;
+  /** The node that is off or catches up during the work. The loss of the other one is then a second fault. */
+  readonly away?: (scene: Scene) => readonly string[];
+}
+
+/** The next apply restarts the database, or Patroni, as after a change of its settings. */
+const outdateSettings = {
+  mariadb: 'echo outdated >/run/relais-database.started',
+  postgresql: 'echo outdated >/run/relais-patroni.started',
+};
+
+/** As a new version of its package does. MariaDB's library makes the upgrade reboot the node. */
+const replaceServer = {
+  mariadb: 'set -- /usr/lib/galera/libgalera_smm.so',
+  postgresql: 'set -- /usr/lib/postgresql/*/bin/postgres',
+};
+
+const onBoth = ({ admin, active, spare }: Scene, script: string): Promise<unknown> =>
+  Promise.all([active, spare].map((node) => admin.on(node, script)));
+
+export const works: readonly Work[] = [
+  { name: 'move', spanMs: 9000, command: ({ spare }) => ['move', 'web', spare, '--yes'] },
+  { name: 'standby', spanMs: 9000, command: ({ active }) => ['standby', active, '--yes'], usesStandby: true },
+  {
+    ...{ name: 'reboot', spanMs: 35_000, usesStandby: true },
+    command: ({ active }) => ['reboot', active, '--yes'],
+    away: ({ active }) => [active],
+  },
+  {
+    ...{ name: 'apply', spanMs: 30_000, isRepeated: true },
+    prepare: (scene) => {
+      appendFileSync(path.join(scene.folder, 'site', 'news.txt'), 'news\n');
+      return onBoth(scene, outdateSettings[scene.engine]);
+    },
+    command: () => ['apply', '--yes', '--output', 'plain'],
+    away: ({ engine, active, spare }) => (engine === 'mariadb' ? [active, spare] : []),
+  },
+  {
+    ...{ name: 'upgrade', spanMs: 50_000, isRepeated: true, usesStandby: true },
+    prepare: (scene) =>
+      onBoth(
+        scene,
+        `${replaceServer[scene.engine]}; f=$(realpath "$1"); cp -p "$f" "$f.new"; sync "$f.new"; mv "$f.new" "$f"`,
+      ),
+    command: () => ['upgrade', '--yes'],
+    away: ({ engine, active, spare }) => (engine === 'mariadb' ? [active, spare] : []),
+  },
+  {
+    ...{ name: 'key rotation', spanMs: 60_000, isRepeated: true },
+    command: () => ['rotate-key', '--output', 'plain'],
+    away: ({ engine, active, spare }) => (engine === 'mariadb' ? [active, spare] : []),
+  },
+  {
+    ...{ name: 'return', spanMs: 25_000 },
+    prepare: async ({ lab, active }) => {
+      await powerOff(lab, active);
+      await pass(6000);
+      await powerOn(lab, active);
+    },
+    away: ({ active }) => [active],
+  },
+];
