@@ -65,6 +65,8 @@ class SimulatedNode:
         self.losses, self.failures, self.delivered_at = 0, 0, 0
         # Closed gates by what they need, the parts that are marked as elsewhere, and those that visitors may have used.
         self.gates, self.marks, self.used = set(), set(), set()
+        # Data of which this node has not yet applied all that it has received.
+        self.unapplied = set()
 
     def now(self):
         return self.world.now
@@ -80,11 +82,13 @@ class SimulatedNode:
         self.running.add(part.name)
         if step == "take":
             self.holds.add(part.name)
+            self.unapplied |= {part.name} if part.kind == "data" else set()
         process = self.process
         self.world.later(self.world.durations[part.name, step], lambda: self.end_command(process, part, step))
 
     def end_command(self, process, part, step):
         self.running.discard(part.name)
+        self.unapplied.discard(part.name)
         is_success = not (step == "check" and part.name in self.world.absent)
         # The release of data has no such failure here: their engines decide, and have tests of their own.
         if self.failures and (step in MAY_FAIL or (step == "release" and part.kind == "exclusive")):

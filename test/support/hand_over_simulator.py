@@ -102,6 +102,7 @@ class World:
             needed = {name for needs in self.sites if needs not in node.gates for name in needs}
             needed |= self.names - node.marks
             require(not is_serving or node.holds >= needed - self.absent, "gate opens early")
+            require(not is_serving or not node.unapplied & needed - self.absent, "old rows")
         if len(self.log) == self.after_step:
             fault, name = self.fault.split()
             self.later(0, lambda: getattr(self, name).suffer(fault))

@@ -44,6 +44,12 @@ describe.skipIf(!hasPython)('the order of a hand-over', { timeout: 120_000 }, ()
     ['a node without quorum releases nothing', 'node.load().is_cut_off', 'False', 'no release'],
     ['the address comes before the gates', 'node.close_gates()', 'True', 'gate opens early'],
     ['all gates open together', 'open_gates(taken)', 'open_gates(steps.heard.parts)', 'gate opens early'],
+    [
+      'visitors come while the new node still applies rows',
+      'until - self.node.now()))',
+      'until - self.node.now())); step == "take" and on_end(part, True)',
+      'old rows',
+    ],
     ['no gate opens', 'steps.node.open_gates(taken)', 'pass', 'gate stays closed'],
     ['the old node is silent too soon', 'lambda: steps.heard.has_address', 'lambda: True', 'nobody has the address'],
     ['the old node still follows its address', 'steps.node.mark_elsewhere(part)', 'pass', 'two watchers'],
