@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { Place } from '../diagnostic/diagnostic.ts';
 import { described } from './schema/fields.ts';
 
-const riskNames = ['split-brain'] as const;
+const riskNames = ['asynchronous-commit', 'split-brain'] as const;
 
 export type RiskName = (typeof riskNames)[number];
 
@@ -18,7 +18,7 @@ export interface Risk {
 
 export const acceptSchema = described(
   z.array(z.enum(riskNames)),
-  'Risks that you know and accept. Without its word here, check, plan and apply refuse a file with such a risk. split-brain: two nodes with data have neither an arbiter nor fence devices, so both store data when they lose their connection.',
+  'Risks that you know and accept. Without its word here, check, plan and apply refuse a file with such a risk. asynchronous-commit: a user or database of PostgreSQL has synchronous_commit off, so its last commits are lost with a node. split-brain: two nodes with data have neither an arbiter nor fence devices, so both store data when they lose their connection.',
   ['split-brain'],
 );
 

@@ -38,7 +38,9 @@ export const postgresqlCheck: Check = {
     const refused = [...judgeReleases(nodes, place), ...judgeServers(named, place), ...eachOnce(haproxy)];
     // Which data the others get is not decided yet.
     if (refused.length > 0) return refused;
-    return await judgeSource(machines, place, options);
+    const found = await judgeSource(machines, place, options);
+    const isAccepted = config.accept?.includes('asynchronous-commit');
+    return found.filter(({ code }) => !isAccepted || code !== 'check/postgresql-unsafe');
   },
 };
 
