@@ -92,5 +92,5 @@ it('the Python that no linter checks does not grow: new code is a module', () =>
   const read = (file: string): string => readFileSync(path.join(src, '..', file), 'utf8');
   const files = read('scripts/python-exempt.txt').match(/^src\/.*/gm) ?? [];
   // Lower this number whenever you can.
-  expect(files.map(read).join('').split('\n').length - 1).toBeLessThanOrEqual(9195);
+  expect(files.map(read).join('').split('\n').length - 1).toBeLessThanOrEqual(9123);
 });

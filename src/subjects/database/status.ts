@@ -56,7 +56,7 @@ export const status: StatusPart = {
       ['status/database-behind', 'a node needs long for a statement of the other one, and rows wait'],
       [
         'status/database-unlogged-tables',
-        'a table of PostgreSQL is [unlogged](databases.md#unlogged-tables), so it is empty after a move or a failover',
+        'a table of PostgreSQL stays [unlogged](databases.md#unlogged-tables), so it is empty after a move or a failover',
       ],
       [
         'status/database-tables status/database-memory-tables',

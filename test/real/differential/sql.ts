@@ -79,9 +79,6 @@ done`;
 };
 
 export const makeUnloggedTable = async (scene: Scene, serving: string): Promise<void> => {
-  const { on, remedyFor } = scene.admin;
   await runOnBoth(scene, serving, asPostgres(`psql -X bench -c 'CREATE UNLOGGED TABLE "my cart" AS SELECT 7'`));
-  const [typed = 'false'] = /runuser .*/.exec(await remedyFor('my cart')) ?? [];
-  await on(serving, `cd / && ${typed}`);
   await expectOnEachNode(scene, asPostgres(`psql -XAt bench -c 'TABLE "my cart"'`), /^7$/);
 };

@@ -1,12 +1,11 @@
 /** Moves that are half done: some sites are served on the new node, and others wait. */
 import { expect, vi } from 'vitest';
 import { powerOffAll } from '../../../src/extras/lab/power.ts';
-import { patiently } from '../../real/admin.ts';
 import { visit } from '../../support/crowd.ts';
 import { stackSite } from '../../support/probes/stack.ts';
 import { siteName } from '../../support/probes/work/work-probe.ts';
 import { endStall, stallPart, untilStalled } from '../../support/stall-part.ts';
-import { limitMs, type Scene } from '../scene.ts';
+import type { Scene } from '../scene.ts';
 import type { StoryEvent } from '../story.ts';
 import { untilTakenOver } from './faults.ts';
 
@@ -69,29 +68,10 @@ export const cutInMove = (which: 'old' | 'new' | 'both', { after = '', without }
     if (which === 'both') await scene.powerOn(...lost);
     await scene.admin.on(which === 'old' ? spare : active, `${endStall}; ${resume}`, active);
     if (which === 'both') return;
-    const mayHaveLedAlone = which === 'new' && !['visitors', 'stack app', 'PostgreSQL'].includes(without ?? '');
-    if (mayHaveLedAlone && (await waitsForPrimary(scene, active, spare))) await expectOnlyStackDown(scene, spare);
-    else await untilTakenOver(scene, lost[0] ?? '');
+    await untilTakenOver(scene, lost[0] ?? '');
     await scene.powerOn(...lost);
   },
 });
-
-/** A new primary is alone until the former one has started as its standby. If it is lost then, nobody may replace it: docs/databases.md. */
-const waitsForPrimary = ({ admin }: Scene, kept: string, lost: string): Promise<boolean> =>
-  vi.waitFor(async () => {
-    await admin.on(kept, '[ "$(crm_node --partition | wc -w)" = 1 ]');
-    const { state, complete } = JSON.parse(await admin.on(kept, '/usr/local/lib/relais/database state'));
-    const isWaiting = state === 'waiting' && String(complete) === lost;
-    expect(isWaiting || (state === 'ready' && String(complete) === kept), state).toBe(true);
-    return isWaiting;
-  }, patiently(limitMs));
-
-const expectOnlyStackDown = async (scene: Scene, lost: string): Promise<void> => {
-  expect(await scene.admin.remedyFor('PostgreSQL accepts writes on no node')).toContain(`Start ${lost}`);
-  for (const site of ['static.test', siteName])
-    await vi.waitFor(async () => expect(await statusOf(scene, site)).toBe(200), patiently(limitMs));
-  process.stdout.write(`  OUTAGE of the stack until ${lost} is back: it was PostgreSQL's only complete copy\n`);
-};
 
 /** Returns when the new node has acknowledged writes that are too old to be lost. */
 const writeHalfway = async (scene: Scene, from: string, to: string, part: string): Promise<void> => {

@@ -12,7 +12,9 @@ def catch_up():
     leader = next((node for node in cluster.nodes if node != cluster.own and cluster.leads(node)), None)
     if leader is None or cluster.ask("/patroni", node=leader).get("pause"):
         return
-    if state in ("behind", "standby", "starting") and is_forked():
+    if state in ("behind", "starting") and is_half_rewound():
+        copy_again(cluster, leader, "pg_rewind was cut off")
+    elif state in ("behind", "standby", "starting") and is_forked():
         copy_again(cluster, leader, "The WAL here is that of a snapshot")
     elif state == "behind" and lacks_log() or state == "starting" and can_not_start():
         copy_again(cluster, leader, f"{leader} no longer has the log that PostgreSQL needs here")
@@ -104,7 +106,8 @@ def copy_again(cluster, leader, why):
         drop_slot(cluster.own)
     except (OSError, ValueError, IndexError) as error:
         return blocked(f"{leader} does not answer ({error})")
-    is_own = has_own_rows(folder)
+    # Rows that were acknowledged are set aside before pg_rewind begins: see `keep`.
+    is_own = not is_half_rewound() and has_own_rows(folder)
     room = free_mb() + (0 if is_own else folder_mb(folder))
     if room < needed:
         return blocked(f"there is no room for it: {needed} MB are needed, and {room} MB are free")

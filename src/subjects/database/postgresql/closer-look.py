@@ -58,14 +58,24 @@ def look_as_leader(tries=2):
         # Patroni has a connection of its own, and may see nothing wrong.
         return {"refuses": str(error)}
     try:
-        return {**found, "needs": with_packages(KNOWN_NEEDS.of(HERE))}
+        return {**found, "needs": with_packages(read_own_needs())}
     except OSError:
         return found
 
 
+def read_own_needs():
+    """A database from another server may lack the trigger of unlogged.py. Status names what can't be converted."""
+    if re.search("^(unguarded|unlogged) ", KNOWN_NEEDS.of(HERE), re.M):
+        try:
+            make_logged()
+        except OSError as error:
+            note(f"Tables of PostgreSQL stay unlogged: {error}")
+    return KNOWN_NEEDS.of(HERE)
+
+
 def look_as_follower(state, seconds):
     """A node that lacks writes for longer than it takes to connect gets help."""
-    if state in ("behind", "starting") and seconds > 30 or is_forked():
+    if state in ("behind", "starting") and seconds > 30 or is_forked() or is_half_rewound():
         subprocess.run([PROGRAM, "catch-up"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     found = {}
     if os.path.exists(BLOCKED):

@@ -120,6 +120,8 @@ const sharedSettings = ({ nodes }: Pick<ClusterConfig, 'nodes'>): object => ({
     ...{ remove_data_directory_on_rewind_failure: true, remove_data_directory_on_diverged_timelines: true },
     parameters: {
       ...{ wal_log_hints: 'on', wal_sender_timeout: '5s', wal_receiver_timeout: '5s' },
+      // Commits wait for a standby that connects again, after a switchover or a restart.
+      wal_retrieve_retry_interval: '500ms',
       // Debian 12 drops the slot of a node that is away: it gets what it missed all the same.
       ...{ wal_keep_size: '512MB', max_slot_wal_keep_size: '2GB' },
     },

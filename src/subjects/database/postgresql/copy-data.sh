@@ -17,8 +17,8 @@ done
 # The mark must never name a folder that has anything else than this copy.
 is_empty() { [ ! -e "$folder" ] || [ -z "$(ls -A -- "$folder")" ]; }
 is_empty || { echo "$folder is not empty" >&2; exit 1; }
-# The data that came from a snapshot are gone: see generation.py.
-rm -f -- "${mark%/*}/relais-went-back"
+# Data that came from a snapshot, or were half rewound, are gone: see generation.py and rewind.py.
+rm -f -- "${mark%/*}/relais-went-back" "${mark%/*}/relais-rewinding"
 exec 9>"$mark"
 flock 9
 # A copy that fails removes what it has written.

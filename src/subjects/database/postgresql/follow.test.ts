@@ -150,7 +150,7 @@ describe.skipIf(!hasPython)('a node that accepts writes, and has lost the progra
 });
 
 describe.skipIf(!hasPython)('a planned move', () => {
-  it('ends the work and writes the buffers before visitors wait, hands the lock on once the server has stopped, and the address last', async () => {
+  it('ends the work and writes the buffers before visitors wait, and hands the address on last', async () => {
     const happened = await python(
       `happened, pid_file = [], sys.argv[1] + "/postmaster.pid"
 open(pid_file, "w").close()
@@ -168,13 +168,12 @@ def patroni(*words, **wishes):
     time.sleep(0.05)
     happens("stop")
     os.remove(pid_file)
-    time.sleep(5)
-    happens("Patroni releases the lock")
+    happens("lock to one")
     return 200, ""
 cluster.patroni, cluster.leads, cluster.others_complete = patroni, lambda node="two": node == "two", lambda: ["one"]
 database.Cluster = lambda: cluster
 database.rows = lambda text, *words, **wishes: happens(text + (" without work" if os.path.exists(move.WORK + ".ended") else ""))
-database.hand_lock = lambda cluster, former, to: happens(f"lock to {to}")
+database.runs = lambda cluster, node: True
 database.address_for_writes = lambda: "192.0.2.11" if any("lock" in each for each in happened) else ""
 database.set_attribute = lambda name, value: happens(f"{name} {value}")
 database.serves = lambda cluster: not any("database-ready" in each for each in happened)
@@ -185,7 +184,7 @@ print(json.dumps(happened))`,
       null,
     );
     expect(happened).toEqual([
-      'CHECKPOINT without work',
+      ...['CHECKPOINT without work', 'CHECKPOINT without work'],
       ...['stop, held', 'lock to one, held', 'database-ready 0, held', 'end'],
     ]);
   });

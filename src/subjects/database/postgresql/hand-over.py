@@ -11,7 +11,7 @@ def prepare_move():
         await_standby(cluster, to, 30)
         if len(find_present(cluster.settings["addresses"])) > 1:
             return move_first([PROGRAM, "hand-over", to], lambda: address_for_writes() == cluster.nodes[to])
-        write_buffers(cluster, cluster.own)
+        write_buffers(cluster, to)
 
 
 def release_primary():
@@ -36,7 +36,7 @@ def hand_over(to=None):
             return
         standby = await_standby(cluster, to, 60)
         leader = next((node for node in cluster.nodes if cluster.leads(node)), cluster.own)
-        write_buffers(cluster, leader)
+        write_buffers(cluster, standby)
         with visitors_waiting(cluster.settings["addresses"] if serves(cluster) else [], f"{PROGRAM} uses"):
             switch_over(cluster, leader, standby)
             await_departure(lambda: serves(cluster))
@@ -46,20 +46,26 @@ def await_standby(cluster, to, limit_s):
     lack, found = f"{to or 'No other node'} does not have all data yet", []
 
     def is_complete():
-        found[:] = [node for node in cluster.others_complete() if node == (to or node)]
+        found[:] = [node for node in cluster.others_complete() if node == (to or node) and runs(cluster, node)]
         return found
 
     wait_until(is_complete, limit_s, lack, lambda: missing_on(cluster, to))
     return found[0]
 
 
-def write_buffers(cluster, leader):
-    """The server does that before it stops, while visitors wait. Then little is left."""
-    try:
-        rows("CHECKPOINT", HERE if leader == cluster.own else WRITER, limit=600)
-    except OSError:
-        # Without a free connection, the move is needed all the more.
-        pass
+def runs(cluster, node):
+    """A former primary has all data while it still starts."""
+    return cluster.ask("/patroni", node=node).get("state") == "running"
+
+
+def write_buffers(cluster, standby):
+    """Both servers do that in a switchover, while visitors wait. Then little is left."""
+    for server in (WRITER, f"service=relais host={cluster.nodes[standby]} target_session_attrs=any"):
+        try:
+            rows("CHECKPOINT", server, limit=600)
+        except OSError:
+            # Without a free connection, the move is needed all the more.
+            pass
 
 
 def missing_on(cluster, to):
@@ -97,7 +103,6 @@ def switch_over(cluster, leader, to):
 
     threading.Thread(target=ask, daemon=True).start()
     if leader == cluster.own:
-        threading.Thread(target=hand_lock_when_stopped, args=(cluster, to, lambda: bool(answer)), daemon=True).start()
         wait_for_shutdown(data_folder(), lambda: bool(answer))
     accepted = time.monotonic()
     while (address := address_for_writes()) != cluster.nodes[to]:
@@ -113,12 +118,3 @@ def switch_over(cluster, leader, to):
         # The watcher would notice it up to a second later.
         set_attribute(READY, 0)
     print(f"no writes for {ended - accepted:.1f} s", flush=True)
-
-
-def hand_lock_when_stopped(cluster, to, is_over):
-    """Patroni sleeps for a second before it releases the lock. If this fails, Patroni still does."""
-    try:
-        if wait_for_stop(data_folder(), is_over):
-            hand_lock(cluster, cluster.own, to)
-    except (OSError, ValueError, KeyError):
-        pass

@@ -68,6 +68,7 @@ it.skipIf(!canRun)('names what each database uses of its machine, and what is no
     `path ${folder}`,
     'program pgbackrest',
     'program test',
+    ...[`unguarded "it's"`, 'unguarded postgres', 'unguarded template1'],
     `unlogged "it's" public.sessions`,
   ]);
   const packages = needs(`${lines.join('\n')}\n`, 'packages', `${version}`).lines;
@@ -98,4 +99,45 @@ for step in ("SELECT 1", "SELECT 2", "CREATE TABLE own ()", "SELECT 3", "SELECT 
 
 it('fails where no server answers: that is not the same as no needs', () => {
   expect(needs('', 'list', 'host=/nowhere user=postgres')).toEqual({ status: 2, lines: [] });
+});
+
+const ask = (database: string, ...words: readonly string[]): string =>
+  spawnSync('runuser', ['-u', 'postgres', '--', ...words, '-h', folder, database], { cwd: folder, encoding: 'utf8' })
+    .stdout;
+
+const makeLogged = () =>
+  spawnSync('python3', ['-Bc', 'from relais_postgresql.unlogged import make_logged; make_logged()'], {
+    cwd: path.join(import.meta.dirname, 'node'),
+    env: { ...process.env, PGHOST: folder },
+    encoding: 'utf8',
+  });
+
+const unloggedIn = (database: string): string =>
+  ask(database, 'psql', '-XAtc', "SELECT relname FROM pg_class WHERE relpersistence = 'u' AND relkind <> 'i'").trim();
+
+it.skipIf(!canRun)('makes unlogged tables logged, except local ones, and new ones at once, unseen by dumps', () => {
+  sql("it's", 'CREATE UNLOGGED TABLE items (cart int); CREATE UNLOGGED TABLE "a ""cart" (id serial PRIMARY KEY)');
+  sql("it's", 'ALTER TABLE items ADD FOREIGN KEY (cart) REFERENCES "a ""cart"; CREATE UNLOGGED SEQUENCE numbers');
+  expect(makeLogged()).toMatchObject({ status: 0, stderr: '' });
+  expect(unloggedIn("it's")).toBe('cache');
+  expect(needs('', 'list', `host=${folder} user=postgres`).lines.join()).not.toMatch(/unlogged|unguarded/);
+  sql('postgres', 'CREATE ROLE shop');
+  sql('postgres', 'CREATE DATABASE shop OWNER shop TEMPLATE template0');
+  sql(
+    'shop',
+    `SET ROLE shop; CREATE UNLOGGED TABLE carts (id serial); CREATE UNLOGGED TABLE copied AS SELECT 1;
+    ALTER TABLE carts SET UNLOGGED;
+    CREATE TABLE hits (); COMMENT ON TABLE hits IS 'relais: local'; ALTER TABLE hits SET UNLOGGED`,
+  );
+  expect(unloggedIn('shop')).toBe('hits');
+  expect(ask('shop', 'pg_dump', '--clean')).toMatch(/^(?!.*relais_logged).*CREATE TABLE public.carts/s);
+  expect(ask('postgres', 'psql', '-XAtc', 'SELECT datname FROM pg_database WHERE NOT datallowconn')).toBe(
+    'template0\n',
+  );
+});
+
+it.skipIf(!canRun)('names the reason for which a table stays unlogged', () => {
+  sql('shop', 'ALTER TABLE hits ADD id int PRIMARY KEY; ALTER EVENT TRIGGER relais_logged DISABLE');
+  sql('shop', 'CREATE UNLOGGED TABLE visits (hit int REFERENCES hits)');
+  expect(makeLogged().stderr).toMatch(/shop: .*"visits" to logged because it references unlogged table "hits"/);
 });

@@ -4,7 +4,8 @@
 #   database-needs list SERVER       asks a server, as psql finds it, and prints a line for each thing:
 #                                      locale de_DE.UTF-8, library pgcrypto, dictionary german.dict, folder /srv/fast,
 #                                      program pgbackrest and path /mnt/archive of archive_command;
-#                                      unlogged shop public.sessions: a table that is empty on other machines
+#                                      unlogged shop public.sessions: a table that is empty on other machines;
+#                                      unguarded shop: a database in which new tables can stay unlogged
 #   database-needs packages VERSION  reads these lines, and adds the Debian package that brought it to this machine
 #   database-needs missing VERSION   reads these lines, and prints those that this machine does not have
 #
@@ -31,7 +32,9 @@ in_each="SELECT 'locale ' || collcollate FROM pg_collation
   UNION SELECT format('unlogged %I %I.%I', current_database(), nspname, relname)
     FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
     WHERE relpersistence = 'u' AND relkind = 'r'
-      AND coalesce(obj_description(pg_class.oid, 'pg_class'), '') NOT LIKE '%relais: local%'"
+      AND coalesce(obj_description(pg_class.oid, 'pg_class'), '') NOT LIKE '%relais: local%'
+  UNION SELECT format('unguarded %I', current_database())
+    WHERE NOT EXISTS (SELECT FROM pg_event_trigger WHERE evtname = 'relais_logged')"
 
 archive="SELECT setting FROM pg_settings
   WHERE name = 'archive_command' AND current_setting('archive_mode') <> 'off' AND setting <> '(disabled)'"

@@ -6,7 +6,7 @@
 #                            by which visitors find the node that accepts writes
 #   database state           prints how PostgreSQL is here, as JSON
 #   database hand-over NODE  makes that node accept writes, or any other one. The addresses follow
-#   database before-move, prepare-move, release   for a move that begins with an address
+#   database before-move, prepare-move, release, take   for a move that begins with an address
 #   database uses            prints something as long as requests of visitors use PostgreSQL
 #   database pause, resume   for maintenance: Patroni changes nothing
 #   database begin           for relais apply: Patroni takes over the PostgreSQL of this node, while it runs
@@ -27,16 +27,19 @@ import base64, ctypes, fcntl, glob, grp, hashlib, http.client, json, os, re, sel
 import struct, subprocess, sys, syslog, tempfile, threading, time
 
 from relais_node.addresses import find_held, find_present
+from relais_postgresql.behind import mark_behind, update_mark
 from relais_postgresql.causes import Causes
 from relais_postgresql.dead_end import DeadEnd, find_better_nodes, find_failing_server, is_worked_on
 from relais_postgresql.files import write_text
 from relais_postgresql.follow import Follower, is_settled
 from relais_postgresql.generation import check_generation, complete, encoded, is_forked, keep_counting, read_fork
-from relais_postgresql.generation import may_have_more
+from relais_postgresql.generation import may_have_more, read_sync, remove_from_sync
 from relais_postgresql.move import WAIT, await_departure, move_first, visitors_waiting, work_ended
-from relais_postgresql.move import wait_for_shutdown, wait_for_stop
+from relais_postgresql.move import wait_for_shutdown
 from relais_postgresql.needs import STAMP, Needs
+from relais_postgresql.rewind import is_half_rewound
 from relais_postgresql.session import ask_once
+from relais_postgresql.unlogged import make_logged
 
 # systemd starts it with the machine's own language, in which PostgreSQL's programs would answer.
 os.environ["LC_ALL"] = "C.UTF-8"
@@ -75,11 +78,8 @@ def output(*words, limit=10):
 
 def give_up(why, journal="patroni.service"):
     """PostgreSQL's own complaints come first: Patroni says much after them."""
-    said = (
-        (server_messages() or output("journalctl", "--quiet", f"--unit={journal}", "--output=cat", "--lines=12"))
-        if journal
-        else ""
-    )
+    words = ("journalctl", "--quiet", f"_SYSTEMD_UNIT={journal}", "--output=cat", "--lines=12")
+    said = (server_messages() or output(*words)) if journal else ""
     print(f"{why}:" if said else why, said, sep="\n", file=sys.stderr)
     sys.exit(1)
 

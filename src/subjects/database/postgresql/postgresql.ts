@@ -35,6 +35,7 @@ export const postgresql: Engine = {
     check: ['sh', '-c', `attrd_updater --query --name "$0" | grep -q 'value="1"'`, readyAttributeOf(named)],
     prepare: [programOf(named), 'prepare-move'],
     release: [programOf(named), 'release'],
+    take: [programOf(named), 'take'],
   }),
   heldPackages: ['(patroni|postgresql)'],
   packages: () => packages,

@@ -81,6 +81,8 @@ def keep():
     """
     settle_upgrade()
     folder = data_folder()
+    if not answers(1):
+        mark_behind()
     discard_half_copy(folder)
     cluster = Cluster()
     name = f"kept/{cluster.own}"

@@ -39,12 +39,24 @@ def begin():
     if not server.is_running:
         run("systemctl", "start", server.unit)
     server.sql(ROLES)
+    log_tables()
     share_own_settings(cluster, server)
     hand_to_patroni(cluster, server)
     start_patroni()
     # An apply that is cut off here settles it the next time.
     write_text(STARTED, "")
     wait_until(cluster.leads, 60, "Patroni did not take over PostgreSQL")
+
+
+def log_tables():
+    try:
+        make_logged()
+    except OSError as error:
+        give_up(
+            f"Unlogged tables are not replicated, and some can't become logged.\n{error}\n"
+            "If the rows of one may be lost: COMMENT ON TABLE NAME IS 'relais: local'",
+            journal="",
+        )
 
 
 def share_own_settings(cluster, server):
@@ -159,7 +171,9 @@ def settle():
         status, text = cluster.patroni("PATCH", "/config", wanted)
         if status != 200:
             give_up(f"Patroni refuses the settings ({text})")
-    if not cluster.leads() and install(what_is_missing(own_version())):
+    if cluster.leads():
+        log_tables()
+    elif install(what_is_missing(own_version())):
         # The server knows only the locales that were there when it started.
         restart(cluster)
     # A new size waits for the next start: visitors would get errors during this one.

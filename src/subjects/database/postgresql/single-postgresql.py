@@ -187,10 +187,20 @@ def server():
     )
 
 
-def sql(port, text):
-    return output(
-        "runuser", "-u", "postgres", "--", "psql", "-XAtq", "-p", port, "postgres", input=text, cwd="/"
-    ).strip()
+def sql(port, text, database="postgres"):
+    words = ("runuser", "-u", "postgres", "--", "env", f"PGDATABASE={database}", "psql", "-XAtq", "-p", port)
+    return output(*words, input=text, cwd="/").strip()
+
+
+def remove_trigger(port):
+    """It made unlogged tables logged: see unlogged.py."""
+    drop = """ALTER EXTENSION plpgsql DROP EVENT TRIGGER relais_logged;
+ALTER EXTENSION plpgsql DROP FUNCTION relais_logged();
+DROP FUNCTION relais_logged() CASCADE;"""
+    sql(port, "ALTER DATABASE template0 ALLOW_CONNECTIONS true")
+    for name in json.loads(sql(port, "SELECT json_agg(datname) FROM pg_database WHERE datallowconn") or "[]"):
+        sql(port, drop, name)
+    sql(port, "ALTER DATABASE template0 ALLOW_CONNECTIONS false")
 
 
 def tidy():
@@ -207,6 +217,7 @@ def tidy():
         if sql(port, f"SELECT 1 FROM pg_roles WHERE rolname = '{role}'"):
             sql(port, f"DROP OWNED BY {role}")
             sql(port, f"DROP ROLE {role}")
+    remove_trigger(port)
     # The nodes agreed there whose turn it was to make a backup.
     sql(port, "DROP TABLE IF EXISTS relais.backup_turn, relais.given_numbers; DROP SCHEMA IF EXISTS relais")
     with open(NOTE) as file:

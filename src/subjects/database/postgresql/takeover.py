@@ -11,18 +11,22 @@ def hand_lock(cluster, former, to):
     def value(name):
         return base64.b64decode(keys.get(name, {}).get("value", "")).decode()
 
-    if value("leader") != former:
-        return "not held"
     sync, config, member = (json.loads(value(name) or "{}") for name in ("sync", "config", f"members/{to}"))
+    # In a switchover, nobody has the lock for a moment.
+    is_free = "leader" not in keys and former in complete(sync)
+    if value("leader") != former and not is_free:
+        return "not held"
     # Without synchronous_mode, `sync` is out of date. A Patroni that is paused would drop the lock.
     is_allowed = config.get("synchronous_mode") in (True, "on") and not config.get("pause")
     is_willing = member.get("state") == "running" and not member.get("tags", {}).get("nofailover")
-    if not (is_allowed and is_willing and sync.get("leader") == former and to in complete(sync)):
+    if not (is_allowed and is_willing and to in complete(sync)):
         return "not ready"
     lock, noted = cluster.key("leader"), cluster.key("sync")
     alone = json.dumps({**sync, "leader": to, "sync_standby": None}, separators=(",", ":"))
     compare = [
-        {"key": lock, "target": "VALUE", "result": "EQUAL", "value": encoded(former)},
+        {"key": lock, "target": "CREATE", "result": "EQUAL", "create_revision": "0"}
+        if is_free
+        else {"key": lock, "target": "VALUE", "result": "EQUAL", "value": encoded(former)},
         {"key": noted, "target": "MOD", "result": "EQUAL", "mod_revision": keys["sync"]["mod_revision"]},
     ]
     # Patroni hears of them in this order. With the new `sync` next to its old lock, it would continue alone.
@@ -70,16 +74,16 @@ def replace(cluster, watcher, node):
     try:
         if node not in cluster.nodes or is_planned(node) and is_running(cluster.nodes[node]):
             return True
-        if watcher.state in ("ready", "full"):
-            continue_without(cluster, node)
         result = hand_lock(cluster, node, cluster.own)
+        if result == "not held":
+            return cluster.stored("leader") != cluster.own or continue_without(cluster, node)
     except (OSError, ValueError, KeyError):
         # Patroni takes over when the lock ends, if nothing here succeeds before.
         return False
     if result == "handed":
         note(f"{node} is lost, and this node has all its entries: PostgreSQL accepts writes here")
         watcher.expect_promotion()
-    return result != "not ready"
+    return result == "handed"
 
 
 def is_planned(node):
@@ -101,11 +105,21 @@ def is_running(address):
 
 
 def continue_without(cluster, node):
-    """Commits wait for a lost standby until Patroni takes it out of `sync`. It does so when the connection ends."""
+    """
+    Commits wait for a lost standby until it is out of `sync`, and its connection has ended. Patroni would wait for one
+    that it expects back: see standbys.py. Returns False where it is worth another attempt.
+    """
     name = node.replace("'", "''")
-    if rows(f"SELECT pg_terminate_backend(pid, 1000) FROM pg_stat_replication WHERE application_name = '{name}'"):
+    ended = rows(f"SELECT pg_terminate_backend(pid, 1000) FROM pg_stat_replication WHERE application_name = '{name}'")
+    keys = cluster.all_stored()
+    sync = read_sync(keys)
+    is_complete = node in complete(sync)
+    if is_complete and not (sync["leader"] == cluster.own and remove_from_sync(cluster, keys, node)):
+        return False
+    if ended or is_complete:
         note(f"{node} is lost: commits do not wait for it any more")
         wake_patroni(cluster, cluster.own)
+    return True
 
 
 class Quorum:

@@ -21,6 +21,7 @@ database.set_attribute = lambda name, value: done.append(f"{name}={value}") or T
 database.kill_server = lambda: done.append("kill")
 database.wake_patroni = lambda cluster, node: done.append(f"wake {node}")
 def put(name, value, lease="0"):
+    if value is None: return keys.pop(cluster.key(name))
     text = value if isinstance(value, str) else json.dumps(value)
     revision = 1 + max([0, *(int(each["mod_revision"]) for each in keys.values())])
     key = cluster.key(name)
@@ -29,8 +30,8 @@ def store(what, body):
     if what == "range":
         return {"kvs": [dict(each) for key, each in keys.items() if "range_end" in body or key == body["key"]]}
     for name, value in meanwhile.items(): put(name, value)
-    fields = {"VALUE": "value", "MOD": "mod_revision"}
-    if any(keys[each["key"]][fields[each["target"]]] != each[fields[each["target"]]] for each in body["compare"]):
+    fields = {"VALUE": "value", "MOD": "mod_revision", "CREATE": "create_revision"}
+    if any(keys.get(each["key"], {"create_revision": "0"}).get(fields[each["target"]]) != each[fields[each["target"]]] for each in body["compare"]):
         return {}
     for each in (each["request_put"] for each in body["success"]):
         name, value = (base64.b64decode(each[field]).decode() for field in ("key", "value"))
@@ -73,7 +74,6 @@ print(json.dumps([database.hand_lock(cluster, "one", "two"), *done]))`,
   it.each([
     ['it went on alone', alone],
     ['it waits for a node with a similar name', { sync: { leader: 'one', sync_standby: 'two2' } }],
-    ['it has just taken over from this node', { sync: { leader: 'two', sync_standby: 'one' } }],
     ['commits do not wait', { config: { synchronous_mode: false } }],
     ['commits wait for any of several nodes', { config: { synchronous_mode: 'quorum' } }],
     ['Patroni is paused', { config: { synchronous_mode: true, pause: true } }],
@@ -88,6 +88,17 @@ print(json.dumps([database.hand_lock(cluster, "one", "two"), *done]))`,
     ['a third node takes over', { leader: 'three' }],
   ])('stays where %s between the look and the transaction', async (_, meanwhile) => {
     expect(await take({}, meanwhile)).toEqual(['not ready']);
+  });
+
+  it.each([
+    ['it has the lock, but was not promoted yet', { sync: { leader: 'two', sync_standby: 'one' } }],
+    ['it has not got the lock yet', { leader: null, sync: { leader: 'two', sync_standby: 'one' } }],
+  ])('is taken back in a switchover where %s', async (_, before) => {
+    expect(await take(before)).toEqual(['handed', ...taken]);
+  });
+
+  it('is not taken if it was free, and another node was quicker', async () => {
+    expect(await take({ leader: null }, { leader: 'one' })).toEqual(['not ready']);
   });
 
   it('is not taken from a third node', async () => {
@@ -112,6 +123,17 @@ describe.skipIf(!hasPython)('a node that Corosync has lost', () => {
 database.is_running = lambda address: given[1]
 print(json.dumps([database.replace(cluster, watcher, "one"), *done]))`;
     expect(await python(code, [cib, isRunning])).toEqual(expected);
+  });
+
+  it.each([
+    ['leaves the key sync, though it is not connected', 'two', [true, taken[1], 'wake two']],
+    ['is looked at again while this node has the lock, but is not promoted yet', 'one', [false]],
+  ])('as a standby %s', async (_, leader, expected) => {
+    const code = `database.output, database.rows = lambda *words, **wishes: "<cib/>", lambda text: []
+put("leader", "two")
+put("sync", {"leader": given, "sync_standby": {"one": "two", "two": "one"}[given]})
+print(json.dumps([database.replace(cluster, watcher, "one"), *done]))`;
+    expect(await python(code, leader)).toEqual(expected);
   });
 
   it('counts only with quorum, after it was seen, and once for each loss that was settled', async () => {

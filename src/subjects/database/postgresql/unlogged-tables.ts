@@ -17,19 +17,25 @@ export const judgeUnlogged = (
   if (first === undefined) return [];
   const names = tables.slice(0, 8).map(({ database, table }) => visible(`${database}.${table}`));
   const more = tables.length > 8 ? `, … (${tables.length} in all)` : '';
+  const list = `${names.join(', ')}${more}`;
+  const keep = `If a table is only a cache, mark it: COMMENT ON TABLE ${visible(first.table)} IS 'relais: local'`;
+  if (code === 'check/postgresql-unlogged')
+    return [
+      warning(code, {
+        ...{ place, host: node },
+        message: `The apply makes unlogged tables logged, so that they are replicated: ${list}. Statements on each wait while it is rewritten.`,
+        remedy: keep,
+      }),
+    ];
   // As an argument of psql, a name could be an option or a connection string.
-  const typed = (statement: string): string =>
-    visible(`runuser -u postgres -- env PGDATABASE=${quote(first.database)} psql -c ${quote(statement)}`);
+  const statement = `ALTER TABLE ${first.table} SET LOGGED`;
+  const typed = visible(`runuser -u postgres -- env PGDATABASE=${quote(first.database)} psql -c ${quote(statement)}`);
+  // In `status`, the host of a finding is one that can't take over.
   return [
     warning(code, {
       place,
-      // In `status`, the host of a finding is one that can't take over.
-      ...(code.startsWith('check/') && { host: node }),
-      message: `PostgreSQL does not replicate unlogged tables: ${names.join(', ')}${more} will be empty after each move and failover.`,
-      remedy: [
-        `Where the rows matter, type on ${node} for each: ${typed(`ALTER TABLE ${first.table} SET LOGGED`)}`,
-        `If a table is only a cache, mark it: COMMENT ON TABLE ${visible(first.table)} IS 'relais: local'`,
-      ].join('\n'),
+      message: `Unlogged tables of PostgreSQL could not become logged: ${list} will be empty after each move and failover.`,
+      remedy: `To see why, type on ${node}: ${typed}\n${keep}`,
     }),
   ];
 };

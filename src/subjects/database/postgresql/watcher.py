@@ -73,6 +73,7 @@ class Watcher:
             self.known = self.seen
         if is_new:
             self.changed.set()
+        update_mark(state, is_standby(), lambda: self.cluster.own in complete(read_sync(self.cluster.all_stored())))
         self.notice_restart()
         self.tell(1 if state in ("ready", "promoting") else 0)
         room = int(has_room())
@@ -138,8 +139,11 @@ class Watcher:
     def end_frozen(self):
         """One that hangs can only be killed, and is there again after some seconds;
         the others would wait until its lock ends. Patroni hangs with PostgreSQL.
+        Both may only be slow, as while another node copies the data. A restart would then make that worse.
         """
-        if answers(5 if is_busy() else 2):
+        if not hangs():
+            if is_busy() and self.silent < 10:
+                return
             note("Patroni does not answer: killed, while PostgreSQL runs on")
             output("systemctl", "kill", "--signal=KILL", "--kill-whom=main", "patroni.service")
             # Until Patroni is there again, its server goes on as before.
@@ -207,6 +211,13 @@ class Watcher:
         if time.monotonic() - self.handed_over > 90 or not self.handed_over:
             self.handed_over = time.monotonic()
             subprocess.Popen([PROGRAM, "hand-over"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+
+def is_standby():
+    try:
+        return os.path.exists(f"{data_folder()}/standby.signal")
+    except OSError:
+        return False
 
 
 def renew_php_workers() -> None:

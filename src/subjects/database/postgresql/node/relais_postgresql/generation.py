@@ -98,20 +98,7 @@ def has_gone_back(node: str, keys: Keys) -> bool:
 
 def withdraw(store: Store, keys: Keys, folder: str, read_position: ReadPosition) -> None:
     """Takes the lock and the right to be promoted from this node. Safe to repeat: the number is raised last."""
-    sync = read_sync(keys)
-    changes: list[dict[str, Any]] = []
-    if read_value(keys, "leader") == store.own:
-        changes.append({"request_delete_range": {"key": store.key("leader")}})
-    if store.own in complete(sync):
-        first, *rest = [name for name in complete(sync) if name != store.own] or [NOBODY]
-        text = json.dumps({**sync, "leader": first, "sync_standby": ",".join(rest) or None}, separators=(",", ":"))
-        changes.append({"request_put": {"key": store.key("sync"), "value": encoded(text)}})
-    unchanged = [
-        {"key": store.key(name), "target": "MOD", "result": "EQUAL", "mod_revision": keys[name]["mod_revision"]}
-        for name in ("leader", "sync")
-        if name in keys
-    ]
-    if changes and not store.store("txn", {"compare": unchanged, "success": changes}).get("succeeded"):
+    if not remove_from_sync(store, keys, store.own):
         raise OSError("another node has changed its note at the same moment")
     was_primary = is_primary(folder) or bool(read_file(GENERATION).get("primary"))
     if was_primary and not is_forked():
@@ -123,6 +110,24 @@ def withdraw(store: Store, keys: Keys, folder: str, read_position: ReadPosition)
     write_text(GENERATION, json.dumps({"number": read_noted(store.own, keys)}))
     syslog.openlog("relais", 0, syslog.LOG_DAEMON)
     syslog.syslog(syslog.LOG_WARNING, "The disk of PostgreSQL went back to an older state: this node lacks writes")
+
+
+def remove_from_sync(store: Store, keys: Keys, node: str) -> bool:
+    """Also takes its lock. Returns False if these keys have changed meanwhile."""
+    sync = read_sync(keys)
+    changes: list[dict[str, Any]] = []
+    if read_value(keys, "leader") == node:
+        changes.append({"request_delete_range": {"key": store.key("leader")}})
+    if node in complete(sync):
+        first, *rest = [name for name in complete(sync) if name != node] or [NOBODY]
+        text = json.dumps({**sync, "leader": first, "sync_standby": ",".join(rest) or None}, separators=(",", ":"))
+        changes.append({"request_put": {"key": store.key("sync"), "value": encoded(text)}})
+    unchanged = [
+        {"key": store.key(name), "target": "MOD", "result": "EQUAL", "mod_revision": keys[name]["mod_revision"]}
+        for name in ("leader", "sync")
+        if name in keys
+    ]
+    return not changes or bool(store.store("txn", {"compare": unchanged, "success": changes}).get("succeeded"))
 
 
 def is_forked() -> bool:

@@ -79,15 +79,3 @@ def wait_for_shutdown(data_folder: str, is_over: Callable[[], bool]) -> None:
                 if "stopping" in map(str.strip, file):
                     return
             time.sleep(0.01)
-
-
-def wait_for_stop(data_folder: str, is_over: Callable[[], bool]) -> bool:
-    """Returns whether the server has stopped in order. It removes this file last, when the standbys have all its log.
-
-    After a crash the file stays.
-    """
-    while not is_over():
-        if not os.path.exists(f"{data_folder}/postmaster.pid"):
-            return True
-        time.sleep(0.01)
-    return False

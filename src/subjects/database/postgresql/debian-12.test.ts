@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
 
 const prepare = `
-import importlib.machinery, importlib.util, sys, types
+import sys, types
 from types import SimpleNamespace as Value
 
 class Retry:
@@ -13,6 +13,7 @@ class Retry:
     __call__ = lambda self, work, *words, retry=None: work(*words)
 
 class Etcd3:
+    _update_leader = None
     _retry, leader_path, _name = Retry(), "leader", "one"
     def _do_refresh_lease(self, force): self._lease = self.granted
     def _run_and_handle_exceptions(self, work, *words, retry): return retry(work, *words)
@@ -27,8 +28,6 @@ class PatroniEtcd3Client:
         return {"succeeded": True}
 
 class Ha:
-    is_paused = lambda self: False
-    is_healthiest_node = lambda self: True
     is_synchronous_mode = lambda self: True
     def process_sync_replication(self): self.dcs.asked.append("as before")
 
@@ -47,14 +46,15 @@ module("patroni.dcs.etcd3", Etcd3=Etcd3, Etcd3Error=Exception, PatroniEtcd3Clien
 module("patroni.ha", Ha=Ha)
 module("patroni.postgresql")
 module("patroni.postgresql.config", ConfigHandler=ConfigHandler)
-spec = importlib.util.spec_from_file_location("run_patroni", sys.argv[1])
-program = importlib.util.module_from_spec(spec)
+module("patroni.postgresql.sync", parse_sync_standby_names=lambda names: {"members": names.split()})
 sys.dont_write_bytecode = True
-spec.loader.exec_module(program)
-program.correct()
+sys.path.insert(0, sys.argv[1])
+from relais_postgresql import debian_12
+debian_12.correct_lock()
+debian_12.correct_synchronous_mode()
 `;
 
-const python = startPython(prepare, path.join(import.meta.dirname, 'run-patroni.py'));
+const python = startPython(prepare, path.join(import.meta.dirname, 'node'));
 
 it.skipIf(!hasPython)('a node that was frozen does not take the lock from the one that has taken over', async () => {
   const cases = [
@@ -75,25 +75,6 @@ print(json.dumps(found))`,
     cases,
   );
   expect(seen).toEqual(cases.map(({ expected }) => expected));
-});
-
-it.skipIf(!hasPython)('a node that still accepts writes takes a free lock only if it has every write', async () => {
-  const seen = await python(
-    `found = []
-for complete, is_leader in given:
-    node = Ha()
-    node.state_handler = Value(name="one", is_leader=lambda: is_leader)
-    node.cluster = Value(sync=Value(is_empty=not complete, matches=lambda name: name in complete))
-    found.append(node.is_healthiest_node())
-print(json.dumps(found))`,
-    [
-      [['one', 'two'], true],
-      [[], true],
-      [['two'], true],
-      [['two'], false],
-    ],
-  );
-  expect(seen).toEqual([true, true, false, true]);
 });
 
 it.skipIf(!hasPython)('a server that runs on while Patroni starts goes on waiting for the other node', async () => {
@@ -119,24 +100,28 @@ print(json.dumps(found))`,
   expect(seen).toEqual([{ synchronous_standby_names: '"lan-slave"' }, {}, {}, {}, {}, {}, {}, {}]);
 });
 
-it.skipIf(!hasPython)('the store names no node as complete for which the server does not wait', async () => {
+it.skipIf(!hasPython)('the store and the server agree on the nodes for which commits wait', async () => {
   const seen = await python(
     `found = []
-for leader, complete, names in given:
+for leader, complete, names, connected in given:
     node = Ha()
     asked = []
-    node.cluster = Value(sync=Value(is_empty=leader is None, members=complete, index=7))
-    node.state_handler = Value(name="one", synchronous_standby_names=lambda: names)
+    node.cluster = Value(sync=Value(leader=leader, is_empty=leader is None, members=complete, index=7))
+    node.state_handler = Value(name="one", synchronous_standby_names=lambda: names,
+        pg_stat_replication=lambda: [{"application_name": name} for name in connected],
+        sync_handler=Value(set_synchronous_standby_names=lambda names: asked.append(["waits for", *names])))
     node.dcs = Value(asked=asked, write_sync_state=lambda *words, index: asked.append([*words, index]))
     node.process_sync_replication()
     found += asked
 print(json.dumps(found))`,
     [
-      ['one', ['two'], ''],
-      [null, [], 'two'],
-      ['one', ['two'], 'two'],
-      ['one', [], ''],
+      ['one', ['two'], '', []],
+      [null, [], 'two', []],
+      ['one', ['two'], 'two', []],
+      ['one', [], '', []],
+      ['one', [], 'two', ['two']],
+      ['one', [], 'two', []],
     ],
   );
-  expect(seen).toEqual([['one', null, 7], ['one', null, 7], 'as before', 'as before']);
+  expect(seen).toEqual([['one', null, 7], ['one', null, 7], 'as before', 'as before', 'as before', ['waits for']]);
 });
