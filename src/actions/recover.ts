@@ -6,6 +6,7 @@ import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { acceptsLogin } from '../hosts/accepts-login.ts';
 import type { Host } from '../hosts/host.ts';
 import { databasesIn, enginesOf, wentBack } from '../subjects/database-engines.ts';
+import { recoveries } from '../subjects/subject-list.ts';
 import type { Failure } from '../work/forget-failure.ts';
 import { awaitPacemaker, forgetFailures, isStillTried } from '../work/forget-failures.ts';
 import type { ClusterStatus, QuorumStatus } from '../work/status/cluster-status.ts';
@@ -21,9 +22,9 @@ export interface LostNode {
   readonly node: string;
   /**
    * unclean: no node takes over until it is known to be off. unseen: the other nodes start nothing until they have seen it once.
-   * no quorum: the majority is lost, so the remaining nodes have stopped their services. database: it may have newer data than the others.
+   * no quorum: the majority is lost, so the remaining nodes have stopped their services. database, files: it may have newer data than the others.
    */
-  readonly why: 'unclean' | 'unseen' | 'no quorum' | 'database';
+  readonly why: 'unclean' | 'unseen' | 'no quorum' | 'database' | 'files';
 }
 
 export interface Recovery {
@@ -51,7 +52,8 @@ export const lostNodes = (
     arbiter,
     viewOf,
     ...shown
-  }: Pick<ClusterStatus, 'nodes' | 'quorum' | 'arbiter' | 'viewOf' | 'database' | 'secondDatabase'>,
+  }: Pick<ClusterStatus, 'nodes' | 'quorum' | 'arbiter' | 'viewOf' | 'database' | 'secondDatabase'> &
+    Partial<Pick<ClusterStatus, 'findings'>>,
   vote?: LostVote,
 ): readonly LostNode[] => {
   // Corosync needs the arbiter's vote as long as its configuration names one, so only an apply can help.
@@ -61,7 +63,8 @@ export const lostNodes = (
     if (state === 'unclean') return [{ node, why: short ?? 'unclean' }];
     const isGone = (state === 'offline' || state === 'unknown') && ssh !== 'reached';
     if (isGone && short !== undefined) return [{ node, why: short }];
-    return isGone && (waitingEngines(shown).length > 0 || vote !== undefined) ? [{ node, why: 'database' }] : [];
+    if (isGone && (waitingEngines(shown).length > 0 || vote !== undefined)) return [{ node, why: 'database' }];
+    return isGone && findBehind(shown).length > 0 ? [{ node, why: 'files' }] : [];
   });
 };
 
@@ -72,6 +75,14 @@ export const waitingEngines = (status: Pick<ClusterStatus, 'database' | 'secondD
       ({ writesOn, nodes }) => writesOn === undefined && nodes.some(({ state }) => /^(waiting|damaged)$/.test(state)),
     )
     .map(({ engine }) => engine);
+
+/** Returns the findings which say that no running node is known to have the newest files and sessions. */
+export const findBehind = ({ findings = [] }: Partial<Pick<ClusterStatus, 'findings'>>): readonly Diagnostic[] =>
+  findings.filter((finding) => recoveries.some(({ code }) => code === finding.code));
+
+/** The same with all nodes there, so that none has to be confirmed as off. */
+export const areAllBehind = (status: Pick<ClusterStatus, 'findings' | 'nodes'>): boolean =>
+  findBehind(status).length > 0 && status.nodes.every(({ state }) => !/^(offline|unclean|unknown)$/.test(state));
 
 /** The only node with the newest rows has lost them. */
 export const hasGoneBack = ({ findings }: Pick<ClusterStatus, 'findings'>): boolean =>
@@ -92,11 +103,31 @@ export const continueWithRemaining = async (
   const faults = lost.length === 0 ? [] : [...(await confirmOff(recovery, open.hosts, config))];
   if (faults.length > 0) return faults;
   const hosts = [...open.hosts.values()].filter(({ name }) => !lost.some(({ node }) => node === name));
+  if (lost.length > 0 || areAllBehind(status)) faults.push(...(await chooseFiles(hosts, status, config)));
   const waiting = lost.length > 0 ? waitingEngines(status) : hasGoneBack(status) ? ['postgresql'] : [];
   for (const engine of enginesOf(config))
     if (waiting.includes(engine.name) || (vote !== undefined && engine.lostVote !== undefined))
       faults.push(...(await continueDatabase(engine, { hosts, vote, onNewest }, config, context)));
   return faults;
+};
+
+/** The node itself does nothing if it, or another member, is current. A lost node that returns adds its files. */
+const chooseFiles = async (
+  hosts: readonly Host[],
+  status: ClusterStatus,
+  config: ClusterConfig,
+): Promise<readonly Diagnostic[]> => {
+  const names = [...findBehind(status).map(({ host }) => host), status.viewOf];
+  const host = names.flatMap((node) => hosts.find(({ name }) => name === node) ?? [])[0];
+  if (host === undefined) return [];
+  for (const choose of recoveries.flatMap((each) => each.choose(config))) {
+    const { exitCode, stderr } = await host.run(withTimeout(choose, 60_000));
+    if (exitCode === 0) continue;
+    const message = `${host.name} did not go on with its own files and sessions.`;
+    const remedy = 'To see the state of the cluster: relais status';
+    return [fault('recover/files', { host: host.name, message, remedy, detail: stderr.trim().slice(-500) })];
+  }
+  return [];
 };
 
 /** Refuses when a lost node still answers: then two nodes would have the address. */

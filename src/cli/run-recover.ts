@@ -1,7 +1,9 @@
 /** Runs `relais recover`: confirms to the cluster that a lost node is off, or clears failures. */
 import { setTimeout as pass } from 'node:timers/promises';
 import {
+  areAllBehind,
   continueWithRemaining,
+  findBehind,
   findLostNodes,
   hasGoneBack,
   type LostNode,
@@ -41,7 +43,7 @@ export const runRecover = async (file: string, { off }: RecoverFlags, cliContext
     printDiagnostics([arbiterIsNew(config)], cliContext);
     return cliContext.exit(1);
   }
-  if (lost.length === 0 && vote === undefined && !hasGoneBack(status)) {
+  if (lost.length === 0 && vote === undefined && !hasGoneBack(status) && !areAllBehind(status)) {
     // Without quorum, Pacemaker starts nothing.
     const tried = status.quorum?.quorate === 'no' ? [] : await tryAgain(status, config, cliContext);
     if (tried.length > 0) {
@@ -81,6 +83,8 @@ const arbiterIsNew = ({ arbiter }: ClusterConfig) =>
 
 /** With --off, too: nobody gives up data without knowing it. */
 const sayWhatIsLost = ({ lost, status, vote }: Recovery, cliContext: CliContext): void => {
+  for (const { message } of findBehind(status))
+    cliContext.err(`${message} What it lacks will be missing on the site, and jobs may run again.\n`);
   const waits = status.findings.flatMap(({ code, message }) => (code === 'status/database-no-writes' ? message : []));
   if (lost.length === 0 || waits.length === 0 || (vote === undefined && waitingEngines(status).length === 0)) return;
   const names = lost.map(({ node }) => node).join(' and ');
@@ -92,6 +96,7 @@ const why = {
   unseen: 'has not been seen since the cluster started, so no service has been started yet',
   'no quorum': 'is lost, and the majority with it, so no service runs',
   database: 'may have newer data than the other nodes, so the database accepts no changes',
+  files: 'may have newer files and sessions than the other nodes, so sites with data answer HTTP 503',
 } as const;
 
 const isOff = async (

@@ -1,5 +1,5 @@
 /**
- * A subject's part in the commands that follow its installation. Only `beforeReboot` is optional: "nothing" is an answer that has to be written down.
+ * A subject's part in the commands that follow its installation. Only `beforeReboot` and `recovery` are optional: "nothing" is an answer that has to be written down.
  * test/lifecycle.test.ts compares the answers with what the subjects install, and prints them in docs/daily-work.md.
  */
 import { type Command, withTimeout } from '../command/command.ts';
@@ -20,6 +20,8 @@ export interface Lifecycle {
   readonly beforeMove: BeforeMove | 'nothing';
   /** For `reboot` and `upgrade`: runs on a node without services, before it restarts. */
   readonly beforeReboot?: (config: ClusterConfig) => readonly { readonly title: string; readonly command: Command }[];
+  /** For `recover`: the code of its finding that waits for an admin, and the command with which a node goes on without the lost ones. */
+  readonly recovery?: { readonly code: string; readonly choose: (config: ClusterConfig) => readonly Command[] };
   /** For `rotate-key`. */
   readonly newKeys: NewKeys | 'nothing';
   /** For `leave`. `ends`: only a cluster needs it, so nobody has to be told. */

@@ -7,6 +7,7 @@ import type { ClusterConfig } from '../config/cluster-config.ts';
 import { address } from './address/address.ts';
 import { arbiter } from './arbiter/arbiter.ts';
 import { stacks } from './compose/stacks.ts';
+import { current } from './current/current.ts';
 import { backups } from './database/backups/backups.ts';
 import { database } from './database/database.ts';
 import { door } from './door/door.ts';
@@ -72,6 +73,8 @@ const byName = {
   setAside,
   due,
   jobs,
+  // After the copies that it looks at.
+  current,
   workers,
   stacks,
   migrations,
@@ -91,6 +94,8 @@ export const subjects: readonly Subject[] = Object.values(byName);
 export const statusParts: readonly StatusPart[] = subjects.flatMap(({ status }) =>
   status === 'nothing' ? [] : status,
 );
+
+export const recoveries = subjects.flatMap(({ recovery }) => recovery ?? []);
 
 /** The cluster places resources in this order: a server first, then the address that needs it. */
 export const serversFirst: readonly Subject[] = [websites, ...subjects.filter((subject) => subject !== websites)];

@@ -9,6 +9,7 @@ export const recover: Verb = (program, cliContext) => {
     .description(
       'A node is lost and could not be switched off, or was not seen since the cluster started: nothing takes over, because that node may still run. ' +
         'recover asks whether the node is really off, checks that it does not answer, confirms this to the cluster, and waits until the services are back.\n\n' +
+        'The node with the newest rows or files is lost, so the other one answers HTTP 503: recover asks the same, and lets it go on with the data that it has.\n\n' +
         'Pacemaker gave up a resource after failures, or blocked one that it could not stop: recover clears the failures, so that Pacemaker tries again. Fix the cause first: relais status shows it.',
     )
     .argument('[file]', 'the file; - is standard input', 'relais.yaml')

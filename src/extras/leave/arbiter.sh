@@ -1,6 +1,6 @@
 # Takes one cluster off its arbiter, which may serve others. $1 the cluster's name. Packages stay.
 cluster=$1
-for unit in "relais-garbd-$cluster.service" "relais-etcd-$cluster.service"; do
+for unit in "relais-garbd-$cluster.service" "relais-etcd-$cluster.service" "relais-current-$cluster.service"; do
   [ -e "/etc/systemd/system/$unit" ] || continue
   systemctl --quiet disable "$unit"
   systemctl kill --signal=KILL "$unit" 2>/dev/null
@@ -9,6 +9,7 @@ for unit in "relais-garbd-$cluster.service" "relais-etcd-$cluster.service"; do
 done
 rm -rf "/etc/relais/database/$cluster" "/etc/relais/database/$cluster"+* "/var/lib/relais-garbd/$cluster" \
   "/var/lib/private/relais-garbd/$cluster" "/var/lib/relais-etcd/$cluster" \
+  "/etc/relais/current/$cluster" "/var/lib/relais-current/$cluster" \
   "/etc/corosync/qnetd/nssdb/cluster-$cluster.crt"
 systemctl daemon-reload
 
@@ -27,4 +28,5 @@ if ! ls /etc/systemd/system/relais-* >/dev/null 2>&1 && [ ! -e /var/lib/relais/a
   rm -rf /etc/relais /usr/local/lib/relais /var/lib/relais
 fi
 rmdir /var/lib/relais-garbd /var/lib/private/relais-garbd /var/lib/relais-etcd 2>/dev/null
+rmdir /var/lib/relais-current /run/relais-current 2>/dev/null
 exit 0

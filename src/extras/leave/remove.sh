@@ -14,7 +14,7 @@ rm -rf /etc/corosync/authkey /etc/corosync/authkey.* /etc/corosync/corosync.conf
 
 rm -f /etc/apt/apt.conf.d/52relais /etc/needrestart/conf.d/relais.conf \
   /etc/mysql/mariadb.conf.d/70-relais.cnf /etc/patroni/config.yml \
-  /var/lib/prometheus/node-exporter/relais.prom
+  /etc/tmpfiles.d/relais-current.conf /var/lib/prometheus/node-exporter/relais.prom
 for agent in /usr/sbin/fence_ipmi /usr/sbin/fence_shelly; do
   ! grep -qs 'Made by relais' "$agent" || rm -f "$agent"
 done

@@ -4,7 +4,7 @@ import type { SiteConfig } from '../../config/site-config.ts';
 import { servesUploads } from '../hand-over/gates.ts';
 import { isVisitor } from '../visitors/servers.ts';
 
-const marksFolder = '/run/relais-behind';
+export const marksFolder = '/run/relais-behind';
 
 /** `files` also stands for sessions, Valkey and the record of jobs. The watcher of each database writes the other two. */
 export type Mark = 'files' | 'mariadb' | 'postgresql';

@@ -12,9 +12,9 @@ export const keyFolder = '/etc/relais/node-key';
 
 export const keyFiles = ['node.key', 'node.pem', 'purpose'] as const;
 
-const program = programText(import.meta.url, './make-key.sh');
+export const makeKeyText = programText(import.meta.url, './make-key.sh');
 
-export const makeKey = (folder: string): Command => script(program, folder);
+export const makeKey = (folder: string): Command => script(makeKeyText, folder);
 
 /** Undefined if nothing in the file needs the key. */
 export const placeOf = (config: ClusterConfig): Place | undefined =>

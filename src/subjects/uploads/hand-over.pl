@@ -194,6 +194,22 @@ sub are_lost {
 # ---- The steps of a hand-over ----
 my $address = $ENV{OCF_RESKEY_ip} // '';
 
+sub text_of { open my $in, '<', $_[0] or return ''; local $/; return scalar(<$in>) // '' }
+
+# Whether the next node refuses visitors until it has caught up: relais_current/service.py.
+sub is_next_behind {
+    my $state = eval { JSON::PP::decode_json(text_of('/run/relais-current/state')) } or return 0;
+    return scalar grep { $_ eq ($ENV{RELAIS_MOVE_TO} // '') } @{ $state->{behind} };
+}
+
+# A node that has just returned fetches nothing until it has compared its folders. Visitors need not wait for that if
+# this node has served none, or if the next one refuses them anyway, and starts no program on old files.
+sub is_wait_useless {
+    my $is_useless = text_of('/run/relais-behind/files') =~ /outdated/
+        || is_next_behind() && text_of("/etc/relais/moves/$address.json") !~ /"kind":"exclusive"/;
+    return $is_useless && `systemctl is-system-running` !~ /stopping/;
+}
+
 # Snapshots and files of these services go to the others. Each owner has a process, because visitors wait for all.
 # With a limit of 0, the snapshots are only taken.
 sub hand_over {
@@ -242,7 +258,9 @@ sub hand_over_user {
 sub send_most {
     my @services = own_services(@_) or return;
     note_leaving();
-    hand_over('take', 30, @services);
+    my $began = time;
+    sleep 0.2 while is_next_behind() && time < $began + 30;
+    hand_over('take', $began + 31 - time, @services);
     note_step('sent', @services);
     return;
 }
@@ -256,7 +274,7 @@ sub leave {
     hand_over('take', 0, @services) if last_step(@services) eq '';
     # First, because `left` has to allow writes again even if this process is killed.
     note_step('released', @services);
-    hand_over('last', 60, @services);
+    hand_over('last', is_wait_useless() ? 0.1 : 60, @services);
     return;
 }
 

@@ -1,6 +1,15 @@
 /** The agent itself, with a systemd and a cluster that are files of the test. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
@@ -31,7 +40,8 @@ beforeEach(() => {
   const text = workerAgent
     .replace(workersFolder, at('run'))
     .replaceAll('/usr/local/lib/relais', folder)
-    .replaceAll('/run/relais-work-', at('work-'));
+    .replaceAll('/run/relais-work-', at('work-'))
+    .replace('/run/relais-behind', at('behind'));
   writeFileSync(at('worker'), text, { mode: 0o755 });
   for (const [name, body] of Object.entries(tools)) writeFileSync(at(name), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
   bring('1');
@@ -61,6 +71,16 @@ it('restarts the worker for a new version, and for nothing else', () => {
   call('monitor');
   bring('2');
   expect([call('monitor'), call('prove'), linesOf('done')]).toEqual([0, 0, ['start', 'restart']]);
+});
+
+it('does not start the worker on a node that may lack data', () => {
+  call('stop');
+  mkdirSync(at('behind'));
+  writeFileSync(at('behind/files'), '');
+  expect([call('start'), call('monitor'), linesOf('done')]).toEqual([0, 0, ['start']]);
+  rmSync(at('behind/files'));
+  call('monitor');
+  expect(linesOf('done')).toEqual(['start', 'start']);
 });
 
 it('keeps failures from Pacemaker, and sends one notice when they begin and one when they are over', () => {

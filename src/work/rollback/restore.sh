@@ -134,6 +134,10 @@ enabling() {
     masked,*) systemctl --quiet mask -- "$name" || failed=1 ;;
     disabled,enabled | not-found,enabled) systemctl --quiet disable -- "$name" || failed=1 ;;
   esac
+  # It has stopped already. Its mark would keep the jobs from running.
+  case $name,${state%,*} in
+    relais-current.service,not-found) rm -f /run/relais-behind/files; nft delete table inet relais_behind 2>/dev/null ;;
+  esac
 }
 
 # ---- The firewall ----

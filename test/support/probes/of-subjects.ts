@@ -53,6 +53,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   packaged: [wordpress],
   tls: [certificate],
   setAside: 'no data',
+  current: 'no data',
   due: 'no data',
   jobs: [jobs],
   workers: [worker],
