@@ -29,6 +29,8 @@ interface Servers {
   readonly on: (server: Server, script: string, input?: string) => Promise<string>;
   /** Runs statements, after the server has applied all that the other node has committed. */
   readonly sql: (server: Server, statements: string) => Promise<string>;
+  /** Runs the watcher of both nodes during the work. Each hears that the other one accepts writes. */
+  readonly watchWhile: (work: () => Promise<void>) => Promise<void>;
 }
 
 const servers = ['plain', 'one', 'two'] as const;
@@ -48,6 +50,11 @@ setsid -f setpriv --reuid=mysql --regid=mysql --clear-groups mariadbd --port=${3
   ${server === 'one' ? '--wsrep-new-cluster' : ''} >/var/log/mariadbd.log 2>&1
 for turn in $(seq 300); do mariadb -e 'CREATE DATABASE IF NOT EXISTS relais' 2>/dev/null && exit; sleep 1; done
 tail -n 30 /var/log/mariadbd.log; exit 1`;
+
+const startWatcher = `mkdir -p /tmp/bin /var/lib/relais; echo none >/run/relais-database.started
+echo 'echo host=\\"other\\" value=\\"1\\"' >/tmp/bin/attrd_updater; chmod +x /tmp/bin/*; rm -f /run/relais-database.json
+PATH=/tmp/bin:$PATH setsid /usr/local/lib/relais/database watch >/var/log/watch.log 2>&1 & echo $!
+until grep -qs ready /run/relais-database.json; do sleep 0.2; done`;
 
 /** With RELAIS_KEEP_LAB=WORD, the containers stay, and are used again with the current programs. */
 const kept = process.env.RELAIS_KEEP_LAB;
@@ -110,5 +117,14 @@ export const galeraServers = (debian: DebianRelease): Servers => {
     on,
     sql: (server, statements) =>
       on(server, 'mariadb -NB --default-character-set=utf8mb4', `SET wsrep_sync_wait = 15;\n${statements}`),
+    watchWhile: async (work) => {
+      const nodes = ['one', 'two'] as const;
+      const pids = await Promise.all(nodes.map((node) => on(node, startWatcher)));
+      try {
+        await work();
+      } finally {
+        await Promise.all(nodes.map((node, at) => on(node, `kill -9 -${pids[at]}; rm -f /run/relais-database.json`)));
+      }
+    },
   };
 };

@@ -9,7 +9,9 @@ export const tables: Verb = (program, cliContext) => {
   const parent = program
     .command('tables')
     .summary('convert MariaDB tables to InnoDB, or compare the nodes')
-    .description('MariaDB replicates only InnoDB safely. Rows of MyISAM, Aria and MEMORY tables can stay on one node.');
+    .description(
+      'MariaDB replicates only InnoDB safely, so the nodes convert other tables automatically. This is for those that they have to leave.',
+    );
   const verb = (name: 'convert' | 'compare', summary: string, description: string) =>
     parent
       .command(name)

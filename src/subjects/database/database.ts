@@ -23,7 +23,7 @@ import { standalone } from './standalone.ts';
 import { status } from './status.ts';
 
 /**
- * Stronger than all else that speaks for a node; not a must, since pages that only read go on where no node accepts writes. A server that does not run
+ * Stronger than all else that speaks for a node; not a must, since pages without the database go on where no node accepts writes. A server that does not run
  * there keeps the address away all the same.
  */
 const readyScore = '2000';

@@ -64,6 +64,7 @@ export const status: StatusPart = {
       ],
       ['status/database-differs', 'the [comparison](databases.md#compare-the-nodes) found different rows on the nodes'],
       ['status/database-time-zones', 'MariaDB knows the names of time zones on one node only'],
+      ['status/database-upgrade', '`mariadb-upgrade` fails on a node, and is repeated'],
       ['status/database-memory', 'the database was killed, because memory ran out'],
       ['status/database-copying', 'a node is catching up, and can’t take over yet'],
       ['status/database-stopped status/database-silent', 'the database is down on one node'],

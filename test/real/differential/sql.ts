@@ -39,7 +39,7 @@ export const expectSameRows = (scene: Scene): Promise<void> =>
     /INTO `orders`/,
   );
 
-/** As a plugin does, long after the apply. */
+/** As a plugin does, long after the apply. Returns when the nodes have converted the tables. */
 export const insertIntoMyisam = async (scene: Scene, serving: string): Promise<void> => {
   const plugin = `<?php $db = new mysqli('localhost', 'root', '', 'shop');
 foreach (['MyISAM', 'Aria'] as $engine) {
@@ -47,19 +47,19 @@ foreach (['MyISAM', 'Aria'] as $engine) {
   $db->execute_query("INSERT INTO in_$engine (v) VALUES (?)", ['an order']);
 }`;
   await runOnBoth(scene, serving, runPhp, plugin);
+  const engines = `mariadb -Ne "SELECT engine FROM information_schema.tables WHERE table_name RLIKE '^in_(My|Aria)'"`;
+  for (const node of scene.nodes)
+    await vi.waitFor(
+      async () => expect(await scene.admin.on(node, engines)).toBe('InnoDB\nInnoDB'),
+      patiently(120_000),
+    );
 };
 
-/** The admin types the remedy only if relais refuses the move. */
 export const moveWithMyisam = async (scene: Scene): Promise<void> => {
-  const { run, relais, serving } = scene.admin;
+  const { relais, serving } = scene.admin;
   const from = await serving();
   await insertIntoMyisam(scene, from);
-  const { exitCode, stderr } = await run('move', '--yes');
-  if (exitCode !== 0) {
-    expect(stderr).toMatch(/shop\.in_MyISAM.*relais\s+tables\s+convert/s);
-    await relais('tables', 'convert', '--yes');
-    await relais('move', '--yes');
-  }
+  await relais('move', '--yes');
   expect(await serving()).not.toBe(from);
   await expectSameRows(scene);
 };

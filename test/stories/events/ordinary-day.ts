@@ -19,7 +19,7 @@ export const liveOrdinaryDay = async (scene: Scene): Promise<void> => {
   await playRandomStatements(scene, active);
   await insertIntoMyisam(scene, active);
   await admin.relais('tables', 'convert', '--yes', '--dry-run');
-  expect(await admin.relais('tables', 'convert', '--yes')).toContain('is InnoDB');
+  await admin.relais('tables', 'convert', '--yes');
   await expectSameRows(scene);
 
   // What `systemctl reload nftables` runs. Debian's file deletes all rules, podman's included.

@@ -24,6 +24,8 @@ const causesSchema = z.object({
   mostConnections: z.object({ account: z.string(), count: z.number(), idle: z.number() }).optional(),
   /** Seconds since 1970. */
   killedForMemory: z.number().optional(),
+  /** The error of the last mariadb-upgrade. */
+  upgradeFails: z.string().optional(),
   /** The rows of mysql.time_zone_name. */
   timeZones: z.number().optional(),
 });
@@ -32,11 +34,12 @@ export const causesOf = (seen: SeenOnNode): z.output<typeof causesSchema> => cau
 
 export const causeFindings = (seen: readonly SeenOnNode[], place: Place): readonly Diagnostic[] => [
   ...seen.flatMap((one) => {
-    const { locks = [], applying, killedForMemory } = causesOf(one);
+    const { locks = [], applying, killedForMemory, upgradeFails } = causesOf(one);
     const server = { engine: 'MariaDB', node: one.node, place };
     return [
       ...locks.map((lock) => holdsLock(lock, server, `${askSql} 'KILL ${lock.pid}'`)),
       ...(applying === undefined ? [] : [stillApplies(applying, one, place)]),
+      ...(upgradeFails === undefined ? [] : [notUpgraded(upgradeFails, one, place)]),
       ...(killedForMemory === undefined
         ? []
         : [wasKilled(killedForMemory, server, 'innodb_buffer_pool_size in /etc/mysql/mariadb.conf.d/80-own.cnf')]),
@@ -44,6 +47,13 @@ export const causeFindings = (seen: readonly SeenOnNode[], place: Place): readon
   }),
   ...lackTimeZones(seen, place),
 ];
+
+const notUpgraded = (why: string, { node }: SeenOnNode, place: Place): Diagnostic =>
+  warning('status/database-upgrade', {
+    ...{ host: node, place },
+    message: `mariadb-upgrade fails on ${node}, so its tables may be only half upgraded: ${visible(why)}.`,
+    remedy: `It is repeated automatically. If this stays, read its whole output on ${node}: cat /run/relais-database.upgrade`,
+  });
 
 const stillApplies = (
   { database, table, seconds, holdsUpOthers, keyless }: z.output<typeof applyingSchema>,

@@ -125,3 +125,12 @@ it('loads the time zones on a member that lacks them', () => {
   const steps = stepsOf(machine('one', member), machine('two', { ...member, lacksTimeZones: true }));
   expect(steps.map(({ id }) => id)).toEqual(['two/database time zones']);
 });
+
+it('converts the tables of a running cluster before its restarts, and leaves them to the nodes otherwise', () => {
+  const withTable = { ...member, unsafeTables: ['shop/notes'] };
+  const released = { ...withTable, started: { configuration: 'old', keys: 'k' } };
+  const nodes = [machine('one', { ...released, isServing: true }), machine('two', released)];
+  expect(doneTo(nodes)).toEqual(['one convert', 'two restart', 'one restart']);
+  expect(groupChanges(nodes, { isIncomplete: false })[0]?.difference.title).toContain('InnoDB for shop.notes');
+  expect(doneTo([machine('one', withTable), machine('two', withTable)])).toEqual([]);
+});

@@ -35,6 +35,7 @@ export const groupChanges = (machines: readonly Machine[], state: GroupState): r
     ...machines
       .filter(({ element, seen }) => element.part === 'vote' && !isCurrent(element, seen))
       .map((arbiter) => voteChange(arbiter, nodes)),
+    ...convertTogether(nodes, state),
     // The address moves once where the node that holds it is the last.
     ...nodes
       .toSorted((one, other) => Number(one.seen.isServing) - Number(other.seen.isServing))
@@ -108,7 +109,7 @@ const keysChange = (machines: readonly Machine[]): Change | undefined => {
 /** A copy of a large database takes hours; the program gives up by itself where nothing moves. */
 const longestMs = 24 * 3_600_000;
 
-const run = (named: Named, verb: 'begin' | 'join' | 'restart', ...words: readonly string[]): Command =>
+const run = (named: Named, verb: 'begin' | 'convert' | 'join' | 'restart', ...words: readonly string[]): Command =>
   withTimeout(command(programOf(named), verb, ...words), longestMs);
 
 export const restartServer = (named: Named): Command => run(named, 'restart');
@@ -168,9 +169,7 @@ const timeZonesChange = (node: Machine): Change =>
 const convertChanges = (first: Machine): readonly Change[] => {
   const { unsafeTables: files = [], isRunning, started } = first.seen;
   if (files.length === 0 || !isRunning || started.configuration !== '') return [];
-  const names = files.map((file) =>
-    file.replace('/', '.').replace(/@([\da-f]{4})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 16))),
-  );
+  const names = files.map(tableName);
   return [
     changeOf(first, {
       part: 'tables',
@@ -182,6 +181,35 @@ const convertChanges = (first: Machine): readonly Change[] => {
         of: 'cluster',
         effect: 'interrupted',
         says: `visitors wait while MariaDB converts ${list(names)} to InnoDB`,
+      },
+    }),
+  ];
+};
+
+const tableName = (file: string): string =>
+  file.replace('/', '.').replace(/@([\da-f]{4})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 16)));
+
+/**
+ * The nodes convert tables by themselves, as soon as they have the program for it. So tables are a difference only before a restart, which needs them
+ * converted: otherwise an installer that runs during an apply would make it fail.
+ */
+const convertTogether = (nodes: readonly Machine[], { isIncomplete }: GroupState): readonly Change[] => {
+  const names = [...new Set(nodes.flatMap(({ seen }) => seen.unsafeTables ?? []))].map(tableName);
+  const node = nodes.find(({ seen }) => seen.isServing) ?? nodes[0];
+  const isWhole = !isIncomplete && nodes.every(({ seen }) => isMember(seen));
+  if (node === undefined || names.length === 0 || !isWhole) return [];
+  if (nodes.every(({ element, seen }) => isCurrent(element, seen))) return [];
+  return [
+    changeOf(node, {
+      part: 'tables',
+      change: 'change',
+      says: `MariaDB: InnoDB for ${list(names)}, after a backup`,
+      title: `convert ${count(names.length, 'table')} to InnoDB`,
+      commands: [run(node.element, 'convert')],
+      serviceImpact: {
+        of: 'cluster',
+        effect: 'unnoticed',
+        says: `statements that use ${list(names)} wait while MariaDB converts that table to InnoDB`,
       },
     }),
   ];

@@ -1,7 +1,7 @@
 /** Configuration of MariaDB on each node and of garbd on the arbiter. The three are one group: Galera keeps the data, and decides who may write. */
 import { createHash } from 'node:crypto';
 import type { ArbiterConfig, ClusterConfig, NodeConfig } from '../../../config/cluster-config.ts';
-import { firstVotePort, keysFolderOf, type Named, namedIn, programOf, usersOf } from '../names.ts';
+import { databaseOf, firstVotePort, keysFolderOf, type Named, namedIn, programOf, usersOf } from '../names.ts';
 
 export const configurationFile = '/etc/mysql/mariadb.conf.d/70-relais.cnf';
 
@@ -62,6 +62,16 @@ const numbers = (config: Cluster): string =>
     ? ''
     : '# One node takes all entries: numbers count as on a single server.\nwsrep_auto_increment_control=OFF\n';
 
+/** Services may be on different nodes. One without `names:` may use any database. With a single service, await-rows.sh is enough. */
+const sharedReads = (config: Cluster): string => {
+  const lists = usersOf(config, 'mariadb').map((service) => databaseOf(service, 'mariadb')?.names ?? []);
+  const names = lists.flatMap((list) => [...new Set(list)]);
+  const mayShare = lists.some((list) => list.length === 0) || new Set(names).size < names.length;
+  return lists.length > 1 && mayShare
+    ? '# Services on different nodes may use the same tables: a statement waits for all acknowledged rows.\nwsrep_sync_wait=7\n'
+    : '';
+};
+
 /**
  * With a binary log, InnoDB leaves it to that log to be on the disk at a commit: with sync_binlog=0, acknowledged rows would be lost with the power.
  * relais deletes the log once a newer backup is in the store. restic reads a changed file in whole, so files are small.
@@ -93,6 +103,9 @@ export const configurationText = (
     listens(address, groupPort),
     `gcache.size=${gcache}`,
     'gcache.recover=yes',
+    // No flow control, and "Synced" at the usual length of the queue. node/join-group.pl ends that.
+    'gcs.fc_limit=1000000',
+    'gcs.fc_factor=0.000016',
     ...timings(failover.profile),
   ];
   return `# Made by relais: MariaDB has the same data on every node. Settings of your own belong into a file beside this one, such as 80-own.cnf.
@@ -105,10 +118,12 @@ wsrep_node_name=${name}
 wsrep_node_address=${inUrl(address)}
 wsrep_sst_method=mariabackup
 wsrep_sst_auth=mysql:
-# Pages that only read go on where there is no majority.
-wsrep_dirty_reads=ON
-# A net under tables that are not InnoDB: without it their rows stay on one node.
+# A node without a majority may have old rows.
+wsrep_dirty_reads=OFF
+${sharedReads(config)}# Until the nodes have converted a new table to InnoDB, its statements are replicated as text.
 wsrep_mode=REPLICATE_MYISAM,REPLICATE_ARIA
+# Without a log, that text has a ? in place of each value of a prepared statement.
+slow_query_log=ON
 wsrep_provider_options="${provider.join(';')}"
 binlog_format=ROW
 # Programs may make triggers and functions, as on one server. Copies get rows, so these can't differ.
@@ -154,6 +169,7 @@ StartLimitIntervalSec=0
 
 [Service]
 ExecStart=${program} watch
+ExecStopPost=-/bin/rm -f /run/relais-behind/mariadb
 Restart=always
 RestartSec=1
 

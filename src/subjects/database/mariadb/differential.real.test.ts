@@ -25,6 +25,13 @@ const knownDifferences = [
   [1235, "XA START 'a'"],
 ] as const;
 
+/** Prints the number of orders that a visitor sees on `two` after its address has come, by a new or an open connection. */
+const afterArrival = (connection: 'new' | 'open', arrive: string): string => `<?php
+${connection === 'open' ? "$db = new mysqli('localhost', 'root', '', 'shop');" : ''}
+system('${arrive}');
+$db ??= new mysqli('localhost', 'root', '', 'shop');
+try { echo $db->query('SELECT COUNT(*) FROM orders')->fetch_column(); } catch (mysqli_sql_exception) { echo 'closed'; }`;
+
 /** On a single server, the second connection waits for the first one. */
 const migration = (change: string): string => `<?php
 [$first, $second] = [new mysqli('localhost', 'root', '', 'shop'), new mysqli('localhost', 'root', '', 'shop')];
@@ -50,7 +57,7 @@ python3 -c 'from relais_users.logins import Mariadb; Mariadb("owned").grant("sho
 };
 
 describe.skipIf(impossible !== undefined).each(releases)('SQL on Debian %s', (debian) => {
-  const { on, tryOn, sql } = galeraServers(debian);
+  const { on, tryOn, sql, watchWhile } = galeraServers(debian);
   const manual = readFileSync(new URL('../../../../docs/databases.md', import.meta.url), 'utf8');
   const onPlainAndPair = <T>(work: (server: Server) => Promise<T>) => Promise.all([work('plain'), work('one')]);
   const onNodes = (words: string) =>
@@ -96,6 +103,41 @@ describe.skipIf(impossible !== undefined).each(releases)('SQL on Debian %s', (de
     await sql('plain', 'ALTER TABLE shop.notes ENGINE=InnoDB; ALTER TABLE shop.visits ENGINE=InnoDB');
     await expectSame(randomStatements(102, 300));
   });
+
+  describe('on a node that gets the address while it still applies rows', () => {
+    const arrive = '/usr/local/lib/relais/await-rows arrive 192.0.2.1';
+    /** The lock stands for any slow statement. */
+    const delayOrder = async (seconds: number): Promise<void> => {
+      await sql('one', `USE shop; ${schemaWith('InnoDB', 'InnoDB')}`);
+      await sql('two', 'SHOW TABLES FROM shop');
+      const lock = `SET GLOBAL wsrep_desync = ON; FLUSH TABLES WITH READ LOCK; SELECT 1; DO SLEEP(${seconds}); UNLOCK TABLES`;
+      const asServer = `runuser -u mysql -- mariadb -n -e '${lock}; SET GLOBAL wsrep_desync = OFF'`;
+      await on(
+        'two',
+        `rm -f /tmp/locked; ${asServer} >/tmp/locked 2>&1 & until [ -s /tmp/locked ]; do sleep 0.1; done`,
+      );
+      await sql('one', 'INSERT INTO shop.orders (k) VALUES (1)');
+    };
+    const setting = () => on('two', "mariadb -Ne 'SELECT @@global.wsrep_sync_wait'");
+
+    it.each([
+      ['is old without the agent', 'new', 'true', 8, '0'],
+      ['has the order for a new connection', 'new', arrive, 5, '1'],
+      ['has the order for an open connection', 'open', arrive, 5, '1'],
+      ['is refused to an open connection if the address can wait no longer', 'open', arrive, 20, 'closed'],
+    ] as const)('%s', async (_, connection, agent, seconds, seen) => {
+      await delayOrder(seconds);
+      expect(await on('two', 'php', afterArrival(connection, agent))).toBe(seen);
+      await sql('two', 'SELECT 1 FROM shop.orders');
+      await watchWhile(() => vi.waitFor(async () => expect(await setting()).toBe('0'), 30_000));
+    });
+  });
+
+  it('gets flow control from its watcher, once it has caught up', () =>
+    watchWhile(async () => {
+      const options = () => sql('two', 'SELECT @@wsrep_provider_options');
+      await vi.waitFor(async () => expect(await options()).toMatch(/fc_factor = 1\b.*fc_limit = 16;/), 60_000);
+    }));
 
   it('is the same for sysbench, and the nodes can be compared while it writes', async () => {
     const sysbench = 'sysbench oltp_read_write --mysql-user=root --mysql-db=shop --table-size=2000 --rand-seed=1';

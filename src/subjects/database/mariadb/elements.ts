@@ -46,6 +46,7 @@ export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Pl
   const [program, watchUnit] = [programOf(named(config)), watchUnitOf(named(config))];
   return [
     file(program, nodeProgram, 0o755),
+    file('/usr/local/lib/relais/await-rows', programText(import.meta.url, './await-rows.sh'), 0o755),
     file(listFile, listText(config, node)),
     file(configurationFile, text),
     file('/etc/systemd/system/mariadb.service.d/relais.conf', dropInText(program)),

@@ -14,6 +14,7 @@ import {
   triedFaults,
 } from '../../../../test/real/database-faults.ts';
 import { isAll } from '../../../../test/real/extent.ts';
+import { catchingUpFaults } from '../../../../test/real/mariadb-faults.ts';
 import { releases } from '../../../../test/real/releases.ts';
 import { startMariadb } from '../../../../test/support/host-kinds.ts';
 import { labForTests } from '../../../../test/support/lab-for-tests.ts';
@@ -130,10 +131,10 @@ services:
       on(node, 'systemd-run --quiet --unit=again sh -c "$1"', `until [ -e /run/enough ]; do ${script}; done`);
     await repeat(serving, `mariadb -e 'CREATE USER passing; DROP USER passing'`);
     await repeat(other, 'mariadb-upgrade --force');
-    const said = await vi.waitFor(() => on(other, 'journalctl -qt relais | grep -m1 "held up all rows"'), patience);
+    await vi.waitFor(() => on(other, 'journalctl -qt relais | grep -m1 "held up all rows"'), patience);
     const end = 'touch /run/enough; while systemctl -q is-active again; do sleep 0.2; done';
     await Promise.all(nodes.map((node) => on(node, end)));
-    await on(other, said.split('To complete it: ')[1] ?? 'false');
+    await vi.waitFor(() => on(other, 'grep MariaDB /var/lib/mysql/m*_upgrade_info'), patience);
     await untilWhole();
     expect((await writeRowsWhile(site.rows, () => pass(2))).acknowledged).not.toEqual([]);
   });
@@ -158,9 +159,12 @@ services:
       await relais('apply', '--yes');
     },
   };
-  it.each(triedFaults(faults))('keeps every acknowledged row when %s', async (name, fault) => {
-    expect(await findLostWhile(site, name, fault)).toEqual([]);
-  });
+  it.each([...Object.entries(catchingUpFaults), ...triedFaults(faults)])(
+    'keeps every acknowledged row when %s',
+    async (name, fault) => {
+      expect(await findLostWhile(site, name, fault)).toEqual([]);
+    },
+  );
 
   it('goes on with a fresh copy when the other node is lost for good, and keeps what that one had should it come back', async () => {
     // The power fails before the kernel has written this copy by itself.

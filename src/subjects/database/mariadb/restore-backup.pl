@@ -159,6 +159,7 @@ sub tables {
 # ---- Bringing it back. ----
 sub restore {
     my ($what, $as) = @_;
+    use_innodb(wanted($what)) if value(\@here, 'SELECT @@GLOBAL.wsrep_on');
     my ($packet) = value(\@here, 'SELECT @@GLOBAL.max_allowed_packet');
     # A row has to fit into one packet, and is twice as long there.
     statement('SET GLOBAL max_allowed_packet = 1073741824');
@@ -167,6 +168,21 @@ sub restore {
     statement("SET GLOBAL max_allowed_packet = $packet");
     die $why if !$is_done;
     return print_report();
+}
+
+# In the second server, so that Galera replicates each row. A table that InnoDB refuses comes back as it is.
+sub use_innodb {
+    my $alter = "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO'; ALTER TABLE";
+    my $options = 'ENGINE=InnoDB, ROW_FORMAT=DYNAMIC, TRANSACTIONAL=DEFAULT, PAGE_CHECKSUM=DEFAULT, KEY_BLOCK_SIZE=0';
+    for my $database (@_) {
+        my $where = 'table_schema = ' . literal($database->{name});
+        $where .= ' AND table_name = ' . literal($database->{table}) if defined $database->{table};
+        next if value(\@there, "SELECT 1 FROM information_schema.tables WHERE $where AND engine = 'MRG_MyISAM'");
+        run_sql([@there], "$alter " . path_of($database->{name}, $_) . " $options")
+            for column(\@there, "SELECT table_name FROM information_schema.tables WHERE $where
+            AND engine IN ('MyISAM', 'Aria', 'MEMORY', 'CSV') AND table_comment NOT LIKE '%relais: local%'");
+    }
+    return;
 }
 
 # A foreign key to a table that is not in the copy points nowhere: it would keep the other database from changes.

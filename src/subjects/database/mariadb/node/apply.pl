@@ -28,10 +28,23 @@ sub hand_over {
 # Equal checksums would not help: visitors write until the address has moved.
 sub refuse_unsafe_tables {
     return if !serves() || state()->{state} ne 'ready';
+    await_conversion() if ready_elsewhere();
     my @tables = grep { has_lasting_rows($_) } map { unsafe_tables($_) } data_folder() or return;
     print STDERR 'rows of ', describe_tables(@tables), ' may be on ', own_name(),
         " only. First run: relais tables convert\n";
     exit 1;
+}
+
+# The watchers do it: see entries.pl. It waits as long as one is at work, and half a minute for the next attempt.
+sub await_conversion {
+    my $data = data_folder() // return;
+    my ($said, $until) = (0, now() + 30);
+    while (now() < $until && (my @tables = unconverted_tables($data))) {
+        print 'waits until these tables are InnoDB: ', describe_tables(@tables), "\n" if !$said++;
+        $until = now() + 30 if -d '/proc/' . (first_line('/run/relais-tables.converts') || 'none');
+        select undef, undef, undef, 0.5;
+    }
+    return;
 }
 
 sub copy_again {
@@ -208,6 +221,7 @@ sub await {
         give_up("$words, after $patience s") if now() - $since > $patience;
         select undef, undef, undef, $state eq 'copying' ? 1 : 0.2;
     }
+    unlink behind_file();
     await_upgrade();
     return;
 }

@@ -13,6 +13,7 @@ const awaitCopy = (megabytes: string) => {
 sub now { $::clock }
 sub look { return { state => $::clock < 3600 ? 'copying' : 'ready' } }
 sub megabytes { ${megabytes} }
+sub behind_file { '' }
 sub await_upgrade { } sub run_file { '' } sub configuration { '' } sub text_lines { () }
 await(180);`;
   return spawnSync('perl', ['-e', `${program}\n${around}`], { encoding: 'utf8' });

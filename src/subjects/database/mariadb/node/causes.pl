@@ -11,6 +11,7 @@ sub causes {
     my ($state) = @_;
     my $killed_at = first_line(run_file('.memory')) // 0;
     my %found = abs(time - $killed_at) < $show_kill_s ? (killedForMemory => $killed_at + 0) : ();
+    $found{upgradeFails} = upgrade_failure() if -e run_file('.upgrade');
     return %found if $state !~ /^(?:ready|refusing)$/;
     %found = (%found, table_report()) if $> == 0;
     # The client ends at the first error, so the list of connections is first.

@@ -21,6 +21,7 @@
 #   database join [HISTORY...]  apply: has this node get a copy, and waits for it.
 #                               Refuses where the node has data of another history than these
 #   database restart            apply: with other settings, while visitors are on another node
+#   database convert            apply: waits until the nodes have converted their tables to InnoDB
 #   database hand-over [NODE]   planned work: waits until another node, or that one, has all data
 #   database pause, resume      maintenance mode: nothing here needs it
 #   database position           recover: prints how far the data of this node go
@@ -46,11 +47,11 @@
 #   log-in        how relais logs in
 #   unsafe-tables which tables are not InnoDB
 #   server        how MariaDB is: the words above
-#   entries       whether entries arrive
+#   entries       whether entries arrive, and tables that need a conversion for that
 #   causes        why visitors wait: locks, and statements of another node
-#   upgrade       Debian's mariadb-upgrade, next to statements of other nodes
+#   upgrade       mariadb-upgrade: to its end, and next to statements of other nodes
 #   events        events run only on the node with the address
-#   join-group    when, and as who, MariaDB joins the others
+#   join-group    when, and as who, MariaDB joins the others, without holding them up
 #   own-data      data that only this node may have: keep
 #   aria          repairing the last node after a power cut
 #   resume        starting the group again when no node accepts writes
@@ -63,6 +64,7 @@
 use strict;
 use warnings;
 use IO::Handle ();
+use POSIX ();
 use Sys::Syslog ();
 
 # ---- Files ----
@@ -121,6 +123,28 @@ sub unit {
 
 # Returns the seconds since the boot, which do not jump when the clock is set.
 sub now { return (split ' ', first_line('/proc/uptime'))[0] }
+
+# Starts a command that runs beside this program, unless the one of that name still runs.
+my %jobs;
+sub start_job {
+    my ($name, @command) = @_;
+    $jobs{$name} ||= fork // return;
+    return if $jobs{$name};
+    exec @command or POSIX::_exit(127);
+}
+
+sub has_job { return !!$jobs{ $_[0] } }
+
+# Returns its exit status once, when it has ended.
+sub end_of_job {
+    my ($name) = @_;
+    return if !$jobs{$name} || waitpid($jobs{$name}, POSIX::WNOHANG()) == 0;
+    delete $jobs{$name};
+    return $?;
+}
+
+# Names the present start of MariaDB.
+sub this_start { return readlink('/run/systemd/units/invocation:mariadb.service') // '' }
 
 # Whether processes waited for a processor most of the last 10 seconds (kernel: accounting/psi).
 sub is_busy {

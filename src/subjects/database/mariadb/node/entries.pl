@@ -1,7 +1,7 @@
 # ==== entries ====
 # Whether entries arrive, here and from the other nodes: a row every 10 seconds, by a new connection, as programs write.
 # A server may say that it is healthy, and refuse every entry: a lock, a session setting, no place for a connection.
-# Each node has its own row.
+# Each node has its own row. A negative number asks the others to take part in a conversion.
 use strict;
 use warnings;
 use IPC::Open3;
@@ -11,6 +11,8 @@ my ($writer, $answer, $began) = (undef, undef, -1000);
 my ($turn, $failures, $refused) = (time, 0, undef);
 my $told_slow = '';    # what the other nodes know: 1 while a row waits here
 my %arrived;           # for each other node: its last number, and when it came
+
+my ($is_asked, @unconverted);
 
 # Returns why rows are refused; undefined where they arrive.
 sub refused_rows {
@@ -29,14 +31,15 @@ sub refused_rows {
     $began = now();
     $turn++;
     my $node = own_name();
+    my $sign = @unconverted && has_job('convert') ? '-' : '';
     my $pid = open3(
         my $in,
         $answer,
         undef,
         @{ (accounts())[0] },
         qw(--batch --skip-column-names -e),
-        "SET lock_wait_timeout=10, innodb_lock_wait_timeout=10; REPLACE INTO relais.arriving (node, "
-            . "turn) VALUES ('$node', $turn); SELECT node, turn FROM relais.arriving"
+        "SET lock_wait_timeout=10, innodb_lock_wait_timeout=10, wsrep_sync_wait=0; REPLACE INTO relais.arriving "
+            . "(node, turn) VALUES ('$node', $sign$turn); SELECT node, turn FROM relais.arriving"
     );
     close $in;
     $writer = $pid;
@@ -67,8 +70,11 @@ sub judge_row {
     my ($is_done, $said) = @_;
     if ($is_done) {
         ($failures, $refused) = (0, undef);
-        while ($said =~ /^(\S+)\t(\d+)$/mg) {
-            $arrived{$1} = [$2, now()] if $1 ne own_name() && ($arrived{$1} // [0])->[0] != $2;
+        while ($said =~ /^(\S+)\t(-?\d+)$/mg) {
+            my ($node, $number) = ($1, $2);
+            next if $node eq own_name() || ($arrived{$node} // [0])->[0] == $number;
+            $arrived{$node} = [$number, now()];
+            $is_asked = 1 if $number < 0 && !has_job('convert');
         }
         return;
     }
@@ -88,4 +94,35 @@ sub judge_row {
 # Seconds since something new came from each other node.
 sub arrived {
     return { map { $_ => int(now() - $arrived{$_}[1]) } keys %arrived };
+}
+
+# ---- Tables that are not InnoDB ----
+# Each node sees a new one in its own files, and starts `tables auto`, which waits for the others.
+my ($listed_at, $list, $convert_at, $pause_s) = (0, '', 0, 0);
+
+sub convert_tables {
+    my ($state, $ready_since) = @_;
+    if (defined(my $status = end_of_job('convert'))) {
+        $pause_s = $status == 0 ? 1 : $pause_s < 1800 ? 2 * $pause_s + 2 : $pause_s;
+        ($listed_at, $convert_at, $is_asked) = (0, now() + $pause_s, 0);
+    }
+    return if $state ne 'ready' || has_job('convert') || !is_started_as_member();
+    list_unconverted();
+    return if !$is_asked && (!@unconverted || now() < $convert_at);
+    $convert_at = now() + 3;
+    start_job('convert', '/usr/local/lib/relais/tables', 'auto', $ready_since) if $is_asked || ready_elsewhere();
+    return;
+}
+
+# Reads the folders only after a change. An installer that still makes or alters tables has its turn first.
+sub list_unconverted {
+    my $data = folder_of_this_start() // return;
+    opendir my $top, $data or return;
+    my @changed = grep { $_ ne '..' && -d "$data/$_" && (stat _)[9] >= $listed_at } readdir $top;
+    return if !@changed && !@unconverted && $listed_at <= time;
+    $listed_at = time - 1;
+    @unconverted = eval { unconverted_tables($data) };
+    my $present = join ' ', map { $_->{version} } @unconverted;
+    ($list, $convert_at, $pause_s) = ($present, now() + 0.5, 0) if $present ne $list;
+    return;
 }

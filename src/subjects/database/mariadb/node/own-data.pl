@@ -17,6 +17,12 @@ sub keep {
     prepare_to_join();
     note_start();
     unlink run_file('.refused');
+    link_data();
+    discard_incomplete_data();
+    return;
+}
+
+sub link_data {
     # Without its settings it does not start either.
     my $data = data_folder() // return;
     my $copy = copy_folder($data);
@@ -78,6 +84,7 @@ sub write_out_copy {
     my $start = readlink('/run/systemd/units/invocation:mariadb.service') // 'none';
     return 1 if $written_start eq $start;
     return 0 if system('sync', '-f', data_folder() // folder_in_use() // '/') != 0;
+    unlink copy_note() and sync_folder_of(copy_note());
     $written_start = $start;
     return 1;
 }

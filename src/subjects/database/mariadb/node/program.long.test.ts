@@ -40,6 +40,7 @@ esac`,
 case $* in *REPLACE*) while [ -e "$NODE/rows-wait" ]; do sleep 0.2; done; [ ! -e "$NODE/refuses-rows" ] || { cat "$NODE/refuses-rows"; exit 1; }; exit ;; esac
 while read -r line; do case $line in *Uptime*) [ ! -e "$NODE/silent" ] || continue; [ -e "$NODE/status" ] || exit 1; cat "$NODE/status"; printf 'Uptime\\t1\\n'; [ ! -e "$NODE/hangs-up" ] || exit ;; esac; done`,
     galera_new_cluster: `echo "new cluster" >>"$NODE/log"; cp "$NODE/ready" "$NODE/status"`,
+    'mariadb-upgrade': 'echo upgrade >>"$NODE/log"; [ ! -e "$NODE/upgrade-fails" ] || ! cat "$NODE/upgrade-fails"',
     crm_attribute: 'cat "$NODE/database-ready"',
     'systemd-notify': 'echo "$*" >>"$NODE/log"',
     crmadmin: `[ ! -e "$NODE/pacemaker-silent" ] || exit 124
@@ -103,6 +104,8 @@ const makeNode = (name: string, plan: NodePlan): string => {
   const replaced: readonly (readonly [string, string])[] = [
     ['/usr/local/lib/relais/set-aside', `RELAIS_SET_ASIDE=${node}/list perl ${setAside}`],
     ['/run/relais-database', `${node}/run`],
+    ['/run/relais-behind', `${node}/behind`],
+    ['/run/relais-tables', `${node}/tables`],
     ['now() + 15;', 'now();'],
     ['/run/relais-sends-', `${node}/sends-`],
     ['/var/lib/relais/database', `${node}/memory`],
@@ -185,6 +188,77 @@ it('calls visitors, and deletes its old data, only when a full copy is on the di
   await soon(() => expect(read(node, 'database-ready')).toBe('1\n'));
   await soon(() => expect(existsSync(path.join(node, 'data.relais-before'))).toBe(false));
 }, 60_000);
+
+it.each([
+  ['was a member before', '1799000000', true],
+  ['never was a member', '0', false],
+])(
+  'marks a node that %s as behind from its boot until it has joined: %s',
+  async (_, memberAt, isMarked) => {
+    const node = makeNode('one', {});
+    const isBehind = () => existsSync(path.join(node, 'behind/mariadb'));
+    writeFileSync(path.join(node, 'memory'), memberAt);
+    watch(node);
+    await soon(() => expect(read(node, 'database-ready')).toBe('0\n'));
+    expect(isBehind()).toBe(isMarked);
+    writeFileSync(path.join(node, 'status'), status('ready'));
+    await soon(() => expect(read(node, 'database-ready')).toBe('1\n'));
+    expect(isBehind()).toBe(false);
+    // A restart.
+    writeFileSync(path.join(node, 'active'), 'inactive\n');
+    rmSync(path.join(node, 'status'));
+    await soon(() => expect(read(node, 'database-ready')).toBe('0\n'));
+    expect(isBehind()).toBe(false);
+  },
+  60_000,
+);
+
+it('repeats an upgrade that fails, and reports its error until then', async () => {
+  const node = makeNode('one', { status: status('ready') });
+  const state = () => String(spawnSync('perl', [path.join(node, 'database'), 'state'], environment(node)).stdout);
+  writeFileSync(path.join(node, 'active'), 'active\n');
+  writeFileSync(path.join(node, 'upgrade-fails'), 'ERROR 1317 (70100): Query execution was interrupted\n');
+  watch(node);
+  await soon(() => expect(state()).toContain('"upgradeFails":"ERROR 1317'));
+  rmSync(path.join(node, 'upgrade-fails'));
+  await soon(() => expect(state()).not.toContain('upgradeFails'));
+}, 60_000);
+
+it.each([
+  ['deletes half a copy where another node goes on', '00000000-0000-0000-0000-000000000000', '1', false],
+  ['keeps half a copy where no other node goes on', '00000000-0000-0000-0000-000000000000', '0', true],
+  ["keeps whole data next to an old copy's folder", own, '1', true],
+])(
+  '%s',
+  (_, history, otherIsReady, isKept) => {
+    const node = makeNode('one', {});
+    writeFileSync(path.join(makeNode('two', {}), 'database-ready'), `${otherIsReady}\n`);
+    mkdirSync(path.join(node, 'data/.sst'));
+    writeFileSync(path.join(node, 'data/grastate.dat'), `uuid:    ${history}\n`);
+    spawnSync('perl', [path.join(node, 'database'), 'keep'], environment(node));
+    expect(existsSync(path.join(node, 'data/ibdata1'))).toBe(isKept);
+    expect(read(node, 'data.relais-before/ibdata1')).toBe('rows');
+  },
+  30_000,
+);
+
+it.each([
+  ['a crash', '-1', false],
+  ['a stop in order', '7', true],
+])(
+  'trusts a new MyISAM table after %s: %s, %s',
+  (_, position, isTrusted) => {
+    const node = makeNode('one', {});
+    writeFileSync(path.join(makeNode('two', {}), 'database-ready'), '1\n');
+    writeFileSync(path.join(node, 'memory'), String(Math.round(Date.now() / 1000)));
+    writeFileSync(path.join(node, 'data/shop/notes.frm'), Buffer.from([0xfe, 1, 10, 9, ...Array(80).fill(0)]));
+    writeFileSync(path.join(node, 'data/grastate.dat'), `uuid:    ${own}\nseqno:   ${position}\n`);
+    spawnSync('perl', [path.join(node, 'database'), 'keep'], environment(node));
+    expect(existsSync(path.join(node, 'data/ibdata1'))).toBe(isTrusted);
+    expect(read(node, 'data.relais-before/relais-history')).toBe(isTrusted ? `${own}\n` : 'none\n');
+  },
+  30_000,
+);
 
 it('calls no visitors back while their address is on its way to a node that accepts writes', async () => {
   const one = makeNode('one', { status: `${status('ready')}read_only\tON\n` });

@@ -32,7 +32,8 @@ sub ask_client {
     local $SIG{PIPE} = 'IGNORE';
     my $status = join ',', map { "'$_'" } qw(Threads_connected),
         map { "wsrep_$_" }
-        qw(ready connected cluster_status cluster_size cluster_state_uuid last_committed local_state_comment);
+        qw(ready connected cluster_status cluster_size cluster_state_uuid last_committed local_state_comment
+        local_recv_queue);
     my $settings = join ',', map { "'$_'" } qw(read_only max_connections wsrep_on event_scheduler);
     # SHOW is answered without a majority, too. The last line ends the answer.
     my $is_sent = syswrite $in,
@@ -100,7 +101,9 @@ sub look {
         members => $said->{cluster_size} // 0,
         history => $said->{cluster_state_uuid} // '',
         position => $said->{last_committed} // -1,
-        scheduler => $said->{event_scheduler} // ''
+        scheduler => $said->{event_scheduler} // '',
+        queue => $said->{local_recv_queue} // 0,
+        galera => $said->{local_state_comment} // ''
     );
     my $is_member = ($said->{ready} // '') eq 'ON' && ($said->{cluster_status} // '') eq 'Primary';
     my $comment = $said->{local_state_comment} // '';

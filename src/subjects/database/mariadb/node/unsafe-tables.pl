@@ -35,6 +35,21 @@ sub unsafe_engine {
     return { 6 => 'MEMORY', 9 => 'MyISAM', 17 => 'CSV', 42 => 'Aria' }->{$number} // 'another engine';
 }
 
+# The automatic conversion has left a line there for each table that it had to leave. It tries a changed one again.
+sub left_tables_file { return '/run/relais-tables.left' }
+
+# Returns those that it has not tried yet, each with the time of its definition, and its line for that file.
+sub unconverted_tables {
+    my ($folder) = @_;
+    my %is_left = map { /(.+)/ ? ($1 => 1) : () } text_lines(left_tables_file());
+    my @tables = unsafe_tables($folder);
+    for my $table (@tables) {
+        $table->{defined_at} = (stat "$folder/$table->{file}.frm")[9] // 0;
+        $table->{version} = "$table->{file} $table->{defined_at}";
+    }
+    return grep { !$is_left{ $_->{version} } } @tables;
+}
+
 # Rows in MEMORY end with each restart of a single server, too.
 sub has_lasting_rows { return $_[0]{engine} ne 'MEMORY' }
 

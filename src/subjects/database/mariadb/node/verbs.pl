@@ -12,7 +12,11 @@ my %verbs = (
     },
     keep => \&keep,
     leave => \&leave,
-    stopped => sub { unlink run_file('.leaving'); set_attribute(ready_attribute(), 0); note_stop() },
+    stopped => sub {
+        unlink run_file('.leaving'), run_file('.awaits');
+        set_attribute(ready_attribute(), 0);
+        note_stop();
+    },
     kept => \&print_missing,
     sql => sub {
         my ($is_done, $said) = run_sql($_[0], 600);
@@ -21,6 +25,7 @@ my %verbs = (
         exit !$is_done;
     },
     'hand-over' => \&hand_over,
+    convert => \&await_conversion,
     pause => sub { },
     resume => sub { },
     position => \&print_position,

@@ -17,10 +17,11 @@ sub watch {
     my $ready_start = '';
     # This program was started again while MariaDB held still for another node.
     release_hold() if -e run_file('.held');
-    while (((stat $0)[9] // 0) == $program_at) {
+    while (((stat $0)[9] // 0) == $program_at || has_job('convert')) {
         my $began = now();
         my $seen = look();
         $seen->{state} = 'joining' if $seen->{state} =~ /^(ready|full|refusing)$/ && !write_out_copy();
+        $seen->{state} = 'joining' if is_started_as_member() && is_catching_up($seen);
         if ($seen->{state} eq 'ready' && defined(my $why = refused_rows())) {
             $seen = { %$seen, state => 'refusing', why => $why };
         }
@@ -61,7 +62,8 @@ sub watch {
                 arrived => arrived()
             })
         );
-        my $start = readlink('/run/systemd/units/invocation:mariadb.service') // '';
+        mark_behind($state, time - $since, $member_at);
+        my $start = this_start();
         $ready_start = $start if $state eq 'ready';
         # A server that lets relais in no more goes on as it was: its visitors have accounts of their own.
         # Nor is there a better one while the rows of all nodes wait.
@@ -80,11 +82,42 @@ sub watch {
         }
         # A server that somebody runs without the group is left alone.
         help($seen, $state, time - $since) if is_holding() || is_started_as_member();
+        end_stalled_copy($seen);
+        convert_tables($state, $since);
         keep_events(($seen->{scheduler} // '') eq 'ON') if $state eq 'ready';
         my $left = $began + 1 - now();
         select undef, undef, undef, $left if $left > 0;
     }
     return;
+}
+
+# While this file exists, the sites that need data answer 503. A planned restart does not make it.
+sub behind_file { return '/run/relais-behind/mariadb' }
+
+# $member_at is 0 until the first apply has made this node a member: its sites may not use the database yet.
+sub mark_behind {
+    my ($state, $seconds, $member_at) = @_;
+    my $is_late = seconds_of_applying($state) > 20;
+    if ($state =~ /^(?:ready|full|refusing|closed|outside)$/ && !$is_late) {
+        write_file(run_file('.joined'), '') if !-e run_file('.joined');
+        unlink behind_file();
+        return;
+    }
+    my $lacks_majority = $state =~ /^(?:waiting|dropped)$/ && $seconds > 10;
+    return if -e behind_file() || !($is_late || $lacks_majority || $member_at && !-e run_file('.joined'));
+    system qw(install -d -m 755), behind_file() =~ s{/[^/]+\z}{}r;
+    write_file(behind_file(), '');
+    return;
+}
+
+# Returns for how long statements have waited for the rows of another node, after a move: see ../await-rows.sh.
+my $applies_since;
+sub seconds_of_applying {
+    my ($state) = @_;
+    undef $applies_since if defined end_of_job('await') || $state !~ /^(?:ready|full|refusing)$/;
+    return 0 if !-e run_file('.awaits') || $state !~ /^(?:ready|full|refusing)$/;
+    start_job('await', '/usr/local/lib/relais/await-rows', 'end');
+    return now() - ($applies_since //= now());
 }
 
 # Whether nodes have lost or found each other in the last half minute: Corosync stores the id of each new membership.
@@ -138,6 +171,7 @@ sub help {
     retry_catching_up() if $state eq 'joining' && $seen->{members} && $seconds > 10;
     release($seen->{history}, 1) if $state =~ /^(ready|full|refusing)$/;
     release(group_in_journal(), 0) if $state eq 'copying';
+    write_file(copy_note(), '') if $state eq 'copying' && !-e copy_note() && -d (data_folder() // '') . '/.sst';
     return;
 }
 
@@ -158,7 +192,7 @@ sub retry_catching_up {
 # A server that lost the others, and finds some of them again, remembers the last group that it was in.
 # When the node comes back that went on without it, Galera takes the oldest memory for the state of all,
 # since that node remembers nothing, and its rows are given up (state_quorum_remerge in gcs_state_msg.cpp).
-# Started again, every node has its position alone, and the newest wins. One that is alone goes on answering reads.
+# Started again, every node has its position alone, and the newest wins.
 sub remembers_too_much {
     my ($seen) = @_;
     return if ($seen->{members} // 0) < 2;
@@ -226,7 +260,8 @@ sub is_away { return ($_[0] // '') =~ /^(?:0|leaving)$/ }
 # Other nodes with data that are not about to leave, too. Where nobody knows, they stay.
 sub others_stay {
     my %ready = attributes(ready_attribute());
-    my ($is_known, $members) = run_sql('SELECT node_name FROM mysql.wsrep_cluster_members', 3);
+    my ($is_known, $members) =
+        run_sql('SET wsrep_dirty_reads = ON; SELECT node_name FROM mysql.wsrep_cluster_members', 3);
     return 1 if !$is_known;
     my %node = map { $_ => 1 } listed('node');
     return grep { $node{$_} && $_ ne own_name() && !is_away($ready{$_}) } split /\n/, $members;

@@ -45,10 +45,11 @@ services:
     expect(await sql('two', "SELECT HOUR(CONVERT_TZ('2026-01-01 12:00', 'UTC', 'Europe/Paris'))")).toBe('13');
   });
 
-  it('does not move or lose a node before the other node has the row of a prepared statement', async () => {
+  it('does not move or lose a node while it has a table that InnoDB refuses', async () => {
     const from = await serving();
-    const insert = "PREPARE s FROM 'INSERT INTO notes VALUES (?)'; EXECUTE s USING 7";
-    await sql(from, `CREATE TABLE notes (id INT PRIMARY KEY) ENGINE=MyISAM; ${insert}`);
+    const insert = "PREPARE s FROM 'INSERT INTO notes (id) VALUES (?)'; EXECUTE s USING 7";
+    const columns = 'id INT, n INT AUTO_INCREMENT, PRIMARY KEY (id, n)';
+    await sql(from, `CREATE TABLE notes (${columns}) ENGINE=MyISAM; ${insert}`);
     expect(await run('move', '--yes')).toMatchObject({
       exitCode: 1,
       stderr: expect.stringMatching(/shop\.notes.*relais\s+tables\s+convert/s),
@@ -56,7 +57,8 @@ services:
     expect(await readAll('tables', 'compare')).toMatch(/not compared.*shop\.notes/s);
     const leave = readFileSync(new URL('../../../../plan/leave-database.sh', import.meta.url), 'utf8');
     await expect(on(from, leave, 'hand-over')).rejects.toThrow('First run: relais tables convert');
-    expect(await relais('tables', 'convert', '--yes')).toContain('shop.notes is InnoDB');
+    expect((await run('tables', 'convert', '--yes')).stderr).toContain('auto column');
+    await sql(from, 'ALTER TABLE notes ADD KEY (n)');
     for (const node of ['one', 'two']) await on(node, leave, 'hand-over');
     await relais('move', '--yes');
     expect(await sql(from === 'one' ? 'two' : 'one', 'SELECT id FROM notes')).toBe('7');
@@ -64,9 +66,13 @@ services:
 
   it('names the rows that a conversion has set aside, until they are deleted', async () => {
     const [from, other] = [await serving(), await spare()];
+    const watchers = (verb: string) =>
+      Promise.all([from, other].map((node) => on(node, `systemctl ${verb} relais-database`)));
+    await watchers('stop');
     await sql(other, 'CREATE TABLE lost (n INT) ENGINE=MyISAM; SET wsrep_on = OFF; INSERT INTO lost VALUES (1)');
     expect((await run('tables', 'convert', '--yes')).stderr).toContain(`relais tables convert --from ${from}`);
     await relais('tables', 'convert', '--from', from, '--yes');
+    await watchers('start');
     const [typed = 'false'] = /rm -r .*/.exec(await remedyFor('lost.only-here.sql')) ?? [];
     await on(other, typed);
     expect((await run('status')).stdout).not.toContain('only-here');

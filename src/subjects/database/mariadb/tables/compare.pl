@@ -1,10 +1,12 @@
 # ==== compare ====
-# Compares the InnoDB tables of all nodes, without a lock. Most tables are equal at the first look.
+# Compares the InnoDB tables and the accounts of all nodes, without a lock. Most tables are equal at the first look.
 # The others are read in snapshots that all nodes have taken at the same position of Galera.
 use strict;
 use warnings;
 
 our ($db, @nodes);
+
+my @account_tables = qw(global_priv db tables_priv columns_priv procs_priv roles_mapping);
 
 # The timer starts it every night, so that one that failed is tried again. `due` reports if that lasts.
 sub compare_weekly {
@@ -29,7 +31,7 @@ WHERE engine = 'InnoDB' AND table_type <> 'SEQUENCE' AND table_schema NOT IN ('m
 SQL
     my %lists = exchange(join ' ', keys %here);
     my %all = map { $_ => 1 } map { split ' ' } values %lists;
-    my @suspects = unequal(sort keys %all);
+    my @suspects = unequal(sort(keys %all), map { unpack 'H*', "mysql\0$_" } @account_tables);
     # A commit may be visible a moment before or after the position counts it. So a difference has to show each time.
     my $looks = 0;
     while (@suspects && $looks < 3 && take_snapshot()) {

@@ -8,7 +8,8 @@ use IPC::Open3;
 sub session_settings {
     return "SET NAMES utf8mb4; SET character_set_results = binary, time_zone = '+00:00', autocommit = 1, "
         . "sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES,NO_ENGINE_SUBSTITUTION', lock_wait_timeout = 15, "
-        . 'max_statement_time = 0, wait_timeout = 86400, net_write_timeout = 600, wsrep_dirty_reads = OFF';
+        . 'max_statement_time = 0, wait_timeout = 86400, net_write_timeout = 600, '
+        . 'wsrep_dirty_reads = OFF, wsrep_sync_wait = 0';
 }
 
 sub open_connection {
@@ -85,8 +86,13 @@ sub describe_table {
     my ($connection, $database, $table) = @_;
     my $sql = quoted($database, $table);
     my @columns = grep { $_->[5] !~ /GENERATED/ } query($connection, "SHOW COLUMNS FROM $sql");
+    @columns = grep { $_->[0] !~ /^(?:Timestamp|Grantor|Priv)$/ } @columns if $database eq 'mysql';
     # A FLOAT is printed with six digits only.
     my @values = map { 'CAST(' . quoted($_->[0]) . ($_->[1] =~ /^float/ ? ' + 0e0' : '') . ' AS BINARY)' } @columns;
+    # Each node notes its own times and versions there, and salts a password of PARSEC itself.
+    push @values, map({ "JSON_VALUE(Priv, '\$.$_')" } qw(access plugin account_locked)),
+        "IF(JSON_VALUE(Priv, '\$.plugin') = 'parsec', '', JSON_VALUE(Priv, '\$.authentication_string'))"
+        if "$database.$table" eq 'mysql.global_priv';
     return {
         database => $database,
         table => $table,

@@ -19,6 +19,26 @@ sub convert_alone {
         "Change the table. If its rows may stay on one node: ALTER TABLE ... COMMENT 'relais: local'\n";
 }
 
+# A table is new if each node has made it since it accepts writes, which is $since here. Such a table can differ only
+# by statements that the other nodes have repeated wrongly, so the serving node's rows count, and it needs no dump.
+my %is_new;
+sub convert_automatically {
+    my ($since) = @_;
+    save('/run/relais-tables.converts', sub { print { $_[0] } "$$\n" });
+    my @tables = unconverted_tables(known_folder());
+    my %lists = exchange(join ' ', map { "$_->{file}:" . ($_->{defined_at} > $since ? 'new' : 'old') } @tables);
+    my %count;
+    $count{$_}++ for map { split ' ' } values %lists;
+    %is_new = map { /(.+):new/ && $count{$_} == @nodes ? ($1 => 1) : () } keys %count;
+    my %files = map { s/:\w+\z//r => 1 } keys %count;
+    my @left = grep { $_->{why} } @{ convert('', sort keys %files)->{tables} };
+    print STDERR "$_->{name} stays as it is: $_->{why}. See: relais tables convert\n" for @left;
+    my %is_left = map { $_->{file} => 1 } @left;
+    my @lines = map { "$_->{version}\n" } grep { $is_left{ $_->{file} } } @tables;
+    save(left_tables_file(), sub { print { $_[0] } text_lines(left_tables_file()), @lines }) if @left;
+    return 1;
+}
+
 # $from is the node whose rows count. If it is empty, that is the node with the address, provided it lacks no row.
 sub convert {
     my ($from, @files) = @_;
@@ -29,7 +49,7 @@ sub convert {
     my %run = (from => $from, leader => $leader, backup => "/var/backups/relais-tables/$times{$leader}");
     my %lists = exchange(join ' ', map { $_->{file} } unsafe_tables(known_folder()));
     my %is_unsafe = map { $_ => 1 } map { split ' ' } values %lists;
-    my @results = map { convert_table($_, \%run) } grep { $is_unsafe{$_} } @files;
+    my @results = map { +{ file => $_, %{ convert_table($_, \%run) } } } grep { $is_unsafe{$_} } @files;
     return { backup => $run{backup}, tables => \@results };
 }
 
@@ -38,28 +58,39 @@ sub convert_table {
     my @names = @{ (query($db, 'SELECT ' . decoded_names($file)))[0] };
     my $name = join '.', @names;
     print STDERR "converts $name\n";
-    my $table = { %{ describe_table($db, @names) }, file => $file, backup => "$run->{backup}/$file" };
-    my $why = first_reason(obstacle($table)) || first_reason(back_up($table));
+    # One that is damaged, or was dropped meanwhile, must not keep the others from their conversion.
+    my $described = eval { describe_table($db, @names) };
+    my $unreadable = $described ? '' : "$own can't read it: " . (refusal_in($@) // die $@);
+    my $table = { %{ $described // {} }, file => $file, backup => "$run->{backup}/$file" };
+    my $why = first_reason($unreadable || obstacle($table))
+        || !$is_new{$file} && first_reason(back_up($table));
     return { name => $name, why => $why } if $why;
     local $max_wait_s = 20;
     query($db, 'USE ' . quoted($table->{database}));
     lock_everywhere($table, $run->{leader}) or return { name => $name, why => 'several nodes keep writing to it' };
+    local $on_delay = sub { die "Another statement needs $table->{sql}\n" if holds_up_commits() };
     my %result = convert_locked($table, $run);
     query($db, 'UNLOCK TABLES');
     return { name => $name, %result };
+}
+
+# A statement that changes a table's definition, or that of another node, stops all commits while it waits for a lock.
+sub holds_up_commits {
+    return value_of($db, <<'SQL');
+SELECT COUNT(*) FROM information_schema.processlist WHERE state LIKE 'Waiting for %lock'
+  AND (user = 'system user' OR info RLIKE '^[^a-z]*(ALTER|CREATE|DROP|OPTIMIZE|RENAME|REPAIR|TRUNCATE)')
+SQL
 }
 
 # The node that writes to the table has to be first. Otherwise its statement waits for the lock of another node,
 # and all commits wait behind it. That node then gives way.
 sub lock_everywhere {
     my ($table, $leader) = @_;
-    my $is_in_the_way = 'SELECT COUNT(*) FROM information_schema.processlist '
-        . "WHERE user = 'system user' AND state LIKE 'Waiting for table%'";
     for my $first (($leader, sort grep { $_ ne $leader } @nodes) x 3) {
         my $gave_way = '';
         local $db->{on_wait};
         local $on_delay = sub {
-            return if !value_of($db, $is_in_the_way);
+            return if !holds_up_commits();
             query($db, 'UNLOCK TABLES');
             $gave_way = 'yes';
         };
@@ -89,7 +120,8 @@ sub convert_locked {
     my %result = (source => $source, rows => { map { $_ => (split ' ', $sums{$_})[0] + 0 } @nodes });
     if (!are_equal(%sums)) {
         $result{ownRows} = fetch_rows($table, $source, $sums{$source});
-        return (%result, why => 'undecided') if !$run->{from} && grep { $_ > 0 } values %{ $result{ownRows} };
+        my $is_decided = $run->{from} || $is_new{ $table->{file} };
+        return (%result, why => 'undecided') if !$is_decided && grep { $_ > 0 } values %{ $result{ownRows} };
         replace_rows($table, $result{ownRows}{$own}) if $sums{$own} ne $sums{$source};
         verify($table, $sums{$source});
     }
@@ -115,7 +147,8 @@ sub alter {
 sub verify {
     my ($table, $wanted) = @_;
     return if are_equal(exchange(checksum($db, $table)), ' wanted' => $wanted);
-    die "$table->{sql} does not have the expected rows on each node. Its backup is $table->{backup}.sql\n";
+    die "$table->{sql} does not have the expected rows on each node"
+        . (-e "$table->{backup}.sql" ? ". Its backup is $table->{backup}.sql\n" : "\n");
 }
 
 # Returns the same on all nodes; '' if none has a reason.

@@ -16,7 +16,10 @@ sub together {
     die "MariaDB is not replicated yet: relais apply\n" if !@nodes;
     require Fcntl;
     open my $lock, '>', '/run/relais-tables.lock' or die "/run/relais-tables.lock: $!\n";
-    flock $lock, Fcntl::LOCK_EX() | Fcntl::LOCK_NB() or die "Tables are being compared or converted already\n";
+    # The automatic conversion may be at work.
+    for (my $until = now() + $patience_s; !flock $lock, Fcntl::LOCK_EX() | Fcntl::LOCK_NB(); pause(0.2)) {
+        die "Tables are being compared or converted already\n" if now() > $until;
+    }
     ($db, $channel) = (open_connection(), open_connection());
     $channel->{on_wait} = sub {
         $on_delay->() if $on_delay && $_[0] > 0.9;
@@ -41,7 +44,7 @@ sub meet {
             . 'node VARBINARY(255), tag VARBINARY(64), value LONGBLOB, PRIMARY KEY (slot, node)) ENGINE=InnoDB')
         if !eval { read_slot('hello', $verb); 1 };
     publish('hello', $verb, rand . time);
-    for (my $until = now() + $patience_s;; pause(0.5)) {
+    for (my $until = now() + $patience_s;; pause(0.2)) {
         my %numbers = read_slot('hello', $verb);
         my $name = Digest::MD5::md5_hex(join ' ', map { $numbers{$_} // '' } sort @nodes);
         publish('beat', $meeting = $name, 0) if $name ne $meeting;

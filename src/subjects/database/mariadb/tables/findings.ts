@@ -12,7 +12,8 @@ const reportSchema = z.object({
   differingTables: z.array(z.string()).optional(),
 });
 
-export const convertRemedy = 'Convert them to InnoDB, after a backup: relais tables convert';
+export const convertRemedy =
+  'While all nodes run, they convert such tables within seconds. If one stays, see why: relais tables convert';
 
 /** @param program the nodes' program for MariaDB */
 export const tableFindings = (seen: readonly SeenOnNode[], place: Place, program: string): readonly Diagnostic[] => {

@@ -7,6 +7,7 @@
 #
 # These have to run on all nodes at the same time, as `relais tables` and the timer do it:
 #   tables convert FROM FILE...    converts tables to InnoDB, with the rows of the node FROM, which may be empty
+#   tables auto SINCE              the same for all that were not tried yet, as relais-database.service does it
 #   tables compare                 compares all InnoDB tables
 #   tables weekly                  the same, unless they were equal in the last week
 #
@@ -18,7 +19,7 @@
 #   connection      statements in one session; checksums
 #   exchange        how the programs of the nodes talk to each other
 #   compare         compare, weekly
-#   convert         convert, convert-alone
+#   convert         convert, auto, convert-alone
 #   copy-rows       how a node gets the rows of another one
 
 # ==== tables ====
@@ -34,6 +35,7 @@ sub main {
         troubles => \&print_troubles,
         'convert-alone' => \&convert_alone,
         convert => sub { print_json(together('convert', 90, sub { convert(@words) })) },
+        auto => sub { together('auto', 25, sub { convert_automatically(@words) }) },
         compare => sub { print_json(together('compare', 90, \&compare)) },
         weekly => \&compare_weekly,
     );
@@ -48,7 +50,10 @@ sub main {
 }
 
 sub print_troubles {
-    my @unsafe = unsafe_tables(known_folder());
+    # The watcher converts a new table within seconds, which is no reason for an alert.
+    my @pending = -e '/run/relais-database.json' ? unconverted_tables(known_folder()) : ();
+    my %is_recent = map { $_->{file} => abs(time - $_->{defined_at}) < 300 } @pending;
+    my @unsafe = grep { !$is_recent{ $_->{file} } } unsafe_tables(known_folder());
     my @differing = differing_tables();
     print "unsafe\t", describe_tables(@unsafe), "\n" if @unsafe;
     print "differ\t", join(', ', first_five(@differing)), "\n" if @differing;

@@ -10,11 +10,11 @@ import { readTablesAnswer, tablesProgram } from './program.ts';
 const impossible = await realHostsImpossible();
 
 /**
- * Gives its first number a parameter. Unless the table is InnoDB, the other node gets the text with its `?`, and ignores the syntax error.
+ * Gives its first number a parameter, and makes the nodes differ. Without the slow log, and unless the table is InnoDB, the other node gets the text with its `?`.
  * That holds for `one` only: a server with a binary log puts the values into the text.
  */
 const prepared = (statement: string): string =>
-  `PREPARE s FROM "${statement.replace(/\b\d+\b(?!`)/, '$& + ?')}"; EXECUTE s USING 0;`;
+  `SET slow_query_log = OFF; PREPARE s FROM "${statement.replace(/\b\d+\b(?!`)/, '$& + ?')}"; EXECUTE s USING 0;`;
 
 /** Inserts rows until /tmp/stop is there, every other one by a prepared statement. An error ends it. */
 const visitor = `<?php
@@ -24,8 +24,32 @@ for ($id = 1; !file_exists('/tmp/stop'); $id++, usleep(20000))
   $id % 2 ? $insert->execute([$id]) : $db->query("INSERT INTO notes (id) VALUES ($id)");
 echo $id - 1;`;
 
+/** Makes tables for ten seconds as installers and dumps do, and writes to them at once. Prints its longest wait. */
+const installer = `<?php
+$db = new mysqli('localhost', 'root', '', 'shop');
+$longest = 0;
+$run = function ($text, $values = null) use ($db, &$longest) {
+  $began = microtime(true);
+  $values ? $db->execute_query($text, $values) : $db->query($text);
+  $longest = max($longest, microtime(true) - $began);
+};
+$run("CREATE TABLE cache (n INT) ENGINE=MyISAM COMMENT 'relais: local'");
+foreach (['MyISAM', 'Aria', 'MEMORY', 'MyISAM', 'Aria', 'MyISAM'] as $at => $engine) {
+  $run("CREATE TEMPORARY TABLE scratch$at (n INT) ENGINE=$engine");
+  $run("INSERT INTO scratch$at VALUES (1)");
+  $run("CREATE TABLE t$at (id INT AUTO_INCREMENT PRIMARY KEY, v VARCHAR(40)) ENGINE=$engine");
+  $run("LOCK TABLES t$at WRITE");
+  $run("ALTER TABLE t$at DISABLE KEYS");
+  $run("INSERT INTO t$at (v) VALUES (UUID())");
+  $run("ALTER TABLE t$at ENABLE KEYS");
+  $run('UNLOCK TABLES');
+  for ($row = 1; $row < 40; $row++, usleep(50000)) $run("INSERT INTO t$at (v) VALUES (?)", [$row]);
+  foreach (range(0, $at) as $each) $run("ALTER TABLE t$each ADD c$at INT");
+}
+echo $longest;`;
+
 describe.skipIf(impossible !== undefined).each(releases)('the tables of MariaDB on Debian %s', (debian) => {
-  const { on, tryOn, sql } = galeraServers(debian);
+  const { on, tryOn, sql, watchWhile } = galeraServers(debian);
   const shop = (server: Server, statements: string) => sql(server, `USE shop;\n${statements}`);
   const onBoth = <T>(work: (server: Server) => Promise<T>) => Promise.all([work('one'), work('two')]);
   const together = async (words: string): Promise<string> => {
@@ -90,6 +114,49 @@ describe.skipIf(impossible !== undefined).each(releases)('the tables of MariaDB 
       expect(table?.rows.two).not.toBe(table?.rows.one);
     });
     expect(await onBoth((server) => shop(server, 'SELECT COUNT(*) - 1 FROM notes'))).toEqual([written, written]);
+  });
+
+  it.each(['MyISAM', 'Aria'])('replicates prepared statements on a new table of %s', async (engine) => {
+    await shop('one', `CREATE TABLE notes (id INT PRIMARY KEY) ENGINE=${engine}`);
+    const written = await writeWhile('one', async () => {});
+    expect(await shop('two', 'SELECT COUNT(*) FROM notes')).toBe(written);
+  });
+
+  it('converts the tables of an installer by itself, which gets no error, and leaves a local one', async () => {
+    const engines = "SELECT GROUP_CONCAT(table_name) FROM information_schema.tables WHERE engine <> 'InnoDB'";
+    await watchWhile(async () => {
+      expect(Number(await on('one', 'php', installer))).toBeLessThan(10);
+      for (const node of ['one', 'two'] as const)
+        await vi.waitFor(async () => expect(await sql(node, `${engines} AND table_schema = 'shop'`)).toBe('cache'), {
+          ...{ timeout: 90_000, interval: 1000 },
+        });
+    });
+    const dump = 'mariadb-dump --compact --skip-extended-insert --no-create-info shop | grep ^INSERT';
+    const [one, two] = await onBoth((server) => on(server, dump));
+    expect(one.split('\n')).toHaveLength(6 * 40);
+    expect(two).toBe(one);
+  });
+
+  it('converts by itself what one node has left, but not an old table of which the other node has more', async () => {
+    await shop('one', 'CREATE TABLE half (n INT) ENGINE=MyISAM; CREATE TABLE old (n INT) ENGINE=MyISAM');
+    await shop('two', 'SET wsrep_on = OFF; INSERT INTO old VALUES (1)');
+    await watchWhile(async () => {
+      await on('one', '/usr/local/lib/relais/database convert');
+      expect(await troubles('one')).toBe('unsafe\tshop.old (MyISAM)');
+      await shop('two', 'SET wsrep_on = OFF; ALTER TABLE half ENGINE=Aria');
+      await on('two', '/usr/local/lib/relais/database convert');
+      expect(await troubles('two')).toBe('unsafe\tshop.old (MyISAM)');
+    });
+    expect(await shop('two', 'SELECT n FROM old')).toBe('1');
+  });
+
+  it('finds an account that was changed on one node only', async () => {
+    await shop('one', "CREATE OR REPLACE USER clerk IDENTIFIED BY 'a'; GRANT SELECT ON shop.* TO clerk");
+    expect(await compare()).toMatchObject({ differing: [] });
+    await sql('two', "SET wsrep_on = OFF; ALTER USER clerk IDENTIFIED BY 'b'; GRANT INSERT ON shop.* TO clerk");
+    expect(await compare()).toMatchObject({ differing: ['mysql.global_priv', 'mysql.db'] });
+    await sql('one', 'DROP USER clerk');
+    expect(await compare()).toMatchObject({ differing: [] });
   });
 
   it('finishes a conversion that only one node has done', async () => {
