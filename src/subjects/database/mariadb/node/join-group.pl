@@ -114,6 +114,8 @@ sub is_catching_up {
     elsif ($seen->{state} eq 'waiting') { set_flow(1000000, '0.000016') }
     my $applied = $seen->{position} - ($before // $seen->{position});
     $before = $seen->{position};
+    # With a long queue, this node writes no row of its own that could show the deadlock.
+    end_deadlock_of_upgrade() if $is_member && $queue > 100 && $applied == 0;
     if ($queue <= 100 || $applied <= 0) { undef $shortest }
     elsif (!defined $shortest || $queue < $shortest && $flow !~ / slow/) { ($shortest, $shortest_at) = ($queue, now()) }
     elsif (now() - $shortest_at > 30) {
