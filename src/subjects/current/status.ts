@@ -16,6 +16,8 @@ export const status: StatusPart = {
   preventsTakeover: ['status/catching-up'],
   preventsFailover: ['status/record-silent'],
   catchesUp: ['status/catching-up'],
+  // An apply may be what brings the newer node, or the arbiter, back.
+  afterApply: { harmless: ['status/behind'] },
   explains: isExplained,
   meanings: {
     'Files that programs write': [

@@ -297,6 +297,24 @@ const allLosePowerAndReturn = (...returning: readonly Node[]): void => {
   for (const node of returning) call(node, ['monitor']);
 };
 
+it('runs nothing on a node that may lack runs, and does not repeat those of the node that returns', () => {
+  call('one', ['start']);
+  losesPower('two');
+  now = seconds('07:00:00');
+  expect(begins('one', 'mail')).toBe(true);
+  ends('one', 'mail');
+  rmSync(at('two/disk/web'), { force: true });
+  allLosePowerAndReturn('two');
+  mkdirSync(at('two/relais-behind'));
+  writeFileSync(at('two/relais-behind/files'), '');
+  now = seconds('07:10:00');
+  const monitor = () => call('two', ['monitor'], { OCF_RESKEY_CRM_meta_interval: '10000' });
+  expect([call('two', ['start']), monitor(), begins('two', 'index')]).toEqual([0, 0, false]);
+  call('one', ['monitor']);
+  rmSync(at('two/relais-behind/files'));
+  expect([monitor(), startedOn('two')]).toEqual([0, ['index']]);
+});
+
 it('has each beginning and end on the disk of the other node, which may return alone', () => {
   call('one', ['start']);
   now = seconds('07:00:00');

@@ -26,6 +26,7 @@ beforeEach(async () => {
     databases: `echo "databases $1" >>${at('log')}`,
     python3: `echo "stores $4" >>${at('log')}`,
     setpriv: 'shift 6; exec "$@"',
+    systemctl: `cat ${at('system')} 2>/dev/null`,
     crm_node: `cat ${at('members')} 2>/dev/null`,
   };
   for (const [name, text] of Object.entries(tools)) putProgram(at(`bin/${name}`), `#!/bin/sh\n${text}\n`);
@@ -33,6 +34,7 @@ beforeEach(async () => {
     readFileSync(path.join(import.meta.dirname, name), 'utf8')
       .replaceAll('/etc/relais/hand-over', at('list'))
       .replaceAll('/usr/local/lib/relais/databases', at('bin/databases'))
+      .replaceAll('/etc/relais/moves', folder)
       .replaceAll('/var/lib/', `${folder}/`)
       .replaceAll('/run/', `${folder}/`)
       .replace('time + 90', 'time + 3'),
@@ -69,7 +71,7 @@ afterEach(() => {
 /** @returns what happened, in its order, and what it printed */
 const handOver = async (...words: readonly string[]) => {
   writeFileSync(at('log'), '');
-  const env = { PATH: `${at('bin')}:${process.env.PATH}`, OCF_RESKEY_ip: '127.0.0.1' };
+  const env = { PATH: `${at('bin')}:${process.env.PATH}`, OCF_RESKEY_ip: '127.0.0.1', RELAIS_MOVE_TO: 'two' };
   const child = spawn('perl', [at('program'), ...words], { env });
   let said = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text: Buffer) => (said += text));
@@ -100,6 +102,24 @@ it('an urgent move still looks for new databases, and sends the files once', asy
   missing = [500, 3, 0, 0, 7];
   expect((await handOver('leave')).done).toEqual(['databases take', 'databases last', ...goesOver]);
   expect(missing).toEqual([7]);
+});
+
+const nextIsBehind = { 'relais-current/state': '{"behind": ["two"]}' };
+
+it.each<[string, Record<string, string>, boolean]>([
+  ['this node has refused them', { 'relais-behind/files': 'outdated' }, false],
+  ['the next node refuses them', nextIsBehind, false],
+  ['a program would start on old files', { ...nextIsBehind, '127.0.0.1.json': '{"kind":"exclusive"}' }, true],
+  ['this node shuts down', { ...nextIsBehind, system: 'stopping' }, true],
+  ['both nodes are current', { 'relais-current/state': '{"behind": []}' }, true],
+])('visitors wait for slow files only if that helps: %s', async (_, files, waits) => {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(at(name)), { recursive: true });
+    writeFileSync(at(name), text);
+  }
+  missing = [...Array.from({ length: 40 }, () => 5), 0];
+  await handOver('leave');
+  expect(missing.length === 1).toBe(waits);
 });
 
 it('a part leaves the folders of other parts alone', async () => {

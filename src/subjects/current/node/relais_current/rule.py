@@ -21,8 +21,8 @@ NO_QUORUM_S = 5
 UNRECORDED_S = 2
 # After an apply has restarted Corosync under a running service. The data were replicated all the time.
 REJOIN_S = 20
-# While nothing depends on the arbiter.
-ASK_S = 20
+# While nothing depends on the arbiter: after an answer, and after a failure.
+ASK_S, ASK_AGAIN_S = 20, 4
 
 
 class Arbiter(Protocol):
@@ -138,7 +138,7 @@ class Keeper:
         self.has_uncounted_data |= sight.has_new_data
         state = (sight.members, sight.has_quorum, self.disk.record)
         is_settled = not self.why and self.disk.record.current & self.nodes == sight.members
-        is_due = state != self.asked[0] or sight.now > self.asked[1] + ASK_S
+        is_due = state != self.asked[0] or sight.now > self.asked[1] + (ASK_AGAIN_S if self.error else ASK_S)
         is_due |= not self.error and (self.has_uncounted_data or bool(sight.lagging))
         if self.arbiter is None or not sight.members or (is_settled and not is_due):
             return None
