@@ -106,7 +106,7 @@ sub convert_tables {
         $pause_s = $status == 0 ? 1 : $pause_s < 1800 ? 2 * $pause_s + 2 : $pause_s;
         ($listed_at, $convert_at, $is_asked) = (0, now() + $pause_s, 0);
     }
-    return if $state ne 'ready' || has_job('convert') || !is_started_as_member();
+    return if $state ne 'ready' || has_job('convert');
     list_unconverted();
     return if !$is_asked && (!@unconverted || now() < $convert_at);
     $convert_at = now() + 3;
@@ -118,7 +118,7 @@ sub convert_tables {
 sub list_unconverted {
     my $data = folder_of_this_start() // return;
     opendir my $top, $data or return;
-    my @changed = grep { $_ ne '..' && -d "$data/$_" && (stat _)[9] >= $listed_at } readdir $top;
+    my @changed = grep { /^(?:\.|[^.]+)\z/ && -d "$data/$_" && (stat _)[9] >= $listed_at } readdir $top;
     return if !@changed && !@unconverted && $listed_at <= time;
     $listed_at = time - 1;
     @unconverted = eval { unconverted_tables($data) };

@@ -21,7 +21,8 @@ sub watch {
         my $began = now();
         my $seen = look();
         $seen->{state} = 'joining' if $seen->{state} =~ /^(ready|full|refusing)$/ && !write_out_copy();
-        $seen->{state} = 'joining' if is_started_as_member() && is_catching_up($seen);
+        my $is_member = is_started_as_member();
+        $seen->{state} = 'joining' if $is_member && is_catching_up($seen);
         if ($seen->{state} eq 'ready' && defined(my $why = refused_rows())) {
             $seen = { %$seen, state => 'refusing', why => $why };
         }
@@ -81,9 +82,9 @@ sub watch {
             confirm($told) or ($told, $told_history) = ('', '');
         }
         # A server that somebody runs without the group is left alone.
-        help($seen, $state, time - $since) if is_holding() || is_started_as_member();
+        help($seen, $state, time - $since) if is_holding() || $is_member;
         end_stalled_copy($seen);
-        convert_tables($state, $since);
+        convert_tables($state, $since) if $is_member || has_job('convert');
         keep_events(($seen->{scheduler} // '') eq 'ON') if $state eq 'ready';
         my $left = $began + 1 - now();
         select undef, undef, undef, $left if $left > 0;
