@@ -1,6 +1,6 @@
 """Asks Corosync for quorum, and talks to this program on the other nodes: quorum_overview(3), cpg_overview(3).
 
-Each call waits as long as Corosync hangs. None waits for a new membership, during which the lease has to be renewed.
+Each call waits as long as Corosync hangs. With quorum, none waits for a new membership: the lease has to go on then.
 """
 
 import ctypes
@@ -8,6 +8,9 @@ import struct
 from ctypes import byref, c_int, c_size_t, c_uint32, c_uint64, c_void_p
 
 CS_OK, CS_DISPATCH_ALL, CS_TRACK_CHANGES, CPG_TYPE_AGREED = 1, 2, 2, 2
+LIBRARIES = {"quorum": 5, "votequorum": 8, "cpg": 4}
+# The index of the flags in struct votequorum_info, and VOTEQUORUM_INFO_QUORATE.
+FLAGS, QUORATE = 7, 2
 GROUP = b"relais-lease"
 DELIVER = ctypes.CFUNCTYPE(None, c_uint64, c_void_p, c_uint32, c_uint32, c_void_p, c_size_t)
 CHANGE = ctypes.CFUNCTYPE(None, c_uint64, c_void_p, c_void_p, c_size_t, c_void_p, c_size_t, c_void_p, c_size_t)
@@ -22,8 +25,8 @@ class Corosync:
     """All methods raise ConnectionError if Corosync does not run."""
 
     def __init__(self) -> None:
-        self.libraries = {"quorum": ctypes.CDLL("libquorum.so.5"), "cpg": ctypes.CDLL("libcpg.so.4")}
-        self.handles = {"quorum": c_uint64(), "cpg": c_uint64()}
+        self.libraries = {name: ctypes.CDLL(f"lib{name}.so.{version}") for name, version in LIBRARIES.items()}
+        self.handles = {name: c_uint64() for name in LIBRARIES}
         # They have to live as long as the handle.
         self.callbacks = DELIVER(self.note_message), CHANGE(self.note_members)
         self.news: list[News] = []
@@ -34,6 +37,7 @@ class Corosync:
         pointers = (c_void_p * 2)(*(ctypes.cast(each, c_void_p) for each in self.callbacks))
         quorum, cpg, own, file = self.handles["quorum"], self.handles["cpg"], c_uint32(), c_int()
         self.call("quorum_initialize", byref(quorum), (c_void_p * 1)(), byref(c_uint32()))
+        self.call("votequorum_initialize", byref(self.handles["votequorum"]), None)
         self.call("cpg_initialize", byref(cpg), pointers)
         # Its notices only end the wait for the next turn.
         self.call("quorum_trackstart", quorum, CS_TRACK_CHANGES)
@@ -51,6 +55,11 @@ class Corosync:
                 self.try_call(f"{name}_finalize", handle)
 
     def is_quorate(self) -> bool:
+        """Only votequorum answers while the nodes agree on a membership. Its "no" may be a count in between."""
+        info = (c_uint32 * 128)()
+        self.call("votequorum_getinfo", self.handles["votequorum"], self.own, info)
+        if info[FLAGS] & QUORATE:
+            return True
         answer = c_int()
         self.call("quorum_getquorate", self.handles["quorum"], byref(answer))
         return bool(answer.value)
