@@ -9,5 +9,6 @@ const packages = path.join(import.meta.dirname, '../../src/subjects/database/pos
 export const writeProgramOfNodes = (folder: string): void => {
   cpSync(packages, folder, { recursive: true });
   const findPackage = `import sys; sys.path.insert(0, ${JSON.stringify(folder)})\n`;
-  writeFileSync(path.join(folder, 'database.py'), findPackage + programOfNodes);
+  const moveMark = `import relais_postgresql.behind as behind; behind.MARK = ${JSON.stringify(`${folder}/behind/mark`)}\n`;
+  writeFileSync(path.join(folder, 'database.py'), findPackage + moveMark + programOfNodes);
 };
