@@ -22,7 +22,7 @@ export interface Work {
 
 /** The next apply restarts the database, or Patroni, as after a change of its settings. */
 const outdateSettings = {
-  mariadb: 'echo outdated >/run/relais-database.started',
+  mariadb: "sed -i 's/^[0-9a-f]*/0/' /run/relais-database.started",
   postgresql: 'echo outdated >/run/relais-patroni.started',
 };
 
