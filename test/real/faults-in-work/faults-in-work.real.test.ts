@@ -102,7 +102,7 @@ const judgeSurvivor = async (
 const finishWork = async (scene: Scene, work: Work, exitCode: number): Promise<void> => {
   const succeed = (words: readonly string[]) =>
     vi.waitFor(() => scene.admin.relais(...words), { timeout: recoveryLimitMs, interval: 5000 });
-  if (exitCode !== 0 && work.isRepeated) await succeed(work.command?.(scene) ?? []);
+  if (exitCode !== 0 && work.finish) await succeed(work.finish);
   if (!work.usesStandby) return;
   await vi.waitFor(
     async () => {

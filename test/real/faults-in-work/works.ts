@@ -12,8 +12,8 @@ export interface Work {
   readonly prepare?: (scene: Scene) => Promise<unknown>;
   /** The words of relais. Without them, the work is what the nodes do after `prepare`. */
   readonly command?: (scene: Scene) => readonly string[];
-  /** It is typed again if the fault has cut it off. */
-  readonly isRepeated?: true;
+  /** What the admin is told to type if the fault has cut it off. */
+  readonly finish?: readonly string[];
   /** It puts a node into standby, which only the admin ends. */
   readonly usesStandby?: true;
   /** The node that is off or catches up during the work. The loss of the other one is then a second fault. */
@@ -35,6 +35,8 @@ const replaceServer = {
 const onBoth = ({ admin, active, spare }: Scene, script: string): Promise<unknown> =>
   Promise.all([active, spare].map((node) => admin.on(node, script)));
 
+const apply = ['apply', '--yes', '--output', 'plain'];
+
 export const works: readonly Work[] = [
   { name: 'move', spanMs: 9000, command: ({ spare }) => ['move', 'web', spare, '--yes'] },
   { name: 'standby', spanMs: 9000, command: ({ active }) => ['standby', active, '--yes'], usesStandby: true },
@@ -44,16 +46,16 @@ export const works: readonly Work[] = [
     away: ({ active }) => [active],
   },
   {
-    ...{ name: 'apply', spanMs: 30_000, isRepeated: true },
+    ...{ name: 'apply', spanMs: 30_000, finish: apply },
     prepare: (scene) => {
       appendFileSync(path.join(scene.folder, 'site', 'news.txt'), 'news\n');
       return onBoth(scene, outdateSettings[scene.engine]);
     },
-    command: () => ['apply', '--yes', '--output', 'plain'],
+    command: () => apply,
     away: ({ engine, active, spare }) => (engine === 'mariadb' ? [active, spare] : []),
   },
   {
-    ...{ name: 'upgrade', spanMs: 50_000, isRepeated: true, usesStandby: true },
+    ...{ name: 'upgrade', spanMs: 50_000, finish: ['upgrade', '--yes'], usesStandby: true },
     prepare: (scene) =>
       onBoth(
         scene,
@@ -63,7 +65,7 @@ export const works: readonly Work[] = [
     away: ({ engine, active, spare }) => (engine === 'mariadb' ? [active, spare] : []),
   },
   {
-    ...{ name: 'key rotation', spanMs: 60_000, isRepeated: true },
+    ...{ name: 'key rotation', spanMs: 60_000, finish: apply },
     command: () => ['rotate-key', '--output', 'plain'],
     away: ({ engine, active, spare }) => (engine === 'mariadb' ? [active, spare] : []),
   },
