@@ -1,6 +1,8 @@
 /** Describes changes of a new version of relais by subject, because admins do not know the single files. */
 import type { Difference } from '../difference.ts';
 
+export const recordOfCurrentNodes = 'the record of current nodes';
+
 /** The first pattern that matches gives the subject of a file. */
 const subjects: readonly (readonly [path: RegExp, subject: string])[] = [
   [/\/resource\.d\/relais\/|\/relais\/health$/, 'the health checks of servers and addresses'],
@@ -11,6 +13,7 @@ const subjects: readonly (readonly [path: RegExp, subject: string])[] = [
   [/relais[-/](certificates|acme)/, 'certificates (tls:)'],
   [/relais[-/_](move|handover)|hand-over-stacks/, 'the hand-over of a service to another node'],
   [/relais[-/](sync|files|hand-over|databases)|copied to and from/, 'the copies of folders (sync:)'],
+  [/relais[-/_]current/, recordOfCurrentNodes],
   [/relais[-/](sessions|node-key)/, 'PHP’s sessions, which are on every node'],
   [/relais[-/_](visitors|busy)/, 'a count of what visitors get, and a quick answer in a traffic spike (busy:)'],
   [/^\/etc\/(apache2|nginx|haproxy)\//, 'the configuration of the web server'],
