@@ -17,7 +17,7 @@ def prepare_move():
 def release_primary():
     cluster, to = Cluster(), os.environ["RELAIS_MOVE_TO"]
     if to and cluster.leads():
-        switch_over(cluster, cluster.own, await_standby(cluster, to, 0))
+        switch_over(cluster, cluster.own, to)  # Patroni refuses a node that lacks writes.
 
 
 def hand_over(to=None):
