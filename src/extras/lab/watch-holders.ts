@@ -58,17 +58,17 @@ const watchLeases = (engine: LabEngine, lab: Lab, events: HolderEvent[]): (() =>
   const following = (async () => {
     for (; !isOver; await pass(lookAgainMs)) {
       const lastOf = (name: string, among = events) => among.findLast(({ host }) => host === name)?.has;
-      const ofKernel = events.filter((event) => !own.has(event));
-      const holders = lab.hosts.filter(({ name }) => lastOf(name, ofKernel) === 'yes');
+      const ofKernel = () => events.filter((event) => !own.has(event));
+      const holders = lab.hosts.filter(({ name }) => lastOf(name, ofKernel()) === 'yes');
       const isAnySilent = holders.some(({ name }) => lastOf(name) === 'no');
       for (const { name, container, vm } of holders.length > 1 || isAnySilent ? holders : []) {
-        const [atMs, pid] = [Date.now(), vm === undefined ? await engine.pidOf(container) : undefined];
+        const pid = vm === undefined ? await engine.pidOf(container) : undefined;
         if (pid === undefined) continue;
         const { stdout } = await askTool(['nsenter', '--target', String(pid), '--net', '--mount', ...listLease]);
         const has = stdout.includes('set lease') && !stdout.includes('expires') ? 'no' : 'yes';
-        // It may have removed the address meanwhile.
-        if (has === lastOf(name) || events.some((event) => event.host === name && event.atMs >= atMs)) continue;
-        const event = { host: name, atMs, has } as const;
+        // It may have removed the address meanwhile, also while another host was asked.
+        if (has === lastOf(name) || lastOf(name, ofKernel()) !== 'yes') continue;
+        const event = { host: name, atMs: Date.now(), has } as const;
         own.add(event);
         events.push(event);
       }
