@@ -402,7 +402,7 @@ it('takes 404 for an error only while the other node has the page', async () => 
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
   answers = { '/': 403 };
   await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
-  expect(readFileSync(path.join(folder, 'logged'), 'utf8')).toContain('HTTP 403');
+  await vi.waitFor(() => expect(readFileSync(path.join(folder, 'logged'), 'utf8')).toContain('HTTP 403'), within);
 });
 
 it('asks for no visitors while curl brings no answer, and sends them away when it hangs', async () => {
