@@ -104,12 +104,12 @@ def switch_over(cluster, leader, to):
     threading.Thread(target=ask, daemon=True).start()
     if leader == cluster.own:
         wait_for_shutdown(data_folder(), lambda: bool(answer))
-    accepted = time.monotonic()
+    accepted, has_stopped = time.monotonic(), leader == cluster.own and not answer
     while (address := address_for_writes()) != cluster.nodes[to]:
         if address:
             accepted = time.monotonic()
-            if answer and answer[0][0] != 200:
-                give_up(f"PostgreSQL stays on {leader} ({answer[0][1]})")
+            if has_stopped or (answer and answer[0][0] != 200):
+                give_up(f"PostgreSQL stays on {leader} ({answer[0][1] if answer else f'{to} is lost'})")
         elif time.monotonic() - accepted > 120:
             give_up(f"PostgreSQL did not go on on {to}")
         time.sleep(0.1)

@@ -11,6 +11,7 @@ import os
 from relais_postgresql.files import sync_folder, write_text
 from relais_postgresql.generation import is_forked
 from relais_postgresql.patching import Method, Patroni, find_complete, override
+from relais_postgresql.reach import is_reachable
 
 # Locked while pg_rewind runs. database-copy deletes it.
 REWINDING = "/var/lib/postgresql/relais-rewinding"
@@ -25,7 +26,14 @@ def guard_rewinds(ha_class: Patroni, rewind_class: Patroni) -> None:
         nonlocal is_diverged
         is_complete = ha.state_handler.name in find_complete(ha)
         is_diverged = is_complete and ha._rewind.rewind_or_reinitialize_needed_and_possible(ha.cluster.leader)
-        return "pg_rewind waits until this node is no synchronous standby" if is_diverged else plain(ha)
+        if not is_complete:
+            return plain(ha)
+        return "pg_rewind waits until this node is no synchronous standby" if is_diverged else None
+
+    @override(rewind_class)
+    def _check_timeline_and_lsn(plain: Method, rewind: Patroni, leader: Patroni) -> object:
+        """Patroni's loop would wait 3 s for a lost primary in each turn, while this node has to take over."""
+        return plain(rewind, leader) if is_reachable(leader, 0.5) else None
 
     @override(ha_class)
     def get_effective_tags(plain: Method, ha: Patroni) -> object:

@@ -8,13 +8,12 @@ Here it stays in the key, and commits wait for it, as long as its machine answer
 import contextlib
 import logging
 import math
-import socket
 import subprocess
 import time
 from dataclasses import dataclass, field
-from urllib.parse import urlsplit
 
 from relais_postgresql.patching import LEADING_ROLES, Method, Patroni, find_complete, is_primary, override, replaced
+from relais_postgresql.reach import is_reachable
 from relais_postgresql.timelines import reserve_timeline, skip_reserved_timelines
 
 # A restart takes about a second. After this time, the primary goes on alone.
@@ -123,14 +122,8 @@ def choose_standbys(ha: Patroni) -> list[str]:
 
 
 def may_come_back(member: Patroni) -> bool:
-    if member.tags.get("nosync") or str(member.data.get("state")).startswith(FAILED_STATES) or not member.conn_url:
-        return False
-    url = urlsplit(member.conn_url)
-    try:
-        socket.create_connection((url.hostname, url.port), timeout=1).close()
-    except OSError as error:
-        return isinstance(error, ConnectionRefusedError)
-    return True
+    has_failed = str(member.data.get("state")).startswith(FAILED_STATES)
+    return not member.tags.get("nosync") and not has_failed and is_reachable(member, 1)
 
 
 def make_commits_wait(server: Patroni, names: list[str]) -> bool:

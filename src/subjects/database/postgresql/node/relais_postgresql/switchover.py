@@ -8,10 +8,19 @@ import time
 from dataclasses import dataclass
 from types import SimpleNamespace
 
-from relais_postgresql.patching import Method, Patroni, override
+from relais_postgresql.patching import Method, Patroni, find_complete, override, replaced
 
 
 def hurry_switchovers(ha_class: Patroni, server_class: Patroni) -> None:
+    @override(ha_class)
+    def process_manual_failover_from_leader(plain: Method, ha: Patroni) -> object:
+        """Patroni's API has asked the candidate a moment ago. If that one is lost since, this node leads again."""
+        request = ha.cluster.failover
+        if not request or request.scheduled_at or request.candidate not in find_complete(ha):
+            return plain(ha)
+        with replaced(ha, "is_failover_possible", lambda *_, **__: True):
+            return plain(ha)
+
     @override(ha_class)
     def demote(plain: Method, ha: Patroni, mode: str) -> object:
         candidate = ha.cluster.failover and ha.cluster.failover.candidate
