@@ -27,6 +27,14 @@ const startsAlone: Trial = async (scene) => {
   }
 };
 
+const lostBeforeARestart: Trial = async (scene) => {
+  const { lab, admin, active, spare } = scene;
+  await powerOff(lab, active);
+  await admin.on(spare, 'systemctl restart mariadb');
+  await expectTakeover(scene, spare);
+  await powerOn(lab, active);
+};
+
 const slowReplay: Trial = async (scene) => {
   const { lab, admin, active, spare } = scene;
   const startup = await admin.on(spare, 'pgrep -u postgres -f "^postgres: .* startup"');
@@ -79,7 +87,7 @@ const cutOffRewind: Trial = async (scene) => {
   await powerOff(lab, active);
   await powerOn(lab, active);
   await waitForLogin(lab, active, recoveryLimitMs);
-  await scene.untilGreen();
+  await scene.untilWhole();
   await admin.on(
     active,
     'set -- /usr/lib/postgresql/*/bin/pg_rewind; mv "$1.real" "$1"; rm /var/lib/postgresql/damaged',
@@ -87,7 +95,10 @@ const cutOffRewind: Trial = async (scene) => {
 };
 
 export const narrowWindows: Readonly<Record<Engine, Readonly<Record<string, Trial>>>> = {
-  mariadb: { 'a node that is behind starts alone': startsAlone },
+  mariadb: {
+    'the spare restarts its server before it has noticed the loss': lostBeforeARestart,
+    'a node that is behind starts alone': startsAlone,
+  },
   postgresql: {
     'the spare has not applied its rows when it takes over': slowReplay,
     'the new primary is lost before the former one has connected': lostBeforeItsTimelineIsKnown,

@@ -233,7 +233,11 @@ sub leave {
     return if !is_started_as_member();
     # When all machines are shut down at once, the other nodes say so within a moment.
     $until = now() + ($is_shutdown ? 2 : 0);
-    while (others_stay()) { return if now() >= $until; select undef, undef, undef, 0.2 }
+    while (others_stay()) {
+        next if now() >= $until && !is_group_confirmed() && now() < $until + 15;
+        return if now() >= $until;
+        select undef, undef, undef, 0.2;
+    }
     # The last one that leaves in order takes its group along: nobody could begin it again.
     # One that is killed finds the arbiter's vote again.
     note('No other node has this data now: MariaDB is killed, so that it can go on alone');
@@ -266,6 +270,13 @@ sub others_stay {
     return 1 if !$is_known;
     my %node = map { $_ => 1 } listed('node');
     return grep { $node{$_} && $_ ne own_name() && !is_away($ready{$_}) } split /\n/, $members;
+}
+
+# Galera counts a dead node for two more seconds. This statement needs an answer of each member, or a new group.
+sub is_group_confirmed {
+    my $began = now();
+    run_sql('SET wsrep_sync_wait = 1, wsrep_dirty_reads = OFF; BEGIN', 5);
+    return now() - $began < 0.5;
 }
 
 # The address agent makes these marks during a live move.
