@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { putProgram } from '../../../test/support/put-program.ts';
 
 const user = userInfo().username;
+const snapshots = `relais-files/${user}/databases/two`;
 let folder = '';
 const at = (name: string): string => path.join(folder, name);
 let syncthing: Server;
@@ -18,7 +19,8 @@ let errors: Record<'now' | 'afterScan', readonly { readonly path: string; readon
 
 beforeEach(async () => {
   folder = mkdtempSync(path.join(tmpdir(), 'relais-hand-over-'));
-  for (const name of ['bin', 'data', `relais-files/${user}`]) mkdirSync(at(name), { recursive: true });
+  for (const name of ['bin', 'data', snapshots]) mkdirSync(at(name), { recursive: true });
+  writeFileSync(at(`${snapshots}/list`), 'a database');
   writeFileSync(at('log'), '');
   // The address is this machine's.
   writeFileSync(at('list'), `web 127.0.0.1 ${at('data')}\n`);
@@ -155,9 +157,14 @@ it('the newest databases are in place before visitors come', async () => {
   expect((await handOver('arrive')).done).toEqual(['databases place']);
 });
 
+it('visitors do not wait for databases where no node lists one', async () => {
+  writeFileSync(at(`${snapshots}/list`), '');
+  expect((await handOver('leave')).done).toEqual(['databases take', ...goesOver]);
+  expect((await handOver('arrive')).done).toEqual(['']);
+});
+
 it('stores are noted before the last files go over, and checked before visitors come', async () => {
-  mkdirSync(at(`relais-files/${user}/databases/two`), { recursive: true });
-  writeFileSync(at(`relais-files/${user}/databases/two/stores`), '{}');
+  writeFileSync(at(`${snapshots}/stores`), '{}');
   expect((await handOver('leave')).done.slice(-4)).toEqual(['databases last', 'stores leave', ...goesOver]);
   expect((await handOver('arrive')).done).toEqual(['databases place', 'stores arrive']);
 });

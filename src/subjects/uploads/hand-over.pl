@@ -133,7 +133,9 @@ sub as {
 
 sub run_databases {
     my ($user, @words) = @_;
-    local $ENV{STATE_DIRECTORY} = "/var/lib/relais-files/$user";
+    my $state = local $ENV{STATE_DIRECTORY} = "/var/lib/relais-files/$user";
+    # Visitors wait for these two, and most users have no database.
+    return 1 if $words[0] =~ /^(?:last|place)$/ && !grep { -s } glob "$state/databases/*/list $state/writes-held-*";
     return system(as($user, 'timeout', $words[0] eq 'first' ? 3600 : 60, $databases, @words)) == 0;
 }
 
