@@ -9,13 +9,14 @@ import { chanceOf } from '../../../scripts/soak/random.ts';
 import { realHostsImpossible } from '../../../src/extras/lab/choose-engine.ts';
 import { cutCable, healCable } from '../../../src/extras/lab/cut-cable.ts';
 import { powerOff, powerOn, waitForLogin } from '../../../src/extras/lab/power.ts';
+import { patiently } from '../admin.ts';
 import { narrowWindows } from './narrow-windows.ts';
 import { recoveryLimitMs, type Scene, takeoverLimitMs, watchedSite } from './watched-site.ts';
 import { type Work, works } from './works.ts';
 
 const impossible = await realHostsImpossible();
 
-const chosen = works.filter(({ name }) => process.env.RELAIS_WORK?.split(',').includes(name) ?? true);
+const chosen = process.env.RELAIS_WORK?.split(',').map((word) => works.find(({ name }) => name === word)) ?? works;
 const [seed, count] = [Number(process.env.RELAIS_SEED ?? 1), Number(process.env.RELAIS_FAULTS ?? chosen.length)];
 if (!Number.isInteger(seed) || !(count > 0)) throw new Error('RELAIS_SEED, RELAIS_FAULTS or RELAIS_WORK is wrong.');
 
@@ -36,7 +37,7 @@ const faults = Array.from({ length: count }, (_, at) => {
 type Fault = (typeof faults)[number];
 
 /** For a node that may be behind, and rightly refuses. */
-const refusalMs = 15_000;
+const refusalMs = 8000;
 
 describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as const)('%s', (engine) => {
   const play = watchedSite(engine);
@@ -58,7 +59,7 @@ const causeFault = async (scene: Scene, fault: Fault): Promise<void> => {
   await work.prepare?.(scene);
   const [beganMs, words] = [Date.now(), work.command?.(scene)];
   let hasEnded = false;
-  const exited = words ? admin.run(...words).then(({ exitCode }) => exitCode) : scene.untilGreen().then(() => 0);
+  const exited = words ? admin.run(...words).then(({ exitCode }) => exitCode) : scene.untilWhole().then(() => 0);
   const ended = exited.catch(() => 1).finally(() => (hasEnded = true));
   const drawn =
     words && afterChangeMs !== undefined
@@ -68,7 +69,7 @@ const causeFault = async (scene: Scene, fault: Fault): Promise<void> => {
   const isAfter = hasEnded;
   await (kind === 'power' ? powerOff : cutCable)(lab, victim);
   const cutMs = Date.now();
-  const isSecondFault = !isAfter && work.away?.(scene).includes(survivor) === true;
+  const isSecondFault = !isAfter && (await work.isAway?.(scene, survivor, cutMs)) === true;
   const outcome = await judgeSurvivor(scene, survivor, work, { cutMs, isSecondFault });
   await (kind === 'power' ? powerOn : healCable)(lab, victim);
   const moment = `${seconds(cutMs - beganMs)} into ${work.name}${isAfter ? ', which had ended' : ''}`;
@@ -104,14 +105,10 @@ const finishWork = async (scene: Scene, work: Work, exitCode: number): Promise<v
     vi.waitFor(() => scene.admin.relais(...words), { timeout: recoveryLimitMs, interval: 5000 });
   if (exitCode !== 0 && work.finish) await succeed(work.finish);
   if (!work.usesStandby) return;
-  await vi.waitFor(
-    async () => {
-      const waiting = (await scene.admin.status()).nodes.filter(({ state }) => state !== 'online');
-      for (const { name, state } of waiting) if (state === 'standby') await scene.admin.relais('resume', name, '--yes');
-      expect(waiting).toEqual([]);
-    },
-    { timeout: recoveryLimitMs, interval: 2000 },
-  );
+  for (const node of [scene.active, scene.spare]) {
+    const ask = () => scene.admin.on(node, 'crm_standby --query --quiet');
+    if ((await vi.waitFor(ask, patiently(recoveryLimitMs))) === 'on') await succeed(['resume', node, '--yes']);
+  }
 };
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;

@@ -19,6 +19,12 @@ export const recoveryLimitMs = 300_000;
 
 const everyMs = 150;
 
+const awaitWhole = `for n in $(seq 20); do
+  /usr/local/lib/relais/database state | grep -Eq '"state": *"(ready|standby)"' && [ -z "$(ls /run/relais-behind)" ] &&
+    crmadmin --status "$(crmadmin --quiet --dc_lookup)" | grep -q S_IDLE && exit
+  sleep 1
+done; exit 1`;
+
 export interface Scene {
   readonly lab: Lab;
   readonly engine: Engine;
@@ -30,7 +36,8 @@ export interface Scene {
   /** They fail the trial at its end. */
   readonly problems: string[];
   readonly lastError: () => string;
-  readonly untilGreen: () => Promise<void>;
+  /** Until both databases are complete, and Pacemaker has nothing to do. */
+  readonly untilWhole: () => Promise<void>;
   /** Until writes pause, another node acknowledges them, or the condition holds. */
   readonly untilChange: (isOver: () => boolean) => Promise<void>;
   /** @returns when the node acknowledged its first write since then, or undefined if it has not stored three in time */
@@ -79,6 +86,12 @@ export const watchedSite = (engine: Engine): ((trial: Trial, context: TestContex
     if (kind === 'absent') reads.old.push(`at ${time}, without the row ${newest.key} of ${newest.acknowledged?.node}`);
   };
 
+  const untilWhole = (): Promise<void> =>
+    vi.waitFor(async () => void (await Promise.all(nodes.map((node) => admin.on(node, awaitWhole)))), {
+      timeout: recoveryLimitMs,
+      interval: 1000,
+    });
+
   const untilGreen = (): Promise<void> =>
     vi.waitFor(async () => {
       const { verdict, findings } = await admin.status();
@@ -109,16 +122,18 @@ export const watchedSite = (engine: Engine): ((trial: Trial, context: TestContex
   };
 
   const play = async (trial: Trial, problems: string[]): Promise<void> => {
-    const active = await admin.serving();
+    const active = await vi.waitFor(() => findNewest()?.acknowledged?.node ?? expect.fail('No row yet.'), 30_000);
     const spare = nodes.find((node) => node !== active) ?? '';
     await trial({
       ...{ lab: lab(), engine, folder: site.folder, admin, active, spare, problems },
-      ...{ untilGreen, awaitWrites, findMissing },
+      ...{ untilWhole, awaitWrites, findMissing },
       untilChange: (isOver) => untilChange(active, isOver),
       lastError: () => visitors.lastError(rows),
     });
-    await untilGreen();
-    problems.push(...(await visitors.check(rows, 30_000)).problems);
+    // Each `relais status` takes the processors from the node that returns. It says what is wrong if that one does not.
+    await untilWhole().catch(() => {});
+    const [, checked] = await Promise.all([untilGreen(), visitors.check(rows, 60_000)]);
+    problems.push(...checked.problems);
     isHealthy = true;
   };
 

@@ -16,8 +16,8 @@ export interface Work {
   readonly finish?: readonly string[];
   /** It puts a node into standby, which only the admin ends. */
   readonly usesStandby?: true;
-  /** The node that is off or catches up during the work. The loss of the other one is then a second fault. */
-  readonly away?: (scene: Scene) => readonly string[];
+  /** Whether that node is off or catches up at the moment of the fault. The loss of the other one is then a second fault. */
+  readonly isAway?: (scene: Scene, node: string, cutMs: number) => boolean | Promise<boolean>;
 }
 
 /** The next apply restarts the database, or Patroni, as after a change of its settings. */
@@ -35,6 +35,16 @@ const replaceServer = {
 const onBoth = ({ admin, active, spare }: Scene, script: string): Promise<unknown> =>
   Promise.all([active, spare].map((node) => admin.on(node, script)));
 
+/** By the node's journal: its MariaDB had begun to stop or had not caught up, or garbd was out of the group. */
+const isGaleraRestarting = async ({ engine, admin }: Scene, node: string, cutMs: number): Promise<boolean> => {
+  if (engine !== 'mariadb') return false;
+  const until = `@${(cutMs + 300) / 1000}`;
+  const journal = await admin.tryOn(node, 'journalctl -qu mariadb -o cat --since -10min --until "$1"', until);
+  const last = (pattern: RegExp): string => journal.match(pattern)?.at(-1) ?? '';
+  const isMember = !/shutdown|> (?!SYNCED|DONOR)/.test(last(/Shifting .*|Normal shutdown/g));
+  return !isMember || /= [12]$/.test(last(/New COMPONENT: .*/g));
+};
+
 const apply = ['apply', '--yes', '--output', 'plain'];
 
 export const works: readonly Work[] = [
@@ -43,7 +53,7 @@ export const works: readonly Work[] = [
   {
     ...{ name: 'reboot', spanMs: 35_000, usesStandby: true },
     command: ({ active }) => ['reboot', active, '--yes'],
-    away: ({ active }) => [active],
+    isAway: ({ active }, node) => node === active,
   },
   {
     ...{ name: 'apply', spanMs: 30_000, finish: apply },
@@ -52,7 +62,7 @@ export const works: readonly Work[] = [
       return onBoth(scene, outdateSettings[scene.engine]);
     },
     command: () => apply,
-    away: ({ engine, active, spare }) => (engine === 'mariadb' ? [active, spare] : []),
+    isAway: isGaleraRestarting,
   },
   {
     ...{ name: 'upgrade', spanMs: 50_000, finish: ['upgrade', '--yes'], usesStandby: true },
@@ -62,12 +72,12 @@ export const works: readonly Work[] = [
         `${replaceServer[scene.engine]}; f=$(realpath "$1"); cp -p "$f" "$f.new"; sync "$f.new"; mv "$f.new" "$f"`,
       ),
     command: () => ['upgrade', '--yes'],
-    away: ({ engine, active, spare }) => (engine === 'mariadb' ? [active, spare] : []),
+    isAway: isGaleraRestarting,
   },
   {
     ...{ name: 'key rotation', spanMs: 60_000, finish: apply },
     command: () => ['rotate-key', '--output', 'plain'],
-    away: ({ engine, active, spare }) => (engine === 'mariadb' ? [active, spare] : []),
+    isAway: isGaleraRestarting,
   },
   {
     ...{ name: 'return', spanMs: 25_000 },
@@ -76,6 +86,6 @@ export const works: readonly Work[] = [
       await pass(6000);
       await powerOn(lab, active);
     },
-    away: ({ active }) => [active],
+    isAway: ({ active }, node) => node === active,
   },
 ];
