@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { startProvider } from '../../../test/support/provider-for-tests.ts';
 import { faultsOf, providerProgram } from '../../../test/support/run-provider.ts';
 import { digitalocean } from '../../extras/lab/providers/digitalocean.ts';
@@ -70,4 +70,19 @@ describe.each([
     for (const _ of [1, 2, 3, 4]) expect(await program.run('one', 5, 'take', ip)).toMatch(/^1 .* the login is wrong/);
     expect(provider.requests).toHaveLength(api === hetznerRobot ? 1 : 4);
   });
+});
+
+it('moves an IPv6 address at Hetzner Robot, which names its servers by their networks', async () => {
+  const server = (id: number) =>
+    ({ id, name: `node${id}`, ip: `192.0.2.${id}`, mac: '02:00:00:00:00:01', network: 'public' }) as const;
+  const addresses = [{ id: 7, ip: '2001:db8:fff1::', network: 'public' }] as const;
+  const provider = await startProvider({ api: hetznerRobot, servers: [server(11), server(12)], addresses });
+  const [own, login] = ['2001:db8:fff1::10', { user: 'K1234', password: 'very-secret', url: provider.url }];
+  const nodes = { one: '192.0.2.11', two: '192.0.2.12' };
+  const program = providerProgram({ kind: hetznerRobot.kind, login, addresses: [own], nodes });
+  onTestFinished(() => provider.close().then(program.remove));
+  for (const node of ['one', 'two']) {
+    expect(await program.run(node, 20, 'take', own)).toBe('0');
+    expect(await program.run('one', 20, 'holder', own)).toBe(`0 ${node}`);
+  }
 });

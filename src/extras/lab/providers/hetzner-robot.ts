@@ -72,7 +72,7 @@ const withServer = (
   project: Project,
   answer: (server: RentedServer) => Answer | Promise<Answer>,
 ): Answer | Promise<Answer> => {
-  const server = project.servers.find(({ id, ip }) => String(id) === key || ip === key);
+  const server = project.servers.find(({ id }) => String(id) === key);
   return server === undefined ? errorOf(404, 'SERVER_NOT_FOUND', `Server with id ${key} not found`) : answer(server);
 };
 
@@ -105,7 +105,7 @@ const endpoints: readonly Endpoint[] = [
       withFailover(key, project, (one) => {
         const wanted = new URLSearchParams(body).get('active_server_ip');
         if (wanted === null) return invalidInput('active_server_ip');
-        const server = project.servers.find(({ ip }) => ip === wanted);
+        const server = project.servers.find((each) => nameFor(one, each) === wanted);
         if (server === undefined) return errorOf(404, 'FAILOVER_NEW_SERVER_NOT_FOUND', 'Destination server not found');
         return switchTo(server, one, project);
       }),
@@ -164,7 +164,11 @@ const reset = async (server: RentedServer, body: string, project: Project): Prom
   return { status: 200, body: { reset: { ...mainOf(server), type } } };
 };
 
-const mainOf = ({ id, ip }: RentedServer): Readonly<Record<string, unknown>> => ({
+/** For an IPv6 failover network, a server is named by its own network. */
+const nameFor = ({ ip }: MovingAddress, server: RentedServer): string =>
+  mainOf(server)[ip.includes(':') ? 'server_ipv6_net' : 'server_ip'];
+
+const mainOf = ({ id, ip }: RentedServer) => ({
   server_ip: ip,
   server_ipv6_net: `2001:db8:0:${id}::`,
   server_number: id,
@@ -176,13 +180,13 @@ const answerFailover = (one: MovingAddress, project: Project): Answer => ({
 });
 
 /** A failover IP belongs to a server, here the first one, wherever it is routed. */
-const describeFailover = ({ ip }: MovingAddress, project: Project): unknown => {
-  const [owner] = project.servers;
+const describeFailover = (one: MovingAddress, project: Project): unknown => {
+  const [[owner], holder] = [project.servers, project.holderOf(one.ip)];
   return {
-    ip,
-    netmask: '255.255.255.255',
+    ip: one.ip,
+    netmask: one.ip.includes(':') ? 'ffff:ffff:ffff:ffff::' : '255.255.255.255',
     ...(owner !== undefined && mainOf(owner)),
-    active_server_ip: project.holderOf(ip)?.ip ?? null,
+    active_server_ip: holder === undefined ? null : nameFor(one, holder),
   };
 };
 

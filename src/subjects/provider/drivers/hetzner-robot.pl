@@ -22,13 +22,22 @@ sub encode {
     return ($form, 'application/x-www-form-urlencoded');
 }
 
+my $servers;
+sub servers { return map { $_->{server} } @{ $servers //= main::call(GET => '/server') } }
+
+sub server_at {
+    my ($ip) = @_;
+    my ($found) = grep { $_->{server_ip} eq $ip } servers();
+    return $found // main::stop(1, "there is no server $ip");
+}
+
 # It knows public addresses only. A server is known by its main one.
 sub interfaces {
     return map {
-        my $server = $_->{server};
+        my $server = $_;
         map { { server => $server->{server_ip}, ip => $_ } } $server->{server_ip}, @{ $server->{ip} // [] },
             map { "$_->{ip}/$_->{mask}" } @{ $server->{subnet} // [] };
-    } @{ main::call(GET => '/server') };
+    } servers();
 }
 
 # A failover IPv6 is a whole network of 64 bits.
@@ -40,17 +49,25 @@ sub failover {
     return $found // main::stop(1, "there is no failover IP $ip");
 }
 
-sub holder { my (undef, $ip) = @_; return failover($ip)->{active_server_ip} }
+# For IPv6, a server is named by its network.
+sub holder {
+    my (undef, $ip) = @_;
+    my $active = failover($ip)->{active_server_ip};
+    return $active if ($active // '') !~ /:/;
+    my ($found) = grep { $_->{server_ipv6_net} && main::is_in($active, "$_->{server_ipv6_net}/64") } servers();
+    return $found ? $found->{server_ip} : $active;
+}
 
 sub take {
     my (undef, $ip, $server) = @_;
-    my $net = $ip =~ /:/ ? failover($ip)->{ip} : $ip;
-    return if eval { main::call(POST => "/failover/$net", { active_server_ip => $server }); 1 };
+    my ($net, $target) = $ip =~ /:/ ? (failover($ip)->{ip}, server_at($server)->{server_ipv6_net}) : ($ip, $server);
+    return if eval { main::call(POST => "/failover/$net", { active_server_ip => $target }); 1 };
     die $@ if !ref $@ || ($@->{said} // '') ne 'FAILOVER_ALREADY_ROUTED';
     return;
 }
 
-sub reset_of { my ($server) = @_; return main::call(GET => "/reset/$server")->{reset} }
+sub reset_path { my ($server) = @_; return '/reset/' . server_at($server)->{server_number} }
+sub reset_of { my ($server) = @_; return main::call(GET => reset_path($server))->{reset} }
 
 # Some models do not report it.
 sub state {
@@ -67,7 +84,7 @@ sub switch {
     my %can = map { $_ => 1 } @{ $reset->{type} };
     my $shows = ($reset->{operating_status} // '') =~ /^(?:running|shut off)$/;
     my $type = $to eq 'on' ? 'power' : $can{power_long} && $shows ? 'power_long' : 'hw';
-    main::call(POST => "/reset/$server", { type => $type });
+    main::call(POST => reset_path($server), { type => $type });
     main::await_state($server, $to) if $type ne 'hw' && $shows;
     return;
 }
