@@ -12,6 +12,7 @@ const test = (name: string, run: () => void): void => anyTest(name, { timeout: 1
 
 /**
  * An authority: `refused` has the names that it can't validate, one a line; `no-token` how many challenges without a token it offers first;
+ * `paused` has names with a rate limit; with `keeps`, uacme finds its certificate good;
  * `unknown` is there while it knows no account; `asked` gets a line for each order.
  */
 const uacme = `cd "$WORLD" || exit 2
@@ -20,7 +21,11 @@ if [ "$1" = new ]; then rm -f unknown; echo new >>asked; exit 0; fi
 shift
 [ ! -e limit ] || { echo "$*" >>asked; printf 'uacme: the server reported the following error:\\n%s\\n' "$(cat limit)" >&2; exit 2; }
 [ ! -e unknown ] || { echo "uacme: no account associated with key.pem found" >&2; exit 2; }
+[ ! -e keeps ] || [ ! -e "$acme/$1/cert.pem" ] || exit 1
 echo "$*" >>asked
+for name; do
+  ! grep -sqx "$name" paused || { printf 'uacme: the server reported the following error:\\nrateLimited: Your account is temporarily prevented from requesting certificates for %s and possibly others.\\n' "$name" >&2; exit 2; }
+done
 left=$(cat no-token 2>/dev/null || echo 0)
 [ "$left" = 0 ] || { echo $((left - 1)) >no-token; echo "uacme: failed to parse challenge" >&2; exit 2; }
 for name; do
@@ -76,9 +81,9 @@ const makeNode = () => {
   execFileSync('openssl', ['req', ...newCa.split(' ')], { cwd: folder, stdio: 'ignore' });
   const pem = at('nginx/relais/web.pem');
   /** @param by the timer, or an admin who wants an answer */
-  const renew = (names: readonly string[], by: 'timer' | 'admin' = 'timer') => {
+  const renew = (names: readonly string[], by: 'timer' | 'admin' = 'timer', directory = '-') => {
     for (const each of ['asked', 'reloads']) rmSync(at(each), { force: true });
-    const line = `nginx auto ${pem} nginx.service - - - ${names.map((name) => `DNS:${name}`).join(',')}`;
+    const line = `nginx auto ${pem} nginx.service ${directory} - - ${names.map((name) => `DNS:${name}`).join(',')}`;
     write('certificates', line);
     const program = local(certificatesProgram(configuredKinds));
     const { stderr, status } = spawnSync('sh', ['-c', program, 'relais', 'renew'], {
@@ -202,4 +207,18 @@ test('a limit of the authority is about no name: the certificate stays, and it i
   }
   expect(renew(names).orders).toEqual([]);
   write('limit');
+});
+
+test('a name that the authority has paused does not keep the others from their certificate', () => {
+  const { renew, write } = makeNode();
+  write('paused', 'c.org');
+  expect(renew(five).certificate).toEqual(withoutC);
+});
+
+test('another authority is asked at once, though the certificate is still good', () => {
+  const { renew, write } = makeNode();
+  write('keeps');
+  const ordersAt = (directory: string) => renew(['a.org'], 'timer', directory).orders.filter((one) => one !== 'new');
+  const staging = 'https://staging.test/directory';
+  expect([staging, staging, '-', '-'].map(ordersAt)).toEqual([['a.org'], [], ['a.org'], []]);
 });

@@ -120,7 +120,15 @@ names_in_force() {
     openssl x509 -in "$pem" -noout -ext subjectAltName | tr -d ' ' | tr , '\n'
 }
 
-# A limit is about the account, or about a whole domain with all that others have ordered there.
+# uacme does not look at who has signed its certificate, so it would keep one of a staging authority.
+forget_other_authority() {
+  read -r _ was _ _ was_at _ 2>/dev/null <"$pem.line" && [ "$was ${was_at#-}" != "auto $directory" ] || return 0
+  for name in $(echo "$names" | tr , '\n' | sed -n 's/^DNS://p'); do
+    rm -f "$acme/$name/cert.pem" "$acme/refused/$name" "$limit/$name"
+  done
+}
+
+# Any other limit is about the account, or about a whole domain with all that others have ordered there.
 # So no name is at fault, and the certificate stays as it is.
 # The answer says when to ask again.
 limit=$acme/limits
@@ -163,7 +171,8 @@ order() {
 }
 # Of the names in "$@" those that the authority's answer is about.
 refused() {
-  ! grep -q rateLimited "$work/said" || return 0
+  # Boulder's limits for one name: its failed validations, and its pause.
+  ! grep -q rateLimited "$work/said" || grep -qE 'failed authorizations|temporarily prevented' "$work/said" || return 0
   if grep -q 'no challenge completed' "$work/said"; then sed -n '$s/^begin //p' "$work/asked"; return; fi
   sed -n 's/^failed //p' "$work/asked" | grep . && return
   sed '0,/the server reported the following error/d' "$work/said" >"$work/problem"
@@ -220,7 +229,7 @@ while read -r line; do
   server=$1 issuer=$2 pem=$3 unit=$4 directory=${5#-} email=${6#-} names=$8
   first=$(echo "$names" | sed 's/^[^:]*://; s/,.*//' | cut -c 1-64)
   put='' why=''
-  [ "$issuer" != auto ] || answer_challenges
+  [ "$issuer" != auto ] || { forget_other_authority; answer_challenges; }
   if [ "$(cat "$pem.line" 2>/dev/null)" != "$line" ] || [ ! -s "$pem" ]; then
     if [ "$issuer" = own ]; then
       sign_by_authority

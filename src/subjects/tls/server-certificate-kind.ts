@@ -65,7 +65,8 @@ export const serverCertificateKind: ElementKind<ServerCertificateElement> = {
                 title: `fetch the certificate for ${names}`,
                 action: {
                   kind: 'run' as const,
-                  commands: [withTimeout(script(fetchCertificates), 180_000)],
+                  // uacme validates one name after the other, and sleeps 5 s for each.
+                  commands: [withTimeout(script(fetchCertificates), 180_000 + 6000 * line.split(',').length)],
                 },
                 origin,
               },
