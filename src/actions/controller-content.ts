@@ -1,7 +1,9 @@
 /** Reads the folders and files on this machine that a relais.yaml names: sites, programs, certificates and own configurations. */
 
+import { createReadStream } from 'node:fs';
 import { readFile, realpath } from 'node:fs/promises';
 import path from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { secret } from '../command/secret.ts';
 import type { ClusterConfig, ServerConfig } from '../config/cluster-config.ts';
 import { kindNamed } from '../config/servers.ts';
@@ -209,7 +211,7 @@ const accessRules = (files: readonly ControllerFile[]) => {
 const mostBytes = 1 << 20;
 
 const readText = async (name: string, place: Place): Promise<ReadFile> => {
-  const bytes = await readFile(name).catch((error: Error) => error);
+  const bytes = await buffer(createReadStream(name, { end: mostBytes })).catch((error: Error) => error);
   const refuse = (code: string, message: string, remedy: string): ReadFile => ({
     text: '',
     diagnostics: [fault(`site/${code}`, { place, message, remedy })],

@@ -2,7 +2,7 @@
 import { isSecretName } from './cib/secret-names.ts';
 
 /** `name: value` inside braces, as in YAML and JSON, and `name=value`, as in crm and XML. */
-const assigned = /([\w.-]+)["']?(?:\s*:\s+|:(?=["'{[])|=)/g;
+const assigned = /(?<![\w.-])([\w.-]+)["']?(?:\s*:\s+|:(?=["'{[])|=)/g;
 
 /** Pairs with a separate name and value: `{ name: password, value: x }`, `<nvpair name="password" value="x"/>`. */
 const paired =
