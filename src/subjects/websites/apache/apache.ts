@@ -19,6 +19,7 @@ import type {
   ServerContext,
 } from '../../service-kind.ts';
 import { linesOf, toBinding } from '../binding.ts';
+import { databaseFiles } from '../database-files.ts';
 import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
 import { configurationOn, headOf, pemFile, plainSites, siteElements } from '../sites.ts';
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
@@ -128,6 +129,11 @@ const serverLines = `LimitRequestFieldSize 32768
     Require all denied
 </If>
 
+# SQLite databases and their logs. A virtual host that publishes them has: SetEnvIfExpr true PUBLIC_DATABASES
+<If "%{REQUEST_FILENAME} =~ m#${databaseFiles}#i && -z reqenv('PUBLIC_DATABASES') && -f %{REQUEST_FILENAME}">
+    Require all denied
+</If>
+
 # Copies that Syncthing writes when a file was changed on two nodes. They could be run as programs.
 <FilesMatch "\\.sync-conflict-">
     Require all denied
@@ -148,6 +154,13 @@ const clusterConf = (node: string): string => `${headOf('relais')}Header always 
 ${serverLines}
 # While the address goes to another node, each open connection ends after its next answer, so that the request after that goes there, too.
 SetEnvIfExpr "-f '/run/relais-closing'" nokeepalive
+
+# Debian shows the URLs of all visitors to local programs, and so to each site. A virtual host can allow that again.
+<IfModule status_module>
+    <Location /server-status>
+        Require all denied
+    </Location>
+</IfModule>
 `;
 
 /** @param words what `apache2ctl configtest` printed. */

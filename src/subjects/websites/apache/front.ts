@@ -20,6 +20,9 @@ export const proxiesConf = ({ trustedProxies }: ServerConfig): string =>
     : `
 # The visitor is the last address in X-Forwarded-For that is not a trusted proxy.
 RemoteIPHeader X-Forwarded-For
+# Some proxies add the visitor's port, or write "unknown". mod_remoteip would then take the proxy for the visitor.
+RequestHeader edit* X-Forwarded-For "(?:\\[([^][,]+)\\](?::\\d+)?|(\\.\\d+):\\d+)" "$1$2" early
+RequestHeader edit X-Forwarded-For "(^|,)[0-9a-fA-F.: ]*+[^,]++$" "$1 0.0.0.0" early
 ${trustedProxies.map(trust).join('\n')}
 ProxyFCGISetEnvIf "${hasHttpsAtProxy}" REQUEST_SCHEME https
 ProxyFCGISetEnvIf "${hasHttpsAtProxy}" SERVER_PORT 443

@@ -14,6 +14,7 @@ import { type Form, type PlainFile, rendered } from '../../plain-server.ts';
 import type { ConfigurationFault, ConfiguredKind, ElementContext, ServerContext } from '../../service-kind.ts';
 import { nginxBusyLocation } from '../../visitors/servers.ts';
 import { toBinding } from '../binding.ts';
+import { databaseFiles } from '../database-files.ts';
 import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
 import { configurationOn, headOf, healthUserAgent, pemFile, plainSites, siteElements } from '../sites.ts';
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
@@ -120,6 +121,9 @@ const serverLines = (form: Form): string => `include ${acmeConf(form).replace('.
 # Hidden files belong to the programs of a site: .env, .git, .htpasswd, .user.ini. Only .well-known is for visitors (RFC 8615).
 set ${hiddenPath(form)} "/.none";
 if ($uri ~ "/\\.(?!well-known(/|$))") { set ${hiddenPath(form)} $uri; }
+
+# SQLite databases and their logs.
+if ($uri ~* "${databaseFiles}") { set ${hiddenPath(form)} $uri; }
 
 # Copies that Syncthing writes when a file was changed on two nodes. They could be run as programs.
 if ($uri ~ "\\.sync-conflict-") { return 404; }
