@@ -65,7 +65,21 @@ const names: Readonly<Record<string, string>> = {
   '\u2060': 'space without width',
 };
 
-const oddBlanks = (lines: readonly string[], file: string): readonly Diagnostic[] => {
+/** Finds a code fence that was copied from a chat or a README. */
+export const codeFences = (text: string, file: string): readonly Diagnostic[] => {
+  const lines = text.split('\n');
+  const at = lines.findIndex((line) => /^(?:```|~~~)/.test(line));
+  if (at < 0) return [];
+  return [
+    fault('config/code-fence', {
+      place: { file, line: at + 1, column: 1, length: lines[at]?.trimEnd().length ?? 0 },
+      message: 'This line marks a block of code in Markdown. It does not belong to the file.',
+      remedy: 'Remove it, and the line at the end of the block.',
+    }),
+  ];
+};
+
+export const oddBlanks = (lines: readonly string[], file: string): readonly Diagnostic[] => {
   const odd = /[\u00a0\u202f\u2007\u3000\u200b\u2060]/;
   const at = lines.findIndex((line) => odd.test(withoutComment(line)));
   const index = lines[at]?.search(odd) ?? 0;

@@ -4,6 +4,7 @@ import { type Document, isScalar, LineCounter, parseDocument, visit, type YAMLEr
 import { type Diagnostic, fault, type Place } from '../diagnostic/diagnostic.ts';
 import { findGluedKey } from './glued-keys.ts';
 import { encodeSiteNames, mergeKeys } from './spell-out.ts';
+import { codeFences } from './typed-text.ts';
 import { tooDeep, tooManyAliases, whyUnread } from './yaml-limits.ts';
 import { type PlaceOf, type Range, YamlNodes } from './yaml-node.ts';
 import type { YamlPath } from './yaml-path.ts';
@@ -61,7 +62,7 @@ const readDocument = (text: string, top: Place): YamlText => {
   if (fault !== undefined && /^\s*- /.test(text.slice(fault.pos[0])) && fault.code === 'BLOCK_AS_IMPLICIT_KEY')
     return broken([itemAmongNames(placeOf(fault.pos))], top);
   if (fault !== undefined)
-    return broken([...keys, codeFence(text, placeOf) ?? yamlFault(fault, placeOf(fault.pos))], top);
+    return broken([...keys, codeFences(text, top.file)[0] ?? yamlFault(fault, placeOf(fault.pos))], top);
   const glued = gluedKeys(document, placeOf);
   if (glued.length > 0) return broken([...keys, ...glued], top);
   // Each walk through the document takes time, and an alias begins with *.
@@ -131,18 +132,6 @@ const badMerge = (place: Place): Diagnostic =>
     message: '<< takes the fields of another map, but its value is not a map.',
     remedy: 'Write &NAME before the fields that you want to repeat, and here: <<: *NAME',
   });
-
-/** Finds a code fence that was copied from a chat or a README. */
-const codeFence = (text: string, placeOf: PlaceOf): Diagnostic | undefined => {
-  const found = /^(?:```|~~~).*$/m.exec(text);
-  return found === null
-    ? undefined
-    : fault('config/code-fence', {
-        place: placeOf([found.index, found.index + found[0].length]),
-        message: 'This line marks a block of code in Markdown. It does not belong to the file.',
-        remedy: 'Remove it, and the line at the end of the block.',
-      });
-};
 
 /** The parser takes the lines before it for one key, which would be reported, too. */
 const itemAmongNames = (place: Place): Diagnostic =>

@@ -1,5 +1,6 @@
 /** Parses one file of Compose, and finds the lines of its keys. */
-import { isMap, isNode, isScalar, LineCounter, parseDocument, visit } from 'yaml';
+import { type Document, isMap, isNode, isScalar, LineCounter, parseDocument, visit } from 'yaml';
+import { codeFences, oddBlanks } from '../../config/typed-text.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import { type Fields, fieldsOf } from './fields.ts';
 import { tags, withoutTag } from './merge.ts';
@@ -21,6 +22,18 @@ export interface ComposeText {
   readonly find: (keys: readonly string[]) => { readonly place: Place; readonly depth: number };
 }
 
+/** The beginning of each line, up to its value. A value may have any character, also in its further lines. */
+const structureOf = (text: string, document: Document, lineCounter: LineCounter): readonly string[] => {
+  const lines = text.split('\n').map((line) => /^[\s-]*[\w.-]+:(\s|$)|^\s*-\s/.exec(line)?.[0] ?? '');
+  visit(document, {
+    Scalar: (_, { type, range }) => {
+      if (type === 'PLAIN' || !range) return;
+      lines.fill('', lineCounter.linePos(range[0]).line, lineCounter.linePos(range[1] - 1).line);
+    },
+  });
+  return lines;
+};
+
 /** @param shown its name in messages. @throws BadLine */
 export const parseCompose = (text: string, shown: string): ComposeText => {
   const lineCounter = new LineCounter();
@@ -31,6 +44,12 @@ export const parseCompose = (text: string, shown: string): ComposeText => {
     return { file: shown, line, column: col };
   };
   const [error] = document.errors;
+  const [pasted] = [
+    ...(error === undefined ? [] : codeFences(text, shown)),
+    ...oddBlanks(structureOf(text, document, lineCounter), shown),
+  ];
+  if (pasted?.place !== undefined)
+    throw new BadLine(`has text from a web page. ${pasted.message.replace(/\.$/, '')}`, pasted.remedy, pasted.place);
   if (error !== undefined)
     throw new BadLine(
       `is not valid YAML (${error.code})`,

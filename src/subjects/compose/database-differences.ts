@@ -4,6 +4,7 @@ import { note, warning } from '../../diagnostic/diagnostic.ts';
 import { unlessAccepted } from './accepted.ts';
 import { fieldsOf, scalar } from './fields.ts';
 import { readInitdb, scriptsFolder, scriptsOf } from './first-start.ts';
+import { isDatabaseImage } from './images.ts';
 import { type Find, type Reading, type ServiceRead, within } from './reading.ts';
 import { collationOf } from './replaced-servers.ts';
 import type { Account } from './stack.ts';
@@ -155,7 +156,7 @@ const asVolume = ({ name, role }: ServiceRead): string =>
 
 /** @throws BadText */
 const ofImage = (service: ServiceRead, { compose, disk }: Reading): readonly Lack[] => {
-  if (service.fields.build == null) return [];
+  if (service.fields.build == null) return isDatabaseImage(service.reference) ? [] : [ofOtherImage(service)];
   const { context = '.', dockerfile = 'Dockerfile', dockerfile_inline: inline } = fieldsOf(service.fields.build);
   const recipe = scalar(inline ?? disk.textOf(path.resolve(compose.folder, scalar(context), scalar(dockerfile))));
   if (!/^[ \t]*(COPY|ADD|RUN)\s/im.test(recipe)) return [];
@@ -170,6 +171,12 @@ const ofImage = (service: ServiceRead, { compose, disk }: Reading): readonly Lac
     },
   ];
 };
+
+const ofOtherImage = ({ name }: ServiceRead): Lack => ({
+  key: 'image',
+  message: `The image of ${name} is not used, so the server of the nodes lacks what it adds to the official one.`,
+  remedy: 'If that is an extension or a dictionary, write its Debian package under packages: in relais.yaml.',
+});
 
 const ofOtherFiles = (service: ServiceRead, reading: Reading): readonly Lack[] => {
   const { name, fields, volumes } = service;

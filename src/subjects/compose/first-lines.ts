@@ -52,7 +52,8 @@ export const firstLines = (file: string, shown: string, disk: Disk, newStack?: N
     if (isSettings && key.startsWith('.') && disk.hasContent(path.resolve(compose.folder, key))) return 'copy';
     // The nodes have it, and no container changes it.
     if (key.startsWith('/') && open.every((each) => each.key !== key || each.isReadOnly)) return 'no';
-    return /(^|[/_-])(cache|tmp|logs?)$/.test(to) ? 'no' : 'sync';
+    // Also a folder that is called cache may have a database.
+    return 'sync';
   };
   // It gets no line, so that `relais check` explains it. `relais adopt` would fill it.
   const hidesProgram = (key: string): boolean =>

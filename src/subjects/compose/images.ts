@@ -58,6 +58,9 @@ const roles: readonly (readonly [RegExp, Role])[] = [
   ],
 ];
 
+export const isDatabaseImage = (reference: string): boolean =>
+  roles.some(([name, { kind }]) => kind !== 'impossible' && name.test(repositoryOf(reference)));
+
 interface Signs {
   readonly reference: string;
   /** Its entry point and its command, as one text. */

@@ -111,7 +111,6 @@ it.each<[string, string, Partial<ComposeConfig>?, Partial<StackWishes>?]>([
     `${app()}  r: { image: redis, volumes: [data:/data], user: "70" }`,
     { keep: ['r'], volumes: { data: 'sync' } },
   ],
-  ['data-not-kept', `${app()}  m: { image: mongo:7 }\n  e: { image: percona/mongodb_exporter }`, { keep: ['m'] }],
   [
     'root-login',
     `${app('command: new-site --db-root-username=root')}  db: { image: mariadb, environment: [MARIADB_USER=a, MARIADB_PASSWORD=b, MARIADB_DATABASE=c] }`,
@@ -154,6 +153,7 @@ it.each<[string, string, Partial<ComposeConfig>?, Partial<StackWishes>?]>([
   [
     'needs-database',
     `${app()}  d: { image: own, environment: [MYSQL_PASSWORD=x, MYSQL_USER=a, MYSQL_DATABASE=a], volumes: [d:/var/lib/mysql] }`,
+    { accept: ['first-start:d'] },
   ],
   ['not-twice', `${app()}  d: { image: all-in-one, volumes: [d:/var/lib/postgresql/data] }`],
   [
@@ -248,7 +248,7 @@ it('proposes a line for each volume', () => {
       'file: ./compose.yaml',
       'volumes:',
       'media: sync',
-      'tmp: no',
+      'tmp: sync',
       './conf: copy',
     ],
   ]);

@@ -45,7 +45,7 @@ it('changes nothing on the nodes for overlap: no', () => {
 });
 
 it.each([
-  ['yes', 'a database server and a cache', app('volumes: [data:/cache]') + postgres],
+  ['yes', 'a database server', app() + postgres],
   [undefined, 'a replicated volume', app('volumes: [data:/data]')],
   [undefined, 'SQLite in a cache', app(sqlite)],
   [undefined, 'a search index', app() + search],

@@ -56,6 +56,4 @@ const alwaysRedirects = (settings: string): boolean => {
 /** A `server` of nginx. A redirect counts at its top, or in `location /`. */
 const onlyRedirects = (server: string): boolean =>
   !/_pass\s|\bif\s*\(/.test(server) &&
-  /\breturn\s+30[178]\s+https:\/\/\$(host|server_name)\b/.test(
-    server.replaceAll(/\blocation (?!\s*\/\s*\{)[^{}]*\{[^{}]*\}/g, ''),
-  );
+  /\breturn\s+30[178]\s+["']?https:\/\//.test(server.replaceAll(/\blocation (?!\s*\/\s*\{)[^{}]*\{[^{}]*\}/g, ''));

@@ -7,7 +7,7 @@ import { wordsOf } from './container-options.ts';
 import { filesOf } from './mounts.ts';
 import type { Reading, ServiceRead } from './reading.ts';
 import type { OwnValkey, Server } from './stack.ts';
-import { BadText } from './variables.ts';
+import { BadText, interpolate } from './variables.ts';
 
 export const serverPorts = { postgresql: 5432, mariadb: 3306, valkey: 6379 } as const;
 
@@ -63,13 +63,12 @@ export const ownValkeyOf = (
     throw new BadText('has accounts, and a Valkey of relais has only a password', 'Use requirepass');
   const found = valkeySettings.flatMap((name) => {
     const [, ...forms] =
-      new RegExp(`(?:^[ \\t]*|--)${name}[ \\t]+(?:"([^"]*)"|'([^']*)'|(?!--)(\\S+))`, 'm').exec(text) ?? [];
-    // A shell in the container would put in the variable.
-    const value = forms
-      .find((each) => each !== undefined)
-      ?.replace(/^\$\{?(\w+)\}?$/, (whole, variable: string) => environment[variable] ?? whole);
-    if (value?.startsWith('$('))
-      throw new BadText(`gets ${name} from a command, which relais does not run`, `Write the value, or a variable`);
+      new RegExp(
+        `(?:^[ \\t]*|--)${name}[ \\t]+(?:"((?:\\$\\([^)]*\\)|[^"])*)"|'([^']*)'|(?!--)(\\$\\([^)]*\\)|\\S+))`,
+        'm',
+      ).exec(text) ?? [];
+    const written = forms.find((each) => each !== undefined);
+    const value = written === undefined ? undefined : asInShell(name, written, service, reading);
     return value ? [[name, value] as const] : [];
   });
   const ofBitnami = reference.includes('bitnami')
@@ -96,6 +95,21 @@ export const ownValkeyOf = (
       ...(password && { password }),
     },
   };
+};
+
+/** Puts in variables and secrets, as a shell in the container would. Without a shell, only a whole value is a variable. @throws BadText */
+const asInShell = (name: string, written: string, { environment, fields }: ServiceRead, reading: Reading): string => {
+  const words = [...wordsOf(fields.entrypoint), ...wordsOf(fields.command)];
+  const script = words.find((_, at) => /^-[a-z]*c$/.test(words[at - 1] ?? '')) ?? '';
+  if (!script.includes(written) || script.includes(`'${written}'`))
+    return environment[/^\$\{?(\w+)\}?$/.exec(written)?.[1] ?? ''] ?? written;
+  const expand = (text: string): string => interpolate(text, (variable) => environment[variable]);
+  if (!/\$\(|`/.test(written)) return expand(written);
+  const file = /^\$\((?:cat\s|<)\s*"?([^\s"()`]+)"?\)$/.exec(written)?.[1];
+  const text = file === undefined ? undefined : filesOf('secrets', fields, reading).get(expand(file));
+  if (text === undefined)
+    throw new BadText(`gets ${name} from a command, which relais does not run`, 'Write the value, or a variable');
+  return text.replace(/\n+$/, '');
 };
 
 /** Not 6379, because the rules for the Valkey of the nodes hold up that port. */

@@ -6,6 +6,7 @@ import { unlessAccepted } from './accepted.ts';
 import type { Front } from './compose-schema.ts';
 import { allPorts, portsOf, portText, rangesText, unnumberedPorts } from './container-options.ts';
 import { listOf, pairsOf, scalar } from './fields.ts';
+import { isDatabaseImage } from './images.ts';
 import { withoutSite } from './own-proxy.ts';
 import type { Reading, ServiceRead } from './reading.ts';
 import type { Container, Port } from './stack.ts';
@@ -136,7 +137,7 @@ export const labelledPort = (programs: readonly ServiceRead[]): string | undefin
 const chooseTarget = (
   containers: readonly Container[],
   { site, target, port: published }: Front,
-  { refuse, compose }: Reading,
+  { refuse, compose, wishes }: Reading,
 ): Target | undefined => {
   const names = containers.map(({ name }) => name);
   const isPlain = (port: Port): boolean => mayHavePage(port) && !isSecured(port);
@@ -162,8 +163,10 @@ const chooseTarget = (
   const exposed = names.flatMap((name) =>
     listOf(compose.services.get(name)?.expose).map((port) => `${name}:${Number.parseInt(scalar(port), 10)}`),
   );
-  const isForAdmin = (choice: string): boolean =>
-    forAdmins.test(containers.find(({ name }) => choice.startsWith(`${name}:`))?.reference ?? '');
+  const isForAdmin = (choice: string): boolean => {
+    const { name = '', reference = '' } = containers.find((each) => choice.startsWith(`${each.name}:`)) ?? {};
+    return forAdmins.test(reference) || wishes.keep.includes(name) || isDatabaseImage(reference);
+  };
   if (choices.length === 1 && (names.length === 1 || !choices.some(isForAdmin))) return found[0];
   if (containers.some(({ reference }) => reference.includes('/nginx-proxy-manager'))) {
     const message = `Nginx Proxy Manager needs its own ports for HTTPS and for its admin, and behind ${site} it gets only one.`;
