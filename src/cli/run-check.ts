@@ -34,14 +34,15 @@ export const runCheck = async (
     const report = { format: 'relais.check/1', file, ok, hosts, validated, budgets, fencing, diagnostics };
     cliContext.out(`${JSON.stringify(report, undefined, 2)}\n`);
   } else {
-    if (ok) cliContext.err(`${file}: no faults${schemaWords(validated)}${readyWords(lookedAt)}.\n`);
     printDiagnostics(diagnostics, cliContext);
     if (ok) {
+      const warnings = diagnostics.filter(({ severity }) => severity === 'warning').length;
       const isTold = diagnostics.some(({ code }) => ofFencing.has(code));
       const lines = [
         ...(fencing === undefined || isTold ? [] : [`Fencing: ${gradeText(fencing)}.`]),
         ...budgetLines(budgets),
         ...(budgets.length === 0 ? [] : beyondBudgets),
+        `${file}: no faults${warningWords(warnings)}${schemaWords(validated)}${readyWords(lookedAt)}.`,
       ];
       cliContext.err(lines.map((line) => `${line}\n`).join(''));
     }
@@ -64,6 +65,8 @@ export async function* asOneStep<T>(events: AsyncGenerator<Progress, T, void>): 
     yield { kind: 'line', id, text: [...running.values()][0] ?? '' };
   }
 }
+
+const warningWords = (count: number): string => (count === 0 ? '' : `, ${count} warning${count === 1 ? '' : 's'}`);
 
 const schemaWords = (validated: string | undefined): string =>
   validated === undefined ? '' : `, valid against Pacemaker's schema ${validated}`;

@@ -1,26 +1,64 @@
-/** `accept:` in relais.yaml: risks that the admin knows. A new one is a word here, and comes from `risks` of its subject. */
+/** `accept:` in relais.yaml: risks that the admin knows. A new one is a line of `meanings`. */
 import * as z from 'zod';
-import type { Place } from '../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault, type Place } from '../diagnostic/diagnostic.ts';
+import { textOf } from './grammar/grammar.ts';
 import { described } from './schema/fields.ts';
 
-const riskNames = ['asynchronous-commit', 'split-brain'] as const;
+/** A word that ends with a colon is followed by the name of what has the risk. */
+const meanings = {
+  'asynchronous-commit':
+    'a user or database of PostgreSQL has synchronous_commit off, so its last commits are lost with a node',
+  'data-not-kept:': 'the container of that name is under keep:, so each move or failover gives it other data, or none',
+  'databases-apart:': 'the unit of that name is a database server, which has its own data on each node',
+  'password-unencrypted:': 'the site of that name asks for its password over http',
+  'split-brain':
+    'two nodes with data have neither an arbiter nor fence devices, so both store data when they lose their connection',
+  'unit-deletes-data:': 'the unit of that name deletes the volumes of its containers at each move',
+} as const;
 
-export type RiskName = (typeof riskNames)[number];
+type Word = keyof typeof meanings;
+
+export type RiskName = Exclude<Word, `${string}:`> | `${Extract<Word, `${string}:`>}${string}`;
 
 /** `check`, `plan` and `apply` refuse a file that has it and does not accept it. All other commands work. */
 export interface Risk {
   readonly name: RiskName;
+  /** Default: `risk/` and its word. */
+  readonly code?: string;
   readonly message: string;
   /** How to get rid of it. How to accept it is said after that. */
   readonly remedy: string;
-  readonly place: Place;
+  readonly place: Place | undefined;
 }
 
+const pattern = `^(${Object.keys(meanings).join('|').replaceAll(':', ':[A-Za-z0-9_.@-]{1,260}')})$`;
+
 export const acceptSchema = described(
-  z.array(z.enum(riskNames)),
-  'Risks that you know and accept. Without its word here, check, plan and apply refuse a file with such a risk. asynchronous-commit: a user or database of PostgreSQL has synchronous_commit off, so its last commits are lost with a node. split-brain: two nodes with data have neither an arbiter nor fence devices, so both store data when they lose their connection.',
+  z.array(
+    textOf({
+      code: 'config/bad-risk',
+      why: (text) => (new RegExp(pattern).test(text) ? undefined : 'is not a risk'),
+      pattern,
+      remedy: 'Write it as relais check prints it, such as: split-brain',
+    }),
+  ),
+  `Risks that you know and accept. Without its word here, check, plan and apply refuse a file with such a risk. ${Object.entries(
+    meanings,
+  )
+    .map(([name, meaning]) => `${name.replace(/:$/, ':NAME')}: ${meaning}.`)
+    .join(' ')}`,
   ['split-brain'],
 );
+
+/** @returns a fault for each risk that `accept:` does not name */
+export const refuseRisks = (accept: readonly string[] | undefined, risks: readonly Risk[]): readonly Diagnostic[] =>
+  risks
+    .filter(({ name }) => !accept?.includes(name))
+    .map(({ name, code = `risk/${name.split(':')[0]}`, remedy, ...found }) => {
+      const line = `accept: [${[...(accept ?? []), name].join(', ')}]`;
+      const how = accept === undefined ? 'add this line at the top level of the file' : 'write at the top level';
+      return fault(code, { ...found, remedy: `${remedy}\nTo accept the risk instead, ${how}: ${line}` });
+    });
 
 /** For files that relais writes. It never accepts the risk for the admin. */
 export const splitBrainComment =

@@ -10,7 +10,6 @@ import type { Store } from '../subjects/offsite/store-address.ts';
 import type { ProviderName } from '../subjects/provider-kinds.ts';
 import type { SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
 import type { WorkerConfig } from '../subjects/workers/worker-config.ts';
-import type { RiskName } from './accept.ts';
 import type { ExpectedUrl, SiteConfig } from './site-config.ts';
 
 export interface ClusterConfig {
@@ -23,7 +22,7 @@ export interface ClusterConfig {
   readonly arbiter?: ArbiterConfig;
   readonly fencing: FencingConfig;
   /** Risks that the admin knows. */
-  readonly accept?: readonly RiskName[];
+  readonly accept?: readonly string[];
   readonly failover: FailoverConfig;
   readonly services: readonly ServiceConfig[];
   /** Programs without an address. They run on every node, for other programs on the same node. */

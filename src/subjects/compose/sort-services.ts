@@ -97,7 +97,7 @@ export const checkServices = (services: readonly ServiceRead[], offered: Offered
   for (const service of services) {
     const { name, role, fields, volumes } = service;
     const place = compose.placeOf('services', name);
-    const asCache = `If its data may be lost at a takeover, write under compose: keep: [${name}]`;
+    const asCache = `If its data may be lost at each move or failover, write under compose: keep: [${name}]`;
     if (role?.kind === 'impossible')
       refuse('not-twice', `The service ${name} ${role.why}.`, 'Run this program on one machine, with backups.', place);
     else if (role !== undefined && wishes.keep.includes(name)) {

@@ -35,7 +35,6 @@ export const findRisks = (sorted: Sorted, reading: Reading): readonly Diagnostic
       databaseDifferences,
       longStops,
       restoredImages,
-      keptDatabases,
       demoted,
       ownProxies,
     ].flatMap((find) => find(sorted, reading)),
@@ -135,20 +134,6 @@ const longStops: Find = ({ programs }, reading) =>
         place: reading.compose.placeOf('services', name, 'stop_grace_period'),
         message: `At a move or a new version, ${name} is killed ${longestStopS} s after the signal, before its stop_grace_period ends.`,
         remedy: 'Let it repeat a task that it did not finish, or choose a time when it has no long one.',
-      }),
-    );
-
-/** A search index and a Redis can usually be filled again. */
-const keptDatabases: Find = ({ programs, place }) =>
-  programs
-    .filter(
-      ({ role }) => role !== undefined && role.kind !== 'valkey' && !('why' in role && /search index/.test(role.why)),
-    )
-    .map(({ name }) =>
-      warning('compose/data-not-kept', {
-        place,
-        message: `The data of ${name} are neither replicated nor in the backups. After each move or takeover, it has other data, or none.`,
-        remedy: 'If visitors store anything in it, run this program on one machine instead, with its own backups.',
       }),
     );
 

@@ -1,6 +1,7 @@
 /** The parts of `compose:` that concern all nodes together: the images, and the trial of a new version. */
 
 import { script, withTimeout } from '../../command/command.ts';
+import type { Risk } from '../../config/accept.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Planned } from '../compared.ts';
@@ -68,10 +69,21 @@ const inventory = (config: ClusterConfig): Inventory => {
 /** Each file has the name of its pin in it. The apply then finds nothing to pull. */
 const loadImages = 'for file in "$1"/*.tar; do [ ! -e "$file" ] || podman load --quiet <"$file" || exit; done';
 
+/** Also a search index or a Redis may be the only place of its data. */
+const dataNotKept = (config: ClusterConfig): readonly Risk[] =>
+  stacksOf(config).flatMap(({ keep, place }) =>
+    keep.map((name) => ({
+      ...{ name: `data-not-kept:${name}` as const, code: 'compose/data-not-kept', place },
+      message: `The data of ${name} are neither replicated nor in the backups. After each move or failover, it has other data, or none.`,
+      remedy: 'If the program can’t fill it again, run this program on one machine instead, with its own backups.',
+    })),
+  );
+
 export const stacks: Subject = {
   name: 'stacks',
   title: '[`compose:`](containers.md)',
   rules: [stackNamesOnce, stackPortsStay, volumesSyncedOnce],
+  risks: dataNotKept,
   packages: (config) =>
     stacksOf(config)
       .flatMap(({ stack, front }) => [...(stack?.packages ?? []), ...(front?.replaces ? ['rsync'] : [])])

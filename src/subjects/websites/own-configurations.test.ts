@@ -62,7 +62,7 @@ it('warns of a configuration that leads past the containers of its site', () => 
   expect([leadsTo(8080), leadsTo(3000)]).toEqual([['site/other-port 2: published: 8080'], []]);
 });
 
-it('warns of a unit that deletes its data whenever it stops', () => {
+it('refuses a unit that deletes its data whenever it stops', () => {
   const unit =
     '  wiki: { address: 192.0.2.20/24, unit: { name: wiki, file: ./wiki.service }, once: yes, ports: [8080] }';
   const lines = [
@@ -72,7 +72,7 @@ it('warns of a unit that deletes its data whenever it stops', () => {
     'ExecStop=/usr/bin/docker compose down',
     'ExecStopPost=-/usr/bin/podman volume prune -f',
   ];
-  const remedy = 'docker compose down';
+  const remedy = `docker compose down\nTo accept the risk instead, add this line at the top level of the file: accept: [unit-deletes-data:wiki.service]`;
   expect(find(unit, lines.join('\n'))).toEqual([1, 3, 5].map((line) => `site/unit-deletes-data ${line}: ${remedy}`));
 });
 

@@ -1,4 +1,5 @@
 /** Finds mistakes in the admin's own server configurations and unit files, on this machine alone. */
+import { refuseRisks } from '../../config/accept.ts';
 import type { ClusterConfig, ServerConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
@@ -26,7 +27,7 @@ export const ownConfigurations = (config: ClusterConfig, textOf: (file: string) 
   ),
   ...config.services.flatMap((service) => unlistedInFiles(service, textOf)),
   ...serversIn(config).flatMap(({ files, unit = '' }) =>
-    files?.unit === undefined ? [] : deletedVolumes(unit, files.unit, textOf(files.unit)),
+    files?.unit === undefined ? [] : refuseRisks(config.accept, deletedVolumes(unit, files.unit, textOf(files.unit))),
   ),
 ];
 

@@ -1,4 +1,5 @@
 /** Web sites and other programs behind an address: their servers, in the cluster and on every node. */
+
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { portsOf, type Server, serversOf } from '../../config/servers.ts';
 import type { Element } from '../../plan/element.ts';
@@ -19,6 +20,7 @@ import { inventory } from './inventory.ts';
 import { serverResource } from './server-resource.ts';
 import { status } from './status.ts';
 import { onceElements } from './unit/once.ts';
+import { databasesApart } from './unit/rules.ts';
 
 const standalone: Standalone = {
   summary: 'systemd starts them at boot',
@@ -44,6 +46,7 @@ export const websites: Subject = {
   name: 'websites',
   title: 'web servers and `unit:`',
   rules: [sameProxies, ...wildcardRules],
+  risks: databasesApart,
   checks: [
     serverUnits,
     startedPrograms,

@@ -1,17 +1,20 @@
 /** Finds mistakes in the admin's htpasswd files, and rules in .htaccess that do not work with a password or behind a proxy. */
 import { quote } from '../../../command/quote.ts';
+import { type Risk, refuseRisks } from '../../../config/accept.ts';
 import type { ClusterConfig, TlsConfig } from '../../../config/cluster-config.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
 import { type Diagnostic, fault, warning } from '../../../diagnostic/diagnostic.ts';
 import type { ControllerContent } from '../../service-kind.ts';
 import { userLines } from './basic-auth.ts';
 
-export const frontFaults = ({ services }: ClusterConfig, content: ControllerContent): readonly Diagnostic[] =>
+export const frontFaults = ({ services, accept }: ClusterConfig, content: ControllerContent): readonly Diagnostic[] =>
   services.flatMap(({ server, tls }) =>
     (server?.sites ?? []).flatMap((site) => [
       ...usersFaults(site, content),
       ...(server?.kind === 'apache' ? accessRuleFaults(site, content) : []),
-      ...(site.basicAuth && tls?.http !== 'redirect' && !site.isBehindProxy ? [unencrypted(site, tls)] : []),
+      ...(site.basicAuth && tls?.http !== 'redirect' && !site.isBehindProxy
+        ? refuseRisks(accept, [unencrypted(site, tls)])
+        : []),
     ]),
   );
 
@@ -22,6 +25,9 @@ const hashes = [
   /^\$5\$(rounds=\d+\$)?[^$\s]{1,16}\$[./A-Za-z\d]{43}$/,
   /^\$6\$(rounds=\d+\$)?[^$\s]{1,16}\$[./A-Za-z\d]{86}$/,
 ];
+
+/** nginx hashes in its event loop (ngx_http_auth_basic_module.c). Each step doubles the time; htpasswd uses 5, and PHP 12. */
+const mostBcryptCost = 12;
 
 /** No message quotes the file: a wrong line may be a password. */
 const usersFaults = ({ basicAuth, filePlaces }: SiteConfig, { secretOf }: ControllerContent): readonly Diagnostic[] => {
@@ -39,6 +45,12 @@ const usersFaults = ({ basicAuth, filePlaces }: SiteConfig, { secretOf }: Contro
       return fault('site/bad-user', {
         place,
         message: `Line ${line} of ${file} is not a user with a hashed password (bcrypt, SHA-2 or apr1).`,
+        remedy: `Remove that line. Then, for the user anna: ${add}`,
+      });
+    if (Number(/^\$2.\$(\d\d)/.exec(hash)?.[1]) > mostBcryptCost)
+      return fault('site/slow-hash', {
+        place,
+        message: `The hash in line ${line} of ${file} has a bcrypt cost above ${mostBcryptCost}. The web server computes it for each request, and other visitors wait meanwhile.`,
         remedy: `Remove that line. Then, for the user anna: ${add}`,
       });
     if (firstLines.get(user) === line) return [];
@@ -74,9 +86,9 @@ const accessRuleFaults = (site: SiteConfig, { accessRulesOf }: ControllerContent
   ];
 };
 
-const unencrypted = ({ serverName, place }: SiteConfig, tls: TlsConfig | undefined): Diagnostic =>
-  warning('site/password-unencrypted', {
-    place,
-    message: `${serverName} asks for its password over http, where others can read it.`,
-    remedy: tls === undefined ? 'Add next to address: tls: auto, or tls: own.' : 'Remove redirect: no from tls.',
-  });
+const unencrypted = ({ serverName, place }: SiteConfig, tls: TlsConfig | undefined): Risk => ({
+  ...{ name: `password-unencrypted:${serverName}`, code: 'site/password-unencrypted' },
+  place,
+  message: `${serverName} asks for its password over http, where others can read it.`,
+  remedy: tls === undefined ? 'Add next to address: tls: auto, or tls: own.' : 'Remove redirect: no from tls.',
+});

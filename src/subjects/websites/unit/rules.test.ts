@@ -23,11 +23,6 @@ it.each(['ssh', 'sshd.service', 'pacemaker', 'dbus', 'systemd-networkd', 'corosy
   },
 );
 
-it('warns of two databases that know nothing of each other', () => {
-  expect(codesOf('  db: { address: 192.0.2.20/24, unit: mariadb }\n')).toEqual(['warning config/databases-apart']);
-  expect(codesOf('  db: { address: 192.0.2.20/24, unit: myapp }\n')).toEqual([]);
-});
-
 it('warns where nobody knows which program a site leads to', () => {
   const site = '  web: { address: 192.0.2.20/24, nginx: { sites: { a.test: { proxy: "http://127.0.0.1:3000" } } } }\n';
   expect(codesOf(`${site}  app: { unit: app }\n`)).toEqual(['warning config/program-unknown']);

@@ -1,4 +1,6 @@
 /** Rules about systemd units: some must not be managed by a cluster, and some programs must not run on two nodes at once. */
+import type { Risk } from '../../../config/accept.ts';
+import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { Rule } from '../../../config/draft.ts';
 import { isLocalUrl, isProxyTo, localEndpoint, portOf } from '../../../config/local-url.ts';
 import { isYes } from '../../../config/schema/fields.ts';
@@ -31,22 +33,20 @@ const databases: readonly (readonly [RegExp, string])[] = [
   [/^influxdb$/, 'InfluxDB'],
 ];
 
-/** Each node would have different data. This is only a warning, because the admin may have set up replication. */
-const databasesApart: Rule = (draft, yaml) =>
-  draft.nodes.length < 2
-    ? []
-    : unitsOf(draft, yaml).flatMap(({ unit, at, once }) => {
-        const title = databases.find(([name]) => name.test(unit))?.[1];
-        if (title === undefined || once) return [];
-        return [
-          warning('config/databases-apart', {
-            place: yaml.valuePlace(at),
-            message: `${title} runs on every node, but each node has its own data. New data is only on one node, unless there is replication.`,
-            remedy:
-              'Set up replication between them first. Without it, keep the data on one machine that all nodes reach.',
-          }),
-        ];
-      });
+/** The admin who has set up replication accepts it. */
+export const databasesApart = ({ nodes, services, backends }: ClusterConfig): readonly Risk[] =>
+  [...services, ...backends].flatMap(({ server }) => {
+    const unit = server?.unit?.replace(/\.service$/, '') ?? '';
+    const title = databases.find(([name]) => name.test(unit))?.[1];
+    if (server === undefined || title === undefined || server.once || nodes.length < 2) return [];
+    return {
+      ...{ name: `databases-apart:${unit}` as const, code: 'config/databases-apart', place: server.place },
+      message: `${title} runs on every node, but each node has its own data. New data is only on one node, unless there is replication.`,
+      remedy: /MariaDB|PostgreSQL/.test(title)
+        ? `Remove this unit, and let relais replicate it. Write next to address: database: ${title.toLowerCase()}`
+        : 'Keep the data on one machine that all nodes reach, or set up replication between the nodes.',
+    };
+  });
 
 interface Unit {
   readonly unit: string;
@@ -149,4 +149,4 @@ const onceHasSite: Rule = ({ services, isSound }, yaml) => {
   });
 };
 
-export const unitRules: readonly Rule[] = [unitsOfSystem, databasesApart, programsKnown, onceHasSite];
+export const unitRules: readonly Rule[] = [unitsOfSystem, programsKnown, onceHasSite];
