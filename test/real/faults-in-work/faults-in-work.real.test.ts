@@ -32,6 +32,12 @@ const faults = Array.from({ length: count }, (_, at) => {
     // Commands spend most of their time with looking. So two of three faults come just after the first thing that visitors notice.
     afterChangeMs: chance.pick([undefined, chance.between(0, 1000), chance.between(1000, 4000)]),
     afterEndMs: chance.between(0, 3000),
+    // The lost node's return is work, too. After the loss of the other node, both return, so that comes last.
+    inReturn: Array.from({ length: work.returns ?? 0 }, (_, nth) => ({
+      kind: chance.pick(['power', 'power', 'cable'] as const),
+      isOfOther: nth + 1 === work.returns && chance.between(0, 5) < 1,
+      afterMs: chance.between(0, 18_000),
+    })),
   };
 });
 type Fault = (typeof faults)[number];
@@ -66,17 +72,44 @@ const causeFault = async (scene: Scene, fault: Fault): Promise<void> => {
       ? scene.untilChange(() => hasEnded).then(() => pass(afterChangeMs))
       : pass(fault.afterBeginMs);
   await Promise.race([drawn, ended.then(() => pass(fault.afterEndMs))]);
-  const isAfter = hasEnded;
-  await (kind === 'power' ? powerOff : cutCable)(lab, victim);
-  const cutMs = Date.now();
-  const isSecondFault = !isAfter && (await work.isAway?.(scene, survivor, cutMs)) === true;
-  const outcome = await judgeSurvivor(scene, survivor, work, { cutMs, isSecondFault });
-  await (kind === 'power' ? powerOn : healCable)(lab, victim);
-  const moment = `${seconds(cutMs - beganMs)} into ${work.name}${isAfter ? ', which had ended' : ''}`;
-  const line = `${scene.engine} ${fault.number}: ${kind} of the ${fault.victim} node ${victim}, ${moment}: ${outcome}`;
-  process.stdout.write(`${new Date(cutMs).toISOString().slice(11, 21)} ${line}; load ${loadavg()[0]?.toFixed(0)}\n`);
+  const [isAfter, title] = [hasEnded, `${scene.engine} ${fault.number}`];
+  await cutAndJudge(scene, work, {
+    ...{ title, kind, victim, survivor, beganMs, role: fault.victim },
+    during: `${work.name}${isAfter ? ', which had ended' : ''}`,
+    mayRefuse: async (cutMs) => !isAfter && (await work.isAway?.(scene, survivor, cutMs)) === true,
+  });
+  for (const { kind, isOfOther, afterMs } of fault.inReturn) {
+    const beganMs = Date.now();
+    await pass(afterMs);
+    await cutAndJudge(scene, work, {
+      ...{ title, kind, beganMs, during: 'return', mayRefuse: async () => isOfOther },
+      ...(isOfOther ? { victim: survivor, survivor: victim, role: 'active' } : { victim, survivor, role: 'returning' }),
+    });
+  }
   await Promise.all([active, spare].map((node) => waitForLogin(lab, node, recoveryLimitMs)));
   await finishWork(scene, work, await ended);
+};
+
+interface Cut {
+  readonly title: string;
+  readonly kind: Fault['kind'];
+  readonly victim: string;
+  readonly survivor: string;
+  readonly role: string;
+  readonly during: string;
+  readonly beganMs: number;
+  readonly mayRefuse: (cutMs: number) => Promise<boolean>;
+}
+
+/** Prints one line, and gives the victim its power or its cable back. */
+const cutAndJudge = async (scene: Scene, work: Work, cut: Cut): Promise<void> => {
+  const { title, kind, victim, survivor, role, during, beganMs } = cut;
+  await (kind === 'power' ? powerOff : cutCable)(scene.lab, victim);
+  const cutMs = Date.now();
+  const outcome = await judgeSurvivor(scene, survivor, work, { cutMs, isSecondFault: await cut.mayRefuse(cutMs) });
+  await (kind === 'power' ? powerOn : healCable)(scene.lab, victim);
+  const line = `${title}: ${kind} of the ${role} node ${victim}, ${seconds(cutMs - beganMs)} into ${during}: ${outcome}`;
+  process.stdout.write(`${new Date(cutMs).toISOString().slice(11, 21)} ${line}; load ${loadavg()[0]?.toFixed(0)}\n`);
 };
 
 const endStandby = 'for n in $(seq 30); do ! crm_standby --delete || exit 0; sleep 1; done; exit 1';

@@ -96,7 +96,9 @@ export const watchedSite = (engine: Engine): ((trial: Trial, context: TestContex
     vi.waitFor(async () => {
       const { verdict, findings } = await admin.status();
       const messages = findings.map(({ message }) => message).join(' ');
-      if (verdict !== 'green') throw new Error(`The cluster stays ${verdict}: ${messages}`);
+      // This one lasts for a minute after each outage.
+      const isOver = findings.every(({ code, severity }) => severity === 'note' || code === 'status/visitors-lost');
+      if (!isOver) throw new Error(`The cluster stays ${verdict}: ${messages}`);
     }, patiently(recoveryLimitMs));
 
   const untilChange = async (active: string, isOver: () => boolean): Promise<void> => {
@@ -116,7 +118,9 @@ export const watchedSite = (engine: Engine): ((trial: Trial, context: TestContex
 
   const findMissing: Scene['findMissing'] = async (node) => {
     const [untilMs, writes] = [Date.now(), visitors.writes(rows)];
-    const items = (await rows.read(lab(), node)).filter(({ key }) => Number(key) >= Number(writes[0]?.key));
+    // The work may just be restarting its database.
+    const all = await vi.waitFor(() => rows.read(lab(), node), patiently(takeoverLimitMs));
+    const items = all.filter(({ key }) => Number(key) >= Number(writes[0]?.key));
     const { damages } = judge(rows, { writes, cuts: [], items: new Map([[node, items]]), untilMs });
     return describeDamages(rows.name, damages, []);
   };

@@ -14,6 +14,8 @@ export interface Work {
   readonly command?: (scene: Scene) => readonly string[];
   /** What the admin is told to type if the fault has cut it off. */
   readonly finish?: readonly string[];
+  /** So many further faults come while the lost node returns. Other commands may still restart things then. */
+  readonly returns?: number;
   /** It puts a node into standby, which only the admin ends. */
   readonly usesStandby?: true;
   /** Whether that node is off or catches up at the moment of the fault. The loss of the other one is then a second fault. */
@@ -48,8 +50,14 @@ const isGaleraRestarting = async ({ engine, admin }: Scene, node: string, cutMs:
 const apply = ['apply', '--yes', '--output', 'plain'];
 
 export const works: readonly Work[] = [
-  { name: 'move', spanMs: 9000, command: ({ spare }) => ['move', 'web', spare, '--yes'] },
-  { name: 'standby', spanMs: 9000, command: ({ active }) => ['standby', active, '--yes'], usesStandby: true },
+  { name: 'move', spanMs: 9000, returns: 2, command: ({ spare }) => ['move', 'web', spare, '--yes'] },
+  {
+    name: 'standby',
+    spanMs: 9000,
+    returns: 2,
+    command: ({ active }) => ['standby', active, '--yes'],
+    usesStandby: true,
+  },
   {
     ...{ name: 'reboot', spanMs: 35_000, usesStandby: true },
     command: ({ active }) => ['reboot', active, '--yes'],
