@@ -35,6 +35,14 @@ const lostBeforeARestart: Trial = async (scene) => {
   await powerOn(lab, active);
 };
 
+const cutOffUpgrade: Trial = async ({ lab, admin, spare }) => {
+  const damage = 'truncate -s 0 /var/lib/mysql/mysql/help_topic.MAI /var/lib/mysql/m*_upgrade_info; sync';
+  await admin.on(spare, `systemctl stop mariadb; ${damage}`);
+  await powerOff(lab, spare);
+  await powerOn(lab, spare);
+  await vi.waitFor(() => admin.on(spare, 'mariadb -e "SELECT 1 FROM mysql.help_topic"'), patiently(recoveryLimitMs));
+};
+
 const slowReplay: Trial = async (scene) => {
   const { lab, admin, active, spare } = scene;
   const startup = await admin.on(spare, 'pgrep -u postgres -f "^postgres: .* startup"');
@@ -97,6 +105,7 @@ const cutOffRewind: Trial = async (scene) => {
 export const narrowWindows: Readonly<Record<Engine, Readonly<Record<string, Trial>>>> = {
   mariadb: {
     'the spare restarts its server before it has noticed the loss': lostBeforeARestart,
+    'mariadb-upgrade is cut off, and leaves an empty file': cutOffUpgrade,
     'a node that is behind starts alone': startsAlone,
   },
   postgresql: {

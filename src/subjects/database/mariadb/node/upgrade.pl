@@ -21,13 +21,13 @@ sub await_upgrade {
 }
 
 # Debian's own attempt may have been cut off, or lack root's password. Nothing is done to tables that are upgraded.
-# The program writes its note into the data folder only at its end.
+# The program writes its note into the data folder only at its end. MariaDB does not sync the tables that it makes.
 sub upgrade_command {
     my $data = folder_of_this_start() // '/var/lib/mysql';
     my @as_mysql = qw(setpriv --reuid=mysql --regid=mysql --clear-groups);
     return ('sh', '-c', <<"END", 'sh', $data, run_file('.upgrade'));
 chown -h mysql: "\$1"/m*_upgrade_info 2>/dev/null
-said=\$(@as_mysql mariadb-upgrade --no-defaults --user=mysql --silent 2>&1) && exec rm -f "\$2"
+said=\$(@as_mysql mariadb-upgrade --no-defaults --user=mysql --silent 2>&1) && sync -f "\$1" && exec rm -f "\$2"
 printf '%s\\n' "\$said" >"\$2"
 exit 1
 END
@@ -46,6 +46,11 @@ sub complete_upgrade {
     start_job('upgrade', upgrade_command())
         if !has_job('upgrade') && unit('ActiveState') ne 'activating' && !is_upgrading();
     return 0;
+}
+
+# A power cut during an upgrade may leave empty files of the system's tables, which no statement repairs.
+sub is_upgrade_hopeless {
+    return ($upgrade_failures // 0) > 1 && -e run_file('.upgrade') && upgrade_failure() =~ /^ERROR (?:130|1033) /;
 }
 
 sub upgrade_failure {

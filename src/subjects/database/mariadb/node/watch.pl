@@ -142,6 +142,7 @@ sub help {
     my ($seen, $state, $seconds) = @_;
     if ($state ne 'waiting' || !ready_elsewhere()) { undef $elsewhere_at }
     else { $elsewhere_at //= now() }
+    my $is_damaged = $state eq 'damaged' || $state eq 'ready' && is_upgrade_hopeless() && !serves();
     if ($state eq 'silent' && $seconds >= (is_busy() ? 30 : 8)) {
         # One that hangs can't be stopped, only killed.
         kill_server('MariaDB does not answer: killed');
@@ -150,7 +151,7 @@ sub help {
         # It would stay without the group for ever.
         $restarted_at = now() if kill_server('MariaDB dropped out of the group: started again, it gets what it lacks');
     }
-    elsif ($state eq 'damaged' && ready_elsewhere() && now() - $renewed_at > 3600) {
+    elsif ($is_damaged && ready_elsewhere() && now() - $renewed_at > 3600) {
         $renewed_at = now();
         replace_all('The data of MariaDB are damaged here', history_of(data_folder() // ''))
             or system qw(systemctl start --no-block mariadb.service);
