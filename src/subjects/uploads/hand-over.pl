@@ -16,12 +16,9 @@
 # The first four are steps of relais_handover/order.py, which has the address in OCF_RESKEY_ip, and limits their time.
 use strict;
 use warnings;
-use IO::Socket::UNIX;
-use JSON::PP ();
-use Sys::Hostname ();
-use Sys::Syslog ();
 use Time::HiRes qw(sleep time);
-use Time::Local ();
+# Visitors wait for `arrive`, which asks no Syncthing. Loading these is most of its time.
+if (($ARGV[0] // '') ne 'arrive') { require $_ for qw(IO/Socket/UNIX.pm JSON/PP.pm Sys/Hostname.pm Time/Local.pm) }
 
 my $list = '/etc/relais/hand-over';
 my $databases = '/usr/local/lib/relais/databases';
@@ -31,6 +28,7 @@ our $answer_s = 30;
 # ---- The services, and Syncthing ----
 sub note {
     my ($text) = @_;
+    require Sys::Syslog;
     Sys::Syslog::openlog('relais', '', 'daemon');
     Sys::Syslog::syslog('notice', '%s', $text);
     return;
