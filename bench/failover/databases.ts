@@ -63,7 +63,7 @@ const withRelais = (
 
 const state = '/usr/local/lib/relais/database state';
 const hasVotes = `corosync-quorumtool | grep -q 'Total votes: *3'`;
-const isApacheReady = 'grep -qx well /run/relais-apache2-ready';
+const isApacheReady = 'grep -qx well /run/relais-apache2-ready && [ -z "$(ls /run/relais-behind)" ]';
 
 const patronictl = 'patronictl -c /etc/patroni/config.yml';
 const askPatroni = (path: string): string => `/usr/bin/curl -fsm 1 -o /dev/null http://127.0.0.1:8008/${path}`;
