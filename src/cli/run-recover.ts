@@ -135,7 +135,7 @@ const sayWhenServed = async (config: ClusterConfig, cliContext: CliContext): Pro
     const faults = status?.findings.filter(isFault) ?? [];
     const elapsedMs = performance.now() - began;
     if (status !== undefined && faults.length === 0) {
-      cliContext.err(`${config.cluster}: ${status.headline} (${seconds(elapsedMs)})\n`);
+      cliContext.err(`${config.cluster}: recovered in ${seconds(elapsedMs)}. ${status.headline}\n`);
       return;
     }
     // A failed fence device does not affect visitors now, and may need a repair on site.

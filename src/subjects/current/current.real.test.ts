@@ -98,6 +98,10 @@ describe.skipIf(impossible !== undefined)('a node that is behind', { timeout: 60
     await tryOn(node, 'systemctl start relais-job-web:tidy');
     expect(await on(node, 'ls /var/www/uploads /run/lock')).not.toMatch(/refused|job-ran|worker-ran/);
     expect((await ask('shop.test')).status).toBe(503);
+    await vi.waitFor(
+      async () => expect((await status()).visitors?.some(({ errors }) => errors > 0)).toBe(true),
+      60_000,
+    );
   };
 
   const untilWorking = (node: string) =>

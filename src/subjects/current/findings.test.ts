@@ -40,6 +40,7 @@ test.each<[string, Record<string, string>, readonly string[]]>([
   ['the nodes have an earlier relais', { one: '\n', two: '\n' }, []],
   ['the survivor is current', { one: said('', ['one']) }, []],
   ['the survivor is not', { one: said('files', ['two']) }, ['behind']],
+  ['the survivor lacks rows, too', { one: said('files mariadb', ['two']) }, ['behind']],
   ['the newer node is back', { one: said('files', ['two']), two: said('', ['two']) }, ['refuses-visitors']],
   ['the spare is not recorded yet', { one: said('', ['one']), two: said('', ['one']) }, ['catching-up']],
   ['the watcher of the spare does not run', { one: said('', both), two: '\nstopped' }, ['catching-up']],

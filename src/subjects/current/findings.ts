@@ -66,7 +66,11 @@ export const nodesBehind: Find = (observed, judged) => {
             remedy: 'Start all machines that are off. If the node with the newest rows is lost: relais recover',
           }),
     );
-  return members.flatMap((seen) => [...ofFiles(seen), ...ofDatabases(seen)]);
+  // One cause usually leaves a node behind with all its data.
+  return members.flatMap((seen) => {
+    const found = ofFiles(seen);
+    return found.some(({ code }) => code === behind) ? found : [...found, ...ofDatabases(seen)];
+  });
 };
 
 export const recordSilent: Find = (observed, judged) => {

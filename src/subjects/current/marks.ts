@@ -36,13 +36,16 @@ const page =
 
 const headers = ['Retry-After 10', 'Cache-Control no-store'];
 
+/** The count of visitors tells this 503 from the admin's own. The value of a gate stays. */
+const countedHeader = 'Relais-Queue behind';
+
 // ---- nginx ----
 /** For the block `http`. Health checks pass, so that no server is restarted, and no address moves. */
 export const nginxMarksMap = `map $relais_logged $relais_behind { 1 ${marksFolder}; default /dev/null; }\n`;
 
 /** For every server block. */
 export const nginxBehindLocation = (headerFile: string): string =>
-  `location = /.relais-behind { internal; types { } default_type text/html; include ${headerFile}; ${headers.map((header) => `add_header ${header} always;`).join(' ')} return 503 "${page}"; }`;
+  `location = /.relais-behind { internal; types { } default_type text/html; include ${headerFile}; ${[...headers, countedHeader].map((header) => `add_header ${header} always;`).join(' ')} return 503 "${page}"; }`;
 
 export const nginxBehind = (marks: readonly Mark[]): readonly string[] =>
   marks.map((mark) => `if (-e $relais_behind/${mark}) { rewrite ^ /.relais-behind last; }`);
@@ -60,7 +63,12 @@ export const apacheBehind = (service: Served, site: SiteConfig, own?: OwnConf): 
       '%{REQUEST_URI} !~ m#^/[.]well-known/acme-challenge/#',
       ...(own === undefined ? [] : [isNamed(site)]),
     ];
-    const answer = [...how, `ErrorDocument 503 "${page}"`, ...headers.map((header) => `Header always set ${header}`)];
+    const answer = [
+      ...how,
+      `ErrorDocument 503 "${page}"`,
+      ...headers.map((header) => `Header always set ${header}`),
+      `Header always setifempty ${countedHeader}`,
+    ];
     return marks.length === 0 ? [] : [`<If "${conditions.join(' && ')}">`, ...indented(answer), '</If>'];
   };
   const [ofAll, ofPhp] = [marksOf(service, site, own), marksOfPrograms(service, site)];

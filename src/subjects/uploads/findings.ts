@@ -66,7 +66,7 @@ const leftAside = (folder: string, host: string, place: Place): Diagnostic =>
 const lastSecond = (host: string, place: Place): Diagnostic =>
   note('status/uploads-away', {
     ...{ host, place },
-    message: `Files from the last seconds before ${host} failed may be only there.`,
+    message: `The newest files of ${host} may be only there.`,
     remedy: `Start ${host}: the files are then replicated automatically. Do not erase its disk before.`,
   });
 

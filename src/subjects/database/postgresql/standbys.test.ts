@@ -14,10 +14,10 @@ import base64, os, sys, tempfile
 from types import SimpleNamespace as Value
 sys.dont_write_bytecode = True
 sys.path.insert(0, sys.argv[1])
-from relais_postgresql import rewind, standbys
+from relais_postgresql import reach, rewind, standbys
 done, stored, now = [], {}, [100.0]
 standbys.time = Value(monotonic=lambda: now[0])
-standbys.socket = Value(create_connection=lambda *words, **named: open(os.devnull if one.is_up else "/none"))
+reach.socket = Value(create_connection=lambda *words, **named: open(os.devnull if one.is_up else "/none"))
 one = Value(name="one", tags={}, data={}, is_running=True, is_up=True, conn_url="postgres://192.0.2.11:5432")
 
 class Names:
@@ -52,6 +52,7 @@ class Ha:
         self.dcs.write_sync_state("two", None)
         server.sync_handler.set_synchronous_standby_names([])
 class Rewind:
+    def _check_timeline_and_lsn(self, leader): done.append(leader.is_up)
     def pg_rewind(self, is_success): return done.append(rewind.is_half_rewound()) or is_success
 
 ha, server = Ha(), Server()
@@ -143,6 +144,10 @@ for ha.cluster.sync.sync_standby in ("two", None):
       [false, { nosync: true }],
       [true, {}],
     ]);
+  });
+
+  it('does not wait for a primary whose machine is lost', async () => {
+    expect(await run('for one.is_up in (False, True): Rewind()._check_timeline_and_lsn(one)', 'done')).toEqual([true]);
   });
 
   it('does not run again on data that it has left half done', async () => {

@@ -87,7 +87,8 @@ comm -23 <(rows $there --no-create-info | sort) <(rows "${log_in[@]}" mariadb-du
 SH
         while (my $row = <$rows>) {
             print "-- These rows are not in the database, or differ there. A row that was changed or deleted since\n",
-                "-- is listed in its old state: look it up before you enter it again.\n"
+                "-- is listed in its old state: look it up before you enter it again. If another row has taken\n",
+                "-- its ID since, it gives error 1062, and is still missing: enter it with a new ID.\n"
                 if !$found;
             print "USE `$database`;\n" if $used ne $database;
             $used = $database;

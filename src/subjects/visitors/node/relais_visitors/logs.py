@@ -65,6 +65,8 @@ def read_line(line: bytes) -> Request | None:
 def outcome_of(status: int, program_ms: int | None, refusal: bytes) -> Outcome:
     if refusal == b"full":
         return "refused"
+    if refusal == b"behind":
+        return "errors"
     if program_ms is None:
         # The web server's own 503 comes from a rule of the admin, such as limit_req. 501 and 505 are for scanners.
         return "errors" if status in (500, 502, 504, 507) else "served"
