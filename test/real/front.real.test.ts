@@ -52,7 +52,7 @@ describe.skipIf(impossible !== undefined)('the front of a site', { timeout: 600_
       mkdirSync(path.join(folder, 'site'));
       write('site/index.php', '<?php echo $_SERVER["REMOTE_ADDR"], " ", $_SERVER["HTTPS"] ?? "off";');
       write('site/orders.sqlite', '');
-      write('site/.htaccess', '<If true>\n<If true>\nRequire all granted\n</If>\n</If>\n');
+      write('site/.htaccess', '<If "%{REQUEST_URI} !~ /sqlite/">\n<If true>\nRequire all granted\n</If>\n</If>\n');
       setPassword('first');
       const nodes = lab().hosts.map(({ name, address }) => `${name}: ${address}`);
       write(
