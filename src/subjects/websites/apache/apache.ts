@@ -155,10 +155,11 @@ ${serverLines}
 # While the address goes to another node, each open connection ends after its next answer, so that the request after that goes there, too.
 SetEnvIfExpr "-f '/run/relais-closing'" nokeepalive
 
-# Debian shows the URLs of all visitors to local programs, and so to each site. A virtual host can allow that again.
+# Debian shows the URLs of all visitors to local programs, and so to each site. A .htaccess could open the page again.
 <IfModule status_module>
+    ExtendedStatus Off
     <Location /server-status>
-        Require all denied
+        SetHandler none
     </Location>
 </IfModule>
 `;
