@@ -290,6 +290,9 @@ it('does the same for nginx', async () => {
     set $site_hidden "/.none";
     if ($uri ~ "/\\.(?!well-known(/|$))") { set $site_hidden $uri; }
 
+    # SQLite databases and their logs.
+    if ($uri ~* "\\.(db3?|sqlite3?)(-wal|-shm|-journal)?$") { set $site_hidden $uri; }
+
     # Copies that Syncthing writes when a file was changed on two nodes. They could be run as programs.
     if ($uri ~ "\\.sync-conflict-") { return 404; }
     "
