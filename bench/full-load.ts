@@ -66,7 +66,7 @@ try {
   const hosts = [...nodes, 'arbiter'].map((each) => ({ name: each }));
   const lab = await raiseLab({ name, debian: '13', hosts, services: [{ name: 'web' }], packages });
   const address = lab.services[0]?.address ?? '';
-  const apache = `{ packages: [${phpPackage}], sites: { slow.test: { root: ./site, php: yes } } }`;
+  const apache = `{ packages: [${phpPackage}], sites: { slow.test: { root: ./site, php: yes, user: www-data } } }`;
   const services = `services:\n  web: { address: ${address}, database: ${field}, apache: ${apache} }\n`;
   await applyFile(lab, folder, { 'index.php': page }, `fencing: none\n${services}`);
   const on = async (node: string, text: string, ...words: readonly string[]): Promise<string> =>

@@ -1,5 +1,5 @@
 /**
- * What 5, 20 and 50 PHP sites cost, each with its own user and database. It fails if a figure grows faster than the sites.
+ * What 5, 20 and 50 PHP sites cost, each with its own account and database. It fails if a figure grows faster than the sites.
  *
  *     npm run bench many-sites
  */
@@ -32,8 +32,7 @@ const counts = [5, 20, 50] as const;
 
 const usersOf = (count: number): readonly string[] => Array.from({ length: count }, (_, at) => `site${at}`);
 
-const siteLine = (user: string): string =>
-  `        ${user}.test: { root: ./site, php: yes, user: ${user}, database: ${user} }\n`;
+const siteLine = (user: string): string => `        ${user}.test: { root: ./site, php: yes, database: ${user} }\n`;
 
 const filesOf = (count: number) => ({
   'relais.yaml': `cluster: ${name}
@@ -48,7 +47,7 @@ services:
       packages: [php-mysql]
       sites:
 ${usersOf(count).map(siteLine).join('')}`,
-  'site/index.php': `<?php $user = getenv('USER'); new PDO("mysql:dbname=$user", $user); echo $user;`,
+  'site/index.php': `<?php $site = strtok($_SERVER['SERVER_NAME'], '.'); new PDO("mysql:dbname=$site", getenv('USER')); echo $site;`,
 });
 
 const measure = async (count: number): Promise<readonly number[]> => {

@@ -35,6 +35,7 @@ run style biome check --error-on-warnings .
 run promises oxlint --type-aware --deny-warnings
 run dead-code knip --cache
 run programs sh -c 'git ls-files -co --exclude-standard "*.sh" bin | xargs shellcheck --shell=sh --severity=warning &&
+  git ls-files -co --exclude-standard "*.bash" | xargs shellcheck --severity=warning &&
   git ls-files -co --exclude-standard "*.pl" | xargs -r -n 1 perl -c'
 run python node scripts/python-lint.ts
 run rooms vitest run --project quick test/rooms.test.ts

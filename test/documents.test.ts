@@ -16,6 +16,7 @@ const usual = `cluster: cluster-ha
 nodes: { NODES }
 fencing: none
 accept: [split-brain]
+backups: none
 services: { web: { address: 192.0.2.50/24 } }`.split('\n');
 
 /** Adds them to an example that is not a whole file. */

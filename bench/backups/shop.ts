@@ -97,7 +97,7 @@ services:
     address: ${site.ip}/24
     database: ${field}
     sync: [${uploads}]
-    apache: { packages: [${phpPackage}], sites: { ${site.site}: { root: ./site, php: yes } } }
+    apache: { packages: [${phpPackage}], sites: { ${site.site}: { root: ./site, php: yes, user: www-data } } }
 ${more}`;
   writeFileSync(path.join(folder, 'relais.yaml'), file);
   await typeIn(shop, 'apply', '--yes', '--output', 'plain');

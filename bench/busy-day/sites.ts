@@ -80,7 +80,7 @@ services:
     ${server}:
       packages: [${databases[engine].phpPackage}]
       sites:
-        ${phpSite}: { root: ./site, php: yes }
+        ${phpSite}: { root: ./site, php: yes, user: www-data }
         ${staticSite}: { root: ./static }
         ${proxySite}: { proxy: "http://127.0.0.1:3000" }
 `,

@@ -51,7 +51,7 @@ const withRelais = (
     ...{ name, findLost, processes, packages, faults: usualFaults },
     configured: `database: ${name}, tls and sync, an arbiter, fencing: none, failover: balanced; applied by relais apply`,
     install: async (lab, { ip, serverName }, folder) => {
-      const apache = `{ packages: [${phpPackage}], sites: { ${serverName}: { root: ./site, php: yes } } }`;
+      const apache = `{ packages: [${phpPackage}], sites: { ${serverName}: { root: ./site, php: yes, user: www-data } } }`;
       const web = `address: ${ip}/24, tls: { issuer: own, redirect: no }, database: ${field}, sync: [/var/www/uploads], apache: ${apache}`;
       await applyFile(lab, folder, pages, `fencing: ${await fencing(lab, folder)}\nservices:\n  web: { ${web} }\n`);
       await onAll(lab, () => `${state} | grep -q '"serving": *true' || exit 0\n${makeTable}`);

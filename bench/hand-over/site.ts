@@ -35,7 +35,7 @@ services:
       packages: [php-mysql]
       sites:
         static.test: { root: ./static }
-        php.test: { root: ./shop, php: yes }
+        php.test: { root: ./shop, php: yes, user: www-data }
         stack.test: { compose: { file: ./compose.yaml, volumes: { ./pages: copy }${ofStack} } }
 `;
 

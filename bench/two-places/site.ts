@@ -70,7 +70,7 @@ services:
   web:
     address: { name: at.shop.test }
     database: { engine: ${engine}, names: [shop] }
-    apache: { packages: [${engines[engine].driver}], sites: { ${siteName}: { root: ./site, php: yes } } }
+    apache: { packages: [${engines[engine].driver}], sites: { ${siteName}: { root: ./site, php: yes, user: www-data } } }
 `;
   const files = { 'relais.yaml': file, 'site/index.html': 'shop', 'site/store.php': storePage(engines[engine].login) };
   mkdirSync(path.join(folder, 'site'), { recursive: true });

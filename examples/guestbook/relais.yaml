@@ -4,8 +4,8 @@ cluster: cluster-ha
 nodes:
   web1: 192.168.78.133
   web2: 192.168.78.134
+arbiter: 192.168.78.140 # any third Debian machine: decides which of the two continues, and keeps the backups
 fencing: none
-accept: [split-brain] # only to try it on two machines. For real visitors, write arbiter: ADDRESS instead
 failover: balanced
 services:
   web:

@@ -4,9 +4,8 @@ cluster: entries
 nodes:
   web1: 192.168.78.133
   web2: 192.168.78.134
-arbiter: 192.168.78.140 # any third Debian machine: remembers which node has the newest entries
+arbiter: 192.168.78.140 # any third Debian machine: remembers which node has the newest entries, and keeps the backups
 fencing: none
-backups: arbiter # every moment of the database, and all files. Keep a copy of ./backup-password
 services:
   web:
     address: 192.168.78.139/24

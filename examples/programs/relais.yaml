@@ -11,7 +11,7 @@ services:
     address: 192.168.78.139/24
     database: mariadb
     valkey: yes # for the sessions of Django
-    sync: [/srv/django-files] # for the uploads of Django
+    sync: [{ folder: /srv/django-files, site: django.test }] # for the uploads of Django
     apache: # or nginx
       packages: [php-laravel-framework, php-symfony-framework-bundle, php-symfony-dotenv, php-symfony-mime]
       sites:

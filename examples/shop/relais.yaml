@@ -4,7 +4,7 @@ cluster: shop
 nodes:
   web1: 192.168.78.133
   web2: 192.168.78.134
-arbiter: 192.168.78.140 # any third Debian machine: decides which of the two continues
+arbiter: 192.168.78.140 # any third Debian machine: decides which of the two continues, and keeps the backups
 fencing: none
 services:
   web:

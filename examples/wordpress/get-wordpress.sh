@@ -30,7 +30,7 @@ if [ ! -e wordpress/wp-config.php ]; then
     echo "<?php"
     echo "// The web server's user logs in to the database on its own machine without a password."
     echo "define('DB_NAME', 'wordpress');"
-    echo "define('DB_USER', 'www-data');"
+    echo "define('DB_USER', getenv('USER'));"
     echo "define('DB_PASSWORD', '');"
     echo "define('DB_HOST', 'localhost');"
     echo "define('DB_CHARSET', 'utf8mb4');"

@@ -26,6 +26,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
     '../test/real/differential',
   ],
   'real/faults-in-work/': [...ofMoves, 'subjects/database', '../test/real/faults-in-work'],
+  'real/defaults': ['subjects/site-users', 'subjects/firewall', 'subjects/valkey', 'subjects/offsite'],
   'real/examples': ['../examples'],
   'real/fencing': ['subjects/fencing'],
   'real/front': ['subjects/websites'],

@@ -104,7 +104,7 @@ const writeProject = (folder: string, lab: Lab, stored: Stored): void => {
     database: database ? `    database: { engine: ${database.engine}, names: [${databaseName}] }\n` : '',
     sync: fileProbes.length > 0 ? `    sync: [${syncedFolder}]\n` : '',
     packages: packages.length > 0 ? `      packages: [${packages.join(', ')}]\n` : '',
-    sites: probes.length > 0 ? `        ${probesName}: { root: ./probes, php: yes }\n` : '',
+    sites: probes.length > 0 ? `        ${probesName}: { root: ./probes, php: yes, user: www-data }\n` : '',
   };
   put(
     'relais.yaml',

@@ -31,6 +31,7 @@ const notes = (more: string): readonly string[] => {
 nodes: { one: 192.0.2.1, two: 192.0.2.2 }
 arbiter: 192.0.2.3
 fencing: none
+backups: none
 services:
   web:
     address: 192.0.2.9/24

@@ -16,7 +16,7 @@ export const listLeftOut = ({
   return [
     note('backup/database-alone', {
       message: `Backups hold the database alone. They do not hold ${left.join(', ')}.`,
-      remedy: 'To keep everything off-site, add this line at the top of the file, and apply it: backups: arbiter',
+      remedy: 'To keep everything off-site, write this line at the top of the file, and apply it: backups: arbiter',
     }),
   ];
 };

@@ -148,7 +148,7 @@ const checkHosts = async (
   // Loaded only when nodes are checked, to start quickly.
   const { preflight } = await import('../checks/preflight.ts');
   return await preflight(config, hosts, failures, report, {
-    ...{ signal, desired, arbiter: arbiter.host, arbiterAway: arbiter.diagnostics },
+    ...{ signal, desired, arbiter: arbiter.host, storeHost: arbiter.host, arbiterAway: arbiter.diagnostics },
     agents: {
       agents,
       library,

@@ -37,19 +37,6 @@ it('has all items open for the smallest file, and the manual has each of them', 
   for (const item of open) expect(manual).toContain(`\n| ${item} |`);
 });
 
-it.each([
-  ['root: ./b, php: yes', ['users']],
-  ['root: ./b, php: yes, user: b', []],
-  ['conf: ./b.conf', []],
-])('asks for a user where a site can have one: %s', (site, open) => {
-  const sites = `a.test: { root: ./a, php: yes, user: a }, b.test: { ${site} }`;
-  const web = `{ address: 192.0.2.20/24, nginx: { sites: { ${sites} } } }`;
-  const text = `cluster: c\nnodes: { a: 192.0.2.1, b: 192.0.2.2 }\nfencing: none\nservices: { web: ${web} }`;
-  expect(openIn({ ...complete, services: readConfig(text, 'relais.yaml').config?.services ?? [] }, safe, true)).toEqual(
-    open,
-  );
-});
-
 it('counts only what the cluster has, not what the file asks for', () => {
   expect(openIn(complete, safe, true)).toEqual([]);
   const findings = [warning('status/not-applied', { message: 'Not applied.', remedy: 'relais apply' })];

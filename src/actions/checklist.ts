@@ -1,14 +1,13 @@
 /** Lists what a site needs before people rely on it. An open item is no finding: the cluster works without it. docs/start.md has the same list. */
 import { fileWord } from '../command/quote.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
-import { joinNames } from '../plan/impact/impact.ts';
 import type { ClusterStatus } from '../work/status/cluster-status.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { drillsOf } from './drill-records.ts';
 import { hasPasswordCopy } from './password-copy.ts';
 
 export interface ChecklistItem {
-  readonly item: 'arbiter' | 'fencing' | 'notices' | 'backups' | 'password' | 'drill' | 'users';
+  readonly item: 'arbiter' | 'fencing' | 'notices' | 'backups' | 'password' | 'drill';
   readonly done: boolean;
   /** Its benefit, as a clause. */
   readonly purpose: string;
@@ -71,26 +70,6 @@ export const checklistOf = (config: ClusterConfig, status: ClusterStatus, noted:
       done: noted.hasDrill,
       purpose: 'you have seen a takeover work',
       remedy: `relais drill stop-cluster${file}`,
-    },
-    ...usersItem(config, add),
-  ];
-};
-
-/** Only while PHP of one site can read another. Sites that can't have a user do not keep it open. */
-const usersItem = ({ services }: ClusterConfig, add: (line: string) => string): readonly ChecklistItem[] => {
-  const sites = services
-    .flatMap(({ server }) => server?.sites ?? [])
-    .filter(({ php, conf, roots }) => (php ?? conf) !== undefined || roots.size > 0);
-  const shared = sites.filter(({ php, conf, user }) => (php ?? conf) !== undefined && user === undefined);
-  if (sites.length < 2 || shared.length === 0) return [];
-  const open = shared.filter(({ roots, program }) => roots.size > 0 || program === 'wordpress');
-  const namesOf = (some: typeof sites): string => joinNames(some.map(({ serverName }) => serverName));
-  return [
-    {
-      item: 'users',
-      done: open.length === 0,
-      purpose: `each site that can has its own user. As www-data, ${namesOf(shared)} can use the files, sessions, databases and PHP workers of the others`,
-      remedy: add(open.length === 0 ? 'user: NAME for a site with root:' : `user: NAME for ${namesOf(open)}`),
     },
   ];
 };

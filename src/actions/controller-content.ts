@@ -18,6 +18,7 @@ import { serviceKinds } from '../subjects/service-kinds.ts';
 import { ownFileFaults } from '../subjects/websites/own-configurations.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { checkOwnCertificate } from './own-certificate.ts';
+import { sharedLogins } from './shared-login.ts';
 import { unknownContainers } from './stacks-of-service.ts';
 
 export interface ReadContent {
@@ -51,7 +52,7 @@ export const readControllerContent = async (
     ...(await contentOf(folders, texts)),
     digestOf: (folder) => read(folders, folder).digest,
   };
-  return { folders, content, diagnostics: faultsIn(config, folders, texts, content) };
+  return { folders, content, diagnostics: await faultsIn(config, folders, texts, content) };
 };
 
 /** Finds the same faults without reading the files of sites, so that a check is quick. */
@@ -70,7 +71,7 @@ export const checkControllerContent = async (
     readAll(filesOf(config), readText),
   ]);
   const content = await contentOf(folders, texts);
-  return { content, diagnostics: faultsIn(config, folders, texts, content) };
+  return { content, diagnostics: await faultsIn(config, folders, texts, content) };
 };
 
 /** Names files that must not be copied with a site's or program's folder, such as keys. A program may read its own unit and environment. */
@@ -114,12 +115,12 @@ const textsOf = (texts: ReadonlyMap<string, ReadFile>): Pick<ControllerContent, 
   secretOf: (name) => secret(read(texts, name).text),
 });
 
-const faultsIn = (
+const faultsIn = async (
   config: ClusterConfig,
   folders: ReadonlyMap<string, ListedFolder>,
   texts: ReadonlyMap<string, ReadFile>,
   content: ControllerContent,
-): readonly Diagnostic[] => {
+): Promise<readonly Diagnostic[]> => {
   const found = [...folders.values(), ...texts.values()].flatMap(({ diagnostics }) => diagnostics);
   const unreadable = new Set([...texts.values()].flatMap(({ diagnostics }) => diagnostics.map(({ place }) => place)));
   return [
@@ -127,6 +128,7 @@ const faultsIn = (
     ...[...config.services, ...config.backends].flatMap(({ server }) => server?.compose?.stack?.diagnostics ?? []),
     ...unknownContainers(config),
     ...unfitContent(config, folders, content),
+    ...(await sharedLogins(config, folders)),
     ...boundAddresses(config, content.textOf),
     // An unreadable file already has a diagnostic.
     ...ownFileFaults(config, content).filter(({ place }) => !unreadable.has(place)),

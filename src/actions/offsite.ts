@@ -80,7 +80,7 @@ export const noStore = ({ title, place }: BackedUp, what: string): Diagnostic =>
     place,
     message: `${what} needs off-site backups, and ${title} has none.`,
     remedy:
-      'For the next time, add this line at the top of the file, and apply it: backups: arbiter. The backups of the nights: relais backup list',
+      'For the next time, write this line at the top of the file, and apply it: backups: arbiter. The backups of the nights: relais backup list',
   });
 
 /** The reason that a program has printed last. */

@@ -66,7 +66,7 @@ export const drilledGaps = async (
 /** Checks the hosts for problems before anything is changed. */
 export const runPreflight = async (
   config: ClusterConfig,
-  { hosts, desired }: Pick<PredictionInput, 'hosts' | 'desired'>,
+  { hosts, desired, arbiter }: Pick<PredictionInput, 'hosts' | 'desired'> & { readonly arbiter?: Host | undefined },
   plan: Plan,
   report: Report,
   context: ActionEnvironment,
@@ -76,6 +76,7 @@ export const runPreflight = async (
       signal: context.signal,
       desired: provesServers(plan) ? desired : undefined,
       opened: openedIn(plan),
+      storeHost: arbiter,
     }),
   );
 

@@ -125,7 +125,7 @@ const withStack = (
   const site = service.server?.sites.find(({ stack }) => stack === name);
   const page = front === undefined ? expect?.url : `http://127.0.0.1:${front.port}${site?.expect?.path ?? '/'}`;
   const stack = readStack(secrets, {
-    ...{ name, wishes, place, shown: path.relative(cwd, wishes.file), page, opened: ports },
+    ...{ name, wishes, place, shown: path.relative(cwd, wishes.file), page, opened: ports, accepted: config.accept },
     ...{
       engines: (service.databases ?? []).map(({ engine }) => engine),
       hasValkey: service.valkey !== undefined,

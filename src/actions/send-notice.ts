@@ -1,8 +1,14 @@
 /** Sends a test notice from every node to all recipients. */
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { promisify } from 'node:util';
 import { command } from '../command/command.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
-import { notifyProgramFile } from '../subjects/notify/program.ts';
+import { printableLine } from '../hosts/printable.ts';
+import { notifyProgramFile, notifyProgramFor } from '../subjects/notify/program.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import { hostFault, openHosts } from './open-hosts.ts';
 
@@ -52,4 +58,25 @@ export const sendTestNotice = async (
       ...answers.flatMap(({ failed }) => failed),
     ],
   };
+};
+
+/** From this machine, by the program of the nodes. @returns why it failed */
+export const sendTest = async (kind: string, target: string): Promise<string | undefined> => {
+  const folder = await mkdtemp(path.join(tmpdir(), 'relais-alert-'));
+  try {
+    const targets = path.join(folder, 'targets');
+    await writeFile(targets, `relais\n${kind}\t${target}\n`);
+    await promisify(execFile)('sh', [
+      '-c',
+      notifyProgramFor(targets),
+      'notify',
+      'say',
+      'A test: alerts of the cluster will arrive here.',
+    ]);
+    return undefined;
+  } catch (error) {
+    return printableLine((error as { stderr?: string }).stderr?.split('\n')[0] ?? 'it could not be started.', 200);
+  } finally {
+    await rm(folder, { recursive: true });
+  }
 };

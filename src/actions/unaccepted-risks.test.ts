@@ -11,7 +11,7 @@ import { riskFaults } from './unaccepted-risks.ts';
 
 const two = 'nodes: { a: 192.0.2.1, b: 192.0.2.2 }';
 const fileWith = (service: string, top = `${two}\nfencing: none`): string =>
-  `cluster: c\n${top}\nservices:\n  web:\n    address: 192.0.2.9/24\n    ${service}\n`;
+  `cluster: c\n${top}\nservices:\n  web:\n    address: 192.0.2.9/24\n    ${service}\nbackups: none\n`;
 const faultsOf = (text: string) => {
   const { config, diagnostics } = readConfig(text, 'relais.yaml');
   assert(config, JSON.stringify(diagnostics));
@@ -69,6 +69,44 @@ test('check and plan refuse the file with its line until it has that of the reme
   expect((await planChanges(config, {}, context)).diagnostics).toEqual(found);
   writeFileSync(file, `${fileWith(sync)}${/accept: .*$/.exec(found[0]?.remedy ?? '')}\n`);
   expect(await errors()).toEqual([]);
+});
+
+test.each([
+  ['without an arbiter', `${two}\nfencing: none\naccept: [split-brain]`, sync],
+  ['with an arbiter of somebody else', `${two}\nfencing: none\narbiter: { address: 192.0.2.3, ssh: none }`, sync],
+  [
+    'without nightly backups',
+    `${two}\nfencing: none\narbiter: 192.0.2.3`,
+    'database: { engine: mariadb, backups: no }',
+  ],
+])('data %s need a store, or backups: none', (_, top, service) => {
+  const text = fileWith(service, top);
+  expect(faultsOf(text.replace('backups: none', ''))).toMatchObject([{ code: 'risk/no-backups' }]);
+  expect(faultsOf(text)).toEqual([]);
+});
+
+test.each([
+  [sync, 'arbiter://192.0.2.3/c'],
+  ['valkey: yes', 'arbiter://192.0.2.3/c'],
+  ['apache: { sites: { a.test: { root: ./site } } }', undefined],
+])('the default store of a file with %s is %s', (service, store) => {
+  const text = fileWith(service, `${two}\nfencing: none\narbiter: 192.0.2.3`);
+  expect(readConfig(text.replace('backups: none', ''), 'relais.yaml').config?.backups?.store.name).toBe(store);
+  expect(readConfig(text, 'relais.yaml').config?.backups).toBeUndefined();
+});
+
+test.each([
+  ['redfish: 192.0.2.7', ['risk/unchecked-certificate']],
+  ['proxmox: 192.0.2.7, plug: 100', ['risk/unchecked-certificate']],
+  ['redfish: 192.0.2.7, ssl_insecure: 0', []],
+  ['ipmi: 192.0.2.7, method: cycle', ['risk/password-in-process-list']],
+  ['ipmi: 192.0.2.7', []],
+])('a fence device with %s has the risks %j', (device, codes) => {
+  const login = 'username: ha, password: { env: BMC }';
+  const text = fileWith('', `${two}\nfencing: { a: { ${device}, ${login} }, b: { ipmi: 192.0.2.8, ${login} } }`);
+  const faults = faultsOf(text);
+  expect(faults.map(({ code }) => code)).toEqual(codes);
+  expect(faultsOf(`${text}${/accept: .*$/.exec(faults[0]?.remedy ?? '') ?? ''}`)).toEqual([]);
 });
 
 const examples = path.join(import.meta.dirname, '../../examples');

@@ -10,7 +10,7 @@ export const unacceptedRisks = (config: ClusterConfig): readonly Risk[] => {
   const wanted = wantedConfiguration(config, expand(config));
   return subjects
     .flatMap(({ risks }) => risks?.(config, wanted) ?? [])
-    .filter(({ name }) => !config.accept?.includes(name));
+    .filter(({ name = '' }) => !config.accept?.includes(name));
 };
 
 export const riskFaults = (config: ClusterConfig): readonly Diagnostic[] =>

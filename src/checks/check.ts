@@ -31,6 +31,8 @@ export interface CheckInput {
   readonly desired?: State | undefined;
   /** Present only in `relais check`, if the login has succeeded. */
   readonly arbiter?: Host | undefined;
+  /** The same in a plan, too. */
+  readonly storeHost?: Host | undefined;
   /** Why the login to the arbiter failed; empty when it succeeded, absent when it was not tried. */
   readonly arbiterAway?: readonly Diagnostic[] | undefined;
   /** Names of nodes whose firewall the plan opens; absent without a plan. */

@@ -302,13 +302,13 @@ describe('each thing that is wrong is said once, on its host and at its line', (
     [
       'people to be told by mail, and nothing that sends it',
       { more: 'notify: [{ mail: admin@example.org }]\n', scripts: 'absent' },
-      'warning check/notify-program',
+      'error check/notify-program',
       /lan-slave can’t send mail/,
     ],
     [
       'people to be told by a program that is not there',
       { more: 'notify: [{ command: /usr/local/bin/tell }]\n', scripts: 'absent' },
-      'warning check/notify-program',
+      'error check/notify-program',
       /\/usr\/local\/bin\/tell can’t be run on lan-slave/,
     ],
     [

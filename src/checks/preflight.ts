@@ -13,7 +13,8 @@ import { runStep } from '../progress/run-step.ts';
 import type { AgentsToCheck, Check, CheckedNode, CheckInput } from './check.ts';
 import { checksFor, logins } from './check-list.ts';
 
-interface PreflightOptions extends Pick<CheckInput, 'agents' | 'arbiter' | 'arbiterAway' | 'desired' | 'opened'> {
+interface PreflightOptions
+  extends Pick<CheckInput, 'agents' | 'arbiter' | 'storeHost' | 'arbiterAway' | 'desired' | 'opened'> {
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -4,6 +4,7 @@ import { isDoorWord, seemApart } from '../config/door.ts';
 import type { NewFile } from '../config/new-file.ts';
 import { profiles } from '../config/schema/fields.ts';
 import { holds, parseSubnet } from '../net/ip.ts';
+import { askAlerts } from './ask-alerts.ts';
 import { ask, Cancelled, given, output, problemOf } from './ask-one.ts';
 import { askServed, type Served, type TakeOver } from './ask-served.ts';
 import { cancel, intro, log, outro, select } from './prompts.ts';
@@ -23,9 +24,10 @@ export const askAnswers = async (known: Answers, takeOver: TakeOver): Promise<Ne
       known.sites === undefined ? await askServed({ nodes, arbiter }, takeOver) : { ...known, sites: known.sites };
     const prefer = known.prefer ?? (await askPrefer(nodes));
     const failover = known.failover ?? (await askFailover());
+    const notify = known.notify ?? (await askAlerts());
     outro('No more questions.', { output });
     return {
-      ...{ cluster, nodes, fencing, address, failover, sites: served.sites },
+      ...{ cluster, nodes, fencing, address, failover, notify, sites: served.sites },
       ...{ server: served.server, tls: served.tls, unit: served.unit, program: served.program },
       ...(served.database !== undefined && { database: served.database }),
       ...(served.sync !== undefined && { sync: served.sync }),

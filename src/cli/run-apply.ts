@@ -1,5 +1,6 @@
 /** Runs `relais apply`: prepares a plan, shows it, executes it, and checks that no difference remains. */
 
+import { trialsAfter } from '../actions/after-apply.ts';
 import { type Applied, alwaysOutdated, applyPlan, differencesLeft } from '../actions/apply.ts';
 import { clusterNow, faultsOf, lookAtServices, withNow } from '../actions/cluster-now.ts';
 import { passwordReminder } from '../actions/password-copy.ts';
@@ -89,6 +90,23 @@ const report = async (
   cliContext.err(`${cluster}: ${nameFile(undone, plan.file)}\n`);
 };
 
+/** @returns whether all has worked */
+const tryWhatIsNew = async (
+  plan: Plan,
+  snapshot: ClusterSnapshot,
+  mode: ProgressMode,
+  cliContext: CliContext,
+): Promise<boolean> => {
+  let hasWorked = true;
+  for (const { title, run } of await trialsAfter(plan, snapshot, cliContext)) {
+    const result = await whileLooking(title, run, cliContext, mode);
+    if (typeof result === 'string') cliContext.err(`${result}\n`);
+    else printDiagnostics([result], cliContext);
+    hasWorked &&= typeof result === 'string';
+  }
+  return hasWorked;
+};
+
 /** How many plans are made when other applies change the nodes in between. */
 const tries = 3;
 
@@ -175,7 +193,8 @@ const confirmLeft = async (
   if ('kind' in result) return result;
   printResult({ ...result, remaining: [], plan: plainPlan(plan) }, output, cliContext);
   await report(result, snapshot.config, plan, cliContext);
-  cliContext.exit(result.outcome === 'interrupted' ? 130 : result.outcome === 'done' ? 0 : 1);
+  const isDone = result.outcome === 'done' && (await tryWhatIsNew(plan, snapshot, mode, cliContext));
+  cliContext.exit(result.outcome === 'interrupted' ? 130 : isDone ? 0 : 1);
   return 'ended';
 };
 
@@ -216,7 +235,7 @@ const applyOnce = async (
     if (faults.length > 0) {
       cliContext.err(shownToApply(withNow(plan, now), options, cliContext));
       cliContext.exit(1);
-    }
+    } else if (!(await tryWhatIsNew(plan, snapshot, mode, cliContext))) cliContext.exit(1);
     return 'ended';
   }
   if (output === 'text') cliContext.err(shownToApply(plan, options, cliContext));
@@ -246,7 +265,9 @@ const applyOnce = async (
       `Every step succeeded, but these differences remain. The changes stay:\n${left.map((line) => `  ${line}\n`).join('')}`,
     );
   }
-  cliContext.exit(result.outcome === 'interrupted' ? 130 : result.outcome === 'done' && left.length === 0 ? 0 : 1);
+  const isDone =
+    result.outcome === 'done' && left.length === 0 && (await tryWhatIsNew(plan, snapshot, mode, cliContext));
+  cliContext.exit(result.outcome === 'interrupted' ? 130 : isDone ? 0 : 1);
   return 'ended';
 };
 

@@ -37,6 +37,7 @@ export interface InitFlags {
   readonly takeOver?: string;
   readonly prefer?: string;
   readonly failover?: string;
+  readonly notify?: string;
   readonly force?: true;
   /** `-` is standard output. */
   readonly output: string;
@@ -133,7 +134,18 @@ const noSource = (node: string): Diagnostic =>
     remedy: 'Name the machine with --node, too, and write to a file: relais init --node NAME=ADDRESS --take-over NAME',
   });
 
-const answersOf = ({ cluster, node, arbiter, fencing, address, site, unit, prefer, failover }: InitFlags): Answers => ({
+const answersOf = ({
+  cluster,
+  node,
+  arbiter,
+  fencing,
+  address,
+  site,
+  unit,
+  prefer,
+  failover,
+  notify,
+}: InitFlags): Answers => ({
   ...(cluster !== undefined && { cluster }),
   ...(node !== undefined && {
     nodes: node.map((pair) => named(pair)).map(([name, value]) => ({ name, address: value })),
@@ -146,6 +158,7 @@ const answersOf = ({ cluster, node, arbiter, fencing, address, site, unit, prefe
   ...(unit !== undefined && { unit }),
   ...(prefer !== undefined && { prefer }),
   ...(failover !== undefined && { failover }),
+  ...(notify !== undefined && { notify }),
 });
 
 const named = (pair: string): [string, string] => {

@@ -54,8 +54,7 @@ const showChecklist = (
 ): void => {
   const json = `${JSON.stringify({ format: 'relais.checklist/1', checklist }, undefined, 2)}\n`;
   cliContext.out(output === 'json' ? json : checklistText(checklist));
-  // A script that passed before sites could have users still does.
-  cliContext.exit(checklist.every(({ done, item }) => done || item === 'users') ? 0 : 1);
+  cliContext.exit(checklist.every(({ done }) => done) ? 0 : 1);
 };
 
 const tellPlugin = ({ text, exitCode }: PluginResult, cliContext: CliContext): void => {

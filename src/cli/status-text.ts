@@ -25,12 +25,14 @@ const findingStyles: Readonly<Record<Severity, Style>> = {
   note: 'cyan',
 };
 
+const nobodyIsAlerted = 'Nobody is alerted of a failure: the file has no notify:.';
+
 /** Ends with a line break. */
 export const statusText = (status: ClusterStatus, mode: 'colour' | 'plain'): string => {
   const paint: Paint = (style, text) => (mode === 'colour' ? styleText(style, text, { validateStream: false }) : text);
   const verdict = paint(verdictStyles[status.verdict], status.verdict.toUpperCase());
   return [
-    `${paint('bold', status.cluster)}  ${verdict}  ${visible(status.headline)}`,
+    `${paint('bold', status.cluster)}  ${verdict}  ${visible(status.headline)}${status.alerts === 'nobody' ? ` ${nobodyIsAlerted}` : ''}`,
     '',
     ...section('running', workRows(status), paint),
     ...section('nodes', nodeRows(status, paint), paint),

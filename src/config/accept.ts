@@ -9,10 +9,14 @@ const meanings = {
   'asynchronous-commit':
     'a user or database of PostgreSQL has synchronous_commit off, so its last commits are lost with a node',
   'data-not-kept:': 'the container of that name is under keep:, so each move or failover gives it other data, or none',
-  'databases-apart:': 'the unit of that name is a database server, which has its own data on each node',
+  'databases-apart:': 'the unit or the server of that name is a database, which has its own data on each node',
+  'htaccess-writable:': 'the site of that name can write an .htaccess, by which Apache reads the files of other sites',
+  'password-in-process-list:': 'each local user can read the password of the fence device of that name',
   'password-unencrypted:': 'the site of that name asks for its password over http',
   'split-brain':
     'two nodes with data have neither an arbiter nor fence devices, so both store data when they lose their connection',
+  'superuser:': 'the stack of that name logs in as postgres, who may read and change every database',
+  'unchecked-certificate:': 'the fence device of that name gets its password without a check of its certificate',
   'unit-deletes-data:': 'the unit of that name deletes the volumes of its containers at each move',
 } as const;
 
@@ -22,7 +26,8 @@ export type RiskName = Exclude<Word, `${string}:`> | `${Extract<Word, `${string}
 
 /** `check`, `plan` and `apply` refuse a file that has it and does not accept it. All other commands work. */
 export interface Risk {
-  readonly name: RiskName;
+  /** Absent if the remedy has the line that accepts it. */
+  readonly name?: RiskName;
   /** Default: `risk/` and its word. */
   readonly code?: string;
   readonly message: string;
@@ -31,7 +36,23 @@ export interface Risk {
   readonly place: Place | undefined;
 }
 
-const pattern = `^(${Object.keys(meanings).join('|').replaceAll(':', ':[A-Za-z0-9_.@-]{1,260}')})$`;
+/** What a stack does otherwise than with Docker. Each is the code of a diagnostic, and is followed by the name of a container or a network. */
+export const differences = [
+  'access-rules',
+  'proxy-labels',
+  'internal-network',
+  'separate-networks',
+  'external-network',
+  'network-driver',
+  'left-out',
+  'ignored',
+  'replicas',
+  'https-port',
+  'database-login',
+  'first-start',
+] as const;
+
+const pattern = `^(${[...Object.keys(meanings), ...differences.map((word) => `${word}:`)].join('|').replaceAll(':', ':[A-Za-z0-9_.@-]{1,260}')})$`;
 
 export const acceptSchema = described(
   z.array(
@@ -46,19 +67,23 @@ export const acceptSchema = described(
     meanings,
   )
     .map(([name, meaning]) => `${name.replace(/:$/, ':NAME')}: ${meaning}.`)
-    .join(' ')}`,
+    .join(' ')} relais check prints further words for a stack that differs from Docker.`,
   ['split-brain'],
 );
 
 /** @returns a fault for each risk that `accept:` does not name */
 export const refuseRisks = (accept: readonly string[] | undefined, risks: readonly Risk[]): readonly Diagnostic[] =>
   risks
-    .filter(({ name }) => !accept?.includes(name))
-    .map(({ name, code = `risk/${name.split(':')[0]}`, remedy, ...found }) => {
-      const line = `accept: [${[...(accept ?? []), name].join(', ')}]`;
-      const how = accept === undefined ? 'add this line at the top level of the file' : 'write at the top level';
-      return fault(code, { ...found, remedy: `${remedy}\nTo accept the risk instead, ${how}: ${line}` });
-    });
+    .filter(({ name = '' }) => !accept?.includes(name))
+    .map(({ name, code = `risk/${name?.split(':')[0]}`, remedy, ...found }) =>
+      fault(code, {
+        ...found,
+        remedy: name === undefined ? remedy : `${remedy}\nTo accept the risk instead, ${howToAccept(accept, name)}`,
+      }),
+    );
+
+export const howToAccept = (accept: readonly string[] | undefined, word: string): string =>
+  `${accept === undefined ? 'add this line at the top level of the file' : 'write at the top level'}: accept: [${[...(accept ?? []), word].join(', ')}]`;
 
 /** For files that relais writes. It never accepts the risk for the admin. */
 export const splitBrainComment =

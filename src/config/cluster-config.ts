@@ -30,6 +30,10 @@ export interface ClusterConfig {
   readonly notify: readonly NotifyConfig[];
   /** Backups off the site. */
   readonly backups?: OffsiteConfig;
+  /** `backups: none` */
+  readonly hasNoBackups?: true;
+  /** The line that keeps all jobs and workers from running. */
+  readonly jobsPausedAt?: Place;
   /** Providers of rented servers, in the order of the file. Absent if it has none. */
   readonly providers?: readonly ProviderConfig[];
   /** Each node writes metrics for node_exporter. */

@@ -8,7 +8,7 @@ import { fencingDelayMs, isFalse, propertyPair } from '../pacemaker/settings.ts'
 import { fenceDevicesIn, switchOffMs, writtenOut } from '../subjects/fencing/devices-in-file.ts';
 import type { PasswordSource } from '../subjects/fencing/fencing-schema.ts';
 import { notifyKinds } from '../subjects/notify/notify-schema.ts';
-import { makeOffsite } from '../subjects/offsite/make-offsite.ts';
+import { defaultStore, makeOffsite } from '../subjects/offsite/make-offsite.ts';
 import { slowestMoveMs } from '../subjects/provider/move-time.ts';
 import { providerKind, providerNames } from '../subjects/provider-kinds.ts';
 import { besideFile } from './beside-file.ts';
@@ -26,6 +26,7 @@ import type {
 import { readFailover } from './failover.ts';
 import { watchdogTimings } from './lost-node-timings.ts';
 import { makeServer, makeService, siteStacksOf } from './make-service.ts';
+import { isYes } from './schema/fields.ts';
 import type { FileContent } from './schema/file-schema.ts';
 import type { YamlText } from './yaml-text.ts';
 
@@ -49,9 +50,14 @@ export const makeConfig = (
   );
   const providers = makeProviders(content.providers, yaml, file);
   const arbiter = makeArbiter(content.arbiter, yaml, file);
-  const place = yaml.keyPlace(['backups']);
+  const place = yaml.keyPlace([content.backups === undefined ? 'arbiter' : 'backups']);
   const secretOf = (source: PasswordSource): PasswordConfig => makeSecret(source, place, file);
-  const backups = makeOffsite(content.backups, { cluster: content.cluster, arbiter, place, secretOf });
+  const backups = makeOffsite(content.backups ?? defaultStore({ services, arbiter }), {
+    cluster: content.cluster,
+    arbiter,
+    place,
+    secretOf,
+  });
   return {
     file,
     cluster: content.cluster,
@@ -77,6 +83,8 @@ export const makeConfig = (
     backends,
     notify: makeNotify(content.notify, yaml, file),
     ...(backups && { backups }),
+    ...(content.backups === 'none' && { hasNoBackups: true }),
+    ...(isYes(content['pause-jobs']) && { jobsPausedAt: yaml.keyPlace(['pause-jobs']) }),
     ...(providers.length > 0 && { providers }),
     metrics: content.metrics,
     updates: content.updates,

@@ -34,6 +34,7 @@ import { isYes } from './schema/fields.ts';
 import type { FileContent } from './schema/file-schema.ts';
 import type { SiteConfig } from './site-config.ts';
 import { writtenFolder } from './site-names.ts';
+import { valueAt } from './yaml-path.ts';
 import type { YamlText } from './yaml-text.ts';
 
 type ServiceContent = NonNullable<FileContent['services']>[string];
@@ -229,6 +230,9 @@ export const makeServer = (
       makeMigrate(migrate, site, () => yaml.keyPlace([...at, kind, 'sites', site, 'migrate'])),
     ),
   ];
+  const isAlone =
+    Object.keys(valueAt(yaml.value, ['services']) ?? {}).length === 1 &&
+    Object.values(content.sites ?? {}).filter(({ redirect }) => redirect === undefined).length === 1;
   return {
     kind,
     sites: Object.entries(content.sites ?? {}).map(([serverName, written]) => {
@@ -237,6 +241,7 @@ export const makeServer = (
           yaml.keyPlace([...at, kind, 'sites', serverName, ...field]),
         ),
         ...(trustedProxies.length > 0 && { isBehindProxy: true }),
+        ...(isAlone && { isAlone }),
       };
       const stack = stacks.get(serverName);
       if (stack === undefined) return site;

@@ -6,6 +6,7 @@ import { besideFile } from './beside-file.ts';
 import type { NodeConfig } from './cluster-config.ts';
 import { isNo, isYes } from './schema/fields.ts';
 import type { DrillPage, SiteConfig } from './site-config.ts';
+import { defaultAccount, sharedAccount } from './site-names.ts';
 
 export const makeSite = (
   serverName: string,
@@ -36,6 +37,9 @@ const makeFields = (
     expect = programNamed(program)?.healthPath,
     writable,
     user,
+    'php-workers': phpWorkers,
+    valkey,
+    default: isDefault,
     database,
     drill,
     busy,
@@ -57,7 +61,12 @@ const makeFields = (
   program,
   php: isYes(php) || program !== undefined ? true : undefined,
   writable: isYes(writable) ? true : undefined,
-  ...(user !== undefined && { user }),
+  ...(user === undefined
+    ? { isUserUnwritten: true, ...((isYes(php) || program !== undefined) && { user: defaultAccount(serverName) }) }
+    : user !== sharedAccount && { user }),
+  ...(phpWorkers !== undefined && { phpWorkers }),
+  ...(valkey !== undefined && { valkey }),
+  ...(isDefault !== undefined && { isDefault: isYes(isDefault) }),
   ...(typeof database === 'string' && { database }),
   ...(typeof database === 'object' && { database: database.name, databaseEngine: database.engine }),
   drill: drill === undefined ? undefined : makeDrillPage(drill),

@@ -8,6 +8,8 @@ import { splitBrainComment } from './accept.ts';
 import { isDoorWord } from './door.ts';
 import { readConfig } from './read-config.ts';
 import { packageOfProgram } from './runtime-packages.ts';
+import { defaultAccount } from './site-names.ts';
+import { backupsComment, notifyLine } from './upkeep-lines.ts';
 
 export interface NewFile {
   readonly cluster: string;
@@ -18,6 +20,8 @@ export interface NewFile {
   /** Default: `none`. Devices need passwords, so admins add them to the file themselves. */
   readonly fencing?: 'none' | 'watchdog';
   readonly failover: string;
+  /** Who gets alerts, as the admin has answered. */
+  readonly notify?: string | undefined;
   /** With its prefix: 192.0.2.10/24. For nodes in two places, the name to delegate, or `nodes`. */
   readonly address: string;
   readonly prefer?: string;
@@ -71,7 +75,8 @@ export const printNewFile = (file: NewFile): string => {
     failover === 'balanced'
       ? '# failover: patient # for busy machines or a slow network: waits longer before it takes over'
       : `failover: ${plain(failover)}`,
-    '# backups: arbiter # or sftp://USER@HOST/FOLDER: files and database go off-site, and come back after a fire',
+    notifyLine(file.notify),
+    backupsComment(arbiter),
     'services:',
     '  web:',
     `    ${isDoorWord(address) ? doorLine(address) : `address: ${plain(address)} # moves to another node when one fails; several: [192.0.2.10/24, "2001:db8::10/64"]`}`,
@@ -83,7 +88,7 @@ export const printNewFile = (file: NewFile): string => {
     ...syncLines(file),
     ...(file.composeLines ?? []).map((line) => `    ${line}`),
     ...(sites.length === 0 ? [] : [`    ${file.server ?? 'apache'}:`, ...packageLines(file), '      sites:']),
-    ...sites.flatMap((site) => [...siteLines(site), ...userLines(site, file)]),
+    ...sites.flatMap((site) => [...siteLines(site), ...ownLines(site, file)]),
     ...programLines(file),
     '',
   ].join('\n');
@@ -95,30 +100,25 @@ export const doorLine = (word: string): string =>
     ? 'address: nodes # visitors come to either node, through your load balancer: docs/two-places.md'
     : `address: { name: ${JSON.stringify(word).replace(/^"([\w.-]+)"$/, '$1')} } # always points to the node that serves. \`relais check\` tests the DNS records`;
 
-/** Sites that a node serves already have their logins and folders as www-data. */
-const getsUsers = ({ sites, sync = [], database }: NewFile): boolean =>
-  sites.length > 1 &&
-  sites.some(runsPhp) &&
-  sync.length === 0 &&
-  (database === undefined || database.name !== undefined) &&
-  sites.every((site) => !('conf' in site) && !site.replaces?.length);
-
 const runsPhp = (site: NewSite): boolean => 'php' in site && site.php === 'yes';
 
-/** With its prefix, a name is no account of the system or of a person. */
-const userLines = (site: NewSite, file: NewFile): readonly string[] => {
-  if (!getsUsers(file) || !('root' in site)) return [];
-  const wordOf = ({ name }: NewSite): string => /^(?:www\.)?([a-z0-9]{0,20})/.exec(name.toLowerCase())?.[1] ?? '';
-  const same = file.sites.filter((each) => wordOf(each) === wordOf(site));
-  const user = `site_${wordOf(site)}${same.length === 1 ? '' : `_${same.indexOf(site) + 1}`}`;
-  const database = file.database?.name && (site === file.sites.find(runsPhp) ? file.database.name : user);
+const ownLines = (site: NewSite, { sites, database }: NewFile): readonly string[] => {
+  const [first, second] = sites.filter(runsPhp);
+  const name =
+    database?.name &&
+    second &&
+    runsPhp(site) &&
+    (site === first ? database.name : defaultAccount(site.name).replaceAll('-', '_'));
   return [
-    `          user: ${user} # its own account: other sites can't read its data`,
-    ...(database && runsPhp(site)
-      ? [`          database: ${plain(database)} # PHP logs in at localhost as ${user}, without a password`]
+    ...(name
+      ? [`          database: ${plain(name)} # PHP logs in at localhost as getenv('USER'), without a password`]
       : []),
+    ...(site === sites[0] && sites.length > 1 && site.replaces?.length ? [`          ${defaultSiteLine}`] : []),
   ];
 };
+
+/** For the first of the sites that a server has already. */
+export const defaultSiteLine = 'default: yes # it answers for unknown names, too. Without this line, they get HTTP 404';
 
 const databaseLines = (file: NewFile): readonly string[] => {
   const { database, nodes, arbiter, sites } = file;
@@ -129,10 +129,11 @@ const databaseLines = (file: NewFile): readonly string[] => {
         ]
       : [];
   const { engine, name } = database;
-  if (getsUsers(file)) return [`    database: ${engine} # each site names its database below`];
+  if (name !== undefined && sites.filter(runsPhp).length > 1)
+    return [`    database: ${engine} # each site names its database below`];
   if (name !== undefined)
     return [
-      `    database: { engine: ${engine}, names: [${plain(name)}] } # PHP logs in at localhost as www-data, without a password`,
+      `    database: { engine: ${engine}, names: [${plain(name)}] } # PHP logs in at localhost as getenv('USER'), without a password`,
     ];
   // Two votes are not enough for a database.
   return nodes.length < 3 && arbiter === undefined

@@ -16,8 +16,20 @@ export interface SiteConfig {
   readonly php?: true;
   /** Its program writes into that folder, and these files are copied to the other nodes. */
   readonly writable?: true;
-  /** The account of its PHP, files, jobs and database login. Default: www-data. */
+  /** The account of its PHP, files, jobs and database login. Absent: www-data. */
   readonly user?: string;
+  /** The file does not have `user:` for it. */
+  readonly isUserUnwritten?: true;
+  /** The file has no other site or service that could read its data. */
+  readonly isAlone?: true;
+  /** Instead of its share of the machine. */
+  readonly phpWorkers?: number;
+  /** As written. */
+  readonly valkey?: 'own' | 'shared' | 'no';
+  /** As written: whether it answers for names that no site has. */
+  readonly isDefault?: boolean;
+  /** With `user`: the databases under the service's `names:` that belong to it. */
+  readonly ownDatabases?: readonly { readonly engine: string; readonly name: string }[];
   /** With `user`: the replicated folders on the nodes that belong to it. */
   readonly ownFolders?: readonly string[];
   /** The name of its database. */

@@ -1,4 +1,5 @@
-/** Names that a site has with any server: its folders on the nodes, and the headers of its answers. */
+/** Names that a site has with any server: its account, its folders on the nodes, and the headers of its answers. */
+import { createHash } from 'node:crypto';
 
 /** The folder that holds every version of a site on a node. */
 export const siteFolder = (serverName: string): string => `/srv/relais/${serverName}`;
@@ -25,3 +26,14 @@ export const toAsciiName = (text: string): string => {
 
 /** The comment in /etc/passwd by which relais knows the accounts of sites. */
 export const accountComment = 'web site';
+
+/** The account of the web server. Sites share it only if the file says so. */
+export const sharedAccount = 'www-data';
+
+/** The account of a site without `user:`. It depends on nothing else in the file, and files and tables belong to it: a stored format. */
+export const defaultAccount = (serverName: string): string => {
+  const name = `site_${serverName.toLowerCase().replaceAll('.', '_')}`;
+  return name.length <= 32
+    ? name
+    : `${name.slice(0, 25)}_${createHash('sha256').update(name).digest('hex').slice(0, 6)}`;
+};

@@ -90,10 +90,12 @@ export const programPorts = (text: string): readonly ProgramPort[] => {
   const found = text.split('\n').flatMap((each, at) => {
     const passes =
       /^\s*[^#]*?\b(?:\w+_pass|server|ProxyPass(?:Match)?|BalancerMember|RewriteRule|SetHandler)\s(.*)$/i.exec(each);
-    return [...(passes?.[1] ?? '').matchAll(/(?:127\.0\.0\.1|localhost|\[::1\]):(\d+)/g)].map(([, port = '']) => ({
-      port,
-      line: at + 1,
-    }));
+    return [...(passes?.[1] ?? '').matchAll(/(?:127\.0\.0\.1|(?<![\d.])0\.0\.0\.0|localhost|\[::1?\]):(\d+)/g)].map(
+      ([, port = '']) => ({
+        port,
+        line: at + 1,
+      }),
+    );
   });
   return [...Map.groupBy(found, ({ port }) => port).values()].flatMap(([first]) => first ?? []);
 };

@@ -1,7 +1,7 @@
 /** The desired state of the arbiter, if relais logs in there. It combines the parts of all subjects. */
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { arbiterHost } from '../config/cluster-config.ts';
-import { subjects } from '../subjects/subject-list.ts';
+import { closedOnArbiter, subjects } from '../subjects/subject-list.ts';
 import type { Element } from './element.ts';
 import type { Change } from './element-kind.ts';
 import { kindOf } from './elements/element-kind-list.ts';
@@ -15,14 +15,16 @@ export const arbiterState = (config: ClusterConfig): State => {
   if (arbiter?.ssh === undefined) return { nodes: new Map() };
   const about = { node: arbiterHost, origin: arbiter.place };
   const parts = subjects.flatMap(({ arbiter: part }) => part ?? []);
+  const openings = parts.flatMap((part) => part.openings(config));
   const elements: readonly Element[] = [
-    { ...about, kind: 'packages', names: parts.flatMap(({ packages }) => packages(config)) },
+    { ...about, kind: 'packages', names: ['nftables', ...parts.flatMap(({ packages }) => packages(config))] },
     {
       ...about,
       kind: 'firewall',
-      openings: parts.flatMap(({ openings }) => openings(config)),
+      openings,
       beside: 'other clusters',
     },
+    ...closedOnArbiter(config, openings, about),
     ...parts.flatMap((part) => part.elements(config)),
   ];
   return { nodes: new Map([[arbiterHost, new Map(elements.map((each) => [kindOf(each).id(each), each]))]]) };

@@ -15,7 +15,7 @@ import {
 } from '../pacemaker/settings.ts';
 import { expand } from '../subjects/expand.ts';
 import type { ControllerContent } from '../subjects/service-kind.ts';
-import { subjects } from '../subjects/subject-list.ts';
+import { closedOnNode, subjects } from '../subjects/subject-list.ts';
 import { desiredCorosync } from './desired-corosync.ts';
 import type { Element, Expansion } from './element.ts';
 import { kindOf } from './elements/element-kind-list.ts';
@@ -34,8 +34,13 @@ const nodeElements = (config: ClusterConfig, node: NodeConfig, expansion: Expans
   const peers = config.nodes.filter((other) => other.name !== node.name).flatMap((other) => other.links);
   const lines = config.nodes.map((each) => `${each.address} ${each.name}`);
   const names = { ...about, kind: 'block', label: config.cluster, lines } as const;
+  const openings = subjects.flatMap((subject) => subject.openings?.(config, node) ?? []);
+  const closed = closedOnNode(config, openings, about);
+  const packages = [
+    ...new Set([...clusterPackages, ...expansion.packages, ...(closed.length > 0 ? ['nftables'] : [])]),
+  ];
   return [
-    { ...about, kind: 'packages', names: [...clusterPackages, ...expansion.packages] },
+    { ...about, kind: 'packages', names: packages },
     { ...about, kind: 'clock', service: 'any' },
     { ...names, path: '/etc/hosts' },
     // With `manage_etc_hosts: true`, cloud-init writes /etc/hosts from this template at each boot.
@@ -45,9 +50,10 @@ const nodeElements = (config: ClusterConfig, node: NodeConfig, expansion: Expans
       kind: 'firewall',
       openings: [
         ...(peers.length === 0 ? [] : [{ protocol: 'udp' as const, ports: corosyncPorts(node), from: peers }]),
-        ...subjects.flatMap(({ openings }) => openings?.(config, node) ?? []),
+        ...openings,
       ],
     },
+    ...closed,
     {
       ...about,
       kind: 'file',

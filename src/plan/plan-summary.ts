@@ -14,7 +14,7 @@ import {
   unreachableSummary,
 } from './plan-text.ts';
 import { type Cause, causeWords, commonCause } from './record/cause.ts';
-import { apartFromRelais, recordOfCurrentNodes, subjectsOf } from './record/new-in-relais.ts';
+import { apartFromRelais, closedPorts, recordOfCurrentNodes, subjectsOf } from './record/new-in-relais.ts';
 
 /** @param nodeNames all nodes of the file, for texts such as "on both nodes" */
 export const planSummary = (plan: Plan, nodeNames: readonly string[], paint: Paint): string => {
@@ -144,6 +144,8 @@ const shortTitle = (title: string): string => {
   const site = siteIn(title);
   if (site !== undefined) return `site ${site}`;
   if (/\brelais-current-.+\.service\b/.test(title)) return recordOfCurrentNodes;
+  if (/relais[-/](ports|close-cluster-ports)\b/.test(title)) return closedPorts;
+  if (/relais-store\/|\/relais\/store$/.test(title)) return 'the store of the backups';
   return title.startsWith(authkeyPath) ? 'the key of the cluster' : title;
 };
 

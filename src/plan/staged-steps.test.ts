@@ -23,6 +23,7 @@ nodes: { one: 192.0.2.1, two: 192.0.2.2 }
 arbiter: 192.0.2.3
 fencing: none
 metrics: textfile
+backups: none
 notify: [{ mail: admin@example.org }]
 services:
   web:

@@ -29,6 +29,11 @@ export const quorumFields = {
 export const upkeepFields = {
   notify: notifySchema.optional(),
   backups: offsiteSchema.optional(),
+  'pause-jobs': described(
+    yesOrNo(),
+    'No job or worker runs. relais restore writes this line, because they would repeat mails and payments from after the backup. Default: no.',
+    'yes',
+  ).optional(),
   providers: providersSchema.optional(),
   metrics: described(
     z.enum(['textfile']),

@@ -115,7 +115,9 @@ export interface ConfigurationFault {
 export interface ServerContext {
   readonly service: Served;
   readonly server: ServerConfig;
-  /** The first site of this kind in the file. It answers for unknown names. */
+  /** All services with this kind of server. */
+  readonly alike: readonly Served[];
+  /** The site that the server reads first. */
   readonly first: SiteConfig | undefined;
 }
 

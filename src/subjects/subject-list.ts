@@ -13,6 +13,7 @@ import { database } from './database/database.ts';
 import { door } from './door/door.ts';
 import { due } from './due/due.ts';
 import { fencing } from './fencing/fencing.ts';
+import * as clusterPorts from './firewall/cluster-ports.ts';
 import { firewall } from './firewall/firewall.ts';
 import { handOver } from './hand-over/hand-over.ts';
 import { jobs } from './jobs/jobs.ts';
@@ -94,6 +95,9 @@ export const subjects: readonly Subject[] = Object.values(byName);
 export const statusParts: readonly StatusPart[] = subjects.flatMap(({ status }) =>
   status === 'nothing' ? [] : status,
 );
+
+/** Return what closes the `openings` of all subjects for other machines. */
+export const { closedOnNode, closedOnArbiter } = clusterPorts;
 
 export const recoveries = subjects.flatMap(({ recovery }) => recovery ?? []);
 

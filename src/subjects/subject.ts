@@ -10,6 +10,7 @@ import type { Values } from '../formats/cib/build.ts';
 import type { Alert, Configuration } from '../formats/cib/model/cib.ts';
 import type { Constraint } from '../formats/cib/model/constraints.ts';
 import type { Resource } from '../formats/cib/model/resources.ts';
+import type { Host } from '../hosts/host.ts';
 import type { Element, Opening, UnitElement } from '../plan/element.ts';
 import type { Change, SomeKind } from '../plan/element-kind.ts';
 import type { Step } from '../plan/step.ts';
@@ -64,6 +65,23 @@ export interface Installation {
   readonly kept?: readonly Kept[];
   /** Steps that depend on the others. Most test on the nodes whether the plan will work, before the cluster is changed. */
   readonly proofs?: (planned: Planned) => readonly Step[];
+  /** Tries what is new after an apply, and would otherwise first be tried in an emergency. The apply stays, whatever the result is. */
+  readonly trial?: (applied: AppliedCluster) => Promise<Trial | undefined>;
+}
+
+export interface AppliedCluster {
+  readonly config: ClusterConfig;
+  readonly steps: readonly Step[];
+  /** The nodes that answer. */
+  readonly hosts: readonly Host[];
+  readonly signal: AbortSignal;
+}
+
+export interface Trial {
+  /** For the progress: `make the first backup`. */
+  readonly title: string;
+  /** @returns a sentence about its success, or a fault */
+  readonly run: () => Promise<string | Diagnostic>;
 }
 
 /** Each returns undefined if the step succeeded. */

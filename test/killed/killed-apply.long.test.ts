@@ -32,6 +32,7 @@ const file = (prefer: string, failover: string, rest = '', more = ''): string =>
 nodes: { one: 192.0.2.1, two: 192.0.2.2 }
 fencing: none
 accept: [split-brain]
+backups: none
 failover: ${failover}
 services:
   web:

@@ -31,7 +31,7 @@ services:
     address: 192.0.2.100/24
     ${database}
     ${more}
-    apache: { sites: { a.test: { root: ./site, php: yes } } }
+    apache: { sites: { a.test: { root: ./site, php: yes, user: www-data } } }
 `;
 
 /** What each machine prints of its data, by the name of the question. */

@@ -16,7 +16,7 @@ services:
         blog.example.org: { root: ./blog, replaces: [/etc/apache2/sites-enabled/blog.conf] }
         shop.example.org: { root: ./app, public: public, php: yes }
     tls: { issuer: own, redirect: no, hsts: yes }
-    sync: [{ folder: /srv/data, except: [cache] }]
+    sync: [{ folder: /srv/data, site: shop.example.org, except: [cache] }]
     jobs:
       mail: { at: "Mon..Fri 07:00", run: 'php bin/mail.php "50%" $HOME', site: shop.example.org }
       index: { every: 5 minutes, run: ./index, user: search, folder: /srv/search, repeat: yes }

@@ -7,6 +7,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { defaultAccount } from '../../src/config/site-names.ts';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { runOn } from '../../src/extras/lab/log-in.ts';
 import { powerOff, powerOn } from '../../src/extras/lab/power.ts';
@@ -41,7 +42,7 @@ const clusterFile = (example: string, { scheme, visitors }: (typeof cases)[numbe
   const ifVisited = (name: string, lines: string): string => (visitors.some(({ site }) => site === name) ? lines : '');
   return example
     .replaceAll('192.168.78', network)
-    .replace('sync: [', 'sync: [/srv/moodledata, ')
+    .replace('sync: [', 'sync: [{ folder: /srv/moodledata, site: moodle.test }, ')
     .replace('    apache:', scheme === 'https' ? '    tls: own\n$&' : '$&')
     .replace(
       '        django.test:',
@@ -49,6 +50,7 @@ const clusterFile = (example: string, { scheme, visitors }: (typeof cases)[numbe
         moodle.test: { root: ./moodle, php: yes }
 $&`,
     )
+    .replaceAll(/, site: (\w+\.test)/g, (field, name) => ifVisited(name, field))
     .replaceAll(/^ +(\w+\.test): .*\n/gm, (line, name) => ifVisited(name, line))
     .replace(/^ +packages: \[php-laravel.*\n/m, (line) => ifVisited('laravel.test', line))
     .replace(/^ {2}django:\n[\s\S]*/m, (lines) => ifVisited('django.test', lines));
@@ -141,9 +143,18 @@ describe.skipIf(impossible !== undefined).each(cases)('programs on Debian $debia
     await findAll();
     await everybody(({ visitor, ask }) => inspect(visitor, ask));
     const node = await serving();
-    await everybody(async ({ visitor: { ownCheck } }) => {
+    await everybody(async ({ visitor: { ownCheck, site } }) => {
       if (ownCheck === undefined) return;
-      const said = await on(node, 'runuser', '-u', 'www-data', '--', 'sh', '-c', `exec 2>&1; ${ownCheck.run}`);
+      const said = await on(
+        node,
+        'runuser',
+        '-u',
+        defaultAccount(site),
+        '--',
+        'sh',
+        '-c',
+        `exec 2>&1; ${ownCheck.run}`,
+      );
       if (!ownCheck.says.test(said)) throw new Error(said);
     });
     // Debian's packages add their program to every site.

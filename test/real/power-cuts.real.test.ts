@@ -199,7 +199,7 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
       { timeout: recoveryLimitMs, interval: 400 },
     );
     const word = randomUUID();
-    await on(node, `runuser -u www-data -- sh -c 'echo ${word} >>${words}'`);
+    await on(node, `runuser -u $(stat -c %U ${syncedFolder}) -- sh -c 'echo ${word} >>${words}'`);
     await vi.waitFor(
       () => Promise.all(nodes.map((each) => on(each, `grep -q ${word} ${words}`))),
       patiently(copyLimitMs),

@@ -11,7 +11,6 @@ import { labForTests } from '../support/lab-for-tests.ts';
 import { makeRowsTable, missingIn, pagesForRows, writeRowsWhile } from '../support/numbered-rows.ts';
 import { adminOf, patiently } from './admin.ts';
 import { checkOutRelais, isEarlierRelaisThere } from './earlier-relais.ts';
-import { runRelais } from './run-relais.ts';
 
 const impossible = (await realHostsImpossible()) ?? (isEarlierRelaisThere ? undefined : 'no history of relais is here');
 
@@ -68,11 +67,11 @@ services:
     database: { engine: mariadb, names: [relais_rows] }
     sync: [/var/www/uploads]
     jobs: { mail: { every: 1 minute, run: touch /var/tmp/mailed } }
-    apache: { packages: [php-mysql], sites: { rows.test: { root: ./site, php: yes } } }
+    apache: { packages: [php-mysql], sites: { rows.test: { root: ./site, php: yes, user: www-data } } }
 `,
     );
     using earlier = checkOutRelais(released);
-    const { exitCode, stderr } = await runRelais(folder, ['apply', '--yes'], undefined, {}, earlier.program);
+    const { exitCode, stderr } = await earlier.run(folder, ['apply', '--yes']);
     expect(exitCode, stderr).toBe(0);
     await on('one', 'mariadb --no-defaults -e "$1"', makeRowsTable);
     for (const node of nodes)

@@ -7,7 +7,6 @@ import { databaseName, rowsIn } from '../support/probes/tables.ts';
 import { startVisitors, type Visitors } from '../support/probes/visitors.ts';
 import { adminOf, patiently } from './admin.ts';
 import { checkOutRelais, isEarlierRelaisThere } from './earlier-relais.ts';
-import { runRelais } from './run-relais.ts';
 import { arbiter, nodes, siteWithData } from './site-with-data.ts';
 
 const impossible = (await realHostsImpossible()) ?? (isEarlierRelaisThere ? undefined : 'no history of relais is here');
@@ -27,10 +26,10 @@ describe.skipIf(impossible !== undefined).each(['mariadb', 'postgresql'] as cons
 
   beforeAll(async () => {
     const service = [`database: { engine: ${engine}, names: [${databaseName}] }`];
-    site = siteWithData(lab(), { probes: [rows], service });
+    site = siteWithData(lab(), { probes: [rows], service, fields: ', user: www-data' });
     using earlier = checkOutRelais(released);
     const runEarlier = async (...words: readonly string[]): Promise<void> => {
-      const { exitCode, stderr } = await runRelais(site.folder, words, undefined, {}, earlier.program);
+      const { exitCode, stderr } = await earlier.run(site.folder, words);
       expect(exitCode, stderr).toBe(0);
     };
     await runEarlier('apply', '--yes');

@@ -1,5 +1,6 @@
 /** A site with every kind of data, made by a released relais, takes today's while visitors write. Then it survives power cuts as a new site does. */
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { powerOffAll, powerOn, waitForLogin } from '../../src/extras/lab/power.ts';
@@ -12,7 +13,6 @@ import { startVisitors, type Visitors } from '../support/probes/visitors.ts';
 import { adminOf, patiently } from './admin.ts';
 import { checkOutRelais, isEarlierRelaisThere } from './earlier-relais.ts';
 import { keepLogs } from './keep-logs.ts';
-import { runRelais } from './run-relais.ts';
 import { arbiter, nodes, siteWithData } from './site-with-data.ts';
 
 const impossible = (await realHostsImpossible()) ?? (isEarlierRelaisThere ? undefined : 'no history of relais is here');
@@ -88,7 +88,7 @@ describe.skipIf(impossible !== undefined).each(sites)(
       const service = [`database: { engine: ${engine}, names: [${databaseName}] }`, ...more.map(() => 'valkey: yes')];
       site = siteWithData(lab(), { probes, service });
       const earlier = checkOutRelais(released);
-      const { exitCode, stderr } = await runRelais(site.folder, ['apply', '--yes'], undefined, {}, earlier.program);
+      const { exitCode, stderr } = await earlier.run(site.folder, ['apply', '--yes']);
       earlier[Symbol.dispose]();
       expect(exitCode, stderr).toBe(0);
       visitors = await startVisitors(site, probes, 1000);
@@ -104,6 +104,14 @@ describe.skipIf(impossible !== undefined).each(sites)(
         const starts = () =>
           Promise.all(nodes.map((node) => on(node, 'head -qn 1 /var/lib/postgresql/*/main/postmaster.pid || :')));
         const [sinceMs, before] = [Date.now(), await starts()];
+        const stopped = await run('apply', '--yes');
+        expect([stopped.exitCode, stopped.stderr]).toEqual([1, expect.stringContaining('at the site: user: www-data')]);
+        // The pages log in as the account that runs them.
+        const file = path.join(site.folder, 'relais.yaml');
+        writeFileSync(
+          file,
+          readFileSync(file, 'utf8').replace('php: yes', `php: yes, ${/user: site_\w+/.exec(stopped.stderr)}`),
+        );
         // The address may move: MariaDB restarts on one node after the other, for its sizes.
         await relais('apply', '--yes', '--output', 'plain');
         for (const probe of probes) expect(await visitors.failures(probe, sinceMs)).toEqual([]);

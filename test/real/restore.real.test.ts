@@ -155,7 +155,7 @@ services:
     apache:
       packages: [${engines[engine].driver}]
       sites:
-        shop.test: { root: ./site, php: yes }
+        shop.test: { root: ./site, php: yes, user: www-data }
         own.test: { conf: ./own.conf }
 ${hasWordPress ? '        blog.test: { program: wordpress }\n' : ''}`,
       };

@@ -33,7 +33,7 @@ $rows = function ($user) {
 };
 echo implode(' ', array_keys(array_filter([
   'config' => @file_get_contents('${shop}/config.php'),
-  'rows' => $rows(getenv('USER')) || $rows('shop') || $rows('www-data'),
+  'rows' => $rows(getenv('USER')) || $rows('shop') || $rows(posix_getpwuid(33)['name']),
   'session' => @file_get_contents('/var/lib/php/sessions/sess_new') || @file_get_contents('/var/lib/php/sessions/site-shop.test/sess_new'),
   'opcache' => preg_grep('/shop/', array_keys(opcache_get_status()['scripts'] ?? [])),
   'socket' => @stream_socket_client('unix:///run/site-php/shop.test.sock') || @stream_socket_client('unix:///run/php/php-fpm.sock'),
@@ -53,18 +53,19 @@ describe.skipIf(impossible !== undefined)('sites with their own users', { timeou
   const { lab } = labForTests({ name: 'users', nodes: ['one', 'two', 'third'], hosts: 'both-databases-and-stacks' });
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-users-'));
   afterAll(() => rmSync(folder, { recursive: true }));
-  const { relais, status, serving, on } = adminOf(lab, () => folder);
+  const { relais, run, status, serving, on } = adminOf(lab, () => folder);
   const address = (at: number): string => lab().hosts[at]?.address ?? '';
   const ip = (): string => address(0).replace(/\d+$/, '100');
   const onBoth = (script: string) => Promise.all(['one', 'two'].map((node) => on(node, script)));
 
-  const write = (server: string, users: 'shared' | 'own', more = ''): void => {
-    const user = (name: string): string => (users === 'own' ? `, user: ${name}` : '');
+  const write = (server: string, users: 'shared' | 'own' | 'default', more = ''): void => {
+    const user = (name: string): string => ({ own: `, user: ${name}`, shared: ', user: www-data', default: '' })[users];
     const file = `cluster: users
 nodes: { one: ${address(0)}, two: ${address(1)} }
 arbiter: ${address(2)}
 fencing: none
 failover: patient
+backups: none
 services:
   web:
     address: ${ip()}/24
@@ -158,7 +159,7 @@ services:
     expect(new Set((await Promise.all(readers)).map((answer) => answer.slice(0, 3)))).toEqual(new Set(['200', '503']));
   };
 
-  it('lets the blog read all of the shop as long as they have none', async () => {
+  it('lets the blog read all of the shop as long as they share www-data', async () => {
     for (const [name, content] of Object.entries(pages)) {
       mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
       writeFileSync(path.join(folder, name), content);
@@ -167,6 +168,15 @@ services:
     await relais('apply', '--yes');
     expect(await order()).toEqual([]);
     expect(await readByBlog()).toBe('200 config rows session opcache socket');
+  });
+
+  it('stops before a live site loses its login as www-data', async () => {
+    write('nginx', 'default');
+    const { exitCode, stderr } = await run('apply', '--yes');
+    expect(stderr).toMatch(
+      /shop.test runs as www-data.* may log in to the database shop.*write at the site: user: www-data/s,
+    );
+    expect([exitCode, await visit('shop.test')]).toEqual([1, '200 www-data']);
   });
 
   it('gives live sites their users, and loses no request, row, file or login', async () => {

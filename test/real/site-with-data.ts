@@ -13,12 +13,17 @@ export const arbiter = 'arbiter';
 
 interface Wishes {
   readonly probes: readonly Probe[];
+  /** Further fields of the site, each after a comma. */
+  readonly fields?: string;
   /** Further lines of the file, and of its service, without indentation. */
   readonly top?: readonly string[];
   readonly service?: readonly string[];
 }
 
-export const siteWithData = (lab: Lab, { probes, top = [], service = [] }: Wishes): Project & ProbedSite => {
+export const siteWithData = (
+  lab: Lab,
+  { probes, top = [], service = [], fields = '' }: Wishes,
+): Project & ProbedSite => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-project-'));
   const addressOf = (host: string): string => hostOfLab(lab, host).address;
   const ip = addressOf(nodes[0]).replace(/\d+$/, '100');
@@ -41,7 +46,7 @@ export const siteWithData = (lab: Lab, { probes, top = [], service = [] }: Wishe
     '    apache:',
     `      packages: [${probes.flatMap(({ packages }) => packages).join(', ')}]`,
     '      sites:',
-    `        ${serverName}: { root: ./site, php: yes }`,
+    `        ${serverName}: { root: ./site, php: yes${fields} }`,
   ];
   writeFileSync(path.join(folder, 'relais.yaml'), `${lines.join('\n')}\n`);
   return { folder, ip, page, lab, nodes, site: serverName };

@@ -29,14 +29,8 @@ describe.skipIf(impossible !== undefined)('a cluster of an earlier relais', () =
   let project: Project;
   let earlier: EarlierRelais;
 
-  /** The site has data and no arbiter. The earlier relais does not know the line that accepts this. */
-  const runWith = (line: string, words: readonly string[], program?: string): Promise<Ended> => {
-    const file = path.join(project.folder, 'relais.yaml');
-    writeFileSync(file, readFileSync(file, 'utf8').replace(/^accept: .*\n/m, '') + line);
-    return runRelais(project.folder, words, undefined, {}, program);
-  };
-  const today = (...words: readonly string[]): Promise<Ended> => runWith('accept: [split-brain]\n', words);
-  const before = (...words: readonly string[]): Promise<Ended> => runWith('', words, earlier.program);
+  const today = (...words: readonly string[]): Promise<Ended> => runRelais(project.folder, words);
+  const before = (...words: readonly string[]): Promise<Ended> => earlier.run(project.folder, words);
   const sound = async (ended: Promise<Ended>): Promise<string> => {
     const { exitCode, stdout, stderr } = await ended;
     expect(exitCode, stderr).toBe(0);
@@ -54,8 +48,9 @@ describe.skipIf(impossible !== undefined)('a cluster of an earlier relais', () =
     const file = path.join(project.folder, 'relais.yaml');
     mkdirSync(path.join(project.folder, 'shop'));
     writeFileSync(path.join(project.folder, 'shop', 'index.php'), '<?php echo "Open";\n');
-    const shop = '        shop.test: { root: ./shop, php: yes }\n    sync: [/srv/uploads]\n';
-    writeFileSync(file, `${readFileSync(file, 'utf8').trimEnd()}\n${shop}`);
+    const shop =
+      '        shop.test: { root: ./shop, php: yes, user: www-data }\n    sync: [/srv/uploads]\naccept: [split-brain]\nbackups: none\n';
+    writeFileSync(file, `${readFileSync(file, 'utf8').trimEnd().replace(/ }$/, ', default: yes }')}\n${shop}`);
     await sound(before('apply', '--yes', '--output', 'plain'));
     await runOn(lab(), 'one', ['sh', '-c', uploads]);
   });

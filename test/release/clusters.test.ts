@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { secret } from '../../src/command/secret.ts';
 import { arbiterHost } from '../../src/config/cluster-config.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import { isFault } from '../../src/diagnostic/diagnostic.ts';
@@ -20,8 +21,9 @@ const clusters = path.join(import.meta.dirname, 'clusters');
 const planFor = (name: string): Plan => {
   const folder = path.join(clusters, name);
   const text = readFileSync(path.join(folder, 'relais.yaml'), 'utf8');
-  const { config } = readConfig(text, 'relais.yaml');
-  if (config === undefined) throw new Error(`${name} has a broken file.`);
+  const { config: read } = readConfig(text, 'relais.yaml');
+  if (read === undefined) throw new Error(`${name} has a broken file.`);
+  const config = { ...read, ...(read.backups && { backups: { ...read.backups, password: secret('of a test') } }) };
   const recorded = readRecorded(folder);
   const desired = desiredState(config, { ...withoutContent, digestOf: () => caseDigest });
   const arbiter = arbiterState(config).nodes.get(arbiterHost);

@@ -12,8 +12,9 @@ const withPhpAndFiles = [...clusterPackages, 'php-fpm', 'syncthing', 'sqlite3', 
 const withDatabase = [...withPhpAndFiles, qdevicePackage, qnetdPackage, 'zstd'];
 const withMariadb = [...withDatabase, ...mariadb.packages, ...mariadb.votePackages, 'php-mysql'];
 const withPostgresql = [...withDatabase, ...postgresql.packages, ...postgresql.storePackages, 'php-pgsql'];
+const forBackups = ['restic', 'rclone', 'openssh-client'];
 /** Debian 12 has no Valkey. */
-const allOtherData = ['php-sqlite3', 'valkey-server', 'stunnel4', 'restic', 'rclone', 'openssh-client'];
+const allOtherData = ['php-sqlite3', 'valkey-server', 'stunnel4', ...forBackups];
 const forStacks = ['podman', 'runc', 'netavark', 'iptables', 'catatonit', 'dnsmasq-base', 'ca-certificates'];
 const forTwoPlaces = ['conntrack', 'wireguard-go', 'wireguard-tools', 'nsd'];
 
@@ -26,14 +27,21 @@ const kinds = {
   /** For a cluster with Apache. */
   furnished: clusterPackages,
   uploads: [...withPhpAndFiles, 'php-sqlite3'],
-  mariadb: withMariadb,
-  postgresql: withPostgresql,
+  mariadb: [...withMariadb, ...postgresql.storePackages, ...forBackups],
+  postgresql: [...withPostgresql, ...forBackups],
   /** With SQLite, Valkey and a store for backups, on Debian 13. */
-  'mariadb-and-all': [...withMariadb, ...allOtherData],
+  'mariadb-and-all': [...withMariadb, ...postgresql.storePackages, ...allOtherData],
   'postgresql-and-all': [...withPostgresql, ...allOtherData],
   'both-databases-and-stacks': withNginx([...withMariadb, ...withPostgresql, ...allOtherData, ...forStacks]),
   /** All that the stories with a virtual node need: apt takes many minutes on an emulated processor. */
-  'mariadb-and-watchdog': [...withMariadb, 'sbd', 'uacme', 'ca-certificates'],
+  'mariadb-and-watchdog': [
+    ...withMariadb,
+    ...postgresql.storePackages,
+    ...forBackups,
+    'sbd',
+    'uacme',
+    'ca-certificates',
+  ],
   'stacks-in-two-places': withNginx([...withMariadb, ...forStacks, ...forTwoPlaces]),
 } as const;
 

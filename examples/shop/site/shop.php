@@ -5,7 +5,7 @@ const ITEMS = ['tea' => 'Tea', 'coffee' => 'Coffee', 'cocoa' => 'Cocoa'];
 /** Runs a statement. The first one creates the table. */
 function query(string $sql, array $values = []): PDOStatement
 {
-    $db = new PDO('mysql:host=localhost;dbname=shop;charset=utf8mb4', 'www-data', '');
+    $db = new PDO('mysql:host=localhost;dbname=shop;charset=utf8mb4', getenv('USER'), '');
     $statement = $db->prepare($sql);
     try {
         $statement->execute($values);

@@ -15,6 +15,7 @@ export interface WishFlags {
   readonly address?: string;
   readonly ownAddress?: string;
   readonly arbiter?: string;
+  readonly notify?: string;
 }
 
 export interface Wishes {
@@ -23,6 +24,7 @@ export interface Wishes {
   /** The new address of the running server, without a prefix. Absent if it keeps its present one. */
   readonly own?: string;
   readonly arbiter: string | undefined;
+  readonly notify?: string;
 }
 
 /** @returns undefined after a message */

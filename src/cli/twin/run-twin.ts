@@ -29,6 +29,7 @@ import { askYes } from '../ask-yes.ts';
 import type { CliContext } from '../cli-context.ts';
 import { actionContext } from '../prepare-plan.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
+import { askWhoIsAlerted } from './ask-notify.ts';
 import { askWishes, type Wishes, type WishFlags } from './ask-wishes.ts';
 
 export interface TwinFlags extends WishFlags {
@@ -119,8 +120,9 @@ const writeFile = async (
     return await writtenIn(config, machines, cliContext);
   }
   const wishes = await askWishes(machines, flags, cliContext);
-  if (wishes === undefined) return undefined;
-  const text = await newFile(machines, wishes, cliContext);
+  const notify = wishes && (await askWhoIsAlerted(flags, cliContext));
+  if (wishes === undefined || notify === undefined) return undefined;
+  const text = await newFile(machines, { ...wishes, notify }, cliContext);
   if (text === undefined) return undefined;
   const { config, diagnostics } = readConfig(text.text, fileName);
   if (config === undefined) {

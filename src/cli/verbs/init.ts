@@ -41,6 +41,7 @@ export const init: Verb = (program, cliContext) => {
     .addOption(
       new Option('--failover <profile>', 'how fast a lost node is detected').choices(['fast', 'balanced', 'patient']),
     )
+    .option('--notify <address|URL>', 'who gets alerts: a mail address, or a URL of ntfy, Slack, Mattermost or Teams')
     .option('-o, --output <file>', 'file to create; - is standard output', 'relais.yaml')
     .option('--out <file>', 'the same as --output')
     .option('--force', 'overwrite an existing file')

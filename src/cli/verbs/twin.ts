@@ -30,6 +30,7 @@ export const twin: Verb = (program, cliContext) => {
     )
     .option('--own-address <address>', 'a new address for the running server; visitors keep its present one')
     .option('--arbiter <address>', 'a third Debian machine; sites with data need it')
+    .option('--notify <address|URL>', 'who gets alerts: a mail address, or a URL of ntfy, Slack, Mattermost or Teams')
     .option('-y, --yes', 'copy without a question')
     .addOption(
       new Option('--output <format>', 'output format of --look and --compare')

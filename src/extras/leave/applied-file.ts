@@ -4,6 +4,7 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
+import type { ObservedNode } from '../../plan/observed.ts';
 import { standaloneParts } from '../../subjects/subject-list.ts';
 
 /** Returns the file that runs; the given one if that is unknown. @param text of the file that the kept node got last */
@@ -52,3 +53,19 @@ const partsOf = (config: ClusterConfig): readonly string[] => [
   ...config.nodes.map(({ name }) => `the node ${name}`),
   ...standaloneParts.flatMap(({ parts }) => parts(config)),
 ];
+
+/** An earlier relais read the same file without the sites' own accounts and Valkeys, so the node does not have these. */
+export const checkAccounts = (
+  { services, nodes, file }: ClusterConfig,
+  kept: ObservedNode | undefined,
+): readonly Diagnostic[] => {
+  const site = services.flatMap(({ server }) => server?.sites ?? []).find(({ user, php }) => user !== undefined && php);
+  if (site === undefined || nodes.length < 2 || kept?.elements.has('file /etc/relais/ports/node.nft')) return [];
+  return [
+    fault('leave/not-applied', {
+      place: site.place,
+      message: `Nothing was changed: an earlier relais has set up ${site.serverName}, in another way than this one would keep it.`,
+      remedy: `Apply the file first: relais apply${fileWord(file)}`,
+    }),
+  ];
+};

@@ -10,7 +10,12 @@ done
 rm -rf "/etc/relais/database/$cluster" "/etc/relais/database/$cluster"+* "/var/lib/relais-garbd/$cluster" \
   "/var/lib/private/relais-garbd/$cluster" "/var/lib/relais-etcd/$cluster" \
   "/etc/relais/current/$cluster" "/var/lib/relais-current/$cluster" \
-  "/etc/corosync/qnetd/nssdb/cluster-$cluster.crt"
+  "/etc/corosync/qnetd/nssdb/cluster-$cluster.crt" \
+  "/etc/relais/ports/cluster-$cluster.nft" "/var/lib/relais-ports/cluster-$cluster"
+if [ -e /etc/systemd/system/relais-ports.service ] && ! ls /etc/relais/ports/*.nft >/dev/null 2>&1; then
+  systemctl --quiet disable --now relais-ports.service
+  rm -rf /etc/systemd/system/relais-ports.service /var/lib/relais-ports
+fi
 systemctl daemon-reload
 
 # A daemon without any other cluster ends, too.

@@ -171,6 +171,7 @@ it('says what stays, what ends, and what visitors notice', () => {
     Stays on one:
       192.0.2.20/24 on eth0, set at boot by ifupdown (/etc/network/interfaces)
       Apache, started by systemd at boot, with shop.example.org
+      the user site_shop_example_org of shop.example.org
       /var/www/uploads, as plain folders
       MariaDB with all its data, as a single server
       PHP’s workers, in /etc/php/*/fpm/pool.d/zz-relais.conf
@@ -182,6 +183,7 @@ it('says what stays, what ends, and what visitors notice', () => {
     Ends:
       the services on two. Copies of the data stay there
       the vote of the arbiter
+      off-site backups (backups:). For new ones: relais backup start root@SERVER --to STORE
       the quick answer to visitors in a traffic spike (busy:)
       a file on the node that differs from relais.yaml, as after a change by hand. A copy stays as /etc/apache2/conf-enabled/site.conf.before-leave
       the start of dummy at boot: Pacemaker runs it, and relais did not make it

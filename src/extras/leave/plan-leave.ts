@@ -13,7 +13,7 @@ import { arbiterState } from '../../plan/arbiter-state.ts';
 import { desiredState } from '../../plan/desired.ts';
 import { portsToClose } from '../../subjects/firewall/close-ports.ts';
 import { observe } from '../../work/observe.ts';
-import { checkApplied, readApplied } from './applied-file.ts';
+import { checkAccounts, checkApplied, readApplied } from './applied-file.ts';
 import { type LeaveStage, type LeaveStep, leaveSteps, packageSteps } from './leave-steps.ts';
 import { type AddressAtBoot, addressAtBoot, lookAt, type MachineSeen, readAddressAtBoot } from './look.ts';
 import { findPlainFiles } from './plain-files.ts';
@@ -114,7 +114,10 @@ const planFor = async (
   const nodes = new Map([...hosts].filter(([name]) => name !== arbiterHost));
   const observed = await observe(nodes, { nodes: new Map() }, context.signal);
   const applied = readApplied(config, observed.get(keep)?.fileApplied);
-  const unapplied = checkApplied(config, applied);
+  const unapplied = [
+    ...checkApplied(config, applied),
+    ...(stage === 'cluster' ? checkAccounts(applied, observed.get(keep)) : []),
+  ];
   if (unapplied.length > 0) return { kind: 'refused', diagnostics: unapplied };
   const status = stage === 'cluster' ? await readStatus(config, {}, context) : undefined;
   if (context.signal.aborted) return { kind: 'interrupted' };

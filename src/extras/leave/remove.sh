@@ -47,7 +47,7 @@ rm -rf /var/lib/relais-offsite /var/lib/relais-offsite-sqlite /var/lib/relais-wa
 nft list tables 2>/dev/null | awk -v role="$role" '
   $3 ~ /^relais_/ && (role != "kept" || $3 !~ /^relais_stack_(.*_overlap|.*_ports|_.*)$/) { print "delete", $0 }' |
   nft -f - 2>/dev/null
-rm -rf /var/lib/relais-migrations /var/cache/relais-migrate
+rm -rf /var/lib/pacemaker/relais-alerts /var/lib/relais-ports /var/lib/relais-migrations /var/cache/relais-migrate
 rmdir /srv/relais 2>/dev/null
 # Without it, `relais twin --undo` would take this machine for a copy that nobody needs.
 [ "$role" != kept ] || [ ! -d /var/lib/before-copy ] || : >/var/lib/before-copy/serves

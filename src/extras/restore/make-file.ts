@@ -63,6 +63,7 @@ export const makeFile = async (
     ...wishes,
     machines,
     sender: settings.node,
+    sharedByDefault: settings.hasSiteDefaults !== true,
     store: wishes.access.store,
     findHere,
   });

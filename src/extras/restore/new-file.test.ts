@@ -168,7 +168,7 @@ resources:
 
   it('has nothing that reaches the real site, its store or its people', () => {
     const made = rewritten(real, { ...wishes, addresses: new Map([['', ['192.0.2.30/24']]]) });
-    expect(made.text).not.toMatch(/192\.0\.2\.(11|12|13|20|25)|backups|admin@|invoices|queue|auto/);
+    expect(made.text).not.toMatch(/192\.0\.2\.(11|12|13|20|25)|backups: (?!none)|admin@|invoices|queue|auto/);
     expect(made.text).toContain('tls: { issuer: own, redirect: no }');
     expect(made.notes[0]).toContain('leaves out: arbiter, backups, notify, resources, jobs, workers.');
     expect(made.config && whyNotApart(made.config, made)).toEqual([]);

@@ -1,13 +1,11 @@
 /** Rewrites the relais.yaml of a backup for new machines and a new folder. Comments and all other lines stay. */
 import path from 'node:path';
 import { type Document, isMap, isScalar, isSeq, parseDocument, visit } from 'yaml';
-import { unacceptedRisks } from '../../actions/unaccepted-risks.ts';
-import { hasOpenTie } from '../../config/corosync-conf.ts';
-import { readConfig } from '../../config/read-config.ts';
 import { parseIp, sameIp, sameNetwork } from '../../net/ip.ts';
 import type { Store } from '../../subjects/offsite/store-address.ts';
 import { serviceKinds } from '../../subjects/service-kinds.ts';
 import { expandAliases, keysAt, type Path, pathsLike, print, remove, set, textAt, textsLike } from './document.ts';
+import { acceptSplitBrain, keepSharing, pauseJobs } from './first-start.ts';
 import { addressesOf, type NewMachine } from './new-machines.ts';
 import { makeRehearsal } from './rehearsal-file.ts';
 
@@ -22,6 +20,8 @@ export interface Wishes {
   readonly addresses: ReadonlyMap<string, readonly string[]>;
   readonly arbiter?: string | undefined;
   readonly rehearse?: boolean | undefined;
+  /** In the backup, sites without `user:` ran as www-data, and all had one Valkey. */
+  readonly sharedByDefault?: boolean;
   /** Finds a file that ssh needs on this machine. */
   readonly findHere: (file: string) => string | undefined;
 }
@@ -64,7 +64,11 @@ export const newFile = (oldText: string, wishes: Wishes): NewFile => {
   ];
   renameNodes(file, new Map(placed.map(({ old, machine }) => [old.name, machine.name])));
   keepPathsInside(file);
-  notes.push(...acceptSplitBrain(file));
+  notes.push(
+    ...(wishes.sharedByDefault ? keepSharing(file) : []),
+    ...acceptSplitBrain(file),
+    ...(wishes.rehearse ? [] : pauseJobs(file)),
+  );
   const moved = placed.flatMap(
     ({
       old: {
@@ -74,19 +78,6 @@ export const newFile = (oldText: string, wishes: Wishes): NewFile => {
     }) => (old && old !== address ? [[old, address]] : []),
   );
   return { text: print(file, oldText), oldNodes, oldAddresses, moved: Object.fromEntries(moved), notes, services };
-};
-
-/** A restore must not stop for want of a third machine. The files of stacks are not here yet, so each may have data. */
-const acceptSplitBrain = (file: Document): readonly string[] => {
-  const { config } = readConfig(file.toString(), 'relais.yaml');
-  if (config === undefined || config.accept?.includes('split-brain')) return [];
-  const hasStacks = [...config.services, ...config.backends].some(({ server }) => server?.compose !== undefined);
-  const isAtRisk = unacceptedRisks(config).some(({ name }) => name === 'split-brain');
-  if (!isAtRisk && !(hasStacks && hasOpenTie(config))) return [];
-  set(file, ['accept'], [...(config.accept ?? []), 'split-brain']);
-  return [
-    'The file has accept: [split-brain], because both nodes store data when they lose their connection. Afterwards, replace that line by an arbiter or fence devices.',
-  ];
 };
 
 // ---- Nodes ----

@@ -12,6 +12,7 @@ export const makeRehearsal = (file: Document, arbiter: string | undefined): read
   remove(file, ...sections.map((name) => [name]), ...work.map((name) => ['services', '*', name]));
   if (arbiter !== undefined) set(file, ['arbiter'], arbiter);
   set(file, ['fencing'], 'none');
+  set(file, ['backups'], 'none');
   const leftOut = [...sections.filter((name) => name !== 'arbiter' || arbiter === undefined), ...work];
   return [
     ...(leftOut.length === 0 ? [] : [`The rehearsal's file leaves out: ${leftOut.join(', ')}.`]),

@@ -105,6 +105,7 @@ export const foundSchema = z.object({
       engine: z.string().optional(),
       secondEngine: z.string().optional(),
       keepDays: z.number(),
+      hasSiteDefaults: z.boolean().optional(),
     }),
     /** Those of the machine itself. */
     ownAddresses: z.array(z.string()).default([]),

@@ -29,11 +29,13 @@ services:
 const [php, proxy] = ['root: ./a, php: yes', 'proxy: "http://127.0.0.1:8000"'];
 
 describe('the parts of a site', () => {
+  const shared = `${php}, user: www-data`;
+
   it.each([
     ['blog.test uses the database orders', `${php}, database: orders`, `${php}, database: orders`, ''],
-    ['blog.test may use /srv/uploads', `${php}, database: orders`, php, 'sync: [/srv/uploads]'],
+    ['blog.test may use /srv/uploads', `${shared}, database: orders`, shared, 'sync: [/srv/uploads]'],
     ['blog.test uses app.service', proxy, proxy, ''],
-    ['it may use the database orders', php, php, ''],
+    ['it may use the database orders', shared, shared, ''],
     ['does not run its application', 'proxy: "http://127.0.0.1:9000"', php, ''],
   ])('are refused: %s', (words, shop, blog, more) => {
     expect(findSite(read(shop, blog, more), 'shop.test')).toMatchObject({ message: expect.stringContaining(words) });

@@ -111,6 +111,8 @@ it('writes a sound file with what was found beside each line', () => {
       second: 192.0.2.12 # the second machine
     arbiter: 192.0.2.13 # the third vote: decides which machine continues when the two lose their connection
     fencing: none # no machine can switch off another one that hangs: docs/safety.md
+    # notify: [{ mail: admin@example.org }] # without it, nobody hears of a lost node or a failed backup
+    # backups: sftp://USER@HOST/FOLDER # without this line, the arbiter gets the backups of database and files
     services:
       web:
         address: 192.0.2.10/24 # new, beside 192.0.2.11: visitors come here once the DNS names it

@@ -3,7 +3,8 @@
 import { stringify } from 'yaml';
 import { splitBrainComment } from '../../config/accept.ts';
 import { isDoorWord } from '../../config/door.ts';
-import { doorLine } from '../../config/new-file.ts';
+import { defaultSiteLine, doorLine } from '../../config/new-file.ts';
+import { backupsComment, notifyLine } from '../../config/upkeep-lines.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { ofSites } from '../../facts/setup/of-machine.ts';
 import { printableLine } from '../../hosts/printable.ts';
@@ -18,6 +19,7 @@ import { movedJobs } from './moved-jobs.ts';
 import { type MovedSite, type MovedSites, type MovedTls, movedSites } from './moved-sites.ts';
 import { becomesJob } from './only-once.ts';
 import type { RunningServer } from './server.ts';
+import { type SiteAccounts, siteAccounts } from './site-accounts.ts';
 
 export interface TwinWishes {
   /** In the file's order: the running server first. */
@@ -27,6 +29,8 @@ export interface TwinWishes {
   /** `its present one`: the running server gives that to the service, and gets the address in `nodes`. */
   readonly serviceAddress?: 'a new one' | 'its present one';
   readonly arbiter?: string | undefined;
+  /** Who gets alerts, as the admin has answered. */
+  readonly notify?: string | undefined;
   readonly stacks?: readonly FetchedStack[];
 }
 
@@ -65,6 +69,7 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
     ...new Set([...databases.map(({ engine }) => engine), ...stacks.flatMap(({ lines }) => lines.engine ?? [])]),
   ];
   const confs = new Map((sites?.sites ?? []).map((site) => [site, `${site.name}.conf`]));
+  const accounts = siteAccounts(server, sites);
   const text = [
     '# yaml-language-server: $schema=./relais.schema.json',
     `${madeBy(server)} The comments say what was found there.`,
@@ -81,7 +86,8 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
         ),
     ...(arbiter === undefined ? [splitBrainComment] : []),
     line(0, 'fencing: none', 'no machine can switch off another one that hangs: docs/safety.md'),
-    ...backupsLines(server),
+    notifyLine(wishes.notify),
+    ...backupsLines(server, arbiter),
     'services:',
     `  ${webService}:`,
     isDoorWord(address)
@@ -96,9 +102,9 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
     ...(isNew ? preferLines(first, engines) : []),
     ...tlsLines(sites?.tls ?? { kind: 'none' }),
     ...databaseLines(engines, databases, stacks, arbiter),
-    ...syncLines(movedFolders(server)),
+    ...syncLines(movedFolders(server), accounts),
     ...movedJobLines(movedJobs(server)),
-    ...(sites === undefined ? [] : siteLines(sites, server, confs, stacks)),
+    ...(sites === undefined ? [] : siteLines(sites, server, confs, stacks, accounts)),
     ...jobLines(findings.filter(({ code, remedy }) => isSettled(code) && !remedy.startsWith(becomesJob))),
     ...leftLines(findings.filter(({ code }) => !isSettled(code))),
     '',
@@ -110,15 +116,17 @@ export const twinFile = (server: RunningServer, findings: readonly Diagnostic[],
 /** Marks the file, so that a later run continues with it. */
 export const madeBy = ({ machine }: RunningServer): string => `# Made by relais twin from ${comment(machine.name)}.`;
 
-/** Folders that are copied only once are not in the file otherwise, so the backups would end for them. */
-const backupsLines = (server: RunningServer): readonly string[] => {
-  if (server.backups === undefined) return [];
-  const { store, keepDays, also } = server.backups;
+/** Folders that are copied only once are not in the file otherwise, so the backups would lack them. */
+const backupsLines = (server: RunningServer, arbiter: string | undefined): readonly string[] => {
+  const { store = 'arbiter', keepDays, also = [] } = server.backups ?? {};
   const copied = movedFolders(server).copied.map(({ path }) => path);
   const folders = [...new Set([...also, ...copied])].filter((path) => whyNotBackedUp(path) === undefined);
+  if (server.backups === undefined && (arbiter === undefined || folders.length === 0)) return [backupsComment(arbiter)];
   const backups = { to: store, keep: keepDays, ...(folders.length > 0 && { also: folders.toSorted() }) };
   const text = stringify(backups, { collectionStyle: 'flow', lineWidth: 0 }).trimEnd();
-  return [line(0, `backups: ${text}`, 'as until now, with the same password')];
+  const found =
+    server.backups === undefined ? 'with the folders that only people change' : 'as until now, with the same password';
+  return [line(0, `backups: ${text}`, found)];
 };
 
 /** PostgreSQL stays where it accepts writes, and the address with it. */
@@ -211,18 +219,19 @@ const databaseLines = (
   return arbiter === undefined ? [`    # ${field} # needs an arbiter. ${comment(found)}`] : [line(4, field, found)];
 };
 
-const syncLines = ({ synced }: MovedFolders): readonly string[] =>
+const syncLines = ({ synced }: MovedFolders, accounts: SiteAccounts): readonly string[] =>
   synced.length === 0
     ? []
     : [
         line(4, 'sync:', 'programs write into these folders'),
-        ...synced.map(({ path, owner, bytes, files, except }) =>
-          line(
-            6,
-            except.length === 0 ? `- ${plain(path)}` : `- { folder: ${plain(path)}, except: [${except.join(', ')}] }`,
-            `of ${owner}, ${sizeText(bytes)} in ${files} files`,
-          ),
-        ),
+        ...synced.map(({ path, owner, bytes, files, except }) => {
+          const options = [
+            ...[...accounts].flatMap(([site, folders]) => (folders.includes(path) ? `site: ${plain(site)}` : [])),
+            ...(except.length === 0 ? [] : [`except: [${except.join(', ')}]`]),
+          ];
+          const entry = options.length === 0 ? plain(path) : `{ folder: ${plain(path)}, ${options.join(', ')} }`;
+          return line(6, `- ${entry}`, `of ${owner}, ${sizeText(bytes)} in ${files} files`);
+        }),
       ];
 
 const siteLines = (
@@ -230,6 +239,7 @@ const siteLines = (
   server: RunningServer,
   confs: ReadonlyMap<MovedSite, string>,
   stacks: readonly FetchedStack[],
+  accounts: SiteAccounts,
 ): readonly string[] => {
   const version = server.web.servers.find(({ name }) => name === kind)?.version ?? '';
   const packages = server.packages.chosen.filter((name) => ofSites.test(name));
@@ -242,6 +252,10 @@ const siteLines = (
     ...sites.flatMap((site) => [
       `        ${plain(site.name)}:`,
       line(10, `conf: ${plain(`./${confs.get(site)}`)}`, `from ${site.files.join(', ')}`),
+      ...(accounts.has(site.name)
+        ? [line(10, 'php: yes', 'it gets its own account and php-fpm, in place of www-data')]
+        : []),
+      ...(site === sites[0] && sites.length > 1 ? [`          ${defaultSiteLine}`] : []),
       ...(site.aliases.length === 0 ? [] : [`          aliases: [${site.aliases.map(plain).join(', ')}]`]),
       ...replacesLines(site),
       ...stacks.filter((each) => each.site === site.name).flatMap(stackLines),

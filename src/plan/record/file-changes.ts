@@ -46,9 +46,20 @@ export const withRelaisAsCause =
     if ((cause !== 'new-in-file' && cause !== 'both') || node === 'cluster') return difference;
     const both = bothFiles(config, observed);
     const ids = steps.map(({ id }) => id);
-    if (both === undefined || !isSame(both, asked, node, ids)) return difference;
+    const isNew = difference.change === 'add' && both !== undefined && needsSecret(both.before, node, ids);
+    if (both === undefined || !(isNew || isSame(both, asked, node, ids))) return difference;
     return { ...difference, cause: causeInRelais(cause) };
   };
+
+/** The file of the last apply is read without its secrets, so only their places can be compared. */
+const needsSecret = ({ nodes }: State, node: string, steps: readonly string[]): boolean =>
+  [...(nodes.get(node)?.values() ?? [])].some(
+    (each) =>
+      each.kind === 'file' &&
+      typeof each.content === 'object' &&
+      each.content.kind === 'digest' &&
+      steps.includes(stepOf(each)),
+  );
 
 const causeInRelais = (cause: 'new-in-file' | 'both'): Cause =>
   cause === 'both' ? 'changed-by-hand' : 'new-in-relais';

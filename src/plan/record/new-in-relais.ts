@@ -3,12 +3,16 @@ import type { Difference } from '../difference.ts';
 
 export const recordOfCurrentNodes = 'the record of current nodes';
 
+export const closedPorts = 'the cluster’s ports, closed for other machines';
+
 /** The first pattern that matches gives the subject of a file. */
 const subjects: readonly (readonly [path: RegExp, subject: string])[] = [
   [/\/resource\.d\/relais\/|\/relais\/health$/, 'the health checks of servers and addresses'],
   [/^\/usr\/sbin\/fence_/, 'the agents for fencing'],
   [/relais[-/]notify/, 'alerts (notify:)'],
   [/relais[-/](offsite|store)/, 'off-site backups (backups:)'],
+  [/relais[-/](ports|close-cluster-ports)/, closedPorts],
+  [/relais[-/_](site-)?users|^users of sites/, 'the own account of each site (user:)'],
   [/relais[-/]metrics/, 'metrics (metrics:)'],
   [/relais[-/](certificates|acme)/, 'certificates (tls:)'],
   [/relais[-/_](move|handover)|hand-over-stacks/, 'the hand-over of a service to another node'],

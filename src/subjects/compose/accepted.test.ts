@@ -120,7 +120,9 @@ it.each<[string, string, number, string, string?]>([
   expect(found).toEqual([wanted]);
   expect(diagnostics[0]?.place).toMatchObject({ file: 'compose.yaml', line });
   expect(text).not.toContain('hidden');
-  expect(stackOf(services, fields + text.split('under compose:').at(-1), files).found).toEqual([]);
+  const accept = text.split('of the file: ').at(-1);
+  expect(stackOf(services, fields, files, `\n${accept}`).found).toEqual([]);
+  expect(stackOf(services, `${fields}${accept}`, files).found).toEqual([]);
 });
 
 it.each([
@@ -151,7 +153,7 @@ it.each([
 
 it('accepts a difference only for the service that is named', () => {
   expect(stackOf(labelled(`${router}.middlewares=a`), 'accept: [access-rules:other]').text).toContain(
-    'add to accept: access-rules:app',
+    'accept: [access-rules:app]',
   );
 });
 

@@ -1,6 +1,7 @@
 /** The field `compose:` of a service. */
 
 import * as z from 'zod';
+import { differences } from '../../config/accept.ts';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described, isYes, path, portsSchema, yesOrNo } from '../../config/schema/fields.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
@@ -26,22 +27,6 @@ const service = word(
   'the name of a service of Compose',
   'Write it as in compose.yaml: web',
 );
-
-/** Each is the code of a diagnostic: see accepted.ts. */
-const differences = [
-  'access-rules',
-  'proxy-labels',
-  'internal-network',
-  'separate-networks',
-  'external-network',
-  'network-driver',
-  'left-out',
-  'ignored',
-  'replicas',
-  'https-port',
-  'database-login',
-  'first-start',
-] as const;
 
 export type Difference = (typeof differences)[number];
 
@@ -112,7 +97,7 @@ const longForm = z.strictObject({
         ),
       )
       .min(1),
-    'Differences from Docker that you know and accept. relais check prints the word for each, and no longer reports those that are here.',
+    'Words of accept at the top level that hold for this stack alone.',
     ['access-rules:app'],
   ).optional(),
   extensions: described(

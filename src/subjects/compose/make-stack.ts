@@ -42,6 +42,8 @@ export interface StackWishes extends Offered {
   readonly earlier: readonly Claimant[];
   /** Those that relais.yaml alone shows. */
   readonly faults?: readonly Diagnostic[];
+  /** `accept:` at the top level of relais.yaml. */
+  readonly accepted?: readonly string[] | undefined;
   readonly place: Place | undefined;
 }
 
@@ -72,7 +74,7 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
         remedy,
       }),
     );
-  const reading: Reading = { name, wishes, compose, disk, refuse };
+  const reading: Reading = { name, wishes, compose, disk, refuse, accepted: asked.accepted };
   const services = readServices(reading);
   checkServices(services, asked, reading);
   const replaced = services.filter((each) => isReplaced(each, wishes));

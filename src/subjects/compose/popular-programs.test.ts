@@ -59,7 +59,7 @@ it.each([
 it('gives a PostgreSQL that trusts everybody the password that its programs send', () => {
   const sql = '  sql: { image: postgres, environment: { POSTGRES_HOST_AUTH_METHOD: trust } }\n';
   const stack = stackOf(`${app('environment: { DB_PASS: hidden }')}${sql}`);
-  expect([codesOf(stack), definitionOf(stack).account?.password]).toEqual([[], 'hidden']);
+  expect([codesOf(stack), definitionOf(stack).account?.password]).toEqual([['compose/superuser'], 'hidden']);
   expect(definitionOf(stack).servers[0]?.peer).toBeUndefined();
 });
 
@@ -71,7 +71,7 @@ it.each(['DB_PASS: ""', 'DB_PASS: one, PGPASSWORD: other'])('lets only postgres 
       { 'a.sql': 'SELECT 1' },
     );
   expect([codesOf(withUser('postgres')), definitionOf(withUser('postgres'))]).toMatchObject([
-    [],
+    ['compose/superuser'],
     { account: { user: 'postgres', password: '' }, servers: [{ peer: 'postgres' }] },
   ]);
   expect(errorsOf(withUser('shop'))[0]?.message).toMatch(/without a password/);

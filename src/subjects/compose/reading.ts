@@ -15,6 +15,8 @@ export interface Reading {
   /** The name of the service in relais.yaml. */
   readonly name: string;
   readonly wishes: ComposeConfig;
+  /** `accept:` at the top level of relais.yaml. */
+  readonly accepted?: readonly string[] | undefined;
   readonly compose: ComposeFile;
   readonly disk: Disk;
   /** Gets a fault. Default place: `compose:` in relais.yaml. */

@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import { quote } from '../../command/quote.ts';
+import { refuseRisks } from '../../config/accept.ts';
 import { type Diagnostic, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { builtMark } from './build.ts';
 import { folderOf, volumesFolder } from './compose-schema.ts';
@@ -21,7 +22,7 @@ export const findRisks = (sorted: Sorted, reading: Reading): readonly Diagnostic
   const { account, place } = sorted;
   return [
     ...notCopied(reading, place),
-    ...(account?.user === 'postgres' ? [asSuperuser(place)] : []),
+    ...(account?.user === 'postgres' ? asSuperuser(reading, place) : []),
     ...[
       proxyLabels,
       networkDifferences,
@@ -192,9 +193,12 @@ const notCopied = ({ name, wishes, compose, disk }: Reading, place: Place | unde
       }),
     );
 
-const asSuperuser = (place: Place | undefined): Diagnostic =>
-  warning('compose/superuser', {
-    place,
-    message: 'The containers log in as postgres, who may read and change every database, and files of the node.',
-    remedy: 'Give the database service another POSTGRES_USER, and the programs the same.',
-  });
+const asSuperuser = ({ name, accepted }: Reading, place: Place | undefined): readonly Diagnostic[] =>
+  refuseRisks(accepted, [
+    {
+      ...{ name: `superuser:${name}`, code: 'compose/superuser', place },
+      message: 'The containers log in as postgres, who may read and change every database, and files of the node.',
+      remedy:
+        'For a new stack, give the database service another POSTGRES_USER and POSTGRES_DB, and the programs the same.',
+    },
+  ]);

@@ -130,7 +130,7 @@ services:
     workers: { queue: { site: shop.test, run: touch /run/lock/worker-ran; sleep infinity } }
     apache:
       sites:
-        shop.test: { root: ./shop, php: yes }
+        shop.test: { root: ./shop, php: yes, user: www-data }
         static.test: { root: ./static }
 `,
     );

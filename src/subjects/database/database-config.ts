@@ -10,6 +10,8 @@ export interface DatabaseConfig {
   readonly engine: EngineName;
   /** Databases that its program needs. */
   readonly names?: readonly string[] | undefined;
+  /** Those of `names` that are made for the account of a site. */
+  readonly owned?: readonly string[];
   /** Absent: none are made. */
   readonly backups?: BackupSettings | undefined;
   readonly place: Place;

@@ -49,7 +49,7 @@ services:
   web:
     address: ${ip}/24
     database: ${field}
-    apache: { packages: [${phpPackage}], sites: { rows.test: { root: ./rows, php: yes } } }
+    apache: { packages: [${phpPackage}], sites: { rows.test: { root: ./rows, php: yes, user: www-data } } }
 `,
     );
     await relais('apply', '--yes', '--output', 'plain');

@@ -13,6 +13,7 @@ import {
   returnElements,
   watchdogElements,
 } from './fencing-elements.ts';
+import { passwordRisks } from './password-risks.ts';
 import { fenceDevices, fencingSaid, watchdogHasArbiter, withoutFencing } from './rules.ts';
 import { splitBrain } from './split-brain.ts';
 import { status } from './status.ts';
@@ -24,7 +25,7 @@ export const fencing: Subject = {
   name: 'fencing',
   title: '[`fencing:`](safety.md)',
   rules: [fencingSaid, withoutFencing, watchdogHasArbiter, fenceDevices],
-  risks: splitBrain,
+  risks: (config, wanted) => [...splitBrain(config, wanted), ...passwordRisks(config, wanted)],
   configurationRules: [
     ...[fencingOff, fencingWithoutDevice, fencedNodes, needsFencing, quorumIgnored],
     ...[fencesAnother, oneBoardForTwo, pretendedFencing, fencedByItself, fenceRace],

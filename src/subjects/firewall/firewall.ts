@@ -2,6 +2,7 @@
 
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
+import { portsUnit } from './cluster-ports.ts';
 import { conntrackElements, conntrackUnit, tracksConnections } from './conntrack.ts';
 import { firewallKind } from './firewall-kind.ts';
 import { status } from './status.ts';
@@ -11,7 +12,10 @@ export const firewall: Subject = {
   title: 'the firewall',
   kinds: [firewallKind],
   elements: conntrackElements,
-  inventory: (config) => ({ ...emptyInventory, units: tracksConnections(config) ? assistants(conntrackUnit) : [] }),
+  inventory: (config) => ({
+    ...emptyInventory,
+    units: assistants(portsUnit, ...(tracksConnections(config) ? [conntrackUnit] : [])),
+  }),
   beforeMove: 'nothing',
   newKeys: 'nothing',
   standalone: { summary: 'the ports for visitors stay open, and those of the cluster are closed', parts: () => [] },

@@ -11,7 +11,7 @@ export interface NftChain extends Chain {
   readonly input: boolean;
 }
 
-/** Returns the chains of each table, by `FAMILY TABLE`. Dormant tables are left out. */
+/** Returns the chains of each table, by `FAMILY TABLE`. Dormant tables are left out, and the one of cluster-ports.ts. */
 export const readNft = (lines: readonly string[]): ReadonlyMap<string, ReadonlyMap<string, NftChain>> => {
   const tables = new Map<string, Map<string, NftChain>>();
   let table: string | undefined;
@@ -21,7 +21,7 @@ export const readNft = (lines: readonly string[]): ReadonlyMap<string, ReadonlyM
     const opensChain = /^\tchain (\S+) \{/.exec(line);
     if (opensTable !== null) {
       table = `${opensTable[1]} ${opensTable[2]}`;
-      tables.set(table, new Map());
+      if (opensTable[2] !== 'relais_ports') tables.set(table, new Map());
     } else if (/^\tflags .*\bdormant\b/.test(line) && table !== undefined) {
       tables.delete(table);
       table = undefined;

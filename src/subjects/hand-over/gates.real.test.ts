@@ -89,6 +89,7 @@ describe.skipIf(impossible !== undefined).each(servers)('the gates of $server', 
 nodes: { one: ${addressOf('one')}, two: ${addressOf('two')} }
 fencing: none
 accept: [split-brain]
+backups: none
 failover: patient
 services:
   web:
@@ -97,7 +98,7 @@ services:
     ${server}:
       sites:
         static.test: { root: ./static }
-        shop.test: { root: ./shop, php: yes, writable: yes }
+        shop.test: { root: ./shop, php: yes, user: www-data, writable: yes }
         app.test: { proxy: "http://localhost:3000" }
         locked.test: { proxy: "http://127.0.0.1:3000", basic-auth: ./users, aliases: ["*.locked.test"] }
         below.test: { proxy: "http://127.0.0.1:3000/below" }

@@ -31,7 +31,7 @@ const inPerl = `${isHereText}\nprint ' SQLite' if !is_written_here('127.0.0.1', 
 it.skipIf(!canRun).each([
   ['files SQLite', files],
   ['Valkey', valkeyPart(service)],
-  ['stack', valkeyPart(service, 'shop')],
+  ['stack', valkeyPart(service, { name: 'shop' })],
 ])('a mark keeps only these from following the address: %s', (expected, part) => {
   const script = `${ownRun}; install -D /dev/null "$1"; python3 -Bc "$2"; perl -e "$3"`;
   const folders = ['uploads', 'valkey', 'hand-over'].map((name) => path.join(import.meta.dirname, '..', name, 'node'));

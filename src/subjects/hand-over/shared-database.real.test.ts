@@ -37,7 +37,7 @@ describe.skipIf(impossible !== undefined)('three addresses with one PostgreSQL, 
     const serviceText = (name: string, at: number): string => `  ${name}:
     address: ${ipOf(at)}/24
     database: { engine: postgresql, names: [${name}] }
-    apache: { packages: [php-pgsql], sites: { ${name}.test: { root: ./site, php: yes } } }
+    apache: { packages: [php-pgsql], sites: { ${name}.test: { root: ./site, php: yes, user: www-data } } }
 `;
     writeFiles(folder, {
       'site/index.php': 'shop',

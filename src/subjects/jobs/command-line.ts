@@ -25,7 +25,7 @@ const userSchema = textOf({
   code: 'config/bad-job-user',
   why: (text) => (/^[a-z_][a-z0-9_-]{0,31}$/.test(text) ? undefined : 'is not the name of a user'),
   pattern: '^[a-z_][a-z0-9_-]*$',
-  remedy: 'Write the name of a user that exists on each node: user: www-data.',
+  remedy: 'Write the name of a user that exists on each node: user: myapp.',
 });
 
 const folderSchema = textOf({
@@ -103,12 +103,14 @@ export const commandLineOf = (run: string, { site, user, folder }: RunAs, around
   };
 };
 
-/** Returns the user of the site that has this folder. */
+/** Returns the user of the site that has this folder, or of the only one. */
 const userIn = (folder: string, { server }: Surroundings): string | undefined =>
-  server?.sites.find(({ serverName, program }) =>
-    (program === undefined ? [siteFolder(serverName)] : [programFolder(program), programNamed(program)?.root]).some(
-      (top) => `${folder}/`.startsWith(`${top}/`),
-    ),
+  server?.sites.find(
+    ({ serverName, program, isAlone }) =>
+      isAlone ||
+      (program === undefined ? [siteFolder(serverName)] : [programFolder(program), programNamed(program)?.root]).some(
+        (top) => `${folder}/`.startsWith(`${top}/`),
+      ),
   )?.user;
 
 /** Several lines end at the first that fails. Otherwise only the last one would count, and the run would seem fine. */

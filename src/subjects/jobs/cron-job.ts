@@ -67,7 +67,10 @@ export const isMadeOf = ({ run, calendar }: JobConfig, job: CronJob): boolean =>
 export const hasCondition = ({ text }: CronJob): boolean => guard.test(text);
 
 export const isReplacedBy = (config: JobConfig, job: CronJob): boolean =>
-  hasCondition(job) && config.user === job.user && calendarOfAt(job.when) !== undefined && isMadeOf(config, job);
+  hasCondition(job) &&
+  (config.user === job.user || (job.user === 'www-data' && config.user.startsWith('site_'))) &&
+  calendarOfAt(job.when) !== undefined &&
+  isMadeOf(config, job);
 
 export const folderOf = ({ home }: CronJob): string => runAsShape.folder.safeParse(home).data ?? '/tmp';
 

@@ -18,6 +18,7 @@ import { commandUsers } from './check-users.ts';
 import { cronLinesKind } from './cron-lines-kind.ts';
 import { followerText, followerUnit, jobUnit, serviceText, timerText, unitsStartedBy } from './job-units.ts';
 import { jobsList, passOnLastRuns } from './jobs-agent.ts';
+import { pauseMeta } from './pause.ts';
 import { commandRules } from './rules.ts';
 import { sameJobs } from './same-jobs.ts';
 import { status } from './status.ts';
@@ -66,12 +67,12 @@ const elements = (config: ClusterConfig, { name: node }: NodeConfig): readonly E
 const jobsId = ({ name }: ServiceConfig): string => `${name}-jobs`;
 
 /** Jobs that cannot run on a node are no reason to move the visitors: `critical` is the default of `influence` for its colocation. */
-const resourceOf = (service: ServiceConfig): Resource =>
+const resourceOf = (service: ServiceConfig, config: ClusterConfig): Resource =>
   primitive({
     id: jobsId(service),
     agent: 'ocf:relais:jobs',
     params: { service: service.name },
-    meta: { critical: 'false', 'failure-timeout': '60s' },
+    meta: { critical: 'false', 'failure-timeout': '60s', ...pauseMeta(config) },
     operations: [
       { name: 'monitor', interval: '10s', timeout: '60s' },
       { name: 'start', interval: '0s', timeout: '60s' },
@@ -142,7 +143,7 @@ export const jobs: Subject = {
   checks: [commandUsers, sameJobs],
   packages: (config) => (servicesWithJobs(config).length === 0 ? [] : ['perl']),
   elements,
-  resources: (config) => servicesWithJobs(config).map(resourceOf),
+  resources: (config) => servicesWithJobs(config).map((service) => resourceOf(service, config)),
   constraints: (config) => servicesWithJobs(config).flatMap(constraintsOf),
   inventory,
   beforeMove: 'nothing',

@@ -65,7 +65,9 @@ it.each([
   expect([found?.severity, found?.code, others]).toEqual(['note', 'check/same-job', []]);
   const { config, diagnostics } = readConfig(fileWith('php: yes', `jobs:${proposedBy(found)}`), 'relais.yaml');
   expect(diagnostics.filter(isFault)).toEqual([]);
-  expect(config?.services[0]?.jobs).toMatchObject([{ name, when, run, user: line.split('\t')[2] }]);
+  expect(config?.services[0]?.jobs).toMatchObject([
+    { name, when, run, user: line.split('\t')[2]?.replace('www-data', 'site_a_test') },
+  ]);
   // Between the edit and the apply it must not be proposed once more.
   const [again] = await checkFile(fileWith('php: yes', `jobs:${proposedBy(found)}`), [line, line]);
   expect(again?.remedy).toMatch(new RegExp(`^relais.yaml already has it as the job ${name}.\nAfter the apply, `));

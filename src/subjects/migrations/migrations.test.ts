@@ -51,7 +51,10 @@ it.each([
 });
 
 it('runs commands for a program of Debian in its folder', () => {
-  expect(findApplication(config, 'Blog.test')).toMatchObject({ user: 'www-data', folder: '/usr/share/wordpress' });
+  expect(findApplication(config, 'Blog.test')).toMatchObject({
+    user: 'site_blog_test',
+    folder: '/usr/share/wordpress',
+  });
 });
 
 it('uses the account and the database of its own site, and guesses none among several sites', () => {

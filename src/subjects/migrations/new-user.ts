@@ -8,7 +8,7 @@ export const migrationsWithNewUser = (
   { config, actual }: Pick<Compared, 'config' | 'actual'>,
   steps: readonly Step[],
 ): readonly Diagnostic[] =>
-  ownedSites(config).flatMap(({ serverName, user, place }) => {
+  ownedSites(config).flatMap(({ serverName, user, isUserUnwritten, place }) => {
     const isDue = steps.some(
       ({ wave, action }) => wave === 'migrate' && action.kind === 'migrate' && action.id === serverName,
     );
@@ -22,6 +22,8 @@ export const migrationsWithNewUser = (
     return fault('migrate/new-user', {
       place,
       message: `${serverName} can’t get the user ${user} and a migration in the same apply.`,
-      remedy: `Apply the new version without this change of user first. Then write user: ${user}, and apply again.`,
+      remedy: isUserUnwritten
+        ? 'Apply the new version with this line at the site first: user: www-data. Then remove the line, and apply again.'
+        : `Apply the new version without this change of user first. Then write user: ${user}, and apply again.`,
     });
   });

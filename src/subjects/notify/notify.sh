@@ -157,7 +157,8 @@ send() {
 # If it can't be sent, it is tried again twice a minute for a day.
 deliver() {
   (
-    flock --nonblock 9 && [ -s "$1" ] || exit 0
+    flock --nonblock 9 || exit 0
+    [ -s "$1" ] || { find "$1" -mmin +1 -delete 2>/dev/null; exit 0; }
     file=${1##*/} words=$(cat "$1")
     since=${file%%-*}
     late=$(($(date +%s) - since))
@@ -211,14 +212,17 @@ esac
 
 # ---- Sending it to each target ----
 count=$(($(wc -l <"$targets") - 1))
-if [ "$how" != say ] && mkdir -p "$waiting" 2>/dev/null; then
-  name="$waiting/$(date +%s)-$$"
-  for line in $(seq $count); do echo "$words" >"$name-$line"; done
+name="$waiting/$(date +%s)-$$"
+save() { mkdir -p "$waiting" && for line in $(seq $count); do echo "$words" >"$name-$line" || return; done; }
+if [ "$how" != say ] && save 2>/dev/null; then
+  # They survive a power cut. A disk that hangs must not delay them.
+  sync "$name"-* "$waiting" 2>/dev/null &
   for line in $(seq $count); do deliver "$name-$line" & done
   wait
   exit 0
 fi
-# For a test by an admin, who wants to see an error now, not get the notice later.
+# For a test by an admin, who wants to see an error now, and where the disk is full.
+rm -f "$name"-*
 failed=0
 for line in $(seq $count); do send "$(sed -n "$((line + 1))p" "$targets")" || failed=1; done
 exit $failed

@@ -1,9 +1,10 @@
 /** `notify:` sends a notice when something happens to the cluster: by mail, to a phone, to a chat, or through a command. */
 import type { Check } from '../../checks/check.ts';
-import { warning } from '../../diagnostic/diagnostic.ts';
+import { fault } from '../../diagnostic/diagnostic.ts';
 import { scriptsFact } from '../../facts/files.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
+import { firstAlert } from './first-alert.ts';
 import { notifyAlerts, notifyElements, notifyPackages } from './notify-elements.ts';
 
 /** Programs that `notify` needs on every node: the admin's own command, or a configured sendmail(8). */
@@ -30,7 +31,7 @@ const notifyPrograms: Check = {
       if (lacking.length === 0) return [];
       const isMail = program === '/usr/sbin/sendmail';
       return [
-        warning('check/notify-program', {
+        fault('check/notify-program', {
           ...about,
           message: `${isMail ? `${names} can’t send mail, because ${program} is missing` : `${program} can’t be run on ${names}`}. Nobody would get messages.`,
           remedy: isMail
@@ -49,6 +50,7 @@ export const notify: Subject = {
   elements: notifyElements,
   alerts: notifyAlerts,
   checks: [notifyPrograms],
+  trial: firstAlert,
   inventory: (config) => ({
     ...emptyInventory,
     units: config.notify.length === 0 ? [] : assistants('relais-notify-*'),

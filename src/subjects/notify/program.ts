@@ -1,5 +1,6 @@
 /** The program that sends notices, and the files that it uses. */
 import { programText } from '../../command/program-text.ts';
+import { quote } from '../../command/quote.ts';
 import { showServedCertificates } from '../../command/served-certificates.ts';
 
 /** The name of the cluster, then a line `KIND<TAB>TARGET` for each target. Only Pacemaker can read it, because some addresses contain tokens. */
@@ -13,13 +14,16 @@ export const notifyTimeout = '60s';
 /** Attribute that all nodes share: until when a node is away for planned work, `UNTIL NODE`, in seconds since the epoch. NODE is `-` if only services move. */
 export const notifyDowntime = 'relais-downtime';
 
-/** Notices that must still be sent. Pacemaker's user may write here, and a reboot empties the folder. */
-export const waitingNotices = '/run/crm/relais-notices';
+/** Notices that must still be sent. Pacemaker's user may write here. */
+export const waitingNotices = '/var/lib/pacemaker/relais-alerts';
 
-export const notifyProgram = `#!/bin/sh
+/** @param targets the file with these */
+export const notifyProgramFor = (targets: string): string => `#!/bin/sh
 # Made by relais: sends notices about the cluster. To try it: ${notifyProgramFile} say "some words"
-targets=${notifyTargets} waiting=${waitingNotices} downtimes=${notifyDowntime}
+targets=${quote(targets)} waiting=${waitingNotices} downtimes=${notifyDowntime}
 certificates() {
 ${showServedCertificates}
 }
 ${programText(import.meta.url, './notify.sh')}`;
+
+export const notifyProgram = notifyProgramFor(notifyTargets);

@@ -61,6 +61,8 @@ export interface OffsiteSettings {
   readonly servicesWithFiles: readonly string[];
   readonly folders: readonly SentFolder[];
   readonly keepDays: number;
+  /** Sites have their own account and Valkey unless relais.yaml says otherwise. Absent in backups from before that. */
+  readonly hasSiteDefaults?: true;
   readonly engine?: string | undefined;
   readonly secondEngine?: string | undefined;
   /** Where the nightly backups of the database are. */

@@ -5,15 +5,16 @@ import { described, path } from '../../config/schema/fields.ts';
 import { variable } from '../fencing/fencing-schema.ts';
 import { nameOnArbiter, readStore } from './store-address.ts';
 
-const store = () =>
+const store = (orWord?: 'none') =>
   textOf({
     code: 'config/bad-store',
     why: (text) => {
+      if (text === orWord) return undefined;
       const read = nameOnArbiter(text, '') === undefined ? readStore(text) : undefined;
       if (typeof read === 'string') return read;
       return read?.kind === 'arbiter' ? 'is the name for relais restore' : undefined;
     },
-    pattern: '^(arbiter(/.+)?|(sftp|s3|s3\\+http)://.+)$',
+    pattern: `^(${orWord === undefined ? '' : `${orWord}|`}arbiter(/.+)?|(sftp|s3|s3\\+http)://.+)$`,
     remedy: 'Write arbiter, arbiter/NAME, sftp://USER@HOST/FOLDER or s3://HOST/BUCKET/FOLDER.',
   });
 
@@ -51,7 +52,7 @@ const aboutStore = 'The store: arbiter, arbiter/NAME, sftp://USER@HOST/FOLDER or
 
 export const offsiteSchema = described(
   z.union([
-    described(store(), aboutStore, 'arbiter'),
+    described(store('none'), `${aboutStore} Or none.`, 'arbiter'),
     z.strictObject({
       to: described(store(), aboutStore, 'sftp://backup@192.0.2.50/shop'),
       password: described(
@@ -82,7 +83,7 @@ export const offsiteSchema = described(
       region: described(region, 'The region of the bucket, if S3 asks for it.', 'eu-central-1').optional(),
     }),
   ]),
-  'Off-site backups: the database with its log, the files that programs write, sites, certificates and this file. Changes are sent every 20 seconds. Default: none.',
+  'Off-site backups: the database with its log, the files that programs write, sites, certificates and this file. Changes are sent every 20 seconds. Default: arbiter, if the file has a database, replicated folders or Valkey.',
   'arbiter',
 );
 

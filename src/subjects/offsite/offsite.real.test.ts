@@ -84,7 +84,7 @@ services:
     address: ${site().ip}/24
     database: { engine: ${engine}, names: [relais_rows] }
     sync: [/var/www/uploads]
-    apache: { packages: [${engines[engine].driver}], sites: { rows.test: { root: ./site, php: yes } } }
+    apache: { packages: [${engines[engine].driver}], sites: { rows.test: { root: ./site, php: yes, user: www-data } } }
 `,
       );
       await relais('apply', '--yes', '--output', 'plain');

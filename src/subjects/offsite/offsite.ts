@@ -11,7 +11,9 @@ import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
 import type { ControllerContent } from '../service-kind.ts';
 import type { Subject } from '../subject.ts';
 import { arbiterPart, makeStoreAccount, storeHome } from './arbiter-store.ts';
-import { storeFarEnough } from './checks.ts';
+import { storeFarEnough, storeHasRoom } from './checks.ts';
+import { firstBackup } from './first-backup.ts';
+import { noBackups } from './make-offsite.ts';
 import {
   accessFiles,
   hasWal,
@@ -42,12 +44,14 @@ export const offsite: Subject = {
   name: 'offsite',
   title: '[off-site backups](backups.md#off-site-backups)',
   rules: offsiteRules,
+  risks: noBackups,
   packages: ({ backups }) => (backups === undefined ? [] : offsitePackages(backups)),
   elements: (config, node, content, site) =>
     config.backups === undefined ? [] : nodeElements(config, config.backups, node, content, site),
   arbiter: arbiterPart,
-  checks: [storeFarEnough, noSiteHalfRestored],
+  checks: [storeFarEnough, storeHasRoom, noSiteHalfRestored],
   proofs: (planned) => (planned.config.backups === undefined ? [] : connectSteps(planned, planned.config.backups)),
+  trial: firstBackup,
   inventory,
   beforeMove: 'nothing',
   newKeys: 'nothing',
@@ -102,7 +106,7 @@ const settingsOf = (
 ): OffsiteSettings => {
   const { cluster, nodes, services } = config;
   return {
-    ...{ cluster, node, nodes: nodes.map(({ name }) => name), keepDays },
+    ...{ cluster, node, nodes: nodes.map(({ name }) => name), keepDays, hasSiteDefaults: true },
     addresses: services.map(({ address }) => address.ip),
     servicesWithFiles: services.flatMap(({ name, sync = [] }) => (sync.length === 0 ? [] : [name])),
     folders: kinds.flatMap((wanted) =>

@@ -42,7 +42,7 @@ const storeElsewhere: Rule = ({ nodes, services }, yaml) => {
 };
 
 const baseForLog: Rule = ({ services }, yaml) =>
-  valueAt(yaml.value, ['backups']) === undefined
+  (valueAt(yaml.value, ['backups']) ?? 'none') === 'none'
     ? []
     : services
         .map(({ path }) => [...path, 'database', 'backups'])

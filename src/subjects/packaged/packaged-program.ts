@@ -17,8 +17,10 @@ export interface PackagedProgram {
   readonly closed: readonly string[];
   /** Its index.php answers for paths that are not files. */
   readonly answersAll?: true;
-  /** Its site may have a `user:`: its package keeps nothing for www-data alone. */
-  readonly mayHaveUser?: true;
+  /** `written` has plugins with their own .htaccess, and links to those of packages. */
+  readonly hasPlugins?: true;
+  /** The settings of an installation name its account, or folders of that, so a running site can't change it. */
+  readonly keepsAccount?: true;
   /** Variables for its pages. */
   readonly environment?: Readonly<Record<string, string>>;
   /** A page for health checks. All nodes request it all the time, so it should write nothing. */
@@ -32,9 +34,8 @@ export interface PackagedProgram {
   /**
    * Files in /etc that connect the package with its database and its folder: path → text. They have no secrets.
    * @param url of the site, without a slash at the end
-   * @param user of the site, if it has its own
    */
-  readonly files: (url: string, user?: string) => Readonly<Record<string, string>>;
+  readonly files: (url: string) => Readonly<Record<string, string>>;
   /** The package's file in Apache's conf-enabled, which would add the program to every site. */
   readonly apacheConf?: string;
   /** Units of the package that would run on every node. */
@@ -47,7 +48,7 @@ export interface PackagedProgram {
   readonly signsOfUse?: readonly string[];
   /** A program for sh that makes its tables, its settings and its first account: see set-up.sh. */
   readonly setUp: string;
-  /** Statements for MariaDB's administrator, after that. @PASSWORD@ stands for the first password. */
+  /** Statements for MariaDB's administrator, after that. @PASSWORD@ stands for the first password, @OWNER@ for the site's account. */
   readonly grants?: string;
   /** The name of the first account. Absent if it has no accounts of its own. */
   readonly account?: string;
@@ -73,3 +74,6 @@ export const notSetUpText = 'This site is not set up yet.';
 export const phpHead = `<?php
 // Made by relais from relais.yaml: changes made here are replaced by the next apply.
 `;
+
+/** PHP: the site's account. While it gets a new one, it runs as the former first. */
+export const phpAccount = "getenv('USER')";

@@ -55,7 +55,7 @@ const elementsOf = (service: ServiceConfig, { site, program }: ProgramSite, node
     purpose: 'password',
     make: script(makePassword, folder),
   };
-  const files = Object.entries(program.files(`${schemeOf(service, site)}://${site.serverName}`, site.user));
+  const files = Object.entries(program.files(`${schemeOf(service, site)}://${site.serverName}`));
   return [
     ...(account === undefined ? [] : [password]),
     ...files.map(
@@ -64,7 +64,7 @@ const elementsOf = (service: ServiceConfig, { site, program }: ProgramSite, node
         ...{ mode: 0o644, owner: 'root:root', of: 'systemd' },
       }),
     ),
-    ...cacheElements(program, about),
+    ...cacheElements(program, site.user, about),
     { kind: 'program', ...about, program: name, site: site.serverName },
   ];
 };

@@ -2,7 +2,7 @@
 # copies. It replaces nothing but what an unfinished run has left.
 # $1 its name, $2 its folder, $3 the name of its site, $4 `mariadb` or nothing, $5 the file with the first password or
 # nothing, $6 statements for MariaDB's administrator, $7 its own program for sh.
-# That program runs in the folder, as its owner. It has $SITE, $PASSWORD, and the functions of $tools.
+# That program runs in the folder, as its owner. It has $SITE, $USER, $PASSWORD, and the functions of $tools.
 set -eu
 name=$1 folder=$2 site=$3 database=$4 password_file=$5 grants=$6 own=$7
 owner=www-data
@@ -56,7 +56,7 @@ SQL
 # The program's own part. PHP alone accepts uploads of 2 MB, and Zabbix asks for these times.
 PASSWORD=
 [ -z "$password_file" ] || PASSWORD=$(cat "$password_file")
-export NAME="$name" SITE="$site" PASSWORD
+export USER="$owner" NAME="$name" SITE="$site" PASSWORD
 as_owner chmod 750 .
 as_owner sh -c 'printf "%s\n" "$@" >php.ini' relais 'upload_max_filesize = 64M' 'post_max_size = 64M' \
   'memory_limit = 512M' 'max_execution_time = 300' 'max_input_time = 300'
@@ -74,6 +74,7 @@ SELECT CONCAT('ALTER TABLE $name.', table_name,
 SQL
   )
   case $grants in *@PASSWORD@*) grants=${grants%%@PASSWORD@*}$PASSWORD${grants#*@PASSWORD@} ;; esac
+  case $grants in *@OWNER@*) grants=${grants%%@OWNER@*}$owner${grants#*@OWNER@} ;; esac
   # This mark goes first: a database in use must never have it.
   as_administrator <<SQL
 $changes

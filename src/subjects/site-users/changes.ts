@@ -38,9 +38,10 @@ export const expectedOf = (config: ClusterConfig): readonly string[] =>
     ...written.map((folder) => `written ${folder} ${user}`),
   ]);
 
-export const userChanges = (compared: Pick<Compared, 'config' | 'actual'>): readonly Change[] => {
-  const { config, actual } = compared;
-  const settings = settingsOf(config, allPhpWorkers(compared));
+export const userChanges = (compared: Pick<Compared, 'config' | 'actual' | 'desired'>): readonly Change[] => {
+  const { config, actual, desired } = compared;
+  const wanted = [...desired.values()][0]?.get('site-users');
+  const settings = settingsOf(config, allPhpWorkers(compared), wanted?.kind === 'site-users' ? wanted.served : {});
   const origin = ownedSites(config)[0]?.place ?? config.place;
   return config.nodes.flatMap(({ name: node }) => {
     const elements = actual.get(node);
@@ -116,7 +117,7 @@ const describe = ({ sites, logins }: Settings): readonly string[] => [
   ),
   ...logins.map(
     ({ database, user, connections }) =>
-      `the login to the database ${database} is ${user}, not www-data, with up to ${connections} connections`,
+      `the login to the database ${database} is ${user}, with up to ${connections} connections`,
   ),
 ];
 

@@ -5,6 +5,7 @@ import { accountComment } from '../../config/site-names.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { textOf } from '../../plan/element.ts';
+import { programNamed } from '../packaged/program-list.ts';
 import { isGuarded, isUnfitRule, ruleLines, rulesFile, writtenTop } from '../websites/apache/user-site.ts';
 import { hasUser, type OwnedSite, ownedSites } from './names.ts';
 
@@ -47,7 +48,7 @@ export const liveAccessRules: Check = {
     const found = nodes.flatMap(({ node, host }) =>
       sites
         .filter(hasUser)
-        .filter(isGuarded)
+        .filter((site) => isGuarded(site) && (programNamed(site.program)?.hasPlugins ?? site.program === undefined))
         .map(async (site) => {
           const path = rulesFile(site, 'relais');
           const answer = await host.run(withTimeout(script(readRules, path, writtenTop(site)), 300_000), options);
@@ -81,6 +82,7 @@ interface LiveRules {
 /** @param kept the lines that Apache gets from the admin's folder */
 const judgeRules = ({ site, host, name, text }: LiveRules, kept: readonly string[]): readonly Diagnostic[] => {
   const [about, file] = [{ host, place: site.place }, visible(`${writtenTop(site)}${name.slice(1)}`)];
+  const keep = site.isUserUnwritten ? '\nTo keep the site as it is, write there: user: www-data' : '';
   if (name === './.htaccess' && site.program === undefined)
     return ruleLines(text).every((line) => kept.includes(line))
       ? []
@@ -88,15 +90,15 @@ const judgeRules = ({ site, host, name, text }: LiveRules, kept: readonly string
           fault('check/site-htaccess', {
             ...about,
             message: `${file} on ${host} has rules that your folder lacks. With a user, Apache reads only yours.`,
-            remedy: 'Read that file, and copy it to the same place in the folder of root.',
+            remedy: `Read that file, and copy it to the same place in the folder of root.${keep}`,
           }),
         ];
   return ruleLines(text).some(isUnfitRule)
     ? [
-        warning('check/site-htaccess', {
+        (site.isUserUnwritten ? fault : warning)('check/site-htaccess', {
           ...about,
           message: `With a user, Apache does not accept ${file} on ${host}: visitors get HTTP 500 for that folder.`,
-          remedy: 'If they need the folder, keep only Order, Allow and Deny there. See docs/websites.md',
+          remedy: `If they need the folder, keep only Order, Allow and Deny there.${site.isUserUnwritten ? ` If not, write at the site: user: ${site.user}` : ''}${keep}`,
         }),
       ]
     : [];

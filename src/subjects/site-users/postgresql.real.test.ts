@@ -36,6 +36,7 @@ nodes: { one: ${address(0)}, two: ${address(1)} }
 arbiter: ${address(2)}
 fencing: none
 failover: patient
+backups: none
 services:
   web:
     address: ${ip()}/24
@@ -65,14 +66,33 @@ services:
     expect(await tryOn('one', 'runuser -u www-data -- psql shop -c "TABLE orders" 2>&1')).toContain('FATAL');
   });
 
-  it('gives rows, files and the session to www-data when the file has no user any more', async () => {
-    await apply('');
+  it('gives rows, files and the session to www-data when the file says so', async () => {
+    await apply('user: www-data');
     await expectOrder('www-data', 2);
   });
 
-  it('gets them back in a rollback', async () => {
+  it('gives the site its default account with the grants, default privileges and settings that www-data had', async () => {
+    const node = await serving();
+    const as = (user: string, sql: string) =>
+      on(node, `cd /; runuser -u ${user} -- psql -XAtq -v ON_ERROR_STOP=1 shop -c "$1"`, sql);
+    await as(
+      'postgres',
+      `CREATE SCHEMA "Own"; CREATE TABLE "Own".rates (id serial, rate int); CREATE ROLE reports;
+      GRANT USAGE ON SCHEMA "Own" TO "www-data"; GRANT SELECT, INSERT (rate) ON "Own".rates TO "www-data";
+      GRANT USAGE ON SEQUENCE "Own".rates_id_seq TO "www-data"; ALTER ROLE "www-data" SET search_path = public, "Own";
+      ALTER DEFAULT PRIVILEGES FOR ROLE "www-data" GRANT SELECT ON TABLES TO reports`,
+    );
+    await apply('user: site_shop_test');
+    const uses =
+      "INSERT INTO rates (rate) VALUES (7); CREATE TABLE later (); SELECT rate, has_table_privilege('reports', 'later', 'SELECT') FROM rates";
+    expect(await as('site_shop_test', uses)).toBe('7|t');
+    await expectOrder('site_shop_test', 3);
+  });
+
+  it('gives them back in a rollback', async () => {
     await relais('rollback', '--yes');
-    await expectOrder('shop', 3);
+    await expectOrder('www-data', 4);
+    await apply('user: shop');
   });
 
   it('continues on the other node after a power cut, and has its PHP after the boot', async () => {
@@ -81,6 +101,6 @@ services:
     await vi.waitFor(async () => expect(await visit(ip())).toBe('shop'), patiently(180_000));
     await powerOn(lab(), node);
     await vi.waitFor(async () => expect(await on(node, 'curl -s 127.0.0.1')).toBe('shop'), patiently(180_000));
-    await expectOrder('shop', 4);
+    await expectOrder('shop', 5);
   });
 });

@@ -1,13 +1,14 @@
-/** Rules that `user:` and `database:` of a site have to keep together with other fields. */
+/** Rules that the account and the database of a site have to keep together with other fields. */
 import type { Draft, Rule } from '../../config/draft.ts';
 import { isYes } from '../../config/schema/fields.ts';
+import { defaultAccount, sharedAccount } from '../../config/site-names.ts';
 import { valueAt, type YamlPath } from '../../config/yaml-path.ts';
 import type { YamlText } from '../../config/yaml-text.ts';
-import { fault, note, warning } from '../../diagnostic/diagnostic.ts';
+import { fault, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { writtenDatabases } from '../database/database-config.ts';
 import { programNamed } from '../packaged/program-list.ts';
-import { databaseField } from './names.ts';
+import { databaseField, hasOwnerByPath, onlyApplication } from './names.ts';
 
 const sitesIn = ({ services, isSound }: Draft, yaml: YamlText) =>
   services.flatMap((service) =>
@@ -16,14 +17,15 @@ const sitesIn = ({ services, isSound }: Draft, yaml: YamlText) =>
       const [program, written] = [programNamed(at('program')), at('database')];
       const [database, chosen] = [valueAt(written, ['name']) ?? written, valueAt(written, ['engine'])];
       const servers = serversOf(service.path, yaml);
+      const php = isYes(at('php') as Parameters<typeof isYes>[0]) || program !== undefined || undefined;
+      const isUserUnwritten = valueAt(yaml.value, [...path, 'user']) === undefined;
+      const account = isUserUnwritten ? php && defaultAccount(name) : at('user');
+      const user = typeof account === 'string' && account !== sharedAccount ? account : undefined;
+      const [proxy, stack, conf] = ['proxy', 'compose', 'conf'].map((key) => (at(key) === undefined ? undefined : key));
       return {
-        ...{ service, name, path, program, user: at('user'), database, chosen, servers },
+        ...{ service, name, path, program: program?.name, user, isUserUnwritten, php, proxy, stack, conf },
+        ...{ database, chosen, servers, at },
         engine: program?.database ?? chosen ?? servers[0]?.engine,
-        runsPhp: isYes(at('php') as Parameters<typeof isYes>[0]) || (program ?? at('conf')) !== undefined,
-        isProxy: at('proxy') !== undefined,
-        isStack: at('compose') !== undefined,
-        isShared: valueAt(yaml.value, [...path, 'user']) === undefined,
-        mayHaveUser: at('root') !== undefined || program?.mayHaveUser === true,
         placeOf: (key: string) => yaml.valuePlace([...path, key]),
       };
     }),
@@ -35,16 +37,40 @@ const serversOf = (service: YamlPath, yaml: YamlText) =>
     names: [valueAt(yaml.value, [...at, 'names'])].flat().filter((name) => typeof name === 'string'),
   }));
 
-const programAllowsUser: Rule = (draft, yaml) =>
-  sitesIn(draft, yaml).flatMap(({ program, user, placeOf }) =>
-    program === undefined || user === undefined || program.mayHaveUser
+/** These fields would be ignored. */
+const fieldsHaveAccount: Rule = (draft, yaml) => {
+  const hasValkey = draft.services.some(({ path }) => isYes(valueAt(yaml.value, [...path, 'valkey'])));
+  return sitesIn(draft, yaml).flatMap(({ name, user, php, conf, proxy, stack, at, placeOf }) => {
+    const refuse = (key: string, why: string, remedy: string) =>
+      fault('config/site-field-without-effect', {
+        place: placeOf(key),
+        message: `${key} has no effect: ${why}.`,
+        remedy,
+      });
+    if (proxy !== undefined || (stack !== undefined && conf === undefined)) return [];
+    if (user !== undefined && conf !== undefined && !php)
+      return refuse('user', `relais runs no PHP for ${name}`, 'Write next to conf: php: yes. Or remove user.');
+    const [key] = ['php-workers', 'valkey'].filter((each) => at(each) !== undefined);
+    if (key !== undefined && (user === undefined || !php))
+      return refuse(key, `${name} has no PHP with an account of its own`, `Remove ${key}.`);
+    return at('valkey') === undefined || hasValkey
       ? []
-      : fault('config/site-user-unsupported', {
-          place: placeOf('user'),
-          message: `relais runs Debian's ${program.title} only as www-data.`,
-          remedy: `Remove user. Or put its files in a folder: root: ./${program.name}, php: yes, writable: yes.`,
-        }),
-  );
+      : refuse('valkey', 'no service has a Valkey', 'Write next to address: valkey: yes');
+  });
+};
+
+const oneDefaultSite: Rule = (draft, yaml) =>
+  sitesIn(draft, yaml)
+    .filter(({ at }) => isYes(at('default') as Parameters<typeof isYes>[0]))
+    .flatMap(({ placeOf }, at, [first]) =>
+      at === 0
+        ? []
+        : fault('config/two-default-sites', {
+            place: placeOf('default'),
+            message: `${first?.name} answers for unknown names already.`,
+            remedy: 'Remove one of the two lines.',
+          }),
+    );
 
 const databaseHasServer: Rule = (draft, yaml) =>
   sitesIn(draft, yaml).flatMap(({ service, name, database, chosen, servers, placeOf }) => {
@@ -75,12 +101,14 @@ const databaseInFirstServer: Rule = (draft, yaml) =>
   });
 
 const databaseOfOneUser: Rule = (draft, yaml) =>
-  sitesIn(draft, yaml).flatMap(({ database, engine, user, placeOf }, at, all) => {
+  sitesIn(draft, yaml).flatMap(({ database, engine, user, isUserUnwritten, placeOf }, at, all) => {
     const other = all.find(
       (each, index) =>
         each.user !== user &&
+        // See unclaimed.ts.
+        !(each.isUserUnwritten && isUserUnwritten) &&
         each.engine === engine &&
-        database === (each.program?.name ?? (index < at && each.database)),
+        database === (each.program ?? (index < at && each.database)),
     );
     return typeof database !== 'string' || other === undefined
       ? []
@@ -91,49 +119,23 @@ const databaseOfOneUser: Rule = (draft, yaml) =>
         });
   });
 
-const sharedUsers: Rule = (draft, yaml) =>
-  sitesIn(draft, yaml).flatMap(({ name, user, placeOf }, at, all) => {
-    const other = all.slice(0, at).find((each) => user !== undefined && each.user === user);
-    return other === undefined
-      ? []
-      : note('config/site-user-shared', {
-          place: placeOf('user'),
-          message: `${name} has the same user as ${other.name}, so each can read the other’s files and database.`,
-          remedy: 'To isolate them, give each its own user.',
-        });
-  });
-
-const othersHaveUsers: Rule = (draft, yaml) => {
-  const sites = sitesIn(draft, yaml);
-  const owned = sites.find(({ user }) => user !== undefined);
-  if (owned === undefined) return [];
-  return sites
-    .filter(({ isShared, runsPhp }) => isShared && runsPhp)
-    .map(({ name, path, mayHaveUser }) =>
-      warning('config/site-without-user', {
-        place: yaml.keyPlace(path),
-        message: `PHP of ${name} runs as the web server's account, so it can still reach the files and the PHP of ${owned.name}.`,
-        remedy: mayHaveUser
-          ? 'Give it a user, too: user: NAME'
-          : 'Keep it here only if you trust it. Otherwise serve it with root: and a user, or with compose:.',
-      }),
-    );
-};
-
 /** A folder of www-data would refuse the uploads of a site with a user. */
 const foldersHaveSites: Rule = (draft, yaml) =>
   draft.services.flatMap((service) => {
     const sites = sitesIn(draft, yaml).filter((site) => site.service === service);
-    const owned = sites.filter(({ user, runsPhp }) => user !== undefined && runsPhp);
-    // The folder may be theirs already, and a site with a user would take it from them.
-    const others = sites.filter(({ isShared, runsPhp, isProxy }) => isProxy || (isShared && runsPhp));
-    const hasOthers = others.length > 0 || sites.some(({ isStack }) => isStack);
+    const owned = sites.filter(({ user, php, isUserUnwritten }) => user !== undefined && php && !isUserUnwritten);
+    // The folder may be theirs.
+    const others = sites.filter((site) => !owned.includes(site) && (site.php ?? site.proxy ?? site.conf));
     const written = valueAt(yaml.value, [...service.path, 'sync']);
-    return (Array.isArray(written) ? written : []).flatMap((each: unknown, index) => {
+    const entries: readonly unknown[] = Array.isArray(written) ? written : [];
+    const namesSite = entries.some((each) => valueAt(each, ['site']) !== undefined);
+    // The admin's own configuration comes with programs that relais does not know.
+    const isSettled = namesSite ? sites.some(({ conf }) => conf) : onlyApplication(sites) !== undefined;
+    return entries.flatMap((each, index) => {
       const at = [...service.path, 'sync', index];
       const [folder, site] = [valueAt(each, ['folder']) ?? each, valueAt(each, ['site'])];
       if (typeof folder !== 'string' || !draft.isSound(at)) return [];
-      const hasOwner = /^\/srv\/(relais|programs|volumes)\//.test(folder);
+      const hasOwner = hasOwnerByPath(folder);
       if (site !== undefined && (hasOwner || !sites.some(({ name }) => name === site)))
         return fault('config/folder-site', {
           place: yaml.valuePlace([...at, 'site']),
@@ -142,10 +144,11 @@ const foldersHaveSites: Rule = (draft, yaml) =>
             : `${service.name} has no site ${visible(String(site))}.`,
           remedy: hasOwner ? 'Remove site.' : 'Write its name as under sites, or remove site.',
         });
-      if (site !== undefined || hasOwner || owned.length === 0) return [];
+      if (site !== undefined || hasOwner || isSettled || owned.length === 0) return [];
+      const hasOthers = others.length > 0 || sites.some(({ stack }) => stack);
       return (hasOthers ? warning : fault)('config/folder-site', {
         place: yaml.valuePlace(at),
-        message: `${visible(folder)} belongs to no site, so sites with a user can't use it.`,
+        message: `${visible(folder)} belongs to no site, so sites with their own account can't use it.`,
         remedy: `Name the site that writes there: ${[...others.slice(0, 2), ...owned.slice(0, 2)]
           .map(({ name }) => `{ folder: ${visible(folder)}, site: ${name} }`)
           .join(' or ')}`,
@@ -157,11 +160,13 @@ const foldersHaveSites: Rule = (draft, yaml) =>
 const namesHaveSites: Rule = (draft, yaml) =>
   draft.services.flatMap((service) => {
     const sites = sitesIn(draft, yaml).filter((site) => site.service === service);
-    const without = sites.find(({ user, runsPhp, database, program }) => user && runsPhp && !(database ?? program));
+    const without = sites.find(
+      ({ user, isUserUnwritten, php, database, program }) => user && !isUserUnwritten && php && !(database ?? program),
+    );
     const unclaimed = without?.servers
       .flatMap(({ engine, names }, at) => names.map((name) => ({ name, engine, at })))
       .find(({ name, engine }) => !sites.some((site) => site.database === name && site.engine === engine));
-    if (without === undefined || unclaimed === undefined) return [];
+    if (without === undefined || unclaimed === undefined || onlyApplication(sites) !== undefined) return [];
     return warning('config/database-without-site', {
       place: without.placeOf('user'),
       message: `${without.user} gets no login to the database ${visible(unclaimed.name)}.`,
@@ -170,6 +175,6 @@ const namesHaveSites: Rule = (draft, yaml) =>
   });
 
 export const userRules: readonly Rule[] = [
-  ...[programAllowsUser, sharedUsers, othersHaveUsers, foldersHaveSites],
+  ...[fieldsHaveAccount, oneDefaultSite, foldersHaveSites],
   ...[databaseHasServer, databaseInFirstServer, databaseOfOneUser, namesHaveSites],
 ];

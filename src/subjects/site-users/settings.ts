@@ -4,6 +4,7 @@ import type { SiteConfig } from '../../config/site-config.ts';
 import { siteFolder } from '../../config/site-names.ts';
 import { programNamed } from '../packaged/program-list.ts';
 import { hasUser, type OwnedSite, ownedSites, poolName } from './names.ts';
+import type { ServedFolders } from './users-element.ts';
 
 /** A user's login to a database. */
 interface Login {
@@ -12,12 +13,15 @@ interface Login {
   readonly user: string;
 }
 
-/** @param allWorkers the PHP workers that fit the machine */
-export const settingsOf = (config: ClusterConfig, allWorkers: number) => {
+/** @param allWorkers the PHP workers that fit the machine. @param served by site, the folders that its `conf:` names */
+export const settingsOf = (config: ClusterConfig, allWorkers: number, served: ServedFolders = {}) => {
   const owned = ownedSites(config);
   const pools = owned.filter(({ php }) => php);
   const hasShared = allSites(config).some(({ user, php, conf }) => user === undefined && (php ?? conf) !== undefined);
-  const share = shareOf(allWorkers, pools.length + Number(hasShared));
+  const shareOf = ({ phpWorkers }: SiteConfig) =>
+    limitsOf(phpWorkers ?? fairShare(allWorkers, pools.length + Number(hasShared)));
+  const workersOf = (name: string): number =>
+    pools.filter(({ user }) => user === name).reduce((sum, site) => sum + shareOf(site).workers, 0);
   const commands = config.services.flatMap(({ jobs = [], workers = [] }) => [
     ...jobs,
     ...workers.flatMap(({ command }) => command ?? []),
@@ -26,14 +30,15 @@ export const settingsOf = (config: ClusterConfig, allWorkers: number) => {
     all.filter(({ user }) => user === name).length;
   return {
     sites: owned.map((site) => ({
-      ...{ name: site.serverName, user: site.user, pool: site.php ? poolName(site) : '', ...share },
+      ...{ name: site.serverName, user: site.user, pool: site.php ? poolName(site) : '', ...shareOf(site) },
       written: site.ownFolders ?? [],
       closed: closedFolders(site),
+      ...(served[site.serverName]?.length && { served: served[site.serverName] }),
     })),
     logins: config.services.flatMap(loginsOf).map((login) => ({
       ...login,
       // Some requests open a second one. The last three are for the admin's commands.
-      connections: Math.ceil(1.5 * share.workers * countOf(pools, login.user)) + countOf(commands, login.user) + 3,
+      connections: Math.ceil(1.5 * workersOf(login.user)) + countOf(commands, login.user) + 3,
     })),
     hidden: hiddenFolders(config),
   };
@@ -41,20 +46,26 @@ export const settingsOf = (config: ClusterConfig, allWorkers: number) => {
 
 export type Settings = ReturnType<typeof settingsOf>;
 
-/** Few sites are busy at once, so each of many may use a quarter. The memory has room for opcache and one large request. */
-const shareOf = (allWorkers: number, pools: number) => {
-  const workers = Math.max(3, Math.floor(allWorkers / Math.min(Math.max(pools, 1), 4)));
-  return { workers, memoryMb: 256 + 128 * workers };
-};
+/** Few sites are busy at once, so each of many may use a quarter. */
+const fairShare = (allWorkers: number, pools: number): number =>
+  Math.max(3, Math.floor(allWorkers / Math.min(Math.max(pools, 1), 4)));
+
+/** The memory has room for opcache and one large request. */
+const limitsOf = (workers: number) => ({ workers, memoryMb: 256 + 128 * workers });
 
 const allSites = ({ services }: ClusterConfig): readonly SiteConfig[] =>
   services.flatMap(({ server }) => server?.sites ?? []);
 
 const loginsOf = ({ server }: ServiceConfig): readonly Login[] =>
-  (server?.sites ?? []).filter(hasUser).flatMap(({ user, program, database = program, databaseEngine }) => {
-    const engine = databaseEngine ?? programNamed(program)?.database;
-    return engine === undefined || database === undefined ? [] : { engine, database, user };
-  });
+  (server?.sites ?? [])
+    .filter(hasUser)
+    .flatMap(({ user, program, database = program, databaseEngine, ownDatabases = [] }) => {
+      const engine = databaseEngine ?? programNamed(program)?.database;
+      return [
+        ...(engine === undefined || database === undefined ? [] : [{ engine, name: database }]),
+        ...ownDatabases,
+      ].map((each) => ({ engine: each.engine, database: each.name, user }));
+    });
 
 const isOutsideOfSites = (path: string): boolean => !path.startsWith(siteFolder(''));
 

@@ -47,14 +47,14 @@ describe('user: of a site', () => {
     ['bad-site-user', 12, { shop: `${php}, user: root` }],
     ['bad-site-user', 12, { shop: `${php}, user: "a'b"` }],
     ['bad-database-name', 12, { shop: `${php}, database: mariadb`, more: mariadb }],
-    ['field-without-root', 13, { blog: 'conf: ./a.conf, user: blog' }],
-    ['site-user-unsupported', 13, { blog: 'program: dokuwiki, user: blog' }],
+    ['site-field-without-effect', 13, { blog: 'conf: ./a.conf, user: blog' }],
+    ['site-field-without-effect', 13, { blog: `${php}, valkey: own` }],
+    ['site-field-without-effect', 13, { blog: `${php}, user: www-data, php-workers: 4` }],
+    ['two-default-sites', 13, { shop: `${php}, default: yes`, blog: `${php}, default: yes` }],
     ['site-database-without-server', 12, { shop: withDatabase }],
     ['site-database-without-server', 12, { shop: inMariadb, more: 'database: postgresql' }],
     ['site-database-engine', 12, { shop: withDatabase, more: bothServers }],
     ['site-database-shared', 13, { shop: withDatabase, blog: `${php}, user: blog, database: shop`, more: mariadb }],
-    ['site-user-shared', 13, { blog: `${php}, user: shop` }],
-    ['site-without-user', 13, { blog: php }],
     ['database-without-site', 12, { more: 'database: { engine: mariadb, names: [shop] }' }],
     ['folder-site', 8, { more: 'sync: [/srv/invoices]' }],
     ['folder-site', 8, { more: 'sync: [{ folder: /srv/invoices, site: other.test }]' }],
@@ -72,13 +72,13 @@ describe('user: of a site', () => {
 
   it('shares out the machine, and keeps the user out of a site without one', () => {
     const more = `${mariadb}\n    sync: [{ folder: /srv/invoices, site: shop.test }]`;
-    const config = configOf(fileWith({ shop: withDatabase, blog: `${php}, database: blog`, more }));
+    const config = configOf(fileWith({ shop: withDatabase, blog: `${php}, user: www-data, database: blog`, more }));
     expect(settingsOf(config, 16)).toMatchObject({
       sites: [{ workers: 8, closed: ['/srv/relais/shop.test', '/srv/invoices'] }],
       logins: [{ engine: 'mariadb', database: 'shop', user: 'shop', connections: 15 }],
       hidden: ['/srv/relais/blog.test', '/var/log/nginx'],
     });
-    expect(config.services[0]?.databases?.[0]?.names).toEqual(['blog']);
+    expect(config.services[0]?.databases).toMatchObject([{ names: ['shop', 'blog'], owned: ['shop'] }]);
   });
 
   it('gives a site its database in the second server, by the remedy of the warning', () => {
@@ -91,7 +91,7 @@ describe('user: of a site', () => {
       { engine: 'mariadb', database: 'shop', user: 'shop' },
       { engine: 'postgresql', database: 'shop', user: 'blog' },
     ]);
-    expect(config.services[0]?.databases?.map(({ names }) => names)).toEqual([[], []]);
+    expect(config.services[0]?.databases?.map(({ owned }) => owned)).toEqual([['shop'], ['shop']]);
     expect(sitesOf(config).map(({ database }) => database?.engine)).toEqual(['mariadb', 'postgresql']);
   });
 
@@ -113,10 +113,10 @@ describe('user: of a site', () => {
   });
 
   it('gives the folders back when the last user is removed, and plans nothing for a file that never had one', () => {
-    const config = configOf(fileWith({ shop: php, blog: php }));
+    const config = configOf(fileWith({ shop: `${php}, user: www-data`, blog: `${php}, user: www-data` }));
     const wavesAfter = (applied: typeof config) =>
-      userChanges({ config, actual: desiredState(applied).nodes }).flatMap(({ steps }) =>
-        steps.map(({ wave }) => wave),
+      userChanges({ config, desired: desiredState(config).nodes, actual: desiredState(applied).nodes }).flatMap(
+        ({ steps }) => steps.map(({ wave }) => wave),
       );
     expect([wavesAfter(configOf(fileWith({}))), wavesAfter(config)]).toEqual([['prepare', 'prepare'], []]);
     const live = '/srv/relais/shop.test/live';
@@ -134,8 +134,8 @@ describe('user: of a site', () => {
       sites: ['www.mail.test', 'mail.b.test'].map((name) => ({ name, root: './a', php: 'yes' })),
     });
     expect(settingsOf(configOf(text), 8).logins).toMatchObject([
-      { user: 'site_mail_1', database: 'shop' },
-      { user: 'site_mail_2', database: 'site_mail_2' },
+      { user: 'site_www_mail_test', database: 'shop' },
+      { user: 'site_mail_b_test', database: 'site_mail_b_test' },
     ]);
   });
 });

@@ -1,4 +1,4 @@
-/** The subject `user:` of a site: its own account, with its PHP, sessions, files and database login. */
+/** A site's own account, with its PHP, sessions, files and database login. */
 import { script } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { pythonPackage } from '../../command/python-package.ts';
@@ -9,7 +9,10 @@ import type { Subject } from '../subject.ts';
 import { expectedOf, userChanges, usersKind } from './changes.ts';
 import { freeAccounts, liveAccessRules } from './checks.ts';
 import { ownedSites, poolName } from './names.ts';
+import { servedFolders } from './own-conf.ts';
 import { userRules } from './rules.ts';
+import { runningSites } from './running-sites.ts';
+import { unclaimed } from './unclaimed.ts';
 
 /** By their paths below /usr/local/lib/relais. */
 const programFiles: Readonly<Record<string, string>> = {
@@ -33,14 +36,16 @@ const describeUsers = (config: ClusterConfig): readonly string[] =>
 
 export const siteUsers: Subject = {
   name: 'site-users',
-  title: '[`user:` of a site](websites.md#a-user-for-each-site)',
+  title: '[the account of a site](websites.md#a-user-for-each-site)',
   kinds: [usersKind],
   rules: userRules,
-  checks: [freeAccounts, liveAccessRules],
+  risks: unclaimed,
+  checks: [freeAccounts, runningSites, liveAccessRules],
   packages: (config) => (ownedSites(config).length === 0 ? [] : ['python3']),
-  elements: (config, { name: node }) => {
+  elements: (config, { name: node }, content) => {
     const origin = ownedSites(config)[0]?.place;
     if (origin === undefined) return [];
+    const served = servedFolders(config, content);
     return [
       ...Object.entries(programFiles).map(
         ([name, content]): Element => ({
@@ -48,7 +53,13 @@ export const siteUsers: Subject = {
           ...{ mode: name === 'site-users' ? 0o755 : 0o644, owner: 'root:root', of: 'systemd' },
         }),
       ),
-      { kind: 'site-users', node, origin, expected: expectedOf(config) },
+      {
+        kind: 'site-users',
+        node,
+        origin,
+        expected: expectedOf(config),
+        ...(Object.keys(served).length > 0 && { served }),
+      },
     ];
   },
   changes: userChanges,

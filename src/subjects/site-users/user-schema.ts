@@ -1,10 +1,10 @@
-/** The fields `user:` and `database:` of a site. */
+/** The fields of a site that concern its account. */
 import * as z from 'zod';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described } from '../../config/schema/fields.ts';
 
 /** Accounts and groups of Debian, of the packages that relais installs, and of the database servers. */
-const reserved = `root daemon bin sys sync games man lp mail news uucp proxy www-data backup list irc nobody nogroup adm
+const reserved = `root daemon bin sys sync games man lp mail news uucp proxy backup list irc nobody nogroup adm
 tty disk sudo staff users shadow admin operator src audio video sshd messagebus hacluster haclient coroqnetd mysql postgres
 etcd redis valkey haproxy stunnel4 nsd postfix docker ssl-cert zabbix public none`.split(/\s+/);
 
@@ -22,8 +22,20 @@ export const siteUserSchema = described(
     pattern: '^[a-z][a-z0-9_-]{0,31}$',
     remedy: 'Write a new name of small letters, which no other site has.',
   }),
-  'The account of this site, which relais creates on all nodes. It has the site’s PHP, sessions, files, jobs and database login. Default: www-data, which all such sites share.',
+  'The account of this site, which relais creates on all nodes. It has the site’s PHP, sessions, files, jobs, Valkey and database login. Sites with the same account share these, and www-data can read all sites. Default: with PHP, site_ and its name, such as site_shop_example_org.',
   'shop',
+);
+
+export const phpWorkersSchema = described(
+  z.int().min(1).max(500),
+  'The most PHP workers of this site. Its memory limit and its number of database connections follow from it. Default: a share of the machine.',
+  12,
+);
+
+export const siteValkeySchema = described(
+  z.enum(['own', 'shared', 'no']),
+  'With valkey: yes in a service, what this site finds at localhost:6379. own: a server that no other site reaches. shared: the one of the units and of www-data. no: nothing. Default: own; shared for the only site of a file; no for program.',
+  'shared',
 );
 
 const name = described(

@@ -2,6 +2,7 @@
 
 import type { Check, CheckInput } from '../../checks/check.ts';
 import { quote } from '../../command/quote.ts';
+import { type Risk, refuseRisks } from '../../config/accept.ts';
 import { type Diagnostic, fault, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { stackValkeysOf } from '../valkey/of-stacks.ts';
 import { copiedFolders } from './copied-folder.ts';
@@ -151,19 +152,20 @@ export const databasesNotCopied: Check = {
         ),
       )
       .filter(({ server }) => !isReplicated(server, config));
-    return [...Map.groupBy(running, ({ server }) => server)].map(([server, on]) => {
+    return [...Map.groupBy(running, ({ server }) => server)].flatMap(([server, on]) => {
       const names = on.map(({ node }) => node);
-      return warning('check/database-not-copied', {
+      const risk: Risk = {
+        ...{ name: `databases-apart:${server.toLowerCase().replaceAll(' ', '-')}`, code: 'check/database-not-copied' },
         place: service.place,
         message:
           names.length === 1
             ? `${server} runs only on ${names[0]}. If ${names[0]} fails, sites that need it stop, and their data are missing until ${names[0]} is back.`
             : `${server} runs on ${names.join(' and ')}, each with its own data. After a takeover, orders, posts and sessions from the other node are missing.`,
-        remedy:
-          server === 'MariaDB'
-            ? 'Let relais copy it: add `database: mariadb` to the service. See docs/databases.md'
-            : `relais does not copy ${server}. Use a database server outside of these nodes, or one with its own replication.`,
-      });
+        remedy: /^(MariaDB|PostgreSQL|Valkey|Redis)$/.test(server)
+          ? `Let relais replicate it. Add to the service: ${/^[VR]/.test(server) ? 'valkey: yes' : `database: ${server.toLowerCase()}`}`
+          : `relais does not copy ${server}. Use a database server outside of these nodes, or one with its own replication.`,
+      };
+      return refuseRisks(config.accept, [risk]);
     });
   },
 };

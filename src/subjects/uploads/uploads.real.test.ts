@@ -53,6 +53,7 @@ describe.skipIf(impossible !== undefined)('folders that programs write into', ()
 nodes: { one: ${one?.address}, two: ${two?.address} }
 fencing: none
 accept: [split-brain]
+backups: none
 services:
   web:
     address: ${one?.address.replace(/\d+$/, '100')}/24

@@ -1,9 +1,12 @@
 /** Waits until another node copies what programs write to Valkey. */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Diagnostic, fault, type Place } from '../../diagnostic/diagnostic.ts';
+import { command } from '../../command/command.ts';
+import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
+import type { Host } from '../../hosts/host.ts';
 import type { BeforeMove, Move } from '../lifecycle.ts';
 import { stackValkeysOf } from './of-stacks.ts';
+import type { StackValkey } from './own-valkey.ts';
 import { stackValkeyStates, valkeyState } from './valkey-fact.ts';
 
 export const beforeMove: BeforeMove = {
@@ -28,7 +31,7 @@ const tries = 15;
 
 const untilCopied = async (
   { from, targets, hostOf, signal }: Move,
-  { place, name: stack }: { readonly place: Place; readonly name?: string },
+  { place, name: stack, account }: Pick<StackValkey, 'place'> & Partial<StackValkey>,
 ): Promise<Diagnostic | undefined> => {
   const stateOn = async (name: string) =>
     stack === undefined
@@ -36,6 +39,13 @@ const untilCopied = async (
       : stackValkeyStates.read(await hostOf(name).run(stackValkeyStates.ask, { signal }))?.[stack];
   for (let tried = 0; tried < tries; tried++) {
     const [here, ...there] = await Promise.all([from, ...targets].map(stateOn));
+    // The site gets this server with the next apply.
+    if (
+      account !== undefined &&
+      [here, ...there].every((each) => each === undefined) &&
+      (await lacksServer(hostOf(from), stack, signal))
+    )
+      return undefined;
     // If it accepts no writes here, the move is the cure.
     if ((here !== undefined && here.role !== 'writes') || there.some((each) => each?.copied === true)) return undefined;
     await pause(1000, undefined, { signal });
@@ -47,3 +57,6 @@ const untilCopied = async (
     remedy: 'The services stay where they are, so that nothing is lost. To see the reason: relais status',
   });
 };
+
+const lacksServer = async (host: Host, name: string | undefined, signal: AbortSignal): Promise<boolean> =>
+  (await host.run(command('test', '!', '-e', `/etc/relais/valkeys/${name}.json`), { signal })).exitCode === 0;

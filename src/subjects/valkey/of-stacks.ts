@@ -1,32 +1,27 @@
 /** The Valkey of each stack behind a site. It works like that of the nodes, at an address in 127.0.0.0/8 that only this stack knows. */
 import { secret } from '../../command/secret.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
-import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { stackValkeyPort as port } from '../compose/replaced-servers.ts';
-import type { OwnValkey } from '../compose/stack.ts';
 import { elsewhere, type Part } from '../hand-over/parts.ts';
 import { assistants, type Inventory, type Unit } from '../lifecycle.ts';
 import { type PlainFile, plainHead, plainText } from '../plain-server.ts';
 import { copyOptions, linkText, linkUnit, portOf, stopLine } from './link.ts';
+import { plainRedirect, siteValkeysOf } from './of-sites.ts';
+import type { StackValkey } from './own-valkey.ts';
 import { valkeyProgram } from './valkey-fact.ts';
-
-export interface StackValkey extends OwnValkey {
-  /** That of its stack. */
-  readonly name: string;
-  readonly service: ServiceConfig;
-  readonly place: Place;
-}
 
 export const stackValkeysOf = ({
   services,
   backends,
-}: Pick<ClusterConfig, 'services' | 'backends'>): readonly StackValkey[] =>
-  backends.flatMap(({ name, place, server: { compose } }) => {
+}: Pick<ClusterConfig, 'services' | 'backends'>): readonly StackValkey[] => [
+  ...backends.flatMap(({ name, place, server: { compose } }) => {
     const service = services.find((each) => each.name === compose?.front?.service);
     const valkey = compose?.stack?.valkey;
     return service === undefined || valkey === undefined ? [] : { ...valkey, name, service, place };
-  });
+  }),
+  ...siteValkeysOf({ services }),
+];
 
 /** Has a folder for each stack. */
 export const stacksData = '/var/lib/relais-valkeys';
@@ -39,8 +34,8 @@ export const unitsOfStack = (name: string) => ({
   watch: `relais-stack-valkey-${name}.service`,
 });
 
-const configurationText = ({ name, host, settings: own }: StackValkey) =>
-  secret(`# Made by relais, from compose.yaml.
+const configurationText = ({ name, host, account, settings: own }: StackValkey) =>
+  secret(`# Made by relais${account === undefined ? ', from compose.yaml' : ''}.
 bind ${host}
 port ${port}
 protected-mode no
@@ -97,7 +92,7 @@ RestartSec=1
 ${install}`;
 
 export const stackElements = (valkey: StackValkey, config: ClusterConfig, node: NodeConfig): readonly Element[] => {
-  const { name, host, linkPort, service, place: origin } = valkey;
+  const { name, account, host, linkPort, service, place: origin } = valkey;
   const file = (path: string, content: FileElement['content'], mode = 0o644): FileElement => {
     return { kind: 'file', node: node.name, path, content, mode, owner: 'root:root', of: 'systemd', origin };
   };
@@ -107,7 +102,7 @@ export const stackElements = (valkey: StackValkey, config: ClusterConfig, node: 
     file(`${settings}/${name}.conf`, configurationText(valkey), 0o400),
     file(
       `${settings}/${name}.json`,
-      `${JSON.stringify({ own: node.name, address: service.address.ip, ports, host, port }, undefined, 2)}\n`,
+      `${JSON.stringify({ own: node.name, address: service.address.ip, ports, host, port, account }, undefined, 2)}\n`,
     ),
     file(link, linkText(config, node, { port: linkPort, server: `${host}:${port}`, host })),
     file(`/etc/systemd/system/${units.server}`, clusterServerText(valkey, portOf(config, node))),
@@ -120,20 +115,22 @@ export const stackElements = (valkey: StackValkey, config: ClusterConfig, node: 
 };
 
 /** After `relais leave`. The server keeps running, and gets this unit at its next start. */
-export const plainFilesOfStack = ({ name }: StackValkey): readonly PlainFile[] => {
+export const plainFilesOfStack = (valkey: StackValkey): readonly PlainFile[] => {
+  const { name } = valkey;
   const path = `/etc/site/stacks/${name}.valkey.conf`;
   return [
     { kind: 'copy', path, from: `${settings}/${name}.conf` },
     plainText(
       `/etc/systemd/system/${unitsOfStack(name).server}`,
-      `${plainHead}${serverText(name, path, '')}${install}`,
+      `${plainHead}${serverText(name, path, '')}${plainRedirect(valkey)}${install}`,
     ),
   ];
 };
 
-/** @param stack absent for the Valkey of the nodes */
-export const valkeyPart = ({ name: service }: ServiceConfig, stack?: string): Part => {
-  const whose = stack === undefined ? [] : ['of', stack];
+/** @param own absent for the Valkey of the nodes */
+export const valkeyPart = ({ name: service }: ServiceConfig, own?: Pick<StackValkey, 'name' | 'account'>): Part => {
+  const whose = own === undefined ? [] : ['of', own.name];
+  const stack = own?.account === undefined ? own?.name : undefined;
   const step = (verb: string): readonly string[] => [valkeyProgram, ...whose, verb];
   const commands = { release: step('leave'), take: step('arrive'), finish: step('left') };
   const words = ['Valkey', ...whose];
@@ -148,7 +145,7 @@ export const stackInventory = (all: readonly StackValkey[]): Pick<Inventory, 'da
   return {
     data: all.length === 0 ? [] : [{ what: 'its data', path: stacksData, kind: 'if there' }],
     units: all.flatMap(unitsOf),
-    parts: all.map(({ service, name }) => valkeyPart(service, name)),
+    parts: all.map((each) => valkeyPart(each.service, each)),
     logs: all.map((each) => ({
       of: `${each.name}:valkey`,
       units: unitsOf(each).map(({ name }) => name),

@@ -24,6 +24,7 @@ export const visitorsNotServed: Find = ({ config, answers }, { services }) =>
           ...visited.troubles.filter(({ site }) => !crowded.includes(site)).map((each) => failing(config, host, each)),
         ]
       : visited.queues.flatMap((queue) => stillHeld(host, queue));
+    if (visited.lacksConnections) return [...present, withoutConnections(host)];
     if (present.length > 0) return present;
     const { minute } = visited;
     return areManyRefused(minute) || (hasVisitors && areMostLost(minute)) ? [lostLately(config, host, minute)] : [];
@@ -58,6 +59,14 @@ export const crowdedSites = (
     .filter(({ name }) => full.some((queue) => queue.name === name))
     .flatMap(({ sites }) => sites.map(({ serverName }) => serverName));
 };
+
+const withoutConnections = (host: string): Diagnostic =>
+  warning('status/connections-full', {
+    host,
+    message: `nginx on ${host} has turned visitors away in the last minute, because all its worker_connections were in use.`,
+    remedy:
+      'On all nodes, write worker_rlimit_nofile 16384; at the top of /etc/nginx/nginx.conf, and raise worker_connections there to 8192. Then: systemctl reload nginx',
+  });
 
 const notCounted = (host: string): Diagnostic =>
   warning('status/visitors-not-counted', {

@@ -112,6 +112,13 @@ const apacheConf = (sites: readonly SiteConfig[]): string => {
     ifFull(sites[0], 'php', waiting.length === 0 ? '' : ` && !(${isOneOf(waiting)})`),
     ...indented([...phpRefusal('_.html'), ...ownPages]),
     '</If>',
+    ...sites
+      .filter(({ conf, user, waitsWhenBusy }) => conf !== undefined && user !== undefined && !waitsWhenBusy)
+      .flatMap((site) => [
+        ifFull(site, phpQueueOf(site), ` && (${isOneOf([site])})`),
+        ...indented(phpRefusal(pageName(site))),
+        '</If>',
+      ]),
   ];
   const format = String.raw`a\t%v\t%>s\t%<m\t%R\t%{ms}T\t%B %{Content-Length}i\t%503{Relais-Queue}o\t%500,502,503,504U`;
   const isOpen = sites.some(({ maintenance }) => maintenance) ? ` && -z reqenv('${maintenanceVariable}')` : '';

@@ -21,7 +21,7 @@ export const status: StatusPart = {
   },
   rows: { label: 'visitors', of: ({ visitors = [] }) => visitorRows(visitors) },
   findings: { writes: [visitorsNotServed] },
-  afterApply: { lasts: ['status/visitors-lost'] },
+  afterApply: { lasts: ['status/visitors-lost', 'status/connections-full'] },
   meanings: {
     Services: [
       ['status/rush', 'more visitors come than the node can serve, and some are [refused](rush.md)'],
@@ -29,6 +29,7 @@ export const status: StatusPart = {
       ['status/visitors-get-errors', 'real requests keep [failing](rush.md#the-last-minute)'],
       ['status/visitors-wait', 'nearly all requests of one kind are abandoned or late'],
       ['status/visitors-lost', 'many requests of the last minute were refused, or most failed'],
+      ['status/connections-full', 'nginx has reached its [limit of connections](rush.md)'],
       ['status/visitors-not-counted', 'the node that serves does not count what visitors get'],
     ],
   },

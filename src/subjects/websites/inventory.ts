@@ -7,7 +7,7 @@ import { serverOf, serversOf } from '../../config/servers.ts';
 import { inputsOf } from '../inputs.ts';
 import { assistants, emptyInventory, type Inventory, type Log, type Unit } from '../lifecycle.ts';
 import { stacksBehind, usedBackends } from './backends.ts';
-import { phpUnits } from './sites.ts';
+import { phpUnitsIn, phpUnitsOf } from './sites.ts';
 import { onceParts } from './unit/once.ts';
 
 export const inventory = (config: ClusterConfig): Inventory => {
@@ -23,7 +23,7 @@ export const inventory = (config: ClusterConfig): Inventory => {
           isOfAdmin: served.some(({ server }) => server?.unit !== undefined && !server.files?.unit && !server.compose),
         }),
       ),
-      ...(all.some(({ server }) => server?.sites.length) ? assistants(...phpUnits) : []),
+      ...(all.some(({ server }) => server?.sites.length) ? assistants(...phpUnitsIn(config)) : []),
     ],
     inputs: all.flatMap(({ name, server }) =>
       inputsOf('your own configurations and units', name, {
@@ -58,13 +58,13 @@ const logOf = (name: string, service: Served): readonly Log[] => {
   if (server === undefined) return [];
   const sites = service.server?.sites ?? [];
   const logs = [undefined, ...sites].map((site) => errorLogOf(server.kind, site));
+  // php-fpm says in its log when it has too few processes.
   const files = [
     ...logs.filter((log) => log.startsWith('/')),
-    ...(sites.some(({ php }) => php === true) ? phpLogs : []),
+    ...(sites.some(({ php }) => php === true)
+      ? phpUnitsOf(service.server?.packages ?? []).map((unit) => `/var/log/${unit.replace(/service$/, 'log')}`)
+      : []),
   ];
   // The health check says under the name relais why visitors leave a node.
   return [{ of: name, units: [server.unit], identifiers: ['relais'], files }];
 };
-
-/** Those of Debian 12 and 13. PHP-FPM says there when it has too few processes. */
-const phpLogs = ['/var/log/php8.2-fpm.log', '/var/log/php8.4-fpm.log'];

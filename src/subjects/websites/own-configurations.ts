@@ -6,6 +6,7 @@ import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts'
 import { programPorts } from '../../formats/virtual-hosts.ts';
 import type { ConfiguredKind, ControllerContent } from '../service-kind.ts';
 import { configuredKinds } from '../service-kinds.ts';
+import { ownConfFaults } from '../site-users/own-conf.ts';
 import { frontFaults } from './front/content-faults.ts';
 import { unlistedInFiles } from './own-ports-and-names.ts';
 import { pemFile } from './sites.ts';
@@ -13,6 +14,7 @@ import { deletedVolumes } from './unit/deleted-volumes.ts';
 
 export const ownFileFaults = (config: ClusterConfig, content: ControllerContent): readonly Diagnostic[] => [
   ...ownConfigurations(config, content.textOf),
+  ...ownConfFaults(config, content),
   ...frontFaults(config, content),
 ];
 

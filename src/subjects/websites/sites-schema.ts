@@ -9,7 +9,7 @@ import { described, filled, hostName, isNo, lackingFields, path, yesOrNo } from 
 import { composeOfSiteSchema } from '../compose/compose-schema.ts';
 import { migrateSchema } from '../migrations/migrate-schema.ts';
 import { packagedPrograms } from '../packaged/program-list.ts';
-import { siteDatabaseSchema, siteUserSchema } from '../site-users/user-schema.ts';
+import { phpWorkersSchema, siteDatabaseSchema, siteUserSchema, siteValkeySchema } from '../site-users/user-schema.ts';
 import { expectSchema, healthPath, url } from './expect-schema.ts';
 import { maintenanceSchema } from './front/maintenance.ts';
 import { aliasSchema, remedyForSiteName } from './front/wildcards.ts';
@@ -66,6 +66,12 @@ const answers = ['root', 'program', 'compose', 'proxy', 'redirect', 'conf'] as c
 /** A field that has no effect together with one of these is registered here, with the reason. */
 const uselessBeside = z.registry<Partial<Readonly<Record<(typeof answers)[number], string>>>>();
 
+const withoutPhp = {
+  compose: 'The containers run their PHP themselves',
+  proxy: 'The program behind proxy runs its PHP itself',
+  redirect: 'Visitors are redirected to another site',
+};
+
 const siteFields = {
   root: described(
     z.union([folder(), z.record(z.string(), folder())]),
@@ -98,12 +104,8 @@ const siteFields = {
     }),
   php: described(yesOrNo(), 'Runs the .php files of root with PHP (php-fpm). Default: no.', 'yes')
     .optional()
-    // With conf, it installs php-fpm for the admin's own configuration.
-    .register(uselessBeside, {
-      compose: 'The containers run their PHP themselves',
-      proxy: 'The program behind proxy runs its PHP itself',
-      redirect: 'Visitors are redirected to another site',
-    }),
+    // With conf, the admin's own configuration gets the site's php-fpm.
+    .register(uselessBeside, withoutPhp),
   writable: described(
     yesOrNo(),
     'For programs that write into their own folder, as WordPress does with uploads, plugins and updates. The folder belongs to the site’s user, its files are replicated to the other nodes, and every apply keeps them. Default: no.',
@@ -121,8 +123,9 @@ const siteFields = {
     compose: 'The containers have their own users',
     proxy: 'Write User= in the unit of the program behind proxy',
     redirect: 'Visitors are redirected to another site',
-    conf: 'Your own configuration chooses its pool of PHP',
   }),
+  'php-workers': phpWorkersSchema.optional().register(uselessBeside, withoutPhp),
+  valkey: siteValkeySchema.optional().register(uselessBeside, withoutPhp),
   database: siteDatabaseSchema.optional().register(uselessBeside, {
     program: 'Its database has the name of the program',
     compose: 'compose.yaml names the database',
@@ -141,13 +144,18 @@ const siteFields = {
   ).optional(),
   conf: described(
     path('Write the path of a file, relative to relais.yaml: ./wiki.conf.'),
-    'Instead of a folder: your own configuration of this site (a virtual host). relais does not change it, and tests it before it is used.',
+    'Instead of a folder: your own configuration of this site (a virtual host). relais tests it before it is used. With php: yes, it gets the site’s own PHP.',
     './wiki.conf',
   ).optional(),
   aliases: described(
     z.array(aliasSchema),
     'Other names of the same site. A wildcard such as "*.example.org" stands for all names below that domain.',
     ['www.inform.test'],
+  ).optional(),
+  default: described(
+    yesOrNo(),
+    'This site also answers for names that no site has, and at the bare address. Default: yes for the only site of its server, and for a first site that redirects. Otherwise such requests get HTTP 404.',
+    'yes',
   ).optional(),
   'basic-auth': described(
     usersPath,
@@ -250,7 +258,7 @@ export const sitesSchema = (lacking: Lacking = {}) =>
       'there is no site in it.',
       'Add a site with its folder: inform.test: { root: ./site }.',
     ),
-    'The web sites, by the names that visitors type. The first one also answers for unknown names.',
+    'The web sites, by the names that visitors type.',
     { 'inform.test': { root: './site' } },
   );
 

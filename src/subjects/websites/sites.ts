@@ -1,6 +1,6 @@
 /** Web sites of any server: their content and certificates on the nodes. */
 
-import type { ServiceConfig } from '../../config/cluster-config.ts';
+import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { documentRoot } from '../../config/site-names.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
@@ -73,6 +73,7 @@ export const siteElements = (
   });
   const runsPhp =
     server.sites.some(({ php }) => php === true) || server.packages.some((each) => /^php.*fpm/.test(each));
+  const phpUnits = phpUnitsOf(server.packages);
   const php = phpUnits.flatMap((unit, at): readonly Element[] => [
     { ...file(`/etc/systemd/system/${unit}.d/relais.conf`, phpUnitOrder, server.place), of: 'systemd' },
     // Apache may have run PHP itself before, with php-fpm stopped.
@@ -120,8 +121,14 @@ export const plainSites = (
   });
 };
 
-/** The units in Debian 12 and 13, the oldest first. */
-export const phpUnits = ['php8.2-fpm.service', 'php8.4-fpm.service'];
+/** The units in Debian 12 and 13, the oldest first, then those of versions that the file names. */
+export const phpUnitsOf = (packages: readonly string[]): readonly string[] =>
+  [...new Set(['php8.2-fpm', 'php8.4-fpm', ...packages.filter((each) => /^php[\d.]+-fpm$/.test(each))])].map(
+    (name) => `${name}.service`,
+  );
+
+export const phpUnitsIn = ({ services }: Pick<ClusterConfig, 'services'>): readonly string[] =>
+  phpUnitsOf(services.flatMap(({ server }) => server?.packages ?? []));
 
 /** systemd.unit(5): what is ordered before Pacemaker is stopped after it. */
 const phpUnitOrder = `# Made by relais: the web server and its address leave first at a shutdown, or visitors would get errors.

@@ -21,6 +21,7 @@ import { serverResource } from './server-resource.ts';
 import { status } from './status.ts';
 import { onceElements } from './unit/once.ts';
 import { databasesApart } from './unit/rules.ts';
+import { defaultSiteOf } from './unknown-names.ts';
 
 const standalone: Standalone = {
   summary: 'systemd starts them at boot',
@@ -36,7 +37,14 @@ const standalone: Standalone = {
 
 const contextsOf = ({ services }: Server): readonly ServerContext[] =>
   services.flatMap((service) =>
-    service.server === undefined ? [] : { service, server: service.server, first: services[0]?.server?.sites[0] },
+    service.server === undefined
+      ? []
+      : {
+          service,
+          server: service.server,
+          alike: services,
+          first: defaultSiteOf(services) ?? services[0]?.server?.sites[0],
+        },
   );
 
 const sitesOf = ({ services }: Server): readonly string[] =>

@@ -9,6 +9,7 @@ import { clone, colocation, order, primitive } from '../../formats/cib/build.ts'
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Resource } from '../../formats/cib/model/resources.ts';
 import type { Element } from '../../plan/element.ts';
+import { pauseMeta } from '../jobs/pause.ts';
 import { commandRules } from '../jobs/rules.ts';
 import { emptyInventory, type Inventory, type Standalone } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
@@ -36,13 +37,13 @@ const elementsOf = (service: ServiceConfig, worker: WorkerConfig, { name: node }
 };
 
 /** Visitors never depend on a worker: `critical` is the default of `influence` for its colocation, and a failed stop costs no node its power. */
-const resourceOf = (service: ServiceConfig, worker: WorkerConfig): Resource => {
+const resourceOf = (service: ServiceConfig, worker: WorkerConfig, config: ClusterConfig): Resource => {
   const id = workerId(service, worker);
   const member = primitive({
     id,
     agent: 'ocf:relais:worker',
     params: workerParameters(service, worker),
-    meta: { critical: 'false', 'failure-timeout': '60s' },
+    meta: { critical: 'false', 'failure-timeout': '60s', ...pauseMeta(config) },
     operations: [
       { name: 'monitor', interval: '10s', timeout: '60s' },
       { name: 'start', interval: '0s', timeout: '60s' },
@@ -85,7 +86,7 @@ export const workers: Subject = {
   title: '[workers](programs.md#workers)',
   rules: [commandRules('workers'), unitsOnce],
   elements: (config, node) => ofEach(config, (service, worker) => elementsOf(service, worker, node)),
-  resources: (config) => ofEach(config, (service, worker) => [resourceOf(service, worker)]),
+  resources: (config) => ofEach(config, (service, worker) => [resourceOf(service, worker, config)]),
   constraints: (config) => ofEach(config, constraintsOf),
   checks: [unitsExist],
   changes: (compared) => ofEach(compared.config, (service, worker) => newVersions(service, worker, compared)),

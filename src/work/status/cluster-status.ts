@@ -15,6 +15,8 @@ export interface ClusterStatus {
   readonly verdict: Verdict;
   /** The verdict in a sentence. */
   readonly headline: string;
+  /** Whether the file has `notify:`. */
+  readonly alerts?: 'set up' | 'nobody';
   /** The node whose view of the cluster is shown; absent when no node answered for the cluster. */
   readonly viewOf?: string;
   /** The relais command that is changing the nodes now, if any. */

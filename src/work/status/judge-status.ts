@@ -92,6 +92,7 @@ export const judgeStatus = (observed: Observed): ClusterStatus => {
     cluster: config.cluster,
     verdict,
     headline: makeHeadline(verdict, judged, findings),
+    alerts: config.notify.length === 0 ? 'nobody' : 'set up',
     ...shown,
     findings,
   };

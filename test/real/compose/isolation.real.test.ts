@@ -11,7 +11,6 @@ import { writeFiles } from '../../stories/scene.ts';
 import { labForTests } from '../../support/lab-for-tests.ts';
 import { adminOf, patiently } from '../admin.ts';
 import { openBrowser } from '../packaged/browser.ts';
-import { runRelais } from '../run-relais.ts';
 import {
   answersDuring,
   appService,
@@ -59,7 +58,7 @@ services:
     database: postgresql
     nginx:
       sites:
-        blog.test: { root: ./blog, php: yes }
+        blog.test: { root: ./blog, php: yes, user: www-data }
         git.test: { compose: { file: ./git.yaml, volumes: { /usr: no, files: sync }, ${ofGit} } }
         wiki.test: { compose: { file: ./wiki.yaml, volumes: { /usr: no, files: sync }, ${ofWiki} } }
 `,
@@ -98,7 +97,7 @@ services:
   it('reach each other with a released relais', async () => {
     write(1);
     using released = checkOutRelais('adfa4f22');
-    const { exitCode, stdout, stderr } = await runRelais(folder, apply, undefined, {}, released.program);
+    const { exitCode, stdout, stderr } = await released.run(folder, apply);
     expect(exitCode, stdout + stderr).toBe(0);
     await expectBoth('open');
   });

@@ -36,7 +36,7 @@ services:
     nginx:
       packages: [php-mysql]
       sites:
-        ${siteName}: { root: ./members, php: yes }
+        ${siteName}: { root: ./members, php: yes, user: www-data }
         blog.test: { program: wordpress }
         ${minifluxSite}: { compose: ./reader/compose.yaml, expect: /healthcheck }
         ${hyperkittySite}: { compose: ./lists/compose.yaml, expect: "${hyperkittyPage}" }

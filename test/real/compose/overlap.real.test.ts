@@ -44,6 +44,7 @@ describe.skipIf(impossible !== undefined)('a stack with overlap', () => {
 nodes: { web1: ${addressOf('web1')}, web2: ${addressOf('web2')} }
 fencing: none
 accept: [split-brain]
+backups: none
 failover: patient
 services:
   web:

@@ -33,7 +33,10 @@ const duringSend =
       condition: `[ -n "$(find ${packs} -type f -size +4M -newer /run/before-film 2>/dev/null)" ]`,
       pids: 'pidof rclone',
     });
-    await on(active, `runuser -u www-data -- sh -c 'head -c 40M /dev/urandom >/tmp/film && mv /tmp/film ${film}'`);
+    await on(
+      active,
+      `runuser -u $(stat -c %U ${syncedFolder}) -- sh -c 'head -c 40M /dev/urandom >/tmp/film && mv /tmp/film ${film}'`,
+    );
     await held;
     const host = whose === 'store' ? arbiter : spare;
     await scene.powerOff(host);
@@ -74,7 +77,10 @@ const afterSnapshot =
     const word = randomBytes(8).toString('hex');
     await sql(scene, active, `INSERT INTO ballast (filler) VALUES ('${word}')`);
     const writtenS = Date.now() / 1000;
-    await on(active, `runuser -u www-data -- sh -c 'echo ${word} >${syncedFolder}/word'; valkey-cli set word ${word}`);
+    await on(
+      active,
+      `runuser -u $(stat -c %U ${syncedFolder}) -- sh -c 'echo ${word} >${syncedFolder}/word'; valkey-cli set word ${word}`,
+    );
     const wanted = [
       [`${syncedFolder}/word`, word],
       ['/var/lib/valkey', word],

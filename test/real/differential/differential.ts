@@ -175,7 +175,7 @@ services:
     ${server}:
       ${server === 'apache' ? 'modules: [cgid]' : ''}
       sites:
-        shop.test: { root: ./shop, php: yes, aliases: [${longName}.test] }
+        shop.test: { root: ./shop, php: yes, user: www-data, aliases: [${longName}.test] }
         git.test: { conf: ./git.conf }
         stack.test: { compose: { file: ./compose.yaml, volumes: { ./stack: copy } } }
 ${applications.map(({ name, port }) => `        ${name}.test: { proxy: "http://127.0.0.1:${port}" }\n`).join('')}

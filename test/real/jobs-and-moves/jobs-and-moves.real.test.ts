@@ -113,7 +113,7 @@ ${jobs.map(line).join('')}${moreJobs}      fails: { at: "07:00", run: test -e /r
       queue: { run: php queue.php }
       search: { unit: indexer }
       figures: { run: "while sleep 20; do echo figures; done", everywhere: yes }
-    ${server}: { sites: { ${site}: { root: ./site, php: yes } } }
+    ${server}: { sites: { ${site}: { root: ./site, php: yes, user: www-data } } }
 `,
     );
     const allowed = server === 'nginx' ? ['--allow', 'stop:apache2'] : [];

@@ -126,7 +126,7 @@ services:
     tls: { issuer: auto, redirect: no, directory: "https://${lab().client.address}:14000/dir", ca: ./ca.pem }
     database: { engine: ${engine}, names: [relais_rows] }
     sync: [${uploads}]
-    apache: { packages: [${module}], sites: { ${site}: { root: ./site, php: yes } } }
+    apache: { packages: [${module}], sites: { ${site}: { root: ./site, php: yes, user: www-data } } }
 `,
     );
     await relais('apply', '--yes', '--output', 'plain');

@@ -130,7 +130,7 @@ const phpmyadmin: Visitor = {
   logIn: async (ask, pma_password) => {
     const logIn = (pma_username: string) => send(ask, '/', '/index.php?route=/', { pma_username, pma_password });
     // On MariaDB's socket, this name needs no password.
-    find(await logIn('www-data'), 'Access denied');
+    find(await logIn('site_sql_test'), 'Access denied');
     await logIn('phpmyadmin-admin');
   },
   start: pageWith('/index.php?route=/', 'route=/logout'),

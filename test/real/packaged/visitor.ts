@@ -16,7 +16,7 @@ export interface Visitor {
   readonly closed: readonly string[];
   /** Returns the complaints of the program's own check. */
   readonly complaints?: (ask: Browser) => Promise<readonly string[]>;
-  /** Its own check, if that is a command for `www-data`, and what it prints when all is well. */
+  /** Its own check, if that is a command for the site's account, and what it prints when all is well. */
   readonly ownCheck?: { readonly run: string; readonly says: RegExp };
 }
 

@@ -58,6 +58,7 @@ describe.skipIf(impossible !== undefined)('a site whose program writes into its 
 nodes: { one: ${first?.address}, two: ${second?.address} }
 fencing: none
 accept: [split-brain]
+backups: none
 failover: { token: 1s, budget: 60s }
 services:
   web:
@@ -65,7 +66,7 @@ services:
     prefer: one
     apache:
       sites:
-        blog.test: { root: ./blog, php: yes, writable: yes, drill: / }
+        blog.test: { root: ./blog, php: yes, user: www-data, writable: yes, drill: / }
 `,
     );
   });

@@ -32,7 +32,7 @@ export const writeSites = (lab: Lab, folder: string, sites: readonly Written[]):
   const [one, two, arbiter] = machines.map((name) => hostOfLab(lab, name).address);
   return [
     `cluster: old\nnodes: { one: ${one}, two: ${two} }\narbiter: ${arbiter}\nfencing: none\n`,
-    sites.map(({ name, site }) => `        ${site}: { root: ./${name}, php: yes }\n`).join(''),
+    sites.map(({ name, site }) => `        ${site}: { root: ./${name}, php: yes, user: www-data }\n`).join(''),
   ];
 };
 
@@ -79,7 +79,7 @@ export const applyFragileSite = async (
     apache:
       packages: [${phpPackage}]
       sites:
-${lines}        new.test: { root: ./new, php: yes }
+${lines}        new.test: { root: ./new, php: yes, user: www-data }
 `,
   );
   await trimHosts(lab);

@@ -136,7 +136,7 @@ describe.skipIf(impossible !== undefined).each(tried)('a running server: $name',
     );
     beganAt = performance.now();
     await visitedWhile([own, own], 'twin', ...servers);
-    appendFileSync(path.join(folder, 'relais.yaml'), 'accept: [split-brain]\n');
+    appendFileSync(path.join(folder, 'relais.yaml'), 'accept: [split-brain]\nbackups: none\n');
     await visitedWhile([own, own], 'apply');
     const file = readFileSync(path.join(folder, 'relais.yaml'), 'utf8');
     process.stderr.write(file);

@@ -64,7 +64,7 @@ services:
     database: postgresql
     nginx:
       sites:
-        ${siteName}: { root: ./members, php: yes, aliases: [www.${siteName}] }
+        ${siteName}: { root: ./members, php: yes, user: www-data, aliases: [www.${siteName}] }
         ${stackSite}: { compose: { file: ./compose.yaml, volumes: { ./pages: copy, /etc/hostname: no } } }
 `,
     'compose.yaml': compose,

@@ -37,7 +37,6 @@ nodes: { web1: ${web1}, web2: ${web2} }
 arbiter: ${arbiter}
 fencing: none
 failover: patient
-backups: arbiter
 services:
   web:
     address: ${addresses[0]}/24

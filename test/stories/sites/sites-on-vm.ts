@@ -55,7 +55,7 @@ services:
     sync: [${syncedFolder}]
     apache:
       packages: [php-mysql]
-      sites: { ${siteName}: { root: ./shop, php: yes } }
+      sites: { ${siteName}: { root: ./shop, php: yes, user: www-data } }
 `;
     return {
       // A container has a watchdog only if the lab's file asks for one.
@@ -95,7 +95,7 @@ services:
     database: { engine: mariadb, names: [${databaseName}] }
     nginx:
       packages: [php-mysql]
-      sites: { ${siteName}: { root: ./shop, php: yes } }
+      sites: { ${siteName}: { root: ./shop, php: yes, user: www-data } }
 `,
     ...pagesIn('shop', [rowsIn.mariadb]),
     'shop/index.php': pageOfVersion(version),

@@ -1,8 +1,8 @@
 /** Decides what node/relais_stacks/isolation.py closes. What the admin's own files use stays open. */
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { ControllerContent } from '../../service-kind.ts';
-import { phpVersions } from '../../sizes/program.ts';
 import { usesPhp } from '../../sizes/users.ts';
+import { phpUnitsIn } from '../../websites/sites.ts';
 import { stacksOf } from '../compose.ts';
 import { volumesFolder } from '../compose-schema.ts';
 
@@ -71,7 +71,7 @@ export const settingsOf = (config: ClusterConfig, content: Pick<ControllerConten
     isReachedByNode: isNamed(ofNode, containerAddress, 'the programs of the nodes reach all containers'),
     valkeys: Object.fromEntries(valkeys),
     volumes: namesOf(closed),
-    php: hasPhp ? phpVersions.map((version) => `php${version}-fpm.service`) : [],
+    php: hasPhp ? phpUnitsIn(config) : [],
     hidden: shared.length === 0 ? [] : [...namesOf(shared).map(volumesFolder), ...ofReplication],
     connections: limitedStacks(config),
     exceptions,

@@ -200,7 +200,7 @@ class Container:
         ports = [] if stack.is_trial else [{**each, "published": ""} if stack.slot else each for each in facts["ports"]]
         run(
             "podman", "create", "--replace", "--pull=never", "--image-volume=ignore", f"--name={self.title}",
-            *(["--init"] if self.needs_init() else []),
+            *(["--init"] if self.needs_init() else []), "--cgroup-parent=stacks.slice",
             f"--label=relais.stack={stack.name}", f"--pidfile={self.file('pid')}", "--cgroups=no-conmon",
             "--log-driver=journald", f"--network={stack.network}", f"--ip={self.ip}", f"--hostname={self.name}",
             # As with Docker, each user may listen on port 80.

@@ -67,7 +67,7 @@ services:
   web:
     address: ${site.rows.ip}/24
     database: mariadb
-    apache: { packages: [php-mysql], sites: { shop.test: { root: ./site, php: yes } } }
+    apache: { packages: [php-mysql], sites: { shop.test: { root: ./site, php: yes, user: www-data } } }
 `,
     );
   };

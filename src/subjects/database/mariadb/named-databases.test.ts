@@ -11,7 +11,7 @@ services:
   web:
     address: 192.0.2.9/24
     database: { engine: mariadb, names: [wordpress, shop] }
-    apache: { sites: { blog.test: { root: ./site, php: yes } } }
+    apache: { sites: { blog.test: { root: ./site, php: yes, user: www-data } } }
 `;
 
 const titles = (...there: readonly string[]): readonly string[] => {

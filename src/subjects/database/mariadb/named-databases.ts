@@ -17,7 +17,7 @@ export const namedDatabases = (
   const there = new Set(nodes.flatMap(({ seen }) => seen.databases.map(({ name }) => name)));
   return services.flatMap((service) => {
     const database = databaseOf(service, 'mariadb');
-    const names = (database?.names ?? []).filter((name) => !there.has(name));
+    const names = (database?.names ?? []).filter((name) => !there.has(name) && !database?.owned?.includes(name));
     if (names.length === 0) return [];
     const title = `the ${names.length === 1 ? 'database' : 'databases'} ${names.join(', ')} for ${service.name}`;
     const change: Change = {
@@ -38,7 +38,7 @@ export const namedDatabases = (
 };
 
 /**
- * The database comes last: where its folder is there, its user is, too. An account that exists keeps its way to log in.
+ * In a grant, _ stands for any character. The database comes last: where its folder is there, its user is, too. An account that exists keeps its way to log in.
  * Galera refuses with one of these three errors while a backup ends on this node, or while the node rejoins after a stall.
  */
 const program = `try() { setpriv --reuid=mysql --regid=mysql --clear-groups mariadb --no-defaults --user=mysql -e "$1" || mariadb --no-defaults -e "$1"; }
@@ -55,7 +55,7 @@ user=www-data
 [ -z "$unit" ] || user=$(systemctl show --property=User --value "$unit")
 for name; do
   sql "CREATE USER IF NOT EXISTS '\${user:-root}'@'localhost' IDENTIFIED VIA unix_socket;
-GRANT ALL ON \\\`$name\\\`.* TO '\${user:-root}'@'localhost';
+GRANT ALL ON \\\`$(printf %s "$name" | sed 's/_/\\\\_/g')\\\`.* TO '\${user:-root}'@'localhost';
 CREATE DATABASE IF NOT EXISTS \\\`$name\\\` CHARACTER SET utf8mb4" || exit 1
 done`;
 

@@ -206,7 +206,7 @@ const namedChange = (
   { element, seen }: Machine,
 ): readonly Change[] => {
   const database = databaseOf({ databases }, 'postgresql');
-  const names = (database?.names ?? []).filter((name) => !seen.made.includes(name));
+  const names = (database?.names ?? []).filter((name) => !seen.made.includes(name) && !database?.owned?.includes(name));
   if (names.length === 0) return [];
   const { node, suffix = '' } = element;
   const origin = database?.place ?? element.origin;

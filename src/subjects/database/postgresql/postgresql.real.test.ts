@@ -102,7 +102,7 @@ services:
   web:
     address: ${site.rows.ip}/24
     database: { engine: postgresql, names: [relais_rows] }
-    apache: { packages: [php-pgsql], sites: { rows.test: { root: ./site, php: yes } } }
+    apache: { packages: [php-pgsql], sites: { rows.test: { root: ./site, php: yes, user: www-data } } }
 `,
     );
   };

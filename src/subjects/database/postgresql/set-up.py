@@ -242,7 +242,7 @@ def make(user, *names):
             server.sql(f'CREATE ROLE "{quoted}" LOGIN')
         for name in names:
             if not is_there(name):
-                server.sql(f'CREATE DATABASE "{name}" OWNER "{quoted}"')
+                server.sql(f'CREATE DATABASE "{name}" OWNER "{quoted}"; REVOKE ALL ON DATABASE "{name}" FROM PUBLIC')
     wait_until(lambda: all(map(is_there, names)), 30, "No node made the databases")
     os.makedirs(os.path.dirname(MADE), exist_ok=True)
     with open(MADE, "a") as file:

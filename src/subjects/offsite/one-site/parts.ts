@@ -85,7 +85,7 @@ const describe = (site: SiteConfig, service: ServiceConfig, config: ClusterConfi
   const folders = sync.filter((path) => {
     if (/^\/srv\/(relais|programs|volumes)\//.test(path)) return tops.some((top) => isIn(path, top));
     const named = syncOptions.find(({ folder }) => folder === path)?.site;
-    return named === undefined ? writesAnywhere(site) : named === name;
+    return named === undefined ? writesAnywhere(site) || site.ownFolders?.includes(path) : named === name;
   });
   const isOwnPath = (path: string): boolean => [...tops, ...folders].some((top) => isIn(path, top));
   const isOwn = (line?: CommandLine): boolean => line !== undefined && (line.user === user || isOwnPath(line.folder));
@@ -108,8 +108,8 @@ const databaseOf = (site: SiteConfig, backend?: BackendConfig): OneSite['databas
   const definition = backend?.server.compose?.stack?.definition.reveal();
   const account = definition ? (JSON.parse(definition) as StackDefinition).account : undefined;
   if (account !== undefined) return { engine: account.engine, name: account.database };
-  const { program, database: name = program } = site;
-  const engine = site.databaseEngine ?? programNamed(program)?.database;
+  const { program, ownDatabases: [own] = [], database: name = program ?? own?.name } = site;
+  const engine = site.databaseEngine ?? programNamed(program)?.database ?? own?.engine;
   return engine === undefined || name === undefined ? undefined : { engine, name };
 };
 
@@ -139,6 +139,7 @@ const findUnknown = (one: OneSite, others: readonly OneSite[]): Refusal | undefi
   if (roots.length > 1) return ['its nodes have different folders'];
   if (roots.length === 0 && (backend ?? site.program) === undefined) return ['relais does not run its application'];
   if (database?.name === 'all') return ['the name of its database stands for all databases'];
+  if ((site.ownDatabases?.length ?? 0) + Number(site.database !== undefined) > 1) return ['it has several databases'];
   const unclaimed = service.databases
     ?.flatMap(({ engine, names = [] }, at) => names.map((name) => ({ name, engine, at })))
     .find(({ name, engine }) =>

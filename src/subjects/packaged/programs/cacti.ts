@@ -1,6 +1,6 @@
 /** Debian's Cacti. Its include/config.php is a link to /etc/cacti/debian.php, and root runs that at an upgrade. */
 import { programText } from '../../../command/program-text.ts';
-import { type PackagedProgram, phpHead, programFolder } from '../packaged-program.ts';
+import { type PackagedProgram, phpAccount, phpHead, programFolder } from '../packaged-program.ts';
 
 export const cacti: PackagedProgram = {
   name: 'cacti',
@@ -10,12 +10,14 @@ export const cacti: PackagedProgram = {
   root: '/usr/share/cacti/site',
   closed: ['/(cache|cli|log|mibs|resource|rra|scripts)(/|$)'],
   healthPath: '/service_check.php',
+  keepsAccount: true,
+  notCopied: ['/log/*', '/cache/*/*'],
   copied: ['/var/lib/cacti/rra'],
   files: () => ({
     '/etc/cacti/debian.php': `${phpHead}$database_type = 'mysql';
 $database_default = 'cacti';
 $database_hostname = 'localhost';
-$database_username = 'www-data';
+$database_username = ${phpAccount};
 $database_password = '';
 $poller_id = 1;
 $url_path = '/';
@@ -28,6 +30,6 @@ $path_csrf_secret = '${programFolder('cacti')}/secret';
   apacheConf: 'cacti.conf',
   jobs: { cacti: { every: '5 minutes', run: 'php poller.php' } },
   setUp: programText(import.meta.url, './cacti.sh'),
-  grants: "GRANT SELECT ON mysql.time_zone_name TO 'www-data'@'localhost'",
+  grants: "GRANT SELECT ON mysql.time_zone_name TO '@OWNER@'@'localhost'",
   account: 'admin',
 };

@@ -7,7 +7,7 @@ trap 'rm -f "$password"' EXIT
 printf %s "$PASSWORD" >"$password"
 MW_CONFIG_FILE=$PWD/LocalSettings.php php /usr/share/mediawiki/maintenance/install.php \
   --server "http://$SITE" --scriptpath '' --confpath "$PWD" --passfile "$password" \
-  --dbserver localhost --dbname mediawiki --dbuser www-data --dbpass '' "$SITE" Admin
+  --dbserver localhost --dbname mediawiki --dbuser "$USER" --dbpass '' "$SITE" Admin
 
 mkdir -p images
 cp /var/lib/mediawiki/images/.htaccess images/

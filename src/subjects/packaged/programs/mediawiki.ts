@@ -1,6 +1,6 @@
 /** Debian's MediaWiki. Its folder has links to the code in /usr/share, and to /etc/mediawiki/LocalSettings.php. */
 import { programText } from '../../../command/program-text.ts';
-import { type PackagedProgram, phpHead, programFolder } from '../packaged-program.ts';
+import { type PackagedProgram, phpAccount, phpHead, programFolder } from '../packaged-program.ts';
 
 const folder = programFolder('mediawiki');
 
@@ -19,6 +19,7 @@ export const mediawiki: PackagedProgram = {
   files: (url) => ({
     '/etc/mediawiki/LocalSettings.php': `${phpHead}// Your own settings belong into ${folder}/LocalSettings.php.
 require '${folder}/LocalSettings.php';
+if ($wgDBpassword === '') $wgDBuser = ${phpAccount};
 $wgServer = '${url}';
 $wgUploadDirectory = '${folder}/images';
 // A job of relais does this work, on one node.

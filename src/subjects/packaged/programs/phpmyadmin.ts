@@ -1,6 +1,6 @@
 /** Debian's phpMyAdmin. It reads /etc/phpmyadmin/conf.d after its own settings. */
 import { programText } from '../../../command/program-text.ts';
-import { type PackagedProgram, phpHead, programFolder } from '../packaged-program.ts';
+import { type PackagedProgram, phpAccount, phpHead, programFolder } from '../packaged-program.ts';
 
 export const phpmyadmin: PackagedProgram = {
   name: 'phpmyadmin',
@@ -12,12 +12,13 @@ export const phpmyadmin: PackagedProgram = {
   healthPath: '/js/messages.php',
   files: () => ({
     '/etc/phpmyadmin/conf.d/relais.php': `${phpHead}$cfg['blowfish_secret'] = trim(file_get_contents('${programFolder('phpmyadmin')}/secret'));
+$cfg['TempDir'] = sys_get_temp_dir() . '/phpmyadmin';
 $cfg['Servers'] = [1 => [
     'auth_type' => 'cookie',
-    // Not the socket: there, MariaDB accepts the name www-data with any password, because PHP runs as that user.
+    // Not the socket: there, MariaDB accepts the account that PHP runs as with any password.
     'host' => '127.0.0.1',
     'controlhost' => 'localhost',
-    'controluser' => 'www-data',
+    'controluser' => ${phpAccount},
     'pmadb' => 'phpmyadmin',
 ]];
 `,

@@ -11,7 +11,8 @@ cat >config/config.inc.php <<PHP
 \$config['imap_host'] = 'localhost:143';
 \$config['smtp_host'] = 'localhost:587';
 
-\$config['db_dsnw'] = 'mysql://www-data@localhost/roundcube';
+\$config['db_dsnw'] = 'mysql://' . getenv('USER') . '@localhost/roundcube';
+\$config['log_driver'] = 'syslog';
 \$config['des_key'] = '$(random_text 24)';
 \$config['plugins'] = [];
 \$config['enable_spellcheck'] = false;

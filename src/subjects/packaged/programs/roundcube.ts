@@ -13,6 +13,7 @@ export const roundcube: PackagedProgram = {
   root: '/var/lib/roundcube/public_html',
   closed: [String.raw`/.*/(composer\.json|meta\.json|README|CHANGELOG)`],
   environment: { ROUNDCUBE_CONFIG_DIR: settings },
+  keepsAccount: true,
   healthPath: '/',
   files: () => ({}),
   units: ['roundcube-cleandb.timer', 'roundcube-gc.timer'],

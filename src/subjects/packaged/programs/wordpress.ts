@@ -1,6 +1,6 @@
 /** Debian's WordPress. Its wp-config.php reads /etc/wordpress/config-default.php for all host names. */
 import { programText } from '../../../command/program-text.ts';
-import { type PackagedProgram, phpHead, programFolder } from '../packaged-program.ts';
+import { type PackagedProgram, phpAccount, phpHead, programFolder } from '../packaged-program.ts';
 
 const folder = programFolder('wordpress');
 
@@ -17,12 +17,11 @@ export const wordpress: PackagedProgram = {
   closed: [String.raw`/wp-content/uploads/.*\.ph(p|tml)`, String.raw`/wp-content/debug\.log`],
   answersAll: true,
   healthPath: '/',
-  mayHaveUser: true,
-  // While a site gets its user, it runs as www-data first.
-  files: (url, user) => ({
+  hasPlugins: true,
+  files: (url) => ({
     '/etc/wordpress/config-default.php': `${phpHead}// Your own settings belong into ${folder}/settings.php.
 define('DB_NAME', 'wordpress');
-define('DB_USER', ${user === undefined ? "'www-data'" : "posix_getpwuid(posix_geteuid())['name']"});
+define('DB_USER', ${phpAccount});
 define('DB_PASSWORD', '');
 define('DB_CHARSET', 'utf8mb4');
 define('WP_HOME', '${url}');

@@ -1,6 +1,6 @@
 /** Debian's Zabbix: its pages, and its server on the node with the address. Its tables come with the server's package. */
 import { programText } from '../../../command/program-text.ts';
-import { openMark, type PackagedProgram, phpHead } from '../packaged-program.ts';
+import { openMark, type PackagedProgram, phpAccount, phpHead } from '../packaged-program.ts';
 
 export const zabbix: PackagedProgram = {
   name: 'zabbix',
@@ -15,7 +15,7 @@ export const zabbix: PackagedProgram = {
     '/etc/zabbix/zabbix.conf.php': `${phpHead}$DB['TYPE'] = 'MYSQL';
 $DB['SERVER'] = 'localhost';
 $DB['DATABASE'] = 'zabbix';
-$DB['USER'] = 'www-data';
+$DB['USER'] = ${phpAccount};
 $DB['PASSWORD'] = '';
 $DB['DOUBLE_IEEE754'] = true;
 $ZBX_SERVER = '127.0.0.1';

@@ -23,12 +23,14 @@ import { databaseFiles } from '../database-files.ts';
 import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
 import { configurationOn, headOf, pemFile, plainSites, siteElements } from '../sites.ts';
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
+import { plainUnknownNames, type UnknownNames, unknownNamesElements } from '../unknown-names.ts';
 import { dump } from './dump.ts';
 import { proxiesConf } from './front.ts';
 import { moduleFiles, modulesFor } from './modules.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
 import { passwordModules } from './password.ts';
-import { isGuarded, rulesFile } from './user-site.ts';
+import { section } from './program-site.ts';
+import { isGuarded, rulesFile, withOwnPhp } from './user-site.ts';
 import { phpFpm, siteConf } from './virtual-host.ts';
 import { plainWildcards, wildcardElements, withoutWildcards } from './wildcard-hosts.ts';
 
@@ -63,9 +65,13 @@ const elements = (context: ElementContext): readonly Element[] => {
       // SetEnv may have a password.
       return { ...file(rulesFile(site, 'relais'), rules, site.place), mode: 0o600 };
     }),
-    ...siteElements(context, apache, (site) =>
-      siteConf(service, withoutWildcards(site), pemFile(apache, service), 'relais'),
+    ...siteElements(
+      context,
+      apache,
+      (site) => siteConf(service, withoutWildcards(site), pemFile(apache, service), 'relais'),
+      withOwnPhp,
     ),
+    ...unknownNamesElements(context, apache, unknownNames),
     ...wildcardElements(context, apache),
     ...server.sites.flatMap((site) => {
       if (site.conf === undefined) return [];
@@ -89,9 +95,21 @@ const plainFiles = (context: ServerContext): readonly PlainFile[] => [
     .filter(isGuarded)
     .map((site): PlainFile => ({ kind: 'copy', path: rulesFile(site, 'site'), from: rulesFile(site, 'relais') })),
   ...plainWildcards(context, apache),
+  ...plainUnknownNames(context, apache, unknownNames),
   { kind: 'gone', path: `${etc}/conf-enabled/relais{,-acme,-drill,-visitors}.conf` },
   { kind: 'gone', path: `${etc}/conf-enabled/relais-behind-*.conf` },
 ];
+
+const unknownNames: UnknownNames = ({ pem }) =>
+  [[80], ...(pem === undefined ? [] : [[443, 'SSLEngine on', `SSLCertificateFile ${pem}`]])]
+    .flatMap(([port, ...lines]) =>
+      section('VirtualHost', `*:${port}`, [
+        'ServerName unknown.invalid',
+        ...lines.map(String),
+        String.raw`RedirectMatch 404 "^/(?!\.well-known/acme-challenge/)"`,
+      ]),
+    )
+    .join('\n');
 
 const serverFile = (form: Form): string => `${etc}/conf-enabled/${form}.conf`;
 

@@ -1,5 +1,5 @@
 /**
- * Apache's lines for a site with `user:`. Apache reads the files of all sites, and .htaccess can ask it for any of them: by SetHandler, or by file() in an
+ * Apache's lines for a site with its own account. Apache reads the files of all sites, and .htaccess can ask it for any of them: by SetHandler, or by file() in an
  * expression of Header, Require, RewriteCond and others. So where a site writes, only a few directives count. See docs/decisions/site-users.md.
  */
 import type { SiteConfig } from '../../../config/site-config.ts';
@@ -7,7 +7,7 @@ import { documentRoot, siteFolder } from '../../../config/site-names.ts';
 import { programFolder } from '../../packaged/packaged-program.ts';
 import { programNamed } from '../../packaged/program-list.ts';
 import { type Form, inCluster } from '../../plain-server.ts';
-import { phpSocketOf, poolName } from '../../site-users/names.ts';
+import { phpSocketOf, poolName, sharedSockets } from '../../site-users/names.ts';
 import { apachePhpLimit } from '../../visitors/servers.ts';
 import { servedFolder } from '../sites.ts';
 import { section } from './program-site.ts';
@@ -15,9 +15,28 @@ import { section } from './program-site.ts';
 /** Apache tells its connections apart by the name after the socket. */
 export const ownHandler = (site: SiteConfig): string => `proxy:unix:${phpSocketOf(site)}|fcgi://${poolName(site)}`;
 
-/** Whether the site's user can write files that Apache reads. */
-export const isGuarded = ({ serverName, program, ownFolders = [] }: SiteConfig): boolean =>
-  ownFolders.some((path) => program !== undefined || path.startsWith(`${siteFolder(serverName)}/`));
+/** Whether the site's user can write files that Apache reads, while Apache has another site. */
+export const isGuarded = ({ serverName, program, isAlone, ownFolders = [] }: SiteConfig): boolean =>
+  !isAlone &&
+  ownFolders.some(
+    (path) => programNamed(program)?.written !== undefined || path.startsWith(`${siteFolder(serverName)}/`),
+  );
+
+/** Sends the PHP of the admin's own virtual hosts to the site's php-fpm. The last section of a virtual host wins. */
+export const withOwnPhp = (text: string, site: SiteConfig): string =>
+  site.user === undefined
+    ? text
+    : text
+        .replaceAll(
+          new RegExp(String.raw`proxy:unix:${sharedSockets.source}\|fcgi://localhost/?`, 'g'),
+          ownHandler(site),
+        )
+        .replaceAll(
+          /^(?=[ \t]*<\/VirtualHost>)/gim,
+          phpLines(site, 'site')
+            .map((line) => `    ${line}\n`)
+            .join(''),
+        );
 
 /** Has the top .htaccess of the admin's folder, which the site can't change here. */
 export const rulesFile = ({ serverName }: SiteConfig, form: Form): string =>
@@ -62,6 +81,8 @@ const guardLines = (site: SiteConfig, form: Form): readonly string[] => {
   // A type map names other files, too.
   const closed = ['Options SymLinksIfOwnerMatch', 'AllowOverride None', 'RemoveHandler .var'];
   const limited = [...closed, `AllowOverrideList ${harmless.join(' ')}`];
+  if (program !== undefined && !program.hasPlugins)
+    return section('Directory', programFolder(program.name), [...closed, 'Header set X-Content-Type-Options nosniff']);
   if (program !== undefined)
     return [
       ...section('Directory', programFolder(program.name), closed),

@@ -242,7 +242,7 @@ const missingSocket = (
       ? !isComplete || [...config.services, ...config.backends].some(({ server }) => server?.kind === 'unit')
       : bringsFpm(config) &&
         ['', phpVersions[facts.osRelease.versionId]].concat(packagesOf(config).map(versionOfPackage)).includes(version);
-  if (isComing) return undefined;
+  if (isComing || path.startsWith('/run/site-php/')) return undefined;
   return (nodes) =>
     fault('check/no-socket', {
       message: `${site.serverName} leads to ${path}, which does not exist on ${nodes.join(' and ')}. Visitors would get error 502 or 503.`,

@@ -18,6 +18,7 @@ import { databaseFiles } from '../database-files.ts';
 import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
 import { configurationOn, headOf, healthUserAgent, pemFile, plainSites, siteElements } from '../sites.ts';
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
+import { plainUnknownNames, type UnknownNames, unknownNamesElements } from '../unknown-names.ts';
 import { blocksNamed, readBlocks } from './blocks.ts';
 import { dump } from './dump.ts';
 import { peerAddress, proxiesConf } from './front.ts';
@@ -53,6 +54,7 @@ const elements = (context: ElementContext): readonly Element[] => {
     file(serverFile('relais'), clusterServerConf(node.name), server.place),
     // Debian's page would answer for unknown names. The link is not removed but made empty, because a later installation would create it again.
     link(defaultSite, '/dev/null', server.place),
+    ...unknownNamesElements(context, nginx, unknownNames),
     ...siteElements(
       context,
       nginx,
@@ -72,9 +74,24 @@ const plainFiles = (context: ServerContext): readonly PlainFile[] => [
     (site) => siteConf(context.service, site, pemFile(nginx, context.service, 'site'), 'site'),
     (text, site) => ownSiteConf(asBrought(text), site, 'site'),
   ),
+  ...plainUnknownNames(context, nginx, unknownNames),
   { kind: 'gone', path: `${etc}/conf.d/relais{,-long-names,-visitors}.conf` },
   { kind: 'gone', path: defaultSite, target: '/dev/null' },
 ];
+
+/** nginx reads the headers of all requests with the buffers of its first server block. */
+const unknownNames: UnknownNames = ({ pem, hasIpv6, form }) => {
+  const ports = ['80', ...(pem === undefined ? [] : ['443 ssl http2'])];
+  const lines = [
+    `include ${serverFile(form)};`,
+    ...ports.flatMap((port) => [`listen ${port};`, ...(hasIpv6 ? [`listen [::]:${port};`] : [])]),
+    'server_name unknown.invalid;',
+    ...(pem === undefined ? [] : [`ssl_certificate ${pem};`, `ssl_certificate_key ${pem};`]),
+    'large_client_header_buffers 4 32k;',
+    'return 404;',
+  ];
+  return `server {\n${lines.map((line) => `    ${line}\n`).join('')}}`;
+};
 
 /**
  * nginx's usual bucket of 64 bytes holds a name of 46. It refuses a second setting, so there is none without need, and none for a `conf:`,

@@ -1,6 +1,8 @@
 /** Adds relais's lines to the admin's own nginx configuration of a site. */
+import type { SiteConfig } from '../../../config/site-config.ts';
 import { type Mark, nginxBehind } from '../../current/marks.ts';
 import type { Form } from '../../plain-server.ts';
+import { phpQueueOf, phpSocketOf, sharedSockets } from '../../site-users/names.ts';
 import { type Limited, nginxCount, nginxLimit } from '../../visitors/servers.ts';
 import { type Block, blocksNamed, isBlock, readBlocks, type Statement } from './blocks.ts';
 
@@ -39,7 +41,7 @@ const phpIsHidden = (form: Form): string => `if ($uri ~ "\\.ph(p|tml)$") { set $
  */
 export const ownSiteConf = (
   text: string,
-  site: Limited,
+  site: OwnSite,
   form: Form = 'relais',
   marksOf: (hasProgram: boolean) => readonly Mark[] = () => [],
 ): string =>
@@ -47,9 +49,18 @@ export const ownSiteConf = (
     .flatMap((server) => [
       ...forAnyServer(server, form, nginxBehind(marksOf(runsPrograms(server)))),
       ...(form === 'relais' ? forCluster(server, site) : []),
+      ...(site.user === undefined || site.isAlone || text.includes('disable_symlinks')
+        ? []
+        : [{ at: server.start, text: ownLinksOnly }]),
     ])
     .toSorted((one, other) => other.at - one.at)
-    .reduce((done, { at, text: added }) => `${done.slice(0, at)} ${added}${done.slice(at)}`, text);
+    .reduce((done, { at, text: added }) => `${done.slice(0, at)} ${added}${done.slice(at)}`, text)
+    .replaceAll(sharedSockets, (socket) => (site.user === undefined ? socket : phpSocketOf(site)));
+
+type OwnSite = Limited & Pick<SiteConfig, 'user' | 'isAlone'>;
+
+/** nginx can read the files of all sites. */
+const ownLinksOnly = 'disable_symlinks if_not_owner from=$document_root;';
 
 interface Insertion {
   readonly at: number;
@@ -77,7 +88,7 @@ const forAnyServer = (server: Block, form: Form, behind: readonly string[]): rea
   ...blocksWith('alias', server).map(({ start }) => ({ at: start, text: refuseHiddenPath(form) })),
 ];
 
-const forCluster = (server: Block, site: Limited): readonly Insertion[] => [
+const forCluster = (server: Block, site: OwnSite): readonly Insertion[] => [
   // A location with its own headers ignores those of the server block.
   ...blocksWith('add_header', server).map((block) => ({ at: block.start, text: `include ${headerFile};` })),
   ...blocksWith('access_log', { ...server, statements: [server] })
@@ -85,17 +96,19 @@ const forCluster = (server: Block, site: Limited): readonly Insertion[] => [
     .map(({ start }) => ({ at: start, text: nginxCount })),
   ...blocksWith('fastcgi_pass', server)
     .filter((block) => isLocation(block) && usesDebiansPool(block))
-    .flatMap(({ start }) => nginxLimit(site, 'php').map((line) => ({ at: start, text: line }))),
+    .flatMap(({ start }) => nginxLimit(site, phpQueueOf(site)).map((line) => ({ at: start, text: line }))),
 ];
 
 /** Returns the admin's original text. */
 export const asBrought = (text: string): string =>
-  [phpIsHidden('relais'), refuseHidden('relais'), refuseHiddenPath('relais'), nginxCount].reduce(
+  [phpIsHidden('relais'), refuseHidden('relais'), refuseHiddenPath('relais'), nginxCount, ownLinksOnly].reduce(
     (written, added) => written.replaceAll(` ${added}`, ''),
-    text.replaceAll(
-      / (include \/etc\/nginx\/relais\/(server|header)\.conf|client_max_body_size 1g);| if \(-e \$relais_(queue-php|behind\/\w+)\) \{[^}]*\}/g,
-      '',
-    ),
+    text
+      .replaceAll(/\/run\/site-php\/[\w.-]+\.sock/g, '/run/php/php-fpm.sock')
+      .replaceAll(
+        / (include \/etc\/nginx\/relais\/(server|header)\.conf|client_max_body_size 1g);| if \(-e \$relais_(queue-php[\w.-]*|behind\/\w+)\) \{[^}]*\}/g,
+        '',
+      ),
   );
 
 /** The header with the name of the node, for locations with their own headers. */

@@ -50,6 +50,7 @@ class Isolation:
         self.attempt("volumes", lambda: volumes.keep_closed(settings["stacks"], settings["volumes"]))
         self.keep_memory()
         if is_due:
+            self.attempt("memory limit", self.memory.keep_limit)
             self.attempt("PHP", lambda: volumes.hide_from_php(settings["php"], settings["hidden"]))
             self.servers.ask(settings["connections"])
         rules = connections.rules_for(settings["connections"], self.servers.allowed)

@@ -1,7 +1,7 @@
 """Made by relais: when memory runs out, the kernel kills in the stack that has taken too much. For isolation.py.
 
-By itself it kills the largest process, so many small workers of one stack would cost another one its server. No limit
-is set: nothing is killed while the node has memory.
+By itself it kills the largest process, so many small workers of one stack would cost another one its server. No stack
+has a share: one limit for all of them leaves the memory that the database and the cluster need.
 """
 
 import glob
@@ -10,21 +10,36 @@ import re
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 
+from relais_stacks.programs import run
 from relais_stacks.running import read_text
 
 PROC, RUN = "/proc", "/run/relais-stacks"
 # proc_pid_oom_score_adj(5). Any value but this one and 0 is from compose.yaml, and stays.
 FIRST = "999"
+# Debian, the cluster, the web server and the copies of files, as in src/subjects/sizes/fit.ts.
+SYSTEM_KB = 640 * 1024
+SIZES = "/var/lib/relais/sizes"
 
 
 class Memory:
     def __init__(self) -> None:
         # None until the marks of an earlier process are gone.
         self.marked: str | None = None
+        self.limit_kb = 0
+
+    def keep_limit(self) -> None:
+        """container.py puts all containers into this slice. They may always have half of the machine."""
+        buffers_kb = 1024 * sum(map(int, re.findall(r"(?m)^(?:database|buffers) (\d+)$", read_text(SIZES))))
+        total_kb = read_memory()["MemTotal"]
+        limit_kb = max(total_kb // 2, total_kb - SYSTEM_KB - buffers_kb)
+        if limit_kb != self.limit_kb:
+            run("systemctl", "set-property", "--runtime", "stacks.slice", f"MemoryMax={limit_kb}K")
+            self.limit_kb = limit_kb
 
     def keep(self, stacks: Collection[str]) -> None:
-        kb = {name: int(value) for name, value in re.findall(r"(Mem\w+): +(\d+)", read_text(f"{PROC}/meminfo"))}
-        is_short = kb["MemAvailable"] < kb["MemTotal"] / 4
+        kb = read_memory()
+        # The limit is reached while the node still has the rest.
+        is_short = kb["MemAvailable"] < kb["MemTotal"] / 4 + (self.limit_kb and kb["MemTotal"] - self.limit_kb)
         if not is_short and self.marked == "":
             return
         processes = find_processes()
@@ -32,6 +47,10 @@ class Memory:
         # One part is for all that is no stack.
         self.marked = largest if is_short and used_kb > kb["MemTotal"] / (len(stacks) + 1) else ""
         mark(processes, self.marked)
+
+
+def read_memory() -> dict[str, int]:
+    return {name: int(value) for name, value in re.findall(r"(Mem\w+): +(\d+)", read_text(f"{PROC}/meminfo"))}
 
 
 def find_processes() -> dict[str, list[str]]:

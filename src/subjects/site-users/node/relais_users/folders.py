@@ -35,6 +35,8 @@ def set_access(settings: Settings, state: State) -> None:
     users = {site["user"] for site in settings["sites"]}
     wanted = {folder: _entries(users, 0) for folder in settings["hidden"]}
     for site in settings["sites"]:
+        for folder in site.get("served", []):
+            wanted[folder] = _entries(users - {site["user"]}, 0)
         readers = {SHARED, site["user"], state.runs_as[site["name"]]}
         for folder in site["closed"]:
             wanted[folder] = {**_entries(readers, READ_AND_ENTER), OTHERS: 0}

@@ -11,6 +11,35 @@ PATIENCE_S = 30
 # Galera refuses a statement while a backup ends on this node, or while the node rejoins after a stall.
 NOT_NOW = re.compile(r"\bERROR (1047|1205|1213) ")
 
+# REASSIGN OWNED leaves out: rights on the objects of others, default privileges, memberships, and the role's settings.
+_COPY_RIGHTS = r"""
+SELECT format('GRANT %s%s ON %s TO %s%s', privilege_type, columns, object, {user},
+    CASE WHEN is_grantable THEN ' WITH GRANT OPTION' END)
+  FROM (SELECT relacl, relowner, '', 'TABLE ' || oid::regclass FROM pg_class
+    UNION ALL SELECT attacl, relowner, format(' (%I)', attname), 'TABLE ' || attrelid::regclass
+      FROM pg_attribute JOIN pg_class ON oid = attrelid WHERE NOT attisdropped
+    UNION ALL SELECT nspacl, nspowner, '', 'SCHEMA ' || oid::regnamespace FROM pg_namespace
+    UNION ALL SELECT proacl, proowner, '', 'ROUTINE ' || oid::regprocedure FROM pg_proc
+    UNION ALL SELECT typacl, typowner, '', 'TYPE ' || oid::regtype FROM pg_type
+    UNION ALL SELECT datacl, datdba, '', format('DATABASE %I', datname) FROM pg_database WHERE datname = current_catalog
+  ) AS objects (acl, owner, columns, object), aclexplode(acl) WHERE grantee = {former} AND owner <> grantee \gexec
+SELECT format('ALTER DEFAULT PRIVILEGES FOR ROLE %s%s GRANT %s ON %s TO %s',
+    CASE defaclrole WHEN {former} THEN {user} ELSE defaclrole::regrole END,
+    ' IN SCHEMA ' || nullif(defaclnamespace, 0)::regnamespace, privilege_type,
+    CASE defaclobjtype WHEN 'r' THEN 'TABLES' WHEN 'S' THEN 'SEQUENCES' WHEN 'f' THEN 'FUNCTIONS'
+      WHEN 'T' THEN 'TYPES' ELSE 'SCHEMAS' END,
+    CASE grantee WHEN 0 THEN 'PUBLIC' WHEN {former} THEN {user}::text ELSE grantee::regrole::text END)
+  FROM pg_default_acl, aclexplode(defaclacl) WHERE {former} IN (defaclrole, grantee) \gexec
+SELECT format('GRANT %s TO %s', roleid::regrole, {user}) FROM pg_auth_members JOIN pg_roles ON pg_roles.oid = roleid
+  WHERE member = {former} AND NOT rolcanlogin \gexec
+SELECT format('SELECT set_config(%L, %L, true); ALTER ROLE %s IN DATABASE %I SET %1$I FROM CURRENT;'
+    'SET search_path = pg_catalog; SET lock_timeout = 20000; RESET statement_timeout',
+    split_part(setting, '=', 1), substr(setting, strpos(setting, '=') + 1), {user}, current_catalog)
+  FROM pg_db_role_setting, unnest(setconfig) AS setting
+  WHERE setrole = {former} AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_catalog))
+    AND setting !~ '^(role|session_authorization)=' ORDER BY setdatabase \gexec
+"""
+
 
 def _checked(*names: str) -> None:
     for name in names:
@@ -45,6 +74,10 @@ class Mariadb:
     def grant(self, user: str, connections: int, _others: list[str]) -> None:
         """An account that exists keeps its way to log in. In a grant, _ stands for any character."""
         _checked(user)
+        hosts = self.sql(f"SELECT Host FROM mysql.user WHERE User = '{user}'").split()
+        if hosts and "localhost" not in hosts and user != SHARED:
+            # MariaDB takes the account with the most specific host, and tries no other.
+            raise Failed(f"MariaDB has the account {user}@{hosts[0]}, which would be locked out. Choose another user.")
         pattern = self.database.replace("_", "\\_")
         limit = f"WITH MAX_USER_CONNECTIONS {connections:d}" if connections else ""
         self.sql(f"""CREATE USER IF NOT EXISTS '{user}'@'localhost' IDENTIFIED VIA unix_socket;
@@ -113,12 +146,13 @@ class Postgresql:
 
     def _reassign(self, former: str, user: str, then: str) -> None:
         """REASSIGN OWNED also takes the role's other databases and its tablespaces. These return at once."""
-        role = f"""'"{former}"'::regrole"""
+        role, new_role = (f"""'"{name}"'::regrole""" for name in (former, user))
         self.sql(
             f"""BEGIN;
             CREATE TEMP TABLE kept AS
               SELECT 'DATABASE' AS kind, datname FROM pg_database WHERE datdba = {role} AND datname <> current_catalog
               UNION SELECT 'TABLESPACE', spcname FROM pg_tablespace WHERE spcowner = {role};
+            {_COPY_RIGHTS.format(former=role, user=new_role)}
             REASSIGN OWNED BY "{former}" TO "{user}";
             SELECT format('ALTER %s %I OWNER TO "{former}"', kind, datname) FROM pg_temp.kept \\gexec
             {then};

@@ -10,7 +10,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from relais_users.machine import SHARED, Failed, is_active, read_text, run, write_text
-from relais_users.pool_files import FINISH_S, SHARED_SOCKET, files_of, socket_of, unit_of
+from relais_users.pool_files import FINISH_S, INHERIT, INHERIT_TEXT, SHARED_SOCKET, files_of, socket_of, unit_of
 from relais_users.sessions import make_folder
 from relais_users.state import Site
 
@@ -35,6 +35,7 @@ def provide(pools: list[tuple[Site, str]]) -> None:
 def write_files(site: Site, user: str) -> bool:
     if user != SHARED:
         make_folder(site["pool"], user)
+    write_text(INHERIT, INHERIT_TEXT)
     Path(f"/etc/site-php/{site['pool']}.d").mkdir(parents=True, exist_ok=True)
     return sum(write_text(path, text) for path, text in files_of(site, user).items()) > 0
 

@@ -3,7 +3,7 @@
 import json
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
-from typing import TypedDict
+from typing import NotRequired, TypedDict
 
 from relais_users.machine import read_text, write_text
 
@@ -23,6 +23,7 @@ class Site(TypedDict):
     memoryMb: int
     written: list[str]
     closed: list[str]
+    served: NotRequired[list[str]]
 
 
 class Login(TypedDict):

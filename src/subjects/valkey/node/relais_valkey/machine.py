@@ -24,7 +24,6 @@ STACKS = "/etc/relais/valkeys"
 # For send_programs_to: they wait while another server takes over, and try again after a second.
 NOWHERE = 0
 
-FORGET_RULES = "table inet relais_valkey\ndelete table inet relais_valkey\n"
 WAIT_RULES = """table inet relais_valkey {
           chain wait {
             type filter hook output priority 0;
@@ -64,6 +63,7 @@ class Machine:
     # For the journal, and its name as a part of a hand-over.
     title: str = "Valkey"
     set_aside_program: str = "/usr/local/lib/relais/set-aside"
+    table: str = "relais_valkey"
     rules_seen_at: float = field(default=0, init=False)
 
     # ---- Servers ----
@@ -110,22 +110,26 @@ class Machine:
 
     def send_programs_to(self, port: int | None) -> None:
         """Redirects localhost:6379 to this port. None: to the node's own server."""
-        rules = FORGET_RULES
-        if port is not None:
-            rules += WAIT_RULES if port == NOWHERE else REDIRECT_RULES.replace("PORT", str(port))
-        if self.recall("writes-at") == rules and (port is None or self.has_rules()):
+        table = self.rules_for(port)
+        rules = f"table inet {self.table}\ndelete table inet {self.table}\n{table}"
+        if self.recall("writes-at") == rules and (not table or self.has_rules()):
             return
         subprocess.run(["nft", "-f", "-"], input=rules, text=True, stderr=subprocess.DEVNULL, check=False)
         self.remember("writes-at", rules)
         with suppress(OSError), self.connect(self.name) as own:
             own.end_clients()
 
+    def rules_for(self, port: int | None) -> str:
+        if port is None:
+            return ""
+        return WAIT_RULES if port == NOWHERE else REDIRECT_RULES.replace("PORT", str(port))
+
     def has_rules(self) -> bool:
         """A firewall that starts again deletes the rules of others. Looks once a second at most."""
         if time.monotonic() < self.rules_seen_at + 1:
             return True
         self.rules_seen_at = time.monotonic()
-        return confirms_table("relais_valkey") or succeeds("nft", "list", "table", "inet", "relais_valkey")
+        return confirms_table(self.table) or succeeds("nft", "list", "table", "inet", self.table)
 
     def report(self, cluster: Cluster, *, is_ready: bool) -> None:
         cluster.report(is_ready=is_ready)

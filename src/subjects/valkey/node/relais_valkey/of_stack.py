@@ -1,4 +1,4 @@
-"""The server of one stack. Its programs run only on the node with the address, and only while it accepts writes."""
+"""The server of one stack, whose programs run only where it accepts writes, or that of a site's account."""
 
 import glob
 import json
@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from .cluster import Cluster
-from .machine import STACKS, Machine
+from .machine import NOWHERE, STACKS, Machine
 from .server_settings import read_settings
 
 # They come from compose.yaml, with the value that a server has without them.
@@ -33,6 +33,29 @@ class StackMachine(Machine):
                 own.ask("CONFIG", "SET", name, settings.get(name, default))
 
 
+@dataclass
+class SiteMachine(StackMachine):
+    account: str = ""
+
+    def send_programs_to(self, port: int | None) -> None:
+        """A site runs on every node."""
+        Machine.send_programs_to(self, port)
+
+    def rules_for(self, port: int | None) -> str:
+        """They come before those for the Valkey of the nodes."""
+        host, own = self.own
+        to = "drop" if port == NOWHERE else f"dnat ip to {host}:{port or own}"
+        return f"""table inet {self.table} {{
+          chain lead {{
+            type nat hook output priority -110;
+            meta skuid "{self.account}" ip daddr 127.0.0.1 tcp dport 6379 {to};
+          }}
+        }}"""
+
+    def follow_settings(self) -> None:
+        """It has none."""
+
+
 def stack_names() -> list[str]:
     return sorted(os.path.basename(path).removesuffix(".json") for path in glob.glob(f"{STACKS}/*.json"))
 
@@ -40,7 +63,7 @@ def stack_names() -> list[str]:
 def machine_of_stack(name: str) -> StackMachine:
     with open(f"{STACKS}/{name}.json") as file:
         settings = json.load(file)
-    return StackMachine(
+    machine = (SiteMachine if "account" in settings else StackMachine)(
         name=settings["own"],
         address=settings["address"],
         ports=settings["ports"],
@@ -50,4 +73,8 @@ def machine_of_stack(name: str) -> StackMachine:
         link_host=settings["host"],
         settings_file=f"{STACKS}/{name}.json",
         title=f"Valkey of {name}",
+        table=f"relais_valkey_{settings['host'].replace('.', '_')}",
     )
+    if isinstance(machine, SiteMachine):
+        machine.account = settings["account"]
+    return machine

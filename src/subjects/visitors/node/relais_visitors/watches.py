@@ -2,7 +2,9 @@
 
 import glob
 import os
+import socket
 import time
+from contextlib import suppress
 from typing import TypedDict
 
 from relais_visitors import sockets
@@ -12,6 +14,7 @@ from relais_visitors.queues import BURST_S, MOST_WAITING, PATIENCE_S, STOP_S, Qu
 
 PHP_SOCKET = "/run/php/php-fpm.sock"
 WEB_PORTS = (80, 443)
+FIRST_PAUSE_S = 0.04
 # A program is asked whether it is late when so many requests wait for it.
 SUSPECT = 10
 # A stack holds new connections to its port while its containers start. This file is empty when it has released them.
@@ -69,6 +72,8 @@ class PhpWatch(Watch):
         super().__init__(settings, front_ports, proxies)
         self.pool = settings["name"].partition("-")[2]
         self.status = Question((lambda: ask_site_workers(self.pool)) if self.pool else ask_workers)
+        # The queue at the last call for a worker, the time of that, and the pause until the next one.
+        self.called = (0, 0.0, FIRST_PAUSE_S)
 
     def answers(self, request: Request) -> bool:
         if self.pool:
@@ -77,6 +82,8 @@ class PhpWatch(Watch):
 
     def look(self, now: float) -> None:
         waiting = sockets.unix_queue(f"/run/site-php/{self.pool}.sock" if self.pool else os.path.realpath(PHP_SOCKET))
+        if self.pool:
+            self.call_worker(now, waiting)
         self.queue.look(now, waiting and waiting + self.in_front(), now if waiting else None)
         stands = self.queue.stood_s(now) >= BURST_S / 2
         if stands:
@@ -89,6 +96,19 @@ class PhpWatch(Watch):
             is_at_work = now - self.queue.answered_at < min(BURST_S, self.queue.stood_s(now) - BURST_S)
         self.is_crowded = is_at_work and self.queue.is_moving(now)
         self.is_blocked = is_at_work and not self.is_crowded
+
+    def call_worker(self, now: float, waiting: int) -> None:
+        """With pm = ondemand, php-fpm starts one worker for all requests that came at once, as after a move.
+
+        An empty connection starts another one. If it only lengthens the queue, all workers are in use.
+        """
+        before, at, pause_s = self.called
+        if not waiting:
+            self.called = (0, now, FIRST_PAUSE_S)
+        elif now - at >= pause_s:
+            self.called = (waiting, now, 2 * pause_s if 0 < before < waiting else pause_s)
+            with suppress(OSError), socket.socket(socket.AF_UNIX, socket.SOCK_STREAM | socket.SOCK_NONBLOCK) as php:
+                php.connect(f"/run/site-php/{self.pool}.sock")
 
     def workers(self) -> Workers | None:
         return self.status.answer
