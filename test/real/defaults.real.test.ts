@@ -180,11 +180,12 @@ services:
       ['one', 'two', 'third'].map((host) => on(host, 'ss -Htln | awk \'{ sub(/.*:/, "", $4); print $4 }\' | sort -u')),
     );
     const doors = listening.flatMap((ports, at) => ports.split('\n').map((port) => `${address(at)}:${port}`));
-    const open = async () => (await on('client', knock, ...doors)).split(' ').filter((door) => !/:(22|80)$/.test(door));
+    const open = async () => (await on('client', knock, ...doors)).split(' ').filter((door) => !door.endsWith(':80'));
+    const ssh = [0, 1, 2].map((at) => `${address(at)}:22`);
     expect(doors).toEqual(expect.arrayContaining([`${address(0)}:8008`, `${address(1)}:4567`, `${address(2)}:5403`]));
-    expect(await open()).toEqual([]);
+    expect(await open()).toEqual(ssh);
     for (const host of ['one', 'two', 'third']) await on(host, 'nft flush ruleset');
-    await vi.waitFor(async () => expect(await open()).toEqual([]), { timeout: 10_000 });
+    await vi.waitFor(async () => expect(await open()).toEqual(ssh), { timeout: 10_000 });
     await on('third', 'systemctl stop relais-ports');
     expect(await open()).toContain(`${address(2)}:5403`);
     await on('third', 'systemctl start relais-ports');

@@ -64,11 +64,15 @@ const elementsOf = (
   ];
 };
 
+/** The backups arrive by ssh, whose port is the admin's too. */
 export const closedOnArbiter = (
-  { cluster }: ClusterConfig,
+  { cluster, backups }: ClusterConfig,
   openings: readonly Opening[],
   about: { node: string; origin: Place },
-) => elementsOf(`cluster-${cluster}`, rulesOf(openings), about);
+) => {
+  const ssh = backups?.store.kind === 'arbiter' ? String(backups.store.port) : undefined;
+  return elementsOf(`cluster-${cluster}`, rulesOf(openings.filter(({ ports }) => ports !== ssh)), about);
+};
 
 export const closedOnNode = (
   config: ClusterConfig,

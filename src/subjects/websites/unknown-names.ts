@@ -24,7 +24,7 @@ export const defaultSiteOf = (services: readonly Served[]): SiteConfig | undefin
 };
 
 /** It comes before the link of the first site. As in the files of wildcards, ~ shows that it is no site. */
-export const unknownNamesFile = (folder: string, form: Form): string =>
+const unknownNamesFile = (folder: string, form: Form): string =>
   `${folder}/sites-available/${form}--unknown~names.conf`;
 
 const linkOf = (folder: string, form: Form) => ({

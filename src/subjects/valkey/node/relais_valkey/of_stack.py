@@ -63,7 +63,8 @@ def stack_names() -> list[str]:
 def machine_of_stack(name: str) -> StackMachine:
     with open(f"{STACKS}/{name}.json") as file:
         settings = json.load(file)
-    machine = (SiteMachine if "account" in settings else StackMachine)(
+    kind: type[StackMachine] = SiteMachine if "account" in settings else StackMachine
+    machine = kind(
         name=settings["own"],
         address=settings["address"],
         ports=settings["ports"],
