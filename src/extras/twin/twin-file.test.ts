@@ -3,6 +3,7 @@ import { readConfig } from '../../config/read-config.ts';
 import { valuesOf } from '../../facts/fact.ts';
 import { desiredState } from '../../plan/desired.ts';
 import { withoutContent } from '../../subjects/service-kind.ts';
+import { ownedSites } from '../../subjects/site-users/names.ts';
 import { copyPlan } from './copy/copy-plan.ts';
 import { needsOfTwin, whyNoRoom } from './copy/room.ts';
 import { movedFolders, unreplicatedSessions } from './moved-folders.ts';
@@ -313,4 +314,30 @@ it('gives a replaced machine the user of a site with the mark by which the apply
     'group:shop:995',
     'user:shop:85107:shop:/var/lib/site-users/shop:/usr/sbin/nologin:0700:web site',
   ]);
+});
+
+it('gives PHP sites their own accounts, unless something else of www-data works in their folders', () => {
+  const site = (name: string): readonly string[] => [
+    ...['site', 'nginx', `/etc/nginx/sites-enabled/${name}`],
+    encoded(`server { listen 80; server_name ${name}.test; root /var/www/${name};
+  location ~ [.]php$ { include snippets/fastcgi-php.conf; fastcgi_pass unix:/run/php/php8.4-fpm.sock; } }`),
+  ];
+  const sitesOf = (jobs: readonly (readonly string[])[]) => {
+    const server = serverOf({
+      machine: [['system', 'my-server', 'Debian GNU/Linux 13 (trixie)', 'debian', '13', 'x86_64']],
+      web: [['server', 'nginx', '1.26.3', 'active'], site('shop'), site('blog')],
+      php: [
+        ['runs', '8.4', 'fpm', 'active'],
+        ['pool', '8.4', 'www', 'www-data', '/run/php/php8.4-fpm.sock', '/var/lib/php/sessions'],
+      ],
+      folders: [['folder', '/var/www/shop/uploads', 'www-data', 'www-data', '0755', '3', '900', '1', '1']],
+      accounts: [['user', 'www-data', '33', '33', '/var/www', '/usr/sbin/nologin', 'none']],
+      jobs,
+    });
+    const { config, diagnostics } = readConfig(twinFile(server, findOnlyOnce(server), wishes).text, 'relais.yaml');
+    expect(diagnostics.filter(({ severity }) => severity === 'error')).toEqual([]);
+    return ownedSites(config ?? { services: [] }).map(({ user }) => user);
+  };
+  expect(sitesOf([]).toSorted()).toEqual(['site_blog_test', 'site_shop_test']);
+  expect(sitesOf([['job', '/etc/cron.d/shop', 'www-data', '@daily', 'php /var/www/shop/cron.php', '']])).toEqual([]);
 });

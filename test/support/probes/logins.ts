@@ -1,9 +1,9 @@
 /** Probe for PHP's sessions: visitors log in, change their basket, and log out. */
 import { copiedWithinMs, linesOn, makeText, type Probe, pageOf, textValue } from './probe.ts';
 
-/** An empty file is no login: PHP itself makes one for each unknown visitor. */
+/** An empty file is no login: PHP itself makes one for each unknown visitor. A site that has got its own account no longer reads the shared folder. */
 const list = `import glob
-for path in glob.glob("/var/lib/php/sessions/**/sess_probe*", recursive=True):
+for path in glob.glob("/var/lib/php/sessions/*/sess_probe*") or glob.glob("/var/lib/php/sessions/sess_probe*"):
     try:
         with open(path, "rb") as file:
             print(path.partition("sess_probe")[2], repr(file.read())[2:-1])

@@ -10,7 +10,13 @@ NO_SUCH_OBJECT = 105
 
 def read_attribute(name: str) -> dict[str, str]:
     """Returns the value on each node that has one."""
-    output = run("attrd_updater", "--query", "--all", "--name", name, codes=(0, NO_SUCH_OBJECT))
+    try:
+        output = run("attrd_updater", "--query", "--all", "--name", name, codes=(0, NO_SUCH_OBJECT))
+    except OSError as error:
+        # Debian 12 says it with another exit code.
+        if "attribute does not exist" in str(error):
+            return {}
+        raise
     return dict(re.findall(r'host="([^"]+)".* value="([^"]+)"', output))
 
 
