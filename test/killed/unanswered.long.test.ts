@@ -4,6 +4,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import type { Command, CommandResult } from '../../src/command/command.ts';
+import { secret } from '../../src/command/secret.ts';
 import type { ClusterConfig } from '../../src/config/cluster-config.ts';
 import { arbiterHost } from '../../src/config/cluster-config.ts';
 import { readConfig } from '../../src/config/read-config.ts';
@@ -147,9 +148,10 @@ describe('a question that fails', () => {
   it.each(cases)(
     'leads to no other plan: %s',
     async (_, text, data) => {
-      const { config, diagnostics } = readConfig(text, 'relais.yaml');
-      if (config === undefined)
+      const { config: read, diagnostics } = readConfig(text, 'relais.yaml');
+      if (read?.backups === undefined)
         throw new Error(renderDiagnostics(diagnostics, { sourceOf: () => text, colour: false }));
+      const config = { ...read, backups: { ...read.backups, password: secret('of the backups') } };
       const desired = desiredState(config, { ...withoutContent, digestOf: () => 'ab'.repeat(32) });
       const whole = await planned(config, desired, data);
       expect(whole.plan).toContain('one/');
