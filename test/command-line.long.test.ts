@@ -137,12 +137,13 @@ volumes: { media: }
         ['What will this address serve?', '\x1b[B'.repeat(3)],
         ['Domain name of the site', 'www.example.test'],
         ['Path of its compose file', './compose.yaml'],
+        ['Who gets an alert', 'admin@example.test'],
       ],
     );
     expect(exitCode, text).toBe(0);
-    expect(readFileSync(path.join(cwd, 'relais.yaml'), 'utf8')).toContain(
-      'www.example.test: { compose: { file: ./compose.yaml, overlap: yes } }',
-    );
+    const written = readFileSync(path.join(cwd, 'relais.yaml'), 'utf8');
+    expect(written).toContain('www.example.test: { compose: { file: ./compose.yaml, overlap: yes } }');
+    expect(written).toContain('\nnotify: [ { mail: admin@example.test } ]');
     expect(await relais('check', '--offline')).toMatchObject({
       code: 0,
       err: expect.stringMatching(/containers also wait for their start.\nAfter the loss of a place/),

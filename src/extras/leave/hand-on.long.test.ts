@@ -119,7 +119,7 @@ arbiter: 192.0.2.13\n`,
   const lines = files.flatMap((file) =>
     file.kind === 'text' ? file.content.split('\n').map((line) => `${file.path}: ${line}`) : [],
   );
-  const needsRelais = /(?<!\/srv|\/backups|challenge)\/relais[/-]|[$]relais_|Relais-|Retry-After/;
+  const needsRelais = /(?<!\/srv|\/backups|challenge)\/relais(?!-valkeys)[/-]|[$]relais_|Relais-|Retry-After/;
   expect(lines.filter((line) => needsRelais.test(line))).toEqual([]);
   expect(await handOn()).toMatchObject({ status: 0, stderr: '' });
   const folder = `/etc/${server.replace('apache', 'apache2')}`;
@@ -159,9 +159,11 @@ it('gives the sites, their certificates and a program’s environment other name
       "site/shop.pem",
       "site/shop.pem.line",
       "sites-available",
+      "sites-available/site--unknown~names.conf",
       "sites-available/site-old.example.org.conf",
       "sites-available/site-relais.example.org.conf",
       "sites-enabled",
+      "sites-enabled/000-0-site--unknown~names.conf",
       "sites-enabled/000-0-site-relais.example.org.conf",
       "sites-enabled/site-old.example.org.conf",
     ]
@@ -190,7 +192,11 @@ it('gives the sites, their certificates and a program’s environment other name
             CGIPassAuth On
         </Directory>
         <FilesMatch "\\.ph(?:p|tml)$">
-            SetHandler "proxy:unix:/run/php/php-fpm.sock|fcgi://localhost"
+            SetHandler "proxy:unix:/run/site-php/relais.example.org.sock|fcgi://relais.example.org"
+        </FilesMatch>
+        AddHandler "proxy:unix:/run/site-php/relais.example.org.sock|fcgi://relais.example.org" .php .phtml
+        <FilesMatch "\\.ph(?:ar|p|tml)$">
+            SetHandler "proxy:unix:/run/site-php/relais.example.org.sock|fcgi://relais.example.org"
         </FilesMatch>
         ErrorLog \${APACHE_LOG_DIR}/relais.example.org-error.log
         CustomLog \${APACHE_LOG_DIR}/relais.example.org-access.log combined
@@ -336,7 +342,7 @@ it('goes on running the jobs, by systemd alone', async () => {
     # Background processes belong to the run. systemd would kill them when the command ends.
     ExitType=cgroup
     ExecStart=/bin/sh -c "cd /srv/relais/relais.example.org/current || exit; php mail.php"
-    User=www-data
+    User=site_relais_example_org
     # An overloaded machine needs long before the command begins. The command itself has no limit.
     TimeoutStartSec=10min
     TimeoutStopSec=30

@@ -72,6 +72,7 @@ describe.skipIf(impossible !== undefined).each(tried)('a running server: $name',
       ['Which address should always', '\u001B[B'],
       ['A free address', floating.ip],
       ['a third Debian', `${network}.13`],
+      ['Who gets an alert', ''],
     ]);
     process.stderr.write(`${name}: relais ${command.join(' ')}\n${session.text}\n`);
     const minutes = (session.elapsedMs / 60_000).toFixed(1);
