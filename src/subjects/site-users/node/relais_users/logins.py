@@ -1,5 +1,6 @@
 """A site's login to its database: by its account on the node, without a password. Each node runs these statements."""
 
+import os
 import re
 import time
 from contextlib import suppress
@@ -133,6 +134,12 @@ class Postgresql:
               WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '{self.database}') \\gexec""")
         for former in filter(self.has_role, others):
             self._reassign(former, user, f'REVOKE "{former}" FROM "{user}"; GRANT "{user}" TO "{former}"')
+        # After `give_back`, the site's earlier account is still the owner, and www-data its member.
+        owner = self.sql(f"""SELECT rolname FROM pg_database JOIN pg_roles ON pg_roles.oid = datdba
+            WHERE datname = '{self.database}' AND rolname <> '{user}' AND datdba IN
+              (SELECT roleid FROM pg_auth_members WHERE member = to_regrole('"{SHARED}"'))""")
+        if owner and os.path.isdir(f"/var/lib/site-users/{owner}"):
+            self._reassign(owner, user, "")
 
     def revoke(self, former: str, user: str) -> None:
         if self.has_role(former):
