@@ -44,7 +44,7 @@ describe.skipIf(impossible !== undefined)('the front of a site', { timeout: 600_
       );
       expect(await visit(`https://${locked}/`, '-A', 'relais')).toContain('[401]');
       expect(await byProxy(`http://${locked}/`, '-A', 'relais', ...forwarded('127.0.0.1'))).toContain('[401]');
-      expect(await visit(`https://${locked}/`, '-u', 'anna:first')).toContain('[200]');
+      expect(await visit(`https://${locked}/`, '-iu', 'anna:first')).toMatch(/^cache-control: private.*\[200\]/ims);
     };
 
     it('believes only the proxy, serves wildcards, and asks for the password', async () => {

@@ -10,7 +10,6 @@ MW_CONFIG_FILE=$PWD/LocalSettings.php php /usr/share/mediawiki/maintenance/insta
   --dbserver localhost --dbname mediawiki --dbuser "$USER" --dbpass '' "$SITE" Admin
 
 mkdir -p images
-cp /var/lib/mediawiki/images/.htaccess images/
 cat >>LocalSettings.php <<'PHP'
 $wgEnableUploads = true;
 $wgArticlePath = '/index.php/$1';

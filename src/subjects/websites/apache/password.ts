@@ -36,6 +36,8 @@ export const withPassword = (
       '/',
       section('If', `"${exempt.map((each) => `!(${each})`).join(' && ') || 'true'}"`, nested(password, 4)),
     ),
+    // A CDN would serve its copy without the password.
+    'Header always merge Cache-Control private',
     // An application would take it for a wrong login of its own.
     ...(site.proxy === undefined ? [] : ['RequestHeader unset Authorization']),
   ];

@@ -62,6 +62,10 @@ export const frontLines = (service: Served, site: SiteConfig, form: Form): reado
   ...(site.basicAuth === undefined ? [] : passwordLines(service, site, form)),
 ];
 
+/** A CDN would serve its copy without the password. A location with headers of its own has to repeat this. */
+export const notShared = ({ basicAuth }: SiteConfig): readonly string[] =>
+  basicAuth === undefined ? [] : ['add_header Cache-Control private always;'];
+
 /** Every location inherits them. The answer to ACME comes earlier. */
 const passwordLines = (service: Served, site: SiteConfig, form: Form): readonly string[] => {
   const { from, line } = healthRequest(service, site);
@@ -75,6 +79,7 @@ const passwordLines = (service: Served, site: SiteConfig, form: Form): readonly 
     'satisfy all;',
     `auth_basic $${form}_realm;`,
     `auth_basic_user_file ${usersFile('/etc/nginx', site, form)};`,
+    ...notShared(site),
     // An application would take it for a wrong login of its own.
     ...withoutHeaders(site, ['Authorization']),
   ];

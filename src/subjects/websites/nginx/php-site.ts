@@ -4,7 +4,7 @@ import { notSetUpText, openMark, type PackagedProgram, programFolder } from '../
 import type { Form } from '../../plain-server.ts';
 import { phpSocketOf } from '../../site-users/names.ts';
 import { slowestAnswerS } from '../sites.ts';
-import { phpParameters } from './front.ts';
+import { notShared, phpParameters } from './front.ts';
 import { refuseHiddenInServer } from './own-site.ts';
 import { ifStream, jumpTo } from './streams.ts';
 
@@ -56,6 +56,7 @@ export const programLines = (
       : location(`^~ /${written}/`, [
           `root ${programFolder(name)};`,
           'add_header X-Content-Type-Options nosniff;',
+          ...notShared(site),
           ...location(String.raw`~ /\.(?!well-known/)`, ['return 404;']),
           ...phpLocation(site, limit, environment),
           ...(site.user === undefined ? [] : ownLinksOnly(program)),
