@@ -233,8 +233,17 @@ ${hasWordPress ? '        blog.test: { program: wordpress }\n' : ''}`,
       expect(exitCode, stderr).toBe(0);
       expect(readFileSync(path.join(folder, 'relais.yaml'), 'utf8')).toContain('# in the cellar');
       await relais('plan', '--detailed-exitcode');
-      await vi.waitFor(async () => expect(await status()).toMatchObject({ verdict: 'green' }), patiently(180_000));
     }, 3_600_000);
+
+    it('starts its jobs only when the admin says so', async () => {
+      const warnings = async () =>
+        (await status()).findings.filter(({ severity }) => severity !== 'note').map(({ code }) => code);
+      await vi.waitFor(async () => expect(await warnings()).toEqual(['status/jobs-paused']), patiently(180_000));
+      const file = path.join(folder, 'relais.yaml');
+      writeFileSync(file, readFileSync(file, 'utf8').replace(/^pause-jobs:.*\n/m, ''));
+      await relais('apply', '--yes');
+      await vi.waitFor(async () => expect(await status()).toMatchObject({ verdict: 'green' }), patiently(180_000));
+    }, 900_000);
 
     it('has all rows and files on both nodes, but for the last minute', async () => {
       for (const { name } of nodes) {

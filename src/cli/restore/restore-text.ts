@@ -17,9 +17,6 @@ import { elapsed } from '../phrases.ts';
 export const whatComesBack = (prepared: Prepared): string => {
   const { config, found, machines, access, rewritten, file } = prepared;
   const { about } = found;
-  const again = config.services.flatMap(({ name, jobs = [], workers = [] }) =>
-    [...jobs, ...workers].map((each) => `${name}:${each.name}`),
-  );
   return lines([
     ...momentRows(found, access, machines[0]),
     row('nodes', config.nodes.map(({ name, address }) => `${name} ${address}`).join(', ')),
@@ -29,11 +26,6 @@ export const whatComesBack = (prepared: Prepared): string => {
     row('writes', `${file}, with the sites next to it`),
     ...lastRows(found),
     ...rewritten.notes,
-    ...(again.length === 0
-      ? []
-      : [
-          `These jobs and workers run again, and may repeat mails or payments from after that moment: ${again.join(', ')}.`,
-        ]),
     ...(isRehearsal(prepared.run)
       ? aboutRehearsal
       : [`The old nodes (${about.settings.nodes.join(', ')}) do not answer. They must never start again as they are.`]),

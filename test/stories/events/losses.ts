@@ -1,5 +1,5 @@
 /** Losses after which the admin types one command of the manual. */
-import { copyFileSync, rmSync } from 'node:fs';
+import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect } from 'vitest';
 import { runRelais } from '../../real/run-relais.ts';
@@ -73,5 +73,10 @@ export const fire: StoryEvent = {
     const restore = ['restore', '--from', store, network.web1, network.web2, '--folder', folder, '--yes'];
     const { exitCode, stderr } = await runRelais(folderOf(site), restore);
     expect(exitCode, stderr).toBe(0);
+    const file = path.join(folder, 'relais.yaml');
+    const paused = readFileSync(file, 'utf8');
+    if (!paused.includes('pause-jobs:')) return;
+    writeFileSync(file, paused.replace(/^pause-jobs:.*\n/m, ''));
+    await scene.admin.relais('apply', '--yes');
   },
 };
