@@ -37,8 +37,8 @@ export const settingsOf = (config: ClusterConfig, allWorkers: number, served: Se
     })),
     logins: config.services.flatMap(loginsOf).map((login) => ({
       ...login,
-      // Some requests open a second one. The last three are for the admin's commands.
-      connections: Math.ceil(1.5 * workersOf(login.user)) + countOf(commands, login.user) + 3,
+      // Some requests open a second one. Three are for the admin's commands. A job may start many processes, as Cacti's does.
+      connections: Math.max(30, Math.ceil(1.5 * workersOf(login.user)) + countOf(commands, login.user) + 3),
     })),
     hidden: hiddenFolders(config),
   };

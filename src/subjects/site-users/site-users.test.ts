@@ -75,7 +75,7 @@ describe('user: of a site', () => {
     const config = configOf(fileWith({ shop: withDatabase, blog: `${php}, user: www-data, database: blog`, more }));
     expect(settingsOf(config, 16)).toMatchObject({
       sites: [{ workers: 8, closed: ['/srv/relais/shop.test', '/srv/invoices'] }],
-      logins: [{ engine: 'mariadb', database: 'shop', user: 'shop', connections: 15 }],
+      logins: [{ engine: 'mariadb', database: 'shop', user: 'shop', connections: 30 }],
       hidden: ['/srv/relais/blog.test', '/var/log/nginx'],
     });
     expect(config.services[0]?.databases).toMatchObject([{ names: ['shop', 'blog'], owned: ['shop'] }]);

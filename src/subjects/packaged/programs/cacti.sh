@@ -7,6 +7,8 @@ mkdir -p log cache/boost cache/realtime cache/spikekill
 # Tables in memory would be empty on the other node.
 sed 's/ENGINE=MEMORY/ENGINE=InnoDB/I' /usr/share/cacti/conf_templates/cacti.sql | sql
 sql <<SQL
+-- Its example would scan 192.168.1.0/24 each day.
+UPDATE automation_networks SET enabled = '';
 UPDATE user_auth SET password = '$(password_hash)', must_change_password = '' WHERE id = 1;
 UPDATE version SET cacti = '$(cat /usr/share/cacti/site/include/cacti_version)';
 REPLACE INTO settings VALUES ('rrdtool_version', '$(rrdtool --version | sed -n '1s/^RRDtool \([0-9.]*\).*/\1/p')');

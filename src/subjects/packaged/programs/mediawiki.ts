@@ -17,15 +17,15 @@ export const mediawiki: PackagedProgram = {
   ],
   healthPath: '/api.php?action=query&meta=siteinfo&format=json',
   files: (url) => ({
-    '/etc/mediawiki/LocalSettings.php': `${phpHead}// Debian's folders for the cache and the logs belong to www-data.
-if (is_dir($home = '/var/lib/site-users/' . ${phpAccount})) {
-    $wgCacheDirectory = $home;
-    $wgDBerrorLog = "$home/exception.log";
-    $wgDebugLogGroups = ['exception' => $wgDBerrorLog, 'fatal' => $wgDBerrorLog];
-}
-// Your own settings belong into ${folder}/LocalSettings.php.
+    '/etc/mediawiki/LocalSettings.php': `${phpHead}// Your own settings belong into ${folder}/LocalSettings.php.
 require '${folder}/LocalSettings.php';
 if ($wgDBpassword === '') $wgDBuser = ${phpAccount};
+// Debian's folders for the cache and the logs belong to www-data.
+if (is_dir($home = '/var/lib/site-users/' . ${phpAccount})) {
+    if ($wgCacheDirectory === '/var/cache/mediawiki') $wgCacheDirectory = $home;
+    foreach (['exception', 'fatal'] as $log) $wgDebugLogGroups[$log] = "$home/exception.log";
+    $wgDBerrorLog = "$home/exception.log";
+}
 $wgServer = '${url}';
 $wgUploadDirectory = '${folder}/images';
 // A job of relais does this work, on one node.
