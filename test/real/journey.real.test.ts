@@ -56,7 +56,11 @@ describe.skipIf(impossible !== undefined)('from bare hosts to a cluster that liv
     writeFileSync(page, `${project.page}<p>Changed.`);
     const file = path.join(project.folder, 'relais.yaml');
     const yaml = readFileSync(file, 'utf8');
-    writeFileSync(file, `${yaml}        other.test: { root: ./site, php: yes }\n`);
+    // Next to a second site, the first one has to name what is its own.
+    const named = yaml
+      .replace(/sync: \[(.*)\]/, `sync: [{ folder: $1, site: ${project.site} }]`)
+      .replace('php: yes', `$&, database: ${databaseName}, default: yes`);
+    writeFileSync(file, `${named}        other.test: { root: ./site, php: yes }\n`);
     await expectServedWhile(project.ip, async () => {
       await relais('apply', '--output', 'plain');
     });

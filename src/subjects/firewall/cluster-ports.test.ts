@@ -24,6 +24,7 @@ services:
     [...nodes.values()].map((elements) =>
       [...elements.values()]
         .flatMap((each) => (each.kind === 'file' && each.path.startsWith('/etc/relais/ports/') ? each.content : []))
+        .filter((rules) => typeof rules === 'string')
         .flatMap((rules) => [...rules.matchAll(/closed tcp dport (\d+)/g)].map(([, port]) => Number(port))),
     ),
   );
