@@ -31,6 +31,8 @@ describe.skipIf(impossible !== undefined)('from bare hosts to a cluster that liv
   beforeAll(() => {
     project = siteWithData(lab(), {
       probes,
+      // The story of CI has them.
+      top: ['backups: none'],
       service: ['prefer: one', `database: { engine: mariadb, names: [${databaseName}] }`],
     });
   });
