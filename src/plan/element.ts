@@ -213,6 +213,8 @@ export interface Opening {
   readonly ports: string;
   /** Only from these addresses. Empty: from anywhere. */
   readonly from: readonly string[];
+  /** Others than the cluster use this port too, as the admin uses ssh. So it is never closed. */
+  readonly isShared?: true;
 }
 
 /** A time service keeps the clock. */

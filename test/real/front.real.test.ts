@@ -44,6 +44,8 @@ describe.skipIf(impossible !== undefined)('the front of a site', { timeout: 600_
       );
       expect(await visit(`https://${locked}/`, '-A', 'relais')).toContain('[401]');
       expect(await byProxy(`http://${locked}/`, '-A', 'relais', ...forwarded('127.0.0.1'))).toContain('[401]');
+      const asNeighbour = `runuser -u nobody -- curl -sk -A relais --connect-to ::127.0.0.1: -w ' [%{http_code}]' "$1"`;
+      expect(await on(lab().hosts[0]?.name ?? '', asNeighbour, `https://${locked}/`)).toContain('[401]');
       expect(await visit(`https://${locked}/`, '-iu', 'anna:first')).toMatch(/^cache-control: private.*\[200\]/ims);
     };
 

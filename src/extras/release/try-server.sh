@@ -13,6 +13,7 @@ echo "$found"
 set -f
 for page in $OCF_RESKEY_pages; do
   curl --silent --insecure --globoff --noproxy '*' --connect-to ::127.0.0.1: --max-time 30 --output /dev/null \
+    --netrc-optional --netrc-file /etc/relais/health.netrc \
     --user-agent relais --write-out '%{http_code} ' "$page"
   echo "$page"
 done

@@ -1,6 +1,7 @@
 /** `relais restore` for the backups of a single server: the new machine becomes a plain server again, and continues them. */
 
 import * as z from 'zod';
+import { command } from '../../command/command.ts';
 import { type Diagnostic, fault, isFault, warning } from '../../diagnostic/diagnostic.ts';
 import { ofMachine } from '../../facts/setup/of-machine.ts';
 import { printableLine } from '../../hosts/printable.ts';
@@ -30,7 +31,11 @@ export const isSingleServer = ({ file, about }: Found): boolean =>
 /** The new machine keeps its own firewall. */
 const ofFirewall = /^(ufw|firewalld|.*-persistent)$/;
 
-const startedSchema = z.object({ failed: z.array(z.string()), leftOut: z.array(z.string()) });
+const startedSchema = z.object({
+  failed: z.array(z.string()),
+  leftOut: z.array(z.string()),
+  paused: z.array(z.string()),
+});
 
 /** @returns what did not come back. @throws StepFailed */
 export const bringServerBack = async (
@@ -45,7 +50,7 @@ export const bringServerBack = async (
     order('begin', { files, database, secondDatabase, run, machines: [name] }),
   );
   const rehearses = isRehearsal(run);
-  if (rehearses) await step('switch cron off', stopCron);
+  await step('switch cron off', stopCron);
   const wanted = await bringPackages(
     host,
     about.packages.filter((each) => !ofFirewall.test(each)),
@@ -65,7 +70,10 @@ export const bringServerBack = async (
   const hasDocker = about.settings.folders.some(({ path }) => path === dockerFolders[0]?.path);
   if (hasDocker) await step("restore Docker's images, databases and containers", restoreDocker('restore'));
   await step('restore cron jobs', unitsOrder('jobs', { ofMachine: ofMachine.source, addresses, isFirst: true }));
-  const { failed, leftOut } = startedSchema.parse(lastLineOf(await step('start the programs', unitsOrder('start'))));
+  const started = await step('start the programs', unitsOrder('start', { pausesJobs: true }));
+  const { failed, leftOut, paused } = startedSchema.parse(lastLineOf(started));
+  if (!rehearses && !paused.includes('cron.service'))
+    await step('allow cron again', command('systemctl', 'unmask', 'cron.service'));
   if (hasDocker) await step('start the projects of Docker Compose', restoreDocker('start'));
   const server = await askServer(host, watched.signal);
   if (!rehearses) {
@@ -81,6 +89,12 @@ export const bringServerBack = async (
     ...(await leftWithOldMachine(host, server.packages.installed)),
     ...named(failed, fault, 'These units do not start', `See why, on ${name}: journalctl -u UNIT -n 20`),
     ...named(leftOut, warning, 'These units set up the network, and were not started', 'Adapt and enable them.'),
+    ...named(
+      paused,
+      warning,
+      'These are paused, because their jobs may repeat mails and payments from after the backup',
+      `Mark those as done in your application. Then type on ${name}: systemctl unmask cron && systemctl enable --now ${paused.join(' ')}`,
+    ),
     ...named(missing, warning, 'These packages could not be installed', 'Install them as on the old server.'),
   ];
 };

@@ -141,7 +141,9 @@ chmod 755 /usr/local/sbin/restic`,
       await Promise.all([vi.waitFor(() => on('shop', dump), patiently(120_000)), pass(40_000)]);
       await powerOff(lab(), 'shop');
     });
-    process.stdout.write(await readAll(...restore));
+    const [, resume = ''] = /Then type on \S+ (systemctl .*)/.exec(await readAll(...restore)) ?? [];
+    expect(await on('new', 'systemctl is-active cron || :')).toBe('inactive');
+    expect(await on('new', `${resume} 2>/dev/null; systemctl is-active cron`)).toBe('active');
     const lostS = missingIn(await on('new', server.ask, 'SELECT n FROM numbered'), acknowledged).length / 5;
     process.stdout.write(`${lostS} s of entries are missing.\n`);
     expect(lostS).toBeLessThan(Math.min(60, acknowledged.length / 5));

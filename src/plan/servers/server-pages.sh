@@ -9,6 +9,7 @@ shift 2
 # A maintenance page answers 200 only to relais. Behind it, the site may have answered 404 all along.
 ask() {
   curl --silent --insecure --max-time 5 --noproxy '*' --connect-to '::127.0.0.1:' --user-agent relais \
+    --netrc-optional --netrc-file /etc/relais/health.netrc \
     --output /dev/null --write-out "%header{retry-after}|$2" -- "$1" | sed 's/^300|200/|503/; s/^[^|]*|//'
 }
 

@@ -87,6 +87,11 @@ const longForm = z.strictObject({
     'Databases of the file that stay containers, such as a cache. Their data are lost at a takeover.',
     ['redis'],
   ).optional(),
+  trial: described(
+    z.enum(['copy', 'live']),
+    'What a new version gets in its trial. copy (default): a copy of the database, an empty Valkey, and no connection to other machines. live: the real ones, for a program that does not start without another machine.',
+    'live',
+  ).optional(),
   accept: described(
     z
       .array(
@@ -186,6 +191,7 @@ export interface ComposeConfig {
   readonly without: readonly string[];
   readonly keep: readonly string[];
   readonly accept?: readonly string[] | undefined;
+  readonly trial?: 'copy' | 'live' | undefined;
   readonly extensions: readonly string[];
   readonly pulled: string;
   readonly overlap?: true;
@@ -220,6 +226,7 @@ export const composeConfigOf = (content: ComposeContent, absolute: (file: string
   const answers = Object.entries(volumes);
   return {
     ...{ file: absolute(written.file), writesAs: users, without, keep, extensions, pulled, accept: written.accept },
+    trial: written.trial,
     ...(isYes(written.overlap) && { overlap: true }),
     ...(written.isolated !== undefined && !isYes(written.isolated) && { isOpen: true }),
     volumes: Object.fromEntries(answers.map(([key, one]) => [key, typeof one === 'string' ? one : (one.as ?? 'sync')])),

@@ -1,5 +1,7 @@
 /** Findings of `relais status` about containers. */
 
+import path from 'node:path';
+import { shellLine } from '../../command/quote.ts';
 import { fault, note, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
@@ -9,7 +11,13 @@ import { stacksOf } from './compose.ts';
 export const stackFindings: Find = ({ config, answers }) =>
   stacksOf(config).flatMap(({ name, place }) =>
     [...answers.keys()].flatMap((host) => {
-      const { missing = [], failing = {}, isElsewhere, restarts = 0 } = stateOf(answers, host, name) ?? {};
+      const {
+        missing = [],
+        failing = {},
+        outside = {},
+        isElsewhere,
+        restarts = 0,
+      } = stateOf(answers, host, name) ?? {};
       const restarted = note('status/stack-restarted', {
         ...{ host, place },
         message: `The stack ${name} hung on ${host}, and was restarted ${restarts === 1 ? 'once' : `${restarts} times`} in the last hour.`,
@@ -23,6 +31,14 @@ export const stackFindings: Find = ({ config, answers }) =>
       return [
         ...(isElsewhere ? [inDocker] : []),
         ...(restarts > 0 ? [restarted] : []),
+        ...Object.entries(outside).map(([container, file]) => {
+          const [folder, title] = [visible(path.posix.dirname(file)), visible(`${name}-${container}`)];
+          return warning('status/data-outside-volumes', {
+            ...{ host, place },
+            message: `The container ${title} has written ${visible(file)} outside of its volumes. A move or a restart loses it.`,
+            remedy: `Write under compose: volumes: { "${visible(container)}:${folder}": sync }, or no for a cache.\nThe apply does not keep these files, so save them first, on ${host}: ${shellLine({ argv: ['podman', 'cp', `${title}:${folder}`, '/root/'] })}`,
+          });
+        }),
         ...missing.map((image) =>
           warning('status/image-missing', {
             host,

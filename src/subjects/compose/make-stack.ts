@@ -120,6 +120,7 @@ export const makeStack = (asked: StackWishes, given: Disk): Stack => {
     ...{ format: 1, addresses, owner, page, account, database, containers, files: Object.fromEntries(texts) },
     ...(front && { site: front.site }),
     ...(wishes.overlap && { overlap: true }),
+    ...(wishes.trial === 'live' && { isTriedLive: true }),
     ...(keepsOwners && { keepsOwners: true }),
     servers,
   };

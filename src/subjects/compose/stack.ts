@@ -73,6 +73,8 @@ export interface StackDefinition {
   readonly site?: string;
   /** See node/relais_stacks/overlap.py. */
   readonly overlap?: true;
+  /** Its trial gets the real servers, and reaches other machines. */
+  readonly isTriedLive?: true;
   readonly owner: number | undefined;
   /** Only the folder above the copied volumes belongs to `owner`. */
   readonly keepsOwners?: true;

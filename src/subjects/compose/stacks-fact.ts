@@ -11,6 +11,8 @@ const stateSchema = z.record(
     missing: z.array(z.string()),
     /** Containers that have ended with an error in the last two minutes, with that error. */
     failing: z.record(z.string(), z.object({ count: z.number(), said: z.string() })),
+    /** For each container, a file that it has written outside of its volumes. */
+    outside: z.record(z.string(), z.string()).optional(),
     /** Docker on another node has it, until `relais adopt`. */
     isElsewhere: z.boolean().optional(),
     /** Why its page fails: see node/relais_stacks/watch.py. The status is 0 without an answer. */

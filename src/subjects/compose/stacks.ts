@@ -1,10 +1,12 @@
 /** The parts of `compose:` that concern all nodes together: the images, and the trial of a new version. */
 
-import { script, withTimeout } from '../../command/command.ts';
+import { script, withStdin, withTimeout } from '../../command/command.ts';
 import type { Risk } from '../../config/accept.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Planned } from '../compared.ts';
+import { backupsOf, folderOf } from '../database/backups/wanted-backups.ts';
+import { enginesOf } from '../database-engines.ts';
 import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { bringImages } from './bring-images.ts';
@@ -38,10 +40,24 @@ const trials = ({ config, steps, actual }: Planned): readonly Step[] =>
       title: runs(step) ? `${trial}${front ? ', if it runs there' : ''}` : `check the images and volumes of ${name}`,
       action: {
         kind: 'run',
-        commands: [{ ...tryStack(name, names), ...(isMigrated && { env: { HAS_BACKUP: 'yes' } }) }],
+        commands: [
+          {
+            ...withStdin(tryStack(name, names), secondServers(config)),
+            ...(isMigrated && { env: { HAS_BACKUP: 'yes' } }),
+          },
+        ],
       },
     }));
   });
+
+/** For each engine, the program that starts a backup in a second server. */
+const secondServers = (config: ClusterConfig): string => {
+  const { folder } = backupsOf(config)?.settings ?? {};
+  const programs = enginesOf(config).flatMap((engine) =>
+    folder === undefined ? [] : [[engine.suffix ?? '', [...engine.backups.restoreProgram, folderOf(folder, engine)]]],
+  );
+  return JSON.stringify(Object.fromEntries(programs));
+};
 
 const inventory = (config: ClusterConfig): Inventory => {
   const all = stacksOf(config);

@@ -15,10 +15,11 @@ export const status: StatusPart = {
   facts,
   preventsTakeover: ['status/image-missing', 'status/still-in-docker'],
   findings: { pages: [failingStacks], work: [stackFindings, isolationFindings] },
-  afterApply: { lasts: ['status/stacks-not-isolated'] },
+  afterApply: { lasts: ['status/stacks-not-isolated', 'status/data-outside-volumes'] },
   meanings: {
     'Jobs and programs': [
       ['status/container-fails', 'a [container](containers.md) ends again and again'],
+      ['status/data-outside-volumes', 'a container writes outside of its [volumes](containers.md#volumes)'],
       ['status/stack-fails', 'the [health check](containers.md#health-check) of a stack fails, and why'],
       ['status/stack-restarted', 'a stack hung in the last hour, and was restarted'],
       ['status/stacks-not-isolated', 'the [isolation](containers.md#isolation) of stacks is incomplete'],

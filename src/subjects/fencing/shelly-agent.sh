@@ -23,9 +23,10 @@ case $ipport in 443) base="https://$ip" ;; *) base="http://$ip:$ipport" ;; esac
 # $1 what is asked besides; sets answer, whose last line is where it leads and the HTTP status.
 request() {
   # The first generation knows Basic alone, later ones Digest: curl takes what is asked for.
-  # Their certificates are their own.
+  # Only later ones have HTTPS, with a certificate that can't be checked. Digest sends no password there.
+  case $base in https:*) scheme=--digest ;; *) scheme=--anyauth ;; esac
   answer=$(printf 'user = "%s:%s"\n' "$(quoted "$username")" "$(quoted "$password")" |
-    curl --config - --anyauth --insecure --silent --show-error --max-time 5 --noproxy '*' \
+    curl --config - "$scheme" --insecure --silent --show-error --max-time 5 --noproxy '*' \
     --write-out '\n%{redirect_url} %{http_code}' "$base/relay/$plug$1" 2>&1)
 }
 

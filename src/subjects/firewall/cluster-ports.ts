@@ -36,7 +36,7 @@ WantedBy=multi-user.target
 /** Each address has a blank on both sides, by which the program finds it. */
 const rulesOf = (openings: readonly Opening[]): readonly string[] =>
   openings
-    .filter(({ protocol, from }) => protocol === 'tcp' && from.length > 0)
+    .filter(({ protocol, from, isShared }) => protocol === 'tcp' && from.length > 0 && !isShared)
     .flatMap(({ ports, from }) => [
       ...[...new Set(from.flatMap((each) => parseIp(each) ?? []).map(printIp))].map(
         (ip) => `add rule ${table} allowed ip${ip.includes(':') ? 6 : ''} saddr ${ip} tcp dport ${ports} accept`,
@@ -64,15 +64,11 @@ const elementsOf = (
   ];
 };
 
-/** The backups arrive by ssh, whose port is the admin's too. */
 export const closedOnArbiter = (
-  { cluster, backups }: ClusterConfig,
+  { cluster }: ClusterConfig,
   openings: readonly Opening[],
   about: { node: string; origin: Place },
-) => {
-  const ssh = backups?.store.kind === 'arbiter' ? String(backups.store.port) : undefined;
-  return elementsOf(`cluster-${cluster}`, rulesOf(openings.filter(({ ports }) => ports !== ssh)), about);
-};
+) => elementsOf(`cluster-${cluster}`, rulesOf(openings), about);
 
 export const closedOnNode = (
   config: ClusterConfig,

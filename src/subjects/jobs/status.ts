@@ -18,8 +18,9 @@ export const status: StatusPart = {
   rows: { label: 'jobs', of: ({ jobs = [] }) => jobRows(jobs) },
   findings: { work: [pausedJobs, jobFindings] },
   afterApply: { lasts: ['status/job-failed', 'status/job-cut-off', 'status/jobs-paused'] },
-  explains: ({ code }, all) =>
-    ['status/job-late', 'status/disabled'].includes(code) && all.some((each) => each.code === 'status/jobs-paused'),
+  explains: ({ code, message }, all) =>
+    (code === 'status/job-late' || (code === 'status/disabled' && /^\S+-(jobs|worker-\S+) /.test(message))) &&
+    all.some((each) => each.code === 'status/jobs-paused'),
   meanings: {
     'Jobs and programs': [
       ['status/job-failed', 'a [job](programs.md#jobs) failed'],

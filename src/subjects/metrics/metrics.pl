@@ -162,6 +162,7 @@ while (my @some = splice @pages, 0, 10) {
         [
             begin(
                 qw(curl --silent --insecure --noproxy * --max-time 3 --user-agent relais --output /dev/null),
+                qw(--netrc-optional --netrc-file /etc/relais/health.netrc),
                 '--write-out', '%{http_code} %{time_total}', '--connect-to', "::$to:$port", '--', $url
             ),
             service => $service,

@@ -19,7 +19,7 @@ export const arbiterPart: ArbiterPart = {
   openings: (config) => {
     const port = onArbiter(config)?.store.port;
     const from = [...new Set(config.nodes.flatMap(({ address, links }) => [address, ...links]))];
-    return port === undefined ? [] : [{ protocol: 'tcp', ports: String(port), from }];
+    return port === undefined ? [] : [{ protocol: 'tcp', ports: String(port), from, isShared: true }];
   },
   elements: (config): readonly Element[] => {
     const backups = onArbiter(config);

@@ -14,6 +14,7 @@ import { serverPorts } from './checks/ports.ts';
 import { requiredUnits } from './checks/required-units.ts';
 import { plannedConfigurations, serverConfigurations, serverUnits, startedPrograms } from './checks/servers.ts';
 import { ownVirtualHosts } from './checks/virtual-hosts.ts';
+import { loginElements } from './front/basic-auth.ts';
 import { sameProxies } from './front/trusted-proxies.ts';
 import { wildcardRules } from './front/wildcards.ts';
 import { inventory } from './inventory.ts';
@@ -72,6 +73,7 @@ export const websites: Subject = {
   elements: (config, node, content) => [
     ...serversOf(config).flatMap((server) => serverElements(config, server, node, content)),
     ...onceElements(config, node.name),
+    ...loginElements(config, node.name, content),
   ],
   openings: (config) =>
     [...new Set(serversOf(config).flatMap(portsOf))].map((port) => {

@@ -113,6 +113,8 @@ export const askAsVisitor = async (query: PageQuery, asked: Asked): Promise<Page
   return (other && (await askPageFromNode(other, query))) ?? answer;
 };
 
+const healthLogin = ['--netrc-optional', '--netrc-file', '/etc/relais/health.netrc'];
+
 /** The web server asks for the password even if the application has failed. So the node that has answered requests the page as a health check. */
 const lookBehindPassword = async (
   answer: PageAnswer,
@@ -126,9 +128,9 @@ const lookBehindPassword = async (
   return (await askAsHealthCheck(host, { ...query, ip: '127.0.0.1' })) ?? answer;
 };
 
-/** Such a request needs no password: see basic-auth.ts. @returns undefined when that node could not request the page */
+/** Such a request has a login of its own: see basic-auth.ts. @returns undefined when that node could not request the page */
 export const askAsHealthCheck = (host: Host, query: PageQuery): Promise<PageAnswer | undefined> =>
-  askPageFromNode(host, query, '--user-agent', 'relais', '--noproxy', '*');
+  askPageFromNode(host, query, '--user-agent', 'relais', '--noproxy', '*', ...healthLogin);
 
 /** Servers also listen on the nodes' own addresses: any answer there, even a refusal, proves that this machine reaches the network. */
 const reachesNetwork = async (query: PageQuery, { config, service, askPage }: Asked): Promise<boolean> => {

@@ -161,6 +161,28 @@ podman push -q --tls-verify=false localhost/next "$1" && podman rm base && podma
       expect(failed).toEqual([]);
     });
 
+    it('keeps the trial of a broken version away from the real tables and keys, and from other machines', async () => {
+      const program = `import os, socket, sys, redis
+if 'REDIS_URL' in os.environ:
+    redis.Redis.from_url(os.environ['REDIS_URL']).flushall()
+    names = {}
+    exec(open('/notes.py').read().split('class Notes')[0], names)
+    rows = names['sql']('SELECT count(*) > 0 FROM notes')
+    names['sql']('DROP TABLE notes')
+    print('had rows', bool(rows[0][0]), 'connects', socket.socket().connect_ex(('${addressOf('arbiter')}', 5000)) == 0)
+sys.exit(1)`;
+      const start = `exec(bytes.fromhex('${Buffer.from(program).toString('hex')}'))`;
+      const file = readFileSync(path.join(folder, 'compose.yaml'), 'utf8');
+      edit('compose.yaml', (text) => text.replace(/^ {2}app:\n/m, `$&    entrypoint: [python3, -c, "${start}"]\n`));
+      const { failed } = await losesNothing('broken version', async () => {
+        const { stdout, stderr } = await run('apply', '--yes', '--output', 'plain');
+        expect(stdout + stderr).toContain('had rows True connects False');
+      });
+      expect(failed).toEqual([]);
+      edit('compose.yaml', () => file);
+      await relais('apply', '--yes', '--output', 'plain');
+    });
+
     it('takes a new version after a backup, and a node that was away gets it before it may take over', async () => {
       await publish('2', 'ENV VERSION=2');
       await publish('3', 'ENV VERSION=3');
@@ -194,6 +216,12 @@ podman push -q --tls-verify=false localhost/next "$1" && podman rm base && podma
     it('names a container that ends again and again, and an image that a node lacks', async () => {
       await untilGreen();
       const node = await serving();
+      const write = 'podman exec -u 0 web-app dash -c "echo order >/usr/lib/order"';
+      await vi.waitFor(async () => {
+        await on(node, write);
+        expect(JSON.stringify((await status()).findings)).toContain('app:/usr/lib');
+      }, patiently(120_000));
+      await on(node, 'podman exec -u 0 web-app dash -c ": >/usr/lib/order"');
       await on(node, 'for turn in 1 2; do until podman kill web-worker 2>/dev/null; do sleep 1; done; sleep 3; done');
       expect(await remedyFor('The container worker of web has ended')).toContain('relais logs web');
       await on(

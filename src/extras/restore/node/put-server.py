@@ -125,6 +125,11 @@ def acts_for_site(unit: str) -> bool:
     return has_condition or bool(re.search(r"\.timer$|^(ana)?cron\.|openvpn|strongswan|tailscale", unit))
 
 
+def runs_jobs(unit: str) -> bool:
+    """Timers of packages rotate logs and renew certificates."""
+    return unit == "cron.service" or unit.endswith(".timer") and os.path.isfile(f"/etc/systemd/system/{unit}")
+
+
 def sets_addresses(unit: str) -> bool:
     return bool(SETS_ADDRESSES.search(old_text(f"/etc/systemd/system/{unit}")))
 
@@ -133,11 +138,13 @@ def start(order):
     """Enables the units that started at the old machine's boot. Returns those that fail, or were left out."""
     run("systemctl", "daemon-reload")
     left_out = list(filter(sets_addresses, units_at_boot(order)))
-    units = [unit for unit in units_at_boot(order) if unit not in left_out and succeeds("systemctl", "cat", "--", unit)]
+    paused = list(filter(runs_jobs, units_at_boot(order))) if order.get("pausesJobs") else []
+    units = [unit for unit in units_at_boot(order) if unit not in left_out + paused]
+    units = [unit for unit in units if succeeds("systemctl", "cat", "--", unit)]
     failed = []
     for unit in units:
         # The database runs with its data already. Others have started with the settings of their package.
         verb = "start" if re.match(r"mariadb|postgresql|systemd-|dbus|.*\.(target|socket)$", unit) else "restart"
         is_on = succeeds("systemctl", "--quiet", "enable", "--", unit)
         failed += [] if is_on and subprocess.run(["systemctl", verb, "--", unit]).returncode == 0 else [unit]
-    return {"failed": failed, "leftOut": left_out}
+    return {"failed": failed, "leftOut": left_out, "paused": paused}

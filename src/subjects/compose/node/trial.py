@@ -19,7 +19,7 @@ def migrate(service: str, name: str, command: str) -> None:
 
 
 def try_next(service, *in_file):
-    from relais_stacks.new_version import make_backup, prepare_trial
+    from relais_stacks.new_version import make_backup
 
     old, stack = check_next(service)
     if in_file and is_stopped(service):
@@ -28,30 +28,71 @@ def try_next(service, *in_file):
         # It may publish other ports.
         stack.hold(True)
         return
-    if "overlap" in stack.facts:
-        prepare_trial(old, stack)
     check_database(old.facts.get("account"), stack.facts.get("account"))
-    keep_password(old.facts.get("account"), stack.facts)
+    stack = next_to(old)
     # The second engine of a file has its name after that of the program.
     engine = (stack.facts.get("account") or {}).get("engine")
-    backups = glob.glob(f"{PROGRAMS}/backups-{engine}") or [f"{PROGRAMS}/backups"]
-    has_backup = stack.facts.get("account") and os.path.exists(backups[0]) and "HAS_BACKUP" not in os.environ
-    backup = has_backup and make_backup(backups[0])
+    suffix = f"-{engine}" if os.path.exists(f"{PROGRAMS}/backups-{engine}") else ""
+    backups, backup = f"{PROGRAMS}/backups{suffix}", ""
+    has_backup = engine and os.path.exists(backups) and "HAS_BACKUP" not in os.environ
+    is_live = "isTriedLive" in stack.facts or (engine and not has_backup)
     try:
-        run_trial(stack)
+        prepare_database(stack)
+        backup = make_backup(backups) if has_backup else ""
+        if not is_live:
+            is_live = try_on_copies(next_to(old), backup, suffix) > LONG_START_S and engine
+        if is_live:
+            run_trial(stack)
     except Failed as why:
-        kept = f" If the new one has changed tables, the backup {backup} has them as they were." if has_backup else ""
+        kept = f" If the new one has changed tables, the backup {backup} has them as they were."
         again = "To fetch a corrected image with the same tag, change pulled: under compose:"
-        raise Failed(f"{why}\nThe old version keeps running.{kept} {again}") from why
-    if has_backup:
-        succeeds(backups[0], "passed", backup, service)
+        raise Failed(f"{why}\nThe old version keeps running.{kept if is_live and backup else ''} {again}") from why
+    if backup:
+        succeeds(backups, "passed", backup, service)
+
+
+# Visitors would get errors while it migrates the real database at its start. So it does that while the old one serves.
+LONG_START_S = 45
+
+
+def next_to(old: Stack) -> Stack:
+    from relais_stacks.new_version import prepare_trial
+
+    stack = Stack(old.service, is_trial=True)
+    if "overlap" in stack.facts:
+        prepare_trial(old, stack)
+    keep_password(old.facts.get("account"), stack.facts)
+    return stack
+
+
+def try_on_copies(stack: Stack, backup: str, suffix: str) -> float:
+    """Returns the seconds that its start took."""
+    from relais_stacks.copies import with_copies
+
+    with with_copies(stack.facts["servers"], backup, suffix) as servers:
+        stack.facts["servers"], began = servers, time.monotonic()
+        rehearse(stack)
+        return time.monotonic() - began
+
+
+def rehearse(stack: Stack) -> None:
+    from relais_stacks.copies import cut_off
+    from relais_stacks.new_version import try_page
+
+    def try_alone() -> None:
+        stack.set_up()
+        with cut_off(stack.service, stack.bridge):
+            try:
+                try_page(stack)
+            finally:
+                stack.stop()
+
+    run_trial(stack, None if "isTriedLive" in stack.facts else try_alone)
 
 
 def run_trial(stack: Stack, instead=None) -> None:
     from relais_stacks.new_version import try_page
 
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    signal.signal(signal.SIGHUP, lambda *_: sys.exit(129))
     try:
         instead() if instead else try_page(stack)
     finally:
@@ -229,6 +270,8 @@ def state():
         pins = run("podman", "images", "--format={{.Repository}}:{{.Tag}}").split()
     else:
         pins = [name for each in stored for name in each.get("names") or []]
+    from relais_stacks.outside import find_outside
+
     found = {}
     for path in glob.glob(f"{DEFINITIONS}/*.json"):
         service = os.path.basename(path).removesuffix(".json")
@@ -242,6 +285,7 @@ def state():
         missing = {each["reference"] for each in read_json(path)["containers"] if each["pin"] not in pins}
         is_elsewhere = Stack(service).is_in_docker() and not os.path.exists(f"/var/lib/relais-stacks/{service}.here")
         found[service] = {"missing": sorted(missing), "failing": failing, "isElsewhere": is_elsewhere}
+        found[service]["outside"] = find_outside(Stack(service).work)
         health = read_json(f"{RUN}/{service}/health.json") or {"trouble": None, "restarts": []}
         found[service] |= {**health, "restarts": sum(time.monotonic() - at < 3600 for at in health["restarts"])}
     print(json.dumps(found))
@@ -251,12 +295,15 @@ VERBS = {"run": keep_running, "down": down, "hold": hold, "try": try_next, "awai
 VERBS |= {"expect": expect, "overlap": overlap, "migrate": migrate}
 VERBS["prepare"] = lambda service: prepare_database(Stack(service, is_trial=True))
 VERBS["stop-workers"] = lambda service: stop_workers(Stack(service))
-VERBS["rehearse"] = lambda service: run_trial(Stack(service, is_trial=True))
+VERBS["rehearse"] = lambda service: rehearse(Stack(service, is_trial=True))
 
 if __name__ == "__main__":
     if len(sys.argv) < 2 or sys.argv[1] not in VERBS:
         say(f"stack {'|'.join(VERBS)}")
         sys.exit(64)
+    if sys.argv[1] in ("try", "migrate", "rehearse"):
+        signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+        signal.signal(signal.SIGHUP, lambda *_: sys.exit(129))
     try:
         VERBS[sys.argv[1]](*sys.argv[2:])
     except Failed as failure:

@@ -2,6 +2,7 @@
 #
 #   try NAME WHAT           starts that server with the backup;
 #                           prints as JSON its tables with their rows, there and in the database that runs
+#   start NAME              only starts it, for the trial of a stack
 #   show NAME WHAT          prints the same for a second server that the program "offsite" has started
 #   restore WHAT [AS]       replaces by SQL; with AS, into a new database of that name;
 #                           prints as JSON what was kept, and what is missing
@@ -23,7 +24,7 @@ my $spare = 1 << 30;
 umask 0077;
 binmode STDOUT, ':raw';
 ($folder, my ($command, @words)) = @ARGV;
-my %commands = (try => \&try, show => \&show, restore => \&restore, end => \&end);
+my %commands = (try => \&try, start => \&try, show => \&show, restore => \&restore, end => \&end);
 exit 0 if eval { $commands{$command}->(@words); 1 };
 print STDERR $@;
 exit 1;
@@ -34,10 +35,18 @@ sub try {
     open my $lock, '>', '/run/relais-trial.lock' or die "/run/relais-trial.lock: $!\n";
     die "Another restore is under way here. If it was cut off, end it there: systemctl stop $unit\n"
         if !flock($lock, Fcntl::LOCK_EX | Fcntl::LOCK_NB) || is_active();
-    return if eval { start($name); show($name, $what); 1 };
+    return if eval { start($name); defined $what ? show($name, $what) : copy_settings(); 1 };
     my $why = $@;
     end();
     die $why;
+}
+
+# Those that change what a statement does.
+sub copy_settings {
+    for my $name (qw(sql_mode collation_server time_zone)) {
+        rows(\@there, "SET GLOBAL $name = " . literal(value(\@here, "SELECT \@\@GLOBAL.$name") // ''));
+    }
+    return;
 }
 
 sub is_active { return system("systemctl is-active --quiet $unit") == 0 }

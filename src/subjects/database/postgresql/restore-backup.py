@@ -2,6 +2,7 @@
 #
 #   try NAME WHAT           starts that server with the backup;
 #                           prints as JSON its tables with their rows, there and in the database that runs
+#   start NAME              only starts it, for the trial of a stack
 #   show NAME WHAT          prints the same for a second server that the program "offsite" has started
 #   restore WHAT [AS]       replaces databases or a table on the node that accepts writes;
 #                           with AS, into a new database of that name
@@ -17,7 +18,7 @@ SPARE = 1 << 30
 
 
 # ---- The second server. ----
-def try_backup(backup, what):
+def try_backup(backup, what=None):
     with open("/run/relais-trial.lock", "w") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -27,7 +28,8 @@ def try_backup(backup, what):
             raise Refused(UNDER_WAY)
         try:
             start(f"{FOLDER}/{backup}")
-            print_tables(backup, what)
+            if what:
+                print_tables(backup, what)
         except BaseException:
             end()
             raise
@@ -251,7 +253,7 @@ if __name__ == "__main__":
     try:
         if command != "end":
             find_writer()
-        {"try": try_backup, "show": print_tables, "restore": restore, "end": end}[command](*words)
+        {"try": try_backup, "start": try_backup, "show": print_tables, "restore": restore, "end": end}[command](*words)
     except (Refused, OSError, subprocess.CalledProcessError) as error:
         print(error, file=sys.stderr)
         sys.exit(1)

@@ -335,6 +335,8 @@ def tell_people():
 
 # ---- The commands. The head of this program describes them. ----
 def now():
+    # The program save-docker then does not wait for its next turn.
+    os.environ["RELAIS_BY_HAND"] = "yes"
     prepare_store()
     for engine in ENGINES:
         # The copy of PostgreSQL's log may just have started.

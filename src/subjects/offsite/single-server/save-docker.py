@@ -171,7 +171,8 @@ def is_sending() -> bool:
 def save_database(folder: str, users: list[str]) -> None:
     work, last = f"{WORK}/databases/{name_of(folder)}", copies_of(folder)
     noted = read_json(f"{work}/times")
-    if last and (abs(time.time() - noted.get("at", 0)) < noted.get("everyS", 0) or is_sending()):
+    is_recent = abs(time.time() - noted.get("at", 0)) < noted.get("everyS", 0) and "RELAIS_BY_HAND" not in os.environ
+    if last and (is_recent or is_sending()):
         return
     size = int(run("du", "-sb", folder, forgives=1).split()[0])
     check_room(size, f"a copy of {folder}")

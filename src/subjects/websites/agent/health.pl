@@ -332,6 +332,8 @@ no-buffer
 noproxy = "*"
 connect-to = "::127.0.0.1:"
 user-agent = "relais"
+netrc-optional
+netrc-file = "/etc/relais/health.netrc"
 max-time = $waits_s
 write-out = "%{stderr}$mark %{http_code} %{time_total} %{exitcode} %{size_download} %{redirect_url}\\n"
 END
@@ -726,6 +728,7 @@ sub ask_node {
     $address = "[$address]" if $address =~ /:/;
     my @ask = (
         qw(curl --silent --insecure --globoff --noproxy * --user-agent relais),
+        qw(--netrc-optional --netrc-file /etc/relais/health.netrc),
         '--max-time'   => $limit,
         '--connect-to' => "::$address:",
         # In two places, only these ports reach the other node itself: relais_door/machine.py

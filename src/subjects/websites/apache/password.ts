@@ -2,7 +2,7 @@
 import type { Served } from '../../../config/served.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
 import { type Form, inCluster } from '../../plain-server.ts';
-import { healthRequest, usersFile } from '../front/basic-auth.ts';
+import { healthRequest, healthUsersFile, usersFile } from '../front/basic-auth.ts';
 import { healthUserAgent } from '../sites.ts';
 import { section } from './program-site.ts';
 
@@ -16,10 +16,7 @@ export const withPassword = (
   form: Form,
 ): readonly string[] => {
   if (site.basicAuth === undefined) return lines;
-  const exempt = [
-    ...inCluster(form, isHealthCheck(service, site)),
-    ...(service.tls?.issuer === 'auto' ? [isAcmeChallenge(form)] : []),
-  ];
+  const isAsked = service.tls?.issuer === 'auto' ? `!(${isAcmeChallenge(form)})` : 'true';
   const password = [
     'AuthType Basic',
     `AuthName "Login for ${site.serverName}"`,
@@ -28,14 +25,14 @@ export const withPassword = (
     // Files that are denied stay so for those with a password.
     'AuthMerging And',
     'Require valid-user',
+    ...inCluster(
+      form,
+      ...section('If', `"${isHealthCheck(service, site)}"`, [`AuthUserFile ${healthUsersFile('/etc/apache2', site)}`]),
+    ),
   ];
   return [
     ...lines.flatMap((line) => (line.trim() === 'AllowOverride All' ? overrides : line)),
-    ...section(
-      'Location',
-      '/',
-      section('If', `"${exempt.map((each) => `!(${each})`).join(' && ') || 'true'}"`, nested(password, 4)),
-    ),
+    ...section('Location', '/', section('If', `"${isAsked}"`, nested(password, 4))),
     // A CDN would serve its copy without the password.
     'Header always merge Cache-Control private',
     // An application would take it for a wrong login of its own.

@@ -1,16 +1,40 @@
-/** `basic-auth:` of a site: its htpasswd file on the nodes, and the one request that needs no password. */
+/** `basic-auth:` of a site: its htpasswd file on the nodes, and the login of its health checks. */
+import { createHash } from 'node:crypto';
 import { secret } from '../../../command/secret.ts';
-import { addressesOf } from '../../../config/cluster-config.ts';
+import { addressesOf, type ClusterConfig } from '../../../config/cluster-config.ts';
 import type { Served } from '../../../config/served.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
 import { parseIp, printIp } from '../../../net/ip.ts';
 import type { Element } from '../../../plan/element.ts';
 import type { Form, PlainFile } from '../../plain-server.ts';
-import type { ConfiguredKind, ElementContext } from '../../service-kind.ts';
+import type { ConfiguredKind, ControllerContent, ElementContext } from '../../service-kind.ts';
 
 /** @param folder of the server's configuration */
 export const usersFile = (folder: string, { serverName }: SiteConfig, form: Form): string =>
   `${folder}/${form}/${serverName}.htpasswd`;
+
+/** It counts only for the request of `healthRequest`. */
+export const healthUsersFile = (folder: string, { serverName }: SiteConfig): string =>
+  `${folder}/relais/${serverName}.health`;
+
+/** Each program that requests a health page has this path, too. */
+const healthLogins = '/etc/relais/health.netrc';
+
+/** The hashes are salted, so nobody can compute it without the file. */
+const healthPassword = ({ serverName, basicAuth }: SiteConfig, content: ControllerContent): string =>
+  createHash('sha256')
+    .update(`${serverName}\n${content.secretOf(basicAuth?.file ?? '').reveal()}`)
+    .digest('hex');
+
+/** For curl, which sends each login to its own site alone. Only root reads it, so no neighbour gets the page. */
+export const loginElements = (config: ClusterConfig, node: string, content: ControllerContent): readonly Element[] => {
+  const lines = config.services
+    .flatMap(({ server }) => server?.sites ?? [])
+    .filter(({ basicAuth }) => basicAuth !== undefined)
+    .map((site) => `machine ${site.serverName} login relais password ${healthPassword(site, content)}\n`);
+  const file = { node, path: healthLogins, content: secret(lines.join('')), mode: 0o400, owner: 'root:root' };
+  return lines.length === 0 ? [] : [{ kind: 'file', ...file, of: 'systemd', origin: config.place }];
+};
 
 /** The server's workers read the file at each request. */
 export const usersElements = (
@@ -20,8 +44,12 @@ export const usersElements = (
   server.sites.flatMap((site): readonly Element[] => {
     if (site.basicAuth === undefined) return [];
     const lines = userLines(content.secretOf(site.basicAuth.file).reveal()).map(({ text }) => `${text}\n`);
-    const file = { node: node.name, path: usersFile(folder, site, 'relais'), content: secret(lines.join('')) };
-    return [{ kind: 'file', ...file, mode: 0o640, owner: 'root:www-data', of: name, origin: site.place }];
+    const hash = createHash('sha1').update(healthPassword(site, content)).digest('base64');
+    const about = { node: node.name, mode: 0o640, owner: 'root:www-data', of: name, origin: site.place };
+    return [
+      { kind: 'file', ...about, path: usersFile(folder, site, 'relais'), content: secret(lines.join('')) },
+      { kind: 'file', ...about, path: healthUsersFile(folder, site), content: secret(`relais:{SHA}${hash}\n`) },
+    ];
   });
 
 export const plainUsers = (folder: string, site: SiteConfig): readonly PlainFile[] =>

@@ -3,7 +3,7 @@ import type { ServerConfig, TlsConfig } from '../../../config/cluster-config.ts'
 import type { Served } from '../../../config/served.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
 import { type Form, inCluster } from '../../plain-server.ts';
-import { healthRequest, usersFile } from '../front/basic-auth.ts';
+import { healthRequest, healthUsersFile, usersFile } from '../front/basic-auth.ts';
 import { uncheckedHeaders } from '../front/trusted-proxies.ts';
 import { healthUserAgent } from '../sites.ts';
 
@@ -70,15 +70,15 @@ export const notShared = ({ basicAuth }: SiteConfig): readonly string[] =>
 const passwordLines = (service: Served, site: SiteConfig, form: Form): readonly string[] => {
   const { from, line } = healthRequest(service, site);
   return [
-    `set $${form}_realm "Login for ${site.serverName}";`,
+    `set $${form}_users ${usersFile('/etc/nginx', site, form)};`,
     ...inCluster(
       form,
       'set $relais_asker "$realip_remote_addr,$http_x_forwarded_for,$http_user_agent,$request";',
-      `if ($relais_asker ~ "^${from},,${healthUserAgent},${line}$") { set $relais_realm off; }`,
+      `if ($relais_asker ~ "^${from},,${healthUserAgent},${line}$") { set $relais_users ${healthUsersFile('/etc/nginx', site)}; }`,
     ),
     'satisfy all;',
-    `auth_basic $${form}_realm;`,
-    `auth_basic_user_file ${usersFile('/etc/nginx', site, form)};`,
+    `auth_basic "Login for ${site.serverName}";`,
+    `auth_basic_user_file $${form}_users;`,
     ...notShared(site),
     // An application would take it for a wrong login of its own.
     ...withoutHeaders(site, ['Authorization']),

@@ -28,7 +28,7 @@ class Proxies:
     def start(self, pid: int, server: Mapping[str, Any]) -> "subprocess.Popen[bytes]":
         """It connects to 127.0.0.1 of the node. So the servers need no other address, and no firewall is in between."""
         host, port, peer = server.get("host", "127.0.0.1"), server["port"], server.get("peer")
-        target = f"/run/postgresql/.s.PGSQL.{port}" if peer else f"{host}:{port}"
+        target = server.get("socket") or (f"/run/postgresql/.s.PGSQL.{port}" if peer else f"{host}:{port}")
         with listen_inside(pid, server.get("inside", port)) as listener:
             return subprocess.Popen(
                 ["sh", "-c", START, "sh", PROXY, "--connections-max=4096", target],
