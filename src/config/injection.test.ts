@@ -186,6 +186,7 @@ const files: readonly File[] = [
                 published: 8080,
                 replaces: 'reader',
                 overlap: 'yes',
+                trial: 'live',
                 isolated: 'no',
               },
             },

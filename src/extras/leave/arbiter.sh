@@ -27,10 +27,11 @@ if [ -z "$others" ] && [ "$(systemctl is-enabled corosync-qnetd.service 2>/dev/n
   rmdir /etc/systemd/system/corosync-qnetd.service.d 2>/dev/null
   systemctl daemon-reload
 fi
-# A node of another cluster, or an arbiter of one, needs its programs. So does a store with backups.
-if ! ls /etc/systemd/system/relais-* >/dev/null 2>&1 && [ ! -e /var/lib/relais/applied.json ] &&
-  [ ! -e /var/lib/relais-store ]; then
-  rm -rf /etc/relais /usr/local/lib/relais /var/lib/relais
+# A node of another cluster, or an arbiter of one, needs its programs. A restore needs that of the store.
+if ! ls /etc/systemd/system/relais-* >/dev/null 2>&1 && [ ! -e /var/lib/relais/applied.json ]; then
+  rm -rf /etc/relais /var/lib/relais
+  find /usr/local/lib/relais -mindepth 1 ! -name store -delete 2>/dev/null
+  [ -e /var/lib/relais-store ] || rm -rf /usr/local/lib/relais
 fi
 rmdir /var/lib/relais-garbd /var/lib/private/relais-garbd /var/lib/relais-etcd 2>/dev/null
 rmdir /var/lib/relais-current /run/relais-current 2>/dev/null

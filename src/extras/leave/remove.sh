@@ -15,6 +15,11 @@ rm -rf /etc/corosync/authkey /etc/corosync/authkey.* /etc/corosync/corosync.conf
 rm -f /etc/apt/apt.conf.d/52relais /etc/needrestart/conf.d/relais.conf \
   /etc/mysql/mariadb.conf.d/70-relais.cnf /etc/patroni/config.yml \
   /etc/tmpfiles.d/relais-current.conf /var/lib/prometheus/node-exporter/relais.prom
+# MariaDB's log for the off-site backups. Nothing would ever delete it, once the server no longer writes it.
+settings=$(my_print_defaults --mysqld 2>/dev/null)
+data=$(echo "$settings" | sed -n 's/^--datadir=//p' | tail -n 1)
+{ echo "$settings"; for pid in $(pidof mariadbd); do readlink "/proc/$pid/fd/"*; done; } | grep -q relais-log ||
+  rm -f "${data:-/var/lib/mysql}"/relais-log.*
 for agent in /usr/sbin/fence_ipmi /usr/sbin/fence_shelly; do
   ! grep -qs 'Made by relais' "$agent" || rm -f "$agent"
 done

@@ -89,7 +89,7 @@ const longForm = z.strictObject({
   ).optional(),
   trial: described(
     z.enum(['copy', 'live']),
-    'What a new version gets in its trial. copy (default): a copy of the database, an empty Valkey, and no connection to other machines. live: the real ones, for a program that does not start without another machine.',
+    'What a new version gets in its trial. copy: a copy of the database, an empty Valkey, and no connection to other machines. live: the real ones, for a program that does not start without another machine. Default: copy.',
     'live',
   ).optional(),
   accept: described(

@@ -168,7 +168,7 @@ if 'REDIS_URL' in os.environ:
     names = {}
     exec(open('/notes.py').read().split('class Notes')[0], names)
     rows = names['sql']('SELECT count(*) > 0 FROM notes')
-    names['sql']('DROP TABLE notes')
+    names['sql']('UPDATE notes SET text = id')
     print('had rows', bool(rows[0][0]), 'connects', socket.socket().connect_ex(('${addressOf('arbiter')}', 5000)) == 0)
 sys.exit(1)`;
       const start = `exec(bytes.fromhex('${Buffer.from(program).toString('hex')}'))`;

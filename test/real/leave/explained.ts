@@ -74,7 +74,9 @@ const ofSite: readonly Explanation[] = [
   },
 ].map((each) => ({ ...each, on: ['kept'] }));
 
-const explanations: readonly Explanation[] = [...ofPackages, ofOthers, ofSizes, ...ofSite];
+const ofStore: Explanation = { why: 'the backups stay', lines: /^\+ (user|group) relais-store$/, on: ['arbiter'] };
+
+const explanations: readonly Explanation[] = [...ofPackages, ofStore, ofOthers, ofSizes, ...ofSite];
 
 /** @param found lines of differences() */
 export const unexplained = (role: Role, found: readonly string[]): readonly string[] =>

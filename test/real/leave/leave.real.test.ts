@@ -157,7 +157,10 @@ services:
     const named = await on(name, "find / /usr -xdev -name '*relais*' ! -path '/proc/*' ! -path '/tmp/*'");
     // The copy of the data stays as it was, with the tables that relais had in it.
     const isInCopy = (file: string): boolean => roles[name] === 'other' && file === '/var/lib/mysql/relais';
-    const stays = (file: string): boolean => namedByRelais.test(file) || sizesFiles.test(file) || isInCopy(file);
+    const isStore = (file: string): boolean =>
+      roles[name] === 'arbiter' && /^\/(var\/lib\/relais-store|usr\/local\/lib\/relais)$/.test(file);
+    const stays = (file: string): boolean =>
+      namedByRelais.test(file) || sizesFiles.test(file) || isInCopy(file) || isStore(file);
     expect(named.split('\n').filter((file) => !stays(file))).toEqual([]);
     expect(await on(name, 'systemctl --failed --plain --no-legend')).toBe('');
   });

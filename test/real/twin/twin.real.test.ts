@@ -137,7 +137,9 @@ describe.skipIf(impossible !== undefined).each(tried)('a running server: $name',
     );
     beganAt = performance.now();
     await visitedWhile([own, own], 'twin', ...servers);
-    appendFileSync(path.join(folder, 'relais.yaml'), 'accept: [split-brain]\nbackups: none\n');
+    const written = path.join(folder, 'relais.yaml');
+    if (!/^arbiter:/m.test(readFileSync(written, 'utf8')))
+      appendFileSync(written, 'accept: [split-brain]\nbackups: none\n');
     await visitedWhile([own, own], 'apply');
     const file = readFileSync(path.join(folder, 'relais.yaml'), 'utf8');
     process.stderr.write(file);

@@ -58,7 +58,10 @@ describe.skipIf(impossible !== undefined)('machines of two providers', () => {
     expect(await readAll('twin', hosts.web1, hosts.web2, ...words)).toMatch(/level\/of-machine.*north-helper/s);
     expect(await on('web2', 'ls /usr/local/bin')).not.toContain('north');
     const file = path.join(folder, 'relais.yaml');
-    writeFileSync(file, `${readFileSync(file, 'utf8')}\nbackups: { to: arbiter, also: [/var/www, /srv/invoices] }\n`);
+    writeFileSync(
+      file,
+      `${readFileSync(file, 'utf8').replace(/^backups:.*/m, '')}\nbackups: { to: arbiter, also: [/var/www, /srv/invoices] }\n`,
+    );
     await relais('apply', '--yes');
     await expectAllWell();
   });
