@@ -92,7 +92,7 @@ services:
       expect(await on(serving, 'curl -sk https://127.0.0.1/server-status')).not.toContain('Server Status');
       const fromOther = on(
         serving === 'one' ? 'two' : 'one',
-        'curl -kA relais "$@"',
+        'curl -kA relais --netrc-file /etc/relais/health.netrc "$@"',
         ...options(),
         `https://${locked}/`,
       );

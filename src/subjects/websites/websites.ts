@@ -71,9 +71,9 @@ export const websites: Subject = {
   packages: (config) => serversOf(config).flatMap(packagesOf),
   resources: (config) => serversOf(config).map((server) => serverResource(server, config.failover)),
   elements: (config, node, content) => [
+    ...loginElements(config, node.name, content),
     ...serversOf(config).flatMap((server) => serverElements(config, server, node, content)),
     ...onceElements(config, node.name),
-    ...loginElements(config, node.name, content),
   ],
   openings: (config) =>
     [...new Set(serversOf(config).flatMap(portsOf))].map((port) => {

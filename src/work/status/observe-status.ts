@@ -113,8 +113,6 @@ export const askAsVisitor = async (query: PageQuery, asked: Asked): Promise<Page
   return (other && (await askPageFromNode(other, query))) ?? answer;
 };
 
-const healthLogin = ['--netrc-optional', '--netrc-file', '/etc/relais/health.netrc'];
-
 /** The web server asks for the password even if the application has failed. So the node that has answered requests the page as a health check. */
 const lookBehindPassword = async (
   answer: PageAnswer,
@@ -130,7 +128,7 @@ const lookBehindPassword = async (
 
 /** Such a request has a login of its own: see basic-auth.ts. @returns undefined when that node could not request the page */
 export const askAsHealthCheck = (host: Host, query: PageQuery): Promise<PageAnswer | undefined> =>
-  askPageFromNode(host, query, '--user-agent', 'relais', '--noproxy', '*', ...healthLogin);
+  askPageFromNode(host, query, 'health check');
 
 /** Servers also listen on the nodes' own addresses: any answer there, even a refusal, proves that this machine reaches the network. */
 const reachesNetwork = async (query: PageQuery, { config, service, askPage }: Asked): Promise<boolean> => {
@@ -163,10 +161,15 @@ const chooseAsker = (
 };
 
 /** @returns undefined when that node could not request the page */
+const healthOptions = [
+  ...['--user-agent', 'relais', '--noproxy', '*'],
+  ...['--netrc-optional', '--netrc-file', '/etc/relais/health.netrc'],
+];
+
 const askPageFromNode = async (
   host: Host,
   query: PageQuery,
-  ...options: readonly string[]
+  as: 'visitor' | 'health check' = 'visitor',
 ): Promise<PageAnswer | undefined> => {
   const { ip, port, site, path, scheme = 'http', answerMs = 2000 } = query;
   const authority = ip.includes(':') ? `[${ip}]` : ip;
@@ -179,7 +182,7 @@ const askPageFromNode = async (
     '--max-time',
     String(answerMs / 1000),
     '--insecure',
-    ...options,
+    ...(as === 'visitor' ? [] : healthOptions),
     '--connect-to',
     `::${authority}:${port}`,
     '--output',
@@ -190,7 +193,7 @@ const askPageFromNode = async (
     `${scheme}://${site}${path}`,
   );
   try {
-    const answer = await host.run(withTimeout(asLogin(curl), answerMs + 2000));
+    const answer = await host.run(withTimeout(as === 'visitor' ? asLogin(curl) : curl, answerMs + 2000));
     const [, status, bytes, seconds, node, servedSite] =
       /^(\d{3}) (\d+) ([\d.]+) ([\w.-]*) ([\w.-]*)$/.exec(answer.stdout) ?? [];
     if (answer.exitCode === 127 || status === undefined) return undefined;

@@ -36,6 +36,7 @@ my $limit    = $ENV{OCF_RESKEY_timeout} || 3;      # seconds that an answer may 
 my $run   = $ENV{HA_RSCTMP} // '/run';
 my $state = "$run/relais-$ready";                  # contains starting, well, away or updating: see the agent
 my $seen  = "$state.seen";                         # contains the last result, for the agent
+my $logins = '/etc/relais/health.netrc';           # for sites with a password
 my $crowded = $ENV{RELAIS_CROWDED} // '/run/relais-visitors/crowded';
 my $blocked = $crowded =~ s/crowded$/blocked/r;
 
@@ -333,7 +334,7 @@ noproxy = "*"
 connect-to = "::127.0.0.1:"
 user-agent = "relais"
 netrc-optional
-netrc-file = "/etc/relais/health.netrc"
+netrc-file = "$logins"
 max-time = $waits_s
 write-out = "%{stderr}$mark %{http_code} %{time_total} %{exitcode} %{size_download} %{redirect_url}\\n"
 END
@@ -365,7 +366,7 @@ sub read_answers {
         $unread = substr $unread, $+[0];
         my $page = $pages[$answers++ % @pages];
         $printed_at = now();
-        my $is_elsewhere = is_elsewhere($page, $code, $failure, $leads_to);
+        my $is_elsewhere = is_elsewhere($page, $code, $failure, $leads_to) || has_new_login($page, $code);
         $is_changed = 1 if $is_elsewhere;
         # All pages have their turn first: a new start begins with the first one.
         if ($is_changed && $answers % @pages == 0) {
@@ -388,6 +389,12 @@ sub read_answers {
         gave_sign($alive_at);
     }
     return 1;
+}
+
+# An apply writes the login first, and then the server's file for it. curl has read the former one.
+sub has_new_login {
+    my ($page, $code) = @_;
+    return $code == 401 && ($answered{$page} // 401) != 401 && time - ((stat $logins)[10] // 0) < 30;
 }
 
 # Whether the page must be asked at another URL from now on, which it notes in %secured.
@@ -728,7 +735,7 @@ sub ask_node {
     $address = "[$address]" if $address =~ /:/;
     my @ask = (
         qw(curl --silent --insecure --globoff --noproxy * --user-agent relais),
-        qw(--netrc-optional --netrc-file /etc/relais/health.netrc),
+        qw(--netrc-optional --netrc-file), $logins,
         '--max-time'   => $limit,
         '--connect-to' => "::$address:",
         # In two places, only these ports reach the other node itself: relais_door/machine.py

@@ -48,7 +48,14 @@ export const usersElements = (
     const about = { node: node.name, mode: 0o640, owner: 'root:www-data', of: name, origin: site.place };
     return [
       { kind: 'file', ...about, path: usersFile(folder, site, 'relais'), content: secret(lines.join('')) },
-      { kind: 'file', ...about, path: healthUsersFile(folder, site), content: secret(`relais:{SHA}${hash}\n`) },
+      // It needs no reload, so it is written right after the login.
+      {
+        kind: 'file',
+        ...about,
+        of: 'systemd',
+        path: healthUsersFile(folder, site),
+        content: secret(`relais:{SHA}${hash}\n`),
+      },
     ];
   });
 
