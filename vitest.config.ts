@@ -1,8 +1,9 @@
 import { defineConfig } from 'vitest/config';
 import { LongestFirst } from './test/longest-first.ts';
 
-// On a node, the library is next to each program.
-process.env.PYTHONPATH = `${import.meta.dirname}/src/subjects/hand-over/node`;
+// The tests import the package for the nodes. Its compiled files stay out of the source.
+process.env.PYTHONPATH = `${import.meta.dirname}/src/node:${import.meta.dirname}/src/subjects/hand-over/node`;
+process.env.PYTHONPYCACHEPREFIX = `${import.meta.dirname}/node_modules/.cache/python`;
 
 const pure = {
   include: ['src/**/*.test.ts', 'test/**/*.test.ts'],

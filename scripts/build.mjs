@@ -21,6 +21,7 @@ const programTexts = {
   name: 'program-texts',
   setup: ({ onLoad }) => {
     onLoad({ filter: /[/\\]src[/\\].*\.ts$/ }, async ({ path: file }) => {
+      if (file.endsWith('/package-texts.ts')) return { contents: await packageSource(), loader: 'js' };
       if (/\/(program-text|python-package)\.ts$/.test(file)) return undefined;
       const source = await readFile(file, 'utf8');
       if (!/programText\(|pythonPackage\(/.test(source)) return undefined;
@@ -35,6 +36,14 @@ const programTexts = {
       return { contents: await addModules(file, contents.join('')), loader: 'ts' };
     });
   },
+};
+
+/** The Python package for the nodes, in the place of src/command/package-texts.ts. */
+const packageSource = async () => {
+  const folder = `${root}/src/node`;
+  const names = (await readdir(folder, { recursive: true })).filter((name) => /^relais\/.*\.py$/.test(name)).toSorted();
+  const texts = await Promise.all(names.map(async (name) => [name, await readFile(`${folder}/${name}`, 'utf8')]));
+  return `const texts = ${JSON.stringify(Object.fromEntries(texts))};\nexport const packageTexts = () => texts;`;
 };
 
 /**

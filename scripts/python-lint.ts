@@ -1,6 +1,6 @@
 /**
  * Checks the Python files of the checkout in the current folder with ruff and `mypy --strict`: a part of `npm run lint`.
- * Alone: `node scripts/python-lint.ts`. Tests are checked by ruff only, and the files of python-exempt.txt not at all.
+ * Alone: `node scripts/python-lint.ts [FOLDER…]`. Tests are checked by ruff only, and the files of python-exempt.txt not at all.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -24,16 +24,17 @@ const ignoredRules = [
 ];
 const ignoredInTests = ['ANN', 'C90'];
 
-const main = (): void => {
+const main = (chosen: readonly string[]): void => {
   const files = git('ls-files', '-z', '-co', '--exclude-standard', '*.py').split('\0').filter(existsSync);
   const exempt = namesIn(readFileSync(exemptList, 'utf8'));
-  const checked = [...new Set(files)].filter((file) => !exempt.includes(file)).toSorted();
-  const programs = checked.filter((file) => !isTest(file));
+  const isChosen = (file: string): boolean => chosen.length === 0 || chosen.some((each) => file.startsWith(each));
+  const checked = [...new Set(files)].filter((file) => !exempt.includes(file) && isChosen(file)).toSorted();
+  const programs = checked.filter((file) => !isTest(file) && !isGenerated(file));
   const faults = [
     ...checkExemptList(exempt, files),
     ...runRuff(programs, ignoredRules),
     ...runRuff(checked.filter(isTest), [...ignoredRules, ...ignoredInTests]),
-    ...runMypy(programs),
+    ...runMypy(checked.filter((file) => !isTest(file))),
   ];
   for (const fault of faults) console.log(fault);
   console.log(`${checked.length} Python files checked, ${exempt.length} exempt`);
@@ -43,6 +44,8 @@ const main = (): void => {
 const git = (...words: readonly string[]): string => execFileSync('git', words, { encoding: 'utf8' });
 
 const namesIn = (list: string): readonly string[] => list.split('\n').filter((line) => /^[^#]/.test(line));
+
+const isGenerated = (file: string): boolean => file.startsWith('src/node/relais/contracts/');
 
 const isTest = (file: string): boolean => /^test\/|(?:^|\/)test_[^/]*$|[._]test\.py$/.test(file);
 
@@ -67,7 +70,12 @@ const runRuff = (files: readonly string[], ignore: readonly string[]): readonly 
   const settings = {
     'line-length': 120,
     'target-version': 'py311',
-    lint: { select: rules, ignore, isort: { 'known-first-party': ['relais_*'] }, mccabe: { 'max-complexity': 12 } },
+    lint: {
+      select: rules,
+      ignore,
+      isort: { 'known-first-party': ['relais', 'relais_*'] },
+      mccabe: { 'max-complexity': 12 },
+    },
   };
   using ruff = new Workspace(settings, PositionEncoding.Utf32);
   return files.flatMap((file) =>
@@ -90,10 +98,10 @@ const runMypy = (files: readonly string[]): readonly string[] => {
   const { status, error, stdout, stderr } = spawnSync(
     'mypy',
     ['--config-file', path.join(import.meta.dirname, 'mypy.ini'), ...files],
-    { encoding: 'utf8', env: { ...process.env, MYPYPATH: [...packageParents].join(':') } },
+    { encoding: 'utf8', env: { ...process.env, MYPYPATH: ['src/node', ...packageParents].join(':') } },
   );
   if (error) return [`mypy did not run (${error.message}). Install it: apt-get install mypy`];
   return status === 0 ? [] : [`${stdout}${stderr}`.trimEnd() || `mypy ended with ${status}`];
 };
 
-main();
+main(process.argv.slice(2));

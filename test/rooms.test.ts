@@ -5,12 +5,13 @@ import { describe, expect, it } from 'vitest';
 
 /** A room imports from rooms before it. So only the command line imports extras, and they each other. */
 const rooms = [
-  ...['net', 'diagnostic', 'progress', 'command', 'formats', 'pacemaker', 'config', 'facts', 'plan'],
+  ...['net', 'diagnostic', 'progress', 'command', 'formats', 'pacemaker', 'contracts', 'config', 'facts', 'plan'],
   ...['hosts', 'work', 'checks', 'actions', 'extras', 'cli'],
 ];
 
 /** Rooms before it that a room does without. */
 const without: Readonly<Record<string, readonly string[]>> = {
+  contracts: ['net', 'diagnostic', 'progress', 'command', 'formats', 'pacemaker'],
   facts: ['pacemaker', 'config'],
   hosts: ['formats', 'pacemaker', 'config', 'facts', 'plan'],
 };
@@ -43,10 +44,10 @@ describe('the rooms', () => {
   const folders = readdirSync(src, { withFileTypes: true }).filter((entry) => entry.isDirectory());
 
   it('are all in the table, and CONTRIBUTING.md has them in its order', () => {
-    expect(folders.map(({ name }) => name).toSorted()).toEqual([...rooms, subjects].toSorted());
+    expect(folders.map(({ name }) => name).toSorted()).toEqual([...rooms, subjects, 'node'].toSorted());
     const document = readFileSync(path.join(src, '../CONTRIBUTING.md'), 'utf8');
     const named = [...document.matchAll(/^\| `([a-z]+)\/` \|/gm)].map(([, name]) => name);
-    expect(named.filter((name) => name !== subjects)).toEqual(rooms);
+    expect(named.filter((name) => name !== subjects && name !== 'node')).toEqual(rooms);
   });
 
   const files = readdirSync(src, { recursive: true, encoding: 'utf8' }).filter(

@@ -224,7 +224,14 @@ export interface ClockElement extends OnNode {
   readonly service: string;
 }
 
+/** The Python package with the programs of relais. */
+export interface NodePackageElement extends OnNode {
+  readonly kind: 'node-package';
+  readonly digest: string;
+}
+
 export type Element =
+  | NodePackageElement
   | PackagesElement
   | FileElement
   | LinkElement

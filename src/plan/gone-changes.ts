@@ -109,7 +109,7 @@ const removal = (
         ...(isGone && !unit.includes('@') ? [{ kind: 'unit', unit } as const] : []),
       ];
       const first = isGone ? stopUnit : '';
-      const then = made.of === 'systemd' ? ' && systemctl daemon-reload' : '';
+      const then = made.path.startsWith('/etc/systemd/') ? ' && systemctl daemon-reload' : '';
       const about = { title: made.path, backupTargets };
       if (asItWas) return { ...about, command: script(`${first}rm -f -- "$1"${then}`, made.path) };
       const kept = `${made.path}.by-hand`;

@@ -1,4 +1,5 @@
 /** Expands what the subjects of a file need to Pacemaker objects and to elements of the nodes. */
+import { packageDigest } from '../command/node-package.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { Expansion } from '../plan/element.ts';
 import { agentFiles } from './agent-files.ts';
@@ -8,7 +9,7 @@ import { inventoryOf, serversFirst, subjects } from './subject-list.ts';
 
 /** @param content not needed for IDs, packages and constraints. */
 export const expand = (config: ClusterConfig, content: ControllerContent = withoutContent): Expansion => ({
-  packages: [...new Set(serversFirst.flatMap(({ packages }) => packages?.(config) ?? []))],
+  packages: [...new Set([...serversFirst.flatMap(({ packages }) => packages?.(config) ?? []), 'python3'])],
   resources: serversFirst.flatMap(({ resources }) => resources?.(config) ?? []),
   constraints: subjects.flatMap(({ constraints }) => constraints?.(config) ?? []),
   alerts: subjects.flatMap(({ alerts }) => alerts?.(config) ?? []),
@@ -18,6 +19,8 @@ export const expand = (config: ClusterConfig, content: ControllerContent = witho
 const elementsOf = (config: ClusterConfig, content: ControllerContent): Expansion['elements'] => {
   const inventory = inventoryOf(config);
   return config.nodes.flatMap((node) => [
+    // Before the programs that start its modules.
+    { kind: 'node-package', node: node.name, origin: config.place, digest: packageDigest() } as const,
     ...agentFiles(config, node),
     ...libraryFiles(config, node),
     ...subjects.flatMap(({ elements }) => elements?.(config, node, content, inventory) ?? []),

@@ -83,6 +83,13 @@ const queries = new Map<string, (node: ModelNode, words: readonly string[], clus
       ),
     }),
   ],
+  [
+    queryOf({ ...on, kind: 'node-package', digest: '' }),
+    ({ files }, [link = '']) => {
+      const entry = files.get(link);
+      return { stdout: entry?.kind === 'link' ? entry.target : '' };
+    },
+  ],
   [queryOf({ ...on, kind: 'clock', service: '' }), () => ({ stdout: "the host's\n" })],
   [queryOf({ ...on, kind: 'sizes' }), () => ({ stdout: 'memory 3830\nprocessors 2\n' })],
   [queryOf({ ...on, kind: 'firewall', openings: [] }), () => ({ stdout: 'end\n' })],

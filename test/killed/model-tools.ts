@@ -11,7 +11,6 @@ import { letGo, withoutMaintenanceMode } from '../../src/plan/maintenance-mode.t
 import { restartProgram } from '../../src/plan/servers/restart-program.ts';
 import { comparePages } from '../../src/plan/servers/server-pages.ts';
 import { reloadCommand, testCommand } from '../../src/plan/servers/server-reload.ts';
-import type { ProgramFile } from '../../src/plan/switch-programs.ts';
 import { apache } from '../../src/subjects/websites/apache/apache.ts';
 import { parametersOf, textOf } from './command-words.ts';
 import {
@@ -50,18 +49,10 @@ interface Tool {
 
 const tools: readonly Tool[] = [
   {
-    words: 'def make_links(',
-    runStep: ({ node: { files }, words, stdin }) => {
-      const replace = (): void => {
-        for (const { name, mode, text } of JSON.parse(stdin) as readonly ProgramFile[])
-          files.set(`${words.at(-1)}/${name}`, {
-            kind: 'file',
-            content: Buffer.from(text).toString('latin1'),
-            mode,
-            owner: 'root:root',
-          });
-      };
-      return { effects: [replace] };
+    words: 'def compile_missing(',
+    runStep: ({ node: { files }, words }) => {
+      const [top = '', target = ''] = words.slice(-2);
+      return { effects: [() => void files.set(`${top}/current`, { kind: 'link', target })] };
     },
   },
   {

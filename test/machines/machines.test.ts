@@ -26,7 +26,7 @@ const textOfElement = (id: string, { kind: _kind, node: _node, origin: _origin, 
     'content' in element &&
     ((element.mode & 0o111) !== 0 || ('path' in element && element.path.startsWith('/usr/local/lib/relais/')));
   const fields = Object.entries(element).flatMap(([name, value]) => {
-    if (value === undefined || id.endsWith(` ${value}`) || name === 'make') return [];
+    if (value === undefined || id.endsWith(` ${value}`) || name === 'make' || id === 'node-package') return [];
     if (name === 'content' && isProgram) return [];
     if (name === 'mode') return [`  mode: ${Number(value).toString(8)}`];
     if (name === 'names') return [`  ${[...value].toSorted().join(' ')}`];

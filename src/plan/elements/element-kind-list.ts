@@ -9,12 +9,13 @@ import { authkeyQuery } from './authkey.ts';
 import { blockKind } from './block.ts';
 import { sharedKind } from './common-secrets.ts';
 import { fileKind, linkKind } from './file.ts';
+import { nodePackageKind } from './node-package.ts';
 import { packagesKind } from './packages.ts';
 import { treeKind } from './tree.ts';
 import { clockKind, unitKind } from './unit.ts';
 
 const all: readonly SomeKind[] = [
-  ...[packagesKind, clockKind, blockKind, fileKind, linkKind, treeKind, unitKind, sharedKind],
+  ...[packagesKind, nodePackageKind, clockKind, blockKind, fileKind, linkKind, treeKind, unitKind, sharedKind],
   // The key is compared for all nodes together: see authkeyChanges.
   { ...authkeyQuery, change: () => undefined },
   ...subjects.flatMap(({ kinds = [] }) => kinds),

@@ -102,6 +102,8 @@ const said = (element: Element): readonly unknown[] => {
       return [element.kind, element.path, element.line];
     case 'firewall':
       return [element.kind, element.openings.map(({ protocol, ports, from }) => [protocol, ports, from])];
+    case 'node-package':
+      return [element.kind, element.digest];
     case 'clock':
       return [element.kind, element.service];
     case 'copied-folders':

@@ -4,7 +4,7 @@ import { pythonPackage } from '../../command/python-package.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { valueAt } from '../../config/yaml-path.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
-import { programFiles } from '../hand-over/library.ts';
+import { programFiles } from '../programs.ts';
 
 export const leaseUnit = 'relais-lease.service';
 

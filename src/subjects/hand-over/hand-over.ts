@@ -9,9 +9,9 @@ import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { visitorsWaitProgram } from '../address/hold-visitors.ts';
 import { assistants, emptyInventory, type Inventory } from '../lifecycle.ts';
+import { programFiles } from '../programs.ts';
 import type { Subject } from '../subject.ts';
 import { planGates } from './gates.ts';
-import { programFiles } from './library.ts';
 import { hasParts, type Part, planParts } from './parts.ts';
 
 const programs = {

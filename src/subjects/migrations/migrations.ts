@@ -2,8 +2,8 @@
 import { programText } from '../../command/program-text.ts';
 import { pythonPackage } from '../../command/python-package.ts';
 import { type Element, type FileElement, sha256Of } from '../../plan/element.ts';
-import { programFiles } from '../hand-over/library.ts';
 import { assistants, type BeforeMove, emptyInventory } from '../lifecycle.ts';
+import { programFiles } from '../programs.ts';
 import type { ControllerContent } from '../service-kind.ts';
 import type { Subject } from '../subject.ts';
 import { migrationChanges } from './changes.ts';

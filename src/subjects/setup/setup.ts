@@ -2,7 +2,7 @@
  * The setup of the nodes beyond relais.yaml: packages, settings, cron jobs, programs and pages. `relais status` compares it, and
  * src/extras/level/ copies it.
  */
-import { programText } from '../../command/program-text.ts';
+import { packageFolder } from '../../command/node-package.ts';
 import { exemptOf } from '../../config/exempt.ts';
 import { originProgram, originText } from '../../facts/setup/origin.ts';
 import { setupProgram, setupSettings, setupText } from '../../facts/setup/setup.ts';
@@ -11,15 +11,15 @@ import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { status } from './status.ts';
 
-/** A timer also repairs what a rollback or a new version of Python has outdated. A step of the apply would not. */
-const compileProgram = '/usr/local/lib/relais/compile';
+/** For a new version of Python. */
+const compile = `/usr/bin/python3 -BIS ${packageFolder()}/current/relais/install.py compile`;
 
 const service = `[Unit]
 Description=Reads large folders with programs and pages, so that relais status can compare the nodes
 
 [Service]
 Type=oneshot
-ExecStart=-${compileProgram}
+ExecStart=-${compile}
 ExecStart=${setupProgram} refresh
 TimeoutStartSec=3600
 Nice=19
@@ -51,7 +51,6 @@ export const setup: Subject = {
       file(originProgram, originText, 0o755),
       file('/etc/relais/setup.json', setupSettings(exemptOf(config))),
       file(setupProgram, setupText, 0o755),
-      file(compileProgram, programText(import.meta.url, './compile.py'), 0o755),
       file('/etc/systemd/system/relais-setup.service', service),
       file('/etc/systemd/system/relais-setup.timer', timer),
       { kind: 'unit', node, unit: 'relais-setup.timer', enabled: true, active: true, origin },

@@ -1,0 +1,15 @@
+/** Reads the Python package for the nodes. scripts/build.mjs puts the texts themselves in the place of this file. */
+// biome-ignore lint/style/noRestrictedImports: reads a part of relais itself, as an import does.
+import { globSync, readFileSync } from 'node:fs';
+
+const cwd = `${import.meta.dirname}/../node`;
+
+let texts: Readonly<Record<string, string>> | undefined;
+
+/** The keys are sorted paths, such as `relais/system/files.py`. */
+export const packageTexts = (): Readonly<Record<string, string>> =>
+  (texts ??= Object.fromEntries(
+    globSync('relais/**/*.py', { cwd })
+      .toSorted()
+      .map((path) => [path, readFileSync(`${cwd}/${path}`, 'utf8')]),
+  ));

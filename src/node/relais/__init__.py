@@ -1,0 +1,1 @@
+"""The programs of relais on a node. CONTRIBUTING.md has the layout."""

@@ -1,0 +1,1 @@
+"""Talks to the engines: databases, Valkey, Syncthing, restic and podman."""

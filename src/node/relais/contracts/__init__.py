@@ -1,0 +1,1 @@
+"""The types of settings and answers. Generated from src/contracts/."""

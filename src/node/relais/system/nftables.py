@@ -1,0 +1,33 @@
+"""Reads and writes the packet filter: nft(8). Each function raises Failed."""
+
+import json
+import socket
+from typing import Any
+
+from relais.system.process import run
+
+# linux/netfilter/nfnetlink.h
+NETLINK_NETFILTER, NFNLGRP_NFTABLES = 12, 7
+
+
+def load(commands: str, limit_s: float | None = None) -> None:
+    """All of them take effect at once, or none."""
+    run("nft", "-f", "-", stdin=commands, limit_s=limit_s)
+
+
+def replace_table(table: str, content: str, limit_s: float | None = None) -> None:
+    """`table` is its family and its name. Without content, it is deleted, also if it is not there."""
+    load(f"table {table}\ndelete table {table}\n" + (content and f"table {table} {{\n{content}}}\n"), limit_s)
+
+
+def list_objects(kind: str, *words: str) -> list[dict[str, Any]]:
+    """Returns the objects of that kind in `nft list WORDS`: libnftables-json(5)."""
+    answer = json.loads(run("nft", "--json", "list", *words) or "{}")
+    return [each[kind] for each in answer.get("nftables", []) if kind in each]
+
+
+def open_events() -> socket.socket:
+    """It does not block, and gets a message for each change: netlink(7)."""
+    events = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_NONBLOCK, NETLINK_NETFILTER)
+    events.bind((0, 1 << (NFNLGRP_NFTABLES - 1)))
+    return events

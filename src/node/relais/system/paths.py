@@ -1,0 +1,72 @@
+"""The files by which the programs of a node know of each other. All in /run end with a reboot."""
+
+PROGRAMS = "/usr/local/lib/relais"
+RUN_PREFIX = "/run/relais-"
+# Has the ID of a process while an apply runs.
+APPLY_LOCK = "/run/relais/lock"
+
+# ---- Addresses and moves ----
+MOVES = "/run/relais-moves"
+# SITE.closed pauses the requests of a site.
+PAUSED_SITES = "/run/relais-gates"
+# A mark for each part whose data are still on another node.
+ELSEWHERE = "/run/relais-elsewhere"
+# Jobs and workers wait while it exists.
+WORK_PAUSED = "/run/relais-work-rests"
+INGRESS = "/run/relais-door"
+INGRESS_CLOSING = "/run/relais-closing"
+
+
+def address_started(name: str) -> str:
+    return f"/run/relais-address-{name}"
+
+
+def address_arriving(ip: str) -> str:
+    return f"/run/relais-arriving-{ip}"
+
+
+def address_leaving(resource: str) -> str:
+    """While the node sends this address to another one."""
+    return f"/run/relais-sends-{resource}"
+
+
+def address_left(ip: str) -> str:
+    """Has the time at which it left."""
+    return f"/run/relais-left-{ip}"
+
+
+# ---- Servers ----
+STACKS = "/run/relais-stacks"
+STACK_ISOLATION = "/run/stack-isolation"
+VISITORS = "/run/relais-visitors"
+SITE_USERS_LOCK = "/run/relais-site-users.lock"
+SETUP_CACHE = "/run/relais-setup.json"
+
+
+def server_state(attribute: str) -> str:
+    """The agent ocf:relais:unit writes it. With `.seen` after it, the last result of its health check."""
+    return f"/run/relais-{attribute}"
+
+
+def held_port(port: int | str) -> str:
+    """Has content while the visitors of a program wait for it."""
+    return f"{STACKS}/.held-{port}"
+
+
+# ---- Data ----
+# A mark for each kind of data in which this node may be behind.
+BEHIND = "/run/relais-behind"
+CURRENT = "/run/relais-current"
+FILES = "/run/relais-files"
+SESSIONS = "/run/relais-sessions"
+VALKEY = "/run/relais-valkey"
+STACK_VALKEYS = "/run/relais-valkeys"
+DATABASE = "/run/relais-database"
+GENERATION_LOCK = "/run/relais-generation.lock"
+PATRONI_STARTED = "/run/relais-patroni.started"
+# For the second database server, in which a backup is tried.
+TRIAL_LOCK = "/run/relais-trial.lock"
+
+
+def syncthing_socket(user: str) -> str:
+    return f"{FILES}/{user}/api.sock"
