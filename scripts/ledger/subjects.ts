@@ -22,7 +22,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'real/cut-during-work': [...ofRollback, 'subjects/database', 'subjects/offsite', 'subjects/tls'],
   'real/cut-off-upgrade': ['subjects/updates', 'actions/planned-work'],
   'real/differential/': [
-    ...['subjects/websites', 'subjects/visitors', 'subjects/door', 'subjects/compose/node'],
+    ...['subjects/websites', 'subjects/visitors', 'subjects/door', 'subjects/compose'],
     '../test/real/differential',
   ],
   'real/faults-in-work/': [...ofMoves, 'subjects/database', '../test/real/faults-in-work'],
@@ -40,7 +40,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'real/killed-': [...ofApply, ...ofRollback],
   'real/leave/': ['extras/leave'],
   'real/membership': ['plan'],
-  'real/migrations/': ['subjects/migrations', 'actions/applications.ts', 'subjects/compose/node'],
+  'real/migrations/': ['subjects/migrations', 'actions/applications.ts', 'subjects/compose'],
   'real/one-holder': ['subjects/address', 'actions/planned-work'],
   'real/packaged': ['subjects/packaged'],
   'real/power-cuts': [...ofData, 'subjects/power-outage'],
@@ -63,7 +63,6 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'real/twin/': ['extras/twin'],
   'real/two-at-once': ['work/lock', 'work/steps'],
   'real/two-places/': ['subjects/door', 'extras/lab/sites'],
-  'real/upgrade-relais': ['plan'],
   'real/uploads': ofFiles,
   'real/wordpress-taken-over': ['subjects/database/mariadb', 'subjects/uploads'],
   'stories/a.': [...ofData, ...ofMoves, ...ofRestore, 'subjects/door', 'subjects/visitors', 'subjects/websites'],
@@ -84,13 +83,30 @@ export const sourcesOf = (file: string): readonly string[] =>
         file.startsWith(`test/${start}`) ? paths.map((each) => path.join('src', each)) : [],
       );
 
+/** A subject's programs for the nodes are in a folder of its name. */
+const modulesOf = (source: string): readonly string[] => {
+  if (!/^src\/(subjects|extras)\//.test(source)) return [];
+  const name = path.basename(source).replaceAll('-', '_');
+  return (folders[name] ?? [name]).map((folder) => `src/node/relais/${folder}`);
+};
+
+const folders: Readonly<Record<string, readonly string[]>> = {
+  database: ['postgresql'],
+  restore: ['offsite'],
+  site_restore: ['offsite'],
+  single_server: ['offsite'],
+  level: ['setup'],
+  door: ['ingress'],
+};
+
 /** Compares the working tree with the run's commit: the file, its sources, and its direct imports. An unknown commit counts as a change. */
 export const hasSubjectChanged = (file: string, { commit }: Pick<Run, 'commit'>, root = '.'): boolean => {
   if (commit.endsWith('+')) return true;
   const imports = [...readFileSync(path.join(root, file), 'utf8').matchAll(/ from '(\.[^']+)';$/gm)].map(
     ([, relative = '']) => path.join(path.dirname(file), relative),
   );
-  const diff = ['diff', '--name-only', commit, '--', file, ...sourcesOf(file), ...imports];
+  const sources = sourcesOf(file).flatMap((each) => [each, ...modulesOf(each)]);
+  const diff = ['diff', '--name-only', commit, '--', file, ...sources, ...imports];
   const { status, stdout } = spawnSync('git', diff, { cwd: root, encoding: 'utf8' });
   return (
     status !== 0 || stdout.split('\n').some((name) => name === file || (name !== '' && !name.endsWith('.test.ts')))

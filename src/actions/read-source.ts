@@ -9,7 +9,7 @@ import { buffer } from 'node:stream/consumers';
 import { quote } from '../command/quote.ts';
 import { fileSchema } from '../config/schema/file-schema.ts';
 import { keysOf, schemaAt } from '../config/schema-at.ts';
-import { type Diagnostic, fault, type Place } from '../diagnostic/diagnostic.ts';
+import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { rememberSource } from '../diagnostic/source-texts.ts';
 import type { ActionEnvironment } from './action-context.ts';
 
@@ -71,90 +71,19 @@ export const nothingIn = (file: string): Diagnostic =>
     remedy: file === '-' ? 'Check whether the command before the pipe failed.' : 'Name a file that is not empty.',
   });
 
-/** Decodes UTF-8 and UTF-16. Keeps a byte order mark. @param file the name for diagnostics */
+/** Keeps a byte order mark. @param file the name for diagnostics */
 export const decodeText = (bytes: Buffer, file: string): string | Diagnostic => {
-  const wide = decodeUtf16(bytes);
-  if (wide !== undefined) return wide;
-  const text = bytes.toString('utf8');
-  const declared = declaredIn(text);
-  const other = declared !== undefined && !asUtf8.test(declared) ? declared : undefined;
-  if (isUtf8(bytes)) return other === undefined || ascii.test(text) ? text : declaredOther(text, other, file);
+  const text = bytes.toString();
+  if (isUtf8(bytes)) return text;
   // The diagnostic shows its line.
   rememberSource(file, text);
-  return notUtf8(text, bytes, other, file);
-};
-
-/** The encoding in an XML declaration. Other formats do not declare theirs. */
-const declaredIn = (text: string): string | undefined =>
-  /^\uFEFF?<\?xml\s[^>]*?\bencoding\s*=\s*["']([A-Za-z][\w.-]*)["']/.exec(text)?.[1];
-
-/** The encodings whose texts are UTF-8. */
-const asUtf8 = /^(utf-?8|us-ascii|ascii)$/i;
-
-const ascii = /^[\0-\x7F]*$/;
-
-const notUtf8 = (text: string, bytes: Buffer, declared: string | undefined, file: string): Diagnostic =>
-  fault('config/not-utf-8', {
-    message:
-      declared === undefined
-        ? 'This byte is not valid UTF-8, and would be lost.'
-        : `The first line declares ${declared}, and the text is not UTF-8: this byte would be lost.`,
-    remedy:
-      declared === undefined
-        ? `Convert the file to UTF-8, for example from Latin-1: ${iconv(isUtf16(bytes) ? 'utf16' : 'latin1', file)}`
-        : `Convert the file and its first line to UTF-8: ${converted(declared, file)}`,
-    place: placeIn(text, firstWrong(text, bytes), file),
-  });
-
-/** Either the declaration is outdated, or every non-ASCII letter would be wrong. Only the admin can tell. */
-const declaredOther = (text: string, declared: string, file: string): Diagnostic => {
-  rememberSource(file, text);
+  const before = text.slice(0, text.indexOf('\uFFFD'));
+  const convert = (from: string): string => `iconv -f ${from} -t utf8${file === '-' ? '' : ` ${quote(file)}`}`;
   return fault('config/not-utf-8', {
-    message: `The first line declares ${declared}, but the text is also valid UTF-8.`,
-    remedy: `If this line looks right, write encoding="UTF-8" in the first line. Otherwise: ${converted(declared, file)}`,
-    place: placeIn(text, text.search(/[^\0-\x7F\uFEFF]/), file),
+    message: 'This byte is not valid UTF-8, and would be lost.',
+    remedy: `Save the file as UTF-8. To convert it from Latin-1: ${convert('latin1')}\nFrom UTF-16, which PowerShell writes: ${convert('utf16')}`,
+    place: { file, line: before.split('\n').length, column: before.length - before.lastIndexOf('\n') },
   });
-};
-
-const iconv = (from: string, file: string): string =>
-  `iconv -f ${from} -t utf8${file === '-' ? '' : ` ${quote(file)}`}`;
-
-/** The declaration has to match the new encoding. */
-const converted = (from: string, file: string): string => `${iconv(from, file)} | sed '1s/${from}/UTF-8/'`;
-
-/** Decodes UTF-16, which PowerShell writes for `>`. @returns undefined for other or invalid text */
-const decodeUtf16 = (bytes: Buffer): string | undefined => {
-  if (!isUtf16(bytes)) return undefined;
-  try {
-    const text = new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-16be', { fatal: true }).decode(bytes);
-    // The decoded text is used as UTF-8.
-    return text.replace(/^(<\?xml\s[^>]*?\bencoding\s*=\s*["'])utf-16(le|be)?(?=["'])/i, '$1UTF-8');
-  } catch {
-    return undefined;
-  }
-};
-
-const isUtf16 = ([first, second]: Buffer): boolean =>
-  (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);
-
-const replacement = '\uFFFD';
-
-/** Finds the first invalid byte. It is decoded as U+FFFD, which a valid text can contain, too. */
-const firstWrong = (text: string, bytes: Buffer): number => {
-  let byte = 0;
-  let from = 0;
-  for (let at = text.indexOf(replacement); at !== -1; at = text.indexOf(replacement, from)) {
-    byte += Buffer.byteLength(text.slice(from, at));
-    if (bytes.toString('hex', byte, byte + 3) !== 'efbfbd') return at;
-    byte += 3;
-    from = at + 1;
-  }
-  return 0;
-};
-
-const placeIn = (text: string, offset: number, file: string): Place => {
-  const before = text.slice(0, offset);
-  return { file, line: before.split('\n').length, column: offset - before.lastIndexOf('\n') };
 };
 
 type Format = 'cib' | 'crm' | 'corosync' | 'keepalived';

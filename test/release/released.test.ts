@@ -1,6 +1,5 @@
 /** What a released version promised to scripts and files still holds: `recorded/` was written by scripts/record-promises.ts, and is never printed again. */
 import { describe, expect, it } from 'vitest';
-import { recordingOf, statusOf } from '../status-of-recording.ts';
 import { broken, recorded } from './broken-promises.ts';
 import { promises } from './promises.ts';
 
@@ -17,10 +16,4 @@ describe('what relais promised when it was released', () => {
     expect(broken(promised, ['a.b: string', 'a.c: string', 'a.d?.e: number', 'a.f: string'])).toEqual([]);
     expect(broken(promised, ['a.b?: string', 'a.c?: number', 'a.d?.e?: number'])).toEqual(promised);
   });
-});
-
-it('a status names the DC by its former name, too', async () => {
-  const { nodes } = await statusOf(recordingOf('healthy'));
-  expect(nodes.map(({ coordinator }) => coordinator)).toEqual(nodes.map(({ dc }) => dc));
-  expect(nodes.map(({ coordinator }) => coordinator)).toContain('yes');
 });

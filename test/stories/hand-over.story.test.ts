@@ -2,13 +2,12 @@
 
 import { killedHalfway, mariadbRestart, moveWithTimes, standbyByHand } from './events/hand-over.ts';
 import { rebootByHand } from './events/planned.ts';
-import { fromReleased, mixedPair } from './events/released.ts';
+import { fromReleased } from './events/released.ts';
 import { shopWithStack } from './sites/site-ci.ts';
 import { tell } from './story.ts';
 
 tell(shopWithStack('story-hand-over'), [
   fromReleased,
-  mixedPair,
   moveWithTimes,
   standbyByHand,
   mariadbRestart,

@@ -57,8 +57,6 @@ export interface NodeStatus {
   readonly ssh: 'reached' | 'not-asked' | string;
   readonly state: NodeState;
   readonly dc: 'yes' | 'no';
-  /** The same as `dc`, under its old name for existing scripts. */
-  readonly coordinator?: 'yes' | 'no';
   readonly corosync: UnitState;
   readonly pacemaker: UnitState;
   /** Whether the cluster's daemons start at boot. */

@@ -157,7 +157,6 @@ const judgeNode = (
     ssh: answer === undefined ? 'not-asked' : answer.kind === 'reached' ? 'reached' : answer.reason,
     state: stateOf(view?.nodes.find((node) => node.name === name)),
     dc: view?.dc === name ? 'yes' : 'no',
-    coordinator: view?.dc === name ? 'yes' : 'no',
     corosync: reached?.units.corosync ?? 'unknown',
     pacemaker: reached?.units.pacemaker ?? 'unknown',
     startsAtBoot: reached?.units.startsAtBoot ?? 'unknown',
