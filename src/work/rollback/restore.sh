@@ -19,7 +19,7 @@ END
 is_active() { systemctl is-active --quiet -- "$1"; }
 
 # ---- Files and folders ----
-# Whether $1 is a link to a version of a site's content that no longer exists.
+# Whether $1 is a link to a version of a site's content, or of the package, that no longer exists.
 gone() {
   [ -L "$1" ] && case $(readlink -- "$1") in /*) false ;; *) [ ! -e "${name%/*}/$(readlink -- "$1")" ] ;; esac
 }
@@ -38,7 +38,8 @@ path_back() {
   # The history has no old keys of confirmed applies, so the current key stays.
   case $name in */authkey | */authkey.relais-next) [ -e "$kept" ] || return 0 ;; esac
   case $name in
-    /srv/relais/*) if gone "$kept"; then fail "the content of ${name%/*} from then is not there any more"; return; fi ;;
+    /srv/relais/* | "$package")
+      if gone "$kept"; then fail "the content of ${name%/*} from then is not there any more"; return; fi ;;
   esac
   mkdir -p -- "${name%/*}"
   if ! cp -a -- "$kept" "$name.relais-back"; then
@@ -52,6 +53,12 @@ path_back() {
   fi
   case $name in /srv/relais/*/current) content back "$name" || fail "the files of ${name%/*} can't be put back" ;; esac
 }
+
+# Programs need their modules. So what an apply has deleted of them returns first, and a new package goes last.
+package=/usr/local/lib/relais/python/current
+first_back() { case $name in /usr/local/lib/relais/*) [ -e "$name" ] || path_back ;; esac; }
+usual_back() { [ "$name,$state" = "$package,absent" ] || path_back; }
+last_back() { [ "$name,$state" != "$package,absent" ] || path_back; }
 
 folder_back() {
   kept=$id/snapshot/root$name
@@ -241,7 +248,9 @@ for phase; do
       member=
       [ ! -e "$database_conf" ] || member=yes
       each path users_back
-      each path path_back
+      each path first_back
+      each path usual_back
+      each path last_back
       each folder folder_back
       each new-folder new_folder_back
       each path users_back
