@@ -1,4 +1,4 @@
-/** Reads from the nodes' journals how long each part of a hand-over took. relais_handover/machine.py writes these lines. */
+/** Reads from the nodes' journals how long each part of a hand-over took. src/node/relais/hand_over/machine.py writes these lines. */
 import { visible } from '../diagnostic/text-width.ts';
 
 const steps = ['expect', 'prepare', 'release', 'take', 'wait', 'start', 'finish'] as const;

@@ -2,8 +2,8 @@
 
 import types
 
-from relais_handover import order
-from relais_handover.node import Ended, Failed, State
+from relais.hand_over import order
+from relais.hand_over.node import Ended, Failed, State
 
 MAY_FAIL = ("expect", "prepare", "admit")
 
@@ -53,14 +53,15 @@ class Process:
 
 
 class SimulatedNode:
-    """The interface Node of relais_handover/node.py, and below it the address agent."""
+    """The interface Node of relais/hand_over/node.py, and below it the address agent."""
 
     timeout_s = 300
 
     def __init__(self, world, name):
         self.world, self.name, self.parts = world, name, world.parts
         self.state, self.process, self.running = State(), None, set()
-        self.has_power, self.is_member, self.is_current = True, True, True
+        self.has_power, self.is_member, self.is_noted = True, True, False
+        self.is_sequential = world.kind == "sequential"
         self.has_ip, self.is_leaving, self.is_closed, self.holds = False, False, False, set()
         self.losses, self.failures, self.delivered_at = 0, 0, 0
         # Closed gates by what they need, the parts that are marked as elsewhere, and those that visitors may have used.
@@ -114,12 +115,12 @@ class SimulatedNode:
         self.process.result = True
         self.world.pacemaker.wake()
 
-    def close_gates(self):
+    def pause_sites(self):
         if self.world.has_gates:
             self.gates, self.marks = set(self.world.sites), set(self.world.names)
         return self.world.has_gates
 
-    def open_gates(self, taken):
+    def resume_sites(self, taken):
         self.gates, self.marks = {needs for needs in self.gates if not needs <= {*taken}}, self.marks - {*taken}
         if self.has_ip:
             self.used |= {*taken}
@@ -145,8 +146,11 @@ class SimulatedNode:
             self.delivered_at = max(self.delivered_at, self.now() + self.world.random.random() * 0.05) + 1e-6
             self.world.later(self.delivered_at - self.now(), lambda: process.deliver(event))
 
-    def are_both_announced(self):
-        return self.peer.is_current and self.peer.is_member
+    def note_mode(self):
+        self.is_noted = not self.is_sequential
+
+    def is_noted_as_sequential(self):
+        return not (self.peer.is_noted and self.peer.is_member)
 
     def is_peer_member(self):
         return self.peer.is_member
@@ -171,15 +175,13 @@ class SimulatedNode:
 
     # ---- The agent ----
     async def call(self, action):
-        """As process.py: the former process ends, and so do its commands."""
+        """As action.py: the former process ends, and so do its commands."""
         if self.process:
             self.process.end(False)
         while self.running:
             await pause(1)
         if not self.has_power:
             return False
-        if not self.is_current:
-            return self.act_as_released(action)
         self.process = process = Process(self.world, order.ACTIONS[action](self))
         process.on_end = lambda: self.leave_group(process)
         self.world.step(f"{self.name}: {action}")
@@ -193,15 +195,6 @@ class SimulatedNode:
             process.has_joined = False
             self.to_peer("peer gone")
         self.world.pacemaker.wake()
-
-    def act_as_released(self, action):
-        """An earlier relais asks nobody."""
-        if action in ("arrive", "arrive-live"):
-            require(not (self.peer.has_power and self.peer.holds), "two nodes")
-            self.holds = set(self.world.names)
-        elif action != "arrived":
-            self.holds, self.is_closed = set(), action != "left"
-        return True
 
     async def call_twice(self, action):
         return await self.call(action) or await self.call(action)

@@ -1,6 +1,6 @@
 """Runs the real order of a hand-over on two simulated nodes, with a simulated clock, Corosync and Pacemaker.
 
-A case has random parts, durations and versions. It runs once without a fault, and then with each fault after each of
+A case has random parts, durations and a kind. It runs once without a fault, and then with each fault after each of
 its steps. `python3 hand_over_simulator.py SEED FAULT STEP` prints one run.
 """
 
@@ -11,9 +11,9 @@ from itertools import count
 
 from hand_over_node import Process, SimulatedNode, Violation, pause, require
 
-from relais_handover.node import Part
+from relais.hand_over.node import Part
 
-KINDS = ["live", "from released", "live", "to released", "live", "cancelled", "live", "stop", "live", "cut off"]
+KINDS = ["live", "sequential", "live", "sequential", "live", "cancelled", "live", "stop", "live", "cut off"]
 FAULTS = [f"{what} {node}" for what in ("power", "kill", "freeze", "loss", "failure") for node in ("old", "new")]
 
 
@@ -46,7 +46,6 @@ class World:
         self.kind = KINDS[seed % len(KINDS)]
         self.old, self.new = SimulatedNode(self, "old"), SimulatedNode(self, "new")
         self.old.peer, self.new.peer = self.new, self.old
-        self.old.is_current, self.new.is_current = self.kind != "from released", self.kind != "to released"
         self.old.has_ip, self.old.holds = True, self.names - self.absent
         self.pacemaker = Process(self, self.move())
 

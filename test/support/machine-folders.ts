@@ -5,8 +5,9 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect } from 'vitest';
+import { sentProgram } from '../../src/command/node-package.ts';
 import { originProgram, originText } from '../../src/facts/setup/origin.ts';
-import { readSetup, type Setup, setupSettings, setupText } from '../../src/facts/setup/setup.ts';
+import { readSetup, type Setup, setupSettings } from '../../src/facts/setup/setup.ts';
 
 /** The folders are deleted after the tests of the file. A text that begins with → makes a link. */
 export const machinesForTests = () => {
@@ -40,7 +41,10 @@ const machine = (top: string, files: Readonly<Record<string, string>>, mayDiffer
   write({ ...debian(), '/run/.keep': '', '/etc/relais/setup.json': settings, ...files });
   const run = (word: string): string => {
     const env = { ...process.env, RELAIS_ROOT: root, PATH: `${root}/bin:${process.env.PATH}` };
-    const { stdout, stderr } = spawnSync('python3', ['-BIc', setupText, word], { env, encoding: 'utf8' });
+    const { stdout, stderr } = spawnSync('python3', [...sentProgram('setup.commands').slice(1), word], {
+      env,
+      encoding: 'utf8',
+    });
     expect(stderr).toBe('');
     return stdout;
   };

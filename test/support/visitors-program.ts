@@ -3,12 +3,12 @@ import { spawnSync } from 'node:child_process';
 import { expect } from 'vitest';
 
 const head = `import json, os, random, socket, tempfile, time
-from relais_visitors import sockets, unserved, watches
-from relais_visitors.counts import Counts
-from relais_visitors.history import History
-from relais_visitors.logs import Log, read_line
-from relais_visitors.programs import read_workers
-from relais_visitors.queues import Queue
+from relais.visitors import sockets, unserved, watches
+from relais.visitors.counts import Counts
+from relais.visitors.history import History
+from relais.visitors.logs import Log, read_line
+from relais.visitors.programs import read_workers
+from relais.visitors.queues import Queue
 def nginx(status=200, method="GET", to="unix:/run/php/php-fpm.sock", took="0.020", refusal="-", path=""):
     total = "0.000" if took == "-" else took
     return f"n\\ta.test\\t{status}\\t{method}\\t{to}\\t{'-' if status == 499 else took}\\t{total}\\t{refusal}\\t{path}".encode()
@@ -19,7 +19,7 @@ picture = nginx(to="-", took="-")
 
 /** @returns the value of `result` */
 export const python = (text: string): unknown => {
-  const options = { cwd: new URL('../../src/subjects/visitors/node', import.meta.url), encoding: 'utf8' } as const;
+  const options = { encoding: 'utf8' } as const;
   const { stdout, stderr } = spawnSync('python3', ['-B', '-c', `${head}${text}\nprint(json.dumps(result))`], options);
   expect(stderr).toBe('');
   return JSON.parse(stdout);

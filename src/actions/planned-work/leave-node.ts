@@ -103,7 +103,7 @@ const newFaults = async (on: WorkContext): Promise<readonly Diagnostic[]> => {
   return (await lookAgain(on)).findings.filter((each) => isFault(each) && !known.has(`${each.code} ${each.host}`));
 };
 
-/** Services that first wait for their files take longest: see relais_handover/steps.py. */
+/** Services that first wait for their files take longest: see src/node/relais/hand_over/steps.py. */
 const idleS = 300;
 
 const untilIdle = withTimeout(script(`${awaitIdle}await_idle ${idleS}`), (idleS + 30) * 1000);

@@ -3,7 +3,7 @@ import { type Command, script, withTimeout } from '../../command/command.ts';
 import { awaitIdle } from '../../plan/maintenance-mode.ts';
 import { hostOf, mustRun, type WorkContext } from './work-step.ts';
 
-/** Upper limit: services that first wait for their files take longer, see relais_handover/steps.py. */
+/** Upper limit: services that first wait for their files take longer, see src/node/relais/hand_over/steps.py. */
 const longestMoveS = 240;
 
 export const moveAddress = async (resource: string, node: string, on: WorkContext): Promise<void> => {

@@ -10,7 +10,7 @@ export interface Unserved {
   readonly refused: number;
 }
 
-/** relais_visitors/unserved.py writes it. */
+/** src/node/relais/visitors/unserved.py writes it. */
 export const unservedFile = '/var/lib/relais/visitors/unserved';
 
 /** It uses the node's clock. After a full disk, a torn line and the next one are one line: it has more words, or is in the future. */

@@ -3,8 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { machinesForTests } from '../../../test/support/machine-folders.ts';
+import { sentProgram } from '../../command/node-package.ts';
 import { whyNoRoom } from '../twin/copy/room.ts';
-import { carryText, type FileStates, keptIn } from './carry.ts';
+import { type FileStates, keptIn } from './carry.ts';
 import { checkFiles } from './data-files.ts';
 
 const machine = machinesForTests();
@@ -55,7 +56,7 @@ it('looks again whether a file is open before it removes its log', () => {
   const file = openSync(`${root}/opt/db`, 'r+');
   onTestFinished(() => closeSync(file));
   const input = JSON.stringify({ replaced: [], removed: ['/opt/db-wal'] });
-  const { stderr } = spawnSync('python3', ['-BIc', carryText, 'make-room'], {
+  const { stderr } = spawnSync('python3', [...sentProgram('setup.carry').slice(1), 'make-room'], {
     input,
     env: { ...process.env, RELAIS_ROOT: root },
   });

@@ -9,7 +9,7 @@ import {
   isForEachMachine,
   isNamedIn,
   mainCf,
-  readSetup,
+  readSetupDetails,
   type SetupDetails,
   setupDetails,
 } from '../../facts/setup/setup.ts';
@@ -50,7 +50,7 @@ export const compareSetups = async (work: Levelling, server: RunningServer): Pro
   const look = ({ host }: OpenNode): Promise<SetupDetails> =>
     stepsOn(host, report, signal).step(title, async () => {
       const { stdout, stderr } = await host.run(setupDetails(exempt), { signal });
-      const found = readSetup<SetupDetails>(stdout);
+      const found = readSetupDetails(stdout);
       if (found === undefined) throw new StepFailed(stepFailed(host.name, title, stderr));
       return found;
     });

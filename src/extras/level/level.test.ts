@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { hasPython } from '../../../test/support/python.ts';
+import { sentProgram } from '../../command/node-package.ts';
 import type { SetupDetails } from '../../facts/setup/setup.ts';
 import { exchanged, withAddresses } from '../twin/copy/firewall.ts';
-import { carryText } from './carry.ts';
 import { withCondition } from './jobs.ts';
 import { levelPlan } from './level-plan.ts';
 
@@ -130,7 +130,7 @@ it.skipIf(!hasPython)('keeps each file that is replaced or removed, and packs an
   for (const folder of ['/srv/a', '/var/lib']) mkdirSync(root + folder, { recursive: true });
   for (const file of [replaced, removed]) writeFileSync(root + file, file);
   const run = (word: string, order: object): Buffer =>
-    spawnSync('python3', ['-BIc', carryText, word], {
+    spawnSync('python3', [...sentProgram('setup.carry').slice(1), word], {
       input: JSON.stringify(order),
       env: { ...process.env, RELAIS_ROOT: root },
     }).stdout;

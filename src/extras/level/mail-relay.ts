@@ -4,7 +4,7 @@ import type { Host } from '../../hosts/host.ts';
 import { StepFailed } from '../../progress/run-step.ts';
 import { type Steps, stepFailed } from '../twin/steps.ts';
 
-/** setup.py compares these. */
+/** src/node/relais/setup/marks.py compares these. */
 const compared = ['relayhost', 'smtp_sasl_auth_enable', 'smtp_sasl_password_maps'];
 
 const ofRelay =

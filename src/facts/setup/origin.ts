@@ -1,6 +1,9 @@
 /** Tells what belongs to a machine, or came with its image, by asking the machine. origin.pl has the rules. */
+
+import type * as z from 'zod';
 import { type Command, command, withStdin, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
+import type { originSchema } from '../../contracts/setup.ts';
 import { ofHardware, ofNetwork, ofSites } from './of-machine.ts';
 
 export const originProgram = '/usr/local/lib/relais/origin';
@@ -10,17 +13,7 @@ export const originText = programText(import.meta.url, './origin.pl');
 /** The output of origin.pl, where the backups have it. */
 export const originRecord = '/var/lib/relais/origin';
 
-/** Each list has paths and names of packages. */
-export interface Origin {
-  /** No other machine gets these. */
-  readonly machine: readonly string[];
-  /** A new machine gets these, because they do no harm. A node that lacks one is not reported. */
-  readonly image: readonly string[];
-  /** Parts of PHP, a web server or the like that came with the image. They are copied like the admin's. */
-  readonly preinstalled: readonly string[];
-  /** Files in which a program binds to an address of the machine. */
-  readonly bound: readonly string[];
-}
+export type Origin = z.output<typeof originSchema>;
 
 export interface OriginQuestion {
   readonly files?: readonly string[];

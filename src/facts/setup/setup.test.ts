@@ -1,4 +1,4 @@
-/** setup.py on two folders that stand for machines, and what one of them lacks. */
+/** The program `setup` on two folders that stand for machines, and what one of them lacks. */
 import { chmodSync, utimesSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { debian, type Machine, machinesForTests, packageOf } from '../../../test/support/machine-folders.ts';
@@ -47,6 +47,8 @@ describe.skipIf(!hasPython)('a spare', () => {
         ].map((file) => [file, name]),
       ),
       ...debian('', `version ${name}`),
+      [`/usr/local/lib/relais/python/${name}/relais/__init__.py`]: '',
+      '/usr/local/lib/relais/python/current': `→ ${name}`,
       '/var/www/town/index.php': 'the same',
       '/var/lib/dpkg/info/packaged.list': '/opt/packaged/a\n',
       '/var/lib/relais/applied.json': JSON.stringify({ made: { one: { path: '/etc/default/made' } } }),

@@ -1,77 +1,38 @@
-/** The setup of a node beyond relais.yaml, and the parts of it that another node lacks. setup.py finds it. */
+/** The setup of a node beyond relais.yaml, and the parts of it that another node lacks. src/node/relais/setup/ finds it. */
+
+import * as z from 'zod';
 import { type Command, command, script, withStdin, withTimeout } from '../../command/command.ts';
-import { programText } from '../../command/program-text.ts';
+import { sentProgram } from '../../command/node-package.ts';
+import {
+  etcSchema,
+  folderDetailsSchema,
+  folderSummarySchema,
+  machineSchema,
+  type settingsSchema,
+} from '../../contracts/setup.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { defineFact } from '../fact.ts';
+import { parsed } from '../json-answer.ts';
 import { ofHardware, ofNetwork, ofNode, usualPackages } from './of-machine.ts';
-import { type Origin, type OriginQuestion, originInput, originText } from './origin.ts';
+import { type OriginQuestion, originInput, originText } from './origin.ts';
 
 export const setupProgram = '/usr/local/lib/relais/setup';
 
-export const setupText = programText(import.meta.url, './setup.py');
+const summarySchema = z.object({ ...machineSchema.shape, ...etcSchema.shape, ...folderSummarySchema.shape });
+const detailsSchema = summarySchema.extend(folderDetailsSchema.shape);
 
-/** The keys are paths. Two machines have the same mark for the same path, content, mode and owner. */
-type Marks = Readonly<Record<string, string>>;
-
-export interface Setup {
-  readonly debian: string;
-  /** The one that starts at boot, by the name of its unit; '' if none does. */
-  readonly firewall: string;
-  readonly installed: readonly string[];
-  /** Packages that were not installed only for another one. */
-  readonly chosen: readonly string[];
-  /** Crontabs, and the files and links in /etc that people have changed or added. */
-  readonly own: Marks;
-  /** The marks of the other files in /etc. */
-  readonly packaged: readonly string[];
-  /**
-   * Folders with programs and pages. null: a large one has not been read yet. `default`: it has only the page of a new web server.
-   * `too large`: it is not read.
-   */
-  readonly folders: Readonly<Record<string, string | null>>;
-  /** A node whose last apply was that of an earlier version has neither this nor the next two. */
-  readonly origin?: Origin;
-  /** For files that bind to an address of the machine: their marks without that address. */
-  readonly adapted?: Marks;
-  /** For the folders in /usr/local: the mark of each name in them. */
-  readonly programs?: Readonly<Record<string, Marks>>;
-}
-
-export interface SetupDetails extends Setup {
-  /** The content of each folder; `folders` has only those that are too large. A folder in it has the mark `folder`. */
-  readonly files: Readonly<Record<string, Marks>>;
-  /** The folders that have an ACL, with its mark. Those of packages are not in `files`. */
-  readonly acls?: Marks;
-  /** Paths that something else looks after. */
-  readonly skipped: readonly string[];
-}
+export type Setup = Readonly<z.output<typeof summarySchema>>;
+export type SetupDetails = Readonly<z.output<typeof detailsSchema>>;
 
 /** See src/config/exempt.ts. */
 type Exempt = Readonly<Record<'mayDiffer' | 'skipped', readonly string[]>> & OriginQuestion;
 
-/** The settings of setup.py. */
 export const setupSettings = ({ mayDiffer, skipped, ...question }: Exempt, program?: string): string =>
-  `${JSON.stringify({ ofMachine: ofNode.source, mayDiffer: mayDiffer.filter((each) => each.startsWith('/')), skipped, origin: originInput(question), program })}\n`;
+  `${JSON.stringify({ ofMachine: ofNode.source, mayDiffer: mayDiffer.filter((each) => each.startsWith('/')), skipped, origin: originInput(question), program } satisfies z.output<typeof settingsSchema>)}\n`;
 
-const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
-
-/** @returns undefined for a text that setup.py has not printed */
-export const readSetup = <T extends Setup>(text: string): T | undefined => {
-  try {
-    const { installed, chosen, packaged, own, folders, debian, firewall, ...rest } = JSON.parse(text) as T;
-    const isWhole =
-      [installed, chosen, packaged].every(
-        (list) => Array.isArray(list) && list.every((each) => typeof each === 'string'),
-      ) &&
-      [own, folders].every(isObject) &&
-      (rest.origin === undefined ||
-        [rest.origin.machine, rest.origin.image, rest.origin.preinstalled, rest.origin.bound].every(Array.isArray)) &&
-      [debian, firewall].every((each) => typeof each === 'string');
-    return isWhole ? ({ installed, chosen, packaged, own, folders, debian, firewall, ...rest } as T) : undefined;
-  } catch {
-    return undefined;
-  }
-};
+/** Both return undefined for a text that the program has not printed. */
+export const readSetup = (text: string): Setup | undefined => summarySchema.safeParse(parsed(text)).data;
+export const readSetupDetails = (text: string): SetupDetails | undefined => detailsSchema.safeParse(parsed(text)).data;
 
 /** Undefined on a node whose last apply was that of an earlier version. */
 export const setupSummary = defineFact<Setup | undefined>({
@@ -83,7 +44,7 @@ export const setupSummary = defineFact<Setup | undefined>({
 /** Prints `SetupDetails`. It reads every file, and needs nothing of relais on the machine. */
 export const setupDetails = (exempt: Exempt): Command =>
   withTimeout(
-    withStdin(command('nice', 'python3', '-BIc', setupText, 'details'), setupSettings(exempt, originText)),
+    withStdin(command('nice', ...sentProgram('setup.commands'), 'details'), setupSettings(exempt, originText)),
     3_600_000,
   );
 

@@ -66,7 +66,7 @@ const ownPart = (service: ServiceConfig): ReturnType<typeof routedPart> => {
 
 const ownOperations = ['start', 'stop'].map((name) => ({ name, interval: '0s', timeout: '20s' }));
 
-/** The steps of a hand-over share this limit: relais_handover/steps.py. */
+/** The steps of a hand-over share this limit: src/node/relais/hand_over/steps.py. */
 const handOverOperations = ['start', 'stop', 'migrate_to', 'migrate_from'].map((name) => ({
   ...{ name, interval: '0s', timeout: '300s' },
 }));

@@ -107,27 +107,6 @@ it('leaves an interface without a link at its first failure where it is to, and 
   expect(runAddress('monitor', '')[0]).toBe(0);
 });
 
-it('calls the programs of an earlier relais in their order, as after a rollback', () => {
-  put('held', '');
-  put('hand-over', `#!/bin/sh\necho "$1 $(grep -c . ${folder}/held)" >>${folder}/handed\n`);
-  const handed = (): string => {
-    const lines = readFileSync(path.join(folder, 'handed'), 'utf8');
-    put('handed', '');
-    return lines;
-  };
-  runAddress('start', '');
-  expect(handed()).toBe('arrive 0\n');
-  runAddress('stop', '');
-  expect(handed()).toBe('leave 1\nleft 0\n');
-  runAddress('start', '');
-  handed();
-  runAddress('migrate_to', '');
-  expect(handed()).toBe('leave 1\n');
-  // Another node may have it by now.
-  runAddress('stop', '');
-  expect(handed()).toBe('left 0\n');
-});
-
 it('takes no address in a live move whose hand-over fails, but starts and stops after a second attempt', () => {
   put('held', '');
   put('192.0.2.10.json', '');

@@ -345,7 +345,6 @@ leave() {
 
 monitor() {
   if [ "${OCF_RESKEY_CRM_meta_interval:-0}" = 0 ]; then
-    announce_parts
     end_old_move
     choose "$first"
     ! find_nic 2>/dev/null || echo "$nic" >"$interface_file"
@@ -386,37 +385,19 @@ has_link() {
   return 1
 }
 
-# ---- The parts that move with the address: /usr/local/lib/relais/relais_handover/order.py ----
+# ---- The parts that move with the address: /usr/local/lib/relais/python/current/relais/hand_over/order.py ----
 move=/usr/local/lib/relais/move
 has_parts() { [ -e "/etc/relais/moves/$OCF_RESKEY_ip.json" ] && [ -x $move ]; }
 
 # Only the actions of a live move may fail. The others get a second attempt.
 hand_over() {
-  has_parts || { hand_over_as_released "$1"; return; }
+  has_parts || return 0
   case $1 in *-live) $move "$1" ;; *) $move "$1" || $move "$1" || true ;; esac
-}
-
-# A rollback keeps this agent, next to the programs of an earlier relais.
-hand_over_as_released() {
-  [ "$1" != arrived ] || return 0
-  for program in valkey hand-over hand-over-stacks; do
-    [ ! -x "/usr/local/lib/relais/$program" ] || "/usr/local/lib/relais/$program" "${1%-live}" >&2 || true
-  done
-  [ "$1" = leave-live ] && in_tunnel || return 0
-  if nft list tables | grep -q relais_hold_; then door close; return; fi
-  ips=$(for address in "$first" $more; do printf %s, "${address%%/*}"; done)
-  /usr/local/lib/relais/while-visitors-wait "$ips" '' /usr/local/lib/relais/door close >&2
 }
 
 # Reads of MariaDB wait for the rows that another node has acknowledged.
 await_rows() {
   [ ! -x /usr/local/lib/relais/await-rows ] || /usr/local/lib/relais/await-rows "$1" "$OCF_RESKEY_ip" >&2 || true
-}
-
-# Pacemaker forgets at each start what relais-move-SERVICE.service has announced.
-announce_parts() {
-  name=relais-move-$OCF_RESOURCE_INSTANCE
-  [ ! -d "/run/$name" ] || timeout 5 attrd_updater --private --name "$name" --update 1
 }
 
 # `relais move` has left its constraint if all nodes lost their power meanwhile.
@@ -443,7 +424,7 @@ case $1 in
   stop)
     # After a live move, all parts are released, and the other node has the address.
     arrived=
-    if is_leaving && is_elsewhere; then arrived=yes; elif has_parts || ! is_leaving; then hand_over leave; fi
+    if is_leaving && is_elsewhere; then arrived=yes; else hand_over leave; fi
     end_leaving
     door close
     [ -z "$arrived" ] || finish

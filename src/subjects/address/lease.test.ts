@@ -1,6 +1,5 @@
 /** The parts of the lease that need no cluster. test/real/one-holder.real.test.ts has the whole. */
 import { spawnSync } from 'node:child_process';
-import path from 'node:path';
 import { assert, describe, expect, it } from 'vitest';
 import { hasPython } from '../../../test/support/python.ts';
 import { readConfig } from '../../config/read-config.ts';
@@ -14,7 +13,7 @@ const python = (program: string, ...before: readonly string[]): unknown => {
     '-c',
     `${program}\nimport json; print(json.dumps(result))`,
   ];
-  const { stdout, stderr } = spawnSync(first, words, { cwd: path.join(import.meta.dirname, 'node'), encoding: 'utf8' });
+  const { stdout, stderr } = spawnSync(first, words, { encoding: 'utf8' });
   expect(stderr).toBe('');
   return JSON.parse(stdout);
 };
@@ -40,7 +39,7 @@ it('is not for a single server, nor for nodes that are fenced', () => {
 });
 
 describe.skipIf(!hasPython)('a node', () => {
-  const node = `from relais_lease.rules import Rules
+  const node = `from relais.address.rules import Rules
 import itertools
 class Machine:
     held, leaving, removed = frozenset({"web-ip"}), False, []
@@ -96,7 +95,7 @@ result = rules.outbox`),
   it('guards the addresses of the CIB unless Pacemaker leaves them alone, in any mix of settings', () =>
     expect(
       python(`import random
-from relais_lease.cib import read_resources
+from relais.address.cib import read_resources
 chance, result = random.Random(7), []
 pairs = lambda tag, values: f"<{tag}>" + "".join(f'<nvpair name="{k}" value="{v}"/>' for k, v in values.items() if v) + f"</{tag}>"
 yes, no = ["true", "ON", "1"], ["false", "No", "0"]
@@ -119,7 +118,8 @@ it.skipIf(!canRun)('the kernel passes packets of an address only while its lease
   expect(
     python(
       `import os, select, socket, time
-from relais_lease import tables
+from relais.address import tables
+from relais.system import nftables
 ips = ["192.0.2.9", "2001:db8::9"]
 os.system("ip link set lo up" + "".join(f"; ip address add {ip} dev lo" for ip in ips))
 def passes(ip):
@@ -134,13 +134,13 @@ def announces():
         except OSError: return False
 result = []
 def look(): result.append([*map(passes, ips), announces(), passes("127.0.0.1")])
-load = lambda left_ms: tables.load(tables.print_rules(ips, ["lo"], 60_000, left_ms))
+load = lambda left_ms: nftables.load(tables.print_rules(ips, ["lo"], 60_000, left_ms))
 load(60_000); look()
 tables.Signal(tables.REVOKE).send(); look()
 tables.Signal(tables.RENEW).send(); look()
 load(20); time.sleep(0.1); look()
 was_loaded = tables.is_loaded()
-tables.load(tables.REMOVE); look()
+nftables.load(tables.REMOVE); look()
 result.append([was_loaded, tables.is_loaded()])`,
       ...['unshare', '--net'],
     ),

@@ -1,6 +1,5 @@
 /** Without fencing, nothing else stops a node that hangs. So its kernel silences the addresses when their lease ends: docs/decisions/address.md. */
-import { programText } from '../../command/program-text.ts';
-import { pythonPackage } from '../../command/python-package.ts';
+import { entryPoint } from '../../command/node-package.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { valueAt } from '../../config/yaml-path.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
@@ -20,11 +19,6 @@ export const leaseMs = ({ failover, pacemaker }: ClusterConfig): number => {
     Number(valueAt(pacemaker?.corosync?.whole, ['totem', key])) || ofProfile;
   const [tokenMs, consensusMs] = [inForce('token', failover.tokenMs), inForce('consensus', failover.consensusMs)];
   return Math.round(Math.max(1000, tokenMs) + Math.max(250, consensusMs / 2));
-};
-
-const programs = {
-  ...pythonPackage(import.meta.url, './node/relais_lease'),
-  lease: programText(import.meta.url, './node/lease.py'),
 };
 
 const unitText = `# Made by relais: without this program and quorum, the kernel drops all packets of the service addresses.
@@ -59,7 +53,7 @@ export const leaseElements = (config: ClusterConfig, node: NodeConfig): readonly
     return { ...about, kind: 'file', path, content, mode: 0o644, owner: 'root:root', of: 'systemd' };
   };
   return [
-    ...programFiles(config, node, programs),
+    ...programFiles(config, node, { lease: entryPoint('address.service') }),
     file('/etc/relais/lease', `${leaseMs(config)}\n`),
     file(`/etc/systemd/system/${leaseUnit}`, unitText),
     { ...about, kind: 'unit', unit: leaseUnit, enabled: true, active: true },

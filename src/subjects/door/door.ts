@@ -1,7 +1,6 @@
-/** Two nodes without a common network: visitors come to either one, and reach the one that serves. node/relais_door/__init__.py says how. */
+/** Two nodes without a common network: visitors come to either one, and reach the one that serves. src/node/relais/ingress/__init__.py says how. */
 import { command, script, withTimeout } from '../../command/command.ts';
-import { programText } from '../../command/program-text.ts';
-import { pythonPackage } from '../../command/python-package.ts';
+import { entryPoint } from '../../command/node-package.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { delegationOf } from '../../config/dns-records.ts';
 import { serviceWithDoor, servingPort, tunnelPort, visitedAt } from '../../config/door.ts';
@@ -15,14 +14,6 @@ import { endOfNameServers, nameServerFiles, nameUnits, plainNameServer } from '.
 import { doorRules } from './rules.ts';
 import { doorProgram, otherNode, settingsFile, settingsOf } from './settings.ts';
 import { status } from './status.ts';
-
-/** The files of the program, by their paths below /usr/local/lib/relais. */
-const doorFiles: Readonly<Record<string, string>> = {
-  ...pythonPackage(import.meta.url, './node/relais_door'),
-  door: programText(import.meta.url, './node/door.py'),
-};
-
-const servingProgram = programText(import.meta.url, './node/serving.py');
 
 const [doorUnit, watchUnit, servingUnit] = [
   'relais-door.service',
@@ -95,9 +86,12 @@ const elements = (config: ClusterConfig, node: NodeConfig, content: ControllerCo
     [`/etc/systemd/system/${doorUnit}`]: doorUnitText,
     [`/etc/systemd/system/${watchUnit}`]: watchUnitText,
     ...(delegation === undefined
-      ? { [`/etc/systemd/system/${servingUnit}`]: servingUnitText, '/usr/local/lib/relais/serving': servingProgram }
+      ? {
+          [`/etc/systemd/system/${servingUnit}`]: servingUnitText,
+          '/usr/local/lib/relais/serving': entryPoint('ingress.serving'),
+        }
       : nameServerFiles(config, node, delegation, families)),
-    ...Object.fromEntries(Object.entries(doorFiles).map(([name, text]) => [`/usr/local/lib/relais/${name}`, text])),
+    [doorProgram]: entryPoint('ingress.commands'),
     // A newer program reads older settings, but not the other way round.
     [settingsFile]: `${JSON.stringify(settings, undefined, 2)}\n`,
   };

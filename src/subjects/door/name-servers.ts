@@ -1,6 +1,6 @@
 /**
  * NSD on each node, with zones that never change. Port 53 goes through the door, too, so the serving node answers.
- * `own` names this node. `other` names the other one: for resolvers whose visitors can't reach this one (node/relais_door/rules.py), and while the
+ * `own` names this node. `other` names the other one: for resolvers whose visitors can't reach this one (src/node/relais/ingress/rules.py), and while the
  * serving node is silent (names.py).
  */
 import { script } from '../../command/command.ts';
@@ -15,10 +15,11 @@ import {
   siteNamesOf,
 } from '../../config/dns-records.ts';
 import { doorOfNode, nameTtl, tunnelNetworks } from '../../config/door.ts';
+import type { IngressSettings } from '../../contracts/ingress.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Planned } from '../compared.ts';
 import { type PlainFile, plainHead } from '../plain-server.ts';
-import { type DoorSettings, endOf, otherNode, settingsFile } from './settings.ts';
+import { endOf, otherNode, settingsFile } from './settings.ts';
 
 const folder = '/etc/relais/name';
 
@@ -140,7 +141,7 @@ export const plainNameServer: readonly PlainFile[] = [
     ...{ kind: 'derived', path: '/etc/nsd/nsd.conf.d/site.conf', mode: 0o644, from: [settingsFile] },
     derive: (text) => {
       if (text === '') return undefined;
-      const { families, name } = JSON.parse(text) as DoorSettings;
+      const { families, name } = JSON.parse(text) as IngressSettings;
       const addresses = families.flatMap(({ doors }) => doors);
       return `${plainHead}${serverText(addresses, '', name ?? '', plainZone)}`;
     },

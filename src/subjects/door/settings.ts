@@ -1,8 +1,9 @@
-/** The settings of the program on a node: see node/relais_door/machine.py. */
+/** The settings of the program on a node. */
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { addressesOf } from '../../config/cluster-config.ts';
 import { doorOfNode, isIpv6, tunnelNetworks, tunnelPort } from '../../config/door.ts';
 import { portsOf, serverOf } from '../../config/servers.ts';
+import type { IngressSettings } from '../../contracts/ingress.ts';
 import { furtherPortsOf } from '../compose/further-ports.ts';
 import type { ControllerContent } from '../service-kind.ts';
 import { ownPorts } from '../websites/own-ports-and-names.ts';
@@ -26,7 +27,7 @@ export const settingsOf = (
   node: NodeConfig,
   service: ServiceConfig,
   { textOf }: Pick<ControllerContent, 'textOf'>,
-) => {
+): IngressSettings => {
   const other = otherNode(config, node);
   const name = service.address.door?.name;
   const server = serverOf(service);
@@ -68,5 +69,3 @@ export const settingsOf = (
     unit: server?.kind.configuration === undefined ? null : server.unit,
   };
 };
-
-export type DoorSettings = ReturnType<typeof settingsOf>;

@@ -1,7 +1,8 @@
 /** The part of `relais status` about the doors. */
 import { script } from '../../command/command.ts';
+import { reportSchema } from '../../contracts/ingress.ts';
 import { defineFact, type FactValues } from '../../facts/fact.ts';
-import { isObject, parsed, textOf } from '../../facts/json-answer.ts';
+import { parsed, textOf } from '../../facts/json-answer.ts';
 import type { StatusPart } from '../status-part.ts';
 import { doorFindings, partFindings } from './findings.ts';
 import { doorProgram } from './settings.ts';
@@ -20,10 +21,8 @@ const doorState = defineFact<DoorState | undefined>({
   ask: script('[ ! -x "$1" ] || exec "$1" report', doorProgram),
   read: ({ exitCode, stdout, stderr }) => {
     if (exitCode !== 0 && stderr.startsWith('door: ')) return { runs: true, error: textOf(stderr.slice(6).trim()) };
-    const found = parsed(stdout);
-    if (!isObject(found)) return undefined;
-    const nameAnswers = typeof found.nameAnswers === 'boolean' ? found.nameAnswers : undefined;
-    return { runs: found.runs === true, error: textOf(found.error), nameAnswers };
+    const { data } = reportSchema.safeParse(parsed(stdout));
+    return data && { runs: data.runs, error: textOf(data.error), nameAnswers: data.nameAnswers ?? undefined };
   },
 });
 

@@ -1,6 +1,5 @@
 /** The watcher's own look at the addresses, beside ip(8), in a network of its own. */
 import { spawnSync } from 'node:child_process';
-import path from 'node:path';
 import { expect, it } from 'vitest';
 import { hasPython } from '../../../test/support/python.ts';
 
@@ -9,7 +8,7 @@ const canRun = hasPython && spawnSync('unshare', ['--net', 'ip', 'address', 'add
 const asked = ['192.0.2.1', '192.0.2.2', '192.0.2.3', '192.0.2.4', '2001:db8:0::1', '2001:db8::2', '10.0.3.200'];
 
 const program = `import sys
-from relais_node.addresses import find_held, find_present
+from relais.system.addresses import find_held, find_present
 for find in (find_present, find_held): print(*(each for each in sys.argv[1:] if each in find(sys.argv[1:])))`;
 
 /** A thousand addresses need several answers of the kernel. */
@@ -24,8 +23,7 @@ python3 -B -c "$program" "$@"
 for flag in '' permanent; do echo $(for each; do [ -z "$(ip -o address show to "$each" $flag)" ] || echo "$each"; done); done`;
 
 it.skipIf(!canRun)('finds the addresses that ip finds, and those of them that stay', () => {
-  const cwd = path.join(import.meta.dirname, 'node');
-  const { stdout } = spawnSync('unshare', ['--net', 'sh', '-ec', script, 'sh', program, ...asked], { cwd });
+  const { stdout } = spawnSync('unshare', ['--net', 'sh', '-ec', script, 'sh', program, ...asked]);
   const expected = [
     '192.0.2.1 192.0.2.2 192.0.2.3 2001:db8:0::1 2001:db8::2 10.0.3.200',
     '192.0.2.1 192.0.2.3 2001:db8:0::1 10.0.3.200',

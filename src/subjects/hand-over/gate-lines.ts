@@ -1,4 +1,4 @@
-/** The lines by which nginx and Apache hold a site's requests in a move. Health checks pass. See node/relais_handover/gates.py. */
+/** The lines by which nginx and Apache hold a site's requests in a move. Health checks pass. See src/node/relais/hand_over/pauses.py. */
 import type { Served } from '../../config/served.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { apacheRefusal, isVisitor, nginxRefusal } from '../visitors/servers.ts';

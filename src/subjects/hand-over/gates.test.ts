@@ -1,4 +1,3 @@
-import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { hasPython, startPython } from '../../../test/support/python.ts';
 import { readConfig } from '../../config/read-config.ts';
@@ -63,19 +62,17 @@ describe.skipIf(!hasPython)('requests at two gates of Apache', () => {
     `import json, sys
 from unittest import mock
 sys.dont_write_bytecode = True
-sys.path.insert(0, sys.argv[1])
-from relais_handover import gates
+from relais.hand_over import pauses
 `,
-    path.join(import.meta.dirname, 'node'),
   );
   const trial = `counts, more = given
-gates.succeeds = mock.Mock()
-all_gates = gates.Gates({"server": "apache", "sites": counts, "hasOpenSite": True, "mayRefuse": True, **more}, "::1", print)
+pauses.succeeds = mock.Mock()
+paused = pauses.Pauses({"server": "apache", "sites": counts, "hasOpenSite": True, "mayRefuse": True, **more}, "::1", print)
 rooms = [mock.Mock(count=lambda count=count: count) for count in counts]
-all_gates.closed, found = [gates.Gate({}, {"files"}, room) for room in rooms], []
+paused.paused, found = [pauses.Pause({}, {"files"}, room) for room in rooms], []
 for now in 100, 106:
-    all_gates.limit(now)
-    found.append("hold" if all_gates.is_holding else " ".join(room.method_calls[-1][0] for room in rooms))
+    paused.limit(now)
+    found.append("hold" if paused.is_holding else " ".join(room.method_calls[-1][0] for room in rooms))
 print(json.dumps(found))`;
 
   it.each([

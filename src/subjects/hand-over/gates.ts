@@ -1,9 +1,10 @@
-/** Decides which sites wait at a gate in a move, and for which parts. node/relais_handover/gates.py has the gates. */
+/** Decides which sites wait at a gate in a move, and for which parts. src/node/relais/hand_over/pauses.py pauses them. */
 import { createHash } from 'node:crypto';
 import type { ServiceConfig } from '../../config/cluster-config.ts';
 import type { Served } from '../../config/served.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { siteFolder } from '../../config/site-names.ts';
+import type { PausePlan } from '../../contracts/move.ts';
 import { hasParts, type Part } from './parts.ts';
 
 export const gatesFolder = '/run/relais-gates';
@@ -30,13 +31,13 @@ export const gatedIn = (service: Served, site: SiteConfig): 'all' | 'php' | 'non
   return service.server?.kind === 'apache' ? 'php' : 'none';
 };
 
-/** As gates.py reads it. @param all the parts of all services */
-export const planGates = (service: ServiceConfig, all: readonly Part[]) => {
-  if (!hasGates(service)) return undefined;
-  const [parts, sites] = [all.filter((part) => part.service === service.name), service.server?.sites ?? []];
+/** @param all the parts of all services */
+export const planGates = (service: ServiceConfig, all: readonly Part[]): PausePlan | undefined => {
+  if (service.server === undefined || !hasGates(service)) return undefined;
+  const [parts, sites] = [all.filter((part) => part.service === service.name), service.server.sites];
   const scheme = service.tls === undefined ? 'http' : 'https';
   return {
-    server: service.server?.kind,
+    server: service.server.kind,
     hasOpenSite: sites.some((site) => site.redirect === undefined && gatedIn(service, site) !== 'all'),
     mayRefuse: sites.every(({ waitsWhenBusy }) => waitsWhenBusy !== true),
     sites: sites
@@ -51,7 +52,11 @@ export const planGates = (service: ServiceConfig, all: readonly Part[]) => {
 };
 
 /** A program is taken after its data. relais can't see which data PHP or a `unit:` use, so they wait for all that belong to no stack. */
-const needsOf = ({ databases = [] }: ServiceConfig, { stack, once, proxy }: SiteConfig, parts: readonly Part[]) => {
+const needsOf = (
+  { databases = [] }: ServiceConfig,
+  { stack, once, proxy }: SiteConfig,
+  parts: readonly Part[],
+): Pick<PausePlan['sites'][number], 'needs' | 'needsWith'> => {
   const isOwn = (part: Part): boolean =>
     part.stack === stack && (part.role === 'data' ? stack === undefined : (stack ?? once) !== undefined);
   const needs = parts.filter(isOwn).map(({ name }) => name);

@@ -1,10 +1,9 @@
-/** The parts of a service that move with its address, and what each needs. node/relais_handover/order.py has their order. */
+/** The parts of a service that move with its address, and what each needs. src/node/relais/hand_over/order.py has their order. */
 import { addressesOf, type ServiceConfig } from '../../config/cluster-config.ts';
 import type { Served } from '../../config/served.ts';
 import { isOnOneNode } from '../../config/site-config.ts';
+import type { PlannedPart, Step } from '../../contracts/move.ts';
 import { waitProgram } from '../address/hold-visitors.ts';
-
-type Step = 'check' | 'expect' | 'prepare' | 'admit' | 'hush' | 'release' | 'take' | 'start' | 'finish';
 
 export const elsewhere = '/run/relais-elsewhere';
 
@@ -27,13 +26,6 @@ export interface Part {
   readonly precedes?: { readonly data: string; readonly marks: readonly string[] };
   /** A shell command that prints something as long as requests use it. */
   readonly uses?: string;
-}
-
-/** As relais_handover/node.py reads it. */
-export interface PlannedPart extends Pick<Part, 'name' | 'commands' | 'marks'> {
-  readonly kind: 'gate' | 'exclusive' | 'data';
-  readonly needs: readonly string[];
-  readonly precedes?: readonly string[];
 }
 
 /** Known without the subjects, for Pacemaker's time limits. MariaDB and PHP's sessions accept writes on all nodes, so they are no parts. */

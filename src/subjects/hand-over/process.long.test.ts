@@ -10,20 +10,26 @@ import { hasPython } from '../../../test/support/python.ts';
 let folder = '';
 beforeEach(() => {
   folder = mkdtempSync(path.join(tmpdir(), 'relais-move-'));
-  putProgram(`${folder}/attrd_updater`, '#!/bin/sh\nexit 105\n');
+  putProgram(
+    `${folder}/attrd_updater`,
+    `#!/bin/sh\n[ "$1" = --query ] || exec echo "$5 $7" >>${folder}/noted\ncat ${folder}/attributes\n`,
+  );
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
 const inFolder = `import os
-from relais_handover import machine
-machine.PLANS, machine.RUN = os.getcwd(), os.getcwd() + "/run"
-from relais_handover.process import main
+from relais.hand_over import machine
+machine.Machine.join = lambda _: False
+machine.PLANS, machine.paths.MOVES = os.getcwd(), os.getcwd() + "/run"
+from relais.hand_over.action import main
 main()`;
 
 const act = (action: string, timeoutMs = 300_000) => {
   const agent = {
     OCF_RESKEY_ip: '127.0.0.1',
     OCF_RESOURCE_INSTANCE: 'web-ip',
+    OCF_RESKEY_CRM_meta_migrate_source: 'one',
+    OCF_RESKEY_CRM_meta_migrate_target: 'two',
     OCF_RESKEY_CRM_meta_timeout: `${timeoutMs}`,
   };
   const env = { ...process.env, ...agent, PATH: `${folder}:${process.env.PATH}` };
@@ -36,7 +42,7 @@ const writePlan = (scripts: Readonly<Record<string, Readonly<Record<string, stri
     const commands = Object.entries(steps).map(([step, text]) => [step, ['sh', '-c', `cd "$0"; ${text}`, folder]]);
     return { name, kind: 'exclusive', needs: [], commands: Object.fromEntries(commands) };
   });
-  writeFileSync(`${folder}/127.0.0.1.json`, JSON.stringify({ service: 'web', parts }));
+  writeFileSync(`${folder}/127.0.0.1.json`, JSON.stringify({ service: 'web', parts, isSequential: true }));
 };
 
 const readLog = (): string => readFileSync(`${folder}/log`, 'utf8');
@@ -54,6 +60,23 @@ describe.skipIf(!hasPython)('a hand-over', () => {
       status: 1,
       stderr: 'ocf-exit-reason:hand-over failed: shop may still run here\n',
     });
+  });
+
+  it('records for both nodes that a move is sequential', () => {
+    writePlan({ shop: { release: 'touch log' } });
+    expect([act('leave-live').status, readFileSync(`${folder}/noted`, 'utf8')]).toEqual([0, '0 one\n0 two\n']);
+  });
+
+  it.each([
+    ['takes the parts after a sequential move', { one: 0, two: 0 }, 0],
+    ['takes them from an earlier relais that found no record of this node', { one: 1 }, 0],
+    ['takes nothing if the process of the old node is missing', { one: 1, two: 1 }, 1],
+  ])('%s', (_, values, status) => {
+    const lines = Object.entries(values).map(([node, value]) => `name="x" host="${node}" value="${value}"\n`);
+    writeFileSync(`${folder}/attributes`, lines.join(''));
+    putProgram(`${folder}/crm_node`, '#!/bin/sh\necho one two\n');
+    writePlan({ shop: { take: 'touch log' } });
+    expect([act('arrive-live').status, existsSync(`${folder}/log`)]).toEqual([status, status === 0]);
   });
 
   it('releases nothing if Pacemaker gives no answer about the other node', () => {

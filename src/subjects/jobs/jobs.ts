@@ -3,7 +3,7 @@
  * Pacemaker says on which node they run; and all nodes share a record of what has run: see jobs.pl.
  */
 
-import { programText } from '../../command/program-text.ts';
+import { entryPoint } from '../../command/node-package.ts';
 import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { readyAttribute, serverOf } from '../../config/servers.ts';
@@ -22,8 +22,6 @@ import { pauseMeta } from './pause.ts';
 import { commandRules } from './rules.ts';
 import { sameJobs } from './same-jobs.ts';
 import { status } from './status.ts';
-
-const countMessages = programText(import.meta.url, './count-messages.py');
 
 const servicesWithJobs = ({ services }: Pick<ClusterConfig, 'services'>): readonly ServiceConfig[] =>
   services.filter(({ jobs = [] }) => jobs.length > 0);
@@ -48,7 +46,7 @@ const elements = (config: ClusterConfig, { name: node }: NodeConfig): readonly E
   return [
     { kind: 'cron-lines', node, origin, jobs: services.flatMap((service) => service.jobs ?? []), lines: [] },
     file(jobsList, rows.map((row) => `${row.join('\t')}\n`).join('')),
-    { ...file('/usr/local/lib/relais/count-messages', countMessages), mode: 0o755 },
+    { ...file('/usr/local/lib/relais/count-messages', entryPoint('jobs.count_messages')), mode: 0o755 },
     file(`/etc/systemd/system/${followerUnit}`, followerText),
     { kind: 'unit', node, unit: followerUnit, enabled: true, active: true, origin },
     ...services.flatMap((service) =>

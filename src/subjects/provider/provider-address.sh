@@ -113,33 +113,19 @@ check_holder() {
   return 0
 }
 
-# ---- The parts that move with the address: /usr/local/lib/relais/relais_handover/order.py ----
+# ---- The parts that move with the address: /usr/local/lib/relais/python/current/relais/hand_over/order.py ----
 move=/usr/local/lib/relais/move
 has_parts() { [ -e "/etc/relais/moves/$OCF_RESKEY_ip.json" ] && [ -x $move ]; }
 
 # Only the actions of a live move may fail. The others get a second attempt.
 hand_over() {
-  has_parts || { hand_over_as_released "$1"; return; }
+  has_parts || return 0
   case $1 in *-live) $move "$1" ;; *) $move "$1" || $move "$1" || true ;; esac
-}
-
-# A rollback keeps this agent, next to the programs of an earlier relais.
-hand_over_as_released() {
-  [ "$1" != arrived ] || return 0
-  for program in valkey hand-over hand-over-stacks; do
-    [ ! -x "/usr/local/lib/relais/$program" ] || "/usr/local/lib/relais/$program" "${1%-live}" >&2 || true
-  done
 }
 
 # Reads of MariaDB wait for the rows that another node has acknowledged.
 await_rows() {
   [ ! -x /usr/local/lib/relais/await-rows ] || /usr/local/lib/relais/await-rows "$1" "$OCF_RESKEY_ip" >&2 || true
-}
-
-# Pacemaker forgets at each start what relais-move-SERVICE.service has announced.
-announce_parts() {
-  name=relais-move-$OCF_RESOURCE_INSTANCE
-  [ ! -d "/run/$name" ] || timeout 5 attrd_updater --private --name "$name" --update 1
 }
 
 # `relais move` has left its constraint if all nodes lost their power meanwhile.
@@ -168,14 +154,13 @@ case $1 in
     for address in $addresses; do choose "$address"; set_lifetime 900; done ;;
   # The provider is not asked: a stop must work without it.
   stop)
-    if has_parts || [ -z "$(find "$leaving" -mmin -15 2>/dev/null)" ]; then hand_over leave; fi
+    hand_over leave
     for address in $addresses $(cat "$held_list" 2>/dev/null); do choose "$address"; hide; done
     rm -f "$leaving" "$sends" "$held_list" "$elsewhere"
     hand_over left ;;
   monitor)
     choose "$OCF_RESKEY_ip"
     if [ "${OCF_RESKEY_CRM_meta_interval:-0}" = 0 ]; then
-      announce_parts
       end_old_move
       # The ids of servers and addresses are remembered from here on, which makes a takeover faster.
       (LIMIT=30 "$provider" servers; LIMIT=30 "$provider" holder "$ip") </dev/null >/dev/null 2>&1 &

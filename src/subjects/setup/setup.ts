@@ -2,10 +2,10 @@
  * The setup of the nodes beyond relais.yaml: packages, settings, cron jobs, programs and pages. `relais status` compares it, and
  * src/extras/level/ copies it.
  */
-import { packageFolder } from '../../command/node-package.ts';
+import { entryPoint, packageFolder } from '../../command/node-package.ts';
 import { exemptOf } from '../../config/exempt.ts';
 import { originProgram, originText } from '../../facts/setup/origin.ts';
-import { setupProgram, setupSettings, setupText } from '../../facts/setup/setup.ts';
+import { setupProgram, setupSettings } from '../../facts/setup/setup.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
@@ -50,7 +50,7 @@ export const setup: Subject = {
     return [
       file(originProgram, originText, 0o755),
       file('/etc/relais/setup.json', setupSettings(exemptOf(config))),
-      file(setupProgram, setupText, 0o755),
+      file(setupProgram, entryPoint('setup.commands'), 0o755),
       file('/etc/systemd/system/relais-setup.service', service),
       file('/etc/systemd/system/relais-setup.timer', timer),
       { kind: 'unit', node, unit: 'relais-setup.timer', enabled: true, active: true, origin },

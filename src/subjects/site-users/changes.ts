@@ -4,6 +4,7 @@ import { type Command, command, look, script, withStdin, withTimeout } from '../
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { accountComment } from '../../config/site-names.ts';
+import type { Settings } from '../../contracts/site-users.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { Unclear } from '../../facts/answer.ts';
 import type { Change, ElementKind } from '../../plan/element-kind.ts';
@@ -11,7 +12,7 @@ import type { Step, Wave } from '../../plan/step.ts';
 import type { Compared } from '../compared.ts';
 import { allPhpWorkers } from '../sizes/changes.ts';
 import { ownedSites, usersFile, usersProgram } from './names.ts';
-import { type Settings, settingsOf } from './settings.ts';
+import { settingsOf } from './settings.ts';
 import type { SiteUsersElement } from './users-element.ts';
 
 const lookProgram = programText(import.meta.url, './look.pl');

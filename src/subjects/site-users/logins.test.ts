@@ -1,15 +1,11 @@
-import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { hasPython, startPython } from '../../../test/support/python.ts';
 
-const python = startPython(
-  'import sys; sys.dont_write_bytecode = True; sys.path.insert(0, sys.argv[1])',
-  path.join(import.meta.dirname, 'node'),
-);
+const python = startPython('import sys; sys.dont_write_bytecode = True');
 
 /** MariaDB is out of the group until `readyAt`, and answers a grant with `error` until `grantsAt`. The clock is simulated. */
 const grant = `
-from relais_users import logins
+from relais.site_users import logins
 now = [0]
 logins.time.monotonic = lambda: now[0]
 logins.time.sleep = lambda seconds: now.append(now.pop() + seconds)
@@ -20,7 +16,7 @@ def run(*_, stdin=""):
     if "GRANT" in stdin and now[0] < given["grantsAt"]:
         raise logins.Failed(f"mariadb: ERROR {given['error']} (HY000) at line 1")
     return ""
-logins.run = run
+logins.call = run
 try:
     server = logins.connect_patiently("mariadb shop")
     result = "no server" if server is None else server.grant("shop", 0, []) or "granted"

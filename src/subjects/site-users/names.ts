@@ -1,4 +1,4 @@
-/** The names that a site with its own account has on the nodes. node/relais_users/pool_files.py has the same. */
+/** The names that a site with its own account has on the nodes. src/node/relais/site_users/pool_files.py has the same. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { gateName } from '../hand-over/gates.ts';

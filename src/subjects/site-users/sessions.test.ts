@@ -1,17 +1,13 @@
-import path from 'node:path';
 import { expect, it } from 'vitest';
 import { hasPython, startPython } from '../../../test/support/python.ts';
 
-const python = startPython(
-  'import sys; sys.dont_write_bytecode = True; sys.path.insert(0, sys.argv[1])',
-  path.join(import.meta.dirname, 'node'),
-);
+const python = startPython('import sys; sys.dont_write_bytecode = True');
 
 /** Both accounts are the one that runs the test. */
 const thereAndBack = `
 import pwd, tempfile
 from pathlib import Path
-from relais_users import sessions
+from relais.site_users import sessions
 pwd.getpwnam = lambda _: pwd.getpwuid(os.getuid())
 with tempfile.TemporaryDirectory() as top:
     shared = sessions.SESSIONS = Path(top)

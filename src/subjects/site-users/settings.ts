@@ -2,6 +2,7 @@
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { siteFolder } from '../../config/site-names.ts';
+import type { Settings } from '../../contracts/site-users.ts';
 import { programNamed } from '../packaged/program-list.ts';
 import { hasUser, type OwnedSite, ownedSites, poolName } from './names.ts';
 import type { ServedFolders } from './users-element.ts';
@@ -14,7 +15,7 @@ interface Login {
 }
 
 /** @param allWorkers the PHP workers that fit the machine. @param served by site, the folders that its `conf:` names */
-export const settingsOf = (config: ClusterConfig, allWorkers: number, served: ServedFolders = {}) => {
+export const settingsOf = (config: ClusterConfig, allWorkers: number, served: ServedFolders = {}): Settings => {
   const owned = ownedSites(config);
   const pools = owned.filter(({ php }) => php);
   const hasShared = allSites(config).some(({ user, php, conf }) => user === undefined && (php ?? conf) !== undefined);
@@ -43,8 +44,6 @@ export const settingsOf = (config: ClusterConfig, allWorkers: number, served: Se
     hidden: hiddenFolders(config),
   };
 };
-
-export type Settings = ReturnType<typeof settingsOf>;
 
 /** Few sites are busy at once, so each of many may use a quarter. */
 const fairShare = (allWorkers: number, pools: number): number =>

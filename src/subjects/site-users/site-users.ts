@@ -1,24 +1,16 @@
 /** A site's own account, with its PHP, sessions, files and database login. */
 import { script } from '../../command/command.ts';
-import { programText } from '../../command/program-text.ts';
-import { pythonPackage } from '../../command/python-package.ts';
+import { entryPoint } from '../../command/node-package.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
-import type { Element } from '../../plan/element.ts';
 import { assistants, emptyInventory, leaveCommand } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { expectedOf, userChanges, usersKind } from './changes.ts';
 import { freeAccounts, liveAccessRules } from './checks.ts';
-import { ownedSites, poolName } from './names.ts';
+import { ownedSites, poolName, usersProgram } from './names.ts';
 import { servedFolders } from './own-conf.ts';
 import { userRules } from './rules.ts';
 import { runningSites } from './running-sites.ts';
 import { unclaimed } from './unclaimed.ts';
-
-/** By their paths below /usr/local/lib/relais. */
-const programFiles: Readonly<Record<string, string>> = {
-  ...pythonPackage(import.meta.url, './node/relais_users'),
-  'site-users': programText(import.meta.url, './node/site-users.py'),
-};
 
 const poolsOf = (config: Pick<ClusterConfig, 'services'>): readonly string[] =>
   ownedSites(config).flatMap((site) => (site.php ? poolName(site) : []));
@@ -47,12 +39,10 @@ export const siteUsers: Subject = {
     if (origin === undefined) return [];
     const served = servedFolders(config, content);
     return [
-      ...Object.entries(programFiles).map(
-        ([name, content]): Element => ({
-          ...{ kind: 'file', node, origin, path: `/usr/local/lib/relais/${name}`, content },
-          ...{ mode: name === 'site-users' ? 0o755 : 0o644, owner: 'root:root', of: 'systemd' },
-        }),
-      ),
+      {
+        ...{ kind: 'file', node, origin, path: usersProgram, content: entryPoint('site_users.commands') },
+        ...{ mode: 0o755, owner: 'root:root', of: 'systemd' },
+      },
       {
         kind: 'site-users',
         node,

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import { aStatus, configFor } from '../../../test/support/sample-cluster.ts';
+import type { Trouble } from '../../contracts/visitors.ts';
 import type { Judged } from '../../work/status/judged.ts';
 import type { Observed } from '../../work/status/observed.ts';
 import { pages } from '../websites/service-findings.ts';
 import { visitorsNotServed } from './findings.ts';
-import { type Trouble, type Visited, visited } from './visitors-fact.ts';
+import { type Visited, visited } from './visitors-fact.ts';
 import { visitorRows } from './visitors-status.ts';
 
 const services = configFor.services.map((service) => ({

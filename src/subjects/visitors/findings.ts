@@ -1,12 +1,13 @@
 /** Finds visitors who are not served, although the page that relais itself asks for may be fine. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { errorLogOf } from '../../config/error-log.ts';
+import type { FullQueue, Trouble } from '../../contracts/visitors.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
 import { type Find, othersFirst } from '../../work/status/judged.ts';
 import type { Observed } from '../../work/status/observed.ts';
-import type { FullQueue, Trouble, Visited } from './visitors-fact.ts';
+import type { Visited } from './visitors-fact.ts';
 import { countText } from './visitors-status.ts';
 import { queuesOf, visitorsUnit, webServersOf } from './web-servers.ts';
 

@@ -1,56 +1,11 @@
-/** Reads what a node's visitors get: relais_visitors/service.py writes it. */
-import * as z from 'zod';
+/** Reads what a node's visitors get: src/node/relais/visitors/service.py writes it. */
 import { script, withTimeout } from '../../command/command.ts';
+import { stateSchema, type VisitorsState } from '../../contracts/visitors.ts';
 import { defineFact } from '../../facts/fact.ts';
 import { runFolder } from './servers.ts';
 
-const count = z.int().nonnegative();
-
-const figures = z.object({
-  requests: count,
-  errors: count,
-  refused: count,
-  abandoned: count,
-  late: count,
-  p90Ms: count,
-});
-
-/** Requests of one kind that keep failing. */
-const trouble = z.object({
-  site: z.string(),
-  kind: z.enum(['files', 'pages', 'forms']),
-  what: z.enum(['errors', 'waits']),
-  failed: count,
-  requests: count,
-  seconds: count,
-  /** These two are of the most frequent failure. The path may be ''. */
-  status: count,
-  path: z.string(),
-  /** The last requests of a quiet site. Too few come to know that it lasts. */
-  isRare: z.boolean().optional(),
-});
-
-const fullQueue = z.object({
-  /** `php`, or the port of a program. */
-  name: z.string(),
-  waiting: count,
-  answersPerS: z.number(),
-  /** The script that has taken most of their time. Null for other programs, and if php-fpm does not say. */
-  workers: z.object({ all: count, script: z.string(), inScript: count, longestS: count }).nullable(),
-});
-
-const stateSchema = z.object({
-  minute: figures,
-  /** Counted in the last five seconds, if a queue is full. */
-  recent: figures.nullable(),
-  troubles: z.array(trouble),
-  queues: z.array(fullQueue),
-});
-
 /** `lacksConnections`: in the last minute, nginx has closed new connections unread, so that no log of a site has them. */
-export type Visited = z.output<typeof stateSchema> & { readonly lacksConnections?: true };
-export type Trouble = z.output<typeof trouble>;
-export type FullQueue = z.output<typeof fullQueue>;
+export type Visited = VisitorsState & { readonly lacksConnections?: true };
 
 /** systemd removes the folder when the program ends. A program that has just started gets a second for its first figures. */
 const body = `[ -e /etc/relais/visitors.json ] || exit 0

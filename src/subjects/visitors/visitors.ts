@@ -1,8 +1,8 @@
 /** Each node counts what visitors get, from the web server's log, and keeps the queues in front of PHP and other programs short. */
-import { programText } from '../../command/program-text.ts';
-import { pythonPackage } from '../../command/python-package.ts';
+import { entryPoint } from '../../command/node-package.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
+import type { VisitorsSettings } from '../../contracts/visitors.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { inputsOf } from '../inputs.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
@@ -14,12 +14,6 @@ import { status } from './status.ts';
 import { queuesOf, visitorsUnit, type WebServer, webServersOf } from './web-servers.ts';
 
 const program = '/usr/local/lib/relais/visitors';
-
-/** The files of the program, by their paths below /usr/local/lib/relais. */
-const programFiles: Readonly<Record<string, string>> = {
-  ...pythonPackage(import.meta.url, './node/relais_visitors'),
-  visitors: programText(import.meta.url, './node/count-visitors.py'),
-};
 
 const unitText = `# Made by relais: counts what visitors get, and keeps queues short. See docs/rush.md
 [Unit]
@@ -61,7 +55,7 @@ const usualPage = `<!DOCTYPE html>
 
 const settingsOf = (servers: readonly WebServer[]): string => {
   const proxies = servers.flatMap((server) => server.proxies);
-  const settings = {
+  const settings: VisitorsSettings = {
     logs: servers.map(({ log }) => log),
     frontPorts: servers.some(({ hasThreads }) => hasThreads) ? [80, 443] : [],
     proxies: proxies.length === 0 ? undefined : proxies,
@@ -88,9 +82,7 @@ const elements = (
       ? []
       : [{ ...file(`${pagesFolder}/${pageName(site)}`, inUtf8(content.textOf(site.busyPage))), origin: site.place }];
   return [
-    ...Object.entries(programFiles).map(([name, text]) =>
-      file(`/usr/local/lib/relais/${name}`, text, name === 'visitors' ? 0o755 : 0o644),
-    ),
+    file(program, entryPoint('visitors.service'), 0o755),
     file('/etc/relais/visitors.json', settingsOf(servers)),
     file(`${pagesFolder}/${pageName({ serverName: '' })}`, usualPage),
     ...servers.flatMap(({ sites }) => sites.flatMap(ownPage)),

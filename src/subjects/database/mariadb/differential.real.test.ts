@@ -10,6 +10,7 @@ import {
   type Statement,
   schemaWith,
 } from '../../../../test/support/sql-statements.ts';
+import { modulesFor } from '../../../command/node-package.ts';
 import { quote } from '../../../command/quote.ts';
 import { realHostsImpossible } from '../../../extras/lab/choose-engine.ts';
 import { makeDatabases } from './named-databases.ts';
@@ -45,15 +46,16 @@ do {
 try { $first->commit(); echo 'committed'; } catch (mysqli_sql_exception $error) { echo $error->getCode(); }
 $second->reap_async_query();`;
 
-const readOfUsers = (name: string): string =>
-  readFileSync(new URL(`../../site-users/node/relais_users/${name}.py`, import.meta.url), 'utf8');
+const putLogins = Object.entries(modulesFor('site_users.logins')).map(
+  ([path, text]) => `printf %s ${quote(text)} | install -D /dev/stdin ${path}`,
+);
 
 /** Programs of an apply that create a database, by its name. */
 const creators = {
   named: makeDatabases(undefined, ['named']).argv.map(quote).join(' '),
-  owned: `mkdir -p /tmp/relais_users && cd /tmp
-${['machine', 'logins'].map((name) => `printf %s ${quote(readOfUsers(name))} >relais_users/${name}.py`).join('\n')}
-python3 -c 'from relais_users.logins import Mariadb; Mariadb("owned").grant("shop", 0, [])'`,
+  owned: `cd /tmp
+${putLogins.join('\n')}
+python3 -c 'from relais.site_users.logins import Mariadb; Mariadb("owned").grant("shop", 0, [])'`,
 };
 
 describe.skipIf(impossible !== undefined).each(releases)('SQL on Debian %s', (debian) => {

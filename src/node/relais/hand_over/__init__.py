@@ -1,0 +1,1 @@
+"""Hands a service over to another node. Begin with order.py."""

@@ -1,0 +1,1 @@
+"""Helps the agent of `jobs:`, which is src/subjects/jobs/jobs.pl."""

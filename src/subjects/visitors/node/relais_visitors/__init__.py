@@ -1,5 +1,0 @@
-"""Made by relais: counts what the visitors of this node get, and tells the web server when a queue is full.
-
-service.py has the loop. logs.py reads the web server's log, counts.py adds it up, and history.py keeps a day of it.
-watches.py looks at the queues of PHP and other programs, with sockets.py and programs.py. queues.py has the rule.
-"""
