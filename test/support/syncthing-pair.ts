@@ -11,7 +11,7 @@ import { configurationXml } from '../../src/subjects/uploads/configuration-xml.t
 import { apiSocket, stateFolder } from '../../src/subjects/uploads/copied-folder.ts';
 import { deviceIdOf } from '../../src/subjects/uploads/device-id.ts';
 
-const filesPackageFolder = path.join(import.meta.dirname, '..', '..', 'src', 'subjects', 'uploads', 'node');
+const packageFolder = path.join(import.meta.dirname, '..', '..', 'src', 'node');
 
 /** The id of the copied folder. Its path differs between the nodes. */
 export const folderId = '/uploads';
@@ -46,20 +46,21 @@ export interface CopyingNode {
 
 const startProgram = `import sys, time
 from pathlib import Path
-from relais_files.boot import Boot
-from relais_files.settings import read_settings
-from relais_files.start import start_syncthing
+from relais.uploads.boot import Boot
+from relais.uploads.settings import read_settings
+from relais.uploads.start import start_syncthing
 start_syncthing(read_settings(Path(sys.argv[1]), Path(sys.argv[2])), Boot(sys.argv[3], float(sys.argv[4])))`;
 
 /** Both nodes have this machine's name and addresses, so each is told its own. */
 const commandProgram = `import os, sys, types
 from pathlib import Path
-from relais_files import __main__ as program, boot, settings
+from relais.uploads import boot, replication as program, settings
 root = Path(sys.argv[3]).parent
 os.uname = lambda: types.SimpleNamespace(nodename=root.name)
 settings.Folder.has_visitors = lambda _: (root / "addresses").stat().st_size > 0
-program.current_boot = lambda: boot.Boot(sys.argv[1].split()[0], float(sys.argv[1].split()[1]))
-program.main(sys.argv[2:])`;
+name, began_at = sys.argv.pop(1).split()
+program.current_boot = lambda: boot.Boot(name, float(began_at))
+program.main()`;
 
 /** Neither runs yet. @returns both nodes, and the function that ends and removes them */
 export const syncthingPair = async (): Promise<readonly [CopyingNode, CopyingNode, () => Promise<void>]> => {
@@ -105,7 +106,7 @@ const makeKey = (home: string): string => {
 
 const nodeAt = (root: string): CopyingNode => {
   const [uploads, state] = [path.join(root, 'uploads'), path.join(root, 'state')];
-  const env = { PATH: process.env.PATH, HOME: state, PYTHONPATH: filesPackageFolder };
+  const env = { PATH: process.env.PATH, HOME: state, PYTHONPATH: packageFolder };
   let running: ChildProcess | undefined;
   let boots = 0;
   let log = '';
@@ -169,7 +170,7 @@ const nodeAt = (root: string): CopyingNode => {
       if (closed !== undefined) process.kill(-running.pid, 'SIGKILL');
       running = undefined;
       await closed;
-      const write = `import sys, pathlib, relais_files.checkpoint as c
+      const write = `import sys, pathlib, relais.uploads.checkpoint as c
 c.write_checkpoint(pathlib.Path(sys.argv[1]), sys.argv[2], c.Checkpoint(float(sys.argv[3]), (), sys.argv[4] == "true"))`;
       const words = [state, `boot-${boots}`, String(flushedUntilMs / 1000), String(hasVisitors)];
       execFileSync('python3', ['-B', '-c', write, ...words], { env });

@@ -13,12 +13,16 @@ const subjects = path.join(import.meta.dirname, '../../src/subjects');
 const pathOf = (program: string): string =>
   spawnSync('sh', ['-c', 'command -v "$1"', 'sh', program], { encoding: 'utf8' }).stdout.trim();
 
+const hasHiredis = (): boolean => spawnSync('python3', ['-c', 'import hiredis']).status === 0;
+
 /** Only root can install a server. */
-export const canRunValkey = process.getuid?.() === 0 || `${pathOf('valkey-server')}${pathOf('redis-check-rdb')}` !== '';
+export const canRunValkey =
+  process.getuid?.() === 0 || (`${pathOf('valkey-server')}${pathOf('redis-check-rdb')}` !== '' && hasHiredis());
 
 /** Debian's redis-server is a link to a program of redis-tools, which starts no service on this machine. */
 export const installValkey = async (): Promise<void> => {
   await needPackage('python3', 'python3', () => {});
+  if (!hasHiredis()) await needPackage('python3-hiredis', 'python3-hiredis', () => {});
   if (pathOf('valkey-server') === '') await needPackage('redis-check-rdb', 'redis-tools', () => {});
 };
 
@@ -31,7 +35,7 @@ export const tellStory = async (story: string): Promise<unknown> => {
   putProgram(path.join(bin, 'set-aside'), `#!/bin/sh\nexec perl '${subjects}/set-aside/set-aside.pl' "$@"\n`);
   const env = {
     PATH: `${bin}:${process.env.PATH}`,
-    PYTHONPATH: `${subjects}/valkey/node:${import.meta.dirname}`,
+    PYTHONPATH: `${subjects}/../node:${import.meta.dirname}`,
     TEST_FOLDER: folder,
     COPY_OPTIONS: copyOptions,
     SET_ASIDE: path.join(bin, 'set-aside'),

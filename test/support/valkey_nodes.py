@@ -1,4 +1,4 @@
-"""Nodes for tests of relais_valkey: real servers on loopback, and stand-ins for the address, nftables and systemd.
+"""Nodes for tests of relais.valkey: real servers on loopback, and stand-ins for the address, nftables and systemd.
 
 A test moves the watches on itself, with `settle` or `look`, so it decides who is quicker.
 """
@@ -15,11 +15,11 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
-from relais_valkey import roles
-from relais_valkey.commands import read_state
-from relais_valkey.machine import Machine, installed_name
-from relais_valkey.repair import repair
-from relais_valkey.watch import Watcher
+from relais.valkey import roles
+from relais.valkey.commands import read_state
+from relais.valkey.machine import Machine, installed_name
+from relais.valkey.repair import repair
+from relais.valkey.watch import Watcher
 
 TOP = os.environ["TEST_FOLDER"]
 reserved: list[socket.socket] = []
@@ -164,7 +164,7 @@ class Node(Machine):
         """What the remedy of relais status prints for each: a dump's keys, or else the text."""
         found: dict[str, object] = {}
         for path in sorted(glob.glob(f"{self.data}/*.kept-*")):
-            code = "import sys; from relais_valkey.commands import open_kept; open_kept(sys.argv[1], ['keys', '*'])"
+            code = "import sys; from relais.valkey.kept import open_kept; open_kept(sys.argv[1], ['keys', '*'])"
             text = subprocess.run(["python3", "-B", "-c", code, path], capture_output=True, text=True, check=True)
             name = os.path.basename(path).partition(".kept-")[0]
             name += " again" if name in found else ""

@@ -1,32 +1,19 @@
 /** The programs that copy data let the node with the address decide. Each asks the kernel itself whether that is this one. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { isHereText } from './hold-visitors.ts';
 
-const subjects = path.dirname(import.meta.dirname);
-
-const python = (subject: string, imports: string, asks: string): readonly string[] => [
-  'env',
-  `PYTHONPATH=${subjects}/${subject}/node`,
+const python = (imports: string, asks: string): readonly string[] => [
   'python3',
   '-Bc',
   `import sys\nfrom types import SimpleNamespace as Of\n${imports}\nprint(*(ip for ip in sys.argv[1:] if ${asks}))`,
 ];
 
 const askers = {
-  stacks: python('hand-over', 'from relais_node.addresses import is_local', 'is_local(ip)'),
-  sessions: python('sessions', 'from relais_sessions.link import Node', 'Node.is_serving(Of(addresses=[ip]))'),
-  uploads: python(
-    'uploads',
-    'from relais_files.settings import Folder',
-    'Folder.has_visitors(Of(address=ip, path="/uploads"))',
-  ),
-  Valkey: python(
-    'valkey',
-    'from relais_valkey.machine import Machine',
-    'Machine.has_address(Of(address=ip, title="valkey"))',
-  ),
+  stacks: python('from relais.system.addresses import is_local', 'is_local(ip)'),
+  sessions: python('from relais.sessions.link import Node', 'Node.is_serving(Of(addresses=[ip]))'),
+  uploads: python('from relais.uploads.settings import Folder', 'Folder.has_visitors(Of(address=ip, path="/uploads"))'),
+  Valkey: python('from relais.valkey.machine import Machine', 'Machine.has_address(Of(address=ip, title="valkey"))'),
   'SQLite, and the hand-over of files': ['perl', '-le', `${isHereText}\nprint join ' ', grep { is_here($_) } @ARGV`],
 };
 

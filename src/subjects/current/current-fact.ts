@@ -1,22 +1,10 @@
-/** Reads a node's marks, and what relais_current/service.py reports there. */
-import * as z from 'zod';
+/** Reads a node's marks, and what src/node/relais/current/service.py reports there. */
+import type * as z from 'zod';
 import { script, withTimeout } from '../../command/command.ts';
+import { stateSchema } from '../../contracts/current.ts';
 import { defineFact } from '../../facts/fact.ts';
 import { marksFolder } from './marks.ts';
 import { currentUnit } from './names.ts';
-
-const stateSchema = z.object({
-  record: z.object({
-    /** The time of its last change, in seconds since 1970. 0 before the first one. */
-    number: z.number(),
-    current: z.array(z.string()),
-    isStored: z.boolean(),
-  }),
-  /** Why the arbiter did not answer, or ''. */
-  error: z.string(),
-  /** The kinds of data that it still gets from another node. */
-  lacks: z.array(z.string()),
-});
 
 export interface Currency {
   readonly marks: readonly string[];

@@ -1,10 +1,9 @@
-/** Each node knows whether it has all files, sessions, Valkey's data and the record of jobs. node/relais_current/rule.py has the rule. */
+/** Each node knows whether it has all files, sessions, Valkey's data and the record of jobs. src/node/relais/current/rule.py has the rule. */
 import { script } from '../../command/command.ts';
-import { programText } from '../../command/program-text.ts';
-import { pythonPackage } from '../../command/python-package.ts';
+import { entryPoint } from '../../command/node-package.ts';
 import { addressesOf, type ClusterConfig, type NodeConfig, type ServiceConfig } from '../../config/cluster-config.ts';
+import type { CurrentSettings } from '../../contracts/current.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
-import { library } from '../hand-over/library.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import { programFiles } from '../programs.ts';
 import { phpPlace } from '../sessions/php-place.ts';
@@ -17,12 +16,6 @@ import { marksFolder } from './marks.ts';
 import { currentProgram, currentUnit, keysFolder, placeOf, storeAddress, storePort } from './names.ts';
 import { status } from './status.ts';
 import { keyOn, newKeys, storeChanges, storePart } from './store.ts';
-
-const programs = {
-  ...library,
-  ...pythonPackage(import.meta.url, './node/relais_current'),
-  current: programText(import.meta.url, './node/current.py'),
-};
 
 /** It stops between Pacemaker and Corosync: the last hand-over may be what makes another node current. */
 const unitText = `# Made by relais: see docs/uploads.md
@@ -57,7 +50,7 @@ const needsRules = ({ server, sync = [], valkey }: ServiceConfig): boolean =>
 const settingsOf = (config: ClusterConfig, node: string): string => {
   const { nodes, services } = config;
   const address = storeAddress(config);
-  const settings = {
+  const settings: CurrentSettings = {
     node,
     nodes: nodes.map(({ name }) => name),
     addresses: services.map((service) => service.address.ip),
@@ -81,7 +74,7 @@ const elements = (config: ClusterConfig, node: NodeConfig): readonly Element[] =
   };
   return [
     keyOn(config, node.name, origin),
-    ...programFiles(config, node, programs),
+    ...programFiles(config, node, { current: entryPoint('current.service') }),
     file('/etc/relais/current.json', settingsOf(config, node.name)),
     file('/etc/tmpfiles.d/relais-current.conf', atBootText),
     file(`/etc/systemd/system/${currentUnit}`, unitText),

@@ -9,8 +9,8 @@ const python = startPython(
 import json, sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, sys.argv[1])
-from relais_current.rule import Disk, Keeper, Peer, Sight
-from relais_current.store import Record, Stored
+from relais.current.rule import Disk, Keeper, Peer, Sight
+from relais.current.store import Record, Stored
 
 class Arbiter:
     def __init__(self): self.record, self.revision, self.generations, self.is_up = None, 0, {}, True
@@ -85,7 +85,7 @@ class Cluster:
 SILENT = Arbiter()
 SILENT.is_up = False
 `,
-  path.join(import.meta.dirname, 'node'),
+  path.join(import.meta.dirname, '../../node'),
 );
 
 type Kind = 'an arbiter' | 'ssh: none' | 'three nodes';

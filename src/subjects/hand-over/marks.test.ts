@@ -1,6 +1,5 @@
 /** The plan of a hand-over and the watchers of its parts each spell the marks themselves. Here they meet, in a /run of their own. */
 import { spawnSync } from 'node:child_process';
-import path from 'node:path';
 import { expect, it } from 'vitest';
 import { hasPython } from '../../../test/support/python.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
@@ -15,8 +14,8 @@ const service = { name: 'web', sync: ['/srv/my files'] } as unknown as ServiceCo
 const [files] = filesParts({ services: [service], backends: [] } as unknown as ClusterConfig);
 
 const inPython = `import json, pathlib
-from relais_files.settings import Folder
-from relais_valkey import machine, of_stack
+from relais.uploads.settings import Folder
+from relais.valkey import machine, of_stack
 of_stack.STACKS = "/run"
 pathlib.Path("/run/shop.json").write_text(json.dumps(dict(own="", address="127.0.0.1", ports={}, host="", port=1)))
 follows = {
@@ -34,8 +33,7 @@ it.skipIf(!canRun).each([
   ['stack', valkeyPart(service, { name: 'shop' })],
 ])('a mark keeps only these from following the address: %s', (expected, part) => {
   const script = `${ownRun}; install -D /dev/null "$1"; python3 -Bc "$2"; perl -e "$3"`;
-  const folders = ['uploads', 'valkey', 'hand-over'].map((name) => path.join(import.meta.dirname, '..', name, 'node'));
   const words = ['--mount', 'sh', '-ec', script, 'sh', part?.marks?.[0] ?? '', inPython, inPerl];
-  const { stdout, stderr } = spawnSync('unshare', words, { env: { ...process.env, PYTHONPATH: folders.join(':') } });
+  const { stdout, stderr } = spawnSync('unshare', words);
   expect(String(stdout), String(stderr)).toBe(expected);
 });

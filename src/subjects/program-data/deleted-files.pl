@@ -50,7 +50,7 @@ sub version_of {
 }
 
 # ---- list ----
-# Old pieces would damage the search index or the queue that a program has now: relais_files/store_notes.py.
+# Old pieces would damage the search index or the queue that a program has now: uploads/store_notes.py.
 sub rebuilt_stores {
     open my $in, '<', $versions =~ s{/versions(?:/.*)?\z}{/stores.json}sr or return;
     my @names = eval { @{ JSON::PP::decode_json(scalar <$in>)->{$folder}{rebuilt} } };
@@ -150,7 +150,7 @@ while (my $line = <STDIN>) {
     else { print "failed ", plain($path), " $!\n" }
 }
 
-# Tells watch-copies.py that no program wrote them.
+# Tells uploads/changes.py that no program wrote them.
 if ($back && $versions =~ m{^(.*?)/versions(?:/|\z)} && open my $note, '>', "$1/restored") { print $note "$began\n" }
 system 'sync', '-f', '--', $folder if $back;
 print "back $back\n";

@@ -41,7 +41,7 @@ it('brings back the last version of each deleted file, wherever its name has dot
   const files = listed('11:00:00');
   expect(files.map((each) => printPath(each.path)).toSorted()).toEqual(['.htaccess', 'Größe 1', 'a/b.tar.gz']);
   expect(run(restoreDeleted(folder, files))).toEqual({ stdout: 'back 3\n', stderr: '' });
-  // For watch-copies.py.
+  // For uploads/changes.py.
   expect(Number(readFileSync(path.join(root, 'restored'), 'utf8'))).toBeGreaterThan(Date.now() / 1000 - 60);
   expect(filesIn(folder)).toEqual({
     '.htaccess': 'rules',

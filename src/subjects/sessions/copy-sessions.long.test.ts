@@ -14,7 +14,6 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { sessionsProgram } from './sessions.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-sessions-'));
 const ports = { one: 21_971, two: 21_972 } as const;
@@ -33,6 +32,17 @@ const arrives = (node: Node, name: string, content: string | undefined): Promise
 /** Addresses of visitors: this machine has the first. */
 const addresses = { serves: ['127.0.0.1'], waits: [] };
 
+/** Both nodes are on this machine, so each has its own files, and its own port. */
+const program = `import asyncio, sys
+from relais.sessions import service
+own, other_port = sys.argv[1:]
+service.SETTINGS, service.STATE = f"{own}/sessions.json", f"{own}/state"
+service.KEY, service.CERTIFICATE = f"{own}/../node.key", f"{own}/../node.pem"
+service.REMOVALS, service.LAST_SEEN = f"{own}/disk/removed", f"{own}/disk/last-seen"
+connect = asyncio.open_connection
+asyncio.open_connection = lambda address, _, **options: connect(address, int(other_port), **options)
+service.main()`;
+
 const start = (node: Node, role: keyof typeof addresses = 'waits'): void => {
   const own = path.join(folder, node);
   const other = node === 'one' ? 'two' : 'one';
@@ -44,20 +54,9 @@ const start = (node: Node, role: keyof typeof addresses = 'waits'): void => {
     addresses: addresses[role],
   };
   writeFileSync(path.join(own, 'sessions.json'), JSON.stringify(settings));
-  for (const made of ['relais_sessions', 'disk']) mkdirSync(path.join(own, made), { recursive: true });
-  for (const [name, text] of Object.entries(sessionsProgram)) {
-    writeFileSync(
-      path.join(own, name === 'sessions' ? 'program.py' : name),
-      text
-        .replace('/etc/relais/sessions.json', path.join(own, 'sessions.json'))
-        .replaceAll('/etc/relais/node-key/', `${folder}/`)
-        .replace('/run/relais-sessions/state', path.join(own, 'state'))
-        .replaceAll('/var/lib/relais/sessions', path.join(own, 'disk'))
-        .replace(/open_connection\(address, [^,]+/, `open_connection(address, ${ports[other]}`),
-    );
-  }
+  mkdirSync(path.join(own, 'disk'), { recursive: true });
   rmSync(path.join(own, 'state'), { force: true });
-  running.set(node, spawn('python3', ['-B', path.join(own, 'program.py')], { stdio: 'inherit' }));
+  running.set(node, spawn('python3', ['-Bc', program, own, String(ports[other])], { stdio: 'inherit' }));
 };
 /** By default as a power cut does it. */
 const stop = async (node: Node, signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> => {

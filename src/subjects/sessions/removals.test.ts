@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 /** Writes random lists, cuts each off at any place, with zeros behind, and reads it again. */
 const trial = `
 import random, tempfile
-from relais_sessions.removals import Removal, Removals
+from relais.sessions.removals import Removal, Removals
 chance = random.Random(7)
 for _ in range(200):
     with tempfile.NamedTemporaryFile() as file:
@@ -22,7 +22,7 @@ print("read")
 `;
 
 it('a list of removed sessions that a power cut has torn gives its whole lines, and nothing else', () => {
-  const cwd = path.join(import.meta.dirname, 'node');
+  const cwd = path.join(import.meta.dirname, '../../node');
   const { stdout, stderr } = spawnSync('python3', ['-B', '-c', trial], { cwd, encoding: 'utf8' });
   expect(stdout, stderr).toBe('read\n');
 });

@@ -1,19 +1,8 @@
-/** Reads whether a node's sessions reach the other nodes: relais_sessions/service.py writes it. */
-import * as z from 'zod';
+/** Reads whether a node's sessions reach the other nodes: src/node/relais/sessions/service.py writes it. */
+import type * as z from 'zod';
 import { script, withTimeout } from '../../command/command.ts';
+import { stateSchema } from '../../contracts/sessions.ts';
 import { defineFact } from '../../facts/fact.ts';
-
-const stateSchema = z.record(
-  z.string(),
-  z.object({
-    /** Seconds since 1970. */
-    since: z.number(),
-    /** '' if that node gets the sessions. */
-    why: z.string(),
-    /** Sessions that it has not confirmed yet. */
-    waiting: z.number(),
-  }),
-);
 
 /** The key is the name of the other node. Undefined where nothing is copied. */
 export type CopiedSessions = z.output<typeof stateSchema>;

@@ -3,9 +3,9 @@
  * with `session.save_handler = redis`, programs that set another folder for their sessions have none at all, and each page ends with an error while
  * the server on its node is only a copy. Files need no setting of PHP, and a page never waits for another node.
  */
-import { programText } from '../../command/program-text.ts';
-import { pythonPackage } from '../../command/python-package.ts';
+import { entryPoint } from '../../command/node-package.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
+import type { SessionsSettings } from '../../contracts/sessions.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
@@ -18,12 +18,6 @@ const program = '/usr/local/lib/relais/sessions';
 /** The folder of Debian's PHP. */
 const folder = '/var/lib/php/sessions';
 
-/** The files of the program, by their paths below /usr/local/lib/relais. */
-export const sessionsProgram: Readonly<Record<string, string>> = {
-  ...pythonPackage(import.meta.url, './node/relais_sessions'),
-  sessions: programText(import.meta.url, './node/copy-sessions.py'),
-};
-
 const addressesOf = ({ address, links }: Pick<NodeConfig, 'address' | 'links'>): readonly string[] => [
   ...new Set([address, ...links]),
 ];
@@ -34,7 +28,8 @@ const othersOf = ({ nodes }: ClusterConfig, { name }: NodeConfig): readonly Node
 const settingsOf = (config: ClusterConfig, node: NodeConfig): string => {
   const nodes = Object.fromEntries(othersOf(config, node).map((other) => [other.name, addressesOf(other)]));
   const addresses = config.services.map(({ address }) => address.ip);
-  return `${JSON.stringify({ folder, port: sessionsPort, nodes, addresses }, undefined, 2)}\n`;
+  const settings: SessionsSettings = { folder, port: sessionsPort, nodes, addresses };
+  return `${JSON.stringify(settings, undefined, 2)}\n`;
 };
 
 /** It stops after Pacemaker: until the address has left, visitors change their sessions. */
@@ -82,9 +77,7 @@ export const sessions: Subject = {
       return { kind: 'file', node: node.name, path, content, mode, owner: 'root:root', of: 'systemd', origin };
     };
     return [
-      ...Object.entries(sessionsProgram).map(([name, text]) =>
-        file(`/usr/local/lib/relais/${name}`, text, name === 'sessions' ? 0o755 : 0o644),
-      ),
+      file(program, entryPoint('sessions.service'), 0o755),
       file('/etc/relais/sessions.json', settingsOf(config, node)),
       file(`/etc/systemd/system/${sessionsUnit}`, unitText(config)),
       { kind: 'unit', node: node.name, unit: sessionsUnit, enabled: true, active: true, origin },

@@ -137,7 +137,8 @@ def count_references(tables: dict[str, Table], changes: list[Change]) -> int:
 def act_as_owner_of(path: str) -> None:
     """Only in volumes whose files have several owners."""
     if "RELAIS_OWNER" in os.environ:
-        from relais_files import act_as
+        sys.path.append(os.path.realpath("/usr/local/lib/relais/python/current"))
+        from relais.uploads import act_as
 
         act_as.act_as_owner_of(path)
 

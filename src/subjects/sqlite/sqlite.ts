@@ -10,7 +10,7 @@ import { status } from './status.ts';
 const placeOf = ({ services }: ClusterConfig): Place | undefined =>
   services.find(({ sync = [] }) => sync.length > 0)?.place;
 
-/** See `keep` in databases-kept.pl. Where entries are missing, ../uploads/watch-copies.py counts them. */
+/** See `keep` in databases-kept.pl. Where entries are missing, src/node/relais/uploads/troubles.py counts them. */
 const replacedDatabases: Kept = {
   patterns: ['/var/lib/relais-files/*/kept/replaced.*', '/var/lib/relais-files/*/kept/*.kept-*'],
   code: 'status/entries-kept',

@@ -14,13 +14,13 @@ import sys, time
 from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path.insert(0, sys.argv[1])
-from relais_files import catch_up, offline
-from relais_files.record import FolderRecord
-from relais_files.settings import Folder, Settings
-from relais_files.syncthing import Announced
+from relais.uploads import catch_up, offline
+from relais.uploads.record import FolderRecord
+from relais.uploads.settings import Folder, Settings
+from relais.clients.syncthing import Announced
 top, time.sleep = Path(sys.argv[2]), lambda _: None
 `,
-  path.join(import.meta.dirname, 'node'),
+  path.join(import.meta.dirname, '../../node'),
   folder,
 );
 

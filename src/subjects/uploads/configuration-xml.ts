@@ -48,7 +48,7 @@ ${own.map((address) => `    <listenAddress>${listenUrl(address, port)}</listenAd
 
 /**
  * fsWatcherDelayS: a new file is sent after a second. caseSensitiveFS: without it, large folders are twenty times slower. maxConflicts: keeps all conflict
- * copies. cleanoutDays: 0 is never; clean-versions.py deletes by keepDays. autoNormalize: does not rename files that a program knows by their names.
+ * copies. cleanoutDays: 0 is never; clean-versions deletes by keepDays. autoNormalize: does not rename files that a program knows by their names.
  * pullerPauseS: a file that could not be fetched, for example while the other node restarted, would wait for a minute.
  */
 const folderXml = (

@@ -85,7 +85,7 @@ export const stateFolder = '/var/lib/relais-files';
 
 export const certificateFile = (user: string): string => `${stateFolder}/${user}/cert.pem`;
 
-/** The program watch-copies.py, which reports the state of the copies and maintains them. */
+/** Reports the state of the copies, and maintains them: src/node/relais/uploads/program.py. */
 export const copyProgramFile = '/usr/local/lib/relais/files';
 
 /** See as-owner.sh. */

@@ -1,5 +1,6 @@
 /** Returns what every node with copied folders needs: the unit that runs Syncthing for a user, timers, and firewall openings. */
 
+import { entryPoint, programsFolder } from '../../command/node-package.ts';
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { Element, Opening } from '../../plan/element.ts';
@@ -7,6 +8,7 @@ import { type ControllerContent, withoutContent } from '../service-kind.ts';
 import {
   addressesOf,
   asOwnerProgram,
+  configurationFile,
   configurationFolder,
   copiedFolders,
   copyPeers,
@@ -16,7 +18,6 @@ import {
   flushUnit,
 } from './copied-folder.ts';
 import type { CopiedFolder } from './copied-folders-element.ts';
-import { filesCommand, filesModules } from './files-package.ts';
 
 /** curl reads the state of Syncthing. */
 export const copyPackages = (config: ClusterConfig): readonly string[] =>
@@ -35,14 +36,14 @@ export const copyElements = (
     return { kind: 'file', node, path, content: text, mode, owner: 'root:root', of: 'systemd', origin };
   };
   return [
-    file(copyProgramFile, watchProgram, 0o755),
-    file('/usr/local/lib/relais/clean-versions', programText(import.meta.url, './clean-versions.py'), 0o755),
+    file(copyProgramFile, entryPoint('uploads.program'), 0o755),
+    file(replicationProgram, entryPoint('uploads.replication'), 0o755),
+    file(`${programsFolder}/clean-versions`, entryPoint('uploads.clean_versions'), 0o755),
     file(`${configurationFolder}/addresses`, addressLines(config)),
     ...(folders.some(({ except }) => except !== undefined)
       ? [file(`${configurationFolder}/except`, exceptLines(folders))]
       : []),
     ...(stores === '' ? [] : [file(`${configurationFolder}/stores`, stores)]),
-    ...filesModules.map(({ path, text }) => file(path, text)),
     file('/etc/systemd/system/relais-files@.service', unitText(config)),
     file('/etc/systemd/system/relais-files-flush@.service', flushService),
     ...(folders.some(({ keepsOwners }) => keepsOwners)
@@ -62,6 +63,12 @@ export const copyOpenings = (config: ClusterConfig, node: NodeConfig): readonly 
   const from = config.nodes.filter(({ name }) => name !== node.name).flatMap(addressesOf);
   return folders.length === 0 || from.length === 0 ? [] : [{ protocol: 'tcp', ports: copyPorts(folders), from }];
 };
+
+/** It keeps copied folders whole through power cuts: see docs/decisions/copied-files.md. */
+const replicationProgram = `${programsFolder}/replicate-files`;
+
+/** For `ExecStart=` of a unit whose instance is the user. */
+const filesCommand = (verb: 'start' | 'flush'): string => `${replicationProgram} ${verb} ${configurationFile('%i')}`;
 
 /**
  * The program `start` examines the folders after a boot, and then becomes Syncthing. The copies in /run show what is running.
@@ -170,8 +177,6 @@ const ownersFiles = ({ path, program, keepsOwners }: CopiedFolder): readonly (re
 
 const dropInOf = (unit: string): string => `/etc/systemd/system/${unit}.d/relais-owners.conf`;
 
-const watchProgram = programText(import.meta.url, './watch-copies.py');
-
 /** A line for each address and folder, so that a node knows whether it has the visitors of a folder's program. */
 const addressLines = ({ services }: ClusterConfig): string =>
   services.flatMap(({ address, sync = [] }) => sync.map((folder) => `${address.ip} ${folder}\n`)).join('');
@@ -180,7 +185,7 @@ const addressLines = ({ services }: ClusterConfig): string =>
 const exceptLines = (folders: readonly CopiedFolder[]): string =>
   folders.flatMap(({ path, except = [] }) => except.map((pattern) => `${path}\t${pattern}\n`)).join('');
 
-/** The answers under `stores:`, for node/relais_files/settings.py. */
+/** The answers under `stores:`, for src/node/relais/uploads/settings.py. */
 const storeLines = ({ services }: ClusterConfig): string =>
   services
     .flatMap(({ syncOptions = [] }) => syncOptions)

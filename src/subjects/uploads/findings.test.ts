@@ -145,10 +145,10 @@ it('expects no files from a machine that was reinstalled', () => {
 /** Returns the findings for the errors that Syncthing lists for a real folder on lan-master. */
 const findingsOfErrors = (folder: string, errors: Readonly<Record<string, string>>): readonly Diagnostic[] => {
   const program = `import json, sys
-from relais_files.errors import sort_errors
+from relais.uploads.errors import sort_errors
 errors = [{"path": path, "error": error} for path, error in json.load(sys.stdin).items()]
 print(json.dumps(sort_errors(sys.argv[1], "www-data", errors, len(errors))))`;
-  const cwd = path.join(import.meta.dirname, 'node');
+  const cwd = path.join(import.meta.dirname, '../../node');
   const printed = execFileSync('python3', ['-B', '-c', program, folder], { cwd, input: JSON.stringify(errors) });
   return findingsOf({ 'lan-master': JSON.parse(printed.toString()) });
 };

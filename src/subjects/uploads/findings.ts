@@ -121,7 +121,7 @@ const partsOf = (trouble: CopyTrouble, seen: Seen) => {
   };
 };
 
-/** The words for each kind of trouble that watch-copies.py reports. */
+/** The words for each kind of trouble that src/node/relais/uploads/troubles.py reports. */
 const wordsByKind: Readonly<Record<string, (parts: ReturnType<typeof partsOf>) => Words | undefined>> = {
   stopped: ({ folder, host, user, passing, said }) => {
     if (said === 'timed out')

@@ -14,9 +14,10 @@ const python = startPython(
 import json, os, pathlib, sys, tempfile
 sys.dont_write_bytecode = True
 sys.path.insert(0, sys.argv[1])
-from relais_files import checkpoint, flush, kernel, settings
+from relais.system import inotify, writeback
+from relais.uploads import checkpoint, flush, settings
 `,
-  path.join(import.meta.dirname, 'node'),
+  path.join(import.meta.dirname, '../../node'),
   top,
 );
 
@@ -33,7 +34,7 @@ watcher = flush.Watcher(settings.read_settings(home / "a.xml", home).folders[0])
 watcher.flush()
 synced, results = [], []
 os.fsync = lambda descriptor: synced.append(os.path.relpath(os.readlink(f"/proc/self/fd/{descriptor}")))
-kernel.sync_file_system = lambda _: synced.append("*")
+writeback.sync_file_system = lambda _: synced.append("*")
 def write(name): pathlib.Path(name).write_text("x")
 for step in given:
     exec(step)
@@ -83,7 +84,7 @@ describe.skipIf(!hasPython)('the disk gets', () => {
 
   it('everything at once for very many files, and where the kernel allows no more watches', async () => {
     const full =
-      'def full(*_): raise OSError(28, "No space")\nkernel.add_watch, flush.print = full, lambda *_, **__: 0';
+      'def full(*_): raise OSError(28, "No space")\ninotify.add_watch, flush.print = full, lambda *_, **__: 0';
     expect(await flushed('for n in range(600): write(f"old/{n}")', `${full}\nos.mkdir("new")`, '')).toEqual(
       Array(3).fill([['*'], []]),
     );
@@ -102,7 +103,8 @@ it.skipIf(!hasPython)('Syncthing is asked for finished and deleted files, not fo
   const asked = await python(
     `
 import queue
-from relais_files import announce, syncthing
+from relais.clients import syncthing
+from relais.uploads import announce
 home = pathlib.Path(tempfile.mkdtemp(dir=sys.argv[2]))
 os.chdir(home)
 folder, asked = settings.Folder("a", home, "127.0.0.1", None), queue.Queue()

@@ -137,13 +137,13 @@ sub run_databases {
     return system(as($user, 'timeout', $words[0] eq 'first' ? 3600 : 60, $databases, @words)) == 0;
 }
 
-# Search indexes, git repositories and the like: relais_files/takeover.py. Most users have none, and do not wait.
+# Search indexes, git repositories and the like: uploads/takeover.py. Most users have none, and do not wait.
 sub run_stores {
     my ($user, $what, @folders) = @_;
     my $state = "/var/lib/relais-files/$user";
     return if !grep { -e } "$state/stores.json", glob "$state/databases/*/stores";
-    local @ENV{qw(STATE_DIRECTORY PYTHONPATH)} = ($state, '/usr/local/lib/relais');
-    my @command = (qw(timeout 50 python3 -BP -m relais_files), $what, "/etc/relais/files/$user.xml", @folders);
+    local $ENV{STATE_DIRECTORY} = $state;
+    my @command = (qw(timeout 50 /usr/local/lib/relais/replicate-files), $what, "/etc/relais/files/$user.xml", @folders);
     open my $lines, '-|', as($user, @command) or return note("the stores of $user were not checked: $!");
     while (my $line = <$lines>) { note($line) }
     close $lines or note("not all stores of $user were checked");
@@ -196,7 +196,7 @@ my $address = $ENV{OCF_RESKEY_ip} // '';
 
 sub text_of { open my $in, '<', $_[0] or return ''; local $/; return scalar(<$in>) // '' }
 
-# Whether the next node refuses visitors until it has caught up: relais_current/service.py.
+# Whether the next node refuses visitors until it has caught up: current/service.py.
 sub is_next_behind {
     my $state = eval { JSON::PP::decode_json(text_of('/run/relais-current/state')) } or return 0;
     return scalar grep { $_ eq ($ENV{RELAIS_MOVE_TO} // '') } @{ $state->{behind} };

@@ -1,7 +1,7 @@
 /** Where data of copied folders lie that gave way to another node's. */
 import type { Kept } from '../subject.ts';
 
-/** See node/relais_files/aside.py. Nothing has to be done about them, and a power cut must end GREEN without help. */
+/** See src/node/relais/uploads/aside.py. Nothing has to be done about them, and a power cut must end GREEN without help. */
 export const doubtfulFiles: Kept = {
   patterns: ['/var/lib/relais-files/*/kept/files.kept-*'],
   code: 'status/files-kept',
@@ -10,7 +10,7 @@ export const doubtfulFiles: Kept = {
   isNote: true,
 };
 
-/** See node/relais_files/store_watch.py. */
+/** See src/node/relais/uploads/store_watch.py. */
 export const conflictCopies: Kept = {
   patterns: ['/var/lib/relais-files/*/kept/conflicts.kept-*'],
   code: 'status/changed-twice',
@@ -18,7 +18,7 @@ export const conflictCopies: Kept = {
   remedy: (path) => `find ${path} ! -type d -ls`,
 };
 
-/** See node/relais_files/repositories.py. Each file has the name of a ref, and the id of a commit. */
+/** See src/node/relais/uploads/repositories.py. Each file has the name of a ref, and the id of a commit. */
 export const formerBranches: Kept = {
   patterns: ['/var/lib/relais-files/*/kept/branches.kept-*'],
   code: 'status/files-kept',

@@ -47,7 +47,7 @@ const exceptedStore = (except: readonly string[], store: string, place: Place): 
   ];
 };
 
-/** Matches as node/relais_files/settings.py does. A regular expression with many stars could take hours. */
+/** Matches as src/node/relais/uploads/settings.py does. A regular expression with many stars could take hours. */
 const isExcepted = (path: string, pattern: string): boolean => {
   const parts = `${pattern.startsWith('/') ? '' : '**/'}${pattern}/`.match(/\*\*|./g) ?? [];
   const letters = [...`${path}/`];

@@ -14,8 +14,9 @@ const python = startPython(
 import contextlib, json, os, pathlib, shutil, sys, tempfile
 sys.dont_write_bytecode = True
 sys.path.insert(0, sys.argv[1])
-from relais_files import disk, flush, kernel, owner_list, owners, settings
-kernel.sync_file_system = os.fsync = lambda _: None
+from relais.system import writeback
+from relais.uploads import disk, flush, owner_list, owners, settings
+writeback.sync_file_system = os.fsync = lambda _: None
 
 class Node:
     def __init__(self, name):
@@ -64,7 +65,7 @@ class Node:
         self.send_files(to)
         self.send_list(to)
 `,
-  path.join(import.meta.dirname, 'node'),
+  path.join(import.meta.dirname, '../../node'),
   top,
 );
 

@@ -14,11 +14,11 @@ import math, os, random, shutil, subprocess, sys, tempfile
 from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path.insert(0, sys.argv[1])
-from relais_files import repositories
-from relais_files.aside import keep_as_version
-from relais_files.boot import Boot
-from relais_files.git_objects import Objects, is_whole_object
-from relais_files.settings import Settings
+from relais.uploads import repositories
+from relais.uploads.aside import keep_as_version
+from relais.uploads.boot import Boot
+from relais.uploads.git_objects import Objects, is_whole_object
+from relais.uploads.settings import Settings
 os.fsync = repositories.print = lambda *_, **__: None
 
 def git(*words, text=None):
@@ -43,7 +43,7 @@ def repair(): return list(repositories.repair_repositories(settings, [Path.cwd()
 def is_sound(): return (done := git("fsck", "--no-dangling")).returncode == 0 and b"bad" not in done.stderr
 WIDTH, repositories.MAX_EACH_S = 40, math.inf
 `,
-  path.join(import.meta.dirname, 'node'),
+  path.join(import.meta.dirname, '../../node'),
   root,
 );
 
@@ -90,8 +90,9 @@ print(json.dumps([repair(), push("2") != first, is_sound(), git("branch").stdout
 
 it('sends a new object at once, although git links it into place', async () => {
   const run = `
-from relais_files import flush, kernel, settings as configured
-kernel.sync_file_system = lambda _: None
+from relais.system import writeback
+from relais.uploads import flush, settings as configured
+writeback.sync_file_system = lambda _: None
 begin()
 watcher = flush.Watcher(configured.Folder("", Path.cwd(), None, None))
 watcher.flush()
@@ -103,7 +104,7 @@ print(json.dumps(str(loose("main")) in watcher.take_finished()))`;
 
 it('an object of the last second before a power cut stays if its checksum is right', async () => {
   const run = `
-from relais_files import catch_up, record, settings as configured
+from relais.uploads import catch_up, record, settings as configured
 begin()
 push("1")
 files = [loose("main"), loose("main:a")]

@@ -1,4 +1,4 @@
-/** Findings of `relais status` about embedded stores in copied folders: see node/relais_files/stores.py. */
+/** Findings of `relais status` about embedded stores in copied folders: see src/node/relais/uploads/stores.py. */
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';

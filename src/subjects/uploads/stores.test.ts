@@ -13,15 +13,14 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 const python = startPython(
   `
-import fcntl, os, runpy, shutil, subprocess, sys, tempfile, time
+import fcntl, os, shutil, subprocess, sys, tempfile, time
 from pathlib import Path
 sys.dont_write_bytecode = True
-sys.path.insert(0, sys.argv[1] + "/node")
-from relais_files import store_copies, store_watch, takeover
-from relais_files.boot import Boot
-from relais_files.flush import Watcher
-from relais_files.settings import Folder, Settings
-from relais_files.store_notes import StoreNote, read_own, write_own
+from relais.uploads import store_copies, store_watch, takeover
+from relais.uploads.boot import Boot
+from relais.uploads.flush import Watcher
+from relais.uploads.settings import Folder, Settings
+from relais.uploads.store_notes import StoreNote, read_own, write_own
 os.fsync = store_copies.print = lambda *_, **__: None
 INDEX, QUEUE = "gitea/indexers/issues.bleve", "gitea/queues/common"
 
@@ -50,8 +49,8 @@ class Node:
 
 it('recognises stores by their content when they appear, and reports those that nothing protects', async () => {
   const run = `
-from relais_files import kernel
-kernel.sync_file_system = lambda _: None
+from relais.system import writeback
+writeback.sync_file_system = lambda _: None
 one = Node("one")
 watcher = Watcher(one.folder)
 watcher.flush()
@@ -62,8 +61,9 @@ shutil.copytree(one.top / INDEX, one.top / "orders")
 watcher.flush()
 one.watch.add(watcher.take_seen())
 one.watch.step()
-report = runpy.run_path(sys.argv[1] + "/watch-copies.py")["stores"]
-report.__globals__["read_json"] = lambda _: json.loads((one.state / "stores.json").read_text())
+from relais.uploads import copies
+from relais.uploads.troubles import list_store_troubles as report
+copies.read_note = lambda _: json.loads((one.state / "stores.json").read_text())
 print(json.dumps([{each["names"][0]: each["said"] for each in report("u", ["/data"], [])}, read_own(one.settings, one.folder).rebuilt]))`;
   expect(await python(run, [])).toEqual([
     {
@@ -119,7 +119,7 @@ print(json.dumps([name for name in read_own(two.settings, two.folder).claimed if
 
 it.each(['level', ''])('names a copy of /%s with entries of its own, and uses it if no other arrives', async (name) => {
   const run = `
-from relais_files.store_report import report_stores
+from relais.uploads.store_report import report_stores
 one, two = (Node(name).unpack() for name in ("one", "two"))
 def named(): return [each["names"][0] for each in report_stores(one.top, {}, [], lambda file: json.loads(file.read_text())) if "names" in each]
 for node in (one, two): (node.top / given / "CURRENT").write_text("MANIFEST-2\\n")

@@ -17,12 +17,11 @@ const python = startPython(
 import os, shutil, subprocess, sys, tempfile
 from pathlib import Path
 sys.dont_write_bytecode = True
-sys.path.insert(0, sys.argv[1] + "/node")
-from relais_files import subversion
-from relais_files.boot import Boot
-from relais_files.settings import Folder, Settings
-from relais_files.store_watch import StoreWatch
-from relais_files.takeover import Takeover
+from relais.uploads import subversion
+from relais.uploads.boot import Boot
+from relais.uploads.settings import Folder, Settings
+from relais.uploads.store_watch import StoreWatch
+from relais.uploads.takeover import Takeover
 os.fsync = subversion.print = lambda *_, **__: None
 
 def run(*words, text=""): return subprocess.run(words, input=text, text=True, capture_output=True)

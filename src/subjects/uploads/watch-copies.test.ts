@@ -9,42 +9,41 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const python = startPython(
   `
-import importlib.util, os, sys, time
-sys.path.insert(0, os.path.join(os.path.dirname(sys.argv[1]), 'node'))
-spec = importlib.util.spec_from_file_location("watch", sys.argv[1])
-watch = importlib.util.module_from_spec(spec)
-spec.loader.exec_module(watch)
-folder = sys.argv[2]
+import os, pwd, sys, time
+sys.dont_write_bytecode = True
+from relais.clients.syncthing import Syncthing
+from relais.system import process
+from relais.uploads import alerts, changes, copies, program, troubles as report
+folder = sys.argv[1]
+def copy_only(path, user="www-data"): copies.list_copies = lambda: [copies.Copy(user, [path], {})]
 `,
-  path.join(import.meta.dirname, 'watch-copies.py'),
   folder,
 );
 
 /** With answers as Syncthing gives them. A look: who holds the address, the seconds since the last one, whether a file was written. */
 const looks = `
 clock, events = time.time(), []
-watch.time.time = lambda: clock
-class Api:
-    def __init__(self, user): pass
-    def ask(self, what, *method, **wishes):
-        if what == "system/status": return {"startTime": "2020-01-01T00:00:00Z", "myID": "ME"}
-        if what == "events/disk": return [each for each in events if each["id"] > wishes["since"]]
-        return {"globalDeleted": 0, "globalFiles": 1, "globalTotalItems": 1}
-watch.Api, watch.copies = Api, lambda: [("www-data", [folder], {})]
+time.time = lambda: clock
+def ask(self, method, what, **query):
+    if what == "system/status": return {"startTime": "2020-01-01T00:00:00Z", "myID": "ME"}
+    if what == "events/disk": return [each for each in events if each["id"] > query["since"]]
+    return {"globalDeleted": 0, "globalFiles": 1, "globalTotalItems": 1}
+Syncthing.ask = ask
+copy_only(folder)
 record, found = {}, []
 for held, seconds, writes, *by in given:
     clock += seconds
-    watch.restored = lambda _, at=clock: (at - 5, at) if by == ["relais"] else (0, 0)
-    watch.left_at = lambda _, at=clock: at - 4 if by == ["visitors"] else 0
-    watch.holds = lambda _: held
+    changes.read_restore_times = lambda _, at=clock: (at - 5, at) if by == ["relais"] else (0, 0)
+    copies.left_at = lambda _, at=clock: at - 4 if by == ["visitors"] else 0
+    copies.has_visitors = lambda _: held
     if writes:
         name = f"{len(events)}.png"
         open(os.path.join(folder, name), "w").close()
         events.append({"id": len(events) + 1, "type": "LocalChangeDetected", "data": {"folder": folder, "path": name, "action": "modified"}})
         if by == ["another node"]: events.append({**events[-1], "id": len(events) + 1, "type": "RemoteChangeDetected"})
         mode = 0o40755 if by == ["a folder"] else 0o100644
-        watch.os.lstat = lambda path, at=clock - writes: type("Stat", (), {"st_ctime": at, "st_mode": mode})
-    watch.note_changes(record)
+        os.lstat = lambda path, at=clock - writes: type("Stat", (), {"st_ctime": at, "st_mode": mode})
+    changes.note_changes(record)
     found.append("written" in record["folders"][folder])
 print(json.dumps(found))
 `;
@@ -91,18 +90,18 @@ it.skipIf(!hasPython)('a file that relais has just restored is not taken for a s
 it.skipIf(!hasPython)('Syncthing looks through each folder once more after its first look', async () => {
   const scans = `
 scans, state = [], ""
-class Api:
-    def __init__(self, user): pass
-    def ask(self, what, method="GET", **wishes):
-        if method == "POST":
-            scans.append(state)
-            raise TimeoutError()
-        if what == "system/status": return {"startTime": start, "myID": "ME"}
-        if what == "events/disk": return []
-        return {"globalDeleted": 0, "globalFiles": 1, "state": state.split()[0]}
-watch.Api, watch.copies, watch.holds = Api, lambda: [("www-data", [folder], {})], lambda _: True
+def ask(self, method, what, **query):
+    if method == "POST":
+        scans.append(state)
+        raise TimeoutError()
+    if what == "system/status": return {"startTime": start, "myID": "ME"}
+    if what == "events/disk": return []
+    return {"globalDeleted": 0, "globalFiles": 1, "state": state.split()[0]}
+Syncthing.ask = ask
+copy_only(folder)
+copies.has_visitors = lambda _: True
 record = {}
-for start, state in given: watch.note_changes(record)
+for start, state in given: changes.note_changes(record)
 print(json.dumps(scans))
 `;
   const [first, later] = ['2020-01-01T00:00:00Z', '2020-01-02T00:00:00Z'];
@@ -125,13 +124,13 @@ it.skipIf(!hasPython)(
   async () => {
     const look = `
 known = {}
-watch.copies = lambda: [(watch.pwd.getpwuid(os.getuid()).pw_name, [folder], {})]
-watch.read_json, watch.write_json = lambda path: dict(known), lambda path, value: known.update(value)
+copy_only(folder, pwd.getpwuid(os.getuid()).pw_name)
+copies.read_note, program.write_file = lambda path: dict(known), lambda path, text: known.update(json.loads(text))
 found = []
-for watch_marker in given:
+for marker in given:
     os.makedirs(f"{folder}/.stfolder", exist_ok=True)
-    watch.marker_of = lambda _: watch_marker
-    watch.guard()
+    copies.identify_marker = lambda _: marker
+    program.guard()
     found.append(os.path.exists(f"{folder}/.stfolder"))
 print(json.dumps(found))`;
     expect(await python(look, ['inode 1', 'inode 1', 'inode 2'])).toEqual([true, true, false]);
@@ -140,10 +139,10 @@ print(json.dumps(found))`;
 
 it.skipIf(!hasPython)('a node lacks files if it lacked the same one at the last look, or lacks many', async () => {
   const stuck = `
-class Api:
-    def ask(self, what, **wishes): return {"files": [{"name": name} for name in now] or None}
+def ask(self, method, what, **query): return {"files": [{"name": name} for name in now] or None}
+Syncthing.ask = ask
 found = []
-for before, now in given: found.append(watch.is_stuck(Api(), folder, "TWO", before))
+for before, now in given: found.append(report.is_stuck(Syncthing(""), folder, "TWO", before))
 print(json.dumps(found))`;
   const many = Array.from({ length: 100 }, (_, at) => `${at}.png`);
   const looks = [
@@ -159,16 +158,17 @@ print(json.dumps(found))`;
 it.skipIf(!hasPython)('people are told once of what lasts, and again only after it was gone', async () => {
   const tell = `
 told, record = [], {}
-watch.members = lambda: [watch.HERE]
-watch.os.access = lambda *_: True
-watch.subprocess.run = lambda words, **_: told.append(words[-1])
+copies.list_members = lambda: [alerts.HERE]
+os.access = lambda *_: True
+start = process.start
+process.start = lambda *words: told.append(words[-1]) or start("true")
 for troubles in given:
-    watch.tell(troubles, record)
+    alerts.send_alerts(troubles, record)
 print(json.dumps(told))`;
   const stopped = [{ kind: 'stopped', folders: ['/srv/data'] }];
   expect(await python(tell, [stopped, [], stopped])).toEqual([]);
-  const said = expect.stringMatching(/does not copy \/srv\/data: .* relais status$/);
-  expect(await python(tell, [stopped, stopped, stopped, [], stopped, stopped])).toEqual([said, said]);
+  const alert = expect.stringMatching(/does not copy \/srv\/data: .* relais status$/);
+  expect(await python(tell, [stopped, stopped, stopped, [], stopped, stopped])).toEqual([alert, alert]);
 });
 
 it.skipIf(!hasPython)('an upload that Syncthing was not told of is sent by the next look, and reported', async () => {
@@ -177,15 +177,15 @@ folder = os.path.join(folder, "late")
 os.mkdir(folder)
 for name in ("late.png", "known.png", "left-out.db"): open(os.path.join(folder, name), "w").close()
 now = time.time()
-watch.time.time = lambda: now + 60
+time.time = lambda: now + 60
 known, scanned = {"known.png"}, []
-class Api:
-    def ask(self, what, method="GET", limit=3, **wishes):
-        if what == "db/scan":
-            scanned.extend(sorted(wishes["sub"])); known.add("late.png"); return
-        if wishes["file"] not in known: raise OSError("No such object in the index")
-        return {"local": {"modified": "2100-01-01T00:00:00.123456789+01:00"}}
-print(json.dumps([watch.find_late(Api(), folder), scanned]))
+def ask(self, method, what, **query):
+    if what == "db/scan":
+        scanned.extend(sorted(query["sub"])); known.add("late.png"); return
+    if query["file"] not in known: return None
+    return {"local": {"modified": "2100-01-01T00:00:00.123456789+01:00"}}
+Syncthing.ask = ask
+print(json.dumps([changes.find_late(Syncthing(""), folder), scanned]))
 `;
   expect(await python(late, [])).toEqual([['late.png'], ['late.png', 'left-out.db']]);
 });
@@ -194,7 +194,7 @@ it.skipIf(!hasPython)('files that are copied late are reported when it happens a
   const text = `
 noted, found = {}, []
 for seconds in given:
-    watch.note_late(noted, ["a.png"], 1000000 + seconds)
+    changes.note_late(noted, ["a.png"], 1000000 + seconds)
     found.append(noted["late"]["again"])
 print(json.dumps(found))
 `;
@@ -203,15 +203,15 @@ print(json.dumps(found))
 
 it.skipIf(!hasPython)('files do not count as late while Syncthing waits for a download from a lost node', async () => {
   const text = `
-class Api:
-    def __init__(self, *_): pass
-    def ask(self, what, method="GET", **options):
-        if what == "system/status": return {"startTime": "2999-01-01T00:00:00Z", "myID": "ME"}
-        return [] if what == "events/disk" else {"globalDeleted": 0, "globalFiles": 1, "state": state}
-watch.Api, watch.copies, watch.holds = Api, lambda: [("www-data", [folder], {})], lambda _: True
+def ask(self, method, what, **query):
+    if what == "system/status": return {"startTime": "2999-01-01T00:00:00Z", "myID": "ME"}
+    return [] if what == "events/disk" else {"globalDeleted": 0, "globalFiles": 1, "state": state}
+Syncthing.ask = ask
+copy_only(folder)
+copies.has_visitors = lambda _: True
 found = []
-watch.find_late, watch.note_late = lambda *_: ["a.png"], lambda *_: found.append(state)
-for state in given: watch.note_changes({})
+changes.find_late, changes.note_late = lambda *_: ["a.png"], lambda *_: found.append(state)
+for state in given: changes.note_changes({})
 print(json.dumps(found))
 `;
   expect(await python(text, ['sync-preparing', 'syncing', 'scanning', 'idle'])).toEqual(['scanning', 'idle']);
@@ -220,13 +220,13 @@ print(json.dumps(found))
 it.skipIf(!hasPython)('a connection may be missing for a minute after a node has started', async () => {
   const text = `
 clock, record, found = 1000000, {}, []
-watch.time.time = lambda: clock
+time.time = lambda: clock
 for there, seconds in given:
     clock += seconds
-    watch.members = lambda: there
+    copies.list_members = lambda: there
     trouble = {"kind": "unconnected", "folders": [folder], "peer": "two"}
-    watch.mark_passing([trouble], record)
-    watch.note_since(record, [trouble])
+    alerts.mark_passing([trouble], record)
+    alerts.note_since(record, [trouble])
     found.append(trouble.get("passing", False))
 print(json.dumps(found))
 `;
@@ -251,9 +251,9 @@ it.skipIf(!hasPython).each([
   ['failed', false],
 ])('Syncthing that does not answer may be starting: %s', async (state, passing) => {
   const text = `
-watch.subprocess.run = lambda *_, **__: type("Ended", (), {"stdout": f"ActiveState={given}\\n"})
+process.attempt = lambda *_: process.Result(0, f"ActiveState={given}\\n".encode(), b"")
 trouble = {"kind": "stopped", "user": "www-data", "folders": [folder]}
-watch.mark_passing([trouble], {})
+alerts.mark_passing([trouble], {})
 print(json.dumps(trouble.get("passing", False)))
 `;
   expect(await python(text, state)).toBe(passing);
@@ -262,12 +262,12 @@ print(json.dumps(trouble.get("passing", False)))
 it.skipIf(!hasPython)('files that only a lost node has may come back with it for five minutes', async () => {
   const text = `
 clock, record, found = 1000000, {}, []
-watch.time.time, watch.members = lambda: clock, lambda: [watch.HERE]
+time.time, copies.list_members = lambda: clock, lambda: [alerts.HERE]
 for seconds in given:
     clock += seconds
     trouble = {"kind": "missing", "folders": [folder], "peers": ["two"], "count": seconds}
-    watch.mark_passing([trouble], record)
-    watch.note_since(record, [trouble])
+    alerts.mark_passing([trouble], record)
+    alerts.note_since(record, [trouble])
     found.append(trouble.get("passing", False))
 print(json.dumps(found))
 `;
@@ -279,7 +279,7 @@ const deletedAfter = (...looks: readonly (readonly [files: number, deleted: numb
   python(
     `noted = {"counts": [[1000000, 0]]}
 for look, (files, deleted) in enumerate(given):
-    watch.note_deletions(noted, {"globalFiles": files, "globalDeleted": deleted}, 1000000 + 30 * look)
+    changes.note_deletions(noted, {"globalFiles": files, "globalDeleted": deleted}, 1000000 + 30 * look)
 print(json.dumps(noted.get("deleted")))`,
     looks,
   );
@@ -295,18 +295,18 @@ it.skipIf(!hasPython)('Syncthing scans the folder of a name in Latin-1 again onc
 top, scans = os.path.join(folder, "gone"), []
 os.makedirs(f"{top}/d")
 open(os.fsencode(top) + b"/d/gr\\xfcn.png", "w").close()
-class Api:
-    def __init__(self, user): pass
-    def ask(self, what, method="GET", **wishes):
-        if what == "db/scan": return scans[-1].append(wishes["sub"])
-        if what == "system/status": return {"startTime": "2020-01-01T00:00:00Z", "myID": "ME"}
-        if what == "events/disk": return []
-        if what == "folder/errors": return {"errors": [{"path": given, "error": "scan: item is not in UTF8 encoding"}]}
-        return {"globalDeleted": 0, "globalFiles": 1, "errors": 1}
-watch.Api, watch.copies, watch.holds = Api, lambda: [("www-data", [top], {})], lambda _: False
-scans.append([]); watch.note_changes({})
+def ask(self, method, what, **query):
+    if what == "db/scan": return scans[-1].append(query["sub"])
+    if what == "system/status": return {"startTime": "2020-01-01T00:00:00Z", "myID": "ME"}
+    if what == "events/disk": return []
+    if what == "folder/errors": return {"errors": [{"path": given, "error": "scan: item is not in UTF8 encoding"}]}
+    return {"globalDeleted": 0, "globalFiles": 1, "errors": 1}
+Syncthing.ask = ask
+copy_only(top)
+copies.has_visitors = lambda _: False
+scans.append([]); changes.note_changes({})
 os.remove(os.fsencode(top) + b"/d/gr\\xfcn.png")
-scans.append([]); watch.note_changes({})
+scans.append([]); changes.note_changes({})
 print(json.dumps(scans))
 `;
   expect(await python(text, 'd/gr\ufffdn.png')).toEqual([[], [['d']]]);

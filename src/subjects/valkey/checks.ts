@@ -68,7 +68,7 @@ export const judgeServersBefore = (seen: readonly Before[], place: Place): reado
   ];
 };
 
-/** relais's program on the nodes and the servers themselves send these: node/relais_valkey/. */
+/** relais's program on the nodes and the servers themselves send these: src/node/relais/valkey/. */
 const neededCommands = /^(auth|client|config|failover|info|mget|mset|ping|psync|replconf|replicaof|save|select|wait)$/i;
 
 export const valkeyCommands: Check = {

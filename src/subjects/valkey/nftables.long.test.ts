@@ -6,11 +6,10 @@ const canRun = hasPython && spawnSync('unshare', ['--net', 'nft', 'list', 'table
 
 it.skipIf(!canRun)('notices that a firewall has deleted the rules for Valkey', () => {
   const code = `import subprocess
-from relais_valkey.nftables import confirms_table
+from relais.valkey.nftables import confirms_table
 for change in ("add table inet other", "add table inet relais_valkey", "delete table inet relais_valkey"):
     subprocess.run(["nft", change], check=True)
     print(confirms_table("relais_valkey"))`;
-  const cwd = `${import.meta.dirname}/node`;
-  const { stdout, stderr } = spawnSync('unshare', ['--net', 'python3', '-Bc', code], { cwd, encoding: 'utf8' });
+  const { stdout, stderr } = spawnSync('unshare', ['--net', 'python3', '-Bc', code], { encoding: 'utf8' });
   expect(stdout, stderr).toBe('False\nTrue\nFalse\n');
 });

@@ -1,6 +1,7 @@
 /** The Valkey of each stack behind a site. It works like that of the nodes, at an address in 127.0.0.0/8 that only this stack knows. */
 import { secret } from '../../command/secret.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import type { StackValkeySettings } from '../../contracts/valkey.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { stackValkeyPort as port } from '../compose/replaced-servers.ts';
 import { elsewhere, type Part } from '../hand-over/parts.ts';
@@ -97,13 +98,11 @@ export const stackElements = (valkey: StackValkey, config: ClusterConfig, node: 
     return { kind: 'file', node: node.name, path, content, mode, owner: 'root:root', of: 'systemd', origin };
   };
   const ports = Object.fromEntries(config.nodes.map((each) => [each.name, portOf(config, each)]));
+  const own: StackValkeySettings = { own: node.name, address: service.address.ip, ports, host, port, account };
   const [units, link] = [unitsOfStack(name), `${settings}/${name}.link`];
   return [
     file(`${settings}/${name}.conf`, configurationText(valkey), 0o400),
-    file(
-      `${settings}/${name}.json`,
-      `${JSON.stringify({ own: node.name, address: service.address.ip, ports, host, port, account }, undefined, 2)}\n`,
-    ),
+    file(`${settings}/${name}.json`, `${JSON.stringify(own, undefined, 2)}\n`),
     file(link, linkText(config, node, { port: linkPort, server: `${host}:${port}`, host })),
     file(`/etc/systemd/system/${units.server}`, clusterServerText(valkey, portOf(config, node))),
     file(`/etc/systemd/system/${units.link}`, linkUnit(config, link)),

@@ -63,7 +63,7 @@ report(started=started)`;
 
   it.concurrent('keeps each whole command of a file that is cut at any place', async ({ expect }) => {
     const story = String.raw`import io, random
-from relais_valkey.repair import readable_length
+from relais.valkey.repair import readable_length
 random.seed(1)
 wrong = []
 for _ in range(${runs(500)}):
@@ -81,7 +81,7 @@ report(wrong=wrong)`;
 
   it.concurrent('reads a password as the server does, however it is written', async ({ expect }) => {
     const story = String.raw`import random
-from relais_valkey.server_settings import read_settings
+from relais.valkey.server_settings import read_settings
 random.seed(2)
 [a] = cluster("a")
 wrong, accepted = [], 0

@@ -1,15 +1,16 @@
 /**
  * `valkey: yes`: programs find Valkey, or Redis on Debian 12, at localhost:6379 of every node. The server of the node with the address accepts writes, and the
- * others copy it. The hand-over has them change places: see node/relais_valkey/. Sentinel would be a second vote, which may choose another node than the cluster.
+ * others copy it. The hand-over has them change places: see src/node/relais/valkey/. Sentinel would be a second vote, which may choose
+ * another node than the cluster.
  */
 
-import { programText } from '../../command/program-text.ts';
-import { pythonPackage } from '../../command/python-package.ts';
+import { entryPoint } from '../../command/node-package.ts';
 import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import type { Rule } from '../../config/draft.ts';
 import { isYes } from '../../config/schema/fields.ts';
 import { valueAt } from '../../config/yaml-path.ts';
+import type { ValkeySettings } from '../../contracts/valkey.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
@@ -93,8 +94,6 @@ RuntimeDirectoryPreserve=yes
 WantedBy=multi-user.target
 `;
 
-const modules = pythonPackage(import.meta.url, './node/relais_valkey');
-
 const elements = (config: ClusterConfig, node: NodeConfig): readonly Element[] => {
   const service = valkeyService(config);
   const ofStacks = stackValkeysOf(config);
@@ -107,12 +106,11 @@ const elements = (config: ClusterConfig, node: NodeConfig): readonly Element[] =
     return { kind: 'unit', node: node.name, unit: name, enabled: true, active: true, origin };
   };
   const common = [
-    ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/${name}`, text)),
-    file(valkeyProgram, programText(import.meta.url, './node/valkey.py'), 0o755),
+    file(valkeyProgram, entryPoint('valkey.program'), 0o755),
     ...ofStacks.flatMap((each) => stackElements(each, config, node)),
   ];
   if (service === undefined) return common;
-  const settings = {
+  const settings: ValkeySettings = {
     own: node.name,
     address: service.address.ip,
     ports: Object.fromEntries(config.nodes.map((each) => [each.name, portOf(config, each)])),
@@ -203,7 +201,8 @@ export const valkey: Subject = {
   name: 'valkey',
   title: '[`valkey:`](sessions.md)',
   rules: [onlyOne],
-  packages: (config) => (titlesOf(config).length === 0 ? [] : ['valkey-server|redis-server', 'stunnel4', 'python3']),
+  packages: (config) =>
+    titlesOf(config).length === 0 ? [] : ['valkey-server|redis-server', 'stunnel4', 'python3', 'python3-hiredis'],
   elements,
   constraints,
   openings: (config, node) =>

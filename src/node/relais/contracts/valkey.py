@@ -1,0 +1,32 @@
+"""Generated from src/contracts/valkey.ts, which explains each field."""
+
+from typing import Literal, NotRequired, TypedDict
+
+
+class Settings(TypedDict):
+    own: str
+    address: str
+    ports: dict[str, int]
+
+
+class StackSettings(TypedDict):
+    own: str
+    address: str
+    ports: dict[str, int]
+    host: str
+    port: int
+    account: NotRequired[str]
+
+
+class State(TypedDict):
+    role: Literal["writes", "copy", "stopped"]
+    copied: NotRequired[bool]
+    keys: NotRequired[float]
+    disk: NotRequired[bool]
+    why: NotRequired[str]
+    server: NotRequired[Literal["valkey", "redis"]]
+    log: NotRequired[str]
+    otherPassword: NotRequired[list[str]]
+
+
+StackStates = dict[str, State]

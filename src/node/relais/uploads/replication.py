@@ -1,0 +1,40 @@
+"""The commands of /usr/local/lib/relais/replicate-files. All run as the owner of the folders, with $STATE_DIRECTORY.
+
+start CONFIGURATION   examines the folders once after each boot, then becomes Syncthing
+flush CONFIGURATION   writes each changed file to the disk at once
+leave|arrive CONFIGURATION FOLDER...   for hand-over: see takeover.py
+"""
+
+import os
+import sys
+from pathlib import Path
+
+from relais.uploads.boot import current_boot
+from relais.uploads.settings import Settings, read_settings
+
+
+def main() -> None:
+    """Each command imports its own modules: visitors wait for a hand-over, and `flush` runs all the time."""
+    match sys.argv[1:]:
+        case ["start", configuration]:
+            from relais.uploads.start import start_syncthing
+
+            start_syncthing(_read_settings(configuration), current_boot())
+        case ["flush", configuration]:
+            from relais.uploads.flush import flush_forever
+
+            flush_forever(_read_settings(configuration), current_boot())
+        case ["leave" | "arrive" as command, configuration, *paths]:
+            from relais.uploads.takeover import Takeover
+
+            settings = _read_settings(configuration)
+            for folder in settings.folders:
+                if str(folder.path) in paths and folder.marker.is_dir():
+                    takeover = Takeover(settings, folder, os.uname().nodename)
+                    (takeover.leave if command == "leave" else takeover.arrive)()
+        case _:
+            sys.exit("Type: replicate-files start|flush|leave|arrive CONFIGURATION [FOLDER...]")
+
+
+def _read_settings(configuration: str) -> Settings:
+    return read_settings(Path(configuration), Path(os.environ["STATE_DIRECTORY"]))

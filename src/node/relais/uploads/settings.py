@@ -1,0 +1,100 @@
+"""Reads what relais has configured for one user on this node, in /etc/relais/files."""
+
+import os
+import re
+from dataclasses import dataclass, field
+from pathlib import Path
+from xml.etree import ElementTree
+
+from relais.system import paths
+from relais.system.addresses import is_local
+
+# The id of the folder with the snapshots of SQLite databases.
+SNAPSHOTS = "relais-databases"
+_OF_SYNCTHING = {".stfolder", ".stignore", ".stversions"}
+
+
+@dataclass(frozen=True)
+class Folder:
+    """A folder that Syncthing copies."""
+
+    id: str
+    path: Path
+    # The address of its service.
+    address: str | None
+    # Matches the names that `except:` leaves out.
+    excepted: re.Pattern[str] | None
+    # `stores:` of relais.yaml: name → `rebuilt` or `unprotected`.
+    answers: dict[str, str] = field(default_factory=dict)
+
+    @property
+    def has_snapshots(self) -> bool:
+        """Snapshots are on the disk before they get their names, and can be made again."""
+        return self.id == SNAPSHOTS
+
+    @property
+    def marker(self) -> Path:
+        """Syncthing stops copying a folder without it: the disk may not be mounted."""
+        return self.path / ".stfolder"
+
+    def has_visitors(self) -> bool:
+        """Returns whether this node has the service's address. In a move, the folder has to be here, too."""
+        mark = Path(paths.ELSEWHERE, f"files{self.path}".replace("/", ":"))
+        return self.address is not None and is_local(self.address) and not os.path.exists(mark)
+
+    def is_copied(self, name: str) -> bool:
+        """Returns False for Syncthing's own files and for `except:`. The name is relative to the folder."""
+        if name.partition("/")[0] in _OF_SYNCTHING or name.rpartition("/")[2].startswith(".syncthing."):
+            return False
+        return self.excepted is None or not self.excepted.fullmatch(name)
+
+
+@dataclass(frozen=True)
+class Settings:
+    """The copies of one user."""
+
+    configuration: Path
+    # The user's key, Syncthing's index, and the records of these programs.
+    state: Path
+    api_socket: Path
+    folders: tuple[Folder, ...]
+    # The ids of all nodes, this one included.
+    devices: tuple[str, ...]
+    # Their names.
+    nodes: tuple[str, ...] = ()
+
+
+def read_settings(configuration: Path, state: Path) -> Settings:
+    """Reads Syncthing's configuration, and the files `addresses`, `except` and `stores` next to it."""
+    root = ElementTree.parse(configuration).getroot()
+    addresses = {path: address for address, path in _read_pairs(configuration.with_name("addresses"), " ")}
+    exceptions = _read_pairs(configuration.with_name("except"), "\t")
+    answers = [(path, rest.split("\t")) for path, rest in _read_pairs(configuration.with_name("stores"), "\t")]
+    folders = tuple(
+        Folder(
+            id=each.attrib["id"],
+            path=Path(each.attrib["path"]),
+            address=addresses.get(each.attrib["path"]),
+            excepted=_compile([pattern for path, pattern in exceptions if path == each.attrib["path"]]),
+            answers={name.strip("/"): answer for path, (name, answer) in answers if path == each.attrib["path"]},
+        )
+        for each in root.findall("folder")
+    )
+    devices = tuple(each.attrib["id"] for each in root.findall("device"))
+    nodes = tuple(each.get("name", "") for each in root.findall("device"))
+    return Settings(configuration, state, Path(root.findtext("gui/address", "")), folders, devices, nodes)
+
+
+def _read_pairs(file: Path, separator: str) -> list[tuple[str, str]]:
+    lines = file.read_text(encoding="utf-8").splitlines() if file.exists() else []
+    return [(first, second) for first, _, second in (line.partition(separator) for line in lines)]
+
+
+def _compile(patterns: list[str]) -> re.Pattern[str] | None:
+    wildcards = {"**": ".*", "*": "[^/]*", "?": "[^/]"}
+    alternatives = [
+        ("" if pattern.startswith("/") else "(?:.*/)?")
+        + "".join(wildcards.get(part, re.escape(part)) for part in re.split(r"(\*\*|\*|\?)", pattern.lstrip("/")))
+        for pattern in patterns
+    ]
+    return re.compile(f"(?:{'|'.join(alternatives)})(?:/.*)?", re.DOTALL) if alternatives else None

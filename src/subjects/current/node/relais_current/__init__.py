@@ -1,1 +1,0 @@
-"""Made by relais: which nodes are current. rule.py decides, and service.py runs it."""

@@ -1,5 +1,0 @@
-"""Made by relais: copies PHP's session files to the other nodes as soon as they change. See docs/sessions.md
-
-Each node sends what changes in its own folder, and writes what the others send. PHP is not involved:
-its sessions stay files, with its own locks, lifetime and clean-up, also while no other node answers.
-"""

@@ -1,1 +1,0 @@
-"""Made by relais: keeps copied folders whole through power cuts and restored machines. See docs/uploads.md."""
