@@ -1,5 +1,4 @@
 import { expect, it, vi } from 'vitest';
-import type { Command } from '../../command/command.ts';
 import { readConfig } from '../../config/read-config.ts';
 import type { Host } from '../../hosts/host.ts';
 import { beforeMove } from './before-move.ts';
@@ -18,10 +17,9 @@ services:
 const linkWith = (why: string): string => JSON.stringify({ two: { since: 1, why, waiting: 0 } });
 
 /** @param states what the node's file has at each look; the last one stays */
-const waitOf = (service: string, states: readonly string[], unit: 'installed' | 'absent' = 'installed') => {
+const waitOf = (service: string, states: readonly string[]) => {
   const left = [...states];
-  const run = async ({ argv }: Command) => {
-    if (argv[0] === 'test') return { exitCode: unit === 'absent' ? 1 : 0, stdout: '', stderr: '', elapsedMs: 0 };
+  const run = async () => {
     return { exitCode: 0, stdout: (left.length > 1 ? left.shift() : left[0]) ?? '', stderr: '', elapsedMs: 0 };
   };
   const [hostOf, { signal }] = [() => ({ run }) as unknown as Host, new AbortController()];
@@ -52,7 +50,6 @@ it('keeps a service whose logins do not arrive, and says why', async () => {
   expect(await refusalOf('web', [''])).toContain('relais-sessions.service does not run on one');
 });
 
-it('does not wait on a node of a relais that never copied them, or for a service without PHP', async () => {
-  expect(await refusalOf('web', [''], 'absent')).toBeUndefined();
+it('does not wait for a service without PHP', () => {
   expect(waitOf('mail', [''])).toBeUndefined();
 });

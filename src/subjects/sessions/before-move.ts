@@ -1,7 +1,6 @@
 /** Waits until another node gets PHP's sessions, which may have a visitor's login or shopping cart. */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { command } from '../../command/command.ts';
 import { type Diagnostic, fault, type Place } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { BeforeMove, Move } from '../lifecycle.ts';
@@ -23,16 +22,12 @@ export const beforeMove: BeforeMove = {
 /** A node that has just started needs some seconds to connect. */
 const patienceMs = 30_000;
 
-/** A node of an earlier relais has no such unit, so its sessions were never copied. */
-const hasUnit = command('test', '-e', `/etc/systemd/system/${sessionsUnit}`);
-
 const untilCopied = async ({ from, targets, hostOf, signal }: Move, place: Place): Promise<Diagnostic | undefined> => {
   const host = hostOf(from);
   let why = '';
   for (const untilMs = performance.now() + patienceMs; ; await pause(500, undefined, { signal })) {
     const links = copiedSessions.read(await host.run(copiedSessions.ask, { signal }));
     if (targets.some((node) => links?.[node]?.why === '')) return undefined;
-    if (links === undefined && (await host.run(hasUnit, { signal })).exitCode === 1) return undefined;
     why = links?.[targets[0] ?? '']?.why ?? `${sessionsUnit} does not run on ${from}`;
     if (performance.now() > untilMs) break;
   }

@@ -1,5 +1,5 @@
 /** Asks a node that is to be left whether the others have all that its programs wrote, and waits for it while visitors are served. */
-import { script, withTimeout } from '../../command/command.ts';
+import { command, withTimeout } from '../../command/command.ts';
 import { fault } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { BeforeMove } from '../lifecycle.ts';
@@ -47,16 +47,13 @@ interface FilesMissing {
   readonly node: string;
 }
 
-interface WaitWishes {
+interface WaitOptions {
   readonly onMissing: (missing: FilesMissing) => void;
   readonly signal?: AbortSignal | undefined;
 }
 
 /** hand-over.pl gives up by itself, a minute after the last file that arrived. */
 const longestMs = 12 * 3_600_000;
-
-/** A node of an older relais has no such program: nothing can be waited for. */
-const ask = 'program=$1; shift; [ ! -x "$program" ] || exec "$program" prepare "$@"';
 
 /**
  * @param services whose folders are meant
@@ -66,9 +63,9 @@ const ask = 'program=$1; shift; [ ! -x "$program" ] || exec "$program" prepare "
 const awaitFiles = async (
   host: Host,
   services: readonly string[],
-  { onMissing, signal }: WaitWishes,
+  { onMissing, signal }: WaitOptions,
 ): Promise<string | undefined> => {
-  const asked = withTimeout(script(ask, handOverProgram, ...services), longestMs);
+  const asked = withTimeout(command(handOverProgram, 'prepare', ...services), longestMs);
   const onLine = (line: string): void => {
     const missing = readMissing(line);
     if (missing !== undefined) onMissing(missing);

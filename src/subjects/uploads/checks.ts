@@ -25,10 +25,20 @@ export const foldersToCopy: Check = {
         }),
       ),
     );
-    const found = folders.flatMap((folder) => judge(folder, seen, placeOf(folder, input)));
+    const found = [
+      ...[...seen].flatMap(([host, { hasRsync }]) => (hasRsync ? rsyncRuns(host, input.config.place) : [])),
+      ...folders.flatMap((folder) => judge(folder, seen, placeOf(folder, input))),
+    ];
     return found.length > 0 || input.config.nodes.length < 2 ? found : [lastSecond(folders, input)];
   },
 };
+
+const rsyncRuns = (host: string, place: Place): Diagnostic =>
+  fault('check/copied-by-rsync', {
+    ...{ host, place },
+    message: `${host} still copies folders with rsync (relais-sync.timer). Next to Syncthing, that would delete files on all nodes.`,
+    remedy: `End it, and delete its ssh key. Type on ${host}: systemctl disable --now relais-sync.timer; systemctl stop relais-sync.service; rm -rf /var/lib/relais/sync`,
+  });
 
 const lastSecond = (folders: readonly CopiedFolder[], input: CheckInput): Diagnostic =>
   note('check/last-second', {

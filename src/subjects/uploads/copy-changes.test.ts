@@ -35,7 +35,6 @@ interface NodeWords {
   /** Words of its line: kind, user, group, mode, content, mark, disk. */
   readonly folder: string;
   readonly configuration?: string;
-  readonly more?: string;
 }
 
 const copied = 'folder www-data www-data 755 filled marked there';
@@ -45,13 +44,13 @@ const fresh = 'absent - - 0 empty unmarked there';
 const looked = (wanted: ReturnType<typeof wantedOn>, says: Readonly<Record<string, NodeWords>>): typeof wanted =>
   new Map(
     [...wanted].map(([node, elements]) => {
-      const { folder = fresh, configuration, more = '' } = says[node] ?? {};
+      const { folder = fresh, configuration } = says[node] ?? {};
       const inForce =
         configuration === undefined
           ? ''
           : `configuration www-data ${Buffer.from(configuration).toString('hex')}\nruns www-data ${Buffer.from(unit).toString('hex')}\nenabled www-data\ncertificate www-data ${certificate}\n`;
       const element = elements.get('copied-folders') as CopiedFoldersElement;
-      const stdout = `folder ${uploads} ${folder}\nuser www-data\n${inForce}${more}`;
+      const stdout = `folder ${uploads} ${folder}\nuser www-data\n${inForce}`;
       const seen = copiedFoldersKind.read({ exitCode: 0, stdout, stderr: '', elapsedMs: 0 }, element);
       return [node, new Map(seen === undefined ? [] : [['copied-folders', seen]])];
     }),
@@ -142,16 +141,6 @@ describe('folders that are copied', () => {
     expect(copyChanges(wanted, looked(wanted, { ...says, two: unmounted }))).toEqual([]);
   });
 
-  it('take over from the copy by rsync: it ends before, both sides stay as they are, its key goes last', () => {
-    const wanted = wantedOn('one', 'two');
-    const says = { folder: 'folder www-data www-data 755 filled unmarked there', more: 'rsync\n' };
-    const changes = copyChanges(wanted, looked(wanted, { one: says, two: says }));
-    expect(titlesOf(changes)).not.toContain('before-relais');
-    expect(stepsOf(changes).filter((step) => step.startsWith('one'))).toEqual(
-      ['clean-up', 'database', 'files', 'prepare', 'reload', 'stop'].map((wave) => `one ${wave}`),
-    );
-  });
-
   it('end for a user who owns none of them any more', () => {
     const wanted = wantedOn('one', 'two');
     const says = inForceOn('one', 'two');
@@ -172,13 +161,10 @@ describe('folders that are copied', () => {
 
   it('are copied as before after a rollback', () => {
     const wanted = wantedOn('one', 'two');
-    const changes = copyChanges(wanted, looked(wanted, { one: { folder: fresh, more: 'rsync\n' } }));
+    const changes = copyChanges(wanted, looked(wanted, { one: { folder: fresh } }));
     expect(keptBy(changes.flatMap(({ steps }) => steps).filter(({ node }) => node === 'one'))).toEqual([
       '/etc/relais/files/www-data.xml',
-      '/root/.ssh/authorized_keys2',
-      '/var/lib/relais/sync',
       'relais-files@www-data.service',
-      'relais-sync.timer',
     ]);
   });
 });

@@ -12,7 +12,6 @@ import { copiedFoldersKind, foldersSeenIn } from './copied-folders-kind.ts';
 import { changesOwner, foldersByUser, type SeenByNode } from './folder-owner.ts';
 import type { FoldersSeen } from './folders-seen.ts';
 import { handOverProgram } from './hand-over.ts';
-import { rsyncChanges } from './leave-rsync.ts';
 import { portOf } from './user-ports.ts';
 
 type Nodes = ReadonlyMap<string, ReadonlyMap<string, Element>>;
@@ -35,9 +34,7 @@ export const copiesIn = (
 
 export const copyChanges = (desired: Nodes, actual: Nodes): readonly Change[] => {
   const { wanted, seen } = copiesIn(desired, actual);
-  const changes = wanted.flatMap((element) =>
-    together(element, [...rsyncChanges(element, seen.get(element.node) ?? nothingSeen), ...nodeChanges(element, seen)]),
-  );
+  const changes = wanted.flatMap((element) => together(element, nodeChanges(element, seen)));
   const getsUser = wanted.some(({ node, folders }) =>
     folders.some((folder) => folder.siteUser !== undefined && changesOwner(folder, seen.get(node))),
   );
@@ -205,7 +202,7 @@ const taskFor = (path: string, user: string, node: string, seen: SeenByNode): re
     return folder.user === user ? [] : [{ what: 'make', path, says: `the owner of the folder becomes ${user}` }];
   }
   const others = [...seen].filter(([name]) => name !== node);
-  return others.some(([, other]) => isCopied(other)) && !there.hasRsync
+  return others.some(([, other]) => isCopied(other))
     ? [{ what: 'aside', path, says: `its present content is moved to ${path}.before-relais` }]
     : [];
 };

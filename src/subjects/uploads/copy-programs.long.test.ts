@@ -9,7 +9,6 @@ import {
   renameSync,
   rmSync,
   statSync,
-  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { createServer } from 'node:net';
@@ -44,10 +43,8 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const run = (program: string, ...words: readonly string[]) => {
   const text = readFileSync(path.join(import.meta.dirname, program), 'utf8')
     .replaceAll('/usr/local/lib/relais/files', at('files'))
-    .replaceAll('/var/lib/relais/sync', at('rsync'))
     .replaceAll('/var/lib/relais-files', at('state'))
-    .replaceAll('/run/relais-files', at('run'))
-    .replaceAll('/root/.ssh', at('ssh'));
+    .replaceAll('/run/relais-files', at('run'));
   const env = { PATH: `${at('bin')}:${process.env.PATH}` };
   const { status, stderr } = spawnSync('sh', ['-c', text, 'relais', ...words], { env, encoding: 'utf8' });
   return { status, stderr };
@@ -114,28 +111,4 @@ it.each([
   putProgram(at('bin/sleep'), `#!/bin/sh\necho pause >>${at('called')}\n${late}\n`);
   expect(run('start-copy.sh', user, at('one'), at('two'))).toEqual({ status: 0, stderr: '' });
   expect(called()).toEqual([`--quiet enable ${unit}`, `restart ${unit}`, 'pause', 'files guard']);
-});
-
-describe('the copy by rsync of earlier versions', () => {
-  it('ends with its timer and its key, and leaves a key of the admin', () => {
-    put('rsync/authorized_keys');
-    mkdirSync(at('ssh'));
-    symlinkSync(at('rsync/authorized_keys'), at('ssh/authorized_keys2'));
-    expect(run('leave-rsync.sh', 'stop').status).toBe(0);
-    expect(called()[0]).toBe('--quiet disable --now relais-sync.timer');
-    expect(readdirSync(at('ssh'))).toEqual([]);
-    put('ssh/authorized_keys2', 'ssh-ed25519 …');
-    expect(run('leave-rsync.sh', 'stop').status).toBe(0);
-    expect(run('leave-rsync.sh', 'tidy').status).toBe(0);
-    expect([existsSync(at('ssh/authorized_keys2')), existsSync(at('rsync'))]).toEqual([true, false]);
-  });
-
-  it('may finish what it has begun', () => {
-    put('looks', 'activating\nactivating\ninactive\n');
-    const next = `case $1 in is-active) head -n 1 ${at('looks')}; sed -i 1d ${at('looks')} ;; *) echo "$*" >>${at('called')} ;; esac`;
-    putProgram(at('bin/systemctl'), `#!/bin/sh\n${next}\n`);
-    expect(run('leave-rsync.sh', 'stop').status).toBe(0);
-    expect(readFileSync(at('looks'), 'utf8')).toBe('');
-    expect(called()).toEqual(['--quiet disable --now relais-sync.timer']);
-  });
 });

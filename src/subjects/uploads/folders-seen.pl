@@ -74,5 +74,4 @@ for my $folder (glob "/var/lib/relais-files/*") {
 print "given $_\n" for split /\n/, $text->("/var/lib/relais/site-users/folders");
 print "rsync\n"
     if -l "/etc/systemd/system/timers.target.wants/relais-sync.timer"
-    || -e "/var/lib/relais/sync/key"
-    || -l "/root/.ssh/authorized_keys2" && readlink("/root/.ssh/authorized_keys2") =~ m{^/var/lib/relais/sync/};
+    || -d "/run/systemd/system" && system(qw(systemctl --quiet is-active relais-sync.timer)) == 0;

@@ -13,7 +13,7 @@ export interface FoldersSeen {
   readonly unitUsers: ReadonlyMap<string, string>;
   /** User → state of the copy. */
   readonly copies: ReadonlyMap<string, CopySeen>;
-  /** The copy by rsync of earlier versions is still set up. */
+  /** The timer with which relais once copied by rsync is enabled or active. */
   readonly hasRsync: boolean;
   /** The folders that an apply has given to the user of a site. */
   readonly given?: ReadonlySet<string>;

@@ -25,7 +25,7 @@ members.commit()`;
 
 describe.skipIf(impossible !== undefined)('folders that programs write into', () => {
   const { lab } = labForTests({ name: 'copied', nodes: ['one', 'two'], hosts: 'uploads' });
-  const { relais, status, on, tryOn } = adminOf(lab, () => folder);
+  const { run, relais, status, on, tryOn } = adminOf(lab, () => folder);
 
   const filesOn = async (node: string): Promise<readonly string[]> =>
     (await tryOn(node, `ls ${uploads}`)).trim().split('\n');
@@ -75,11 +75,18 @@ systemctl daemon-reload; systemctl --quiet enable --now relais-sync.timer`,
     );
     // The address begins on either node.
     await tryOn('two', `python3 -c "${makeMembers}" && chown www-data: ${uploads}/members.db`);
+    const { stdout, stderr } = await run('apply', '--yes', '--output', 'plain');
+    const refusal = `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
+    for (const node of ['one', 'two']) {
+      const remedy = new RegExp(`Type on ${node}: (systemctl disable .*?/var/lib/relais/sync)`);
+      expect(refusal).toMatch(remedy);
+      await on(node, remedy.exec(refusal)?.[1] ?? '');
+    }
     await relais('apply', '--yes', '--output', 'plain');
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it('have the files of both sides after the change from rsync, which has ended', async () => {
+  it('have the files of both sides once the copy by rsync has ended', async () => {
     await haveAll(['only-on-one', 'only-on-two', 'on-both']);
     expect(await tryOn('one', 'systemctl is-active relais-sync.timer; :')).toBe('inactive');
     expect(await relais('plan')).toContain('Nothing to do');

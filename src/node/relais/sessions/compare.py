@@ -33,16 +33,15 @@ class Holdings:
     is_serving: bool
 
     def as_json(self) -> dict[str, Any]:
-        """Earlier versions of this program read and send only `serving` and `times`."""
-        times = {name: copy.time for name, copy in self.copies.items()}
-        more = {"copies": self.copies, "removals": self.removals, "forgotten": self.forgotten}
-        return {"serving": self.is_serving, "times": times, **more}
+        return {
+            "serving": self.is_serving,
+            "copies": self.copies,
+            "removals": self.removals,
+            "forgotten": self.forgotten,
+        }
 
     @staticmethod
     def from_json(message: dict[str, Any]) -> "Holdings":
-        if "copies" not in message:
-            copies = {name: Copy(True, False, at, False, 0) for name, at in message["times"].items()}
-            return Holdings(copies, {}, 0, message["serving"])
         copies = {name: Copy(*fields) for name, fields in message["copies"].items()}
         removals = {name: Removal(*fields) for name, fields in message["removals"].items()}
         return Holdings(copies, removals, message["forgotten"], message["serving"])

@@ -4,7 +4,7 @@ The receiver begins with its holdings. Then it confirms each frame of the sender
 
   name         the session
   user, time   its owner and time; or `ended`, without content
-  logout       the time of the last logout under this name, or 0. Earlier versions of this program do not send it
+  logout       the time of the last logout under this name, or 0
   over         only in the first comparison: the time of the copy that it replaces, or null for none
 """
 
@@ -104,16 +104,14 @@ class Node:
         if not folder.has_place_for(name):
             return
         known_logout, own = folder.removals.logout_time(name), folder.look(name)
-        if head.get("logout", 0) > known_logout:
+        if head["logout"] > known_logout:
             folder.removals.add(name, Removal(head["logout"], is_logout=True))
-        elif "over" in head and (head["over"] != own.time if own else head.get("logout", 0) < known_logout):
+        elif "over" in head and (head["over"] != own.time if own else head["logout"] < known_logout):
             # A visitor has changed or ended it here since the comparison.
             return
         if "ended" in head:
-            if "logout" not in head:
-                folder.note_removal(name, is_logout=True)
             folder.delete(name)
-        elif "logout" in head or head["time"] >= known_logout:
+        else:
             folder.write(name, Session(head["user"], head["time"], content))
 
 

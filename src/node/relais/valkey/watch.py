@@ -1,7 +1,6 @@
 """Looks twice a second whether this node's server has the right role, and whether visitors may come here."""
 
 import time
-from contextlib import suppress
 from dataclasses import replace
 
 from relais.clients.valkey import Refused, Server
@@ -11,15 +10,7 @@ from relais.valkey.cluster import Cluster
 from relais.valkey.history import History, advance, begin_term, is_better
 from relais.valkey.machine import Machine
 from relais.valkey.roles import follow, is_leaving, look_at_others, take_over
-from relais.valkey.servers import (
-    NO_PASSWORD,
-    ServerState,
-    allow_connection,
-    forbid_connection,
-    look_at,
-    record,
-    stop_writes,
-)
+from relais.valkey.servers import ServerState, forbid_connection, look_at, record, stop_writes
 
 PAUSE_S = 0.5
 # A server may be busy for so long, or a copy without its connection, before visitors are sent elsewhere.
@@ -41,10 +32,6 @@ def watch(machine: Machine) -> None:
         if watcher.is_ready is not None:
             machine.report(cluster, is_ready=watcher.is_ready)
         time.sleep(PAUSE_S)
-    # An apply that is undone may bring back version 0.1, whose copies connect without help.
-    with suppress(OSError), machine.connect(machine.name) as own:
-        if look_at(machine.name, own).is_connected():
-            allow_connection(own, own.password)
 
 
 class Watcher:
@@ -112,9 +99,6 @@ class Watcher:
             self.keep_history(own, here)
             if not self.has_to_stop(here, has_address=has_address) and not is_alone:
                 machine.send_programs_to(None)
-                # A node with version 0.1 does not allow it before it asks for a hand-over.
-                if own.setting("masterauth") == NO_PASSWORD:
-                    allow_connection(own, own.password)
                 return True
             stop_writes(machine, machine.name, own)
         else:
