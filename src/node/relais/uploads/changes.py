@@ -44,7 +44,7 @@ def note_copy(copy: Copy, record: WatchRecord, now: float) -> None:
     events = syncthing.ask("GET", "events/disk", since=since, timeout=0) or []
     record["events"][copy.user] = {"started": started, "id": events[-1]["id"] if events else since}
     has_lost_events = bool(events) and events[0]["id"] > since + 1
-    others = copy.devices
+    others = {device: name for device, name in copy.devices.items() if device != system["myID"]}
     for folder in copy.folders:
         notes = record["folders"].setdefault(folder, {})
         # A file that was written here before a power cut may have come from another node since.
