@@ -13,7 +13,10 @@ const subjects = path.join(import.meta.dirname, '../../src/subjects');
 const pathOf = (program: string): string =>
   spawnSync('sh', ['-c', 'command -v "$1"', 'sh', program], { encoding: 'utf8' }).stdout.trim();
 
-const hasHiredis = (): boolean => spawnSync('python3', ['-c', 'import hiredis']).status === 0;
+/** As on a node: another Python does not find Debian's packages. */
+const python = '/usr/bin/python3';
+
+const hasHiredis = (): boolean => spawnSync(python, ['-c', 'import hiredis']).status === 0;
 
 /** Only root can install a server. */
 export const canRunValkey =
@@ -43,7 +46,7 @@ export const tellStory = async (story: string): Promise<unknown> => {
   };
   try {
     const input = `from valkey_nodes import *\n${story}`;
-    return JSON.parse((await execa('python3', ['-B', '-'], { input, env, timeout: 150_000 })).stdout);
+    return JSON.parse((await execa(python, ['-B', '-'], { input, env, timeout: 150_000 })).stdout);
   } finally {
     rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
   }

@@ -63,7 +63,7 @@ def read_all(settings: Settings, folder: Folder) -> list[StoreNote]:
 
 
 def read_own(settings: Settings, folder: Folder) -> StoreNote:
-    """hand-over.pl and watch-copies.py look for this file, too. A user who never had a store has none."""
+    """hand-over.pl and troubles.py look for this file, too. A user who never had a store has none."""
     return _read(settings.state / "stores.json").get(folder.id, StoreNote())
 
 
