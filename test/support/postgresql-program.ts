@@ -1,14 +1,20 @@
 /** The program of PostgreSQL's nodes, for tests that call its functions. */
-import { cpSync, writeFileSync } from 'node:fs';
-import path from 'node:path';
-import { programOfNodes } from '../../src/subjects/database/postgresql/elements.ts';
 
-const packages = path.join(import.meta.dirname, '../../src/subjects/database/postgresql/node');
-
-/** Writes it as database.py, next to its package. Python finds that next to a script, which a test does not run. */
-export const writeProgramOfNodes = (folder: string): void => {
-  cpSync(packages, folder, { recursive: true });
-  const findPackage = `import sys; sys.path.insert(0, ${JSON.stringify(folder)})\n`;
-  const moveMark = `import relais_postgresql.behind as behind; behind.MARK = ${JSON.stringify(`${folder}/behind/mark`)}\n`;
-  writeFileSync(path.join(folder, 'database.py'), findPackage + moveMark + programOfNodes);
-};
+/**
+ * Python that defines `database`, which has the names of all its modules. A stand-in replaces a name in each module
+ * that has it, and fails if none has. The settings are those of settings.json in the folder.
+ */
+export const loadProgram = (folder: string): string => `
+import json, os, sys
+import relais.postgresql.recovery, relais.postgresql.hand_over, relais.postgresql.set_up, relais.postgresql.watch.daemon
+class Program:
+    def having(self, name):
+        found = [module for path, module in sys.modules.items() if path.startswith("relais.postgresql.") and "__path__" not in vars(module) and name in vars(module)]
+        assert found, f"no module has {name}"
+        return found
+    def __getattr__(self, name): return getattr(self.having(name)[0], name)
+    def __setattr__(self, name, value):
+        for module in self.having(name): setattr(module, name, value)
+database = Program()
+database.SETTINGS, database.MARK = ${JSON.stringify(`${folder}/settings.json`)}, ${JSON.stringify(`${folder}/behind/mark`)}
+`;

@@ -8,10 +8,7 @@ import type { BeforeMove } from '../lifecycle.ts';
 /** A copy of a large database takes hours; the program gives up when nothing moves. */
 const longestCopyMs = 12 * 3_600_000;
 
-/** On a node of an earlier relais, the primary has to move before its address. */
-const askEngine = `program=$1 verb=$2; shift 2
-[ -x /usr/local/lib/relais/move ] || verb=hand-over
-[ ! -x "$program" ] || exec "$program" "$verb" "$@"`;
+const askEngine = '[ ! -x "$1" ] || exec "$@"';
 
 export const beforeMove: BeforeMove = {
   until: 'another node has all rows',

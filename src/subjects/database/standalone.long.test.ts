@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { oneIn } from '../../../test/fuzz/runs.ts';
+import { sentProgram } from '../../command/node-package.ts';
 
 const folders: string[] = [];
 afterEach(() => {
@@ -78,9 +79,13 @@ echo "$*" | sed -n 's/^--quiet \\(.*able .*\\)/\\1/p' | while read -r verb unit;
     runuser: `text=$(cat)
 case $text in *current_setting*) echo t ;; 'ALTER SYSTEM'*) echo "$text" >$ROOT/altered ;; esac`,
   },
-  words: (folder) => [
-    ...['python3', '-c'],
-    `import json, os, sys, types
+  words: (folder) =>
+    sentProgram('postgresql.single').map((word, at, all) =>
+      all[at - 1] === '-c' ? cutAtRenames(folder) + word : word.replaceAll(/"\/(?=etc|var)/g, `"${folder}/`),
+    ),
+};
+
+const cutAtRenames = (folder: string): string => `import json, os, sys, types
 sys.modules["yaml"] = types.SimpleNamespace(safe_load=json.loads)
 def before(act):
     def acted(*words):
@@ -90,9 +95,7 @@ def before(act):
         return act(*words)
     return acted
 os.replace, os.remove = before(os.replace), before(os.remove)
-${textOf('./postgresql/single-postgresql.py').replaceAll(/"\/(?=etc|var)/g, `"${folder}/`)}`,
-  ],
-};
+`;
 
 const setUp = ({ files, commands }: Engine, left: number): string => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-single-'));

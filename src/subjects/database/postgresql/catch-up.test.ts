@@ -3,35 +3,30 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { writeProgramOfNodes } from '../../../../test/support/postgresql-program.ts';
+import { loadProgram } from '../../../../test/support/postgresql-program.ts';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-catch-up-'));
-const prepare = `
-import importlib.util, json, os, sys
-spec = importlib.util.spec_from_file_location("database", sys.argv[1])
-database = importlib.util.module_from_spec(spec)
-spec.loader.exec_module(database)
-database.SETTINGS, database.BLOCKED = sys.argv[2], sys.argv[3] + "/blocked"
-database.data_folder = lambda: sys.argv[3]
+const prepare = `${loadProgram(folder)}
+database.BLOCKED = sys.argv[1] + "/blocked"
+database.data_folder = lambda: sys.argv[1]
 database.server_setting = lambda name: "/usr/lib/postgresql/17/bin"
 database.time.sleep = lambda seconds: None
 database.note = lambda text: None
 cluster = database.Cluster()
 def answers(known):
     """Of a server, by the first of these words that the question has."""
-    return lambda text, *words, **wishes: next(lines for part, lines in known if part in text)
+    return lambda text, *words, **options: next(lines for part, lines in known if part in text)
 `;
 
 beforeAll(() => {
-  writeProgramOfNodes(folder);
   const nodes = { one: '192.0.2.11', two: '192.0.2.12' };
   writeFileSync(path.join(folder, 'settings.json'), JSON.stringify({ cluster: 'shop', node: 'two', nodes }));
   mkdirSync(path.join(folder, 'pg_wal'));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const python = startPython(prepare, `${folder}/database.py`, `${folder}/settings.json`, folder);
+const python = startPython(prepare, folder);
 
 it.skipIf(!hasPython)('lacks log only where the other node’s begins after the end of its data', async () => {
   const mb16 = 16 * 2 ** 20;
@@ -58,7 +53,7 @@ print(json.dumps(found))`,
 it.skipIf(!hasPython)('a server that was rewound can’t start where a file of its log is nowhere', async () => {
   const stuck = await python(
     `found = []
-database.output = lambda *words, **wishes: "Latest checkpoint's REDO WAL file:    000000010000000000000040\\n"
+database.read_output = lambda *words, **options: "Latest checkpoint's REDO WAL file:    000000010000000000000040\\n"
 for files, oldest in given:
     database.os.listdir = lambda folder: files
     database.rows = answers([["wal_segment_size", ["16777216"]], ["pg_ls_waldir", [oldest]]])
@@ -83,9 +78,9 @@ for position, free in given["cases"]:
     database.write_position = lambda folder: position
     database.free_mb, database.folder_mb = lambda: free, lambda folder: 500
     database.rows = answers([["pg_database_size", ["1048576000"]], ["pg_drop", []], ["pg_control_checkpoint", ["2"]], ["history", [given["history"]]]])
-    database.run = lambda *words, **wishes: did.append(" ".join(words[1:]))
+    database.run_or_exit = lambda *words, **options: did.append(" ".join(words[1:]))
     database.set_aside = lambda folder: did.append("set aside")
-    cluster.patroni = lambda method, path, *words, **wishes: did.append(path) or (200, "")
+    cluster.patroni = lambda method, path, *words, **options: did.append(path) or (200, "")
     database.copy_again(cluster, "one", "")
     found.append(did)
 found.append(open(database.BLOCKED).read())

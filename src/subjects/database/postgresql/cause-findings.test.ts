@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
+import { serverReportSchema } from '../../../contracts/postgresql.ts';
 import { judgePostgresql } from './findings.ts';
-import { serverReport } from './server-report.ts';
 
 const place = { file: 'relais.yaml', line: 1, column: 1 } as never;
 const report = (state: string, more: object) =>
-  serverReport.parse({ state, paused: false, complete: ['one', 'two'], arbiter: 'reached', free: 9000, ...more });
+  serverReportSchema.parse({ state, paused: false, complete: ['one', 'two'], arbiter: 'reached', free: 9000, ...more });
 const judge = (onLeader: object, onStandby: object = {}) =>
   judgePostgresql({
     ...{ names: ['one', 'two'], place, now: 0 },

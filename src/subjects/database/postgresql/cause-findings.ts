@@ -1,9 +1,10 @@
-/** Findings that name why visitors get errors from a PostgreSQL that runs: see node/relais_postgresql/causes.py. */
+/** Findings that name why visitors get errors from a PostgreSQL that runs: see src/node/relais/postgresql/watch/causes.py. */
+
+import type { ServerReport } from '../../../contracts/postgresql.ts';
 import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import { holdsLock, wasKilled } from '../causes.ts';
 import { patroniFile } from './configuration.ts';
-import type { ServerReport } from './server-report.ts';
 
 type Connections = NonNullable<ServerReport['connections']>;
 type User = Connections['users'][number];

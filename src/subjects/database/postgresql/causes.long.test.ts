@@ -1,4 +1,4 @@
-/** Locks, used-up connections and kills, as a node finds them in a real PostgreSQL: node/relais_postgresql/causes.py. */
+/** Locks, used-up connections and kills, as a node finds them in a real PostgreSQL: src/node/relais/postgresql/watch/causes.py. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,14 +24,14 @@ const asPostgres = (program: string, ...words: readonly string[]): void => {
 /** A second of waiting stands for ten. `begin` leaves a connection in its transaction, `wait` one that waits. */
 const prepare = `
 import sys, time
-sys.dont_write_bytecode = True
-sys.path.insert(0, sys.argv[1])
-from relais_postgresql import locks, session
-session.SOCKET, locks.PATIENCE_S = sys.argv[2] + "/.s.PGSQL.5432", 1
-from relais_postgresql import causes
+sys.path.append("/usr/lib/python3/dist-packages")
+from relais.clients import postgresql as session
+from relais.postgresql.watch import locks
+session.SOCKET, locks.PATIENCE_S = sys.argv[1] + "/.s.PGSQL.5432", 1
+from relais.postgresql.watch import causes
 def connect(program="shop"):
     opened = session.Session()
-    opened.send(b"Q", f"SET application_name = '{program}'; SET statement_timeout = 0".encode() + b"\\0")
+    opened.send(f"SET application_name = '{program}'; SET statement_timeout = 0")
     opened.read_rows()
     kept.append(opened)
     return opened
@@ -39,13 +39,13 @@ kept = []
 def wait(text, program="shop"):
     opened = connect(program)
     opened.pid = opened.ask("SELECT pg_backend_pid() AS pid")[0]["pid"]
-    opened.send(b"Q", text.encode() + b"\\0")
+    opened.send(text)
     until(lambda: admin.ask(f"SELECT 1 FROM pg_stat_activity WHERE pid = {opened.pid} AND wait_event_type = 'Lock'"))
     return opened
 def begin(text, program="shop"):
     opened = connect(program)
     opened.pid = opened.ask("SELECT pg_backend_pid() AS pid")[0]["pid"]
-    opened.send(b"Q", f"BEGIN; {text}".encode() + b"\\0")
+    opened.send(f"BEGIN; {text}")
     opened.read_rows()
     return opened
 def until(is_done):
@@ -65,7 +65,7 @@ def start():
 `;
 
 describe.skipIf(!canRun)('a node that looks at its PostgreSQL', () => {
-  const python = startPython(prepare, path.join(import.meta.dirname, 'node'), folder);
+  const python = startPython(prepare, folder);
   const run = (code: string): Promise<unknown> => python(`start()\n${code}`, null);
 
   beforeAll(() => {
@@ -84,6 +84,32 @@ describe.skipIf(!canRun)('a node that looks at its PostgreSQL', () => {
     const answers = await run(`queries = ("SHOW archive_mode", "SELECT 1 WHERE false", "SELECT 1 / 0")
 print(json.dumps([session.ask_once(query, lambda _: ["psql"]) for query in queries]))`);
     expect(answers).toEqual([['off'], [], ['psql']]);
+  });
+
+  it('waits for a frozen server no longer than its limit, at the login and for an answer', async () => {
+    const errors = await run(`import signal
+session.LIMIT_S, errors = 0.2, []
+own = session.Session()
+with open(sys.argv[1] + "/data/postmaster.pid") as file:
+    pids = [int(file.readline()), own.connection.get_backend_pid()]
+for pid in pids: os.kill(pid, signal.SIGSTOP)
+try:
+    for ask in (lambda: own.ask("SELECT 1"), lambda: session.ask_once("SELECT 1", lambda _: ["psql"])):
+        try: ask()
+        except TimeoutError as error: errors.append(str(error))
+finally:
+    for pid in pids: os.kill(pid, signal.SIGCONT)
+print(json.dumps(errors))`);
+    expect(errors).toEqual(['no answer for 0.2 s', 'no answer for 0.2 s']);
+  });
+
+  it('knows the SQLSTATE of a refused login and of a refused question', async () => {
+    const codes = await run(`codes = []
+for ask in (lambda: session.Session("none"), lambda: session.Session().ask("SELECT 1 / 0")):
+    try: ask()
+    except session.Refused as error: codes.append(error.code)
+print(json.dumps(codes))`);
+    expect(codes).toEqual(['3D000', '22012']);
   });
 
   it('names the open transaction behind which ALTER TABLE and all writers wait, until it ends', async () => {

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
 import type { ArbiterConfig, ClusterConfig, NodeConfig, ServiceConfig } from '../../../config/cluster-config.ts';
+import type { Settings } from '../../../contracts/postgresql.ts';
 import { firstVotePort, keysFolderOf, type Named, namedIn, usersOf } from '../names.ts';
 
 type Cluster = Pick<ClusterConfig, 'cluster' | 'nodes' | 'arbiter' | 'services'>;
@@ -78,7 +79,7 @@ export const patroniText = (config: Cluster, { name, address }: Pick<NodeConfig,
         ...{ protocol: 'https', cacert: authority, cert: own, key: own },
       },
       postgresql: {
-        // Others reach it only where the admin's lines of pg_hba.conf let them in: see shared-settings.py, `listen`.
+        // Others reach it only where the admin's lines of pg_hba.conf let them in: see shared_settings.py, `listen`.
         listen: `localhost,${inUrl(address)}:${serverPort}`,
         connect_address: `${inUrl(address)}:${serverPort}`,
         // Else it logs in to localhost by TCP.
@@ -108,7 +109,7 @@ export const patroniText = (config: Cluster, { name, address }: Pick<NodeConfig,
  * Patroni's settings that all nodes have in common. `synchronous_mode` without `strict`: the standby is waited for as long as there is one, and only one that
  * has everything may take over. `failsafe_mode`: the arbiter may be away while both nodes see each other.
  */
-const sharedSettings = ({ nodes }: Pick<ClusterConfig, 'nodes'>): object => ({
+const sharedSettings = ({ nodes }: Pick<ClusterConfig, 'nodes'>): Settings['shared'] => ({
   // The least that Patroni accepts; loop_wait + 2 * retry_timeout has to fit in it.
   ...{ ttl: 20, loop_wait: 2, retry_timeout: 8, primary_start_timeout: 30 },
   // With a lower limit for the lag, writes that nobody acknowledged would keep the other node from taking over.
@@ -180,7 +181,7 @@ export const settingsText = (config: Cluster, { name }: Pick<NodeConfig, 'name'>
       addresses: usersOf(config, 'postgresql').map(({ address }) => address.ip),
       shared: sharedSettings(config),
       ...named(config),
-    },
+    } satisfies Settings,
     undefined,
     2,
   )}\n`;

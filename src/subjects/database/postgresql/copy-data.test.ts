@@ -4,21 +4,17 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
-import { writeProgramOfNodes } from '../../../../test/support/postgresql-program.ts';
+import { loadProgram } from '../../../../test/support/postgresql-program.ts';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
 
 const root = mkdtempSync(path.join(tmpdir(), 'relais-copy-data-'));
 afterAll(() => rmSync(root, { recursive: true }));
 const [data, mark] = [path.join(root, 'data'), path.join(root, 'mark')];
-writeProgramOfNodes(root);
 
 const python = startPython(
-  `import sys
-sys.path.insert(0, sys.argv[1])
-import database
-database.COPY_MARK, database.note, database.as_postgres = sys.argv[2], lambda text: None, lambda *words: words
+  `${loadProgram(root)}
+database.COPY_MARK, database.note, database.as_postgres = sys.argv[1], lambda text: None, lambda *words: words
 `,
-  root,
   mark,
 );
 

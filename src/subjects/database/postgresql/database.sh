@@ -1,5 +1,5 @@
 #!/bin/sh
-# Made by relais: looks after PostgreSQL on this node. What it can do stands in patroni.py beside it.
+# Made by relais: looks after PostgreSQL on this node. Its verbs: python/current/relais/postgresql/verbs.py beside it.
 # Every status asks for the state: what was written last is enough while somebody watches.
 state=/run/relais-database/state.json
 [ "$1" != state ] || [ -z "$(find "$state" -newermt '-15 seconds' 2>/dev/null)" ] || exec cat "$state"
@@ -37,6 +37,4 @@ fi
 # The manual has this name for MariaDB's verbs, too.
 other=/usr/local/lib/relais/database-mariadb
 if [ -x $other ] && { [ "$1" = sql ] || { [ "$1" = kept ] && [ -e "$2/ibdata1" ]; }; }; then exec $other "$@"; fi
-# Python would compile a script at each start. PYTHONPATH would hide Patroni from the programs that this one starts.
-exec /usr/bin/python3 -BPc 'import runpy, sys; sys.path.insert(0, "/usr/local/lib/relais")
-runpy.run_module("patroni", run_name="__main__", alter_sys=True)' "$@"
+exec /usr/local/lib/relais/patroni.py "$@"

@@ -1,5 +1,4 @@
 /** What Debian 12's Patroni gets corrected: with stand-ins for its classes, and a store that compares as etcd does. */
-import path from 'node:path';
 import { expect, it } from 'vitest';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
 
@@ -47,14 +46,12 @@ module("patroni.ha", Ha=Ha)
 module("patroni.postgresql")
 module("patroni.postgresql.config", ConfigHandler=ConfigHandler)
 module("patroni.postgresql.sync", parse_sync_standby_names=lambda names: {"members": names.split()})
-sys.dont_write_bytecode = True
-sys.path.insert(0, sys.argv[1])
-from relais_postgresql import debian_12
+from relais.postgresql.patroni import debian_12
 debian_12.correct_lock()
 debian_12.correct_synchronous_mode()
 `;
 
-const python = startPython(prepare, path.join(import.meta.dirname, 'node'));
+const python = startPython(prepare);
 
 it.skipIf(!hasPython)('a node that was frozen does not take the lock from the one that has taken over', async () => {
   const cases = [

@@ -1,7 +1,7 @@
 /** Packages, files and openings that PostgreSQL needs on the nodes and the arbiter, besides the steps that compare them. */
 import { createHash } from 'node:crypto';
+import { entryPoint } from '../../../command/node-package.ts';
 import { programText } from '../../../command/program-text.ts';
-import { pythonPackage } from '../../../command/python-package.ts';
 import type { ClusterConfig, NodeConfig } from '../../../config/cluster-config.ts';
 import { arbiterHost } from '../../../config/cluster-config.ts';
 import type { Place } from '../../../diagnostic/diagnostic.ts';
@@ -31,7 +31,14 @@ import {
 } from './configuration.ts';
 
 /** apt would give Patroni python3-consul, with which it does not find etcd: so python3-etcd is named. */
-export const packages: readonly string[] = ['postgresql', 'patroni', 'python3-etcd', 'python3', 'openssl'];
+export const packages: readonly string[] = [
+  'postgresql',
+  'patroni',
+  'python3-etcd',
+  'python3-psycopg2',
+  'python3',
+  'openssl',
+];
 
 export const storePackages: readonly string[] = ['etcd-server'];
 
@@ -44,42 +51,20 @@ const fileOn =
     ...{ owner: 'root:root', of: 'systemd' },
   });
 
-/** Runs on each node; in files by topic, the last of which starts it. */
-export const programOfNodes = [
-  programText(import.meta.url, './patroni.py'),
-  programText(import.meta.url, './watcher.py'),
-  programText(import.meta.url, './takeover.py'),
-  programText(import.meta.url, './report.py'),
-  programText(import.meta.url, './closer-look.py'),
-  programText(import.meta.url, './catch-up.py'),
-  programText(import.meta.url, './recovery.py'),
-  programText(import.meta.url, './kept-rows.py'),
-  programText(import.meta.url, './server.py'),
-  programText(import.meta.url, './shared-settings.py'),
-  programText(import.meta.url, './provide.py'),
-  programText(import.meta.url, './hand-over.py'),
-  programText(import.meta.url, './new-version.py'),
-  programText(import.meta.url, './set-up.py'),
-].join('\n\n');
-
-/** The package that the program above imports. */
-const modules = pythonPackage(import.meta.url, './node/relais_postgresql');
 export const needsText = programText(import.meta.url, './needs.sh');
 const program = programText(import.meta.url, './database.sh');
 const roleChanged = programText(import.meta.url, './role-changed.sh');
-const runPatroni = programText(import.meta.url, './run-patroni.py');
 
 export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Place): readonly Element[] => {
   const file = fileOn(node.name, origin);
   const [patroni, settings] = [patroniText(config, node), settingsText(config, node)];
   const [databaseProgram, watchUnit] = [programOf(named(config)), watchUnitOf(named(config))];
   return [
-    ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/${name}`, text)),
+    file('/usr/local/lib/relais/patroni.py', entryPoint('postgresql.verbs'), 0o755),
     file(databaseProgram, program, 0o755),
-    file('/usr/local/lib/relais/patroni.py', programOfNodes),
     file(roleProgram, roleChanged, 0o755),
     file(copyProgram, programText(import.meta.url, './copy-data.sh'), 0o755),
-    file(startProgram, runPatroni, 0o755),
+    file(startProgram, entryPoint('postgresql.patroni.run'), 0o755),
     file(needsProgram, needsText, 0o755),
     file(settingsFile, settings),
     file(serviceFile, serviceText(config, node)),

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import type { ServerReport } from '../../../contracts/postgresql.ts';
 import { judgePostgresql } from './findings.ts';
-import type { ServerReport } from './server-report.ts';
 
 const place = { file: 'relais.yaml', line: 1, column: 1 } as never;
 const now = Date.parse('2026-12-23T08:00:00Z');

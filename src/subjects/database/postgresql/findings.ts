@@ -1,4 +1,6 @@
 /** Findings of `relais status` about PostgreSQL: which node accepts writes, and whether another one could take over without losing any. */
+
+import { type ServerReport, serverReportSchema } from '../../../contracts/postgresql.ts';
 import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import type { Find } from '../../../work/status/judged.ts';
@@ -8,7 +10,6 @@ import { causeFindings } from './cause-findings.ts';
 import { addedByApply, readNeeds, remedyFor } from './check-needs.ts';
 import { patroniUnit, serviceOf } from './configuration.ts';
 import { leaderTrouble, timeOf } from './leader-findings.ts';
-import { type ServerReport, serverReport } from './server-report.ts';
 import { judgeUnlogged } from './unlogged-tables.ts';
 
 interface Nodes {
@@ -29,7 +30,7 @@ export const postgresqlFindings: Find = ({ config, answers }) => {
   if (service === undefined) return [];
   const seen = new Map(
     databasesOn({ answers }, 'postgresql').flatMap((report) => {
-      const { data } = serverReport.safeParse(report);
+      const { data } = serverReportSchema.safeParse(report);
       return data === undefined ? [] : [[report.node, data] as const];
     }),
   );

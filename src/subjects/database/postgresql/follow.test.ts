@@ -3,24 +3,19 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { writeProgramOfNodes } from '../../../../test/support/postgresql-program.ts';
+import { loadProgram } from '../../../../test/support/postgresql-program.ts';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-follow-'));
 
-const prepare = `
-import importlib.util, json, os, sys, threading, time
-spec = importlib.util.spec_from_file_location("database", sys.argv[1] + "/database.py")
-database = importlib.util.module_from_spec(spec)
-spec.loader.exec_module(database)
-database.SETTINGS = sys.argv[1] + "/settings.json"
+const prepare = `${loadProgram(folder)}
+import time
 database.data_folder = lambda: sys.argv[1]
 database.note = lambda text: None
 cluster = database.Cluster()
 `;
 
 beforeAll(() => {
-  writeProgramOfNodes(folder);
   const nodes = { one: '192.0.2.11', two: '192.0.2.12' };
   const settings = { cluster: 'shop', node: 'two', nodes, addresses: ['a', 'b'] };
   writeFileSync(path.join(folder, 'settings.json'), JSON.stringify(settings));
@@ -30,20 +25,20 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const python = startPython(prepare, folder);
 
 /** The watcher of two, a turn a second. A turn is the state and the addresses that are here. Returns when it takes over. */
-const takesOverAt = (turns: readonly (readonly [string, string, number])[], wishes: object = {}): Promise<unknown> =>
+const takesOverAt = (turns: readonly (readonly [string, string, number])[], options: object = {}): Promise<unknown> =>
   python(
-    `turns, wishes = given
+    `turns, options = given
 started, now = [], 0
 database.time.monotonic = lambda: now
-database.subprocess.Popen = lambda words, **more: started.append(f"{now} {' '.join(words[1:])}")
-database.output = lambda *words, **more: "active"
+database.start = lambda *words, **more: started.append(f"{now} {' '.join(words[1:])}")
+database.read_output = lambda *words, **more: "active"
 database.set_attribute = lambda name, value: True
-database.attributes = lambda name: {"one": wishes.get("attribute", "1"), "two": "0"}
-database.has_room = lambda: wishes.get("hasRoom", True)
-database.is_settled = lambda: wishes.get("isSettled", True)
+database.attributes = lambda name: {"one": options.get("attribute", "1"), "two": "0"}
+database.has_room = lambda: options.get("hasRoom", True)
+database.is_settled = lambda: options.get("isSettled", True)
 database.serves = lambda cluster: False
 cluster.leads = lambda node: node == "one"
-cluster.ask = lambda path: {"pause": wishes.get("isPaused")}
+cluster.ask = lambda path: {"pause": options.get("isPaused")}
 watcher = database.Watcher(cluster)
 for state, held, seconds in turns:
     database.look = lambda cluster: {"state": state}
@@ -52,7 +47,7 @@ for state, held, seconds in turns:
         watcher.turn()
         now += 1
 print(json.dumps(started))`,
-    [turns, wishes],
+    [turns, options],
   );
 
 describe.skipIf(!hasPython)('a standby that visitors come to', () => {
@@ -73,8 +68,8 @@ describe.skipIf(!hasPython)('a standby that visitors come to', () => {
     ['Pacemaker does not know yet where writes are accepted', { attribute: '0' }],
     ['Patroni is paused', { isPaused: true }],
     ['its disk is full', { hasRoom: false }],
-  ])('does not while %s', async (_, wishes) => {
-    expect(await takesOverAt([['standby', 'ab', 10]], wishes)).toEqual([]);
+  ])('does not while %s', async (_, options) => {
+    expect(await takesOverAt([['standby', 'ab', 10]], options)).toEqual([]);
   });
 
   it('takes the writes back if no address has followed them', async () => {
@@ -96,36 +91,37 @@ describe.skipIf(!hasPython)('a standby that visitors come to', () => {
 });
 
 /** The watcher of two, which accepts writes and has the address. Returns when it hands over. */
-const leavesAt = (wishes: object, seconds = 100): Promise<unknown> =>
+const leavesAt = (options: object, seconds = 100): Promise<unknown> =>
   python(
     `import tempfile
-wishes, seconds = given
+options, seconds = given
 started, now, written = [], 0, None
-run = sys.modules["relais_postgresql.dead_end"].RUN = tempfile.mkdtemp(dir=sys.argv[1])
+run = tempfile.mkdtemp(dir=sys.argv[1])
+database.APPLY_LOCK, database.server_state = f"{run}/relais/lock", lambda server: f"{run}/relais-{server}"
 def write(name, text):
     os.makedirs(os.path.dirname(f"{run}/{name}"), exist_ok=True)
     with open(f"{run}/{name}", "w") as file: file.write(text)
-if wishes.get("isApplied"): write("relais/lock", f"{os.getpid()} apply")
-values = {"nginx-ready": {"one": "1", "two": "0"}, "database-ready": {"one": "0", "two": "1"}, **wishes.get("values", {})}
+if options.get("isApplied"): write("relais/lock", f"{os.getpid()} apply")
+values = {"nginx-ready": {"one": "1", "two": "0"}, "database-ready": {"one": "0", "two": "1"}, **options.get("values", {})}
 database.time.monotonic = lambda: now
-database.subprocess.Popen = lambda words, **more: started.append(f"{now} {' '.join(words[1:])}")
-database.output = lambda *words, **more: "active"
+database.start = lambda *words, **more: started.append(f"{now} {' '.join(words[1:])}")
+database.read_output = lambda *words, **more: "active"
 database.set_attribute = lambda name, value: True
 database.attributes = lambda name: values.get(name, {})
 database.has_room = lambda: True
 database.look = lambda cluster: {"state": "ready"}
 database.find_held = lambda addresses: frozenset("ab")
-cluster.others_complete = lambda: wishes.get("complete", ["one"])
-cluster.ask = lambda path: {"pause": wishes.get("isPaused")}
+cluster.others_complete = lambda: options.get("complete", ["one"])
+cluster.ask = lambda path: {"pause": options.get("isPaused")}
 watcher = database.Watcher(cluster)
-watcher.causes.found = wishes.get("causes", {})
+watcher.causes.found = options.get("causes", {})
 for now in range(seconds):
-    code = 200 if now in wishes.get("answersAt", []) else wishes.get("code", 502)
+    code = 200 if now in options.get("answersAt", []) else options.get("code", 502)
     if code != written: write("relais-nginx-ready.answers", f"200 http://a.test/\\n{code} http://b.test/\\nbytes 502 http://a.test/\\n")
     written = code
     watcher.turn()
 print(json.dumps(started))`,
-    [wishes, seconds],
+    [options, seconds],
   );
 
 describe.skipIf(!hasPython)('a node that accepts writes, and has lost the program of a site', () => {
@@ -144,8 +140,8 @@ describe.skipIf(!hasPython)('a node that accepts writes, and has lost the progra
     ['the other node lacks writes', { complete: [] }],
     ['an apply is at work', { isApplied: true }],
     ['Patroni is paused', { isPaused: true }],
-  ])('keeps them if %s', async (_, wishes) => {
-    expect(await leavesAt(wishes)).toEqual([]);
+  ])('keeps them if %s', async (_, options) => {
+    expect(await leavesAt(options)).toEqual([]);
   });
 });
 
@@ -157,14 +153,13 @@ open(pid_file, "w").close()
 with open(sys.argv[1] + "/wait", "w") as file:
     file.write('#!/bin/sh\\ntouch "$0.held"; shift 2; "$@"; rm "$0.held"\\n')
 os.chmod(file.name, 0o755)
-sys.modules["relais_postgresql.move"].WAIT = file.name
+database.WAIT = file.name
 def happens(what): happened.append(what + (", held" if os.path.exists(file.name + ".held") else ""))
-move = sys.modules["relais_postgresql.move"]
-move.RESTS, move.WORK = sys.argv[1] + "/rests", sys.argv[1] + "/work"
-with open(move.WORK, "w") as work:
-    work.write(f'#!/bin/sh\\nflock -sn "{move.RESTS}-$2" true || [ -e "{file.name}.held" ] || touch "$0.ended"\\n')
-os.chmod(move.WORK, 0o755)
-def patroni(*words, **wishes):
+database.WORK_PAUSED, database.WORK = sys.argv[1] + "/rests", sys.argv[1] + "/work"
+with open(database.WORK, "w") as work:
+    work.write(f'#!/bin/sh\\nflock -sn "{database.WORK_PAUSED}-$2" true || [ -e "{file.name}.held" ] || touch "$0.ended"\\n')
+os.chmod(database.WORK, 0o755)
+def patroni(*words, **options):
     time.sleep(0.05)
     happens("stop")
     os.remove(pid_file)
@@ -172,12 +167,12 @@ def patroni(*words, **wishes):
     return 200, ""
 cluster.patroni, cluster.leads, cluster.others_complete = patroni, lambda node="two": node == "two", lambda: ["one"]
 database.Cluster = lambda: cluster
-database.rows = lambda text, *words, **wishes: happens(text + (" without work" if os.path.exists(move.WORK + ".ended") else ""))
+database.rows = lambda text, *words, **options: happens(text + (" without work" if os.path.exists(database.WORK + ".ended") else ""))
 database.runs = lambda cluster, node: True
 database.address_for_writes = lambda: "192.0.2.11" if any("lock" in each for each in happened) else ""
 database.set_attribute = lambda name, value: happens(f"{name} {value}")
 database.serves = lambda cluster: not any("database-ready" in each for each in happened)
-database.print = sys.modules["relais_postgresql.move"].print = lambda *words, **wishes: None
+relais.postgresql.hand_over.print = relais.postgresql.move.print = lambda *words, **options: None
 database.hand_over("one")
 happens("end")
 print(json.dumps(happened))`,

@@ -15,11 +15,9 @@ beforeEach(() => {
 
 const python = startPython(
   `import base64, json, os, sys
-sys.dont_write_bytecode = True
-sys.path.insert(0, sys.argv[1])
-from relais_postgresql import generation as g
-folder = sys.argv[2]
-g.GENERATION, g.WENT_BACK, g.LOCK = (f"{folder}/{name}" for name in ("generation", "went-back", "lock"))
+from relais.postgresql import generation as g
+folder = sys.argv[1]
+g.GENERATION, g.WENT_BACK, g.GENERATION_LOCK = (f"{folder}/{name}" for name in ("generation", "went-back", "lock"))
 g.syslog.syslog = lambda *words: None
 
 class Store:
@@ -53,7 +51,6 @@ def go_back():
     with open(g.GENERATION, "w") as file: file.write(snapshot)
 def state(): return [g.read_value(store.keys, "leader"), g.complete(g.read_sync(store.keys)), g.read_fork()]
 `,
-  path.join(import.meta.dirname, 'node'),
   folder,
 );
 

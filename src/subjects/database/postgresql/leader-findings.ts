@@ -1,9 +1,9 @@
 /** Findings about the node that leads: entries are refused there, or soon will be, although Patroni sees nothing wrong. */
 import { quote } from '../../../command/quote.ts';
+import type { ServerReport } from '../../../contracts/postgresql.ts';
 import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import { patroniFile, patroniUnit } from './configuration.ts';
-import type { ServerReport } from './server-report.ts';
 
 /** Longer than a promotion takes. */
 const promotionMs = 30_000;

@@ -83,14 +83,13 @@ it.skipIf(!canRun)('names what each database uses of its machine, and what is no
 
 it.skipIf(!canRun)('asks the databases again after a change or a reload, and only then', () => {
   const text = `import subprocess, sys
-from relais_postgresql.needs import STAMP, Needs
+from relais.postgresql.needs import STAMP, Needs
 def sql(text): return subprocess.check_output(["psql", "-XAtqc", text, sys.argv[1]], text=True).splitlines()
 needs = Needs(lambda server: sql(STAMP), lambda server: step)
 for step in ("SELECT 1", "SELECT 2", "CREATE TABLE own ()", "SELECT 3", "SELECT pg_reload_conf(), pg_sleep(1)"):
     sql(step)
     print(needs.of("here"))`;
-  const cwd = path.join(import.meta.dirname, 'node');
-  const { stdout } = spawnSync('python3', ['-B', '-c', text, `host=${folder} user=postgres`], { cwd });
+  const { stdout } = spawnSync('python3', ['-B', '-c', text, `host=${folder} user=postgres`]);
   expect(String(stdout).trim().split('\n')).toEqual([
     ...['SELECT 1', 'SELECT 1', 'CREATE TABLE own ()', 'CREATE TABLE own ()'],
     'SELECT pg_reload_conf(), pg_sleep(1)',
@@ -106,8 +105,7 @@ const ask = (database: string, ...words: readonly string[]): string =>
     .stdout;
 
 const makeLogged = () =>
-  spawnSync('python3', ['-Bc', 'from relais_postgresql.unlogged import make_logged; make_logged()'], {
-    cwd: path.join(import.meta.dirname, 'node'),
+  spawnSync('python3', ['-Bc', 'from relais.postgresql.unlogged import make_logged; make_logged()'], {
     env: { ...process.env, PGHOST: folder },
     encoding: 'utf8',
   });

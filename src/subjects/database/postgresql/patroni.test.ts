@@ -2,23 +2,18 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { writeProgramOfNodes } from '../../../../test/support/postgresql-program.ts';
+import { loadProgram } from '../../../../test/support/postgresql-program.ts';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-patroni-'));
 
 /** The node's program, with answers as Patroni 4.0 and etcd 3.5 give them. */
-const prepare = `
-import importlib.util, json, os, sys
-spec = importlib.util.spec_from_file_location("database", sys.argv[1])
-database = importlib.util.module_from_spec(spec)
-spec.loader.exec_module(database)
-database.SETTINGS = sys.argv[2]
+const prepare = `${loadProgram(folder)}
 cluster = database.Cluster()
 database.has_room = lambda: True
 database.check_generation = lambda *words: None
-database.data_folder = lambda: os.path.dirname(sys.argv[2])
-database.output = lambda *words, **wishes: "active\\n"
+database.data_folder = lambda: sys.argv[1]
+database.read_output = lambda *words, **options: "active\\n"
 `;
 
 const settings = {
@@ -30,12 +25,11 @@ const settings = {
 };
 
 beforeAll(() => {
-  writeProgramOfNodes(folder);
   writeFileSync(path.join(folder, 'settings.json'), JSON.stringify(settings));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const python = startPython(prepare, `${folder}/database.py`, `${folder}/settings.json`);
+const python = startPython(prepare, folder);
 
 it.skipIf(!hasPython)('knows by what Patroni answers whether this node accepts writes', async () => {
   const answers: readonly (readonly [number, object | undefined, string])[] = [
@@ -52,10 +46,10 @@ it.skipIf(!hasPython)('knows by what Patroni answers whether this node accepts w
   ];
   const seen = await python(
     `found = []
-for status, said, _ in given:
-    def patroni(*words, **wishes):
+for status, reply, _ in given:
+    def patroni(*words, **options):
         if not status: raise OSError("no answer")
-        return status, json.dumps(said)
+        return status, json.dumps(reply)
     cluster.patroni = patroni
     found.append(database.look(cluster)["state"])
 print(json.dumps(found))`,
@@ -67,7 +61,7 @@ print(json.dumps(found))`,
 it.skipIf(!hasPython)('leaves a full disk only for a node that has room', async () => {
   const started = await python(
     `found = []
-database.subprocess.Popen = lambda words, **wishes: found.append(words[1])
+database.start = lambda *words, **options: found.append(words[1])
 for room in given:
     database.attributes = lambda name: {"one": room, "two": "0"}
     database.Watcher(cluster).leave_full()
@@ -81,7 +75,7 @@ print(json.dumps(found))`,
 it.skipIf(!hasPython)('fetches the database to the address from a node that stays outside of the cluster', async () => {
   const started = await python(
     `found = []
-database.subprocess.Popen = lambda words, **wishes: found.append(" ".join(words[1:]))
+database.start = lambda *words, **options: found.append(" ".join(words[1:]))
 other = database.Cluster()
 other.leads = lambda node: node == "one"
 database.serves = lambda cluster: True
@@ -116,7 +110,7 @@ found = []
 for state in given:
     database.look = lambda cluster: {"state": state}
     watcher.turn()
-    found.append(watcher.seen["state"])
+    found.append(watcher.current["state"])
 print(json.dumps(found))`,
       ['ready', 'silent', 'silent', 'silent', 'stopped', 'starting', 'ready'],
     );
@@ -130,7 +124,7 @@ it.skipIf(!hasPython)('reports a new state at once', async () => {
 written = []
 database.set_attribute = lambda name, value: True
 database.report = lambda cluster, seen: seen
-database.write_text = lambda path, text: written.append(json.loads(text)["state"])
+database.write_file = lambda path, text, **options: written.append(json.loads(text)["state"])
 watcher = database.Watcher(cluster)
 threading.Thread(target=database.keep_report, args=(cluster, watcher), daemon=True).start()
 began = time.monotonic()
@@ -145,7 +139,7 @@ print(json.dumps([written, time.monotonic() - began < 5]))`,
 });
 
 it.skipIf(!hasPython)('measures for how long no node accepted writes while the other one takes over', async () => {
-  const said = await python(
+  const reply = await python(
     `since = 0
 def sleep(seconds):
     global since
@@ -156,14 +150,14 @@ def address():
     return "192.0.2.11" if since < 0.3 else "" if since < 0.8 else "192.0.2.12"
 database.address_for_writes = address
 database.serves = lambda cluster: False
-cluster.patroni = lambda *words, **wishes: (200, "Successfully switched over")
+cluster.patroni = lambda *words, **options: (200, "Successfully switched over")
 lines = []
-database.print = lambda text, **wishes: lines.append(text)
+relais.postgresql.hand_over.print = lambda text, **options: lines.append(text)
 database.switch_over(cluster, "one", given)
 print(json.dumps(lines))`,
     'two',
   );
-  const [, seconds] = /^no writes for ([\d.]+) s$/.exec(String(said)) ?? [];
+  const [, seconds] = /^no writes for ([\d.]+) s$/.exec(String(reply)) ?? [];
   expect(Number(seconds)).toBeGreaterThan(0.3);
   expect(Number(seconds)).toBeLessThan(3);
 });
@@ -219,10 +213,10 @@ it.skipIf(!hasPython)('gives up only nodes that do not answer when one goes on a
   const marked = (await python(
     `marked = []
 database.Cluster.put = lambda self, name, value: marked.append([name, value])
-database.Cluster.ask = lambda self, path, node=None, limit=3.0: {"state": "running"} if node in given else {}
+database.Cluster.ask = lambda self, path, node=None: {"state": "running"} if node in given else {}
 database.Cluster.stored = lambda self, name: "7"
 database.write_position = lambda folder: (5, 100)
-database.run = lambda *words, **wishes: ""
+database.run_or_exit = lambda *words, **options: ""
 database.wait_until = lambda *words: None
 database.alone()
 others = [node for node in database.Cluster().nodes if node != database.Cluster().own]
@@ -235,8 +229,8 @@ print(json.dumps([marked, others]))`,
 
 it.skipIf(!hasPython)('forgets why the server did not start, as soon as it has another state', async () => {
   const reports = await python(
-    `database.CLOSER = sys.argv[2] + ".closer"
-database.write_text(database.CLOSER, json.dumps({"refuses": "FATAL", "lacks": [], "since": 100}))
+    `database.CLOSER = sys.argv[1] + "/closer.json"
+database.write_file(database.CLOSER, json.dumps({"refuses": "FATAL", "lacks": [], "since": 100}))
 print(json.dumps([database.read_closer_look(since) for since in (100, 130)]))`,
     null,
   );

@@ -4,7 +4,6 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { writeProgramOfNodes } from '../../../../test/support/postgresql-program.ts';
 
 const installed = '/usr/lib/postgresql';
 const version = existsSync(installed)
@@ -32,12 +31,10 @@ const sql = (text: string): string => asPostgres('psql', '-h', folder, '-XAtqc',
 const start = (): string => asPostgres('pg_ctl', '-D', 'data', '-l', 'log', '-w', 'start');
 
 const position = (): readonly [timeline: number, write: number] => {
-  const code = `import importlib.util, json
-spec = importlib.util.spec_from_file_location("database", "database.py")
-database = importlib.util.module_from_spec(spec)
-spec.loader.exec_module(database)
-database.server_setting = lambda name: {"BIN_DIR": "${programs}", "DATA_DIR": "data"}[name]
-print(json.dumps(database.write_position("data")))`;
+  const code = `import json
+from relais.postgresql import position
+position.server_setting = lambda name: {"BIN_DIR": "${programs}"}[name]
+print(json.dumps(position.write_position("${folder}/data")))`;
   const { stdout, stderr } = spawnSync('python3', ['-Bc', code], { cwd: folder, encoding: 'utf8' });
   if (stdout === '') throw new Error(stderr);
   return JSON.parse(stdout) as [number, number];
@@ -47,7 +44,6 @@ beforeAll(() => {
   if (!canRun) return;
   folder = mkdtempSync(path.join(tmpdir(), 'relais-position-'));
   spawnSync('chown', ['postgres', folder]);
-  writeProgramOfNodes(folder);
   asPostgres('initdb', '-D', 'data', '--wal-segsize=1', '-A', 'trust', '--no-sync');
   // No port of this machine is used.
   const settings = `listen_addresses = ''\nunix_socket_directories = '${folder}'\nfsync = off\n`;

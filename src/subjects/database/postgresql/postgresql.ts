@@ -1,7 +1,7 @@
 /** `database: postgresql`: Patroni on every node, and one etcd on the arbiter. */
 
 import { command } from '../../../command/command.ts';
-import { programText } from '../../../command/program-text.ts';
+import { sentProgram } from '../../../command/node-package.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { DatabaseElement } from '../database-element.ts';
 import type { Engine } from '../engine.ts';
@@ -46,7 +46,7 @@ export const postgresql: Engine = {
   position: (named) => command(programOf(named), 'position'),
   lostVote: lostStore,
   backups,
-  single: { program: ['python3', '-c', programText(import.meta.url, './single-postgresql.py')], hasStop: true },
+  single: { program: sentProgram('postgresql.single'), hasStop: true },
   uses,
   scoreNextToOther: '2000',
   ask: (element) => ({

@@ -3,17 +3,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { writeProgramOfNodes } from '../../../../test/support/postgresql-program.ts';
+import { loadProgram } from '../../../../test/support/postgresql-program.ts';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-settings-'));
-const prepare = `
-import importlib.util, json, sys
-spec = importlib.util.spec_from_file_location("database", sys.argv[1])
-database = importlib.util.module_from_spec(spec)
-spec.loader.exec_module(database)
-database.SETTINGS = sys.argv[2]
-database.FORMER = sys.argv[3]
+const prepare = `${loadProgram(folder)}
+database.FORMER = sys.argv[1]
 cluster = database.Cluster()
 `;
 const ours = {
@@ -23,14 +18,13 @@ const ours = {
 };
 
 beforeAll(() => {
-  writeProgramOfNodes(folder);
   writeFileSync(path.join(folder, 'pg_ident.conf'), '# MAPNAME\nstaff anna shop\nrelais root postgres\n');
   const settings = { cluster: 'shop', node: 'two', nodes: { one: '192.0.2.11', two: '192.0.2.12' } };
   writeFileSync(path.join(folder, 'settings.json'), JSON.stringify({ ...settings, shared: { postgresql: ours } }));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const python = startPython(prepare, `${folder}/database.py`, `${folder}/settings.json`, folder);
+const python = startPython(prepare, folder);
 
 it.skipIf(!hasPython)('shares the archive of the log with its command, or neither', async () => {
   const shared = await python(
@@ -61,8 +55,8 @@ it.skipIf(!hasPython)(
     const now = { postgresql: { parameters: { archive_mode: 'on' }, pg_hba: ['local all shop peer map=staff'] } };
     const settled = await python(
       `found = []
-for said in given["commands"]:
-    database.rows = lambda text, server, said=said: [said] if "192.0.2.11" in server else [""]
+for reply in given["commands"]:
+    database.rows = lambda text, server, reply=reply: [reply] if "192.0.2.11" in server else [""]
     found.append(database.settings_now(cluster, given["now"])["postgresql"])
 print(json.dumps(found))`,
       { now, commands: ['cp %p /mnt/%f', '(disabled)'] },

@@ -12,9 +12,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const prepare = `
 import base64, os, sys, tempfile
 from types import SimpleNamespace as Value
-sys.dont_write_bytecode = True
-sys.path.insert(0, sys.argv[1])
-from relais_postgresql import reach, rewind, standbys
+from relais.postgresql.patroni import reach, rewind, standbys
 done, stored, now = [], {}, [100.0]
 standbys.time = Value(monotonic=lambda: now[0])
 reach.socket = Value(create_connection=lambda *words, **named: open(os.devnull if one.is_up else "/none"))
@@ -62,7 +60,7 @@ standbys.keep_standbys(Ha, Server)
 standbys.refuse_stale_primaries(Ha)
 rewind.guard_rewinds(Ha, Rewind)
 def promote():
-    server.wal_dir = tempfile.mkdtemp(dir=sys.argv[2])
+    server.wal_dir = tempfile.mkdtemp(dir=sys.argv[1])
     os.mkdir(server.wal_dir + "/archive_status")
     open(server.wal_dir + "/000000010000000100000000", "w").close()
     ha.process_unhealthy_cluster()
@@ -75,7 +73,7 @@ def waits():
     return bool(names)
 `;
 
-const python = startPython(prepare, path.join(import.meta.dirname, 'node'), folder);
+const python = startPython(prepare, folder);
 const run = (code: string, result: string): Promise<unknown> => python(`${code}\nprint(json.dumps(${result}))`, null);
 
 describe.skipIf(!hasPython)('commits of a new primary', () => {
@@ -134,7 +132,7 @@ for ha.cluster.sync in [Value(leader=name, sync_standby=None) for name in ("two"
 });
 
 describe.skipIf(!hasPython)('pg_rewind', () => {
-  const mark = 'rewind.REWINDING = tempfile.mkdtemp(dir=sys.argv[2]) + "/rewinding"';
+  const mark = 'rewind.REWINDING = tempfile.mkdtemp(dir=sys.argv[1]) + "/rewinding"';
   it('waits until the node can no longer be promoted', async () => {
     const code = `${mark}
 ha.cluster.leader, ha._rewind = one, Value(rewind_or_reinitialize_needed_and_possible=lambda leader: True)

@@ -2,18 +2,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { writeProgramOfNodes } from '../../../../test/support/postgresql-program.ts';
+import { loadProgram } from '../../../../test/support/postgresql-program.ts';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'relais-takeover-'));
 
 /** The program of the node `two`, with an etcd in which `one` leads and `two` has every write. */
-const prepare = `
-import base64, importlib.util, json, os, sys
-spec = importlib.util.spec_from_file_location("database", sys.argv[1])
-database = importlib.util.module_from_spec(spec)
-spec.loader.exec_module(database)
-database.SETTINGS = sys.argv[2]
+const prepare = `${loadProgram(folder)}
+import base64
 cluster = database.Cluster()
 done, keys, meanwhile = [], {}, {}
 database.note = lambda text: None
@@ -47,13 +43,12 @@ watcher = database.Watcher(cluster)
 `;
 
 beforeAll(() => {
-  writeProgramOfNodes(folder);
   const settings = { cluster: 'shop', node: 'two', nodes: { one: '192.0.2.11', two: '192.0.2.12' }, addresses: [] };
   writeFileSync(path.join(folder, 'settings.json'), JSON.stringify(settings));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const python = startPython(prepare, `${folder}/database.py`, `${folder}/settings.json`);
+const python = startPython(prepare);
 
 const taken = ['/relais/shop/leader two 22', '/relais/shop/sync {"leader":"two","sync_standby":null} for ever'];
 
@@ -119,7 +114,7 @@ describe.skipIf(!hasPython)('a node that Corosync has lost', () => {
     ['keeps the database in maintenance mode, in which the address stays there', held, true, [true]],
     ['is looked at again while Pacemaker does not answer here', '', true, [false]],
   ])('%s', async (_, cib, isRunning, expected) => {
-    const code = `database.output = lambda *words, **wishes: given[0]
+    const code = `database.read_output = lambda *words, **options: given[0]
 database.is_running = lambda address: given[1]
 print(json.dumps([database.replace(cluster, watcher, "one"), *done]))`;
     expect(await python(code, [cib, isRunning])).toEqual(expected);
@@ -129,7 +124,7 @@ print(json.dumps([database.replace(cluster, watcher, "one"), *done]))`;
     ['leaves the key sync, though it is not connected', 'two', [true, taken[1], 'wake two']],
     ['is looked at again while this node has the lock, but is not promoted yet', 'one', [false]],
   ])('as a standby %s', async (_, leader, expected) => {
-    const code = `database.output, database.rows = lambda *words, **wishes: "<cib/>", lambda text: []
+    const code = `database.read_output, database.rows = lambda *words, **options: "<cib/>", lambda text: []
 put("leader", "two")
 put("sync", {"leader": given, "sync_standby": {"one": "two", "two": "one"}[given]})
 print(json.dumps([database.replace(cluster, watcher, "one"), *done]))`;
@@ -168,12 +163,12 @@ describe.skipIf(!hasPython)('the node attribute, 4 s after nodes have found each
     ['still says that this node accepts writes', '1\n', ['database-ready=0', 'attrd_updater --refresh']],
     ['is right', '0\n', ['database-ready=0']],
   ])('is sent again if the one in the CIB %s', async (_, inCib, expected) => {
-    const code = `database.output = lambda *words: given if words[0] == "crm_attribute" else done.append(" ".join(words))
-watcher.told, watcher.confirmed = 0, watcher.confirmed - 4
-watcher.tell(0)
+    const code = `database.read_output = lambda *words: given if words[0] == "crm_attribute" else done.append(" ".join(words))
+watcher.published, watcher.confirmed = 0, watcher.confirmed - 4
+watcher.publish(0)
 before = list(done)
 database.read_membership = lambda: [-1]
-watcher.tell(0)
+watcher.publish(0)
 print(json.dumps([before, done]))`;
     expect(await python(code, inCib)).toEqual([[], expected]);
   });
@@ -188,7 +183,7 @@ describe.skipIf(!hasPython)('a server that does not answer', () => {
   ])('and %s is frozen after its own time', async (_, states, seconds) => {
     const code = `database.knock = lambda asked: None
 database.select.select = lambda read, write, errors, seconds: done.append(seconds) or [[]]
-database.server_state = lambda: given[min(len(done), len(given)) - 1]
+database.read_process_state = lambda: given[min(len(done), len(given)) - 1]
 print(json.dumps([database.hangs(), sum(done)]))`;
     expect(await python(code, states)).toEqual([true, seconds]);
   });

@@ -1,0 +1,1 @@
+"""PostgreSQL under Patroni. verbs.py lists what the program `database` does."""
