@@ -13,6 +13,7 @@ from collections.abc import Collection
 from relais.postgresql.adopt import hand_to_patroni, unit_folder, write_environment
 from relais.postgresql.catch_up import has_own_rows
 from relais.postgresql.cluster import Cluster
+from relais.postgresql.named_databases import keep_neighbours_out
 from relais.postgresql.provide import install, install_or_give_up, what_is_missing
 from relais.postgresql.servers import Server, choose_server, own_server, servers
 from relais.postgresql.set_aside import set_aside
@@ -185,6 +186,7 @@ def settle() -> None:
             give_up_with_journal(f"Patroni refuses the settings ({text})")
     if cluster.leads():
         log_tables()
+        keep_neighbours_out()
     elif install(what_is_missing(own_version())):
         # The server knows only the locales that were there when it started.
         restart(cluster)

@@ -139,3 +139,21 @@ it.skipIf(!canRun)('names the reason for which a table stays unlogged', () => {
   sql('shop', 'CREATE UNLOGGED TABLE visits (hit int REFERENCES hits)');
   expect(makeLogged().stderr).toMatch(/shop: .*"visits" to logged because it references unlogged table "hits"/);
 });
+
+it.skipIf(!canRun)('closes a database of an earlier relais to its neighbours, and to nobody else', () => {
+  for (const role of ['blog', 'neighbour', 'partner', 'reader']) sql('postgres', `CREATE ROLE ${role} LOGIN`);
+  for (const role of ['blog', 'neighbour', 'partner']) sql('postgres', `CREATE DATABASE ${role} OWNER ${role}`);
+  sql('postgres', 'CREATE DATABASE drafts OWNER blog');
+  sql('blog', 'CREATE TABLE posts (); GRANT SELECT ON posts TO partner');
+  writeFileSync(path.join(folder, 'made'), 'blog\ngone\n');
+  const code = `from relais.postgresql import named_databases as named
+named.MADE = "${folder}/made"
+named.keep_neighbours_out()`;
+  const env = { ...process.env, PGHOST: folder };
+  expect(spawnSync('python3', ['-Bc', code], { env, encoding: 'utf8' })).toMatchObject({ status: 0, stderr: '' });
+  const admitted = `SELECT rolname FROM pg_roles WHERE rolcanlogin AND has_database_privilege(oid, 'blog', 'CONNECT')
+    AND has_database_privilege(oid, 'blog', 'TEMPORARY') ORDER BY 1`;
+  expect(ask('postgres', 'psql', '-XAtc', admitted)).toBe('blog\npartner\npostgres\nreader\n');
+  expect(ask('blog', 'psql', '-U', 'neighbour', '-XAtc', 'SELECT 1')).toBe('');
+  expect(ask('drafts', 'psql', '-U', 'neighbour', '-XAtc', 'SELECT 1')).toBe('1\n');
+});
