@@ -2,11 +2,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { OffsiteState } from '../../src/contracts/offsite.ts';
 import type { Lab } from '../../src/extras/lab/lab.ts';
 import { hostOfLab, runOn } from '../../src/extras/lab/log-in.ts';
 import { runTool } from '../../src/extras/lab/tool.ts';
 import { offsiteState } from '../../src/subjects/offsite/node-files.ts';
-import type { OffsiteSeen } from '../../src/subjects/offsite/offsite-fact.ts';
 import { type DatabaseName, databases } from '../../test/support/numbered-databases.ts';
 import type { RowsSite } from '../../test/support/numbered-rows.ts';
 import { relais } from '../beside/timed.ts';
@@ -63,8 +63,8 @@ export const serving = (shop: Shop): Promise<string> =>
     return shop.nodes[printed.findIndex((text) => text !== '')];
   });
 
-const senderStates = async (shop: Shop): Promise<readonly OffsiteSeen[]> =>
-  (await printedBy(shop, `cat ${offsiteState}`)).flatMap((text) => (text ? [JSON.parse(text) as OffsiteSeen] : []));
+const senderStates = async (shop: Shop): Promise<readonly OffsiteState[]> =>
+  (await printedBy(shop, `cat ${offsiteState}`)).flatMap((text) => (text ? [JSON.parse(text) as OffsiteState] : []));
 
 /** Waits until the store has all that there was at the call. */
 export const awaitSent = async (shop: Shop): Promise<void> => {

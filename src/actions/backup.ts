@@ -1,6 +1,7 @@
 /** Backups of the database: lists them, and makes one. */
 
 import { type CommandResult, withTimeout } from '../command/command.ts';
+import type { Moments } from '../contracts/offsite.ts';
 import { type Diagnostic, fault, isFault, warning } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import { appliedFile } from '../facts/last-apply.ts';
@@ -9,7 +10,6 @@ import { type Backup, backupsFactOf, backupsProgram } from '../subjects/database
 import { type Away, newestAway, newestFirst, type OnNode } from '../subjects/database/backups/judge-backups.ts';
 import { askRole, isAnotherRunning, makeBackup } from '../subjects/database/backups/make-backup.ts';
 import type { UsedEngine } from '../subjects/database-engines.ts';
-import type { Moments } from '../subjects/offsite/offsite-commands.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import type { BackedUp } from './backed-up.ts';
 import { askMoments, lastSentence, sendToStore } from './offsite.ts';

@@ -1,11 +1,12 @@
 /** Backups off the site: which moments the store has, sending now, and a restore as a test. */
 import type * as z from 'zod';
 import type { Command, CommandResult } from '../command/command.ts';
+import { type Moments, momentsSchema, type RestoreTest, restoreTestSchema } from '../contracts/offsite.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import type { Host } from '../hosts/host.ts';
-import { listMoments, type Moments, momentsSchema, sendNow, testNow } from '../subjects/offsite/offsite-commands.ts';
-import { offsiteSeen, type RestoreTest, testSchema } from '../subjects/offsite/offsite-fact.ts';
+import { listMoments, sendNow, testNow } from '../subjects/offsite/offsite-commands.ts';
+import { offsiteSeen } from '../subjects/offsite/offsite-fact.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import type { BackedUp } from './backed-up.ts';
 
@@ -38,7 +39,7 @@ export const askMoments = (hosts: Hosts, context: Context): Promise<Answered<Mom
   askSender(hosts, context, listMoments, momentsSchema, 'The store can’t be read');
 
 export const testRestore = (hosts: Hosts, context: Context): Promise<Answered<RestoreTest>> =>
-  askSender(hosts, context, testNow, testSchema, 'The test did not run');
+  askSender(hosts, context, testNow, restoreTestSchema, 'The test did not run');
 
 /** @param host the node that has just made a backup of the database; absent: the one that sends */
 export const sendToStore = async (hosts: Hosts, context: Context, host?: Host): Promise<readonly Diagnostic[]> => {

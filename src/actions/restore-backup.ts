@@ -1,6 +1,7 @@
 /** Restores a table or a database from a nightly backup, or as it was at a moment. */
 
 import type { CommandResult } from '../command/command.ts';
+import { type Moment, momentSchema } from '../contracts/offsite.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import type { Host } from '../hosts/host.ts';
@@ -13,7 +14,7 @@ import {
 } from '../subjects/database/backups/backup-commands.ts';
 import { type Away, newestAway } from '../subjects/database/backups/judge-backups.ts';
 import type { UsedEngine } from '../subjects/database-engines.ts';
-import { type Moment, momentSchema, startMoment, stopTest } from '../subjects/offsite/offsite-commands.ts';
+import { startMoment, stopTest } from '../subjects/offsite/offsite-commands.ts';
 import type { ActionEnvironment } from './action-context.ts';
 import type { BackedUp } from './backed-up.ts';
 import { askBackups, asWarnings, backupsIn, type FoundBackup, noDatabase, onNodeAway } from './backup.ts';

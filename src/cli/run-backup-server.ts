@@ -15,9 +15,9 @@ import { originRecord } from '../facts/setup/origin.ts';
 import type { Host } from '../hosts/host.ts';
 import { printableLine } from '../hosts/printable.ts';
 import { untilFailure } from '../progress/run-step.ts';
-import { stopBackups, type Wishes } from '../subjects/offsite/single-server/sender.ts';
+import { readFlags, readOptions, type StartFlags, withKey } from '../subjects/offsite/single-server/options.ts';
+import { type BackupOptions, stopBackups } from '../subjects/offsite/single-server/sender.ts';
 import { readSettings } from '../subjects/offsite/single-server/settings.ts';
-import { readFlags, readWishes, type StartFlags, withKey } from '../subjects/offsite/single-server/wishes.ts';
 import type { Store } from '../subjects/offsite/store-address.ts';
 import { askYes } from './ask-yes.ts';
 import type { CliContext } from './cli-context.ts';
@@ -28,19 +28,19 @@ export const runBackupStart = async (destination: string, flags: StartFlags, cli
   const store = readFlags(flags);
   if ('code' in store) return stop([store], cliContext, 2);
   await onServer(destination, cliContext, async (host) => {
-    const wishes = await readWishes(store, flags, host, {
+    const options = await readOptions(store, flags, host, {
       ...cliContext,
       readPassword: (file, held) => readPassword(file, held, store, cliContext),
     });
-    if ('code' in wishes) return stop([wishes], cliContext);
+    if ('code' in options) return stop([options], cliContext);
     const server = await askServer(host, cliContext.signal);
-    const plan = planBackups(server, wishes);
+    const plan = planBackups(server, options);
     const before = await readSettings(host);
     const isLost = (engine: string | undefined): boolean =>
       engine !== undefined && !plan.engines.some(({ name }) => name === engine);
     if (isLost(before?.engine) || isLost(before?.secondEngine)) return stop([losesDatabase(destination)], cliContext);
     printDiagnostics(plan.warnings, cliContext);
-    cliContext.err(planText(host.name, plan, wishes));
+    cliContext.err(planText(host.name, plan, options));
     if (!(await isWanted('Begin?', flags, cliContext))) return;
     const origin = await untilFailure(() => findOrigin({ host, server }, [], cliContext.signal));
     if (typeof origin !== 'string') return stop(origin, cliContext);
@@ -48,7 +48,7 @@ export const runBackupStart = async (destination: string, flags: StartFlags, cli
     const faults = await actionContext(cliContext, 'auto').follow(startBackups(host, plan, cliContext.signal));
     if (faults.some(isFault))
       return stop(
-        faults.map((each) => withKey(each, wishes)),
+        faults.map((each) => withKey(each, options)),
         cliContext,
       );
     cliContext.err(`${store.name} has everything, and gets each change within 20 seconds${plan.hasDocker ? ', or some minutes for a database in Docker' : ''}.
@@ -126,7 +126,7 @@ const losesDatabase = (destination: string): Diagnostic =>
 const planText = (
   name: string,
   { engines, folders, bytes, hasDocker }: BackupsPlan,
-  { store, keepDays }: Wishes,
+  { store, keepDays }: BackupOptions,
 ): string =>
   `${name} sends to ${store.name}, which keeps every moment of ${keepDays} days:
   ${printableLine([...folders.map((each) => each.path), '/etc'].join(', '), 2000)} (${sizeText(bytes)})

@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import type { OffsiteState } from '../../src/contracts/offsite.ts';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import { hostOfLab } from '../../src/extras/lab/log-in.ts';
 import { offsiteProgram, offsiteState } from '../../src/subjects/offsite/node-files.ts';
-import type { OffsiteSeen } from '../../src/subjects/offsite/offsite-fact.ts';
 import { labForTests } from '../support/lab-for-tests.ts';
 import { makeRowsTable, missingIn, pagesForRows, writeRowsWhile } from '../support/numbered-rows.ts';
 import { adminOf, patiently } from './admin.ts';
@@ -44,7 +44,7 @@ describe.skipIf(impossible !== undefined)('a site with backups on its arbiter', 
     const beganS = Date.now() / 1000;
     await vi.waitFor(async () => {
       const seen = await Promise.all(nodes.map((node) => on(node, `cat ${offsiteState}`)));
-      const times = seen.map((text) => JSON.parse(text) as OffsiteSeen).map(({ log, files }) => [log?.at, files?.at]);
+      const times = seen.map((text) => JSON.parse(text) as OffsiteState).map(({ log, files }) => [log?.at, files?.at]);
       const newest = Math.max(...times.map(([log = 0, files = 0]) => Math.min(log, files)));
       expect(newest, `${seen}`).toBeGreaterThan(beganS);
     }, patiently(400_000));

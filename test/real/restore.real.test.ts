@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { secret } from '../../src/command/secret.ts';
+import type { OffsiteState } from '../../src/contracts/offsite.ts';
 import { realHostsImpossible } from '../../src/extras/lab/choose-engine.ts';
 import type { Lab } from '../../src/extras/lab/lab.ts';
 import { powerOff } from '../../src/extras/lab/power.ts';
 import { offsiteState } from '../../src/subjects/offsite/node-files.ts';
-import type { OffsiteSeen } from '../../src/subjects/offsite/offsite-fact.ts';
 import { readStore, type Store } from '../../src/subjects/offsite/store-address.ts';
 import { storeKey } from '../../src/subjects/offsite/store-key.ts';
 import { passwordFile } from '../../src/subjects/packaged/packaged-program.ts';
@@ -120,7 +120,9 @@ describe.skipIf(impossible !== undefined).each(isAll ? cases : cases.slice(0, 1)
       const beganS = Date.now() / 1000;
       await vi.waitFor(async () => {
         const seen = await Promise.all(names.map(({ name }) => on(name, `cat ${offsiteState}`)));
-        const times = seen.map((text) => JSON.parse(text) as OffsiteSeen).map(({ log, files }) => [log?.at, files?.at]);
+        const times = seen
+          .map((text) => JSON.parse(text) as OffsiteState)
+          .map(({ log, files }) => [log?.at, files?.at]);
         expect(Math.max(...times.map(([log = 0, files = 0]) => Math.min(log, files))), `${seen}`).toBeGreaterThan(
           beganS,
         );

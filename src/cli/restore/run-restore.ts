@@ -9,7 +9,7 @@ import { variablesFor } from '../../extras/restore/admin-folder.ts';
 import { bringBack, finishRestore } from '../../extras/restore/bring-back.ts';
 import { logIn } from '../../extras/restore/new-machines.ts';
 import type { LogIn } from '../../extras/restore/old-setup.ts';
-import { type Prepared, prepareRestore, type Wishes } from '../../extras/restore/prepare-restore.ts';
+import { type Prepared, prepareRestore, type RestoreOptions } from '../../extras/restore/prepare-restore.ts';
 import { type Access, removeProgram } from '../../extras/restore/restore-program.ts';
 import { bringServerBack, type PreparedServer } from '../../extras/restore/single-server.ts';
 import type { Watched } from '../../extras/restore/steps.ts';
@@ -24,11 +24,11 @@ import { printDiagnostics } from '../print-diagnostics.ts';
 import { runApply } from '../run-apply.ts';
 import { whatComesBack, whatComesBackOnServer, whatIsLeft, whatIsLeftOnServer } from './restore-text.ts';
 
-export interface RestoreFlags extends Pick<Wishes, 'to' | 'arbiter' | 'folder' | 'rehearse'> {
+export interface RestoreFlags extends Pick<RestoreOptions, 'to' | 'arbiter' | 'folder' | 'rehearse'> {
   readonly from: string;
   readonly passwordFile?: string;
-  readonly address?: Wishes['addresses'];
-  readonly gone?: Wishes['gone'];
+  readonly address?: RestoreOptions['addresses'];
+  readonly gone?: RestoreOptions['gone'];
   readonly yes?: true;
 }
 
@@ -46,9 +46,9 @@ export const runRestore = async (
   connections.defer(
     async () => void (await Promise.allSettled(opened.logins.map(({ host }) => host.run(removeProgram)))),
   );
-  const wishes = { ...flags, access, addresses: flags.address ?? new Map(), gone: flags.gone ?? [] };
+  const options = { ...flags, access, addresses: flags.address ?? new Map(), gone: flags.gone ?? [] };
   const prepared = await follow(
-    (watched) => prepareRestore(opened, wishes, { ...cliContext, ...watched, connections }),
+    (watched) => prepareRestore(opened, options, { ...cliContext, ...watched, connections }),
     cliContext,
   );
   if (!('found' in prepared)) return stop(prepared, cliContext);

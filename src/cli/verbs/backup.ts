@@ -1,6 +1,6 @@
 /** `relais backup`: backups of the database, and what comes back from them. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { StartFlags } from '../../subjects/offsite/single-server/wishes.ts';
+import type { StartFlags } from '../../subjects/offsite/single-server/options.ts';
 import { answerPrograms } from '../answer-programs.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ConfirmFlags } from '../confirm.ts';

@@ -1,3 +1,4 @@
+import { type Found, foundSchema } from '../../contracts/restore.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { StepFailed } from '../../progress/run-step.ts';
 import { inputsFolder } from '../../subjects/inputs.ts';
@@ -5,15 +6,7 @@ import { offsitePackages } from '../../subjects/offsite/node-files.ts';
 import { ownFilesOnNode } from '../../subjects/offsite/own-files.ts';
 import type { NewMachine } from './new-machines.ts';
 import { answersHere, stillWorks } from './old-machines.ts';
-import {
-  type Access,
-  type Found,
-  foundSchema,
-  installPackages,
-  lastLineOf,
-  order,
-  sendProgram,
-} from './restore-program.ts';
+import { type Access, installPackages, lastLineOf, order, sendProgram } from './restore-program.ts';
 import { runStep, type Watched } from './steps.ts';
 
 export const giveTools = ({ host, hasTools }: NewMachine, access: Access, watched: Watched): Promise<string> => {
@@ -38,7 +31,7 @@ export const findBackup = async (
     {
       ...watched,
       lines: 'hidden',
-      explain: (said) => unreadable(host.name, access, said),
+      explain: (output) => unreadable(host.name, access, output),
     },
   );
   try {
@@ -51,17 +44,17 @@ export const findBackup = async (
   }
 };
 
-const unreadable = (host: string, { store }: Access, said: string): Diagnostic => {
+const unreadable = (host: string, { store }: Access, output: string): Diagnostic => {
   const told = (message: string, remedy: string): Diagnostic => fault('restore/store', { host, message, remedy });
   const password = 'Name the file with the password of these backups: --password-file FILE';
-  if (said.includes('another password')) return told(`The backups in ${store.name} have another password.`, password);
-  if (said.includes('does not accept the key'))
+  if (output.includes('another password')) return told(`The backups in ${store.name} have another password.`, password);
+  if (output.includes('does not accept the key'))
     return told(
       `${store.host} does not accept the ssh key that follows from this password.`,
       `${password}. Check the ${store.kind === 'arbiter' ? 'name of the cluster' : 'user'} in ${store.name}, too.`,
     );
-  if (said.includes('has no backups')) return told(`${store.name} has no backups.`, 'Check the name of its folder.');
-  return told(`${host} can’t restore from ${store.name}: ${said}`, 'Correct that, and run the same command again.');
+  if (output.includes('has no backups')) return told(`${store.name} has no backups.`, 'Check the name of its folder.');
+  return told(`${host} can’t restore from ${store.name}: ${output}`, 'Correct that, and run the same command again.');
 };
 
 /** An old machine may be out of everybody's reach, and still serve and send. The new ones send once the apply has begun. */

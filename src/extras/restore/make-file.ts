@@ -5,6 +5,7 @@ import path from 'node:path';
 import type { ActionEnvironment } from '../../actions/action-context.ts';
 import { type ClusterConfig, addressesOf as servedAt } from '../../config/cluster-config.ts';
 import { readConfig } from '../../config/read-config.ts';
+import type { Found } from '../../contracts/restore.ts';
 import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
 import { rememberSource } from '../../diagnostic/source-texts.ts';
 import { visible } from '../../diagnostic/text-width.ts';
@@ -13,9 +14,9 @@ import { beginFolder, fileIn, findMissingFiles, stateOfFolder } from './admin-fo
 import { type NewFile, newFile } from './new-file.ts';
 import { addressesOf, type NewMachine } from './new-machines.ts';
 import { needsAddresses, needsArbiter, whyNotApart } from './rehearsal.ts';
-import type { Access, Found } from './restore-program.ts';
+import type { Access } from './restore-program.ts';
 
-export interface FileWishes {
+export interface FileOptions {
   readonly access: Access;
   /** See new-file.ts. */
   readonly addresses: ReadonlyMap<string, readonly string[]>;
@@ -40,12 +41,12 @@ export interface Filed {
 export const makeFile = async (
   machines: readonly NewMachine[],
   { file: oldText, about: { settings }, files: { site }, ownFiles }: Found,
-  wishes: FileWishes,
+  options: FileOptions,
   context: ActionEnvironment,
 ): Promise<Filed | readonly Diagnostic[]> => {
   const refuse = (code: string, message: string, remedy: string) => [fault(`restore/${code}`, { message, remedy })];
-  const suffix = wishes.rehearse ? '-rehearsal' : '';
-  const [named, mark] = [wishes.folder ?? `${settings.cluster}${suffix}`, `${site}${suffix}`];
+  const suffix = options.rehearse ? '-rehearsal' : '';
+  const [named, mark] = [options.folder ?? `${settings.cluster}${suffix}`, `${site}${suffix}`];
   const [folder, file] = [path.resolve(context.cwd, named), fileIn(named)];
   const state = stateOfFolder(folder, mark);
   if (state === 'taken')
@@ -60,15 +61,15 @@ export const makeFile = async (
     return existsSync(whole.replace(/^~/, homedir())) ? whole : undefined;
   };
   const rewritten = newFile(oldText, {
-    ...wishes,
+    ...options,
     machines,
     sender: settings.node,
     sharedByDefault: settings.hasSiteDefaults !== true,
-    store: wishes.access.store,
+    store: options.access.store,
     findHere,
   });
   const { services } = rewritten;
-  if ([...wishes.addresses.keys()].some((name) => (name === '' ? services.length !== 1 : !services.includes(name))))
+  if ([...options.addresses.keys()].some((name) => (name === '' ? services.length !== 1 : !services.includes(name))))
     return refuse(
       'which-service',
       `--address has to name one of the services: ${visible(services.join(', '))}.`,
@@ -78,14 +79,14 @@ export const makeFile = async (
   const text = isKept ? readFileSync(fileIn(folder), 'utf8') : rewritten.text;
   rememberSource(file, text);
   const { config, diagnostics } = readConfig(text, file, undefined, context.cwd);
-  const tooNear = wishes.rehearse ? whyNoRehearsal(config, diagnostics, rewritten, wishes) : [];
+  const tooNear = options.rehearse ? whyNoRehearsal(config, diagnostics, rewritten, options) : [];
   if (tooNear.length > 0) return tooNear;
   if (config === undefined) {
     await beginFolder(folder, mark, text);
     const remedy = 'Edit that file as the errors above say, and run the same command again.';
     return [...diagnostics.filter(isFault), ...refuse('file', `${file} does not fit the new machines yet.`, remedy)];
   }
-  const differs = whereDiffers(config, machines, wishes);
+  const differs = whereDiffers(config, machines, options);
   if (differs !== undefined)
     return refuse(
       'other-file',
@@ -105,7 +106,7 @@ const whyNoRehearsal = (
   config: ClusterConfig | undefined,
   diagnostics: readonly Diagnostic[],
   rewritten: NewFile,
-  { addresses }: FileWishes,
+  { addresses }: FileOptions,
 ): readonly Diagnostic[] => [
   ...(diagnostics.some(({ code }) => code === 'config/database-without-arbiter') ? [needsArbiter()] : []),
   ...(config === undefined ? needsAddresses(rewritten.services, addresses) : whyNotApart(config, rewritten)),
@@ -114,7 +115,7 @@ const whyNoRehearsal = (
 const whereDiffers = (
   config: ClusterConfig,
   machines: readonly NewMachine[],
-  wishes: FileWishes,
+  options: FileOptions,
 ): string | undefined => {
   const served = config.services.flatMap(servedAt).map(({ ip }) => ip);
   const isNode = (machine: NewMachine): boolean =>
@@ -124,12 +125,12 @@ const whereDiffers = (
     );
   return [
     ...machines.filter((machine) => !isNode(machine)).map(({ name }) => `the node ${name} with one of its addresses`),
-    ...[...wishes.addresses.values()]
+    ...[...options.addresses.values()]
       .flat()
       .filter((wished) => !served.some((ip) => sameIp(ip, wished.replace(/\/.*/, ''))))
       .map((wished) => `the address ${wished}`),
-    ...(wishes.arbiter === undefined || sameIp(wishes.arbiter, config.arbiter?.address ?? '')
+    ...(options.arbiter === undefined || sameIp(options.arbiter, config.arbiter?.address ?? '')
       ? []
-      : [`the arbiter ${wishes.arbiter}`]),
+      : [`the arbiter ${options.arbiter}`]),
   ][0];
 };

@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
 import { isFault } from '../../diagnostic/diagnostic.ts';
 import { arbiterStore, readStore, type Store } from '../../subjects/offsite/store-address.ts';
-import { newFile, type Wishes } from './new-file.ts';
+import { type NewFileOptions, newFile } from './new-file.ts';
 import { whyNotApart } from './rehearsal.ts';
 
-const machine = (name: string, ips: readonly string[], ssh = {}): Wishes['machines'][number] => ({
+const machine = (name: string, ips: readonly string[], ssh = {}): NewFileOptions['machines'][number] => ({
   ...{ name, ssh: { host: ips[0] ?? '', ...ssh } },
   links: ips.map((ip, at) => ({
     ...{ name: `eth${at}`, mac: '', enabled: true, carrier: true, loopback: false },
@@ -14,7 +14,7 @@ const machine = (name: string, ips: readonly string[], ssh = {}): Wishes['machin
   })),
 });
 
-const same: Wishes = {
+const same: NewFileOptions = {
   machines: [machine('one', ['192.0.2.11']), machine('two', ['192.0.2.12'])],
   ...{ sender: 'two', store: arbiterStore('192.0.2.13', 'shop'), addresses: new Map(), findHere: () => undefined },
 };
@@ -40,8 +40,8 @@ services:
 `;
 
 /** Every result has to be a valid file. */
-const rewritten = (text: string, wishes: Partial<Wishes> = {}) => {
-  const made = newFile(text, { ...same, ...wishes });
+const rewritten = (text: string, options: Partial<NewFileOptions> = {}) => {
+  const made = newFile(text, { ...same, ...options });
   const { config, diagnostics } = readConfig(made.text, '/admin/shop/relais.yaml');
   expect(diagnostics.filter(isFault), made.text).toEqual([]);
   return { ...made, config };
@@ -164,10 +164,10 @@ notify: [{ mail: admin@shop.test }]
 resources:
   other: { agent: ocf:heartbeat:IPaddr2, params: { ip: 192.0.2.25 } }
 `;
-  const wishes = { rehearse: true, machines: others };
+  const options = { rehearse: true, machines: others };
 
   it('has nothing that reaches the real site, its store or its people', () => {
-    const made = rewritten(real, { ...wishes, addresses: new Map([['', ['192.0.2.30/24']]]) });
+    const made = rewritten(real, { ...options, addresses: new Map([['', ['192.0.2.30/24']]]) });
     expect(made.text).not.toMatch(/192\.0\.2\.(11|12|13|20|25)|backups: (?!none)|admin@|invoices|queue|auto/);
     expect(made.text).toContain('tls: { issuer: own, redirect: no }');
     expect(made.notes[0]).toContain('leaves out: arbiter, backups, notify, resources, jobs, workers.');
@@ -179,7 +179,7 @@ resources:
     ['192.0.2.11', '192.0.2.33', /--address/],
     ['192.0.2.30', '192.0.2.13', /--arbiter/],
   ])('is refused with the address %s and the arbiter %s', (address, arbiter, remedy) => {
-    const made = rewritten(real, { ...wishes, arbiter, addresses: new Map([['', [`${address}/24`]]]) });
+    const made = rewritten(real, { ...options, arbiter, addresses: new Map([['', [`${address}/24`]]]) });
     expect(made.config && whyNotApart(made.config, made)).toMatchObject([{ remedy: expect.stringMatching(remedy) }]);
   });
 });

@@ -11,7 +11,7 @@ import { makeRehearsal } from './rehearsal-file.ts';
 
 type Machine = Pick<NewMachine, 'name' | 'ssh' | 'links'>;
 
-export interface Wishes {
+export interface NewFileOptions {
   readonly machines: readonly Machine[];
   /** The old node whose sites the backup has. */
   readonly sender: string;
@@ -46,28 +46,28 @@ export interface NewFile {
   readonly services: readonly string[];
 }
 
-export const newFile = (oldText: string, wishes: Wishes): NewFile => {
+export const newFile = (oldText: string, options: NewFileOptions): NewFile => {
   // With this schema every value is a text, and is printed as it was written.
   const file: Document = parseDocument(oldText, { schema: 'failsafe', logLevel: 'error' });
   expandAliases(file);
   const oldNodes = keysAt(file, ['nodes']).map((name) => oldNode(file, name));
   const services = keysAt(file, ['services']).filter((name) => file.hasIn(['services', name, 'address']));
   const oldAddresses = [...oldNodes.flatMap(({ addresses }) => addresses), ...servedIn(file), ...arbiterIn(file)];
-  const leftOut = wishes.rehearse ? makeRehearsal(file, wishes.arbiter) : [];
-  setServiceAddresses(file, services, wishes);
-  const placed = placeNodes(file, oldNodes, wishes.machines);
+  const leftOut = options.rehearse ? makeRehearsal(file, options.arbiter) : [];
+  setServiceAddresses(file, services, options);
+  const placed = placeNodes(file, oldNodes, options.machines);
   const notes = [
     ...setNodes(file, placed),
-    ...setRoots(file, wishes.sender),
+    ...setRoots(file, options.sender),
     ...removeFencing(file),
-    ...(wishes.rehearse ? leftOut : setArbiterAndStore(file, wishes)),
+    ...(options.rehearse ? leftOut : setArbiterAndStore(file, options)),
   ];
   renameNodes(file, new Map(placed.map(({ old, machine }) => [old.name, machine.name])));
   keepPathsInside(file);
   notes.push(
-    ...(wishes.sharedByDefault ? keepSharing(file) : []),
+    ...(options.sharedByDefault ? keepSharing(file) : []),
     ...acceptSplitBrain(file),
-    ...(wishes.rehearse ? [] : pauseJobs(file)),
+    ...(options.rehearse ? [] : pauseJobs(file)),
   );
   const moved = placed.flatMap(
     ({
@@ -192,7 +192,7 @@ const servedIn = (file: Document): readonly string[] =>
 const setServiceAddresses = (
   file: Document,
   services: readonly string[],
-  { addresses, machines, rehearse }: Wishes,
+  { addresses, machines, rehearse }: NewFileOptions,
 ): void => {
   for (const name of services) {
     const [first, ...more] = addresses.get(name) ?? addresses.get('') ?? [];
@@ -243,7 +243,10 @@ const removeFencing = (file: Document): readonly string[] => {
 // ---- Arbiter and store ----
 const arbiterIn = (file: Document): readonly string[] => textsLike(file, ['arbiter'], ['arbiter', 'address']);
 
-const setArbiterAndStore = (file: Document, { store, arbiter: wished, findHere }: Wishes): readonly string[] => {
+const setArbiterAndStore = (
+  file: Document,
+  { store, arbiter: wished, findHere }: NewFileOptions,
+): readonly string[] => {
   const [old] = arbiterIn(file);
   const isOnArbiter = store.kind === 'arbiter';
   const arbiter = wished ?? (isOnArbiter && parseIp(store.host) !== undefined ? store.host : old);

@@ -3,14 +3,17 @@ import type { ActionEnvironment } from '../../actions/action-context.ts';
 import { loginTo } from '../../actions/open-hosts.ts';
 import { script } from '../../command/command.ts';
 import type { SshConfig } from '../../config/cluster-config.ts';
+import { progressSchema } from '../../contracts/restore.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { type Link, links } from '../../facts/network.ts';
 import type { Host } from '../../hosts/host.ts';
 import { hostDiagnostic } from '../../hosts/host-diagnostic.ts';
 import { openHosts } from '../../hosts/open-hosts.ts';
-import { restoreHome, stateSchema } from './restore-program.ts';
+import { restoreHome } from './restore-program.ts';
 import { runStep, together, type Watched } from './steps.ts';
+
+const stateSchema = progressSchema.pick({ run: true, machines: true, done: true });
 
 export interface NewMachine {
   readonly host: Host;

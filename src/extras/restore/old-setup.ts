@@ -1,6 +1,6 @@
 /** Brings back what people had set up on the old machine beyond relais.yaml: packages, settings, jobs and the firewall. */
-import * as z from 'zod';
 import { type Command, script } from '../../command/command.ts';
+import { jobsSchema } from '../../contracts/restore.ts';
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
 import { ofNode, usualPackages } from '../../facts/setup/of-machine.ts';
 import { expressionOf, firstOf, isNamedIn, readSetup, setupDetails } from '../../facts/setup/setup.ts';
@@ -14,7 +14,7 @@ import type { NewMachine } from './new-machines.ts';
 import { bringPackages, leftWithOldMachine } from './old-packages.ts';
 import type { Prepared } from './prepare-restore.ts';
 import { isRehearsal } from './rehearsal.ts';
-import { lastLineOf, order, restoreHome, unitsOrder } from './restore-program.ts';
+import { lastLineOf, ofRelais, order, restoreHome } from './restore-program.ts';
 import { runStep, type Watched } from './steps.ts';
 
 /** Opens a new connection. @throws HostError */
@@ -64,8 +64,6 @@ const newAddresses = ({ rewritten, found, config }: Prepared): Readonly<Record<s
   ...rewritten.moved,
 });
 
-const jobsSchema = z.object({ hasConditions: z.boolean(), units: z.array(z.string()) });
-
 interface Target {
   readonly machine: NewMachine;
   /** It gets the jobs that would otherwise run twice. */
@@ -80,7 +78,7 @@ export const bringJobsAndFirewall = async (
   watched: Watched,
 ): Promise<readonly Diagnostic[]> => {
   const { host, name } = machine;
-  const asked = unitsOrder('jobs', { ofMachine: ownPaths(prepared), addresses: newAddresses(prepared), isFirst });
+  const asked = order('jobs', { ofRelais, ofMachine: ownPaths(prepared), addresses: newAddresses(prepared), isFirst });
   const { hasConditions, units } = jobsSchema.parse(
     lastLineOf(await runStep(host, 'restore cron jobs', [asked], watched)),
   );

@@ -1,6 +1,7 @@
 import type { ActionEnvironment } from '../../actions/action-context.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { arbiterHost, addressesOf as servedAt } from '../../config/cluster-config.ts';
+import { type Found, type Inspected, inspectedSchema } from '../../contracts/restore.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -10,24 +11,16 @@ import { sameIp, sameNetwork } from '../../net/ip.ts';
 import { StepFailed } from '../../progress/run-step.ts';
 import { sizeText } from '../twin/describe-server.ts';
 import { findBackup, giveTools, refuseNewSnapshots } from './find-backup.ts';
-import { type Filed, type FileWishes, makeFile } from './make-file.ts';
+import { type Filed, type FileOptions, makeFile } from './make-file.ts';
 import type { NewFile } from './new-file.ts';
 import { addressesOf, lookAtMachines, type NewMachine, type Opened, whyNotNew } from './new-machines.ts';
-import { answersHere, askArbiter, placesToAsk, stillAnswers, stillWorks } from './old-machines.ts';
+import { answersHere, askArbiter, type Place, placesToAsk, stillAnswers, stillWorks } from './old-machines.ts';
 import { rehearsalPrefix, whyOtherRun } from './rehearsal.ts';
-import {
-  type Access,
-  type Found,
-  type Inspected,
-  inspectedSchema,
-  lastLineOf,
-  order,
-  sizeOfDatabases,
-} from './restore-program.ts';
+import { type Access, lastLineOf, order, sizeOfDatabases } from './restore-program.ts';
 import { isSingleServer, type PreparedServer } from './single-server.ts';
 import { runStep, together, type Watched } from './steps.ts';
 
-export interface Wishes extends FileWishes {
+export interface RestoreOptions extends FileOptions {
   /** As the admin typed it. */
   readonly to?: string | undefined;
   /** Old addresses at which other machines answer now. */
@@ -49,34 +42,34 @@ type Context = ActionEnvironment & Watched & { readonly connections: AsyncDispos
 /** @returns why nothing can be restored, if so. @throws StepFailed */
 export const prepareRestore = async (
   opened: Opened,
-  wishes: Wishes,
+  options: RestoreOptions,
   context: Context,
 ): Promise<Prepared | PreparedServer | readonly Diagnostic[]> => {
   const [first, ...others] = await lookAtMachines(opened, context);
   if (first === undefined) throw new Error('A restore needs a machine.');
   const machines = [first, ...others] as const;
-  const notNew = [...whyNotNew(machines), ...whyOtherRun(machines, wishes.rehearse === true)];
+  const notNew = [...whyNotNew(machines), ...whyOtherRun(machines, options.rehearse === true)];
   if (notNew.length > 0) return notNew;
-  await together(machines.map((machine) => giveTools(machine, wishes.access, context)));
-  const found = await findBackup(machines, wishes, context);
+  await together(machines.map((machine) => giveTools(machine, options.access, context)));
+  const found = await findBackup(machines, options, context);
   const unfit = whyUnfit(machines, found);
   if (unfit.length > 0) return unfit;
   const now = new Date().toISOString().replaceAll(':', '-').slice(0, 19);
-  const run = first.begun?.run ?? `${wishes.rehearse ? rehearsalPrefix : ''}${now}`;
+  const run = first.begun?.run ?? `${options.rehearse ? rehearsalPrefix : ''}${now}`;
   if (isSingleServer(found))
-    return await prepareServer({ access: wishes.access, machine: first, found, run }, wishes, context);
-  const filed = await makeFile(machines, found, wishes, context);
+    return await prepareServer({ access: options.access, machine: first, found, run }, options, context);
+  const filed = await makeFile(machines, found, options, context);
   if (!('config' in filed)) return filed;
   const { config, rewritten } = filed;
-  const inTheWay = await whatIsInTheWay(machines, found, rewritten.oldNodes, wishes, context);
+  const inTheWay = await whatIsInTheWay(machines, found, rewritten.oldNodes, options, context);
   const faults = inTheWay.length > 0 || first.begun !== undefined ? inTheWay : whyNotServed(config, machines);
   if (faults.length > 0) return faults;
   const arbiter = await openArbiter(config, machines, context);
-  if (!wishes.rehearse) await refuseNewSnapshots(first, found, context);
-  return { ...filed, access: wishes.access, machines, found, arbiter, run };
+  if (!options.rehearse) await refuseNewSnapshots(first, found, context);
+  return { ...filed, access: options.access, machines, found, arbiter, run };
 };
 
-const prepareServer = async (prepared: PreparedServer, wishes: Wishes, watched: Watched) => {
+const prepareServer = async (prepared: PreparedServer, options: RestoreOptions, watched: Watched) => {
   const { machine, found } = prepared;
   const { settings, ownAddresses: addresses } = found.about;
   // Packages put files into the other folders.
@@ -88,12 +81,12 @@ const prepareServer = async (prepared: PreparedServer, wishes: Wishes, watched: 
     [machine],
     asked,
     [{ name: settings.node, addresses, sshPort: 22 }],
-    wishes,
+    options,
     watched,
   );
   if (faults.length > 0) return faults;
   // A run that was cut off at its end sends backups itself.
-  if (machine.begun === undefined && !wishes.rehearse) await refuseNewSnapshots(machine, found, watched);
+  if (machine.begun === undefined && !options.rehearse) await refuseNewSnapshots(machine, found, watched);
   return prepared;
 };
 
@@ -102,7 +95,7 @@ const whatIsInTheWay = async (
   machines: readonly NewMachine[],
   found: Found,
   oldNodes: NewFile['oldNodes'],
-  { gone, rehearse }: Wishes,
+  { gone, rehearse }: RestoreOptions,
   watched: Watched,
 ): Promise<readonly Diagnostic[]> => {
   const places = rehearse ? [] : placesToAsk(oldNodes, found.about.settings.addresses, machines, gone);
@@ -147,7 +140,7 @@ const whyUnfit = (machines: readonly NewMachine[], { about }: Found): readonly D
 
 type Seen = Inspected & Pick<NewMachine, 'name' | 'begun'>;
 
-const inspect = async (machine: NewMachine, found: Found, old: readonly unknown[], watched: Watched): Promise<Seen> => {
+const inspect = async (machine: NewMachine, found: Found, old: readonly Place[], watched: Watched): Promise<Seen> => {
   const { folders, engine, secondEngine } = found.about.settings;
   const places = ['/var/lib/mysql', '/var/lib/postgresql'];
   const asked = order('inspect', { folders, engine, secondEngine, old, places });

@@ -1,7 +1,7 @@
 /** `relais restore` for the backups of a single server: the new machine becomes a plain server again, and continues them. */
 
-import * as z from 'zod';
 import { command } from '../../command/command.ts';
+import { type Found, startedSchema } from '../../contracts/restore.ts';
 import { type Diagnostic, fault, isFault, warning } from '../../diagnostic/diagnostic.ts';
 import { ofMachine } from '../../facts/setup/of-machine.ts';
 import { printableLine } from '../../hosts/printable.ts';
@@ -14,7 +14,7 @@ import { askServer } from '../twin/look-at-server.ts';
 import { addressesOf, type NewMachine } from './new-machines.ts';
 import { bringPackages, leftWithOldMachine } from './old-packages.ts';
 import { blockOutgoing, isRehearsal, stopCron } from './rehearsal.ts';
-import { type Access, endRestore, type Found, lastLineOf, order, unitsOrder } from './restore-program.ts';
+import { type Access, endRestore, lastLineOf, ofRelais, order } from './restore-program.ts';
 import { runStep, type Watched } from './steps.ts';
 
 export interface PreparedServer {
@@ -30,12 +30,6 @@ export const isSingleServer = ({ file, about }: Found): boolean =>
 
 /** The new machine keeps its own firewall. */
 const ofFirewall = /^(ufw|firewalld|.*-persistent)$/;
-
-const startedSchema = z.object({
-  failed: z.array(z.string()),
-  leftOut: z.array(z.string()),
-  paused: z.array(z.string()),
-});
 
 /** @returns what did not come back. @throws StepFailed */
 export const bringServerBack = async (
@@ -69,8 +63,8 @@ export const bringServerBack = async (
   await step('restore the files', order('files', { isFirst: true }));
   const hasDocker = about.settings.folders.some(({ path }) => path === dockerFolders[0]?.path);
   if (hasDocker) await step("restore Docker's images, databases and containers", restoreDocker('restore'));
-  await step('restore cron jobs', unitsOrder('jobs', { ofMachine: ofMachine.source, addresses, isFirst: true }));
-  const started = await step('start the programs', unitsOrder('start', { pausesJobs: true }));
+  await step('restore cron jobs', order('jobs', { ofRelais, ofMachine: ofMachine.source, addresses, isFirst: true }));
+  const started = await step('start the programs', order('start', { ofRelais, pausesJobs: true }));
   const { failed, leftOut, paused } = startedSchema.parse(lastLineOf(started));
   if (!rehearses && !paused.includes('cron.service'))
     await step('allow cron again', command('systemctl', 'unmask', 'cron.service'));

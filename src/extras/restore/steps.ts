@@ -16,7 +16,7 @@ interface StepOptions {
   /** `hidden`: it prints secrets. */
   readonly lines?: 'shown' | 'hidden';
   /** Makes a better fault from what the command printed. */
-  readonly explain?: (said: string) => Diagnostic | undefined;
+  readonly explain?: (output: string) => Diagnostic | undefined;
 }
 
 /** @returns what the last command printed. @throws StepFailed */

@@ -10,8 +10,8 @@ const warningsWith = (databases: string): readonly string[] => {
     ...{ exitCode: 0, stderr: '', elapsedMs: 1 },
     stdout: name === 'databases' ? databases : '',
   }));
-  const wishes = { store: arbiterStore('192.0.2.13', 'shop'), password: secret('x'), keepDays: 14, also: [] };
-  return planBackups(valuesOf(serverLooks, answers), wishes).warnings.map(({ message }) => message);
+  const options = { store: arbiterStore('192.0.2.13', 'shop'), password: secret('x'), keepDays: 14, also: [] };
+  return planBackups(valuesOf(serverLooks, answers), options).warnings.map(({ message }) => message);
 };
 
 it('says that a database is left out if it does not answer or is empty, and not if it is backed up', () => {

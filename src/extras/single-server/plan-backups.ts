@@ -1,11 +1,11 @@
 /** Decides what a single server sends to the store, and which files it needs for that. */
 
+import type { SentFolder } from '../../contracts/offsite.ts';
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { engines, enginesNamed, type UsedEngine } from '../../subjects/database-engines.ts';
 import { dockerFolders, projectFolders, saveDocker } from '../../subjects/docker.ts';
-import type { SentFolder } from '../../subjects/offsite/node-files.ts';
-import { type Sender, senderOf, type Wishes } from '../../subjects/offsite/single-server/sender.ts';
+import { type BackupOptions, type Sender, senderOf } from '../../subjects/offsite/single-server/sender.ts';
 import { movedFolders } from '../twin/moved-folders.ts';
 import type { RunningServer } from '../twin/server.ts';
 import { databasesOf } from '../twin/twin-file.ts';
@@ -23,7 +23,7 @@ export interface BackupsPlan extends Sender {
 /** Sites and programs that come later are in these, too. */
 const usualFolders = ['/opt', '/srv', '/usr/local', '/var/lib/php/sessions', '/var/www'];
 
-export const planBackups = (server: RunningServer, wishes: Wishes): BackupsPlan => {
+export const planBackups = (server: RunningServer, options: BackupOptions): BackupsPlan => {
   const servers = databasesOf(server);
   const used = enginesNamed(servers.map(({ engine }) => engine));
   const { synced, copied } = movedFolders(server);
@@ -34,14 +34,14 @@ export const planBackups = (server: RunningServer, wishes: Wishes): BackupsPlan 
   const outermost = all.filter((path) => !all.some((other) => path.startsWith(`${other}/`)));
   const folders = [
     ...outermost.map((path): SentFolder => ({ path, kind: 'if there' })),
-    ...wishes.also.filter((path) => !outermost.includes(path)).map((path): SentFolder => ({ path, kind: 'also' })),
+    ...options.also.filter((path) => !outermost.includes(path)).map((path): SentFolder => ({ path, kind: 'also' })),
     ...(inDocker.length === 0 ? [] : dockerFolders),
   ];
-  const { packages, files } = senderOf(server.machine.name, wishes, folders, used);
+  const { packages, files } = senderOf(server.machine.name, options, folders, used);
   return {
     ...{ engines: used, folders, bytes: found.reduce((sum, { bytes }) => sum + bytes, 0) },
     packages: inDocker.length === 0 ? packages : [...packages, 'rsync'],
-    files: inDocker.length === 0 ? files : [saveDocker, ...files],
+    files: inDocker.length === 0 ? files : [saveDocker(), ...files],
     hasDocker: inDocker.length > 0,
     warnings: [
       ...server.databases.filter((each) => !servers.includes(each)).flatMap(leftOut),

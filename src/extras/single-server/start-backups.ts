@@ -1,5 +1,6 @@
 /** Lets a server that is in no cluster send backups to a store. */
 
+import { installPackage } from '../../command/node-package.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
 import { type Progress, type Report, stream } from '../../progress/progress.ts';
@@ -27,6 +28,7 @@ export const runStart = (
     const origin = { file: '', line: 1, column: 1 };
     for (const install of installPackages(host.name, packages, origin))
       await run(`install ${packages.join(', ')}`, install);
+    await run('install the modules of relais', installPackage());
     await step('write the programs that make and send backups', async () => {
       for (const { path, content, mode } of files)
         if (typeof content === 'string' || content.kind === 'secret')

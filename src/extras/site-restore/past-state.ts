@@ -1,24 +1,12 @@
 /** Gets the files and the version of a moment ready next to the live ones, or refuses that moment. */
 import * as z from 'zod';
 import { fileWord, quote } from '../../command/quote.ts';
+import { comparedSchema as answerOfCompare, aroundSchema, describedSchema } from '../../contracts/site-restore.ts';
 import { migrationsSchema, type RestoreRecord, restoreCommand, sitesOf } from '../../subjects/one-site.ts';
 import { call, callAll, keptFolder, refusal, type SiteNodes, type Stopped } from './site-nodes.ts';
 
-const moment = z.object({ at: z.int(), time: z.string() });
-const snapshot = moment.extend({ id: z.string().regex(/^\w+$/) }).nullable();
-const foundSchema = moment.extend({ before: snapshot, after: snapshot });
-
-const described = z.object({
-  ...{ version: z.string().regex(/^(\w[\w.]*)?$/), user: z.string() },
-  migrations: migrationsSchema.nullable(),
-});
-
-const comparedSchema = z.object({
-  ...{ past: described, present: described },
-  /** The folder with the files of that version. */
-  code: z.string(),
-  files: z.array(z.object({ change: z.string(), count: z.int(), first: z.array(z.string()) })),
-});
+const described = describedSchema.extend({ migrations: migrationsSchema.nullable() });
+const comparedSchema = answerOfCompare.extend({ past: described, present: described });
 
 type Compared = z.output<typeof comparedSchema>;
 
@@ -65,7 +53,7 @@ const openKept = async (nodes: SiteNodes, target: RestoreRecord['target']): Prom
 
 /** Between two snapshots, the files are known only if both have the same. */
 const fetchStored = async (nodes: SiteNodes, when: string, copy: string): Promise<PastState> => {
-  const found = foundSchema.parse(await call(nodes, nodes.active, 'find', when));
+  const found = aroundSchema.parse(await call(nodes, nodes.active, 'find', when));
   const { at, time, before, after } = found;
   if (before === null) throw notInStore(nodes, found);
   await callAll(nodes, 'fetch', copy, before.id);
@@ -78,9 +66,9 @@ const fetchStored = async (nodes: SiteNodes, when: string, copy: string): Promis
   return { ...compared, target: { at }, time };
 };
 
-const notInStore = (nodes: SiteNodes, { at, time, before, after }: z.output<typeof foundSchema>): Stopped => {
+const notInStore = (nodes: SiteNodes, { at, time, before, after }: z.output<typeof aroundSchema>): Stopped => {
   const { parts, database, config } = nodes;
-  const restore = (one: z.output<typeof moment>): string =>
+  const restore = (one: { readonly time: string }): string =>
     `  ${restoreCommand(parts.name, config)} --to ${quote(one.time)}`;
   const changed = `they changed ${after ? 'between the snapshots around that time' : 'after the last snapshot'}`;
   const why = before ? changed : 'its snapshots begin later';

@@ -28,7 +28,7 @@ import { chooseWork, type Wish } from './choose-work.ts';
 import { applyFront, isClosed, refuseOtherChanges } from './maintenance-page.ts';
 import { type PastState, preparePast } from './past-state.ts';
 import { keepPresent, replaceParts } from './replace-parts.ts';
-import { callAll, findActive, homeOf, refusal, runOn, type SiteNodes, Stopped, sendProgram } from './site-nodes.ts';
+import { callAll, findActive, homeOf, refusal, runOn, type SiteNodes, Stopped } from './site-nodes.ts';
 
 export type Proposal =
   | { readonly kind: 'replace'; readonly state: PastState; readonly trial: Trial | undefined }
@@ -73,7 +73,6 @@ export const restoreSite = async (
   try {
     outcome.record = (await readRestores(hosts)).get(site.parts.name);
     const active = wish === 'abandon' ? first : await findActive(site, hosts);
-    await Promise.all(hosts.map(sendProgram));
     const isFinished = await carryOut({ ...site, ...steering, config, context, hosts, active, outcome }, wish);
     return { ...outcome, isFinished };
   } catch (error) {

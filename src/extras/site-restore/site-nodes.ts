@@ -1,10 +1,10 @@
-/** The nodes during the restore of a site, and the calls of node/relais_site there. */
-import * as z from 'zod';
+/** The nodes during the restore of a site, and the calls of src/node/relais/offsite/site_restore there. */
 import type { ActionContext } from '../../actions/action-context.ts';
 import { lastSentence } from '../../actions/offsite.ts';
 import { type Command, command, withStdin, withTimeout } from '../../command/command.ts';
-import { pythonPackage } from '../../command/python-package.ts';
+import { sentProgram } from '../../command/node-package.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { answerSchema } from '../../contracts/site-restore.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -44,14 +44,6 @@ export const findActive = async ({ parts }: OneSite, hosts: readonly Host[]): Pr
   throw refusal('site-restore/no-active-node', message, 'See what is wrong: relais status');
 };
 
-const modules = pythonPackage(import.meta.url, './node/relais_site');
-const modulesFolder = '/run/relais-site-restore';
-
-export const sendProgram = async (host: Host): Promise<void> => {
-  for (const [name, text] of Object.entries(modules))
-    await host.write(`${modulesFolder}/${name}`, text, { mode: 0o600, owner: 'root:root' });
-};
-
 /** Returns its output. A first Ctrl-C ends it. */
 export const runOn = async ({ context: { signal } }: SiteNodes, host: Host, work: Command): Promise<string> => {
   const answer = await host.run(withTimeout(work, 12 * 3_600_000), { signal });
@@ -59,11 +51,10 @@ export const runOn = async ({ context: { signal } }: SiteNodes, host: Host, work
   throw refusal('site-restore/failed', `${host.name}: ${lastSentence(answer)}`, 'Correct that first.');
 };
 
-const answerSchema = z.object({ result: z.unknown().optional(), refused: z.array(z.string()).optional() });
-
+/** The modules come with the command, so a restore continues whichever version of relais the nodes have. */
 export const call = async (nodes: SiteNodes, host: Host, ...words: readonly string[]): Promise<unknown> => {
   const parts = host === nodes.active ? nodes.parts : { ...nodes.parts, folders: [] };
-  const program = command('env', '-C', modulesFolder, 'python3', '-BEsm', 'relais_site', ...words);
+  const program = command(...sentProgram('offsite.site_restore.main'), ...words);
   const output = await runOn(nodes, host, withStdin(program, JSON.stringify(parts)));
   const { result, refused } = answerSchema.parse(JSON.parse(output));
   if (refused === undefined) return result;

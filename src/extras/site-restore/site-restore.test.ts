@@ -81,7 +81,7 @@ it.each([
 
 it.skipIf(!hasPython)('gives a folder the files of a copy, leaves excepted ones, and follows no link', () => {
   const mirror = `import sys
-from relais_site.mirror import Mirror
+from relais.offsite.site_restore.mirror import Mirror
 mirror = Mirror(lambda path: path.endswith("/cache"), writes=sys.argv[1] == "put")
 mirror.follow("copy", "live")
 print(*(",".join(sorted(paths)) for paths in mirror.changes.values()))`;
@@ -89,7 +89,7 @@ print(*(",".join(sorted(paths)) for paths in mirror.changes.values()))`;
 echo old | tee copy/edited copy/sub/a copy/same >live/same; echo new | tee live/edited live/cache live/new/b >outside/a
 touch -r copy/edited live/edited; ln -s ../outside live/sub
 for verb in compare put; do python3 -Bc "$0" $verb; done; diff -r copy live || cat outside/a`;
-  const env = { ...process.env, PYTHONPATH: `${import.meta.dirname}/node` };
+  const env = { ...process.env, PYTHONPATH: `${import.meta.dirname}/../../node` };
   const changes = 'live/sub/a live/edited live/new/b,live/sub\n';
   expect(spawnSync('sh', ['-ec', script, mirror], { env, encoding: 'utf8' })).toMatchObject({
     stdout: `${changes}${changes}Only in live: cache\nnew\n`,

@@ -1,10 +1,12 @@
 /** The first apply with a store ends with a backup that was restored once. */
+
+import { restoreTestSchema } from '../../contracts/offsite.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { AppliedCluster, Trial } from '../subject.ts';
 import { testNow } from './offsite-commands.ts';
-import { offsiteSeen, testSchema } from './offsite-fact.ts';
+import { offsiteSeen } from './offsite-fact.ts';
 import { resultText } from './offsite-status.ts';
 
 /** A new store begins with an empty state. An apply that was interrupted leaves the test to the next one. */
@@ -27,7 +29,7 @@ export const firstBackup = async (applied: AppliedCluster): Promise<Trial | unde
 
 const test = async (host: Host, { config: { backups }, signal }: AppliedCluster): Promise<string | Diagnostic> => {
   const { exitCode, stdout, stderr } = await host.run(testNow, { signal });
-  const result = exitCode === 0 ? testSchema.parse(JSON.parse(stdout)) : undefined;
+  const result = exitCode === 0 ? restoreTestSchema.parse(JSON.parse(stdout)) : undefined;
   if (result !== undefined && result.why === undefined && !result.missing)
     return `The first backup is in ${backups?.store.name}, and was restored as a test: ${resultText(result)}.`;
   const why =

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import type { OffsiteState } from '../../contracts/offsite.ts';
 import { judgeOffsite, type Seen, statusOf } from './judge-offsite.ts';
-import type { OffsiteSeen } from './offsite-fact.ts';
 import { offsiteRows } from './offsite-status.ts';
 
 /** A Monday. */
@@ -9,7 +9,7 @@ const ago = (seconds: number) => ({ at: nowS - seconds });
 const test = { ...ago(86_400), seconds: 190, rows: 1200, missing: 0, files: 300 };
 const trouble = (seconds: number, why: string) => ({ since: nowS - seconds, why });
 
-const seen = (two: Partial<OffsiteSeen>, one: Partial<OffsiteSeen> = {}): Seen => ({
+const seen = (two: Partial<OffsiteState>, one: Partial<OffsiteState> = {}): Seen => ({
   ...{ store: 'arbiter://192.0.2.13/shop', engines: [{ name: 'mariadb' }], nowS },
   nodes: [
     { host: 'one', beganAt: nowS - 864_000, role: 'waits', troubles: {}, ...one },

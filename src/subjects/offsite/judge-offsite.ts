@@ -1,5 +1,6 @@
 /** From what the nodes answered to what `relais status` shows and reports of backups off the site. */
 
+import type { OffsiteState } from '../../contracts/offsite.ts';
 import { type Diagnostic, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
@@ -7,14 +8,13 @@ import type { Observed } from '../../work/status/observed.ts';
 import type { UsedEngine } from '../database/engine.ts';
 import { enginesOf } from '../database-engines.ts';
 import { offsiteUnit } from './node-files.ts';
-import type { OffsiteSeen } from './offsite-fact.ts';
 import { briefAge, type OffsiteStatus } from './offsite-status.ts';
 
 export interface Seen {
   readonly store: string;
   /** The databases whose log is sent. */
   readonly engines: readonly Pick<UsedEngine, 'name' | 'suffix'>[];
-  readonly nodes: readonly (OffsiteSeen & { readonly host: string })[];
+  readonly nodes: readonly (OffsiteState & { readonly host: string })[];
   readonly nowS: number;
 }
 
@@ -47,7 +47,7 @@ const clockSlackS = 300;
 export const statusOf = ({ store, engines, nodes, nowS }: Seen): OffsiteStatus => {
   const dated = (at: number) => ({ at: new Date(at * 1000).toISOString(), ageSeconds: Math.round(nowS - at) });
   // A node that sent while its clock was ahead must not hide that nothing is sent now.
-  const newest = <T extends { readonly at: number }>(pick: (node: OffsiteSeen) => T | undefined) =>
+  const newest = <T extends { readonly at: number }>(pick: (node: OffsiteState) => T | undefined) =>
     nodes
       .flatMap((node) => [pick(node) ?? []].flat().map((found) => ({ ...(found as T), node: node.host })))
       .filter(({ at }) => at <= nowS + clockSlackS)

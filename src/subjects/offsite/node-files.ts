@@ -1,13 +1,13 @@
 /** The files with which one machine sends backups to the store, whether it is a node or a single server. */
-import { programText } from '../../command/program-text.ts';
-import { pythonPackage } from '../../command/python-package.ts';
+import { entryPoint, programsFolder } from '../../command/node-package.ts';
 import { type Secret, secret } from '../../command/secret.ts';
 import type { OffsiteConfig } from '../../config/cluster-config.ts';
+import type { OffsiteSettings } from '../../contracts/offsite.ts';
 import type { FileElement } from '../../plan/element.ts';
 import { copyDatabaseText } from '../sqlite/databases.ts';
 import { storeKey } from './store-key.ts';
 
-export const offsiteProgram = '/usr/local/lib/relais/offsite';
+export const offsiteProgram = `${programsFolder}/offsite`;
 export const offsiteFolder = '/etc/relais/offsite';
 export const passwordOnNode = `${offsiteFolder}/password`;
 export const s3KeysOnNode = `${offsiteFolder}/s3.json`;
@@ -18,56 +18,6 @@ export const offsiteState = '/var/lib/relais-offsite/state.json';
 export const offsiteUnit = 'relais-offsite.service';
 export const testUnit = 'relais-offsite-test.service';
 export const walUnit = 'relais-offsite-wal.service';
-
-/** The last part has the commands, which use all others. */
-export const offsiteText = [
-  programText(import.meta.url, './node/head.py'),
-  programText(import.meta.url, './node/repository.py'),
-  programText(import.meta.url, './node/files.py'),
-  programText(import.meta.url, './node/chain.py'),
-  programText(import.meta.url, './node/binlog.py'),
-  programText(import.meta.url, './node/mariadb.py'),
-  programText(import.meta.url, './node/wal.py'),
-  programText(import.meta.url, './node/postgresql.py'),
-  programText(import.meta.url, './node/moment.py'),
-  programText(import.meta.url, './node/clean.py'),
-  programText(import.meta.url, './node/sender.py'),
-].join('\n\n');
-
-const modules = pythonPackage(import.meta.url, './node/relais_offsite');
-
-/** Only a node of a cluster needs them. */
-export const offsiteModules: readonly NodeFile[] = Object.entries(modules).map(([name, content]) => {
-  return { path: `/usr/local/lib/relais/${name}`, content, mode: 0o644 };
-});
-
-export interface SentFolder {
-  readonly path: string;
-  /** `copied`: Syncthing's marker has to be in it. `also`: it has to be there. `if there`: it may be missing. */
-  readonly kind: 'copied' | 'also' | 'if there';
-  readonly except?: readonly string[] | undefined;
-  /** A program that runs before each look at the files. */
-  readonly filledBy?: string | undefined;
-}
-
-/** settings.json on a machine. Each snapshot of the files has it, so it is a stored format. */
-export interface OffsiteSettings {
-  readonly cluster: string;
-  readonly node: string;
-  /** In the order of the file. */
-  readonly nodes: readonly string[];
-  /** The addresses of the services. */
-  readonly addresses: readonly string[];
-  readonly servicesWithFiles: readonly string[];
-  readonly folders: readonly SentFolder[];
-  readonly keepDays: number;
-  /** Sites have their own account and Valkey unless relais.yaml says otherwise. Absent in backups from before that. */
-  readonly hasSiteDefaults?: true;
-  readonly engine?: string | undefined;
-  readonly secondEngine?: string | undefined;
-  /** Where the nightly backups of the database are. */
-  readonly backupsFolder?: string | undefined;
-}
 
 export type NodeFile = Pick<FileElement, 'path' | 'content' | 'mode'>;
 
@@ -81,7 +31,7 @@ const asJson = (value: object): string => `${JSON.stringify(value, undefined, 2)
 /** A secret that is unknown here stays as the machine has it. */
 const asItIs = { kind: 'digest', sha256: '' } as const;
 
-/** All that a machine needs to read the store. */
+/** The address, the password and the keys of the store. */
 export const accessFiles = ({ store, password, s3 }: Pick<OffsiteConfig, 'store' | 'password' | 's3'>): NodeFile[] => {
   const isKnown = password.kind === 'secret';
   const hidden = (path: string, content: Secret | false): NodeFile => ({
@@ -90,7 +40,6 @@ export const accessFiles = ({ store, password, s3 }: Pick<OffsiteConfig, 'store'
     mode: 0o600,
   });
   return [
-    { path: offsiteProgram, content: offsiteText, mode: 0o755 },
     { path: `${offsiteFolder}/store.json`, content: asJson(store), mode: 0o644 },
     hidden(passwordOnNode, isKnown && passwordText(password)),
     s3 === undefined
@@ -117,6 +66,7 @@ export const senderFiles = (settings: OffsiteSettings): readonly NodeFile[] => {
     mode: 0o644,
   });
   return [
+    { path: offsiteProgram, content: entryPoint('offsite.main'), mode: 0o755 },
     { path: `${offsiteFolder}/settings.json`, content: asJson(settings), mode: 0o644 },
     { path: `${offsiteProgram}-sqlite`, content: copyDatabaseText, mode: 0o755 },
     unit(offsiteUnit, senderText),

@@ -1,7 +1,8 @@
 /** Backups off the site as `relais status` shows them: the key `offsite` of its JSON, and its rows. */
+
+import type { RestoreTest } from '../../contracts/offsite.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { ageText, sizeText } from '../database/backups/backups-status.ts';
-import type { RestoreTest } from './offsite-fact.ts';
 
 export interface OffsiteStatus {
   /** As `relais restore --from` takes it. */

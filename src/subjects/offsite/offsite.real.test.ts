@@ -15,11 +15,10 @@ import {
   writeRowsWhile,
 } from '../../../test/support/numbered-rows.ts';
 import { makeRowsInPostgresql, pagesForPostgresql } from '../../../test/support/rows-in-postgresql.ts';
+import type { Moments, OffsiteState } from '../../contracts/offsite.ts';
 import { realHostsImpossible } from '../../extras/lab/choose-engine.ts';
 import { powerOff, powerOn } from '../../extras/lab/power.ts';
 import { offsiteProgram, offsiteState, offsiteUnit, walUnit } from './node-files.ts';
-import type { Moments } from './offsite-commands.ts';
-import type { OffsiteSeen } from './offsite-fact.ts';
 
 const impossible = await realHostsImpossible();
 
@@ -50,7 +49,7 @@ describe.skipIf(impossible !== undefined).each(clusters.slice(0, isAll ? 4 : 1))
     const other = (node: string): string => (node === 'one' ? 'two' : 'one');
     const sql = async (text: string, database = 'relais_rows') =>
       await on(await serving(), engines[engine].ask, database, text);
-    const stateOf = async (node: string) => JSON.parse(await on(node, `cat ${offsiteState}`)) as OffsiteSeen;
+    const stateOf = async (node: string) => JSON.parse(await on(node, `cat ${offsiteState}`)) as OffsiteState;
     const moments = async () =>
       (JSON.parse(await relais('backup', 'list', '--output', 'json')) as { offsite: Moments }).offsite;
 
@@ -237,10 +236,12 @@ mount --bind /mnt clusters; fallocate -l 500M clusters/filler`;
       const sender = other(await serving());
       const restart = `systemctl daemon-reload; systemctl restart ${offsiteUnit}`;
       const dropIn = `/run/systemd/system/${offsiteUnit}.d`;
+      // The program's own first line would make Python ignore the variable.
+      const python = `/usr/bin/python3 -B ${offsiteProgram}`;
       const ahead = `mkdir -p /run/ahead ${dropIn}
 echo 'import time; real = time.time; time.time = lambda: real() + 365 * 86400' >/run/ahead/sitecustomize.py
-printf '[Service]\\nEnvironment=PYTHONPATH=/run/ahead\\n' >${dropIn}/ahead.conf; ${restart}`;
-      const end = () => on(sender, `PYTHONPATH=/run/ahead ${offsiteProgram} clean; rm -r ${dropIn}; ${restart}`);
+printf '[Service]\\nEnvironment=PYTHONPATH=/run/ahead\\nExecStart=\\nExecStart=${python} run\\n' >${dropIn}/ahead.conf; ${restart}`;
+      const end = () => on(sender, `PYTHONPATH=/run/ahead ${python} clean; rm -r ${dropIn}; ${restart}`);
       await goThrough(() => on(sender, ahead), /clock is \d+ minutes ahead/, 'clock', end);
       expect(await relais('backup', 'test')).toMatch(/ 0 rows missing/);
     });

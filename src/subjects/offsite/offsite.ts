@@ -2,6 +2,7 @@
 import { command, script, withTimeout } from '../../command/command.ts';
 import type { ClusterConfig, NodeConfig, OffsiteConfig } from '../../config/cluster-config.ts';
 import { arbiterHost } from '../../config/cluster-config.ts';
+import type { OffsiteSettings } from '../../contracts/offsite.ts';
 import type { Element } from '../../plan/element.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Planned } from '../compared.ts';
@@ -17,8 +18,6 @@ import { noBackups } from './make-offsite.ts';
 import {
   accessFiles,
   hasWal,
-  type OffsiteSettings,
-  offsiteModules,
   offsitePackages,
   offsiteProgram,
   offsiteUnit,
@@ -89,7 +88,7 @@ const nodeElements = (
       ...{ kind: 'shared', ...about, folder: siteFolder, sha256: '', make: makeSiteId },
       ...{ title: 'the name by which the store knows these nodes', files: ['id', 'purpose'], purpose: 'backups' },
     },
-    ...[...offsiteModules, ...accessFiles(backups), ...senderFiles(settings), ...ownFiles(inputs, content)].map(
+    ...[...accessFiles(backups), ...senderFiles(settings), ...ownFiles(inputs, content)].map(
       (file): Element => ({ kind: 'file', ...about, ...file, owner: 'root:root', of: 'systemd' }),
     ),
     ...units.map((unit): Element => ({ kind: 'unit', ...about, unit, enabled: true, active: true })),
@@ -122,7 +121,7 @@ const settingsOf = (
 
 /** Only where the way to the store changes: a store that is away must not keep other changes from being applied. */
 const connectSteps = ({ steps, observed }: Planned, backups: OffsiteConfig): readonly Step[] => {
-  const paths = accessFiles(backups).flatMap(({ path }) => (path === offsiteProgram ? [] : [path]));
+  const paths = accessFiles(backups).map(({ path }) => path);
   const isNewOnArbiter = steps.some(({ id }) => id.startsWith(`${arbiterHost}/block ${storeHome}/`));
   if (!isNewOnArbiter && !steps.some(({ action }) => action.kind === 'write' && paths.includes(action.path))) return [];
   const origin = backups.place;

@@ -1,19 +1,9 @@
 /** Where backups go off the site, as people write it: `sftp://…`, `s3://…`, or `arbiter://…` for a restore. */
+import type * as z from 'zod';
+import type { storeSchema } from '../../contracts/offsite.ts';
 import { parseIp } from '../../net/ip.ts';
 
-interface Reached {
-  /** As it was written. */
-  readonly name: string;
-  readonly host: string;
-  readonly port: number;
-}
-
-export type Store =
-  | (Reached & { readonly kind: 'arbiter'; readonly user: string; readonly cluster: string })
-  /** `path` is below the user's own folder, unless it begins with a slash. */
-  | (Reached & { readonly kind: 'sftp'; readonly user: string; readonly path: string })
-  /** `url` is restic's name for it. */
-  | (Reached & { readonly kind: 's3'; readonly url: string });
+export type Store = Readonly<z.output<typeof storeSchema>>;
 
 /** The account on the arbiter that keeps the backups of all clusters. */
 export const storeUser = 'relais-store';

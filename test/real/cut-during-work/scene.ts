@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, vi } from 'vitest';
+import type { OffsiteState } from '../../../src/contracts/offsite.ts';
 import { offsiteState } from '../../../src/subjects/offsite/node-files.ts';
-import type { OffsiteSeen } from '../../../src/subjects/offsite/offsite-fact.ts';
 import type { Engine } from '../../support/probes/tables.ts';
 import { type adminOf, patiently } from '../admin.ts';
 import type { siteWithData } from '../site-with-data.ts';
@@ -42,8 +42,8 @@ until ${condition}; do [ "$(date +%s)" -lt $end ] || exit 1; sleep 0.05; done
 kill -STOP $(${pids})`,
   );
 
-export const offsiteOn = async ({ on }: Scene, node: string): Promise<OffsiteSeen> =>
-  JSON.parse(await on(node, `cat ${offsiteState}`)) as OffsiteSeen;
+export const offsiteOn = async ({ on }: Scene, node: string): Promise<OffsiteState> =>
+  JSON.parse(await on(node, `cat ${offsiteState}`)) as OffsiteState;
 
 /** Waits until this node has sent all that there was at the call. */
 export const untilSentBy = async (scene: Scene, node: string): Promise<void> => {

@@ -3,6 +3,7 @@ import type { BackendConfig, ClusterConfig, ServiceConfig } from '../../../confi
 import { readyAttribute } from '../../../config/servers.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
 import { siteFolder } from '../../../config/site-names.ts';
+import type { SiteParts } from '../../../contracts/site-restore.ts';
 import { type Diagnostic, fault } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import { volumesFolder } from '../../compose/compose-schema.ts';
@@ -24,27 +25,6 @@ export interface OneSite {
   /** The folders on the controller that have its code. */
   readonly roots: readonly string[];
   readonly parts: SiteParts;
-}
-
-/** For src/extras/site-restore/node/relais_site/job.py. Paths are on the nodes. */
-interface SiteParts {
-  readonly name: string;
-  readonly ip: string;
-  /** The replicated ones. */
-  readonly folders: readonly string[];
-  /** Their units. */
-  readonly jobs: readonly string[];
-  readonly workers: readonly string[];
-  /** The folder with its versions. */
-  readonly code: string | undefined;
-  readonly migration: string | undefined;
-  /** Its own php-fpm, or else the folder in which the shared one runs its scripts. */
-  readonly pool: string | undefined;
-  readonly scripts: string | undefined;
-  readonly stack: string | undefined;
-  readonly unit: string | undefined;
-  readonly ready: string | undefined;
-  readonly once: true | undefined;
 }
 
 export const sitesOf = (config: ClusterConfig): readonly OneSite[] =>

@@ -1,15 +1,16 @@
-/** The part of Docker in the backups of a single server: see save-docker.py. */
+/** The part of Docker in the backups of a single server: see src/node/relais/offsite/docker.py. */
 import { command, withTimeout } from '../../../command/command.ts';
-import { programText } from '../../../command/program-text.ts';
-import type { NodeFile, SentFolder } from '../node-files.ts';
+import { entryPoint, programsFolder, sentProgram } from '../../../command/node-package.ts';
+import type { SentFolder } from '../../../contracts/offsite.ts';
+import type { NodeFile } from '../node-files.ts';
 import { whyNotBackedUp } from '../offsite-schema.ts';
 
-const content = programText(import.meta.url, './save-docker.py');
+const program = `${programsFolder}/save-docker`;
 
-export const saveDocker: NodeFile = { path: '/usr/local/lib/relais/save-docker', content, mode: 0o755 };
+export const saveDocker = (): NodeFile => ({ path: program, content: entryPoint('offsite.docker'), mode: 0o755 });
 
 export const dockerFolders: readonly SentFolder[] = [
-  { path: '/var/lib/relais-docker', kind: 'if there', filledBy: saveDocker.path },
+  { path: '/var/lib/relais-docker', kind: 'if there', filledBy: program },
   { path: '/var/lib/docker/volumes', kind: 'if there', except: ['/metadata.db', '/backingFsBlockDev'] },
 ];
 
@@ -23,4 +24,4 @@ export const projectFolders = (
 };
 
 export const restoreDocker = (verb: 'restore' | 'start') =>
-  withTimeout(command('python3', '-c', content, verb), 12 * 3_600_000);
+  withTimeout(command(...sentProgram('offsite.docker'), verb), 12 * 3_600_000);

@@ -2,6 +2,7 @@
 import { type Command, command, script, withTimeout } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
 import type { OffsiteConfig } from '../../../config/cluster-config.ts';
+import type { SentFolder } from '../../../contracts/offsite.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { backupFiles, backupTimer } from '../../database/backups/backups.ts';
 import { usual } from '../../database/backups/backups-schema.ts';
@@ -14,7 +15,6 @@ import {
   offsitePackages,
   offsiteProgram,
   offsiteUnit,
-  type SentFolder,
   senderFiles,
   siteFolder,
   walUnit,
@@ -22,7 +22,7 @@ import {
 import { makeSiteId } from '../offsite.ts';
 import { sendNow } from '../offsite-commands.ts';
 
-export type Wishes = Omit<OffsiteConfig, 'place'>;
+export type BackupOptions = Omit<OffsiteConfig, 'place'>;
 
 export interface Sender {
   readonly packages: readonly string[];
@@ -32,12 +32,12 @@ export interface Sender {
 /** @param name of the machine */
 export const senderOf = (
   name: string,
-  wishes: Wishes,
+  options: BackupOptions,
   folders: readonly SentFolder[],
   engines: readonly UsedEngine[],
 ): Sender => ({
   packages: [
-    ...offsitePackages(wishes),
+    ...offsitePackages(options),
     ...new Set(
       engines.flatMap(({ name, backups }) => [
         'perl',
@@ -47,10 +47,10 @@ export const senderOf = (
     ),
   ],
   files: [
-    ...accessFiles(wishes),
+    ...accessFiles(options),
     ...senderFiles({
       ...{ cluster: name, node: name, nodes: [name], addresses: [], servicesWithFiles: [], folders },
-      ...{ keepDays: wishes.keepDays, engine: engines[0]?.name, backupsFolder: engines[0] && usual.folder },
+      ...{ keepDays: options.keepDays, engine: engines[0]?.name, backupsFolder: engines[0] && usual.folder },
       secondEngine: engines[1]?.name,
     }),
     // The store has the earlier ones.

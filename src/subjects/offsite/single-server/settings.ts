@@ -1,6 +1,7 @@
 /** Reads what a server that is in no cluster sends to its store, and whether that works. */
 
 import * as z from 'zod';
+import { settingsSchema } from '../../../contracts/offsite.ts';
 import type { Diagnostic } from '../../../diagnostic/diagnostic.ts';
 import type { Host } from '../../../hosts/host.ts';
 import type { UsedEngine } from '../../database/engine.ts';
@@ -8,16 +9,9 @@ import { judgeOffsite } from '../judge-offsite.ts';
 import { offsiteFolder } from '../node-files.ts';
 import { offsiteSeen } from '../offsite-fact.ts';
 
-const settingsSchema = z.object({
-  addresses: z.array(z.string()),
-  keepDays: z.number(),
-  folders: z.array(z.object({ path: z.string(), kind: z.string() })),
-  engine: z.string().optional(),
-  secondEngine: z.string().optional(),
-  backupsFolder: z.string().optional(),
-});
+const sentSchema = settingsSchema.omit({ cluster: true, node: true, nodes: true, servicesWithFiles: true });
 
-export type Settings = z.output<typeof settingsSchema> & { readonly store: string };
+export type Settings = z.output<typeof sentSchema> & { readonly store: string };
 
 /** Undefined where the machine sends nothing. @throws HostError */
 export const readSettings = async (host: Host): Promise<Settings | undefined> => {
@@ -26,7 +20,7 @@ export const readSettings = async (host: Host): Promise<Settings | undefined> =>
   );
   if (settings === undefined || store === undefined) return undefined;
   const parse = (bytes: Uint8Array): unknown => JSON.parse(new TextDecoder().decode(bytes));
-  return { ...settingsSchema.parse(parse(settings)), store: z.object({ name: z.string() }).parse(parse(store)).name };
+  return { ...sentSchema.parse(parse(settings)), store: z.object({ name: z.string() }).parse(parse(store)).name };
 };
 
 /** Returns the findings that `relais status` has for a cluster. @throws HostError */

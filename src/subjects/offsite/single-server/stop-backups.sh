@@ -7,7 +7,8 @@ for unit in relais-offsite.service relais-offsite-test.service relais-offsite-wa
   rm -f "/etc/systemd/system/$unit"
 done
 systemctl daemon-reload
-cd /usr/local/lib/relais && rm -f offsite offsite-sqlite backups backups-* backup-database backup-database-* save-docker
+cd /usr/local/lib/relais &&
+  rm -rf offsite offsite-sqlite backups backups-* backup-database backup-database-* save-docker python
 rm -rf "$1" /etc/relais/backups /etc/relais/backups-* /etc/relais/database/pg_service.conf \
   /etc/mysql/mariadb.conf.d/69-relais-log.cnf \
   /var/lib/relais-offsite /var/lib/relais-offsite-sqlite /var/lib/relais-wal /var/cache/relais-offsite \

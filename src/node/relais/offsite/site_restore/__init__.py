@@ -1,0 +1,1 @@
+"""The part of `relais backup restore-site` that runs on a node."""

@@ -1,0 +1,113 @@
+"""The command test: restores everything from the store, and not from what this node has."""
+
+import json
+import shutil
+import time
+from typing import NamedTuple
+
+from relais.contracts.offsite import RestoreTest
+from relais.contracts.restore import Passed
+from relais.offsite.about import ABOUT, check_about, fetch_machine, file_in_force
+from relais.offsite.chain import send_base, send_log
+from relais.offsite.disk import read_record
+from relais.offsite.engine import Engine
+from relais.offsite.engines import ENGINES
+from relais.offsite.files import send_files
+from relais.offsite.formats import About, Snapshot
+from relais.offsite.programs import FAILURES, Refused, pipe
+from relais.offsite.recovery import end_second_server, open_stored, recover, second_server
+from relais.offsite.restic import restic_words
+from relais.offsite.snapshots import first_usable, list_snapshots, newest_first, sent_files
+from relais.offsite.state import HOME, SETTINGS, alone, is_apply_running, note
+from relais.offsite.times import time_text
+from relais.offsite.turns import era_by_hand
+
+
+class Compared(NamedTuple):
+    rows: int
+    missing: int
+    # Some of those in which rows are missing.
+    tables: list[str]
+
+
+def verify() -> None:
+    """Its result stays in the state until the next one."""
+    began = time.monotonic()
+    result: RestoreTest = {"at": 0, "seconds": 0}
+    try:
+        databases = [verify_database_between_restarts(engine) for engine in ENGINES]
+        result["files"] = verify_files()
+        if databases:
+            result["rows"] = sum(each.rows for each in databases)
+            result["missing"] = sum(each.missing for each in databases)
+            result["tables"] = [table for each in reversed(databases) for table in each.tables]
+    except FAILURES as why:
+        result["why"] = str(why)
+    result["at"], result["seconds"] = int(time.time()), round(time.monotonic() - began)
+    note(test=result)
+    print(json.dumps(result))
+
+
+def verify_database_between_restarts(engine: Engine) -> Compared:
+    """A restart of the database says nothing about the backups. New keys need three of them."""
+    for _ in range(3):
+        try:
+            return verify_database(engine)
+        except FAILURES:
+            if not await_restart(engine):
+                raise
+    return verify_database(engine)
+
+
+def await_restart(engine: Engine) -> bool:
+    """Returns whether the database was starting, or an apply was under way, and that is over."""
+
+    def is_restarting() -> bool:
+        return is_apply_running() or engine.ask_role() in ("joining", "copying")
+
+    until = time.monotonic() + 900
+    if not is_restarting():
+        return False
+    while time.monotonic() < until:
+        time.sleep(5)
+        if not is_restarting():
+            return True
+    return False
+
+
+def verify_database(engine: Engine) -> Compared:
+    with second_server(engine):
+        send_base(engine, lambda: era_by_hand("log"))
+        with alone(engine.base):
+            mark = engine.mark()
+            snapshot = send_log(engine, era_by_hand("log"))
+        recover(engine, open_stored(engine, snapshot), mark.stop)
+        wanted, restored = mark.count_in_use(), mark.count_restored()
+        end_second_server(engine)
+    missing = {table: count - restored[table] for table, count in wanted.items() if count > restored[table]}
+    return Compared(sum(restored.values()), sum(missing.values()), sorted(missing)[:5])
+
+
+def verify_files() -> int:
+    """Returns their number. restic compares each piece with its digest. No room is needed for the folders."""
+    send_files(era_by_hand("all"))
+    old = f"{HOME}/tested"
+    passed: list[Passed] = []
+
+    def open_files(snapshot: Snapshot) -> Snapshot:
+        fetch_machine(snapshot["id"], old)
+        check_about(read_record(old + ABOUT))
+        return snapshot
+
+    try:
+        chosen = first_usable(newest_first(sent_files(list_snapshots("all"))), open_files, passed)
+        about: About = read_record(old + ABOUT)
+        file = file_in_force(old)
+    finally:
+        shutil.rmtree(old, ignore_errors=True)
+    if passed:
+        raise Refused(f"A restore would pass over the files of {passed[0]['time']}. {passed[0]['why']}")
+    if file is None and SETTINGS["addresses"]:
+        raise Refused(f"The files of {time_text(chosen['at'])} have no relais.yaml, which a restore needs.")
+    pipe(restic_words("all", "dump", chosen["id"], "/", reads=True), ["cat"])
+    return about["count"]

@@ -1,1 +1,0 @@
-"""Made by relais: parts of the program `offsite`, which sends backups to the store. See docs/backups.md"""
