@@ -10,7 +10,7 @@ import type { NewFile } from './new-file.ts';
 import type { NewMachine } from './new-machines.ts';
 import { installPackages, restoreHome } from './restore-program.ts';
 
-/** Begins the name of a run, which each machine notes: node/head.py reads it, too. */
+/** Begins the name of a run, which each machine notes: src/node/relais/offsite/restore/progress.py reads it, too. */
 export const rehearsalPrefix = 'rehearsal-';
 
 export const isRehearsal = (run: string): boolean => run.startsWith(rehearsalPrefix);

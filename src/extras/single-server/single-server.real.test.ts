@@ -98,8 +98,8 @@ describe.skipIf(impossible !== undefined).each(tried)('one server with $packages
     );
     await on('shop', server.ask, server.loss);
     await on('shop', server.ask, server.rewrite);
-    const said = await readAll('backup', 'restore', 'relais_rows.numbered', '--before-drop', '--yes', ...at);
-    expect(said).toMatch(/somebody ran (DROP TABLE|TRUNCATE) /);
+    const output = await readAll('backup', 'restore', 'relais_rows.numbered', '--before-drop', '--yes', ...at);
+    expect(output).toMatch(/somebody ran (DROP TABLE|TRUNCATE) /);
     expect(acknowledged.length).toBeGreaterThan(5);
     expect(missingIn(await on('shop', server.ask, 'SELECT n FROM numbered'), acknowledged)).toEqual([]);
     expect(await relais('backup', 'list', ...at)).toContain('every moment from');

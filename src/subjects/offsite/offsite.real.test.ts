@@ -111,9 +111,9 @@ services:
         await sentBy(other(lost));
       });
       await sql('DROP TABLE numbered');
-      const said = await readAll('backup', 'restore', 'relais_rows.numbered', '--before-drop', '--yes');
-      process.stdout.write(printRows(`${engine} on Debian ${debian}`, written) + said);
-      expect(said).toMatch(/somebody ran DROP TABLE \S*numbered/);
+      const output = await readAll('backup', 'restore', 'relais_rows.numbered', '--before-drop', '--yes');
+      process.stdout.write(printRows(`${engine} on Debian ${debian}`, written) + output);
+      expect(output).toMatch(/somebody ran DROP TABLE \S*numbered/);
       expect(written.nodes).toContain(other(lost));
       expect(missingIn(await sql('SELECT n FROM numbered'), written.acknowledged)).toEqual([]);
       await powerOn(lab(), lost);
