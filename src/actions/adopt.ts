@@ -13,7 +13,7 @@ import { stackNamed } from './containers.ts';
 import { lockReached } from './lock-nodes.ts';
 import { hostFault, openHosts } from './open-hosts.ts';
 
-export interface AdoptWishes {
+export interface AdoptOptions {
   /** A site, or the name of a stack. */
   readonly named: string;
   /** Is asked after the rehearsal. */
@@ -27,7 +27,7 @@ const longestMs = 12 * 3_600_000;
 /** @throws HostError if a node is lost. It finishes the switch by itself. */
 export const adoptStack = async (
   config: ClusterConfig,
-  { named, agrees }: AdoptWishes,
+  { named, agrees }: AdoptOptions,
   context: ActionContext,
 ): Promise<Adopted> => {
   const stack = stackNamed(config, named);
@@ -64,9 +64,11 @@ export const adoptStack = async (
   const asBefore = 'Docker serves as before, with all its data.';
   if (holder !== undefined) {
     const rehearse = command(adoptProgram, 'rehearse', name, service);
-    const said = await follow((report) => step(report, holder, 'rehearse it, while Docker serves', rehearse, asBefore));
-    if (typeof said !== 'string') return said;
-    if (!(await agrees(name, Number(/^pause (\d+)$/m.exec(said)?.[1])))) return 'declined';
+    const output = await follow((report) =>
+      step(report, holder, 'rehearse it, while Docker serves', rehearse, asBefore),
+    );
+    if (typeof output !== 'string') return output;
+    if (!(await agrees(name, Number(/^pause (\d+)$/m.exec(output)?.[1])))) return 'declined';
   }
   return await follow(async (report) => {
     if (holder !== undefined) await step(report, holder, `move ${name} out of Docker`, switchOver(name), asBefore);
@@ -100,11 +102,11 @@ const notApplied = (name: string): Diagnostic =>
     remedy: 'Type first: relais apply. Docker keeps serving during that.',
   });
 
-const notAdopted = (name: string, host: string, said: string, outcome: string): Diagnostic =>
+const notAdopted = (name: string, host: string, output: string, outcome: string): Diagnostic =>
   fault('containers/not-adopted', {
     host,
     message: `The adoption of ${name} has failed. ${outcome}`,
-    detail: said
+    detail: output
       .trim()
       .split('\n')
       .slice(-10)

@@ -10,8 +10,9 @@ import threading
 from contextlib import suppress
 from types import SimpleNamespace
 
+from relais.compose.isolation import connections, packet_filter
+from relais.compose.network import ports
 from relais_door import machine, routes, rules
-from relais_stacks import connections, packet_filter, ports
 
 ONE, TWO, CLIENT = "192.0.2.1", "198.51.100.1", "203.0.113.9"
 # A pair of veth without ARP stands for the tunnel.

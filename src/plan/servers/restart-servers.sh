@@ -112,13 +112,7 @@ has_no_address() {
 }
 # If the primary has not arrived, this draws the address back to it.
 end_move() { [ "$how" != restart ] || lead_away; }
-# A rollback may have restored the program of an earlier relais.
-pause_visitors() {
-  program=/usr/local/lib/relais/once
-  [ -x $program ] || program=/usr/local/lib/relais/hand-over-stacks
-  $program pause "$unit"
-}
-# A stack with `overlap: yes` replaces its containers itself. Fails where it needs a restart: relais_stacks/overlap.py
+# A stack with `overlap: yes` replaces its containers itself. Fails where it needs a restart.
 overlap() {
   stack=${unit#compose-} stack=${stack%.service}
   [ "$way" != again ] && [ "$unit" = "compose-$stack.service" ] || return
@@ -152,7 +146,7 @@ take_over() {
         ended ;;
     *)
       # Only a unit with `once: yes` behind a site has such a line. Its visitors wait for the restart.
-      ! grep -qsF " $unit $ready " /etc/relais/once/* || pause_visitors
+      ! grep -qsF " $unit $ready " /etc/relais/once/* || /usr/local/lib/relais/once pause "$unit"
       timeout 100 systemctl restart "$unit" || ended ;;
   esac
 }

@@ -236,6 +236,9 @@ export const composeConfigOf = (content: ComposeContent, absolute: (file: string
 
 export const stackProgram = '/usr/local/lib/relais/stack';
 
+/** The steps of a stack in a hand-over. */
+export const partProgram = '/usr/local/lib/relais/stack-part';
+
 export const adoptProgram = '/usr/local/lib/relais/adopt-stack';
 
 export const stackUnit = (service: string): string => `compose-${service}.service`;

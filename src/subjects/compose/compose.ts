@@ -1,13 +1,20 @@
 /** `compose:`: the containers of a compose.yaml, as one unit on the node with the address. See docs/decisions/containers.md */
 
 import { command, withTimeout } from '../../command/command.ts';
+import { entryPoint } from '../../command/node-package.ts';
 import { programText } from '../../command/program-text.ts';
-import { pythonPackage } from '../../command/python-package.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { inputsFolder } from '../inputs.ts';
 import type { ElementContext, ServiceKind } from '../service-kind.ts';
-import { adoptProgram, type ComposeConfig, composeSchema, stackProgram, stackUnit } from './compose-schema.ts';
+import {
+  adoptProgram,
+  type ComposeConfig,
+  composeSchema,
+  partProgram,
+  stackProgram,
+  stackUnit,
+} from './compose-schema.ts';
 
 export const saveImagesProgram = '/usr/local/lib/relais/save-images';
 
@@ -19,17 +26,9 @@ export const definitionFile = (service: string): string => `/etc/relais/stacks/$
 /** The same text, but written before the containers are restarted, so that it can be tried. */
 const nextFile = (service: string): string => `/etc/relais/stacks/${service}.next.json`;
 
-export const programOfNodes = [
-  programText(import.meta.url, './node/stack.py'),
-  programText(import.meta.url, './node/container.py'),
-  programText(import.meta.url, './node/trial.py'),
-].join('\n\n');
-
 /** @param all the names of all stacks of the file */
 export const tryStack = (service: string, all: readonly string[]) =>
   withTimeout(command(stackProgram, 'try', service, ...all), 12 * 3_600_000);
-
-export const modules = pythonPackage(import.meta.url, './node/relais_stacks');
 
 /** Returns the stacks of services and those of sites. */
 export const stacksOf = ({ services, backends }: ClusterConfig) =>
@@ -48,6 +47,7 @@ Before=pacemaker.service
 
 [Service]
 # It also restores their firewall rules. Behind a site, it restarts those that hang.
+# An apply of another version of relais does not restart it: the process keeps its own modules.
 ExecStart=${stackProgram} run ${service}
 ExecStopPost=${stackProgram} down ${service}
 KillMode=mixed
@@ -67,11 +67,11 @@ Before=pacemaker.service
 const overlapLine = ({ overlap, front }: Partial<ComposeConfig> = {}): string =>
   overlap ? `# A new version starts next to the old one, and takes over port ${front?.port}.\n` : '';
 
-/** The process of an earlier relais would overlap without them. */
+/** An overlap would keep the rules of a port that is gone. */
 const portsLine = ({ front }: Partial<ComposeConfig> = {}): string =>
   front?.further?.length ? `# Further ports: ${front.further.map(({ port }) => port).join(', ')}\n` : '';
 
-const gateText = (
+const holdText = (
   service: string,
 ): string => `# Made by relais: visitors wait while the containers start, and get no error.
 [Unit]
@@ -92,23 +92,20 @@ WantedBy=multi-user.target
 
 const elements = ({ service: { name: service }, server, node: { name: node } }: ElementContext): readonly Element[] => {
   const { stack, front } = server.compose ?? {};
-  const [origin, restarts, gate] = [server.place, stackUnit(service), `relais-gate-${service}.service`];
+  const [origin, restarts, holdUnit] = [server.place, stackUnit(service), `relais-gate-${service}.service`];
   const unit = unitText(service) + overlapLine(server.compose) + portsLine(server.compose);
   const file = (path: string, content: FileElement['content'], mode: number): FileElement => {
     return { kind: 'file', node, path, content, mode, owner: 'root:root', of: 'systemd', origin };
   };
   return [
     file(saveImagesProgram, programText(import.meta.url, './save-images.sh'), 0o755),
-    ...Object.entries(modules).map(([name, text]) => file(`/usr/local/lib/relais/${name}`, text, 0o644)),
-    // After the modules that it imports.
-    file(stackProgram, programOfNodes, 0o755),
-    ...(front?.replaces === undefined
-      ? []
-      : [file(adoptProgram, programText(import.meta.url, './node/adopt-stack.py'), 0o755)]),
+    file(stackProgram, entryPoint('compose.command'), 0o755),
+    ...(front === undefined ? [] : [file(partProgram, entryPoint('compose.move.part'), 0o755)]),
+    ...(front?.replaces === undefined ? [] : [file(adoptProgram, entryPoint('compose.docker.adopt'), 0o755)]),
     file('/etc/systemd/system/libpod-.scope.d/relais.conf', scopeOrder, 0o644),
     { ...file(`/etc/systemd/system/${restarts}`, unit, 0o644), restarts },
-    file(`/etc/systemd/system/${gate}`, gateText(service), 0o644),
-    { kind: 'unit', node, unit: gate, enabled: true, active: true, origin },
+    file(`/etc/systemd/system/${holdUnit}`, holdText(service), 0o644),
+    { kind: 'unit', node, unit: holdUnit, enabled: true, active: true, origin },
     ...(stack === undefined
       ? []
       : [

@@ -101,7 +101,7 @@ const translations: Readonly<Record<string, Translate>> = {
   ),
   entrypoint: (value) =>
     value === null ? [] : [`--entrypoint=${wordsOf(value).length === 0 ? '' : JSON.stringify(wordsOf(value))}`],
-  // Without it, the node decides by the image: see node/container.py.
+  // Without it, the node decides by the image: see src/node/relais/compose/container.py.
   init: (value) => (value === null ? [] : [`--init=${isYes(value)}`]),
   tmpfs,
   dns_opt: each('dns-option'),

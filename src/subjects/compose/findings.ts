@@ -98,7 +98,7 @@ export const failingStacks: Find = ({ config, answers }, { services, nodes }) =>
     });
   });
 
-/** By the kinds of `Cause` in node/relais_stacks/watch.py. */
+/** By the kinds of `Cause` in src/node/relais/compose/health/watch.py. */
 const causes: Readonly<Record<string, { readonly text: string; readonly move?: 'helps' | 'may help' }>> = {
   podman: { text: "podman can't start a container", move: 'helps' },
   network: { text: 'Its container answers, but the firewall blocks its published port', move: 'helps' },

@@ -1,4 +1,4 @@
-/** `ports:` of a stack behind a site: clients reach them at the address of the site. See node/relais_stacks/ports.py */
+/** `ports:` of a stack behind a site: clients reach them at the address of the site. See src/node/relais/compose/network/ports.py */
 import type { Check } from '../../checks/check.ts';
 import { addressesOf, type ClusterConfig, type ServiceConfig } from '../../config/cluster-config.ts';
 import { isIpv6 } from '../../config/door.ts';

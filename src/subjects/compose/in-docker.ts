@@ -1,4 +1,4 @@
-/** `replaces:` of a stack: Docker keeps serving after the apply, until `relais adopt`. The marks are those of node/relais_stacks/adopt.py. */
+/** `replaces:` of a stack: Docker keeps serving after the apply, until `relais adopt`. The marks are those of src/node/relais/compose/docker/adopt.py. */
 import { script } from '../../command/command.ts';
 import type { Change } from '../../plan/element-kind.ts';
 import type { DockerSeen, StackElement } from './stack.ts';

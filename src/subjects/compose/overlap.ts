@@ -1,4 +1,4 @@
-/** Refuses `overlap: yes` where the files show that two versions can't run together. The node looks into the volumes: node/relais_stacks/embedded.py */
+/** Refuses `overlap: yes` where the files show that two versions can't run together. The node looks into the volumes: src/node/relais/compose/versions/embedded.py */
 
 import { fault } from '../../diagnostic/diagnostic.ts';
 import { usesSqliteByDefault } from './images.ts';

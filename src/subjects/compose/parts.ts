@@ -2,24 +2,24 @@
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Part } from '../hand-over/parts.ts';
 import { stacksOf } from './compose.ts';
-import { stackProgram } from './compose-schema.ts';
+import { partProgram, stackProgram } from './compose-schema.ts';
 
 export const stackParts = (config: ClusterConfig): readonly Part[] =>
   stacksOf(config).flatMap(({ name, front, volumes, stack }): readonly Part[] => {
     const service = config.services.find((each) => each.name === front?.service);
     if (service === undefined) return [];
     const { ip } = service.address;
-    const step = (verb: string): readonly string[] => ['python3', '-BSP', '-m', 'relais_stacks.part', verb, ip, name];
+    const step = (verb: string): readonly string[] => [partProgram, verb, ip, name];
     const commands = {
       expect: [stackProgram, 'expect', name],
       prepare: [stackProgram, 'stop-workers', name],
       release: step('release'),
+      // An earlier move away from this node may have been cut off before its `finish`.
+      take: ['rm', '-f', `/run/relais-stacks/.leaving-${ip}`],
       start: step('start'),
       finish: step('finish'),
     };
-    // A process of an earlier relais knows only the second one.
-    const marksFor = (state: string) =>
-      [`.${state}-${name}`, `.leaving-${ip}`].map((mark) => `/run/relais-stacks/${mark}`);
+    const marksFor = (state: string) => [`/run/relais-stacks/.${state}-${name}`];
     const hasFolderOfNode = Object.entries(volumes).some(
       ([key, answer]) => /^\/(?!etc\/)/.test(key) && answer === 'no',
     );

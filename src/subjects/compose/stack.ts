@@ -1,5 +1,7 @@
-/** A compose.yaml as relais runs it: the JSON that node/stack.py reads, and what people are told about it. */
+/** A compose.yaml as relais runs it: its definition for the nodes, and what people are told about it. */
+import type * as z from 'zod';
 import type { Secret } from '../../command/secret.ts';
+import type * as contract from '../../contracts/stack-definition.ts';
 import type { Diagnostic, Place } from '../../diagnostic/diagnostic.ts';
 
 export interface Stack {
@@ -66,104 +68,13 @@ export interface PinnedImage {
   readonly pin: string;
 }
 
-export interface StackDefinition {
-  readonly format: 1;
-  readonly addresses: readonly string[];
-  /** Its web server is in front of the containers. These then run only where the first of the addresses is. */
-  readonly site?: string;
-  /** See node/relais_stacks/overlap.py. */
-  readonly overlap?: true;
-  /** Its trial gets the real servers, and reaches other machines. */
-  readonly isTriedLive?: true;
-  readonly owner: number | undefined;
-  /** Only the folder above the copied volumes belongs to `owner`. */
-  readonly keepsOwners?: true;
-  readonly page: string | undefined;
-  readonly account: Account | undefined;
-  /** Absent if a plain database is enough. */
-  readonly database?: DatabaseSetUp | undefined;
-  readonly servers: readonly Server[];
-  /** Texts by their path below the folder of `file` mounts. */
-  readonly files: Readonly<Record<string, string>>;
-  readonly containers: readonly Container[];
-}
-
-/** A server of the node. */
-export interface Server {
-  readonly port: number;
-  /** The containers know it by these. */
-  readonly names: readonly string[];
-  /** Its port for the containers, if that is another one. */
-  readonly inside?: number;
-  /** For a Valkey of the stack. Default: 127.0.0.1. */
-  readonly host?: string;
-  readonly password?: string;
-  /** This user of the node connects the containers to PostgreSQL's local socket, which asks for no password. */
-  readonly peer?: 'postgres';
-}
-
-/** The first start of PostgreSQL's image, for node/relais_stacks/postgresql.py. */
-export interface DatabaseSetUp {
-  /** For CREATE DATABASE, by their names: `LC_COLLATE`. */
-  readonly options: Readonly<Record<string, string>>;
-  readonly timeZone: string | undefined;
-  readonly extensions: readonly string[];
-  /** In their order. */
-  readonly scripts: readonly { readonly name: string; readonly text: string }[];
-  /** For the scripts. */
-  readonly environment: Readonly<Record<string, string>>;
-}
-
-export interface Account {
-  readonly engine: 'postgresql' | 'mariadb';
-  readonly user: string;
-  /** Empty for postgres, if the containers have none. */
-  readonly password: string;
-  readonly database: string;
-  /** For a new database of MariaDB. */
-  readonly collation?: string;
-  /** The user that compose.yaml has in its place. */
-  readonly inDocker?: 'root';
-}
-
-export interface Container extends PinnedImage {
-  readonly name: string;
-  /** All names by which the others know it. */
-  readonly names: readonly string[];
-  /** For podman-create(1). */
-  readonly options: readonly string[];
-  readonly command: readonly string[];
-  readonly environment: Readonly<Record<string, string>>;
-  readonly ports: readonly Port[];
-  /** Behind a site: those at its address. podman does not know them. */
-  readonly further?: readonly Port[];
-  readonly mounts: readonly Mount[];
-  /** Containers that it waits for. */
-  readonly after: Readonly<Record<string, 'started' | 'healthy' | 'completed'>>;
-  readonly restarts: 'always' | 'after a failure';
-  /** It writes into a copied volume. */
-  readonly writes?: true;
-}
-
-export interface Port {
-  /** '' for all addresses. */
-  readonly ip: string;
-  readonly published: number;
-  readonly target: number;
-  readonly protocol: 'tcp' | 'udp';
-}
-
-export interface Mount {
-  /** `copied` and `cache`: `from` is the name of a folder. `file`: a path among the files. `node`: a path on the node. */
-  readonly kind: 'copied' | 'cache' | 'file' | 'node';
-  readonly from: string;
-  /** A folder inside a `copied` or `cache` one. */
-  readonly below?: string;
-  readonly to: string;
-  readonly isReadOnly: boolean;
-  /** A new folder begins with what the image has there, as a volume of Docker does. */
-  readonly isFilled?: true;
-}
+export type StackDefinition = Readonly<z.output<typeof contract.stackDefinitionSchema>>;
+export type Server = Readonly<z.output<typeof contract.serverSchema>>;
+export type DatabaseSetUp = Readonly<z.output<typeof contract.databaseSetUpSchema>>;
+export type Account = Readonly<z.output<typeof contract.accountSchema>>;
+export type Container = Readonly<z.output<typeof contract.containerDefinitionSchema>>;
+export type Port = Readonly<z.output<typeof contract.portSchema>>;
+export type Mount = Readonly<z.output<typeof contract.mountSchema>>;
 
 /** The images and the user that a stack needs on a node. */
 export interface StackElement {

@@ -1,8 +1,10 @@
 /** The parts of `compose:` that concern all nodes together: the images, and the trial of a new version. */
 
+import type * as z from 'zod';
 import { script, withStdin, withTimeout } from '../../command/command.ts';
 import type { Risk } from '../../config/accept.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import type { secondServersSchema } from '../../contracts/stack-definition.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Planned } from '../compared.ts';
 import { backupsOf, folderOf } from '../database/backups/wanted-backups.ts';
@@ -53,10 +55,11 @@ const trials = ({ config, steps, actual }: Planned): readonly Step[] =>
 /** For each engine, the program that starts a backup in a second server. */
 const secondServers = (config: ClusterConfig): string => {
   const { folder } = backupsOf(config)?.settings ?? {};
-  const programs = enginesOf(config).flatMap((engine) =>
-    folder === undefined ? [] : [[engine.suffix ?? '', [...engine.backups.restoreProgram, folderOf(folder, engine)]]],
-  );
-  return JSON.stringify(Object.fromEntries(programs));
+  const programs: z.output<typeof secondServersSchema> = {};
+  if (folder !== undefined)
+    for (const engine of enginesOf(config))
+      programs[engine.suffix ?? ''] = [...engine.backups.restoreProgram, folderOf(folder, engine)];
+  return JSON.stringify(programs);
 };
 
 const inventory = (config: ClusterConfig): Inventory => {
@@ -102,7 +105,10 @@ export const stacks: Subject = {
   risks: dataNotKept,
   packages: (config) =>
     stacksOf(config)
-      .flatMap(({ stack, front }) => [...(stack?.packages ?? []), ...(front?.replaces ? ['rsync'] : [])])
+      .flatMap(({ stack, front }) => [
+        ...(stack?.packages ?? []),
+        ...(front?.replaces ? ['rsync', ...(stack?.valkey ? ['python3-redis'] : [])] : []),
+      ])
       .concat(furtherPackages(config)),
   elements: isolationElements,
   openings: furtherOpenings,

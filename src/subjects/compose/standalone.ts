@@ -2,17 +2,18 @@
 
 import path from 'node:path';
 import { script } from '../../command/command.ts';
-import { programText } from '../../command/program-text.ts';
+import { entryPoint, modulesFor, packageFolder } from '../../command/node-package.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { inputsFolder } from '../inputs.ts';
 import { leaveCommand, type Standalone } from '../lifecycle.ts';
-import { plainHead, plainText } from '../plain-server.ts';
-import { definitionFile, modules, programOfNodes, stacksOf } from './compose.ts';
+import { type PlainFile, plainHead, plainText } from '../plain-server.ts';
+import { definitionFile, stacksOf } from './compose.ts';
 import { stackUnit } from './compose-schema.ts';
-import { endIsolation, plainIsolation } from './isolation/isolation.ts';
+import { endIsolation, isolationModule, plainIsolation } from './isolation/isolation.ts';
 
-const program = '/usr/local/lib/site/stack';
-const toCompose = '/usr/local/lib/site/to-compose';
+const programs = '/usr/local/lib/site';
+const program = `${programs}/stack`;
+const toCompose = `${programs}/to-compose`;
 const folder = '/etc/site/stacks';
 
 const namesOf = (config: ClusterConfig): readonly string[] => stacksOf(config).map(({ name }) => name);
@@ -44,6 +45,21 @@ WantedBy=multi-user.target
 /** A cluster of an earlier relais has no sources. */
 const keep = `install -D -m 600 "$1" "$3.json" && { [ ! -e "$2" ] || install -m 600 "$2" "$3.sources"; }`;
 
+const modules = {
+  stack: 'compose.command',
+  'to-compose': 'compose.docker.to_compose',
+  'stack-isolation': isolationModule,
+};
+
+const programFiles = (): readonly PlainFile[] => [
+  ...Object.entries(modulesFor('__main__', ...Object.values(modules))).map(([file, text]) =>
+    plainText(`${packageFolder(programs)}/current/${file}`, text),
+  ),
+  ...Object.entries(modules).map(([name, module]) =>
+    plainText(`${programs}/${name}`, entryPoint(module, programs), 0o755),
+  ),
+];
+
 export const standalone: Standalone = {
   summary:
     'systemd starts them at boot, and [one command hands them to Docker Compose](containers.md#back-to-one-machine)',
@@ -67,9 +83,7 @@ export const standalone: Standalone = {
         },
   files: (config) =>
     stacksOf(config).flatMap(({ name, file }) => [
-      plainText(program, programOfNodes, 0o755),
-      plainText(toCompose, programText(import.meta.url, './node/to-compose.py'), 0o755),
-      ...Object.entries(modules).map(([module, text]) => plainText(`/usr/local/lib/site/${module}`, text)),
+      ...programFiles(),
       plainText(`${folder}/${name}.file`, `${path.basename(file)}\n`),
       plainText(`/etc/systemd/system/${stackUnit(name)}`, unitText(name)),
       ...plainIsolation,

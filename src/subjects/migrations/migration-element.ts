@@ -1,4 +1,6 @@
 /** The parts of a plan for `migrate:`. */
+import type * as z from 'zod';
+import type { migrationRecordSchema, migrationRunSchema, sqliteBackupSchema } from '../../contracts/migration.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 
 export interface MigrationElement {
@@ -12,35 +14,9 @@ export interface MigrationElement {
   readonly record?: MigrationRecord | undefined;
 }
 
-/** Each node has a copy. A rollback leaves it, as it leaves the database. */
-export interface MigrationRecord {
-  readonly format: 1;
-  /** Grows with each change. The highest one of all nodes counts. */
-  readonly serial: number;
-  /** The versions that were migrated, oldest first. */
-  readonly done: readonly string[];
-  readonly last?: MigrationRun | undefined;
-}
-
-export interface MigrationRun {
-  /** `begun`: it still runs, or nobody knows how it ended. */
-  readonly state: 'begun' | 'done' | 'failed';
-  readonly version: string;
-  readonly node: string;
-  /** The names of the backups before it, by engine. */
-  readonly backups: Readonly<Record<string, string>>;
-  /** Those before the first of several attempts. */
-  readonly firstBackups?: Readonly<Record<string, string>> | undefined;
-  readonly sqlite?: SqliteBackup | undefined;
-  readonly firstSqlite?: SqliteBackup | undefined;
-}
-
-export interface SqliteBackup {
-  readonly node: string;
-  readonly name: string;
-  /** Their paths. */
-  readonly databases: readonly string[];
-}
+export type MigrationRecord = Readonly<z.output<typeof migrationRecordSchema>>;
+export type MigrationRun = Readonly<z.output<typeof migrationRunSchema>>;
+export type SqliteBackup = Readonly<z.output<typeof sqliteBackupSchema>>;
 
 /** Runs a migration on the node that is the primary by then, unless the record has this version. */
 export interface MigrateAction {

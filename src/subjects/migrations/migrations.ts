@@ -1,6 +1,5 @@
 /** `migrate:`: a command that runs once for each new version. See docs/decisions/new-versions.md */
-import { programText } from '../../command/program-text.ts';
-import { pythonPackage } from '../../command/python-package.ts';
+import { entryPoint } from '../../command/node-package.ts';
 import { type Element, type FileElement, sha256Of } from '../../plan/element.ts';
 import { assistants, type BeforeMove, emptyInventory } from '../lifecycle.ts';
 import { programFiles } from '../programs.ts';
@@ -12,11 +11,6 @@ import { isRunningOn, migrationKind, recordsFolder } from './record.ts';
 import { migrateHasVersions } from './rules.ts';
 import { runMigration, stillRuns } from './run-migration.ts';
 import { status } from './status.ts';
-
-const programs = {
-  ...pythonPackage(import.meta.url, './node/relais_migrate'),
-  migrate: programText(import.meta.url, './node/migrate.py'),
-};
 
 const beforeMove: BeforeMove = {
   until: 'no migration runs',
@@ -39,7 +33,7 @@ export const migrations: Subject = {
   packages: (config) => (migrationsOf(config).length === 0 ? [] : ['python3']),
   elements: (config, node, content) => {
     const own = migrationsOf(config).flatMap((each) => elementsOf(each, node.name, content));
-    return own.length === 0 ? [] : [...programFiles(config, node, programs), ...own];
+    return own.length === 0 ? [] : [...programFiles(config, node, { migrate: entryPoint('migrations.job') }), ...own];
   },
   kinds: [migrationKind],
   changes: migrationChanges,

@@ -1,32 +1,18 @@
-/** The record of migrations on the nodes. node/relais_migrate/job.py writes the end of a run into it. */
-import * as z from 'zod';
+/** The record of migrations on the nodes. src/node/relais/migrations/job.py writes the end of a run into it. */
 import { type Command, command, look } from '../../command/command.ts';
 import { writeFile } from '../../command/file.ts';
+import { migrationRecordSchema } from '../../contracts/migration.ts';
 import { Unclear } from '../../facts/answer.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import type { ElementKind } from '../../plan/element-kind.ts';
 import { migrationUnit } from './migration.ts';
 import type { MigrationElement, MigrationRecord } from './migration-element.ts';
-import { sqliteBackupSchema } from './sqlite-backups.ts';
 
 export const recordsFolder = '/var/lib/relais-migrations';
 
 const recordFile = (id: string): string => `${recordsFolder}/${id}.json`;
 
-const backups = z.record(z.string(), z.string().regex(/^[\d-]+$/));
-
-export const recordSchema = z.object({
-  format: z.literal(1),
-  serial: z.int(),
-  done: z.array(z.string()),
-  last: z
-    .object({
-      ...{ state: z.enum(['begun', 'done', 'failed']), version: z.string(), node: z.string().regex(/^[\w.-]+$/) },
-      ...{ backups, firstBackups: backups.optional() },
-      ...{ sqlite: sqliteBackupSchema.optional(), firstSqlite: sqliteBackupSchema.optional() },
-    })
-    .optional(),
-});
+export const recordSchema = migrationRecordSchema;
 
 export const parseRecord = (text: string): MigrationRecord | undefined => {
   try {

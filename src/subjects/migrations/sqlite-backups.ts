@@ -1,20 +1,14 @@
-/** The backup of SQLite before a migration: see node/relais_migrate/sqlite_backups.py */
-import * as z from 'zod';
+/** The backup of SQLite before a migration: see src/node/relais/migrations/sqlite_backups.py */
 import { command, withTimeout } from '../../command/command.ts';
 import { quote } from '../../command/quote.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { sqliteCopiesSchema } from '../../contracts/migration.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { StepContext } from '../../work/steps/step-context.ts';
 import { sitesOf } from '../offsite/one-site/parts.ts';
 import { type Migration, migrateProgram } from './migration.ts';
 import type { MigrationRun, SqliteBackup } from './migration-element.ts';
-
-export const sqliteBackupSchema = z.object({
-  node: z.string().regex(/^[\w.-]+$/),
-  name: z.string().regex(/^[\d-]+$/),
-  databases: z.array(z.string()),
-});
 
 /** A service without a site may write into each of its folders. */
 const foldersOf = ({ id, service }: Migration, config: ClusterConfig): readonly string[] => {
@@ -34,7 +28,7 @@ export const backUpSqlite = async (
   const { exitCode, stdout, stderr } = await host.run(backUp, { signal });
   if (exitCode !== 0) return stderr;
   if (stderr !== '') onOutput?.(host.name, stderr.trim());
-  return stdout === '' ? undefined : sqliteBackupSchema.parse({ ...JSON.parse(stdout), node: host.name });
+  return stdout === '' ? undefined : { node: host.name, ...sqliteCopiesSchema.parse(JSON.parse(stdout)) };
 };
 
 const mostShown = 5;

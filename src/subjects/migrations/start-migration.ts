@@ -1,6 +1,8 @@
 /** Chooses the node for a migration, and starts it there in a unit, which continues without the apply. */
 import { setTimeout as pause } from 'node:timers/promises';
+import type * as z from 'zod';
 import { type Command, command, script, withStdin, withTimeout } from '../../command/command.ts';
+import type { jobSchema } from '../../contracts/migration.ts';
 import type { Host } from '../../hosts/host.ts';
 import { startDeadline } from '../../hosts/slowness.ts';
 import type { StepContext } from '../../work/steps/step-context.ts';
@@ -39,7 +41,7 @@ export const findPrimary = async (
   return undefined;
 };
 
-/** Returns the command that starts it, or why it can't run. The input is a `Job` of node/relais_migrate/job.py. */
+/** Returns the command that starts it, or why it can't run. */
 export const prepareStart = async (
   migration: Migration,
   code: 'next' | 'in place',
@@ -48,12 +50,12 @@ export const prepareStart = async (
 ): Promise<Command | string> => {
   const { id, name, root, folder, user, service } = migration;
   const run = scriptOf(migration.run);
-  const start = (job: object, settings: readonly Setting[] = []): Command =>
+  const start = (job: z.output<typeof jobSchema>, settings: readonly Setting[] = []): Command =>
     withStdin(
       command(migrateProgram, 'start', id, ...propertyWords(settings)),
       JSON.stringify({ address: service?.address.ip, ...job }),
     );
-  if (root === undefined) return start({ words: [stackProgram, 'migrate', name, containerOf(migration), run] });
+  if (root === undefined) return start({ words: [stackProgram, 'migrate', name, containerOf(migration) ?? '', run] });
   const settings = await readNextUnit(migration, host);
   if (typeof settings === 'string') return settings;
   const valuesOf = (wanted: string): readonly string[] => settings.flatMap(([key, one]) => (key === wanted ? one : []));

@@ -1,6 +1,5 @@
 /** One host with the real program `stack` under systemd and podman, and without a cluster. */
-import { modules, programOfNodes } from '../../../src/subjects/compose/compose.ts';
-import { library } from '../../../src/subjects/hand-over/library.ts';
+import { entryPoint, modulesFor, packageFolder } from '../../../src/command/node-package.ts';
 
 /** Runs a script of sh as root, which has to succeed. */
 export type On = (script: string, ...words: readonly string[]) => Promise<string>;
@@ -53,11 +52,12 @@ const put = (on: On, file: string, text: string) =>
 export const prepareHost = async (on: On): Promise<void> => {
   const files = Object.entries({
     application,
-    'relais/stack': programOfNodes,
+    'relais/stack': entryPoint('compose.command'),
     'relais/notify': '#!/bin/sh\necho "$2" >>/srv/alerts\n',
-    ...Object.fromEntries(Object.entries({ ...library, ...modules }).map(([name, text]) => [`relais/${name}`, text])),
   });
   for (const [name, text] of files) await put(on, `/usr/local/lib/${name}`, text);
+  for (const [name, text] of Object.entries(modulesFor('__main__', 'compose.command')))
+    await put(on, `${packageFolder()}/current/${name}`, text);
   await on(prepare);
 };
 

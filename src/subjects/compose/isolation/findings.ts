@@ -1,7 +1,8 @@
 /** What `relais status` and `relais check` report about the isolation of stacks. */
-import * as z from 'zod';
+import type * as z from 'zod';
 import type { Check } from '../../../checks/check.ts';
 import { script } from '../../../command/command.ts';
+import { isolationStateSchema } from '../../../contracts/stack-isolation.ts';
 import { type Diagnostic, note, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import { defineFact } from '../../../facts/fact.ts';
@@ -10,22 +11,13 @@ import { stacksOf } from '../compose.ts';
 import { isolationUnit } from './isolation.ts';
 import { wwwData } from './settings.ts';
 
-/** `report` in node/relais_stacks/isolation.py. */
-const stateSchema = z.object({
-  problems: z.array(z.string()),
-  /** Ports, by stack. */
-  refused: z.record(z.string(), z.array(z.number())).optional(),
-  waiting: z.array(z.string()).optional(),
-  largest: z.string().nullish(),
-});
-
 const look = `[ ! -e "/etc/systemd/system/$1" ] || cat /run/stack-isolation/state.json 2>/dev/null ||
   systemctl --quiet is-active "$1" || echo '{"problems": ["its unit does not run"]}'`;
 
-export const isolationState = defineFact<z.output<typeof stateSchema> | undefined>({
+export const isolationState = defineFact<z.output<typeof isolationStateSchema> | undefined>({
   name: 'stack-isolation',
   ask: script(look, isolationUnit),
-  read: ({ stdout }) => (stdout.startsWith('{') ? stateSchema.safeParse(JSON.parse(stdout)).data : undefined),
+  read: ({ stdout }) => (stdout.startsWith('{') ? isolationStateSchema.safeParse(JSON.parse(stdout)).data : undefined),
 });
 
 const turnOff = 'write under its compose: isolated: no';

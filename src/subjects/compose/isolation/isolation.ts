@@ -1,5 +1,6 @@
 /** The unit that keeps stacks apart from each other and from PHP. See docs/decisions/containers.md */
 import { command, script, withTimeout } from '../../../command/command.ts';
+import { entryPoint } from '../../../command/node-package.ts';
 import type { ClusterConfig, NodeConfig } from '../../../config/cluster-config.ts';
 import { type Element, textOf } from '../../../plan/element.ts';
 import type { Change } from '../../../plan/element-kind.ts';
@@ -7,12 +8,15 @@ import { whileVisitorsWait } from '../../address/hold-visitors.ts';
 import type { Compared } from '../../compared.ts';
 import { leaveCommand } from '../../lifecycle.ts';
 import { type Form, type PlainFile, plainHead, plainText } from '../../plain-server.ts';
+import { programFiles } from '../../programs.ts';
 import type { ControllerContent } from '../../service-kind.ts';
 import { stacksOf } from '../compose.ts';
 import { type Settings, settingsOf } from './settings.ts';
 
 /** It and its drop-ins stay after `relais leave`, so their names lack that word. */
 export const isolationUnit = 'stack-isolation.service';
+
+export const isolationModule = 'compose.isolation.daemon';
 
 const unitFile = `/etc/systemd/system/${isolationUnit}`;
 const settingsFile = (form: Form): string => `/etc/${form}/stack-isolation.json`;
@@ -27,8 +31,7 @@ StartLimitIntervalSec=0
 
 [Service]
 Type=exec
-Environment=PYTHONPATH=/usr/local/lib/${form}
-ExecStart=/usr/bin/python3 -BSP -m relais_stacks.isolation
+ExecStart=/usr/local/lib/${form}/stack-isolation
 RuntimeDirectory=stack-isolation
 SyslogIdentifier=stack-isolation
 KillMode=mixed
@@ -41,16 +44,17 @@ WantedBy=multi-user.target
 
 export const isolationElements = (
   config: ClusterConfig,
-  { name: node }: NodeConfig,
+  nodeConfig: NodeConfig,
   content: ControllerContent,
 ): readonly Element[] => {
-  const origin = stacksOf(config)[0]?.place;
+  const [node, origin] = [nodeConfig.name, stacksOf(config)[0]?.place];
   if (origin === undefined) return [];
   const settings = settingsOf(config, content);
   const file = (path: string, text: string): Element => {
     return { kind: 'file', node, path, content: text, mode: 0o644, owner: 'root:root', of: 'systemd', origin };
   };
   return [
+    ...programFiles(config, nodeConfig, { 'stack-isolation': entryPoint(isolationModule) }),
     file(unitFile, unitText('relais')),
     file(settingsFile('relais'), `${JSON.stringify(settings, undefined, 2)}\n`),
     ...[...phpDropIns(settings), ...valkeyDropIns(config, settings)].map(([unit, lines]) =>

@@ -1,31 +1,14 @@
-/** Decides what node/relais_stacks/isolation.py closes. What the admin's own files use stays open. */
+/** Decides what stack-isolation.service closes. What the admin's own files use stays open. */
+import type * as z from 'zod';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
+import type { isolationSettingsSchema } from '../../../contracts/stack-isolation.ts';
 import type { ControllerContent } from '../../service-kind.ts';
 import { usesPhp } from '../../sizes/users.ts';
 import { phpUnitsIn } from '../../websites/sites.ts';
 import { stacksOf } from '../compose.ts';
 import { volumesFolder } from '../compose-schema.ts';
 
-/** Lists have names of stacks, unless they say otherwise. */
-export interface Settings {
-  readonly format: 1;
-  readonly stacks: readonly string[];
-  readonly isolated: readonly string[];
-  /** They reach the containers of all others. */
-  readonly reaching: readonly string[];
-  /** So does each account of the node. */
-  readonly isReachedByNode: boolean;
-  /** The address of each closed one. */
-  readonly valkeys: Readonly<Record<string, string>>;
-  readonly volumes: readonly string[];
-  /** Units that do not see the paths in `hidden`. */
-  readonly php: readonly string[];
-  readonly hidden: readonly string[];
-  /** By engine. */
-  readonly connections: Readonly<Record<string, readonly string[]>>;
-  /** For the plan: what stays open, and why. */
-  readonly exceptions: readonly string[];
-}
+export type Settings = Readonly<z.output<typeof isolationSettingsSchema>>;
 
 /** The official images of WordPress and Nextcloud have the same number. */
 export const wwwData = 33;

@@ -3,11 +3,8 @@ import { hasPython, startPython } from '../../../../test/support/python.ts';
 
 const python = startPython(
   `import json, os, socket, sys, tempfile, time
-sys.dont_write_bytecode = True
-sys.path.insert(0, sys.argv[1])
-from relais_stacks.before_move import *
+from relais.compose.move.before_move import *
 `,
-  import.meta.dirname,
 );
 
 describe.skipIf(!hasPython)('before a move', () => {

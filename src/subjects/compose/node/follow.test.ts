@@ -9,11 +9,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const python = startPython(
   `import json, os, sys, threading, time
-sys.dont_write_bytecode = True
-sys.path.insert(0, sys.argv[1])
-from relais_stacks.follow import Follower, is_local
+from relais.compose.move.follow import Follower, is_local
 `,
-  import.meta.dirname,
 );
 
 describe.skipIf(!hasPython)('a stack behind a site', () => {
@@ -44,9 +41,7 @@ print(json.dumps([*steps, follower().is_staying()]))`,
   it('does not begin while it is marked as elsewhere, and does not wait for the other stacks', async () => {
     const steps = await python(
       `shop, wiki = (Follower(given, name, "127.0.0.3", threading.Event()) for name in ("shop", "wiki"))
-for mark in wiki.elsewhere_mark, wiki.leaving_mark:
-    with open(mark, "w") as file:
-        file.write("web")
+open(wiki.elsewhere_mark, "w").close()
 print(json.dumps([shop.is_staying(), wiki.is_staying()]))`,
       folder,
     );
@@ -55,8 +50,8 @@ print(json.dumps([shop.is_staying(), wiki.is_staying()]))`,
 
   it('is released only when its containers have ended, and learns of that without polling', async () => {
     const steps = await python(
-      `from relais_stacks import follow, part
-part.RUN, part.STOP_S, follow.LOOK_S, steps = given, 3600, 3600, []
+      `from relais.compose.move import follow, part
+part.STACKS, part.STOP_S, follow.LOOK_S, steps = given, 3600, 3600, []
 follower = Follower(given, "shop", "127.0.0.2", threading.Event())
 follower.await_address()
 def stop():

@@ -3,9 +3,12 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { canRunValkey, installValkey, tellStory } from '../../../../test/support/valkey-nodes.ts';
 
 const twoServers = `import json, os, shutil, socket, subprocess, sys
-sys.path.insert(0, ${JSON.stringify(path.resolve(import.meta.dirname))})
-from relais_stacks.keys import KeyServer, copy_keys
-from relais_stacks.programs import Failed, keep_trying
+sys.path.insert(0, ${JSON.stringify(path.resolve(import.meta.dirname, '../../../node'))})
+sys.path.append("/usr/lib/python3/dist-packages")
+from relais.compose.docker.keys import KeyServer, copy_keys
+from relais.compose.retry import keep_trying
+from relais.compose.servers.valkey import why_no_writes
+from relais.system.process import Failed
 servers = []
 def start(*options):
     with socket.create_server(("127.0.0.1", 0)) as free:
@@ -45,6 +48,18 @@ const refusesRestore = '"--rename-command", "RESTORE", ""';
 
 describe.skipIf(!canRunValkey)('the copy of keys between real servers', () => {
   beforeAll(installValkey, 300_000);
+
+  it('is asked before a start, which learns why Valkey accepts no writes', async () => {
+    const ask = `own, copy = source.connection.port, target.connection.port
+target.ask("REPLICAOF", "127.0.0.1", own)
+answers = [why_no_writes("127.0.0.1", *each) for each in ((own, "a b"), (copy, "a b"), (own, "wrong"), (own, ""))]
+servers[0].kill(); servers[0].wait()
+print(json.dumps([*answers, why_no_writes("127.0.0.1", own, "a b")]))`;
+    expect(await withServers('', ask)).toEqual([
+      ...['', 'it is a copy of that on another node'],
+      ...['WRONGPASS', 'NOAUTH', 'Connection refused'].map((each) => expect.stringContaining(each)),
+    ]);
+  });
 
   it.each([
     ['of the same version', ''],

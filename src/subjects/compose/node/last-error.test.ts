@@ -1,17 +1,11 @@
 import { expect, it } from 'vitest';
 import { startPython } from '../../../../test/support/python.ts';
-import { programOfNodes } from '../compose.ts';
 
-const python = startPython(
-  'import sys\nsys.dont_write_bytecode = True\nsys.path.insert(0, sys.argv[1])\nfrom unittest import mock\n',
-  import.meta.dirname,
-);
+const python = startPython('from relais.compose import container as module\nfrom unittest import mock\n');
 
 const ends = `
-stack = {"__name__": "stack"}
-exec(given[0], stack)
-stack["run"] = lambda *words: given[1]
-container = stack["Container"](mock.Mock(), {"name": "app"})
+module.run = lambda *words: given
+container = module.Container(mock.Mock(), {"name": "app"})
 container.note_failure(1, "")
 print(json.dumps(container.failures["said"]))`;
 
@@ -21,5 +15,5 @@ it.each([
   ['GET /error.png 200\nNo settings', 'No settings'],
   ['', 'exit code 1'],
 ])('quotes the error of a container that has ended: %j', async (log, wanted) => {
-  expect(await python(ends, [programOfNodes, log])).toBe(wanted);
+  expect(await python(ends, log)).toBe(wanted);
 });

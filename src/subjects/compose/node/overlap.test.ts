@@ -4,13 +4,10 @@ import { hasPython, startPython } from '../../../../test/support/python.ts';
 
 const python = startPython(
   `import socket, sqlite3, sys, tempfile, threading
-sys.dont_write_bytecode = True
-sys.path.insert(0, sys.argv[1])
 from pathlib import Path
 from unittest import mock
-from relais_stacks import overlap
+from relais.compose.versions import overlap
 `,
-  import.meta.dirname,
 );
 
 const obstacleAfter = (change: string) =>

@@ -1,20 +1,23 @@
 /** The rules of the program `stack` that need no podman. */
-import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
-import { programOfNodes } from '../compose.ts';
 
 const root = mkdtempSync(path.join(tmpdir(), 'relais-stack-'));
-writeFileSync(path.join(root, 'stack.py'), programOfNodes);
 afterAll(() => rmSync(root, { recursive: true }));
 
-const python = startPython(
-  'import sys\nsys.path[:0] = sys.argv[1:3]\nimport stack\nfrom stack import *\nfrom relais_stacks.images import *\nfrom relais_stacks.new_version import with_those_before\n',
-  root,
-  import.meta.dirname,
-);
+const python = startPython(`import subprocess, threading, time
+from relais.compose import stack, unit
+from relais.compose.container import Container, Made
+from relais.compose.images import *
+from relais.compose.stack import Stack
+from relais.compose.versions import checks
+from relais.compose.versions.checks import *
+from relais.compose.versions.new_version import with_those_before
+from relais.compose.volumes import folder_inside
+`);
 
 /** Returns the value, or the message of the failure. */
 const attempt = (expression: string, given: unknown, before = '') =>
@@ -115,8 +118,8 @@ describe.skipIf(!hasPython)('a new version', () => {
     const result = await attempt(
       'check_volumes(Stack("web"), Stack("web", is_trial=True))',
       { before, after, filled },
-      `stack.read_json = lambda file: {"containers": [{"name": "app", "mounts": given["after" if "next" in file else "before"]}]}
-stack.has_files, stack.is_stopped = given["filled"].__contains__, lambda _: False`,
+      `stack.read_json = lambda file, _: {"containers": [{"name": "app", "mounts": given["after" if "next" in file else "before"]}]}
+checks.has_files, stack.is_stopped = given["filled"].__contains__, lambda _: False`,
     );
     expect(result).toEqual(remedy && expect.stringContaining(remedy));
   });
@@ -130,8 +133,8 @@ stack.has_files, stack.is_stopped = given["filled"].__contains__, lambda _: Fals
     const result = await attempt(
       'check_renamed(Stack("new", is_trial=True), given["inFile"])',
       { inFile, filled, mounts: [media] },
-      `stack.read_json = lambda _: {"site": "new.test", "containers": [{"name": "app", "mounts": given["mounts"]}]}
-stack.has_files, stack.glob.glob = given["filled"].__contains__, lambda _: ["/old.json", "/old.next.json", "/new.next.json"]`,
+      `stack.read_json = lambda *_: {"site": "new.test", "containers": [{"name": "app", "mounts": given["mounts"]}]}
+checks.has_files, stack.glob.glob = given["filled"].__contains__, lambda _: ["/old.json", "/old.next.json", "/new.next.json"]`,
     );
     expect(result).toEqual(remedy && expect.stringContaining(remedy));
   });
@@ -141,8 +144,8 @@ stack.has_files, stack.glob.glob = given["filled"].__contains__, lambda _: ["/ol
       attempt(
         'check_owners(Stack("web"), Stack("web", is_trial=True))',
         found,
-        `stack.read_json = lambda file: {"owner": 33, "keepsOwners": "next" not in file, "containers": [{"name": "app", "writes": True}]}
-stack.run, os.path.isdir = lambda *_: given, lambda _: True`,
+        `stack.read_json = lambda file, _: {"owner": 33, "keepsOwners": "next" not in file, "containers": [{"name": "app", "writes": True}]}
+checks.run, os.path.isdir = lambda *_: given, lambda _: True`,
       );
     expect(await check('/srv/volumes/web/key')).toContain('writes-as: { app: any }');
     expect(await check('')).toBeNull();
@@ -167,7 +170,7 @@ stack.run, os.path.isdir = lambda *_: given, lambda _: True`,
       const tried = await attempt(
         'with_those_before(Stack("web"), ["app"])',
         { containers },
-        'stack.read_json = lambda _: given',
+        'stack.read_json = lambda *_: given',
       );
       expect(tried).toEqual(isTried ? ['app', 'worker'] : ['app']);
     },
@@ -176,7 +179,7 @@ stack.run, os.path.isdir = lambda *_: given, lambda _: True`,
   it('is refused if it would get an empty database', async () => {
     const accounts = ['shop', 'store'].map((database) => ({ engine: 'postgresql', database }));
     const check = (names: string) =>
-      attempt('check_database(*given[:2])', [...accounts, names], 'stack.run = lambda *_: given[2]');
+      attempt('check_database(*given[:2])', [...accounts, names], 'checks.run = lambda *_: given[2]');
     expect(await check('postgres\nshop')).toContain('would get the empty store');
     expect(await check('shop\nstore')).toBeNull();
   });
@@ -218,7 +221,7 @@ describe.skipIf(!hasPython)('a stack that starts and stops slowly', () => {
   ])('has waiting rooms, but none while visitors are released: it %s', async (_, hasLeft, wanted) => {
     const happened = await python(
       `from unittest import mock
-from relais_stacks import waiting
+from relais.compose.network import waiting
 happened, rooms = [], threading.Semaphore(0)
 own = mock.Mock(service="shop", facts={"containers": [{"ports": [{"published": 61000}]}]})
 own.is_in_docker, own.status_of_page, own.ending.is_set = lambda: False, lambda: 200, lambda: False
@@ -231,9 +234,10 @@ def open_room(*where):
     time.sleep(0.05)
     happened.append("room")
 others = {"follower_of": lambda _: mock.Mock(has_left=given), "begin_again": mock.DEFAULT, "signal": mock.DEFAULT}
-with mock.patch.multiple(stack, Stack=lambda name: own, **others):
+others |= {"keep_rules": mock.DEFAULT, "watch_page": mock.DEFAULT}
+with mock.patch.multiple(unit, Stack=lambda name: own, **others):
     with mock.patch.multiple(waiting, open_room=open_room, FIRST_ROOM_S=0, NEXT_ROOM_S=0):
-        keep_running("shop")
+        unit.keep_running("shop")
 print(json.dumps(" ".join(happened)))`,
       hasLeft,
     );

@@ -5,13 +5,13 @@ import { parse } from 'yaml';
 /** @returns the value of `result` */
 const python = (text: string, given: unknown): unknown => {
   const program = `import json, os, sys, tempfile
-from relais_stacks.programs import Failed
-from relais_stacks.project import own_file, write_sources
+from relais.compose.docker.project import own_file, write_sources
+from relais.system.process import Failed
 given = json.load(sys.stdin)
 ${text}
 print(json.dumps(result))`;
-  const options = { cwd: import.meta.dirname, encoding: 'utf8', input: JSON.stringify(given) } as const;
-  const { stdout, stderr } = spawnSync('python3', ['-B', '-c', program], options);
+  const options = { encoding: 'utf8', input: JSON.stringify(given) } as const;
+  const { stdout, stderr } = spawnSync('python3', ['-c', program], options);
   expect(stderr).toBe('');
   return JSON.parse(stdout);
 };

@@ -3,8 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { hasPython, startPython } from '../../../../test/support/python.ts';
 
 const python = startPython(
-  'import sys\nsys.dont_write_bytecode = True\nsys.path.insert(0, sys.argv[1])\nfrom unittest import mock\nfrom relais_stacks import watch, forwarding\n',
-  import.meta.dirname,
+  'from unittest import mock\nfrom relais.compose.health import watch\nfrom relais.compose.network import forwarding\n',
 );
 
 /** The page fails from the second `from` on, or takes `takesS`. A restart helps for `helpsS`. */
@@ -23,7 +22,7 @@ app.name = "app"
 stack = mock.Mock(service="shop", containers={"app": app}, restart=restart, status_of_page=lambda: 0,
     facts={"page": "http://127.0.0.1:61000/", "site": "shop.test", "account": {"engine": "mariadb"}})
 stack.ending.is_set, stack.ending.wait = lambda: clock[0] > 3600, pass_time
-watch.time, watch.write_text = mock.Mock(monotonic=lambda: clock[0]), lambda *_: None
+watch.time, watch.write_file = mock.Mock(monotonic=lambda: clock[0]), lambda *_, **__: None
 watch.ask_page, watch.alert, watch.is_frozen = ask, alerts.append, lambda _: given.get("isFrozen") and not restarts
 watch.activity_of_database = lambda _: given.get("database", "")
 watch.Activity = lambda: mock.Mock(of_processes=lambda _: given.get("processes", ""), of_connections=lambda _: given.get("connections", ""))

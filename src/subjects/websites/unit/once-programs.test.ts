@@ -17,7 +17,7 @@ it.each([
   ['can not start it', 'action="start" resource="notes" node="web1" blocked="true"', false],
   ['leaves it stopped', 'action="start" resource="notes-2" node="web1"', false],
 ])('a program starts with its address only if Pacemaker wants it there: Pacemaker %s', (_, action, starts) => {
-  const call = 'import once; once.start(once.Program("", "notes.service", "notes-ready", "", ""))';
+  const call = 'from relais.websites import once; once.start(once.Program("", "notes.service", "notes-ready", "", ""))';
   const env = {
     ...process.env,
     PATH: `${folder}:${process.env.PATH}`,
@@ -25,6 +25,6 @@ it.each([
     RELAIS_MOVE_TO: 'web1',
   };
   writeFileSync(`${folder}/systemctl.said`, '');
-  execFileSync('python3', ['-Bc', call], { env, cwd: `${import.meta.dirname}/node` });
+  execFileSync('python3', ['-c', call], { env });
   expect(readFileSync(`${folder}/systemctl.said`, 'utf8')).toBe(starts ? 'start notes.service' : '');
 });

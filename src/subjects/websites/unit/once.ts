@@ -1,6 +1,6 @@
 /** A unit with `once: yes` and no address is behind a site. It follows that address, and never decides where it is. */
 
-import { programText } from '../../../command/program-text.ts';
+import { entryPoint } from '../../../command/node-package.ts';
 import { addressId } from '../../../config/address-id.ts';
 import type { BackendConfig, ClusterConfig, ServiceConfig } from '../../../config/cluster-config.ts';
 import { localEndpoint } from '../../../config/local-url.ts';
@@ -12,7 +12,6 @@ import type { Part } from '../../hand-over/parts.ts';
 import { serversOfEach } from '../backends.ts';
 
 const onceProgram = '/usr/local/lib/relais/once';
-const onceText = programText(import.meta.url, './node/once.py');
 
 export const onceBehind = ({ server }: ServiceConfig, backends: readonly BackendConfig[]): readonly BackendConfig[] =>
   backends.filter(({ name }) => server?.sites.some(({ once }) => once === name));
@@ -24,7 +23,7 @@ export const onceElements = ({ services, backends }: ClusterConfig, node: string
       const listens = localEndpoint(expect?.url)?.split(':') ?? [];
       const words = [service.address.ip, unit, readyAttribute({ unit }), ...listens];
       return [
-        { ...about, path: onceProgram, content: onceText, mode: 0o755 },
+        { ...about, path: onceProgram, content: entryPoint('websites.once'), mode: 0o755 },
         { ...about, path: `/etc/relais/once/${name}`, content: `${words.join(' ')}\n`, mode: 0o644 },
       ];
     }),

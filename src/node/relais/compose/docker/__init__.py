@@ -1,0 +1,1 @@
+"""Takes a stack over from Docker, or hands it to Docker Compose, with its data."""

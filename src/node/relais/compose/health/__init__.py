@@ -1,0 +1,1 @@
+"""The health check of a stack, and what `relais status` learns about it."""

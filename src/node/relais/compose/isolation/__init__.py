@@ -1,0 +1,1 @@
+"""Keeps stacks apart from each other and from PHP."""

@@ -1,0 +1,1 @@
+"""A stack behind a site follows the address of that site."""

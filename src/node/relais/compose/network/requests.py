@@ -1,0 +1,28 @@
+"""Finds the requests that a container has not answered yet."""
+
+import re
+from collections.abc import Collection
+
+from relais.contracts.stack_definition import Port
+from relais.system.process import Failed, run
+
+
+def has_requests(pid: int, ports: Collection[Port]) -> bool:
+    """Whether a visitor waits for an answer at one of these ports. `pid` is 0 while the container does not run."""
+    if not ports or not pid:
+        return False
+    wanted = " or ".join(f"sport = :{each['target']}" for each in ports)
+    try:
+        found = run("nsenter", f"--target={pid}", "--net", "ss", "-HtnOi", "state", "established", f"( {wanted} )")
+    except Failed:
+        return False
+    return any(map(is_at_work, found.strip().splitlines()))
+
+
+def is_at_work(connection: str) -> bool:
+    """Reads a line of ss(8), which leaves out zeros. An open connection is at rest once the server has spoken last."""
+    unread, unsent = map(int, connection.split()[:2])
+    figures = {name: int(value) for name, value in re.findall(r"\b(\w+):(\d+)\b", connection)}
+    if "bytes_sent" not in figures:
+        return "bytes_received" in figures
+    return unread + unsent > 0 or figures.get("lastrcv", 0) + 20 + 2 * figures.get("rtt", 0) < figures.get("lastsnd", 0)

@@ -1,0 +1,1 @@
+"""The database and the Valkey that a stack gets from its node."""

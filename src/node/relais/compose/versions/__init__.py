@@ -1,0 +1,1 @@
+"""A new version of a stack: its checks, its migration, its trial, and a deploy without a pause."""

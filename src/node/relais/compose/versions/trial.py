@@ -1,0 +1,100 @@
+"""Starts the next version of a stack before a visitor gets it: for its migration, or to see whether it answers."""
+
+import os
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from relais.clients import podman
+from relais.compose.servers.databases import prepare_database
+from relais.compose.stack import Stack, has_containers, is_stopped
+from relais.compose.versions.checks import check_database, check_next, check_renamed, keep_password
+from relais.compose.versions.copies import cut_off, with_copies
+from relais.compose.versions.migrate import run_migration
+from relais.compose.versions.new_version import make_backup, prepare_trial, try_page
+from relais.system.paths import PROGRAMS
+from relais.system.process import Failed, succeeds
+
+# Visitors would get errors while it migrates the real database at its start. So it does that while the old one serves.
+LONG_START_S = 45
+
+
+def migrate(service: str, name: str, command: str) -> None:
+    old, stack = check_next(service)
+    check_database(old.facts.get("account"), stack.facts.get("account"))
+    keep_password(old.facts.get("account"), stack.facts)
+    with removing(stack):
+        sys.exit(run_migration(stack, name, command))
+
+
+def try_next(service: str, *in_file: str) -> None:
+    old, stack = check_next(service)
+    if in_file and is_stopped(service):
+        check_renamed(stack, in_file)
+    if not has_containers(old):
+        # It may publish other ports.
+        stack.hold(is_held=True)
+        return
+    account = stack.facts.get("account")
+    check_database(old.facts.get("account"), account)
+    stack = next_to(old)
+    # The second engine of a file has its name after that of the program.
+    engine = account["engine"] if account else ""
+    suffix = f"-{engine}" if os.path.exists(f"{PROGRAMS}/backups-{engine}") else ""
+    backups, backup = f"{PROGRAMS}/backups{suffix}", ""
+    has_backup = bool(engine) and os.path.exists(backups) and "HAS_BACKUP" not in os.environ
+    is_live = "isTriedLive" in stack.facts or (bool(engine) and not has_backup)
+    try:
+        prepare_database(stack)
+        backup = make_backup(backups) if has_backup else ""
+        if not is_live:
+            is_live = try_on_copies(next_to(old), backup, suffix) > LONG_START_S and bool(engine)
+        if is_live:
+            with removing(stack):
+                try_page(stack)
+    except Failed as why:
+        kept = f" If the new one has changed tables, the backup {backup} has them as they were."
+        again = "To fetch a corrected image with the same tag, change pulled: under compose:"
+        raise Failed(f"{why}\nThe old version keeps running.{kept if is_live and backup else ''} {again}") from why
+    if backup:
+        succeeds(backups, "passed", backup, service)
+
+
+def next_to(old: Stack) -> Stack:
+    stack = Stack(old.service, is_trial=True)
+    if "overlap" in stack.facts:
+        prepare_trial(old, stack)
+    keep_password(old.facts.get("account"), stack.facts)
+    return stack
+
+
+def try_on_copies(stack: Stack, backup: str, suffix: str) -> float:
+    """Returns the seconds that its start took."""
+    with with_copies(stack.facts["servers"], backup, suffix) as stack.proxies.copies:
+        began = time.monotonic()
+        rehearse(stack)
+        return time.monotonic() - began
+
+
+def rehearse(stack: Stack) -> None:
+    with removing(stack):
+        if "isTriedLive" in stack.facts:
+            try_page(stack)
+            return
+        stack.set_up()
+        with cut_off(stack.service, stack.bridge):
+            try:
+                try_page(stack)
+            finally:
+                stack.stop()
+
+
+@contextmanager
+def removing(stack: Stack) -> Iterator[None]:
+    try:
+        yield
+    finally:
+        stack.stop()
+        stack.remove()
+        podman.succeeds("network", "rm", stack.network)

@@ -1,0 +1,1 @@
+"""Runs the command of `migrate:`."""

@@ -1,0 +1,1 @@
+"""Web servers, and the programs behind them."""

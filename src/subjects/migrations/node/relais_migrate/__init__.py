@@ -1,1 +1,0 @@
-"""Made by relais: runs the command of `migrate:`."""
