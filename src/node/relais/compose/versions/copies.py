@@ -20,20 +20,23 @@ OPT_OUT = "write under compose: trial: live"
 
 
 @contextmanager
-def with_copies(servers: list[Server], backup: str, suffix: str) -> Iterator[dict[int, str]]:
+def with_copies(servers: list[Server], backup: str, program: list[str]) -> Iterator[dict[int, str]]:
     """Returns the socket of each copy, by the port of the real server."""
     with ExitStack() as running:
         if backup:
-            running.enter_context(second_server(backup, suffix))
+            running.enter_context(second_server(backup, program))
         ports = {each["port"]: each for each in servers}
         yield {port: SOCKETS.get(port) or running.enter_context(empty_valkey(each)) for port, each in ports.items()}
 
 
-@contextmanager
-def second_server(backup: str, suffix: str) -> Iterator[None]:
-    """relais sends its program, for each engine."""
+def read_second_server(suffix: str) -> list[str]:
+    """Returns the program that relais has sent for this engine. It sends none in the apply that ends the backups."""
     programs: SecondServers = json.load(sys.stdin)
-    program = programs[suffix]
+    return programs.get(suffix, [])
+
+
+@contextmanager
+def second_server(backup: str, program: list[str]) -> Iterator[None]:
     print("starts a copy of the database", flush=True)
     try:
         run(*program, "start", backup)
@@ -58,25 +61,31 @@ def empty_valkey(server: Server) -> Iterator[str]:
                 assert valkey.stdin
                 with valkey.stdin:
                     valkey.stdin.write(settings.encode())
-                keep_trying(30, lambda: os.stat(f"{folder}/socket"))
+                keep_trying(30, lambda: check_socket(f"{folder}/socket"))
                 yield f"{folder}/socket"
             finally:
                 valkey.kill()
 
 
-@contextmanager
-def cut_off(service: str, bridge: str) -> Iterator[None]:
+def check_socket(path: str) -> None:
+    if not os.path.exists(path):
+        raise Failed(f"An empty Valkey does not start. To try the new version with the real one instead, {OPT_OUT}")
+
+
+def cut_off(service: str, bridge: str) -> None:
     """A mail or a payment of a trial would be repeated, because its record is thrown away."""
-    table, new = f"inet relais_stack_{service}_trial", f'iifname "{bridge}" ct state new'
-    chains = (
+    new = f'iifname "{bridge}" ct state new'
+    nftables.replace_table(
+        table_of(service),
         f'chain to_others {{ type filter hook forward priority -20; {new} oifname != "{bridge}" reject; }}\n'
-        f"chain to_node {{ type filter hook input priority -20; {new} reject; }}\n"
+        f"chain to_node {{ type filter hook input priority -20; {new} reject; }}\n",
     )
-    nftables.replace_table(table, chains)
-    try:
-        yield
-    except Failed as why:
-        raise Failed(f"{why}\nIf it needs another machine at its start, {OPT_OUT}") from why
-    finally:
-        with suppress(Failed):
-            nftables.replace_table(table, "")
+
+
+def reconnect(service: str) -> None:
+    with suppress(Failed):
+        nftables.replace_table(table_of(service), "")
+
+
+def table_of(service: str) -> str:
+    return f"inet relais_stack_{service}_trial"

@@ -10,7 +10,7 @@ from relais.clients import podman
 from relais.compose.servers.databases import prepare_database
 from relais.compose.stack import Stack, has_containers, is_stopped
 from relais.compose.versions.checks import check_database, check_next, check_renamed, keep_password
-from relais.compose.versions.copies import cut_off, with_copies
+from relais.compose.versions.copies import OPT_OUT, cut_off, read_second_server, reconnect, with_copies
 from relais.compose.versions.migrate import run_migration
 from relais.compose.versions.new_version import make_backup, prepare_trial, try_page
 from relais.system.paths import PROGRAMS
@@ -44,12 +44,13 @@ def try_next(service: str, *in_file: str) -> None:
     suffix = f"-{engine}" if os.path.exists(f"{PROGRAMS}/backups-{engine}") else ""
     backups, backup = f"{PROGRAMS}/backups{suffix}", ""
     has_backup = bool(engine) and os.path.exists(backups) and "HAS_BACKUP" not in os.environ
-    is_live = "isTriedLive" in stack.facts or (bool(engine) and not has_backup)
+    second_server = read_second_server(suffix) if has_backup else []
+    is_live = "isTriedLive" in stack.facts or (bool(engine) and not second_server)
     try:
         prepare_database(stack)
         backup = make_backup(backups) if has_backup else ""
         if not is_live:
-            is_live = try_on_copies(next_to(old), backup, suffix) > LONG_START_S and bool(engine)
+            is_live = try_on_copies(next_to(old), backup, second_server) > LONG_START_S and bool(engine)
         if is_live:
             with removing(stack):
                 try_page(stack)
@@ -69,32 +70,38 @@ def next_to(old: Stack) -> Stack:
     return stack
 
 
-def try_on_copies(stack: Stack, backup: str, suffix: str) -> float:
+def try_on_copies(stack: Stack, backup: str, second_server: list[str]) -> float:
+    with with_copies(stack.facts["servers"], backup, second_server) as sockets:
+        stack.proxies.copies = sockets
+        return rehearse(stack)
+
+
+def rehearse(stack: Stack) -> float:
     """Returns the seconds that its start took."""
-    with with_copies(stack.facts["servers"], backup, suffix) as stack.proxies.copies:
-        began = time.monotonic()
-        rehearse(stack)
-        return time.monotonic() - began
-
-
-def rehearse(stack: Stack) -> None:
     with removing(stack):
-        if "isTriedLive" in stack.facts:
-            try_page(stack)
-            return
         stack.set_up()
-        with cut_off(stack.service, stack.bridge):
-            try:
-                try_page(stack)
-            finally:
-                stack.stop()
+        is_cut_off, began = "isTriedLive" not in stack.facts, time.monotonic()
+        if is_cut_off:
+            cut_off(stack.service, stack.bridge)
+        try:
+            try_page(stack)
+        except Failed as why:
+            if is_cut_off:
+                raise Failed(f"{why}\nIf it needs another machine at its start, {OPT_OUT}") from why
+            raise
+        return time.monotonic() - began
 
 
 @contextmanager
 def removing(stack: Stack) -> Iterator[None]:
+    """A trial that was killed has left its rules. They would cut off this one, and then the next user of its bridge."""
+    if os.path.exists(stack.work):
+        stack.remove()
+    reconnect(stack.service)
     try:
         yield
     finally:
         stack.stop()
         stack.remove()
+        reconnect(stack.service)
         podman.succeeds("network", "rm", stack.network)
