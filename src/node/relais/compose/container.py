@@ -148,6 +148,8 @@ class Container:
             proxies.extend(self.stack.proxies.start(pid, each) for each in self.stack.facts["servers"])
             if not self.await_others():
                 return 0
+            # health/outside.py counts from here. It may have waited for minutes.
+            os.utime(self.file("pid"))
             self.pid, self.may_run = pid, True
             podman.run("start", self.title)
             self.started.set()

@@ -14,6 +14,8 @@ START_S = 60
 MOST_FOLDERS = 500
 # No program may expect these to last: file-hierarchy(7), and the base directories of XDG.
 DISPOSABLE = re.compile(r"(/var)?/(tmp|run)|/var/(cache|log)|.*/(__pycache__|\.cache)")
+# What the shell of an admin leaves after `podman exec`.
+OF_ADMIN = re.compile(r"\.(\w+_history|lesshst|viminfo)")
 
 
 def find_outside(work: str) -> dict[str, str]:
@@ -32,7 +34,7 @@ def find_written(layer: str, since: float) -> str:
     for folder, inner, names in islice(os.walk(layer), MOST_FOLDERS):
         inside = folder.removeprefix(layer)
         inner[:] = sorted(each for each in inner if not DISPOSABLE.fullmatch(f"{inside}/{each}"))
-        for name in names[:1000]:
+        for name in sorted(each for each in names[:1000] if not OF_ADMIN.fullmatch(each)):
             with suppress(FileNotFoundError):
                 file = os.lstat(f"{folder}/{name}")
                 if stat.S_ISREG(file.st_mode) and file.st_size and file.st_ctime > since:
