@@ -2,7 +2,7 @@ import { defineConfig } from 'vitest/config';
 import { LongestFirst } from './test/longest-first.ts';
 
 // The tests import the package for the nodes. Its compiled files stay out of the source.
-process.env.PYTHONPATH = `${import.meta.dirname}/src/node:${import.meta.dirname}/src/subjects/hand-over/node`;
+process.env.PYTHONPATH = `${import.meta.dirname}/src/node`;
 process.env.PYTHONPYCACHEPREFIX = `${import.meta.dirname}/node_modules/.cache/python`;
 
 const pure = {

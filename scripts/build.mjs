@@ -22,9 +22,9 @@ const programTexts = {
   setup: ({ onLoad }) => {
     onLoad({ filter: /[/\\]src[/\\].*\.ts$/ }, async ({ path: file }) => {
       if (file.endsWith('/package-texts.ts')) return { contents: await packageSource(), loader: 'js' };
-      if (/\/(program-text|python-package)\.ts$/.test(file)) return undefined;
+      if (file.endsWith('/program-text.ts')) return undefined;
       const source = await readFile(file, 'utf8');
-      if (!/programText\(|pythonPackage\(/.test(source)) return undefined;
+      if (!source.includes('programText(')) return undefined;
       const parts = source.split(/\bprogramText\(import\.meta\.url, '(\.\/[^']+)'\)/);
       const contents = await Promise.all(
         parts.map(async (part, at) =>
@@ -33,7 +33,7 @@ const programTexts = {
       );
       if (contents.some((part, at) => at % 2 === 0 && part.includes('programText(')))
         throw new Error(`${file} calls programText with other arguments than (import.meta.url, './name').`);
-      return { contents: await addModules(file, contents.join('')), loader: 'ts' };
+      return { contents: contents.join(''), loader: 'ts' };
     });
   },
 };
@@ -44,25 +44,6 @@ const packageSource = async () => {
   const names = (await readdir(folder, { recursive: true })).filter((name) => /^relais\/.*\.py$/.test(name)).toSorted();
   const texts = await Promise.all(names.map(async (name) => [name, await readFile(`${folder}/${name}`, 'utf8')]));
   return `const texts = ${JSON.stringify(Object.fromEntries(texts))};\nexport const packageTexts = () => texts;`;
-};
-
-/**
- * Adds the texts of its modules to each call of pythonPackage: see src/command/python-package.ts.
- * @param {string} file
- * @param {string} source
- */
-const addModules = async (file, source) => {
-  const [head, ...calls] = source.split('pythonPackage(');
-  const filled = calls.map(async (call) => {
-    const [given, name] = /^import\.meta\.url, '(\.\/[^']+)'(?=\))/.exec(call) ?? [];
-    if (given === undefined || name === undefined)
-      throw new Error(`${file} calls pythonPackage with other arguments than (import.meta.url, './name').`);
-    const folder = path.resolve(path.dirname(file), name);
-    const modules = (await readdir(folder)).filter((each) => each.endsWith('.py')).toSorted();
-    const texts = await Promise.all(modules.map(async (each) => [each, await readFile(`${folder}/${each}`, 'utf8')]));
-    return `${given}, ${JSON.stringify(Object.fromEntries(texts))}${call.slice(given.length)}`;
-  });
-  return [head, ...(await Promise.all(filled))].join('pythonPackage(');
 };
 
 const startedAt = new Date();

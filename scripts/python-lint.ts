@@ -73,7 +73,7 @@ const runRuff = (files: readonly string[], ignore: readonly string[]): readonly 
     lint: {
       select: rules,
       ignore,
-      isort: { 'known-first-party': ['relais', 'relais_*'] },
+      isort: { 'known-first-party': ['relais'] },
       mccabe: { 'max-complexity': 12 },
     },
   };
@@ -93,12 +93,10 @@ const describe = (file: string, { start_location: at, code, message, fix }: Diag
 
 const runMypy = (files: readonly string[]): readonly string[] => {
   if (files.length === 0) return [];
-  // On a node, all packages relais_NAME are in one folder, and so may import each other.
-  const packageParents = new Set(files.flatMap((file) => /^(.*?)\/relais_\w+\//.exec(file)?.[1] ?? []));
   const { status, error, stdout, stderr } = spawnSync(
     'mypy',
     ['--config-file', path.join(import.meta.dirname, 'mypy.ini'), ...files],
-    { encoding: 'utf8', env: { ...process.env, MYPYPATH: ['src/node', ...packageParents].join(':') } },
+    { encoding: 'utf8', env: { ...process.env, MYPYPATH: 'src/node' } },
   );
   if (error) return [`mypy did not run (${error.message}). Install it: apt-get install mypy`];
   return status === 0 ? [] : [`${stdout}${stderr}`.trimEnd() || `mypy ended with ${status}`];

@@ -22,36 +22,32 @@ const onlyMoves = 'it moves what is on the disk already';
 
 /** Programs that need no sync of their own, and why. */
 const exceptions: Readonly<Record<string, string>> = {
-  'subjects/hand-over/node/relais_handover/rooms.py': 'an empty file in /run',
-  'facts/setup/setup.py': 'a cache in /run',
+  'node/relais/hand_over/queues.py': 'an empty file in /run',
+  'node/relais/offsite/postgresql.py': 'the folder of a trial, which is made again',
+  ...Object.fromEntries(
+    ['files', 'moves', 'old_files', 'postgresql'].map((name) => [
+      `node/relais/offsite/restore/${name}.py`,
+      'note_done syncs each part before it counts',
+    ]),
+  ),
+  'node/relais/postgresql/watch/archive.py': 'empty files, of which only the name counts',
+  'node/relais/valkey/servers.py': 'set-aside syncs it next',
+  'node/relais/visitors/unserved.py': onlyMoves,
   'actions/known-agents.ts': 'a cache: a file that can’t be read is ignored',
   'checks/cluster.ts': 'a remedy for the admin',
   'extras/leave/remove.sh': onlyMoves,
   'subjects/database/mariadb/single-mariadb.sh': onlyMoves,
   'extras/release/judge-machine.ts': 'a remedy for the admin',
-  'extras/restore/node/put-database.py': 'note_done syncs each part before it counts',
-  'extras/restore/node/put-files.py': 'note_done syncs each part before it counts',
   'plan/elements/file.ts': 'a link, which has no content',
   'plan/gone-changes.ts': onlyMoves,
   'plan/leave-database.sh': onlyMoves,
   'plan/removed-nodes.ts': onlyMoves,
-  'subjects/compose/node/relais_stacks/running.py': inMemory,
-  'subjects/compose/node/stack.py': inMemory,
-  'subjects/database/postgresql/closer-look.py': 'empty files, of which only the name counts',
-  'subjects/door/node/relais_door/routes.py': inMemory,
   'subjects/jobs/same-jobs.ts': 'a remedy for the admin',
   'subjects/metrics/metrics.pl': 'written again every few seconds',
-  'subjects/offsite/node/postgresql.py': 'the folder of a trial, which is made again',
   'subjects/provider/provider.pl': inMemory,
-  'subjects/sessions/node/relais_sessions/service.py': inMemory,
   'subjects/sqlite/databases-versions.pl': 'copy-database has synced the file',
   'subjects/sqlite/first-databases.ts': 'a remedy for the admin',
-  'subjects/uploads/clean-versions.py': 'a note that is written again',
   'subjects/uploads/prepare-copy.sh': onlyMoves,
-  'subjects/visitors/node/relais_visitors/history.py': 'figures for a chart, which may have a gap',
-  'subjects/visitors/node/relais_visitors/service.py': inMemory,
-  'subjects/visitors/node/relais_visitors/unserved.py': onlyMoves,
-  'subjects/valkey/node/relais_valkey/servers.py': 'set-aside syncs it next',
 };
 
 it.each([

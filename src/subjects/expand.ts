@@ -3,7 +3,6 @@ import { packageDigest } from '../command/node-package.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { Expansion } from '../plan/element.ts';
 import { agentFiles } from './agent-files.ts';
-import { libraryFiles } from './hand-over/library.ts';
 import { type ControllerContent, withoutContent } from './service-kind.ts';
 import { inventoryOf, serversFirst, subjects } from './subject-list.ts';
 
@@ -22,7 +21,6 @@ const elementsOf = (config: ClusterConfig, content: ControllerContent): Expansio
     // Before the programs that start its modules.
     { kind: 'node-package', node: node.name, origin: config.place, digest: packageDigest() } as const,
     ...agentFiles(config, node),
-    ...libraryFiles(config, node),
     ...subjects.flatMap(({ elements }) => elements?.(config, node, content, inventory) ?? []),
   ]);
 };

@@ -1,23 +1,10 @@
 /** Findings that both engines have: a lock that others wait for, and a kill for memory. */
-import * as z from 'zod';
+import type * as z from 'zod';
+import type { lockSchema } from '../../contracts/postgresql.ts';
 import { type Diagnostic, fault, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 
-/** A connection for which others wait. */
-export const lockSchema = z.object({
-  pid: z.int(),
-  account: z.string(),
-  database: z.string(),
-  isIdle: z.boolean(),
-  /** The age of its transaction. */
-  ageS: z.number(),
-  /** Empty where it is not known. */
-  table: z.string(),
-  waiting: z.number(),
-  waitedS: z.number(),
-  /** False where only changes of tables wait, such as ALTER TABLE. */
-  holdsUpRows: z.boolean(),
-});
+
 
 export interface Server {
   /** MariaDB or PostgreSQL. */

@@ -69,7 +69,7 @@ sub table_troubles {
     } sort keys %found;
 }
 
-# The node that accepts writes has them in its report: src/subjects/database/postgresql/closer-look.py.
+# The node that accepts writes has them in its report: src/subjects/database/postgresql/closer_look.py.
 # A move ends this trouble here and begins it on the other node, so its end gets no message.
 sub unlogged_tables {
     my ($host, $more) = @_;

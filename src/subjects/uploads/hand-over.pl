@@ -13,7 +13,7 @@
 #   hand-over watch                for as long as it runs: takes and places snapshots,
 #                                  and keeps the node attribute files-complete-SERVICE
 #
-# The first four are steps of relais_handover/order.py, which has the address in OCF_RESKEY_ip, and limits their time.
+# The first four are steps of relais/hand_over/order.py, which has the address in OCF_RESKEY_ip, and limits their time.
 use strict;
 use warnings;
 use Time::HiRes qw(sleep time);

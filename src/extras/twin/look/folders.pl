@@ -108,6 +108,7 @@ sub walk {
             my @stat = lstat "$path/$name" or next;
             if (!-d _) { count("$path/$name", $part, @stat); next }
             next if $file_system{"$path/$name"} || is_running_database("$path/$name");
+            next if "$path/$name" eq '/usr/local/lib/relais/python';
             push @left, ["$path/$name", $stat[4] == $$part{id} ? $part : part("$path/$name", @stat)];
         }
     }

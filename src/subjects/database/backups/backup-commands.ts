@@ -1,6 +1,7 @@
 /** Commands for backups on a node: try one in a second database server, and restore tables from there. */
 import * as z from 'zod';
 import { type Command, command, withTimeout } from '../../../command/command.ts';
+import { type lostNumbersSchema, restoredSchema, triedTableSchema } from '../../../contracts/database-restore.ts';
 import type { EngineBackups } from '../engine.ts';
 import type { Backup } from './backups-fact.ts';
 
@@ -37,46 +38,14 @@ export const restoreCommands = (
   };
 };
 
-const tableSchema = z.object({
-  database: z.string(),
-  table: z.string(),
-  /** In the backup. */
-  rows: z.number().nullable(),
-  /** In the database that runs; null where it has no such table. */
-  rowsNow: z.number().nullable(),
-  /** Why it can't be read from the backup. */
-  fault: z.string().optional(),
-});
-
-export type TriedTable = z.output<typeof tableSchema>;
+export type TriedTable = z.output<typeof triedTableSchema>;
 
 /** @throws Error where the program printed something else: a bug of ours */
 export const readTried = (stdout: string): readonly TriedTable[] =>
-  z.object({ tables: z.array(tableSchema) }).parse(JSON.parse(stdout)).tables;
-
-const lostNumbers = z.object({
-  table: z.string(),
-  /** Both of them included. */
-  from: z.number(),
-  to: z.number(),
-  /** Whether the table was still there, and showed how far it had counted. */
-  isKnown: z.boolean(),
-});
+  z.object({ tables: z.array(triedTableSchema) }).parse(JSON.parse(stdout)).tables;
 
 /** Numbers that no new row gets: rows of after the backup had them, or may have had them. */
-export type LostNumbers = z.output<typeof lostNumbers>;
-
-const restored = z
-  .object({
-    databases: z.array(z.string()),
-    schemas: z.array(z.string()),
-    programFiles: z.array(z.string()),
-    brokenKeys: z.array(z.string()),
-    numbers: z.array(lostNumbers),
-    missing: z.array(z.object({ what: z.string(), why: z.string().optional() })),
-    rights: z.array(z.string()),
-  })
-  .partial();
+export type LostNumbers = z.output<typeof lostNumbersSchema>;
 
 /** The parts that a restore replaced, and what did not come back. */
 export interface Kept {
@@ -105,6 +74,6 @@ export const readKept = (stdout: string): Kept => {
     numbers = [],
     missing = [],
     rights = [],
-  } = restored.parse(JSON.parse(stdout));
+  } = restoredSchema.parse(JSON.parse(stdout));
   return { databases, schemas, triggerFiles: programFiles, brokenKeys, numbers, missing, rights };
 };

@@ -30,12 +30,11 @@ import {
   watchUnitText,
 } from './configuration.ts';
 
-/** apt would give Patroni python3-consul, with which it does not find etcd: so python3-etcd is named. */
+/** apt would give Patroni python3-consul, with which it does not find etcd: so python3-etcd is named. psycopg2 comes with Patroni. */
 export const packages: readonly string[] = [
   'postgresql',
   'patroni',
   'python3-etcd',
-  'python3-psycopg2',
   'python3',
   'openssl',
 ];

@@ -738,7 +738,7 @@ sub ask_node {
         qw(--netrc-optional --netrc-file), $logins,
         '--max-time'   => $limit,
         '--connect-to' => "::$address:",
-        # In two places, only these ports reach the other node itself: relais_door/machine.py
+        # In two places, only these ports reach the other node itself: relais/ingress/machine.py
         -e '/etc/relais/door.json' ? ('--local-port' => '600-1023') : (),
         '--write-out'  => "$mark %{http_code} %{time_connect}",
         $secured{$page} // $page,

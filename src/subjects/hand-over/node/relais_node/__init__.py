@@ -1,1 +1,0 @@
-"""Made by relais: what its programs on a node have in common."""
