@@ -85,20 +85,20 @@ describe('Python in tests', () => {
 });
 
 describe.skipIf(!hasMypy)('new programs', { timeout: 120_000 }, () => {
-  const first = 'src/subjects/a/node/relais_a';
-  const second = 'src/subjects/set-aside/node/relais_b';
+  const first = 'src/node/relais/a';
+  const second = 'src/node/relais/b';
   const packages = {
     [`${first}/__init__.py`]: '',
     [`${first}/state.py`]: 'def double(count: int) -> int:\n    return 2 * count\n',
-    [`${second}/state.py`]: 'import yaml\n\nfrom relais_a.state import double\n\nprint(yaml.dump(double(1)))\n',
+    [`${second}/state.py`]: 'import yaml\n\nfrom relais.a.state import double\n\nprint(yaml.dump(double(1)))\n',
   };
 
-  it('may be several packages that import each other, with modules of the same name', () => {
+  it('may be several folders that import each other, with modules of the same name', () => {
     expect(lint(packages)).toEqual({ status: 0, text: '3 Python files checked, 1 exempt\n' });
   });
 
-  it('fail with a wrong type in a call of another package', () => {
-    const call = 'from relais_a.state import double\n\ndouble("one")\n';
+  it('fail with a wrong type in a call of another folder', () => {
+    const call = 'from relais.a.state import double\n\ndouble("one")\n';
     expect(lint({ ...packages, [`${second}/state.py`]: call })).toEqual(failsWith('[arg-type]'));
   });
 

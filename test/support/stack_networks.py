@@ -1,4 +1,4 @@
-"""The real rules of stacks and of the door, in network namespaces. Run it under `unshare --net --mount`."""
+"""The real rules of stacks and of the ingress, in network namespaces. Run it under `unshare --net --mount`."""
 
 import ctypes
 import json
@@ -12,7 +12,7 @@ from types import SimpleNamespace
 
 from relais.compose.isolation import connections, packet_filter
 from relais.compose.network import ports
-from relais_door import machine, routes, rules
+from relais.ingress import machine, routes, rules
 
 ONE, TWO, CLIENT = "192.0.2.1", "198.51.100.1", "203.0.113.9"
 # A pair of veth without ARP stands for the tunnel.
