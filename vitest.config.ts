@@ -3,7 +3,7 @@ import { LongestFirst } from './test/longest-first.ts';
 
 // The tests import the package for the nodes. Its compiled files stay out of the source.
 process.env.PYTHONPATH = `${import.meta.dirname}/src/node`;
-process.env.PYTHONPYCACHEPREFIX = `${import.meta.dirname}/node_modules/.cache/python`;
+process.env.PYTHONDONTWRITEBYTECODE = '1';
 
 const pure = {
   include: ['src/**/*.test.ts', 'test/**/*.test.ts'],

@@ -9,7 +9,7 @@ set --
 for pair in python3:python3 sqlite3:sqlite3 zstd:zstd ip:iproute2 nft:nftables; do
   command -v "${pair%:*}" >/dev/null || set -- "$@" "${pair#*:}"
 done
-for module in psycopg2 hiredis; do
+for module in psycopg2 hiredis redis; do
   /usr/bin/python3 -c "import $module" 2>/dev/null || set -- "$@" "python3-$module"
 done
 ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 || set -- "$@" postgresql

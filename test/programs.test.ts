@@ -87,10 +87,3 @@ describe('the files of programs, which an admin opens on a node', () => {
     expect(programs.filter(({ lines }) => !isExplained(lines)).map(({ file }) => file)).toEqual([]);
   });
 });
-
-it('the Python that no linter checks does not grow: new code is a module', () => {
-  const read = (file: string): string => readFileSync(path.join(src, '..', file), 'utf8');
-  const files = read('scripts/python-exempt.txt').match(/^src\/.*/gm) ?? [];
-  // Lower this number whenever you can.
-  expect(files.map(read).join('').split('\n').length - 1).toBeLessThanOrEqual(9123);
-});

@@ -19,6 +19,14 @@ const without: Readonly<Record<string, readonly string[]>> = {
 /** Each subject has its parts for several rooms, from config to checks. */
 const subjects = 'subjects';
 
+/** A subject imports only from those before it. What an earlier one needs of a later one belongs into config/. */
+const subjectOrder = [
+  ...['visitors', 'provider', 'address', 'hand-over', 'uploads', 'arbiter', 'database', 'packaged', 'updates', 'sizes'],
+  ...['sessions', 'fencing', 'program-data', 'compose', 'valkey', 'node-key', 'sqlite', 'offsite', 'setup', 'firewall'],
+  ...['current', 'set-aside', 'priority', 'metrics', 'power-outage', 'due', 'site-users', 'notify', 'websites', 'jobs'],
+  ...['workers', 'tls', 'migrations', 'door'],
+];
+
 /** An import of more than types from a file in a subject's folder. */
 const intoSubject = /^import (?!type )[^;]* from '[./]+\/subjects\/[\w-]+\/[^']+';/gm;
 
@@ -34,11 +42,13 @@ const mayImport = (from: string, to: string): boolean => {
   return rooms.indexOf(to) < rooms.indexOf(from) && without[from]?.includes(to) !== true;
 };
 
-/** Returns the imports of a file that its room may not have. @param file from src/ on */
+/** @param file from src/ on */
+const importsOf = (file: string, text: string): readonly string[] =>
+  [...text.matchAll(/\b(?:from|import)\s*\(?\s*'(\.[^']+)'/g)].map(([, to = '']) => path.join(path.dirname(file), to));
+
+/** Returns the imports of a file that its room may not have. */
 const forbiddenIn = (file: string, text: string): readonly string[] =>
-  [...text.matchAll(/\b(?:from|import)\s*\(?\s*'(\.[^']+)'/g)]
-    .map(([, to = '']) => path.join(path.dirname(file), to))
-    .filter((to) => !mayImport(file.split('/')[0] ?? '', to.split('/')[0] ?? ''));
+  importsOf(file, text).filter((to) => !mayImport(file.split('/')[0] ?? '', to.split('/')[0] ?? ''));
 
 describe('the rooms', () => {
   const folders = readdirSync(src, { withFileTypes: true }).filter((entry) => entry.isDirectory());
@@ -66,6 +76,34 @@ describe('the rooms', () => {
       forbiddenIn(file, readFileSync(path.join(src, file), 'utf8')).map((to) => `src/${file} imports src/${to}`),
     );
     expect(found).toEqual([]);
+  });
+
+  it('have subjects that import only from those before them', () => {
+    const folders = readdirSync(`${src}/${subjects}`, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+    expect(folders.map(({ name }) => name).toSorted()).toEqual(subjectOrder.toSorted());
+    const placeOf = (file: string): number =>
+      subjectOrder.indexOf(/^subjects\/([\w-]+)\//.exec(file.replace('database-engines.ts', 'database/'))?.[1] ?? '');
+    const found = files
+      .filter((file) => placeOf(file) >= 0)
+      .flatMap((file) =>
+        importsOf(file, readFileSync(path.join(src, file), 'utf8'))
+          .filter((to) => placeOf(to) > placeOf(file))
+          .map((to) => `src/${file} imports src/${to}`),
+      );
+    expect(found).toEqual([]);
+  });
+
+  it('have Python modules that import no other subject', () => {
+    const [top, shared] = [`${src}/node/relais`, ['system', 'contracts', 'clients']];
+    const modules = readdirSync(top, { recursive: true, encoding: 'utf8' }).filter((file) => /\/.*\.py$/.test(file));
+    const found = modules.flatMap((file) => {
+      const [own = ''] = file.split('/');
+      const allowed = [own, ...shared.slice(0, shared.includes(own) ? shared.indexOf(own) : undefined)];
+      return [...readFileSync(`${top}/${file}`, 'utf8').matchAll(/^ *(?:from|import) relais(?:\.| import )(\w+)/gm)]
+        .filter(([, folder = '']) => !allowed.includes(folder))
+        .map(([, folder]) => `${file} imports ${folder}`);
+    });
+    expect([modules.length > 100, found]).toEqual([true, []]);
   });
 
   it.each([

@@ -115,14 +115,14 @@ const databaseTrial = (setup: DatabaseSetup, faults: readonly DatabaseFault[]): 
   },
 });
 
-interface Wishes {
+interface Options {
   readonly runs: number;
   readonly debian: DebianRelease;
   readonly signal: AbortSignal;
 }
 
 /** Returns what was measured until then, where a setup fails in between. */
-const runTrial = async (trial: Trial, { runs, debian, signal }: Wishes): Promise<readonly Series[]> => {
+const runTrial = async (trial: Trial, { runs, debian, signal }: Options): Promise<readonly Series[]> => {
   const name = `failover-${trial.name}-${process.pid}`;
   const series = trial.faults.map((fault) => ({ setup: trial.name, fault, runs: [] as Measured[] }));
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-failover-'));

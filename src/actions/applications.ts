@@ -5,24 +5,16 @@ import { toAsciiName } from '../config/site-names.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
 import { asRootBySsh } from '../hosts/ssh-attached.ts';
-import {
-  decideRecord,
-  findApplication,
-  hasAddress,
-  hasDynamicUser,
-  isRunningOn,
-  migrationsOf,
-  propertyWords,
-  readRecord,
-  readUnitSettings,
-  stillRuns,
-  writeRecord,
-} from '../subjects/applications.ts';
+import { findApplication, hasAddress } from '../subjects/migrations/application.ts';
+import { migrationsOf } from '../subjects/migrations/migration.ts';
+import { decideRecord, isRunningOn, readRecord, writeRecord } from '../subjects/migrations/record.ts';
+import { stillRuns } from '../subjects/migrations/run-migration.ts';
+import { hasDynamicUser, propertyWords, readUnitSettings } from '../subjects/migrations/unit-settings.ts';
 import type { ActionContext, ActionEnvironment } from './action-context.ts';
 import { lockReached } from './lock-nodes.ts';
 import { hostFault, openHosts } from './open-hosts.ts';
 
-export interface ExecWishes {
+export interface ExecOptions {
   /** A site, or the name of a stack or of a service with a unit. */
   readonly named: string;
   readonly container: string | undefined;
@@ -34,7 +26,7 @@ export interface ExecWishes {
 /** Returns the program that runs the command on the active node. systemd-run gives it a terminal that is not root's. */
 export const wordsOnNode = async (
   config: ClusterConfig,
-  { named, container, user, words, streams }: ExecWishes,
+  { named, container, user, words, streams }: ExecOptions,
   context: ActionEnvironment,
 ): Promise<{ readonly argv: readonly string[] } | readonly Diagnostic[]> => {
   const application = findApplication(config, toAsciiName(named));

@@ -11,7 +11,7 @@ import { hostFault, type OpenHosts } from './open-hosts.ts';
 export const checkMissingNodes = (
   config: ClusterConfig,
   { hosts, failures }: Pick<OpenHosts, 'hosts' | 'failures'>,
-  missing: NonNullable<PlanWishes['missing']>,
+  missing: NonNullable<PlanOptions['missing']>,
 ): readonly Diagnostic[] => {
   const faults = failures.map((error) => hostFault(error, config.nodes));
   if (failures.length === 0) return [];
@@ -63,7 +63,7 @@ const nobodyThere = (config: ClusterConfig): Diagnostic =>
     place: config.place,
   });
 
-export interface PlanWishes {
+export interface PlanOptions {
   /** Digests that count instead of those of these folders on the controller. Such a folder can't be copied. */
   readonly versions?: ReadonlyMap<string, string>;
   /** Unmanaged objects of the cluster that relais may take over. */

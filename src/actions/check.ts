@@ -24,7 +24,7 @@ import { stacksOfService } from './stacks-of-service.ts';
 import { riskFaults } from './unaccepted-risks.ts';
 import { validateConfig } from './validate.ts';
 
-interface CheckWishes {
+interface CheckOptions {
   readonly hosts: 'look at' | 'leave alone';
   /** Folder with Pacemaker's schemas; default: those of this machine. */
   readonly schemas?: string | undefined;
@@ -52,7 +52,7 @@ export interface FaultBudget extends Budget {
 /** @param file `-` for standard input */
 export const checkCluster = async (
   file: string,
-  { hosts, schemas }: CheckWishes,
+  { hosts, schemas }: CheckOptions,
   context: ActionContext,
 ): Promise<Checked> => {
   const { config: read, content, ...ofFile } = await checkFile(file, schemas, context);

@@ -11,7 +11,7 @@ import type { Host } from '../hosts/host.ts';
 import { asRootBySsh } from '../hosts/ssh-attached.ts';
 import { restartProgram } from '../plan/servers/restart-program.ts';
 import type { ActionContext, ActionEnvironment } from './action-context.ts';
-import { type ExecWishes, wordsOnNode } from './applications.ts';
+import { type ExecOptions, wordsOnNode } from './applications.ts';
 import { lockReached } from './lock-nodes.ts';
 import { hostFault, type OpenHosts, openHosts } from './open-hosts.ts';
 import { stacksOfService } from './stacks-of-service.ts';
@@ -22,7 +22,7 @@ export const usageCodes: readonly string[] = ['containers/no-stack', 'containers
 /** Returns the program that runs the command in its container, with the streams that it is given. */
 export const wordsOfExec = async (
   config: ClusterConfig,
-  wishes: ExecWishes,
+  wishes: ExecOptions,
   context: ActionEnvironment,
 ): Promise<{ readonly argv: readonly string[] } | readonly Diagnostic[]> => {
   const { named, container, user, words, streams } = wishes;

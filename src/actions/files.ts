@@ -10,7 +10,7 @@ import type { ActionEnvironment } from './action-context.ts';
 import { hostFault, openHosts } from './open-hosts.ts';
 import { timeWords } from './time-words.ts';
 
-export interface FilesWishes {
+export interface FilesOptions {
   /** A copied folder, a folder below it, or the name of a site with writable: yes. */
   readonly folder: string;
   /** As typed; see time-words.ts. */
@@ -38,7 +38,7 @@ interface FilesEnd {
 
 /** @param choose returns the files to restore, or undefined to change nothing. @throws HostError when a node is lost during that time */
 export const restoreFiles = async (
-  { folder: named, since, version }: FilesWishes,
+  { folder: named, since, version }: FilesOptions,
   config: ClusterConfig,
   context: ActionEnvironment,
   choose: (found: FoundFiles) => Promise<FoundFiles['files'] | undefined>,

@@ -5,7 +5,8 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import dockerignore from '@balena/dockerignore';
 import { endOfTar, tarHeader, tarPadding } from '../hosts/tar.ts';
-import { BadText, type BuildFolder } from '../subjects/stack-reading.ts';
+import type { BuildFolder } from '../subjects/compose/disk.ts';
+import { BadText } from '../subjects/compose/variables.ts';
 
 const [mostFiles, mostBytes] = [100_000, 1 << 30];
 

@@ -7,15 +7,12 @@ import { quote } from '../command/quote.ts';
 import { addressesOf, type ClusterConfig, type ServerConfig, type ServiceConfig } from '../config/cluster-config.ts';
 import { portsOf, serversOf } from '../config/servers.ts';
 import { bytesOf, escapeBytes } from '../formats/bytes-as-text.ts';
-import {
-  BadText,
-  type Claimant,
-  checkFurtherPorts,
-  type Disk,
-  makeStack,
-  type Stack,
-  type StackWishes,
-} from '../subjects/stack-reading.ts';
+import type { Claimant } from '../subjects/compose/clashes.ts';
+import type { Disk } from '../subjects/compose/disk.ts';
+import { checkFurtherPorts } from '../subjects/compose/further-ports.ts';
+import { makeStack, type StackOptions } from '../subjects/compose/make-stack.ts';
+import type { Stack } from '../subjects/compose/stack.ts';
+import { BadText } from '../subjects/compose/variables.ts';
 import { readBuildFolder } from './read-build-folder.ts';
 
 const mostBytes = 1 << 20;
@@ -143,7 +140,7 @@ const withStack = (
 };
 
 /** The folders of `build:` may be large, so they are read only by commands that need the images. */
-const readStack = (secrets: readonly string[], asked: StackWishes): Stack => {
+const readStack = (secrets: readonly string[], asked: StackOptions): Stack => {
   const quick = makeStack(asked, disk);
   if (quick.builds.size === 0) return quick;
   let read: Stack | undefined;

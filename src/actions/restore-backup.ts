@@ -23,7 +23,7 @@ import { chooseEngine } from './choose-engine.ts';
 import { lastSentence, noStore, notSetUp, sendersOf } from './offsite.ts';
 import { hostFault, openHosts } from './open-hosts.ts';
 
-export interface RestoreWishes {
+export interface RestoreOptions {
   /** `all`, a database, or `database.table`. */
   readonly what: string;
   /** The beginning of a backup's name, such as 2026-12-22; the newest good one when absent. */
@@ -65,7 +65,7 @@ interface Steering {
  * @throws HostError when the node is lost during that time
  */
 export const restoreBackup = async (
-  wishes: RestoreWishes,
+  wishes: RestoreOptions,
   config: BackedUp,
   context: ActionEnvironment,
   { begin, decide }: Steering,
@@ -109,7 +109,7 @@ export const restoreBackup = async (
 type Started = { readonly host: Host; readonly trial: Trial } | Diagnostic;
 
 const startNightly = async (
-  { what, from }: RestoreWishes,
+  { what, from }: RestoreOptions,
   engine: UsedEngine,
   hosts: ReadonlyMap<string, Host>,
   context: ActionEnvironment,
@@ -134,7 +134,7 @@ const startNightly = async (
 };
 
 const startAt = async (
-  { what, when, folder, newerTables }: RestoreWishes & { readonly when: string; readonly folder: string },
+  { what, when, folder, newerTables }: RestoreOptions & { readonly when: string; readonly folder: string },
   engine: UsedEngine,
   hosts: ReadonlyMap<string, Host>,
   context: ActionEnvironment,

@@ -3,7 +3,7 @@ import type { ClusterConfig, ServiceConfig } from '../config/cluster-config.ts';
 import type { Served } from '../config/served.ts';
 import { type Diagnostic, fault, isFault } from '../diagnostic/diagnostic.ts';
 import { nearest } from '../diagnostic/nearest.ts';
-import { unknownMigrationContainers } from '../subjects/applications.ts';
+import { unknownMigrationContainers } from '../subjects/migrations/rules.ts';
 
 export const stacksOfService = ({ backends }: ClusterConfig, service: ServiceConfig): readonly Served[] => [
   ...(service.server?.compose === undefined ? [] : [service]),

@@ -9,7 +9,7 @@ import { openArbiterClock } from './arbiter-clock.ts';
 import { hostFault, hostsOnDemand } from './open-hosts.ts';
 import { type PageAsker, pageAsker } from './page-asker.ts';
 
-interface StatusWishes {
+interface StatusOptions {
   /** After this time, a silent node counts as not reached, and one that has let relais log in after three times as long. Default: 10000, and more for a slow node. */
   readonly limitMs?: number;
   /** Requests a page as a visitor does; default: from this machine. */
@@ -18,7 +18,7 @@ interface StatusWishes {
   readonly red?: 'confirmed' | 'first';
 }
 
-interface WatchWishes extends StatusWishes {
+interface WatchOptions extends StatusOptions {
   /** Interval between checks; default: 2000. */
   readonly everyMs?: number;
 }
@@ -33,7 +33,7 @@ const secondLookMs = 1500;
 /** Reads the status once. @returns undefined when the action was aborted */
 export const readStatus = async (
   config: ClusterConfig,
-  wishes: StatusWishes,
+  wishes: StatusOptions,
   context: ActionEnvironment,
 ): Promise<ClusterStatus | undefined> => {
   for await (const status of watchStatus(config, wishes, context)) return status;
@@ -43,7 +43,7 @@ export const readStatus = async (
 /** Reads the status repeatedly on the same connections, until the caller stops iterating or the action is aborted. */
 export async function* watchStatus(
   config: ClusterConfig,
-  { everyMs = 2000, limitMs, askPage, red = 'confirmed' }: WatchWishes,
+  { everyMs = 2000, limitMs, askPage, red = 'confirmed' }: WatchOptions,
   context: ActionEnvironment,
 ): AsyncGenerator<ClusterStatus, void, void> {
   const { signal } = context;

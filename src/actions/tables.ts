@@ -6,13 +6,9 @@ import { visible } from '../diagnostic/text-width.ts';
 import type { Host } from '../hosts/host.ts';
 import { stream } from '../progress/progress.ts';
 import { runStep, StepFailed, untilFailure } from '../progress/run-step.ts';
-import {
-  readTablesAnswer,
-  type TablesAnswers,
-  tablesCommand,
-  tablesDiffer,
-  usedEngine,
-} from '../subjects/database-engines.ts';
+import { tablesDiffer } from '../subjects/database/mariadb/tables/findings.ts';
+import { readTablesAnswer, type TablesAnswers, tablesCommand } from '../subjects/database/mariadb/tables/program.ts';
+import { usedEngine } from '../subjects/database-engines.ts';
 import type { ActionContext } from './action-context.ts';
 import { lockReached } from './lock-nodes.ts';
 import { hostFault, openHosts } from './open-hosts.ts';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { printedBy } from '../../test/printed-by.ts';
 import { commentsLeft } from '../extras/import/comments-left.ts';
-import type { ConvertWishes } from '../extras/import/convert.ts';
+import type { ConvertOptions } from '../extras/import/convert.ts';
 import type { CliContext } from './cli-context.ts';
 import { type ImportFlags, runConvert, runImport } from './run-conversion.ts';
 
@@ -40,7 +40,7 @@ const said = async (text: string, run: (cliContext: CliContext) => Promise<void>
 };
 const imported = (text: string, from: Exclude<ImportFlags['from'], 'live'>) =>
   said(text, (cliContext) => runImport(['given'], { from }, cliContext));
-const converted = (text: string, from: ConvertWishes['from'], to: ConvertWishes['to']) =>
+const converted = (text: string, from: ConvertOptions['from'], to: ConvertOptions['to']) =>
   said(text, (cliContext) => runConvert('given', { from, to }, cliContext));
 
 describe('comments that are not taken along are counted once', () => {

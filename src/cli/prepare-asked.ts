@@ -13,14 +13,14 @@ import { type Prepared, preparePlan } from './prepare-plan.ts';
 import { printDiagnostics } from './print-diagnostics.ts';
 import type { ProgressMode } from './progress/render-progress.ts';
 
-interface Wishes {
+interface Options {
   readonly adopt?: readonly string[];
   readonly allowMissing?: true;
 }
 
 export const prepareAsked = async (
   file: string,
-  { adopt, allowMissing }: Wishes,
+  { adopt, allowMissing }: Options,
   mode: ProgressMode,
   cliContext: CliContext,
 ): Promise<Prepared> => {

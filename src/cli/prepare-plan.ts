@@ -1,6 +1,6 @@
 /** Makes the plan for a file on the command line, prints its diagnostics, and sets the exit code when it can't be applied. */
 import type { ActionContext } from '../actions/action-context.ts';
-import type { PlanWishes } from '../actions/check-missing-nodes.ts';
+import type { PlanOptions } from '../actions/check-missing-nodes.ts';
 import { type ClusterSnapshot, type Planned, planChanges } from '../actions/plan.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { isFault } from '../diagnostic/diagnostic.ts';
@@ -20,7 +20,7 @@ export interface Prepared extends AsyncDisposable {
   readonly isBlocked?: true;
 }
 
-interface Wishes extends PlanWishes {
+interface Options extends PlanOptions {
   /** `show`: return the plan even when faults prevent its apply. */
   readonly blocked?: 'refuse' | 'show';
   readonly risks?: RisksTold;
@@ -44,7 +44,7 @@ export const preparePlan = async (
   file: string,
   mode: ProgressMode,
   cliContext: CliContext,
-  { blocked = 'refuse', risks = 'new', action, ...wishes }: Wishes = {},
+  { blocked = 'refuse', risks = 'new', action, ...wishes }: Options = {},
 ): Promise<Prepared> => {
   const nothing: Prepared = { [Symbol.asyncDispose]: async () => {} };
   const config = await loadConfig(file, cliContext, risks);

@@ -2,8 +2,8 @@
 
 import { unreadable } from '../actions/read-source.ts';
 import { type Diagnostic, fault, isFault } from '../diagnostic/diagnostic.ts';
-import type { ConvertWishes } from '../extras/import/convert.ts';
-import type { RenderWishes } from '../extras/import/render.ts';
+import type { ConvertOptions } from '../extras/import/convert.ts';
+import type { RenderOptions } from '../extras/import/render.ts';
 import type { CliContext } from './cli-context.ts';
 import { printBriefly, printDiagnostics } from './print-diagnostics.ts';
 
@@ -42,12 +42,12 @@ const oneFile = (more: readonly string[]): Diagnostic =>
     remedy: 'Pass only one file.',
   });
 
-export const runConvert = async (file: string, wishes: ConvertWishes, cliContext: CliContext): Promise<void> => {
+export const runConvert = async (file: string, wishes: ConvertOptions, cliContext: CliContext): Promise<void> => {
   const { convertFile } = await import('../extras/import/convert.ts');
   printMade(await convertFile(file, wishes, cliContext), cliContext);
 };
 
-export const runRender = async (file: string, wishes: RenderWishes, cliContext: CliContext): Promise<void> => {
+export const runRender = async (file: string, wishes: RenderOptions, cliContext: CliContext): Promise<void> => {
   const { renderFile } = await import('../extras/import/render.ts');
   const { risks, ...rendered } = await renderFile(file, wishes, cliContext);
   printBriefly(risks, cliContext);

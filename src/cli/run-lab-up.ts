@@ -3,7 +3,7 @@
 import { type Diagnostic, note } from '../diagnostic/diagnostic.ts';
 import { isNamed } from '../extras/lab/grow-lab.ts';
 import { labStatus } from '../extras/lab/lab-status.ts';
-import { type LabWishes, planLab } from '../extras/lab/plan-lab.ts';
+import { type LabOptions, planLab } from '../extras/lab/plan-lab.ts';
 import { raiseLab } from '../extras/lab/raise-lab.ts';
 import { stream } from '../progress/progress.ts';
 import type { CliContext } from './cli-context.ts';
@@ -12,7 +12,7 @@ import { elapsed } from './phrases.ts';
 import { printBriefly, printDiagnostics } from './print-diagnostics.ts';
 import { renderProgress } from './progress/render-progress.ts';
 
-export interface LabUpOptions extends LabWishes {
+export interface LabUpOptions extends LabOptions {
   readonly output: 'text' | 'json';
 }
 

@@ -6,7 +6,7 @@ import { nameFile } from '../command/name-file.ts';
 import { type Diagnostic, isFault } from '../diagnostic/diagnostic.ts';
 import { filesLeft } from '../extras/level/left-out.ts';
 import { levelMember } from '../extras/level/level-node.ts';
-import { compareMembers, type Difference, type LevelWishes } from '../extras/level/members.ts';
+import { compareMembers, type Difference, type LevelOptions } from '../extras/level/members.ts';
 import { sumOf } from '../extras/twin/copy/room.ts';
 import { sizeText } from '../extras/twin/describe-server.ts';
 import { firstOf, lacksText } from '../facts/setup/setup.ts';
@@ -20,7 +20,7 @@ import { actionContext } from './prepare-plan.ts';
 import { printDiagnostics } from './print-diagnostics.ts';
 import { sayLocked } from './say-locked.ts';
 
-export interface LevelFlags extends LevelWishes {
+export interface LevelFlags extends LevelOptions {
   readonly yes?: true;
   readonly dryRun?: true;
 }

@@ -3,7 +3,7 @@ import { visitorsText } from '../actions/planned-work/work-text.ts';
 import { nameFile } from '../command/name-file.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { fault, isFault } from '../diagnostic/diagnostic.ts';
-import { predictRelease, type ReleasePlan, type ReleaseWishes } from '../extras/release/predict-release.ts';
+import { predictRelease, type ReleaseOptions, type ReleasePlan } from '../extras/release/predict-release.ts';
 import { carryOutRelease, type ReleaseResult } from '../extras/release/upgrade-release.ts';
 import { type ReleaseStep, releaseSteps, stepTo } from '../facts/releases.ts';
 import { usedEngine } from '../subjects/database-engines.ts';
@@ -76,7 +76,7 @@ export const runRelease = async (file: string, options: UpgradeOptions, cliConte
   cliContext.exit(result.outcome === 'done' ? 0 : cliContext.signal.aborted ? 130 : 1);
 };
 
-const wishesOf = ({ release: to, database, keepArbiter, without = [] }: UpgradeOptions): ReleaseWishes | undefined => {
+const wishesOf = ({ release: to, database, keepArbiter, without = [] }: UpgradeOptions): ReleaseOptions | undefined => {
   const release = to === undefined ? releaseSteps.at(-1) : stepTo(to);
   const again = [
     database ? 'relais upgrade --database' : `relais upgrade --release ${to}`,
@@ -86,7 +86,7 @@ const wishesOf = ({ release: to, database, keepArbiter, without = [] }: UpgradeO
   return release && { release, part: database ? 'database' : keepArbiter ? 'nodes' : 'all', without, again };
 };
 
-const nothingText = ({ part, release }: ReleaseWishes): string =>
+const nothingText = ({ part, release }: ReleaseOptions): string =>
   part === 'database'
     ? `there is no PostgreSQL ${release.postgresql[0]} to upgrade.`
     : `all nodes have Debian ${release.debian[1]}.`;
@@ -145,7 +145,7 @@ const lastQuestion = (node: string, { services }: ClusterConfig, { debian: [from
     `From here on there is no way back, except a backup. Upgrade ${node}?`,
   ].join('\n');
 
-const resultText = (result: ReleaseResult, { again, part, release }: ReleaseWishes): string => {
+const resultText = (result: ReleaseResult, { again, part, release }: ReleaseOptions): string => {
   const { outcome, upgraded, headline, elapsedMs, verdict } = result;
   const [names, time] = [upgraded.join(', '), elapsed(elapsedMs)];
   const seen = `${visitorsText(result)}${headline}`;

@@ -2,7 +2,7 @@
 import { compareTables, convertTables } from '../actions/tables.ts';
 import { type Diagnostic, isFault } from '../diagnostic/diagnostic.ts';
 import { visible } from '../diagnostic/text-width.ts';
-import type { TablesAnswers } from '../subjects/database-engines.ts';
+import type { TablesAnswers } from '../subjects/database/mariadb/tables/program.ts';
 import type { CliContext } from './cli-context.ts';
 import { type ConfirmFlags, isConfirmed } from './confirm.ts';
 import { loadConfig } from './load-config.ts';

@@ -4,13 +4,13 @@ import type { Diagnostic, Place } from '../diagnostic/diagnostic.ts';
 import type { PacemakerPart } from '../pacemaker/read-sections.ts';
 import type { ComposeConfig } from '../subjects/compose/compose-schema.ts';
 import type { DatabaseConfig } from '../subjects/database/database-config.ts';
-import type { JobConfig } from '../subjects/jobs/job-config.ts';
-import type { MigrateConfig } from '../subjects/migrations/migrate-schema.ts';
 import type { Store } from '../subjects/offsite/store-address.ts';
 import type { ProviderName } from '../subjects/provider-kinds.ts';
 import type { SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
-import type { WorkerConfig } from '../subjects/workers/worker-config.ts';
+import type { JobConfig } from './job-config.ts';
+import type { MigrateConfig } from './schema/migrate-schema.ts';
 import type { ExpectedUrl, SiteConfig } from './site-config.ts';
+import type { WorkerConfig } from './worker-config.ts';
 
 export interface ClusterConfig {
   /** The path of the file, as given. */

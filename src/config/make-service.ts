@@ -11,9 +11,10 @@ import {
   stackPortsOf,
   syncedOf,
 } from '../subjects/compose/stack-config.ts';
-import { makeDataAndWork, makeMigrate, withSiteData } from '../subjects/field-list.ts';
+import { makeDataAndWork } from '../subjects/field-list.ts';
 import { withPrograms } from '../subjects/packaged/program-sites.ts';
 import { serviceKinds } from '../subjects/service-kinds.ts';
+import { withSiteData } from '../subjects/site-users/site-data.ts';
 import type { TlsContent } from '../subjects/tls/tls-schema.ts';
 import { optionsOf, pathOf, type SyncOptions } from '../subjects/uploads/synced-folder-schema.ts';
 import type { SitesContent } from '../subjects/websites/sites-schema.ts';
@@ -32,6 +33,7 @@ import { isProxyTo } from './local-url.ts';
 import { makeSite } from './make-site.ts';
 import { isYes } from './schema/fields.ts';
 import type { FileContent } from './schema/file-schema.ts';
+import { makeMigrate } from './schema/migrate-schema.ts';
 import type { SiteConfig } from './site-config.ts';
 import { writtenFolder } from './site-names.ts';
 import { valueAt } from './yaml-path.ts';

@@ -1,5 +1,7 @@
 /** Names that a site has with any server: its account, its folders on the nodes, and the headers of its answers. */
+
 import { createHash } from 'node:crypto';
+import type { SiteConfig } from './site-config.ts';
 
 /** The folder that holds every version of a site on a node. */
 export const siteFolder = (serverName: string): string => `/srv/relais/${serverName}`;
@@ -37,3 +39,11 @@ export const defaultAccount = (serverName: string): string => {
     ? name
     : `${name.slice(0, 25)}_${createHash('sha256').update(name).digest('hex').slice(0, 6)}`;
 };
+
+/** The path of a socket has up to 107 bytes. */
+export const gateName = ({ serverName }: Pick<SiteConfig, 'serverName'>): string =>
+  serverName.length <= 64 ? serverName : createHash('sha256').update(serverName).digest('hex');
+
+/** The folder whose files visitors get. */
+export const servedFolder = ({ serverName, public: shown }: Pick<SiteConfig, 'serverName' | 'public'>): string =>
+  `${documentRoot(serverName)}${shown === undefined ? '' : `/${shown}`}`;

@@ -5,9 +5,6 @@ import { mariadb } from './database/mariadb/mariadb.ts';
 import { engineNamesOf, programOf, watchUnitOf } from './database/names.ts';
 import { postgresql } from './database/postgresql/postgresql.ts';
 
-export { databasesIn, wentBack } from './database/database-status.ts';
-export { tablesDiffer } from './database/mariadb/tables/findings.ts';
-export { readTablesAnswer, type TablesAnswers, tablesCommand } from './database/mariadb/tables/program.ts';
 export type { UsedEngine };
 
 export const engines: readonly Engine[] = [mariadb, postgresql];

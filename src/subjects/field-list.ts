@@ -15,10 +15,6 @@ import { providersSchema } from './provider/provider-schema.ts';
 import { syncSchema } from './uploads/synced-folder-schema.ts';
 import { workerConfigsOf, workersSchema } from './workers/workers-schema.ts';
 
-export { doorFields, nameSchema } from './door/door-schema.ts';
-export { makeMigrate, migrateSchema } from './migrations/migrate-schema.ts';
-export { withSiteData } from './site-users/site-data.ts';
-
 /** In the cluster, after its nodes. */
 export const quorumFields = {
   arbiter: arbiterSchema.optional(),

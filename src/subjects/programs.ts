@@ -13,3 +13,5 @@ export const programFiles = (
     const [path, mode] = [`${programsFolder}/${name}`, content.startsWith('#!') ? 0o755 : 0o644];
     return { kind: 'file', node, path, content, mode, owner: 'root:root', of: 'systemd', origin };
   });
+
+export const sizesProgram = '/usr/local/lib/relais/sizes';

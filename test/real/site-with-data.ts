@@ -11,7 +11,7 @@ import { type Project, serverName } from './two-nodes.ts';
 export const nodes = ['one', 'two'] as const;
 export const arbiter = 'arbiter';
 
-interface Wishes {
+interface Options {
   readonly probes: readonly Probe[];
   /** Further fields of the site, each after a comma. */
   readonly fields?: string;
@@ -22,7 +22,7 @@ interface Wishes {
 
 export const siteWithData = (
   lab: Lab,
-  { probes, top = [], service = [], fields = '' }: Wishes,
+  { probes, top = [], service = [], fields = '' }: Options,
 ): Project & ProbedSite => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-project-'));
   const addressOf = (host: string): string => hostOfLab(lab, host).address;

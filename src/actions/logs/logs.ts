@@ -18,7 +18,7 @@ export interface Logs {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-export interface LogWishes extends LogLimits {
+export interface LogOptions extends LogLimits {
   /** A service, or `SERVICE:NAME` for one of its parts. All when absent. */
   readonly named?: string | undefined;
   readonly follow?: true | undefined;
@@ -29,7 +29,7 @@ export const noSuchLog = 'logs/no-service';
 /** Calls `show` once. With `follow`, it calls it again for all later entries, until the signal ends it. */
 export const readLogs = async (
   config: ClusterConfig,
-  wishes: LogWishes,
+  wishes: LogOptions,
   context: ActionEnvironment,
   show: (logs: Logs) => void,
 ): Promise<void> => {

@@ -37,7 +37,7 @@ export type WorkEnd =
   /** The cluster has changed since the prediction. */
   | Exclude<WorkPrediction, { readonly kind: 'fit' }>;
 
-interface WorkWishes {
+interface WorkOptions {
   /** How long to wait until another admin's command has finished. */
   readonly waitMs?: number;
 }
@@ -64,7 +64,7 @@ export const predictWork = async (
 export const carryOutWork = async (
   wish: WorkWish,
   config: ClusterConfig,
-  { waitMs = 0 }: WorkWishes,
+  { waitMs = 0 }: WorkOptions,
   context: ActionContext,
 ): Promise<WorkEnd> => {
   await using open = hostsOnDemand(config, context);

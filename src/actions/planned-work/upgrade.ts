@@ -153,7 +153,7 @@ const checkCluster = (
   ];
 };
 
-interface UpgradeWishes {
+interface UpgradeOptions {
   readonly waitMs?: number;
   /** `as predicted`: stop before a standby that could not be predicted and that visitors would notice. Default: `yes`. */
   readonly interruptions?: 'yes' | 'as predicted';
@@ -162,7 +162,7 @@ interface UpgradeWishes {
 /** @throws HostError when a node is lost before anything was changed */
 export const carryOutUpgrade = async (
   config: ClusterConfig,
-  { waitMs = 0, interruptions = 'yes' }: UpgradeWishes,
+  { waitMs = 0, interruptions = 'yes' }: UpgradeOptions,
   context: ActionContext,
 ): Promise<UpgradeEnd> => {
   await using open = hostsOnDemand(config, context);
@@ -188,7 +188,7 @@ const askEveryMs = 100;
 
 const upgradeAll = async (
   on: WorkContext,
-  interruptions: UpgradeWishes['interruptions'],
+  interruptions: UpgradeOptions['interruptions'],
   context: ActionContext,
 ): Promise<UpgradeResult> => {
   const began = performance.now();

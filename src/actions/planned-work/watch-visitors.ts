@@ -23,7 +23,7 @@ interface VisitorWatch {
   readonly end: () => Promise<readonly VisitorsSaw[]>;
 }
 
-interface WatchWishes {
+interface WatchOptions {
   /** Interval between requests. */
   readonly everyMs: number;
   readonly askPage: PageAsker;
@@ -34,7 +34,7 @@ interface WatchWishes {
 /** Requests each page once, and then watches those that answered. */
 export const watchVisitors = async (
   { services, backends }: ClusterConfig,
-  { everyMs, askPage, answerMs = 10_000 }: WatchWishes,
+  { everyMs, askPage, answerMs = 10_000 }: WatchOptions,
 ): Promise<VisitorWatch> => {
   const watch = (service: string, page: PageQuery, pace: Pace) => {
     const ask: Ask = ({ isHeld, ...connection }) =>

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { CommandResult } from '../../command/command.ts';
 import type { Machine, Machines } from '../../extras/twin/open-machines.ts';
 import type { CliContext } from '../cli-context.ts';
-import { askWishes, type WishFlags } from './ask-wishes.ts';
+import { askOptions, type WishFlags } from './ask-wishes.ts';
 import { undoQuestion } from './run-undo.ts';
 
 const fixed = 'interface\teth0\tifupdown\tstatic\nline\t/etc/network/interfaces\taddress 192.0.2.11/24\n';
@@ -21,7 +21,7 @@ const ask = async (flags: WishFlags, look = fixed) => {
     ...{ interactive: false, colour: false, cwd: '/', signal: new AbortController().signal },
     ...{ err: (text: string) => void said.push(text), exit: () => {} },
   };
-  const wishes = await askWishes(machines as Machines, flags, context as unknown as CliContext);
+  const wishes = await askOptions(machines as Machines, flags, context as unknown as CliContext);
   return { wishes, said: said.join('') };
 };
 

@@ -18,7 +18,7 @@ export interface WishFlags {
   readonly notify?: string;
 }
 
-export interface Wishes {
+export interface Options {
   /** With its prefix. For machines in two places, the name to delegate, or `nodes`. */
   readonly address: string;
   /** The new address of the running server, without a prefix. Absent if it keeps its present one. */
@@ -28,11 +28,11 @@ export interface Wishes {
 }
 
 /** @returns undefined after a message */
-export const askWishes = async (
+export const askOptions = async (
   machines: Machines,
   flags: WishFlags,
   cliContext: CliContext,
-): Promise<Wishes | undefined> => {
+): Promise<Options | undefined> => {
   if (machines.isApart || isDoorWord(flags.address ?? '')) return await askForName(machines, flags, cliContext);
   const { first, second } = machines;
   const { arbiter } = flags;
@@ -116,7 +116,7 @@ const askForName = async (
   { first, second }: Machines,
   flags: WishFlags,
   cliContext: CliContext,
-): Promise<Wishes | undefined> => {
+): Promise<Options | undefined> => {
   const nodes = [first, second].map(({ server, address }) => ({ name: server.machine.name, address }));
   const refuse = (faults: readonly Diagnostic[]): undefined => {
     printDiagnostics(faults, cliContext);

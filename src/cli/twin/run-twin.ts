@@ -30,7 +30,7 @@ import type { CliContext } from '../cli-context.ts';
 import { actionContext } from '../prepare-plan.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 import { askWhoIsAlerted } from './ask-notify.ts';
-import { askWishes, type Wishes, type WishFlags } from './ask-wishes.ts';
+import { askOptions, type Options, type WishFlags } from './ask-wishes.ts';
 
 export interface TwinFlags extends WishFlags {
   readonly yes?: true;
@@ -119,7 +119,7 @@ const writeFile = async (
     cliContext.err(`Continues with ${fileName}, which is there already.\n`);
     return await writtenIn(config, machines, cliContext);
   }
-  const wishes = await askWishes(machines, flags, cliContext);
+  const wishes = await askOptions(machines, flags, cliContext);
   const notify = wishes && (await askWhoIsAlerted(flags, cliContext));
   if (wishes === undefined || notify === undefined) return undefined;
   const text = await newFile(machines, { ...wishes, notify }, cliContext);
@@ -146,7 +146,7 @@ const writeFile = async (
 
 const newFile = async (
   { first, second }: Machines,
-  { own, ...wishes }: Wishes,
+  { own, ...wishes }: Options,
   cliContext: CliContext,
 ): Promise<TwinFile | undefined> => {
   const nodes = [first, second].map(({ server, address, ssh, ...machine }) => ({

@@ -1,6 +1,6 @@
 /** `relais convert`: converts between a CIB, crm commands and corosync.conf. */
 import { InvalidArgumentError, Option } from 'commander';
-import type { ConvertWishes } from '../../extras/import/convert.ts';
+import type { ConvertOptions } from '../../extras/import/convert.ts';
 import { requireOptions, schemasHelp } from '../options.ts';
 import type { Verb } from '../verb.ts';
 
@@ -28,7 +28,7 @@ Examples:
 
 Exit codes: 0 success, 1 mistakes found, 2 file not found.`,
     )
-    .action(async (file: string, wishes: ConvertWishes) => {
+    .action(async (file: string, wishes: ConvertOptions) => {
       const { runConvert } = await import('../run-conversion.ts');
       await runConvert(file, wishes, cliContext);
     });

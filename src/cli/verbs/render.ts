@@ -1,6 +1,6 @@
 /** `relais render`: prints the full configuration that a file describes, in several formats. */
 import { InvalidArgumentError, Option } from 'commander';
-import type { RenderWishes } from '../../extras/import/render.ts';
+import type { RenderOptions } from '../../extras/import/render.ts';
 import { type PacemakerVersion, parsePacemakerVersion } from '../../formats/cib/version/pacemaker-version.ts';
 import { schemasHelp } from '../options.ts';
 import type { Verb } from '../verb.ts';
@@ -28,7 +28,7 @@ Examples:
 
 Exit codes: 0 success, 1 mistakes found, 2 file not found.`,
     )
-    .action(async (file: string, wishes: RenderWishes) => {
+    .action(async (file: string, wishes: RenderOptions) => {
       const { runRender } = await import('../run-conversion.ts');
       await runRender(file, wishes, cliContext);
     });

@@ -8,14 +8,8 @@ import * as z from 'zod';
 import { corosyncOfNodeSchema } from '../../pacemaker/corosync.ts';
 import { nodeShape } from '../../pacemaker/nodes.ts';
 import { sectionShape } from '../../pacemaker/read-sections.ts';
-import {
-  dataAndWorkFields,
-  doorFields,
-  migrateSchema,
-  nameSchema,
-  quorumFields,
-  upkeepFields,
-} from '../../subjects/field-list.ts';
+import { doorFields, nameSchema } from '../../subjects/door/door-schema.ts';
+import { dataAndWorkFields, quorumFields, upkeepFields } from '../../subjects/field-list.ts';
 import { providerNameSchema } from '../../subjects/provider/provider-schema.ts';
 import { serviceKinds } from '../../subjects/service-kinds.ts';
 import { tlsSchema } from '../../subjects/tls/tls-schema.ts';
@@ -34,6 +28,7 @@ import {
   yesOrNo,
 } from './fields.ts';
 import { mayDifferSchema } from './may-differ-schema.ts';
+import { migrateSchema } from './migrate-schema.ts';
 import { sshSchema } from './ssh.ts';
 
 const objectId = textOf({

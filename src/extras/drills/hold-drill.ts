@@ -33,7 +33,7 @@ import { type AskEntryPage, entryPageOf } from './entries.ts';
 import { keepRecord } from './keep-record.ts';
 import { runDrill } from './run-drill.ts';
 
-interface DrillWishes {
+interface DrillOptions {
   /** `ask`: outside a lab, do nothing yet and return what has to be confirmed. */
   readonly interruptions: 'yes' | 'ask';
   /** The service to watch; default: the first one with a site. */
@@ -64,7 +64,7 @@ export type DrillEnd =
 export const holdDrill = async (
   drill: Drill,
   config: ClusterConfig,
-  { interruptions, service: named, client: from, steadyMs, waitMs = 0 }: DrillWishes,
+  { interruptions, service: named, client: from, steadyMs, waitMs = 0 }: DrillOptions,
   context: ActionContext,
 ): Promise<DrillEnd> => {
   const service = chooseService(config, named);

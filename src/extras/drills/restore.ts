@@ -5,7 +5,7 @@ import { addressId } from '../../config/address-id.ts';
 import { serverId, serverOf } from '../../config/servers.ts';
 import { HostError } from '../../hosts/host.ts';
 import { StepFailed } from '../../progress/run-step.ts';
-import { databasesIn } from '../../subjects/database-engines.ts';
+import { databasesIn } from '../../subjects/database/database-status.ts';
 import type { Restored } from '../../work/drill-result.ts';
 import { forgetFailure } from '../../work/forget-failure.ts';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { isFault } from '../../diagnostic/diagnostic.ts';
-import { type ConvertWishes, convertFile } from './convert.ts';
+import { type ConvertOptions, convertFile } from './convert.ts';
 
-const converted = (text: string, wishes: ConvertWishes) => {
+const converted = (text: string, wishes: ConvertOptions) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-convert-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(path.join(folder, 'given'), text);
@@ -21,7 +21,7 @@ describe('a CIB that is converted', () => {
     `<primitive id="a" ${agent} odd="1"/>`,
     '\n<op_defaults><instance_attributes id="i"/></op_defaults>\n<mystery/>',
   ).replace('<cib ', '<cib custom="yes" ');
-  const fates = async (to: ConvertWishes['to']) => {
+  const fates = async (to: ConvertOptions['to']) => {
     const { text, diagnostics } = await converted(odd, { from: 'cib', to });
     const unknown = diagnostics.filter(({ code }) => code.startsWith('cib/unknown-'));
     const fates = unknown.map(({ place, remedy }) => `${place?.line} ${/\. It is (.*)\.$/.exec(remedy)?.[1]}`);

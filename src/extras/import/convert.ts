@@ -23,7 +23,7 @@ import { withoutPrompts } from './without-prompts.ts';
 
 type Language = 'cib' | 'corosync' | 'crm';
 
-export interface ConvertWishes {
+export interface ConvertOptions {
   readonly from: Language;
   readonly to: Language;
   /** Folder with Pacemaker's schemas, for reading a CIB. */
@@ -41,7 +41,7 @@ interface Written {
 /** @param file `-` for standard input. @returns no text when a diagnostic is a fault */
 export const convertFile = async (
   file: string,
-  { from, to, schemas }: ConvertWishes,
+  { from, to, schemas }: ConvertOptions,
   context: ActionEnvironment,
 ): Promise<Written> => {
   const source = await readSource(file, context, 'other');

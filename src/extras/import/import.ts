@@ -46,7 +46,7 @@ const importers = {
   keepalived: importKeepalived,
 } satisfies Readonly<Record<string, Importer>>;
 
-interface ImportWishes {
+interface ImportOptions {
   readonly from: keyof typeof importers;
   /** Folder with Pacemaker's schemas, for a CIB; default: those of this machine. */
   readonly schemas?: string | undefined;
@@ -57,7 +57,7 @@ interface ImportWishes {
 /** @param file `-` for standard input. */
 export const importFile = async (
   file: string,
-  { from, schemas, configId }: ImportWishes,
+  { from, schemas, configId }: ImportOptions,
   context: ActionEnvironment,
 ): Promise<Imported> => {
   const source = await readSource(file, context, 'other');

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { schemaOfOcfAlone } from '../../../test/schema-of-ocf-alone.ts';
 import { isFault } from '../../diagnostic/diagnostic.ts';
-import { type RenderWishes, renderFile } from './render.ts';
+import { type RenderOptions, renderFile } from './render.ts';
 
 const file = (agent: string, more = ''): string => `cluster: c
 nodes: { one: 192.0.2.1 }
@@ -14,7 +14,7 @@ resources:
     agent: ${agent}
 ${more}`;
 
-const rendered = async (text: string, wishes: Omit<RenderWishes, 'schemas'>) => {
+const rendered = async (text: string, wishes: Omit<RenderOptions, 'schemas'>) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-render-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(path.join(folder, 'relais.yaml'), text);

@@ -25,7 +25,7 @@ import { expand } from '../../subjects/expand.ts';
 import { cibToCrm } from './crmsh/from-cib/cib-to-crm.ts';
 import { printCrm } from './crmsh/print/print-crm.ts';
 
-export interface RenderWishes {
+export interface RenderOptions {
   readonly as: 'yaml' | 'cib' | 'crm' | 'corosync' | 'files';
   /** Target version; default: the newest that relais knows. */
   readonly pacemaker?: PacemakerVersion;
@@ -42,7 +42,7 @@ interface Rendered {
 /** @param file `-` for standard input. @returns `risks` separately, because they are not about the output format */
 export const renderFile = async (
   file: string,
-  wishes: RenderWishes,
+  wishes: RenderOptions,
   context: ActionEnvironment,
 ): Promise<Rendered & { readonly risks: readonly Diagnostic[] }> => {
   const source = await readSource(file, context);
@@ -62,11 +62,11 @@ export const renderFile = async (
 };
 
 /** Formats for Pacemaker: output that its schema rejects is not printed. */
-const ofPacemaker: ReadonlySet<RenderWishes['as']> = new Set(['yaml', 'cib', 'crm']);
+const ofPacemaker: ReadonlySet<RenderOptions['as']> = new Set(['yaml', 'cib', 'crm']);
 
 const renderConfig = async (
   config: ClusterConfig,
-  { as, pacemaker }: RenderWishes,
+  { as, pacemaker }: RenderOptions,
   context: ActionEnvironment,
 ): Promise<Rendered> => {
   if (as === 'corosync') return { text: desiredCorosync(config), diagnostics: [] };

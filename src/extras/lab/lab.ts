@@ -119,7 +119,7 @@ interface LabSsh {
   readonly knownHostsFile: string;
 }
 
-/** Wishes for a lab. Missing addresses are chosen automatically. */
+/** Options for a lab. Missing addresses are chosen automatically. */
 export interface LabPlan {
   /** At most 40 letters, digits, - and _. */
   readonly name: string;

@@ -109,7 +109,7 @@ export const hostOf = (
     })),
 });
 
-interface LabWishes {
+interface LabOptions {
   readonly name?: string | undefined;
   readonly debian: DebianRelease;
   /** The file's absolute path. */
@@ -117,7 +117,7 @@ interface LabWishes {
 }
 
 /** Makes a lab plan from a file. The default name is that of the cluster. */
-export const planFromOutline = (outline: Outline, { name, debian, file }: LabWishes): LabPlan => ({
+export const planFromOutline = (outline: Outline, { name, debian, file }: LabOptions): LabPlan => ({
   name: name ?? outline.cluster,
   debian,
   file,

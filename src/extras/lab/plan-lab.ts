@@ -22,9 +22,9 @@ import {
 import { readLab } from './lab-folder.ts';
 import { isLabName } from './lab-names.ts';
 import { planFromOutline } from './lay-out.ts';
-import { planVms, type VmWishes } from './vm/choose-vms.ts';
+import { planVms, type VmOptions } from './vm/choose-vms.ts';
 
-export interface LabWishes extends VmWishes {
+export interface LabOptions extends VmOptions {
   readonly name?: string;
   readonly debian?: string;
   /** Number of plain nodes, instead of those in a file. */
@@ -43,7 +43,7 @@ interface PlannedLab {
 /** @param file default: relais.yaml in the folder, if it exists. @throws LabError */
 export const planLab = async (
   file: string | undefined,
-  wishes: LabWishes,
+  wishes: LabOptions,
   context: ActionEnvironment,
 ): Promise<PlannedLab> => {
   const { plan, diagnostics } = await planHosts(file, wishes, context);
@@ -72,7 +72,7 @@ const readPackages = async (text: string, lab: string): Promise<readonly string[
 
 const planHosts = async (
   file: string | undefined,
-  { name, debian: release, nodes, engine }: LabWishes,
+  { name, debian: release, nodes, engine }: LabOptions,
   context: ActionEnvironment,
 ): Promise<PlannedLab> => {
   if (release !== undefined && !isDebianRelease(release)) {

@@ -10,7 +10,7 @@ import { clusterXmlAnswer } from '../../facts/cib.ts';
 import { type Host, HostError } from '../../hosts/host.ts';
 import { unfinishedLogin } from '../../hosts/slow-login.ts';
 import { leaveLines } from './leave-text.ts';
-import { type LeavePlan, type LeaveWishes, planLeave } from './plan-leave.ts';
+import { type LeaveOptions, type LeavePlan, planLeave } from './plan-leave.ts';
 
 const read = (yaml: string): ClusterConfig => {
   const { config } = readConfig(yaml, 'relais.yaml');
@@ -67,8 +67,8 @@ const contextOf = (looks: Readonly<Record<string, string | undefined>>, applied 
   },
 });
 
-const wishes: LeaveWishes = { missing: 'refuse', packages: 'keep' };
-const planned = async (looks: Readonly<Record<string, string | undefined>>, wish: Partial<LeaveWishes> = {}) =>
+const wishes: LeaveOptions = { missing: 'refuse', packages: 'keep' };
+const planned = async (looks: Readonly<Record<string, string | undefined>>, wish: Partial<LeaveOptions> = {}) =>
   await planLeave(config, { ...wishes, ...wish }, contextOf(looks));
 const codesOf = (result: Awaited<ReturnType<typeof planLeave>>): readonly string[] =>
   'diagnostics' in result ? result.diagnostics.map(({ code }) => code) : [result.kind];

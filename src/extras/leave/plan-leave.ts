@@ -19,7 +19,7 @@ import { type AddressAtBoot, addressAtBoot, lookAt, type MachineSeen, readAddres
 import { findPlainFiles } from './plain-files.ts';
 import { checkAbsent, checkAddresses, checkName, checkNote, checkStatus, notThere, stillBusy } from './refusals.ts';
 
-export interface LeaveWishes {
+export interface LeaveOptions {
   /** Default: the node that serves now. */
   readonly keep?: string | undefined;
   /** `allow`: continue although another node is off. */
@@ -42,7 +42,7 @@ export interface LeavePlan {
   readonly unmanaged: readonly string[];
   /** Paths for copies of files on the kept node that differ from what relais.yaml gives. */
   readonly copies: readonly string[];
-  readonly packages: LeaveWishes['packages'];
+  readonly packages: LeaveOptions['packages'];
   readonly phases: readonly (readonly LeaveStep[])[];
 }
 
@@ -56,7 +56,7 @@ export type PlannedLeave =
 /** @throws HostError when a machine is lost during that time */
 export const planLeave = async (
   config: ClusterConfig,
-  wishes: LeaveWishes,
+  wishes: LeaveOptions,
   context: ActionContext,
 ): Promise<PlannedLeave> => {
   const misnamed = checkName(config, wishes.keep);
@@ -93,7 +93,7 @@ interface Machines {
 
 const planFor = async (
   config: ClusterConfig,
-  { keep: wished, packages }: LeaveWishes,
+  { keep: wished, packages }: LeaveOptions,
   { hosts, seen, missing }: Machines,
   context: ActionContext,
 ): Promise<PlannedLeave> => {

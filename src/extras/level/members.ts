@@ -15,7 +15,7 @@ import type { RunningServer } from '../twin/server.ts';
 import { type Compared, compareSetups } from './level-node.ts';
 import type { Levelling, OpenNode } from './levelling.ts';
 
-export interface LevelWishes {
+export interface LevelOptions {
   readonly from?: string | undefined;
   readonly only?: readonly string[] | undefined;
 }
@@ -30,7 +30,7 @@ export interface Difference {
 export const compareMembers = async (
   config: ClusterConfig,
   hosts: ReadonlyMap<string, Host>,
-  { from, only = [] }: LevelWishes,
+  { from, only = [] }: LevelOptions,
   context: ActionContext,
   report: Report,
 ): Promise<readonly Difference[]> => {

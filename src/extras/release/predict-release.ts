@@ -22,7 +22,7 @@ import { judgeMachine } from './judge-machine.ts';
 import { lookAtMachine, type MachineSeen } from './look-at-machine.ts';
 import { notSound, stateOf } from './release-work.ts';
 
-export interface ReleaseWishes {
+export interface ReleaseOptions {
   readonly release: ReleaseStep;
   /** `database`: only PostgreSQL's step. */
   readonly part: 'all' | 'nodes' | 'database';
@@ -52,7 +52,7 @@ export interface ReleasePlan {
 /** @returns undefined when it was interrupted */
 export const predictRelease = async (
   config: ClusterConfig,
-  wishes: ReleaseWishes,
+  wishes: ReleaseOptions,
   context: ActionContext,
 ): Promise<ReleasePlan | undefined> => {
   await using open = hostsOnDemand({ ...config, nodes: machinesOf(config) }, context);
@@ -84,7 +84,7 @@ const refused = (...diagnostics: readonly Diagnostic[]): ReleasePlan => ({
 const lookAtAll = async (
   config: ClusterConfig,
   hosts: ReadonlyMap<string, Host>,
-  wishes: ReleaseWishes,
+  wishes: ReleaseOptions,
   context: ActionContext,
   report: Report,
 ): Promise<ReleasePlan> => {
@@ -142,7 +142,7 @@ const lookAtAll = async (
 export const checkReleases = (
   { nodes }: Pick<ClusterConfig, 'nodes'>,
   states: ReadonlyMap<string, ReleaseState>,
-  { release: { debian: known }, part }: Pick<ReleaseWishes, 'release' | 'part'>,
+  { release: { debian: known }, part }: Pick<ReleaseOptions, 'release' | 'part'>,
 ): readonly Diagnostic[] =>
   nodes.flatMap(({ name, place }) => {
     const { debian, underWay } = states.get(name) ?? { debian: known[1] };

@@ -8,7 +8,8 @@ import { hostOf } from '../../actions/planned-work/work-step.ts';
 import { command, withTimeout } from '../../command/command.ts';
 import { isFault } from '../../diagnostic/diagnostic.ts';
 import { runStep, StepFailed } from '../../progress/run-step.ts';
-import { databasesIn, usedEngine } from '../../subjects/database-engines.ts';
+import { databasesIn } from '../../subjects/database/database-status.ts';
+import { usedEngine } from '../../subjects/database-engines.ts';
 import { notSound, runStepOfStage, type Stage, stateOf, untilSound } from './release-work.ts';
 
 /** Does nothing where the file has `backups: no`. @throws StepFailed when it fails */

@@ -19,7 +19,7 @@ import type { Verdict } from '../../work/status/cluster-status.ts';
 import { whyUnhealthy } from '../../work/status/take-away.ts';
 import { awaitSshd } from './await-sshd.ts';
 import { download } from './look-at-machine.ts';
-import { differencesOf, type ReleasePlan, type ReleaseWishes } from './predict-release.ts';
+import { differencesOf, type ReleaseOptions, type ReleasePlan } from './predict-release.ts';
 import { inStage, type ReleaseWork, type Stage, stateOf, untilSound } from './release-work.ts';
 import { backUp, upgradeDatabase } from './upgrade-database.ts';
 import { emptyNode, upgradeArbiter, upgradeNode } from './upgrade-machine.ts';
@@ -37,7 +37,7 @@ export interface ReleaseResult extends Omit<WorkOutcome, 'outcome'> {
   readonly elapsedMs: number;
 }
 
-interface Wishes extends ReleaseWishes {
+interface Options extends ReleaseOptions {
   readonly waitMs: number;
   /** Called where the way back ends: the visitors are on the new release, and this node is the last one with the old one. */
   readonly mayGiveUp?: ((node: string) => Promise<boolean>) | undefined;
@@ -46,7 +46,7 @@ interface Wishes extends ReleaseWishes {
 export const carryOutRelease = async (
   config: ClusterConfig,
   plan: ReleasePlan,
-  wishes: Wishes,
+  wishes: Options,
   context: ActionContext,
 ): Promise<ReleaseResult> => {
   const began = performance.now();
@@ -87,7 +87,7 @@ const upgradeAll = async (
   { machines, isFirstRun, hasDatabaseStep }: ReleasePlan,
   hosts: ReadonlyMap<string, Host>,
   work: ReleaseWork,
-  { mayGiveUp }: Wishes,
+  { mayGiveUp }: Options,
   upgraded: string[],
 ): Promise<boolean> => {
   const { follow, signal } = work.context;
@@ -130,7 +130,7 @@ const upgradeAll = async (
 const provenMs = 20_000;
 
 /** Moves the visitors away from a node. @returns false when the admin keeps it as the way back */
-const leave = async (node: string, work: ReleaseWork, mayGiveUp: Wishes['mayGiveUp']): Promise<boolean> => {
+const leave = async (node: string, work: ReleaseWork, mayGiveUp: Options['mayGiveUp']): Promise<boolean> => {
   const { config, release, context } = work;
   const others = await Promise.all([...work.hosts.values()].filter(({ name }) => name !== node).map(stateOf));
   const isLast = others.every(({ debian }) => debian === release.debian[1]);

@@ -6,8 +6,8 @@ import { type Diagnostic, fault, isFault, warning } from '../../diagnostic/diagn
 import { ofMachine } from '../../facts/setup/of-machine.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { StepFailed } from '../../progress/run-step.ts';
-import { dockerFolders, restoreDocker } from '../../subjects/docker.ts';
 import { siteFolder } from '../../subjects/offsite/node-files.ts';
+import { dockerFolders, restoreDocker } from '../../subjects/offsite/single-server/docker.ts';
 import { planBackups } from '../single-server/plan-backups.ts';
 import { runStart } from '../single-server/start-backups.ts';
 import { askServer } from '../twin/look-at-server.ts';

@@ -4,7 +4,7 @@ import type { SentFolder } from '../../contracts/offsite.ts';
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { engines, enginesNamed, type UsedEngine } from '../../subjects/database-engines.ts';
-import { dockerFolders, projectFolders, saveDocker } from '../../subjects/docker.ts';
+import { dockerFolders, projectFolders, saveDocker } from '../../subjects/offsite/single-server/docker.ts';
 import { type BackupOptions, type Sender, senderOf } from '../../subjects/offsite/single-server/sender.ts';
 import { movedFolders } from '../twin/moved-folders.ts';
 import type { RunningServer } from '../twin/server.ts';

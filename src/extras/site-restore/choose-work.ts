@@ -1,5 +1,5 @@
 /** Decides from the record what an option means. See docs/decisions/backups.md */
-import type { RestoreRecord } from '../../subjects/one-site.ts';
+import type { RestoreRecord } from '../../subjects/offsite/site-restores.ts';
 
 export type Wish = { readonly to: string } | 'undo' | 'continue' | 'abandon';
 

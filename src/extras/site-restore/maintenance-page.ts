@@ -8,8 +8,9 @@ import { isFault } from '../../diagnostic/diagnostic.ts';
 import type { Difference } from '../../plan/difference.ts';
 import { isEmpty } from '../../plan/plan.ts';
 import { apartFromRelais } from '../../plan/record/new-in-relais.ts';
-import { migrationsOf } from '../../subjects/applications.ts';
-import { halfRestored, sitesOf } from '../../subjects/one-site.ts';
+import { migrationsOf } from '../../subjects/migrations/migration.ts';
+import { sitesOf } from '../../subjects/migrations/site-parts.ts';
+import { halfRestored } from '../../subjects/offsite/site-restores.ts';
 import { unconfirmed } from '../../work/rollback-timer/timer-commands.ts';
 import { refusal, type SiteNodes, Stopped } from './site-nodes.ts';
 

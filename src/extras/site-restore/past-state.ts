@@ -2,7 +2,9 @@
 import * as z from 'zod';
 import { fileWord, quote } from '../../command/quote.ts';
 import { comparedSchema as answerOfCompare, aroundSchema, describedSchema } from '../../contracts/site-restore.ts';
-import { migrationsSchema, type RestoreRecord, restoreCommand, sitesOf } from '../../subjects/one-site.ts';
+import { recordSchema as migrationsSchema } from '../../subjects/migrations/record.ts';
+import { sitesOf } from '../../subjects/migrations/site-parts.ts';
+import { type RestoreRecord, restoreCommand } from '../../subjects/offsite/site-restores.ts';
 import { call, callAll, keptFolder, refusal, type SiteNodes, type Stopped } from './site-nodes.ts';
 
 const described = describedSchema.extend({ migrations: migrationsSchema.nullable() });

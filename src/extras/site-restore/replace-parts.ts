@@ -1,8 +1,9 @@
 /** Keeps and replaces the version, the files and the record of migrations of a site whose writers are stopped. */
 import { command, script } from '../../command/command.ts';
 import { placeContent } from '../../plan/elements/site-content.ts';
-import { readRecord, writeRecord } from '../../subjects/applications.ts';
-import { filesArrive, type RestoreRecord } from '../../subjects/one-site.ts';
+import { readRecord, writeRecord } from '../../subjects/migrations/record.ts';
+import type { RestoreRecord } from '../../subjects/offsite/site-restores.ts';
+import { beforeMove as filesArrive } from '../../subjects/uploads/before-move.ts';
 import type { PastState } from './past-state.ts';
 import { call, callAll, findActive, keptFolder, refusal, runOn, type SiteNodes, Stopped } from './site-nodes.ts';
 

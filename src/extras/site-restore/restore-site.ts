@@ -11,19 +11,19 @@ import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { toAsciiName } from '../../config/site-names.ts';
 import { type Diagnostic, isFault } from '../../diagnostic/diagnostic.ts';
 import { HostError } from '../../hosts/host.ts';
-import { isRunningOn, migrationsOf, stillRuns } from '../../subjects/applications.ts';
 import type { Kept } from '../../subjects/database/backups/backup-commands.ts';
+import { restoreLock } from '../../subjects/database/backups/backup-commands.ts';
+import { migrationsOf } from '../../subjects/migrations/migration.ts';
+import { isRunningOn } from '../../subjects/migrations/record.ts';
+import { stillRuns } from '../../subjects/migrations/run-migration.ts';
+import { findSite, type OneSite, sitesOf } from '../../subjects/migrations/site-parts.ts';
 import {
-  findSite,
-  type OneSite,
   type RestoreRecord,
   readRestores,
   restoreCommand,
-  restoreLock,
-  sitesOf,
   waysOut,
   writeRestore,
-} from '../../subjects/one-site.ts';
+} from '../../subjects/offsite/site-restores.ts';
 import { chooseWork, type Wish } from './choose-work.ts';
 import { applyFront, isClosed, refuseOtherChanges } from './maintenance-page.ts';
 import { type PastState, preparePast } from './past-state.ts';

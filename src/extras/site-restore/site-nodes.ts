@@ -8,8 +8,9 @@ import { answerSchema } from '../../contracts/site-restore.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Host } from '../../hosts/host.ts';
-import { hasAddress } from '../../subjects/applications.ts';
-import { type OneSite, restoresFolder } from '../../subjects/one-site.ts';
+import { hasAddress } from '../../subjects/migrations/application.ts';
+import type { OneSite } from '../../subjects/migrations/site-parts.ts';
+import { restoresFolder } from '../../subjects/offsite/site-restores.ts';
 
 export interface SiteNodes extends OneSite {
   readonly config: ClusterConfig;

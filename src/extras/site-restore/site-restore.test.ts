@@ -2,7 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { hasPython } from '../../../test/support/python.ts';
 import { readConfig } from '../../config/read-config.ts';
-import { findSite, type OneSite, type RestoreRecord } from '../../subjects/one-site.ts';
+import { findSite, type OneSite } from '../../subjects/migrations/site-parts.ts';
+import type { RestoreRecord } from '../../subjects/offsite/site-restores.ts';
 import { chooseWork } from './choose-work.ts';
 import { withMaintenance } from './maintenance-page.ts';
 

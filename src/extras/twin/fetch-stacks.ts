@@ -7,7 +7,7 @@ import { disk } from '../../actions/read-stacks.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { printableLine } from '../../hosts/printable.ts';
 import { readOutput } from '../../hosts/read-output.ts';
-import { type FirstLines, firstLines } from '../../subjects/stack-reading.ts';
+import { type FirstLines, firstLines } from '../../subjects/compose/first-lines.ts';
 import { type MovedStack, sortStacks } from './moved-stacks.ts';
 import type { Machine } from './open-machines.ts';
 

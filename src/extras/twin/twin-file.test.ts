@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
+import { ownedSites } from '../../config/site-accounts.ts';
 import { valuesOf } from '../../facts/fact.ts';
 import { desiredState } from '../../plan/desired.ts';
 import { withoutContent } from '../../subjects/service-kind.ts';
-import { ownedSites } from '../../subjects/site-users/names.ts';
 import { copyPlan } from './copy/copy-plan.ts';
 import { needsOfTwin, whyNoRoom } from './copy/room.ts';
 import { movedFolders, unreplicatedSessions } from './moved-folders.ts';

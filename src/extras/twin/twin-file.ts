@@ -21,7 +21,7 @@ import { becomesJob } from './only-once.ts';
 import type { RunningServer } from './server.ts';
 import { type SiteAccounts, siteAccounts } from './site-accounts.ts';
 
-export interface TwinWishes {
+export interface TwinOptions {
   /** In the file's order: the running server first. */
   readonly nodes: readonly TwinNode[];
   /** The service address with its prefix. */
@@ -59,7 +59,7 @@ export interface TwinFile {
 /** The name of the service with the sites. */
 export const webService = 'web';
 
-export const twinFile = (server: RunningServer, findings: readonly Diagnostic[], wishes: TwinWishes): TwinFile => {
+export const twinFile = (server: RunningServer, findings: readonly Diagnostic[], wishes: TwinOptions): TwinFile => {
   const { nodes, address, arbiter, serviceAddress = 'a new one', stacks = [] } = wishes;
   const isNew = serviceAddress === 'a new one';
   const [first, second] = nodes;

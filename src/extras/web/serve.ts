@@ -26,7 +26,7 @@ import { readMarks } from './marks.ts';
 import { Sessions } from './sessions.ts';
 import { readVisitors } from './visitors.ts';
 
-interface WebWishes {
+interface WebOptions {
   /** The default is any free port. */
   readonly port?: number | undefined;
   /** `offered`: the page has buttons for planned work. */
@@ -46,7 +46,7 @@ const icons = Object.entries({ green: '#1b7a3d', yellow: '#c98a00', red: '#c6282
 /** Runs until the context's signal is aborted. @returns an error if the page could not be served */
 export const serveWeb = async (
   config: ClusterConfig,
-  { port = 0, work, pageFolder, onAddress }: WebWishes,
+  { port = 0, work, pageFolder, onAddress }: WebOptions,
   context: ActionContext,
 ): Promise<Diagnostic | undefined> => {
   const statuses = new Feed<ClusterStatus>();

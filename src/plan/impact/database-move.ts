@@ -1,6 +1,7 @@
 /** The database as a part of planned work: with some engines no node accepts entries while another one takes over. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
-import { databasesIn, enginesOf } from '../../subjects/database-engines.ts';
+import { databasesIn } from '../../subjects/database/database-status.ts';
+import { enginesOf } from '../../subjects/database-engines.ts';
 import { longestGap } from './expected-gap.ts';
 import type { Effect, Impact } from './impact.ts';
 import type { PlannedWork } from './planned-work.ts';

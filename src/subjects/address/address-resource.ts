@@ -1,16 +1,15 @@
 /** The resource of a service address. It runs on a node where the server answers, if possible on the preferred one. */
 
 import { addressId } from '../../config/address-id.ts';
+import { onceBehind, serversOfEach, stacksBehind, usedBackends } from '../../config/backends.ts';
 import type { BackendConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { hasParts } from '../../config/served.ts';
 import { readyAttribute, runsOnce, type Server, serverClone, serverId, serverOf } from '../../config/servers.ts';
 import { colocation, location, order, primitive, xmlId } from '../../formats/cib/build.ts';
 import type { Expression } from '../../formats/cib/model/attributes.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Resource } from '../../formats/cib/model/resources.ts';
-import { hasParts } from '../hand-over/parts.ts';
 import { routedPart } from '../provider/provider-resource.ts';
-import { serversOfEach, stacksBehind, usedBackends } from '../websites/backends.ts';
-import { onceConstraints } from '../websites/unit/once.ts';
 
 /** Higher than the stickiness of 1, so that the address moves back when its preferred node works again. */
 const preferScore = '100';
@@ -189,3 +188,24 @@ export const ruledLocation = (
   });
   return location({ id, rsc, rules: [{ kind: 'rule', id: ruleId, score, booleanOp: 'and', conditions }] });
 };
+
+/**
+ * The hand-over ends the program, because only it can let the visitors wait first. So Pacemaker's own stop comes after that of the address, and not before
+ * it, as a symmetrical order would have it. Pacemaker ignores an optional order after the stop of a live move.
+ */
+const onceConstraints = (service: ServiceConfig, backends: readonly BackendConfig[]): readonly Constraint[] =>
+  serversOfEach(onceBehind(service, backends)).flatMap((server) => {
+    const [id, address] = [serverId(server), addressId(service)];
+    const after = { first: address, thenRsc: id, symmetrical: 'false' } as const;
+    return [
+      colocation({ id: `${id}-with-${address}`, rsc: id, withRsc: address, score: 'INFINITY' }),
+      order({ ...after, id: `${id}-after-${address}` }),
+      order({
+        ...after,
+        id: `${id}-stops-after-${address}`,
+        orderKind: 'Serialize',
+        firstAction: 'stop',
+        thenAction: 'stop',
+      }),
+    ];
+  });

@@ -4,6 +4,7 @@ import * as z from 'zod';
 import { differences } from '../../config/accept.ts';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described, isYes, path, portsSchema, yesOrNo } from '../../config/schema/fields.ts';
+import { folderOf } from '../../config/stack-names.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import { exceptSchema, storesSchema } from '../uploads/synced-folder-schema.ts';
 import type { Stack } from './stack.ts';
@@ -234,22 +235,10 @@ export const composeConfigOf = (content: ComposeContent, absolute: (file: string
   };
 };
 
-export const stackProgram = '/usr/local/lib/relais/stack';
-
 /** The steps of a stack in a hand-over. */
 export const partProgram = '/usr/local/lib/relais/stack-part';
 
 export const adoptProgram = '/usr/local/lib/relais/adopt-stack';
-
-export const stackUnit = (service: string): string => `compose-${service}.service`;
-
-/** Has a folder for each volume that is copied. */
-export const volumesFolder = (service: string): string => `/srv/volumes/${service}`;
-
-/** The name of a volume's folder on the nodes. */
-export const folderOf = (key: string, { volumeOptions = {} }: Pick<ComposeConfig, 'volumeOptions'> = {}): string =>
-  (Object.hasOwn(volumeOptions, key) ? volumeOptions[key]?.name : undefined) ??
-  (key.replaceAll(/[^\w-]+/g, '-').replaceAll(/^-|-$/g, '') || 'top');
 
 /** Returns a name for the folder of a volume that none of `taken` has. */
 export const freeFolder = (key: string, taken: readonly string[]): string => {
@@ -257,6 +246,3 @@ export const freeFolder = (key: string, taken: readonly string[]): string => {
   while (taken.includes(`${folderOf(key)}-${number}`)) number += 1;
   return `${folderOf(key)}-${number}`;
 };
-
-/** The owner of the folder of all volumes. A name has at most 32 characters. */
-export const stackUser = (service: string): string => `compose-${service.toLowerCase().slice(0, 24)}`;

@@ -4,17 +4,11 @@ import { command, withTimeout } from '../../command/command.ts';
 import { entryPoint } from '../../command/node-package.ts';
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { stackProgram, stackUnit } from '../../config/stack-names.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { inputsFolder } from '../inputs.ts';
 import type { ElementContext, ServiceKind } from '../service-kind.ts';
-import {
-  adoptProgram,
-  type ComposeConfig,
-  composeSchema,
-  partProgram,
-  stackProgram,
-  stackUnit,
-} from './compose-schema.ts';
+import { adoptProgram, type ComposeConfig, composeSchema, partProgram } from './compose-schema.ts';
 
 export const saveImagesProgram = '/usr/local/lib/relais/save-images';
 

@@ -1,9 +1,10 @@
 /** For `relais init ./compose.yaml`: the lines that a first relais.yaml needs for this file. */
 import path from 'node:path';
 import { stringify } from 'yaml';
+import { folderOf } from '../../config/stack-names.ts';
 import type { Diagnostic } from '../../diagnostic/diagnostic.ts';
 import { isBuiltFrom } from './build.ts';
-import { type ComposeConfig, folderOf, freeFolder } from './compose-schema.ts';
+import { type ComposeConfig, freeFolder } from './compose-schema.ts';
 import type { Disk } from './disk.ts';
 import { keepsFilesOfRoot } from './images.ts';
 import { isEngineSocket, needsAnswer } from './mounts.ts';

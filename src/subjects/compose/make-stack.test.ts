@@ -4,7 +4,7 @@ import type { ComposeConfig } from './compose-schema.ts';
 import type { Disk } from './disk.ts';
 import { firstLines } from './first-lines.ts';
 import { pinnedImage } from './images.ts';
-import { makeStack, type StackWishes } from './make-stack.ts';
+import { makeStack, type StackOptions } from './make-stack.ts';
 import type { StackDefinition } from './stack.ts';
 
 const diskWith = (files: Readonly<Record<string, string>>): Disk => {
@@ -19,7 +19,12 @@ const diskWith = (files: Readonly<Record<string, string>>): Disk => {
   };
 };
 
-const stackOf = (services: string, wishes: Partial<ComposeConfig> = {}, files = {}, asked: Partial<StackWishes> = {}) =>
+const stackOf = (
+  services: string,
+  wishes: Partial<ComposeConfig> = {},
+  files = {},
+  asked: Partial<StackOptions> = {},
+) =>
   makeStack(
     {
       ...{
@@ -98,7 +103,7 @@ secrets: { password: { file: ./password } }`,
   });
 });
 
-it.each<[string, string, Partial<ComposeConfig>?, Partial<StackWishes>?]>([
+it.each<[string, string, Partial<ComposeConfig>?, Partial<StackOptions>?]>([
   ['volume-without-answer', app('volumes: [media:/m]')],
   ['needs-database', app() + db(), {}, { engines: ['mariadb'] }],
   ['needs-database', `${app()}  r: { image: redis }`, {}, { hasValkey: false }],

@@ -2,13 +2,14 @@
 
 import path from 'node:path';
 import { secret } from '../../command/secret.ts';
+import { folderOf, volumesFolder } from '../../config/stack-names.ts';
 import { type Diagnostic, eachOnce, fault, type Place } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { withAccount } from './account.ts';
 import { builtMark } from './build.ts';
 import { checkAnswers, checkProject, checkWhole } from './check-stack.ts';
 import { type Claimant, clashesWith } from './clashes.ts';
-import { type ComposeConfig, folderOf, volumesFolder } from './compose-schema.ts';
+import type { ComposeConfig } from './compose-schema.ts';
 import { allPorts, optionsOf, portsOf, portText, wordsOf } from './container-options.ts';
 import type { Disk } from './disk.ts';
 import { type Fields, fieldsOf, listOf, scalar } from './fields.ts';
@@ -26,7 +27,7 @@ import { findRisks } from './stack-risks.ts';
 import { behindFront, pageOf } from './visited-port.ts';
 import { type Owners, ownersOf, writes } from './volume-owner.ts';
 
-export interface StackWishes extends Offered {
+export interface StackOptions extends Offered {
   readonly name: string;
   readonly wishes: ComposeConfig;
   /** The path of compose.yaml in messages. */
@@ -47,7 +48,7 @@ export interface StackWishes extends Offered {
   readonly place: Place | undefined;
 }
 
-export const makeStack = (asked: StackWishes, given: Disk): Stack => {
+export const makeStack = (asked: StackOptions, given: Disk): Stack => {
   const { name, wishes, shown, addresses, place } = asked;
   const { disk, sources } = notingSources(given, name, wishes.file);
   const compose = readCompose(wishes.file, shown, place, disk);

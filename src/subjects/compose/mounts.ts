@@ -1,7 +1,8 @@
 /** Decides what becomes of the volumes and secrets of a service in compose.yaml. */
 
 import path from 'node:path';
-import { type ComposeConfig, folderOf } from './compose-schema.ts';
+import { folderOf } from '../../config/stack-names.ts';
+import type { ComposeConfig } from './compose-schema.ts';
 import { BadLine } from './compose-text.ts';
 import type { Disk } from './disk.ts';
 import { type Fields, fieldsOf, isFields, isYes, listOf, scalar } from './fields.ts';

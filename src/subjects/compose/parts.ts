@@ -1,8 +1,9 @@
 /** Each stack behind a site is a part of the hand-over. Pacemaker itself stops a stack that has its own address. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { stackProgram } from '../../config/stack-names.ts';
 import type { Part } from '../hand-over/parts.ts';
 import { stacksOf } from './compose.ts';
-import { partProgram, stackProgram } from './compose-schema.ts';
+import { partProgram } from './compose-schema.ts';
 
 export const stackParts = (config: ClusterConfig): readonly Part[] =>
   stacksOf(config).flatMap(({ name, front, volumes, stack }): readonly Part[] => {

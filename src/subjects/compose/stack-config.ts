@@ -2,12 +2,13 @@
 
 import type { BackendConfig } from '../../config/cluster-config.ts';
 import type { Draft, Rule } from '../../config/draft.ts';
+import { folderOf, stackUnit, volumesFolder } from '../../config/stack-names.ts';
 import { valueAt } from '../../config/yaml-path.ts';
 import type { YamlText } from '../../config/yaml-text.ts';
 import { fault, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import type { SyncOptions } from '../uploads/synced-folder-schema.ts';
 import type { ComposeConfig, ComposeContent } from './compose-schema.ts';
-import { type ComposeOfSiteContent, composeConfigOf, folderOf, stackUnit, volumesFolder } from './compose-schema.ts';
+import { type ComposeOfSiteContent, composeConfigOf } from './compose-schema.ts';
 import { choosePorts, portOf } from './stack-ports.ts';
 
 /** @param absolute makes a path of the file absolute */

@@ -1,11 +1,11 @@
 /** The images and the user that a stack needs on a node, and the steps that copy them to all nodes. */
 
 import { script, withTimeout } from '../../command/command.ts';
+import { stackUser } from '../../config/stack-names.ts';
 import { Unclear } from '../../facts/answer.ts';
 import type { Change, ElementKind } from '../../plan/element-kind.ts';
 import type { Compared } from '../compared.ts';
 import { stacksOf } from './compose.ts';
-import { stackUser } from './compose-schema.ts';
 import { pinsOf } from './images.ts';
 import { lookAtDocker, markChanges, readDockerSeen } from './in-docker.ts';
 import type { StackElement } from './stack.ts';

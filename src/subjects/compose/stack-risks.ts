@@ -3,9 +3,9 @@
 import path from 'node:path';
 import { quote } from '../../command/quote.ts';
 import { refuseRisks } from '../../config/accept.ts';
+import { folderOf, volumesFolder } from '../../config/stack-names.ts';
 import { type Diagnostic, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { builtMark } from './build.ts';
-import { folderOf, volumesFolder } from './compose-schema.ts';
 import { longestStopS, secondsOf } from './container-options.ts';
 import { databaseDifferences } from './database-differences.ts';
 import { fieldsOf } from './fields.ts';

@@ -1,9 +1,9 @@
 /** Asks a node which images it lacks, which containers end again and again, and what the health check finds. */
 import type * as z from 'zod';
 import { script, withTimeout } from '../../command/command.ts';
+import { stackProgram } from '../../config/stack-names.ts';
 import { stackStatesSchema } from '../../contracts/stack-state.ts';
 import { defineFact } from '../../facts/fact.ts';
-import { stackProgram } from './compose-schema.ts';
 
 /** The keys are the names of services. Undefined on a node without containers. */
 export const stackStates = defineFact<z.output<typeof stackStatesSchema> | undefined>({

@@ -4,11 +4,11 @@ import path from 'node:path';
 import { script } from '../../command/command.ts';
 import { entryPoint, modulesFor, packageFolder } from '../../command/node-package.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { stackUnit } from '../../config/stack-names.ts';
 import { inputsFolder } from '../inputs.ts';
 import { leaveCommand, type Standalone } from '../lifecycle.ts';
 import { type PlainFile, plainHead, plainText } from '../plain-server.ts';
 import { definitionFile, stacksOf } from './compose.ts';
-import { stackUnit } from './compose-schema.ts';
 import { endIsolation, isolationModule, plainIsolation } from './isolation/isolation.ts';
 
 const programs = '/usr/local/lib/site';

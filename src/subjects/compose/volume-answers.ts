@@ -1,7 +1,9 @@
 /** Finds lines under `volumes:` of relais.yaml that do not do what they seem to. */
+
+import { folderOf, volumesFolder } from '../../config/stack-names.ts';
 import { fault, note, warning } from '../../diagnostic/diagnostic.ts';
 import { nearest } from '../../diagnostic/nearest.ts';
-import { folderOf, freeFolder, volumesFolder } from './compose-schema.ts';
+import { freeFolder } from './compose-schema.ts';
 import { volumesOf } from './mounts.ts';
 import { type Find, type ServiceRead, within } from './reading.ts';
 

@@ -1,11 +1,11 @@
 /** `relais leave` makes each database a single server on the kept node. */
 import { type Command, command, script } from '../../command/command.ts';
 import { addressesOf, type ClusterConfig } from '../../config/cluster-config.ts';
+import { stackProgram, stackUnit } from '../../config/stack-names.ts';
 import { whileVisitorsWait } from '../address/hold-visitors.ts';
-import { stackProgram, stackUnit } from '../compose/compose-schema.ts';
 import { enginesOf } from '../database-engines.ts';
 import { leaveCommand, type Standalone } from '../lifecycle.ts';
-import { sizesProgram } from '../sizes/program.ts';
+import { sizesProgram } from '../programs.ts';
 import type { UsedEngine } from './engine.ts';
 
 const titlesOf = (config: ClusterConfig): readonly string[] => enginesOf(config).map(({ title }) => title);

@@ -1,12 +1,12 @@
 /** Two nodes that both serve also store different data, and nothing can merge all of these afterwards. */
 import type { Risk } from '../../config/accept.ts';
+import { stacksWithValkey } from '../../config/backends.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { hasOpenTie } from '../../config/corosync-conf.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { Configuration } from '../../formats/cib/model/cib.ts';
 import { fencingGrade } from '../../plan/impact/fence-devices.ts';
 import { phpPlace } from '../sessions/php-place.ts';
-import { stackValkeysOf } from '../valkey/of-stacks.ts';
 
 export const splitBrain = (config: ClusterConfig, wanted: Configuration): readonly Risk[] => {
   const isOpen = hasOpenTie(config);
@@ -34,6 +34,6 @@ const dataOf = (config: ClusterConfig): readonly (readonly [string, Place | unde
     ['Valkey', valkey] as const,
     ['what jobs write', jobs?.[0]?.place] as const,
   ]),
-  ['Valkey', stackValkeysOf(config)[0]?.place],
+  ['Valkey', stacksWithValkey(config.backends)[0]?.place],
   ['PHP’s sessions', phpPlace(config)],
 ];

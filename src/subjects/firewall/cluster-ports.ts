@@ -1,10 +1,10 @@
 /** Closes the cluster's TCP ports for other machines, and those at localhost for the accounts of sites. UDP needs none: Corosync and WireGuard answer no stranger. */
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { ownedSites } from '../../config/site-accounts.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import { parseIp, printIp } from '../../net/ip.ts';
 import type { Element, FileElement, Opening } from '../../plan/element.ts';
-import { ownedSites } from '../site-users/names.ts';
 import { valkeyRules } from '../valkey/of-sites.ts';
 
 export const portsUnit = 'relais-ports.service';

@@ -1,8 +1,9 @@
 /** The lines by which nginx and Apache hold a site's requests in a move. Health checks pass. See src/node/relais/hand_over/pauses.py. */
 import type { Served } from '../../config/served.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
+import { gateName } from '../../config/site-names.ts';
 import { apacheRefusal, isVisitor, nginxRefusal } from '../visitors/servers.ts';
-import { gatedIn, gateName, gatesFolder } from './gates.ts';
+import { gatedIn, gatesFolder } from './gates.ts';
 
 const indented = (lines: readonly string[]): readonly string[] => lines.map((line) => `    ${line}`);
 

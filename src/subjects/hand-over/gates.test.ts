@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { hasPython, startPython } from '../../../test/support/python.ts';
 import { readConfig } from '../../config/read-config.ts';
+import { gateName } from '../../config/site-names.ts';
 import { inventoryOf } from '../subject-list.ts';
-import { gateName, planGates } from './gates.ts';
+import { planGates } from './gates.ts';
 
 const planOf = (server: string, database: string, more = '') => {
   const { config, diagnostics } = readConfig(

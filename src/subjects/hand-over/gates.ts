@@ -1,17 +1,14 @@
 /** Decides which sites wait at a gate in a move, and for which parts. src/node/relais/hand_over/pauses.py pauses them. */
-import { createHash } from 'node:crypto';
+
 import type { ServiceConfig } from '../../config/cluster-config.ts';
 import type { Served } from '../../config/served.ts';
+import { hasParts } from '../../config/served.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
-import { siteFolder } from '../../config/site-names.ts';
+import { gateName, siteFolder } from '../../config/site-names.ts';
 import type { PausePlan } from '../../contracts/move.ts';
-import { hasParts, type Part } from './parts.ts';
+import type { Part } from './parts.ts';
 
 export const gatesFolder = '/run/relais-gates';
-
-/** The path of a socket has up to 107 bytes. */
-export const gateName = ({ serverName }: Pick<SiteConfig, 'serverName'>): string =>
-  serverName.length <= 64 ? serverName : createHash('sha256').update(serverName).digest('hex');
 
 /** A provider needs seconds to move an address, and two places must never write at once. The admin's own locations would get around a gate. */
 const hasGates = (service: Served): boolean => {

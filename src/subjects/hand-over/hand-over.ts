@@ -2,6 +2,7 @@
 import { entryPoint } from '../../command/node-package.ts';
 import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { hasParts } from '../../config/served.ts';
 import { runsOnce, serverId, serverOf } from '../../config/servers.ts';
 import type { Plan } from '../../contracts/move.ts';
 import { order } from '../../formats/cib/build.ts';
@@ -12,7 +13,7 @@ import { emptyInventory, type Inventory } from '../lifecycle.ts';
 import { programFiles } from '../programs.ts';
 import type { Subject } from '../subject.ts';
 import { planGates } from './gates.ts';
-import { hasParts, type Part, planParts } from './parts.ts';
+import { type Part, planParts } from './parts.ts';
 
 export const handOver: Subject = {
   name: 'hand-over',

@@ -1,7 +1,5 @@
 /** The parts of a service that move with its address, and what each needs. src/node/relais/hand_over/order.py has their order. */
 import { addressesOf, type ServiceConfig } from '../../config/cluster-config.ts';
-import type { Served } from '../../config/served.ts';
-import { isOnOneNode } from '../../config/site-config.ts';
 import type { PlannedPart, Step } from '../../contracts/move.ts';
 import { waitProgram } from '../address/hold-visitors.ts';
 
@@ -27,14 +25,6 @@ export interface Part {
   /** A shell command that prints something as long as requests use it. */
   readonly uses?: string;
 }
-
-/** Known without the subjects, for Pacemaker's time limits. MariaDB and PHP's sessions accept writes on all nodes, so they are no parts. */
-export const hasParts = (service: Served): boolean =>
-  (service.sync ?? []).length > 0 ||
-  service.server?.sites.some(isOnOneNode) === true ||
-  service.valkey !== undefined ||
-  service.address?.door !== undefined ||
-  (service.databases ?? []).some(({ engine }) => engine === 'postgresql');
 
 /** @param all those of all services */
 export const planParts = (service: ServiceConfig, all: readonly Part[]): readonly PlannedPart[] => {

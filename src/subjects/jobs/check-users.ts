@@ -2,9 +2,9 @@
 
 import type { Check } from '../../checks/check.ts';
 import { command } from '../../command/command.ts';
+import { ownedSites } from '../../config/site-accounts.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
-import { ownedSites } from '../site-users/names.ts';
 import { hasPackages, packagesOf } from '../websites/checks/servers.ts';
 
 export const commandUsers: Check = {

@@ -1,15 +1,15 @@
 /** The command of a job or a worker: its fields in relais.yaml, who runs it and where, and its lines in a unit. */
 
 import * as z from 'zod';
+import { usedBackends } from '../../config/backends.ts';
 import type { BackendConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { textOf } from '../../config/grammar/grammar.ts';
+import type { CommandLine } from '../../config/job-config.ts';
 import { described } from '../../config/schema/fields.ts';
 import { documentRoot, siteFolder } from '../../config/site-names.ts';
 import { programFolder } from '../packaged/packaged-program.ts';
 import { programNamed } from '../packaged/program-list.ts';
-import { usedBackends } from '../websites/backends.ts';
 import { environmentFile } from '../websites/unit/unit.ts';
-import type { CommandLine } from './job-config.ts';
 
 export const runSchema = textOf({
   code: 'config/bad-job-command',

@@ -4,10 +4,10 @@ import { posix } from 'node:path';
 import { type Command, command } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { quote } from '../../command/quote.ts';
+import type { JobConfig } from '../../config/job-config.ts';
+import { calendarOfAt } from '../../config/job-times.ts';
 import { ownName } from '../own-names.ts';
 import { runAsShape } from './command-line.ts';
-import type { JobConfig } from './job-config.ts';
-import { calendarOfAt } from './job-times.ts';
 import { jobsSchema } from './jobs-schema.ts';
 
 export const cronJobsProgram = programText(import.meta.url, './cron-jobs.pl');

@@ -1,5 +1,5 @@
+import type { JobConfig } from '../../config/job-config.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
-import type { JobConfig } from './job-config.ts';
 
 /** No line that `relais twin` gave a condition does the work of one of these jobs, too. */
 export interface CronLinesElement {

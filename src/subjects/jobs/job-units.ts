@@ -1,9 +1,9 @@
 /** A job is a systemd unit with a timer, on every node. jobs.pl decides where it runs. */
 import type { ServiceConfig } from '../../config/cluster-config.ts';
+import type { JobConfig } from '../../config/job-config.ts';
 import { type Form, inCluster, plainHead } from '../plain-server.ts';
 import { plainEnvironment } from '../websites/unit/unit.ts';
 import { environmentLine, execLines } from './command-line.ts';
-import type { JobConfig } from './job-config.ts';
 import { jobsAgentFile } from './jobs-agent.ts';
 
 /** The name of a job's units without suffix. A colon, because names of services and jobs may contain hyphens. */

@@ -1,9 +1,9 @@
 /** The field `jobs:` of a service: commands that run at their times on the node with its address. */
 import * as z from 'zod';
 import { textOf } from '../../config/grammar/grammar.ts';
+import { calendarOfAt, calendarOfEvery } from '../../config/job-times.ts';
 import { described, plainName, yesOrNo } from '../../config/schema/fields.ts';
 import { runAsShape, runSchema } from './command-line.ts';
-import { calendarOfAt, calendarOfEvery } from './job-times.ts';
 
 const at = textOf({
   code: 'config/bad-job-time',

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { recordedConfig, recordingOf, servedBy } from '../../../test/status-of-recording.ts';
 import { recordedHost } from '../../../test/support/recorded-host.ts';
+import type { JobConfig } from '../../config/job-config.ts';
 import { observeStatus } from '../../work/status/observe-status.ts';
-import type { JobConfig } from './job-config.ts';
 import { jobRows } from './job-status.ts';
 
 const now = Math.floor(Date.now() / 1000);

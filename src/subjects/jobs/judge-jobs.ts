@@ -1,10 +1,11 @@
 /** From what the nodes answered to what `relais status` shows of jobs, and what is wrong with them. */
+
+import type { JobConfig } from '../../config/job-config.ts';
 import { type Diagnostic, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
 import type { Observed } from '../../work/status/observed.ts';
 import { ageText } from '../database/backups/backups-status.ts';
-import type { JobConfig } from './job-config.ts';
 import type { JobStatus } from './job-status.ts';
 import { jobUnit } from './job-units.ts';
 import { jobsAgentFile } from './jobs-agent.ts';

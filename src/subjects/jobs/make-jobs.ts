@@ -1,10 +1,10 @@
 /** Completes `jobs:` of a service: when each job runs, as which user, and where. */
 import { quote } from '../../command/quote.ts';
+import type { CommandLine, JobConfig } from '../../config/job-config.ts';
+import { calendarOfAt, calendarOfEvery } from '../../config/job-times.ts';
 import { isYes } from '../../config/schema/fields.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import { commandLineOf, type Surroundings, scriptOf } from './command-line.ts';
-import type { CommandLine, JobConfig } from './job-config.ts';
-import { calendarOfAt, calendarOfEvery } from './job-times.ts';
 import type { JobsContent } from './jobs-schema.ts';
 
 export const jobConfigsOf = (

@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import type { Check } from '../../checks/check.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { calendarOfAt } from '../../config/job-times.ts';
 import { type Diagnostic, note, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import {
@@ -19,7 +20,6 @@ import {
   runOf,
   scripts,
 } from './cron-job.ts';
-import { calendarOfAt } from './job-times.ts';
 
 export const sameJobs: Check = {
   id: 'same-jobs',

@@ -1,12 +1,12 @@
 /** The code behind a site or service: where it is, and who runs it. For `migrate:` and `relais exec`. */
 import { type Command, script } from '../../command/command.ts';
+import { usedBackends } from '../../config/backends.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { isProxyTo } from '../../config/local-url.ts';
 import type { Served } from '../../config/served.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { documentRoot } from '../../config/site-names.ts';
 import { programNamed } from '../packaged/program-list.ts';
-import { usedBackends } from '../websites/backends.ts';
 
 export interface Application {
   /** That of a site, a service or a stack. */

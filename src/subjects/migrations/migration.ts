@@ -1,9 +1,9 @@
 /** The migrations of a file, each with its application. */
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import type { MigrateConfig } from '../../config/schema/migrate-schema.ts';
 import type { Served } from '../../config/served.ts';
 import type { Stack, StackDefinition } from '../compose/stack.ts';
 import { type Application, applicationOfServer, applicationOfSite } from './application.ts';
-import type { MigrateConfig } from './migrate-schema.ts';
 
 export interface Migration extends Application, MigrateConfig {
   /** In the names of its files and its unit on the nodes. */

@@ -1,8 +1,9 @@
 /** A live site's files and tables get their new owner late in an apply. A migration before that could not write them. */
+
+import { ownedSites } from '../../config/site-accounts.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Compared } from '../compared.ts';
-import { ownedSites } from '../site-users/names.ts';
 
 export const migrationsWithNewUser = (
   { config, actual }: Pick<Compared, 'config' | 'actual'>,

@@ -6,9 +6,9 @@ import { sqliteCopiesSchema } from '../../contracts/migration.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { StepContext } from '../../work/steps/step-context.ts';
-import { sitesOf } from '../offsite/one-site/parts.ts';
 import { type Migration, migrateProgram } from './migration.ts';
 import type { MigrationRun, SqliteBackup } from './migration-element.ts';
+import { sitesOf } from './site-parts.ts';
 
 /** A service without a site may write into each of its folders. */
 const foldersOf = ({ id, service }: Migration, config: ClusterConfig): readonly string[] => {

@@ -2,11 +2,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type * as z from 'zod';
 import { type Command, command, script, withStdin, withTimeout } from '../../command/command.ts';
+import { stackProgram } from '../../config/stack-names.ts';
 import type { jobSchema } from '../../contracts/migration.ts';
 import type { Host } from '../../hosts/host.ts';
 import { startDeadline } from '../../hosts/slowness.ts';
 import type { StepContext } from '../../work/steps/step-context.ts';
-import { stackProgram } from '../compose/compose-schema.ts';
 import { programOf } from '../database/names.ts';
 import { scriptOf } from '../jobs/command-line.ts';
 import { environmentFile } from '../websites/unit/unit.ts';

@@ -25,9 +25,9 @@ import {
   siteFolder,
   walUnit,
 } from './node-files.ts';
-import { noSiteHalfRestored } from './one-site/record.ts';
 import { ownFiles } from './own-files.ts';
 import { offsiteRules } from './rules.ts';
+import { noSiteHalfRestored } from './site-restores.ts';
 import { status } from './status.ts';
 
 const inventory = ({ backups }: ClusterConfig): Inventory =>

@@ -4,7 +4,7 @@ import type { StatusPart } from '../status-part.ts';
 import { offsiteFindings, offsiteStatusOf } from './judge-offsite.ts';
 import { offsiteSeen } from './offsite-fact.ts';
 import { offsiteRows } from './offsite-status.ts';
-import { siteRestores, unfinishedRestores } from './one-site/record.ts';
+import { siteRestores, unfinishedRestores } from './site-restores.ts';
 
 const facts = { offsite: offsiteSeen, siteRestores };
 

@@ -1,10 +1,10 @@
 /** Adds the copied folders, the jobs and the workers of sites with `program:` to their service. */
 import type { ServerConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import type { JobConfig } from '../../config/job-config.ts';
+import { calendarOfEvery } from '../../config/job-times.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
-import type { JobConfig } from '../jobs/job-config.ts';
-import { calendarOfEvery } from '../jobs/job-times.ts';
+import type { WorkerConfig } from '../../config/worker-config.ts';
 import type { SyncOptions } from '../uploads/synced-folder-schema.ts';
-import type { WorkerConfig } from '../workers/worker-config.ts';
 import { openMark, type PackagedProgram, programFolder } from './packaged-program.ts';
 import { programNamed } from './program-list.ts';
 

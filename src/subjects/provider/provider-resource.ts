@@ -1,7 +1,7 @@
 /** The part of an address resource that differs at a provider of rented servers: see src/subjects/address/address-resource.ts. */
 
 import type { ServiceConfig } from '../../config/cluster-config.ts';
-import { hasParts } from '../hand-over/parts.ts';
+import { hasParts } from '../../config/served.ts';
 import { providerKind } from '../provider-kinds.ts';
 
 export const providerAddressAgent = 'ocf:relais:provider-address';

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { type Command, command, look, script, withStdin, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { ownedSites, usersFile, usersProgram } from '../../config/site-accounts.ts';
 import { accountComment } from '../../config/site-names.ts';
 import type { Settings } from '../../contracts/site-users.ts';
 import { visible } from '../../diagnostic/text-width.ts';
@@ -11,7 +12,6 @@ import type { Change, ElementKind } from '../../plan/element-kind.ts';
 import type { Step, Wave } from '../../plan/step.ts';
 import type { Compared } from '../compared.ts';
 import { allPhpWorkers } from '../sizes/changes.ts';
-import { ownedSites, usersFile, usersProgram } from './names.ts';
 import { settingsOf } from './settings.ts';
 import type { SiteUsersElement } from './users-element.ts';
 

@@ -1,13 +1,13 @@
 /** Looks on the nodes for what a site's own user would take over, or break. */
 import type { Check } from '../../checks/check.ts';
 import { script, withTimeout } from '../../command/command.ts';
+import { hasUser, type OwnedSite, ownedSites } from '../../config/site-accounts.ts';
 import { accountComment } from '../../config/site-names.ts';
 import { type Diagnostic, fault, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { textOf } from '../../plan/element.ts';
 import { programNamed } from '../packaged/program-list.ts';
-import { isGuarded, isUnfitRule, ruleLines, rulesFile, writtenTop } from '../websites/apache/user-site.ts';
-import { hasUser, type OwnedSite, ownedSites } from './names.ts';
+import { isGuarded, isUnfitRule, ruleLines, rulesFile, writtenTop } from './htaccess-rules.ts';
 
 /** An account of somebody else may have sudo, ssh keys or other groups. The step that makes accounts looks again. */
 export const freeAccounts: Check = {

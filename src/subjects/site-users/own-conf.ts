@@ -1,10 +1,10 @@
 /** The account of a site whose configuration the admin has written. */
 import { refuseRisks } from '../../config/accept.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { sharedSockets } from '../../config/site-accounts.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { readVirtualHost } from '../../formats/virtual-hosts.ts';
 import type { ControllerContent } from '../service-kind.ts';
-import { sharedSockets } from './names.ts';
 import type { ServedFolders } from './users-element.ts';
 
 type Texts = Pick<ControllerContent, 'textOf'>;

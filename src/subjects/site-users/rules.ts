@@ -1,6 +1,7 @@
 /** Rules that the account and the database of a site have to keep together with other fields. */
 import type { Draft, Rule } from '../../config/draft.ts';
 import { isYes } from '../../config/schema/fields.ts';
+import { databaseField, hasOwnerByPath, onlyApplication } from '../../config/site-accounts.ts';
 import { defaultAccount, sharedAccount } from '../../config/site-names.ts';
 import { valueAt, type YamlPath } from '../../config/yaml-path.ts';
 import type { YamlText } from '../../config/yaml-text.ts';
@@ -8,7 +9,6 @@ import { fault, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { writtenDatabases } from '../database/database-config.ts';
 import { programNamed } from '../packaged/program-list.ts';
-import { databaseField, hasOwnerByPath, onlyApplication } from './names.ts';
 
 const sitesIn = ({ services, isSound }: Draft, yaml: YamlText) =>
   services.flatMap((service) =>

@@ -3,12 +3,12 @@ import type { Check } from '../../checks/check.ts';
 import { script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { defaultSiteOf } from '../../config/served.ts';
 import { serversOf } from '../../config/servers.ts';
+import { type OwnedSite, ownedSites, valkeyOf } from '../../config/site-accounts.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import { programNamed } from '../packaged/program-list.ts';
-import { defaultSiteOf } from '../websites/unknown-names.ts';
-import { type OwnedSite, ownedSites, valkeyOf } from './names.ts';
 
 const program = programText(import.meta.url, './running-sites.sh');
 

@@ -1,10 +1,10 @@
 /** The settings of the program site-users, with each site's share of the machine. */
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { hasUser, type OwnedSite, ownedSites, poolName } from '../../config/site-accounts.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { siteFolder } from '../../config/site-names.ts';
 import type { Settings } from '../../contracts/site-users.ts';
 import { programNamed } from '../packaged/program-list.ts';
-import { hasUser, type OwnedSite, ownedSites, poolName } from './names.ts';
 import type { ServedFolders } from './users-element.ts';
 
 /** A user's login to a database. */

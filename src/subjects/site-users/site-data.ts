@@ -1,11 +1,11 @@
 /** Completes a service with the folders and databases that belong to its sites. */
 import type { ServiceConfig } from '../../config/cluster-config.ts';
+import { hasOwnerByPath, onlyApplication } from '../../config/site-accounts.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { siteFolder } from '../../config/site-names.ts';
 import type { DatabaseConfig } from '../database/database-config.ts';
 import { programFolder } from '../packaged/packaged-program.ts';
 import { programNamed } from '../packaged/program-list.ts';
-import { hasOwnerByPath, onlyApplication } from './names.ts';
 
 /** The database of a site without a user is like one under `names:`. That of a site with a user is not made for www-data. */
 export const withSiteData = (service: ServiceConfig): ServiceConfig => {

@@ -3,7 +3,7 @@ import { printNewFile } from '../../config/new-file.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { desiredState } from '../../plan/desired.ts';
 import { textOf } from '../../plan/element.ts';
-import { sitesOf } from '../one-site.ts';
+import { sitesOf } from '../migrations/site-parts.ts';
 import { copiedFolders } from '../uploads/copied-folder.ts';
 import { foldersByUser } from '../uploads/folder-owner.ts';
 import { readFolders } from '../uploads/folders-seen.ts';

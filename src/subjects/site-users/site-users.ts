@@ -2,11 +2,11 @@
 import { script } from '../../command/command.ts';
 import { entryPoint } from '../../command/node-package.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { ownedSites, poolName, usersProgram } from '../../config/site-accounts.ts';
 import { assistants, emptyInventory, leaveCommand } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
 import { expectedOf, userChanges, usersKind } from './changes.ts';
 import { freeAccounts, liveAccessRules } from './checks.ts';
-import { ownedSites, poolName, usersProgram } from './names.ts';
 import { servedFolders } from './own-conf.ts';
 import { userRules } from './rules.ts';
 import { runningSites } from './running-sites.ts';

@@ -1,9 +1,9 @@
 /** Finds what stays with www-data, although a site that got its account by default may need it. Only the admin knows whose it is. */
 import type { Risk } from '../../config/accept.ts';
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { databaseField, hasOwnerByPath, type OwnedSite, ownedSites } from '../../config/site-accounts.ts';
 import { sharedAccount, siteFolder } from '../../config/site-names.ts';
 import { copiedFolders } from '../uploads/copied-folder.ts';
-import { databaseField, hasOwnerByPath, type OwnedSite, ownedSites } from './names.ts';
 
 const orShare =
   'Sites that share it need the same account. Write at each: user: NAME. Sites that run as www-data stay so with: user: www-data';

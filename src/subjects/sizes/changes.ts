@@ -5,8 +5,9 @@ import { visible } from '../../diagnostic/text-width.ts';
 import type { Change } from '../../plan/element-kind.ts';
 import type { Compared } from '../compared.ts';
 import { engineNamesOf } from '../database/names.ts';
+import { sizesProgram } from '../programs.ts';
 import { fitSizes, type Machine, smallestOf } from './fit.ts';
-import { sizesProgram, writtenFiles } from './program.ts';
+import { writtenFiles } from './program.ts';
 import type { SizesSeen } from './sizes-element.ts';
 import { usesPhp } from './users.ts';
 

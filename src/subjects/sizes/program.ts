@@ -6,8 +6,6 @@ import type { ElementKind } from '../../plan/element-kind.ts';
 import { logIn } from '../database/mariadb/node/program.ts';
 import type { SizesElement } from './sizes-element.ts';
 
-export const sizesProgram = '/usr/local/lib/relais/sizes';
-
 const present = programText(import.meta.url, './present.pl');
 
 export const sizesText = [

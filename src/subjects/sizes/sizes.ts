@@ -2,9 +2,10 @@
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { engineNamesOf } from '../database/names.ts';
+import { sizesProgram } from '../programs.ts';
 import type { Subject } from '../subject.ts';
 import { sizesChanges } from './changes.ts';
-import { phpVersions, sizesKind, sizesProgram, sizesText } from './program.ts';
+import { phpVersions, sizesKind, sizesText } from './program.ts';
 import { usesPhp } from './users.ts';
 
 const heading = '# Made by relais: the server gets sizes that fit the smaller node. See docs/databases.md\n[Service]';

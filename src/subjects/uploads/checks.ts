@@ -3,8 +3,8 @@
 import type { Check, CheckInput } from '../../checks/check.ts';
 import { quote } from '../../command/quote.ts';
 import { type Risk, refuseRisks } from '../../config/accept.ts';
+import { stacksWithValkey } from '../../config/backends.ts';
 import { type Diagnostic, fault, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
-import { stackValkeysOf } from '../valkey/of-stacks.ts';
 import { copiedFolders } from './copied-folder.ts';
 import type { CopiedFolder } from './copied-folders-element.ts';
 import { changesOwner, ownerOf, type SeenByNode } from './folder-owner.ts';
@@ -145,7 +145,7 @@ const databaseServers: ReadonlyMap<string, string> = new Map([
 
 const isReplicated = (server: string, config: CheckInput['config']): boolean =>
   server === 'Valkey' || server === 'Redis'
-    ? config.services.some(({ valkey }) => valkey !== undefined) || stackValkeysOf(config).length > 0
+    ? config.services.some(({ valkey }) => valkey !== undefined) || stacksWithValkey(config.backends).length > 0
     : config.services.some(({ databases = [] }) => databases.some(({ engine }) => engine === server.toLowerCase()));
 
 /** A database on one node has data that the other nodes do not have. */

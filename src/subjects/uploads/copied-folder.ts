@@ -1,11 +1,11 @@
 /** Returns the folders of `sync:`, and the paths that relais and Syncthing use for them on a node. */
 
+import { onceBehind } from '../../config/backends.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { serverId } from '../../config/servers.ts';
 import { isOnOneNode } from '../../config/site-config.ts';
-import { stackUser, volumesFolder } from '../compose/compose-schema.ts';
+import { stackUser, volumesFolder } from '../../config/stack-names.ts';
 import { type ControllerContent, withoutContent } from '../service-kind.ts';
-import { onceBehind } from '../websites/unit/once.ts';
 import type { CopiedFolder, CopyPeer } from './copied-folders-element.ts';
 
 export const copiedFolders = (

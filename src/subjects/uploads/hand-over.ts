@@ -1,9 +1,9 @@
 /** Files that programs write arrive on the other nodes before the address does. */
 import { programText } from '../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
+import { volumesFolder } from '../../config/stack-names.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { isHereText } from '../address/hold-visitors.ts';
-import { volumesFolder } from '../compose/compose-schema.ts';
 import { elsewhere, type Part } from '../hand-over/parts.ts';
 
 export const handOverProgram = '/usr/local/lib/relais/hand-over';

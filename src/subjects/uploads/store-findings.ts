@@ -1,9 +1,9 @@
 /** Findings of `relais status` about embedded stores in copied folders: see src/node/relais/uploads/stores.py. */
 import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import { folderOf, volumesFolder } from '../../config/stack-names.ts';
 import { type Diagnostic, note, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
-import { folderOf, volumesFolder } from '../compose/compose-schema.ts';
 
 export const unprotectedStores: Find = ({ config, answers }) => {
   const reported = [...answers.values()].flatMap((answer) => (answer.kind === 'reached' ? answer.copies.troubles : []));

@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { secret } from '../../command/secret.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { ownedSites, valkeyOf } from '../../config/site-accounts.ts';
 import { stackValkeyPort } from '../compose/replaced-servers.ts';
-import { ownedSites, valkeyOf } from '../site-users/names.ts';
 import { portOf } from './link.ts';
 import type { StackValkey } from './own-valkey.ts';
 

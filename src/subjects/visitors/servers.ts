@@ -1,11 +1,9 @@
 /** The lines by which nginx and Apache log for the counter, and refuse requests while a queue is full. See docs/decisions/visitors.md. */
 
+import { phpQueueOf } from '../../config/site-accounts.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { isWildcard } from '../../config/site-names.ts';
-import { phpQueueOf } from '../site-users/names.ts';
-import { peerAddress } from '../websites/apache/front.ts';
-import { maintenanceVariable } from '../websites/front/maintenance.ts';
-import { healthUserAgent } from '../websites/sites.ts';
+import { healthUserAgent, maintenanceVariable, peerAddress } from './requests.ts';
 
 export const runFolder = '/run/relais-visitors';
 export const pagesFolder = '/usr/local/lib/relais/busy';

@@ -8,7 +8,7 @@ import { inputsOf } from '../inputs.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { ControllerContent } from '../service-kind.ts';
 import type { Subject } from '../subject.ts';
-import { inUtf8 } from '../websites/front/maintenance.ts';
+import { inUtf8 } from './requests.ts';
 import { pageName, pagesFolder } from './servers.ts';
 import { status } from './status.ts';
 import { queuesOf, visitorsUnit, type WebServer, webServersOf } from './web-servers.ts';

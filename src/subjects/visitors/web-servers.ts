@@ -2,8 +2,8 @@
 
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { serversOf } from '../../config/servers.ts';
+import { phpQueueOf } from '../../config/site-accounts.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
-import { phpQueueOf } from '../site-users/names.ts';
 import { countedServers, portOfProxy } from './servers.ts';
 
 export const visitorsUnit = 'relais-visitors.service';

@@ -1,13 +1,13 @@
 /** The servers of a file: their units, the admin's files for them, and their logs. */
 
+import { stacksBehind, usedBackends } from '../../config/backends.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { errorLogOf } from '../../config/error-log.ts';
+import { phpUnitsIn, phpUnitsOf } from '../../config/php-units.ts';
 import type { Served } from '../../config/served.ts';
 import { serverOf, serversOf } from '../../config/servers.ts';
 import { inputsOf } from '../inputs.ts';
 import { assistants, emptyInventory, type Inventory, type Log, type Unit } from '../lifecycle.ts';
-import { stacksBehind, usedBackends } from './backends.ts';
-import { phpUnitsIn, phpUnitsOf } from './sites.ts';
 import { onceParts } from './unit/once.ts';
 
 export const inventory = (config: ClusterConfig): Inventory => {

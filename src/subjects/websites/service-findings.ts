@@ -8,7 +8,7 @@ import { awaitedToStart } from '../../work/status/findings/membership.ts';
 import type { Find } from '../../work/status/judged.ts';
 import { othersFirst } from '../../work/status/judged.ts';
 import { viewOf as viewIn } from '../../work/status/observed.ts';
-import { databasesIn } from '../database-engines.ts';
+import { databasesIn } from '../database/database-status.ts';
 import type { ServiceKind } from '../service-kind.ts';
 import { describeConfigurationFault } from '../service-kind.ts';
 import { crowdedSites } from '../visitors/findings.ts';

@@ -6,8 +6,8 @@
 import * as z from 'zod';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described, filled, hostName, isNo, lackingFields, path, yesOrNo } from '../../config/schema/fields.ts';
+import { migrateSchema } from '../../config/schema/migrate-schema.ts';
 import { composeOfSiteSchema } from '../compose/compose-schema.ts';
-import { migrateSchema } from '../migrations/migrate-schema.ts';
 import { packagedPrograms } from '../packaged/program-list.ts';
 import { phpWorkersSchema, siteDatabaseSchema, siteUserSchema, siteValkeySchema } from '../site-users/user-schema.ts';
 import { expectSchema, healthPath, url } from './expect-schema.ts';

@@ -1,6 +1,7 @@
 /** Web sites of any server: their content and certificates on the nodes. */
 
-import type { ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import type { ServiceConfig } from '../../config/cluster-config.ts';
+import { phpUnitsOf } from '../../config/php-units.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { documentRoot } from '../../config/site-names.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
@@ -9,10 +10,6 @@ import { adapted, type Form, type PlainFile, plainHead, rendered } from '../plai
 import type { ConfiguredKind, ControllerContent, ElementContext, ServerContext } from '../service-kind.ts';
 import { plainUsers, usersElements } from './front/basic-auth.ts';
 import { maintenanceElements } from './front/maintenance.ts';
-
-/** The folder whose files visitors get. */
-export const servedFolder = ({ serverName, public: shown }: Pick<SiteConfig, 'serverName' | 'public'>): string =>
-  `${documentRoot(serverName)}${shown === undefined ? '' : `/${shown}`}`;
 
 /** Certificate, chain and key in one file, so that they change together. Every server accepts this. */
 export const pemFile = (kind: ConfiguredKind, service: Pick<ServiceConfig, 'name'>, form: Form = 'relais'): string =>
@@ -28,9 +25,6 @@ export const headOf = (form: Form): string =>
   form === 'site'
     ? plainHead
     : '# Made by relais from relais.yaml: changes made here are replaced by the next apply.\n';
-
-/** The logs of the sites leave out health checks by this user agent and the address. */
-export const healthUserAgent = 'relais';
 
 /** The longest time for an answer of a program behind a web server, and for a silent WebSocket. */
 export const slowestAnswerS = 600;
@@ -120,15 +114,6 @@ export const plainSites = (
     ];
   });
 };
-
-/** The units in Debian 12 and 13, the oldest first, then those of versions that the file names. */
-export const phpUnitsOf = (packages: readonly string[]): readonly string[] =>
-  [...new Set(['php8.2-fpm', 'php8.4-fpm', ...packages.filter((each) => /^php[\d.]+-fpm$/.test(each))])].map(
-    (name) => `${name}.service`,
-  );
-
-export const phpUnitsIn = ({ services }: Pick<ClusterConfig, 'services'>): readonly string[] =>
-  phpUnitsOf(services.flatMap(({ server }) => server?.packages ?? []));
 
 /** systemd.unit(5): what is ordered before Pacemaker is stopped after it. */
 const phpUnitOrder = `# Made by relais: the web server and its address leave first at a shutdown, or visitors would get errors.

@@ -1,7 +1,7 @@
 /** A server answers names that no site has with its first virtual host. That may be an internal site, so one that gives 404 comes before. */
+
 import { addressesOf } from '../../config/cluster-config.ts';
-import type { Served } from '../../config/served.ts';
-import type { SiteConfig } from '../../config/site-config.ts';
+import { defaultSiteOf } from '../../config/served.ts';
 import type { Element } from '../../plan/element.ts';
 import { type Form, type PlainFile, rendered } from '../plain-server.ts';
 import type { ConfiguredKind, ElementContext, ServerContext } from '../service-kind.ts';
@@ -13,15 +13,6 @@ export type UnknownNames = (about: {
   readonly hasIpv6: boolean;
   readonly form: Form;
 }) => string;
-
-/** Returns the site that answers for unknown names, if any. @param services all with one kind of server */
-export const defaultSiteOf = (services: readonly Served[]): SiteConfig | undefined => {
-  const sites = services.flatMap(({ server }) => server?.sites ?? []);
-  const [first, ...others] = sites;
-  // A redirect shows nothing.
-  const isHarmless = others.length === 0 || first?.redirect !== undefined;
-  return sites.find(({ isDefault }) => isDefault) ?? (isHarmless && first?.isDefault === undefined ? first : undefined);
-};
 
 /** It comes before the link of the first site. As in the files of wildcards, ~ shows that it is no site. */
 const unknownNamesFile = (folder: string, form: Form): string =>

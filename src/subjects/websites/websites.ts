@@ -1,6 +1,7 @@
 /** Web sites and other programs behind an address: their servers, in the cluster and on every node. */
 
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
+import { defaultSiteOf } from '../../config/served.ts';
 import { portsOf, type Server, serversOf } from '../../config/servers.ts';
 import type { Element } from '../../plan/element.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
@@ -22,7 +23,6 @@ import { serverResource } from './server-resource.ts';
 import { status } from './status.ts';
 import { onceElements } from './unit/once.ts';
 import { databasesApart } from './unit/rules.ts';
-import { defaultSiteOf } from './unknown-names.ts';
 
 const standalone: Standalone = {
   summary: 'systemd starts them at boot',

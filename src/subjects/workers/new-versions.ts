@@ -1,12 +1,12 @@
 /** An apply restarts a worker whose code or unit it changes. If the worker then ends with an error, the apply fails, and is undone. */
 import { type Command, command, script, withTimeout } from '../../command/command.ts';
 import type { ServiceConfig } from '../../config/cluster-config.ts';
+import type { WorkerConfig } from '../../config/worker-config.ts';
 import { type Element, sha256Of } from '../../plan/element.ts';
 import type { Change } from '../../plan/element-kind.ts';
 import type { Step } from '../../plan/step.ts';
 import type { Compared } from '../compared.ts';
 import { workerAgentFile, workerId, workerParameters, workerTitle } from './worker-agent.ts';
-import type { WorkerConfig } from './worker-config.ts';
 import { dropInOf, workerFiles } from './worker-units.ts';
 
 export const newVersions = (

@@ -2,7 +2,7 @@
 import { programText } from '../../command/program-text.ts';
 import type { ServiceConfig } from '../../config/cluster-config.ts';
 import { readyAttribute, serverOf } from '../../config/servers.ts';
-import type { WorkerConfig } from './worker-config.ts';
+import type { WorkerConfig } from '../../config/worker-config.ts';
 
 export const workerAgentFile = '/usr/lib/ocf/resource.d/relais/worker';
 

@@ -1,9 +1,9 @@
 /** The files by which systemd runs a worker. `relais leave` removes the one named relais.conf, and then systemd alone starts the worker. */
 import type { ServiceConfig } from '../../config/cluster-config.ts';
+import type { CommandLine } from '../../config/job-config.ts';
+import type { WorkerConfig } from '../../config/worker-config.ts';
 import { environmentLine, execLines } from '../jobs/command-line.ts';
-import type { CommandLine } from '../jobs/job-config.ts';
 import { workerAgentFile, workersFolder, workerTitle } from './worker-agent.ts';
-import type { WorkerConfig } from './worker-config.ts';
 
 /** Returns their texts by their paths. */
 export const workerFiles = (service: ServiceConfig, worker: WorkerConfig): ReadonlyMap<string, string> => {

@@ -1,10 +1,10 @@
 /** The field `workers:` of a service: programs without a port that run all the time. */
 import * as z from 'zod';
 import { described, isYes, plainName, yesOrNo } from '../../config/schema/fields.ts';
+import type { WorkerConfig } from '../../config/worker-config.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import { codeOf, commandLineOf, runAsShape, runSchema, type Surroundings } from '../jobs/command-line.ts';
 import { unitName } from '../websites/unit/unit.ts';
-import type { WorkerConfig } from './worker-config.ts';
 
 const worker = z
   .strictObject({

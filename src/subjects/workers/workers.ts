@@ -5,6 +5,7 @@
 
 import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import type { WorkerConfig } from '../../config/worker-config.ts';
 import { clone, colocation, order, primitive } from '../../formats/cib/build.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Resource } from '../../formats/cib/model/resources.ts';
@@ -18,7 +19,6 @@ import { newVersions } from './new-versions.ts';
 import { unitsExist, unitsOnce } from './own-units.ts';
 import { status } from './status.ts';
 import { workerId, workerParameters } from './worker-agent.ts';
-import type { WorkerConfig } from './worker-config.ts';
 import { workerFiles } from './worker-units.ts';
 
 const ofEach = <T>(

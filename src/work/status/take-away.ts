@@ -7,7 +7,7 @@ import { fileWord } from '../../command/quote.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault, isFault } from '../../diagnostic/diagnostic.ts';
 import { joinNames } from '../../plan/impact/impact.ts';
-import { databasesIn } from '../../subjects/database-engines.ts';
+import { databasesIn } from '../../subjects/database/database-status.ts';
 import { statusParts } from '../../subjects/subject-list.ts';
 import type { ClusterStatus, NodeStatus } from './cluster-status.ts';
 

@@ -16,14 +16,14 @@ export interface Upload {
   readonly bytes: Buffer;
 }
 
-export interface Wishes {
+export interface Options {
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly form?: Readonly<Record<string, string | Upload>>;
   readonly body?: string | Buffer;
 }
 
-export type Browser = (path: string, wishes?: Wishes) => Promise<Page>;
+export type Browser = (path: string, wishes?: Options) => Promise<Page>;
 
 /** By https it accepts every certificate. @param ip a function, if the name may lead elsewhere later */
 export const openBrowser = (
@@ -65,7 +65,7 @@ const send = (body: string | Buffer | undefined, options: https.RequestOptions) 
     request.on('error', reject).end(body);
   });
 
-const encode = (form: NonNullable<Wishes['form']>): Pick<Wishes, 'body' | 'headers'> => {
+const encode = (form: NonNullable<Options['form']>): Pick<Options, 'body' | 'headers'> => {
   if (Object.values(form).every((value) => typeof value === 'string')) {
     const body = new URLSearchParams(form as Record<string, string>).toString();
     return { body, headers: { 'content-type': 'application/x-www-form-urlencoded' } };

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Lab, LabPlan } from '../lab.ts';
 import { layOut } from '../lay-out.ts';
-import { planVms, refuseVms, type VmWishes, withVms } from './choose-vms.ts';
+import { planVms, refuseVms, type VmOptions, withVms } from './choose-vms.ts';
 
-const planOf = (wishes: VmWishes): LabPlan => ({
+const planOf = (wishes: VmOptions): LabPlan => ({
   name: 'shop',
   debian: '13',
   hosts: planVms([{ name: 'web1' }, { name: 'web2' }], wishes),
@@ -21,7 +21,7 @@ describe('lab up --vm', () => {
     expect(web2?.vm).toMatchObject({ kind: 'installer', memoryMb: 2048 });
   });
 
-  it.for<[VmWishes, string]>([
+  it.for<[VmOptions, string]>([
     [{ vm: ['web3'] }, "names 'web3'"],
     [{ vm: ['web1,web2'] }, "names 'web1,web2'"],
     [{ vm: ['web1='] }, "of the kind ''"],
@@ -44,12 +44,12 @@ describe('lab up --vm', () => {
   describe('in a lab that exists', () => {
     const known = labOf(planOf({ vm: ['web2=cloud'], vmMemory: '1024' }));
 
-    it.for<VmWishes>([{}, { vm: ['web2=cloud'] }])('keeps the machine with %j', (wishes) => {
+    it.for<VmOptions>([{}, { vm: ['web2=cloud'] }])('keeps the machine with %j', (wishes) => {
       refuseVms(planOf(wishes), 'podman', known, 'x64');
       expect(withVms(known, planOf(wishes))).toEqual(known);
     });
 
-    it.for<VmWishes>([{ vm: ['web1'] }, { vm: ['web2'] }, { vm: ['web2=cloud'], vmMemory: '2048' }])(
+    it.for<VmOptions>([{ vm: ['web1'] }, { vm: ['web2'] }, { vm: ['web2=cloud'], vmMemory: '2048' }])(
       'replaces no host for %j',
       (wishes) => {
         expect(() => refuseVms(planOf(wishes), 'podman', known, 'x64')).toThrow('exists already');

@@ -2,7 +2,7 @@
 import { diskOf } from '../disks/own-disk.ts';
 import { type HostPlan, type Lab, LabError, type LabPlan, type VmKind, vmKinds } from '../lab.ts';
 
-export interface VmWishes {
+export interface VmOptions {
   /** Each HOST or HOST=KIND. */
   readonly vm?: readonly string[];
   /** In MB. */
@@ -12,7 +12,7 @@ export interface VmWishes {
 const refusal = (message: string, remedy: string): LabError => new LabError('lab/bad-vm', { message, remedy });
 
 /** @throws LabError lab/bad-vm */
-export const planVms = (hosts: readonly HostPlan[], { vm = [], vmMemory }: VmWishes): readonly HostPlan[] => {
+export const planVms = (hosts: readonly HostPlan[], { vm = [], vmMemory }: VmOptions): readonly HostPlan[] => {
   if (vm.length === 0 && vmMemory !== undefined)
     throw refusal('--vm-memory needs a virtual machine.', `Name one, too: --vm ${hosts[0]?.name}`);
   if (vmMemory !== undefined && !(/^\d{3,6}$/.test(vmMemory) && Number(vmMemory) >= 512))

@@ -1,12 +1,12 @@
 /** Decides what stack-isolation.service closes. What the admin's own files use stays open. */
 import type * as z from 'zod';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
+import { phpUnitsIn } from '../../../config/php-units.ts';
+import { volumesFolder } from '../../../config/stack-names.ts';
 import type { isolationSettingsSchema } from '../../../contracts/stack-isolation.ts';
 import type { ControllerContent } from '../../service-kind.ts';
 import { usesPhp } from '../../sizes/users.ts';
-import { phpUnitsIn } from '../../websites/sites.ts';
 import { stacksOf } from '../compose.ts';
-import { volumesFolder } from '../compose-schema.ts';
 
 export type Settings = Readonly<z.output<typeof isolationSettingsSchema>>;
 

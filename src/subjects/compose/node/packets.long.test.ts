@@ -8,9 +8,8 @@ const canRun = hasPython && spawnSync('unshare', ['--net', 'nft', 'list', 'table
 
 const run = (name: string): unknown => {
   const program = path.join(import.meta.dirname, '../../../../test/support/stack_networks.py');
-  const env = { ...process.env, PYTHONPATH: `${process.env.PYTHONPATH}:${import.meta.dirname}/../../door/node` };
   const words = ['--net', '--mount', 'python3', '-B', program, name];
-  const { status, stdout, stderr } = spawnSync('unshare', words, { env, encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync('unshare', words, { encoding: 'utf8' });
   expect(status, stderr).toBe(0);
   return JSON.parse(stdout);
 };

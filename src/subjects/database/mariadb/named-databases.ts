@@ -1,8 +1,8 @@
 /** The databases that `names:` asks for: made for the program's own user, who logs in on its node without a password. */
 import { script, withTimeout } from '../../../command/command.ts';
+import { programUnit } from '../../../config/backends.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { Change } from '../../../plan/element-kind.ts';
-import { programUnit } from '../../websites/backends.ts';
 import { databaseOf } from '../names.ts';
 import type { Machine } from './changes.ts';
 

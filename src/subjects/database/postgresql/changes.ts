@@ -1,10 +1,10 @@
 /** The steps that give all nodes the same PostgreSQL data, whatever is there already: each apply goes on from where the last one ended. */
 import { type Command, command, script, withTimeout } from '../../../command/command.ts';
+import { programUnit } from '../../../config/backends.ts';
 import type { ClusterConfig, ServiceConfig } from '../../../config/cluster-config.ts';
 import type { Change } from '../../../plan/element-kind.ts';
 import type { BackupTarget, ServiceImpact } from '../../../plan/step.ts';
 import { whileVisitorsWait } from '../../address/hold-visitors.ts';
-import { programUnit } from '../../websites/backends.ts';
 import { databaseOf, type Named, programOf } from '../names.ts';
 import { rejoinEarly } from '../rejoin.ts';
 import { chooseFirst, type Incomplete } from './choose-first.ts';

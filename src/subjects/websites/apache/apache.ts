@@ -18,6 +18,7 @@ import type {
   ElementContext,
   ServerContext,
 } from '../../service-kind.ts';
+import { isGuarded, rulesFile } from '../../site-users/htaccess-rules.ts';
 import { linesOf, toBinding } from '../binding.ts';
 import { databaseFiles } from '../database-files.ts';
 import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
@@ -30,7 +31,7 @@ import { moduleFiles, modulesFor } from './modules.ts';
 import { ownSiteFaults } from './own-site-faults.ts';
 import { passwordModules } from './password.ts';
 import { section } from './program-site.ts';
-import { isGuarded, rulesFile, withOwnPhp } from './user-site.ts';
+import { withOwnPhp } from './user-site.ts';
 import { phpFpm, siteConf } from './virtual-host.ts';
 import { plainWildcards, wildcardElements, withoutWildcards } from './wildcard-hosts.ts';
 

@@ -4,10 +4,6 @@ import type { SiteConfig } from '../../../config/site-config.ts';
 import { isWildcard } from '../../../config/site-names.ts';
 import { uncheckedHeaders } from '../front/trusted-proxies.ts';
 
-/** The variable with the address of the connection, which no header changes. */
-export const peerAddress = (site: Pick<SiteConfig, 'isBehindProxy'> | undefined): string =>
-  site?.isBehindProxy ? '%{CONN_REMOTE_ADDR}' : '%{REMOTE_ADDR}';
-
 const hasHttpsAtProxy = "-n reqenv('HTTPS_AT_PROXY')";
 
 /**

@@ -2,8 +2,8 @@
 import type { Served } from '../../../config/served.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
 import { type Form, inCluster } from '../../plain-server.ts';
+import { healthUserAgent } from '../../visitors/requests.ts';
 import { healthRequest, healthUsersFile, usersFile } from '../front/basic-auth.ts';
-import { healthUserAgent } from '../sites.ts';
 import { section } from './program-site.ts';
 
 export const passwordModules = ['auth_basic', 'authn_core', 'authn_file', 'authz_user'];

@@ -2,18 +2,20 @@
 
 import type { Served } from '../../../config/served.ts';
 import { isOnOneNode, type SiteConfig } from '../../../config/site-config.ts';
-import { documentRoot, isWildcard, servedSiteHeader } from '../../../config/site-names.ts';
+import { documentRoot, isWildcard, servedFolder, servedSiteHeader } from '../../../config/site-names.ts';
 import { apacheBehind } from '../../current/marks.ts';
 import { apacheGate } from '../../hand-over/gate-lines.ts';
 import { programNamed } from '../../packaged/program-list.ts';
 import { type Form, inCluster } from '../../plain-server.ts';
+import { isGuarded } from '../../site-users/htaccess-rules.ts';
+import { healthUserAgent, peerAddress } from '../../visitors/requests.ts';
 import { apacheLimit, portOfProxy, siteVariable } from '../../visitors/servers.ts';
 import { apacheMaintenance } from '../front/maintenance.ts';
-import { headOf, healthUserAgent, servedFolder, slowestAnswerS, withSlash } from '../sites.ts';
-import { behindProxyLines, peerAddress, rewriteToHttps } from './front.ts';
+import { headOf, slowestAnswerS, withSlash } from '../sites.ts';
+import { behindProxyLines, rewriteToHttps } from './front.ts';
 import { withPassword } from './password.ts';
 import { programLines } from './program-site.ts';
-import { isGuarded, ownHandler, userLines } from './user-site.ts';
+import { ownHandler, userLines } from './user-site.ts';
 
 export const phpFpm = 'proxy:unix:/run/php/php-fpm.sock|fcgi://localhost';
 

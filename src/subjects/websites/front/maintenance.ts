@@ -1,4 +1,5 @@
 /** `maintenance:` of a site: visitors get one page with HTTP 503. relais's own requests get it with 200, so nothing fails over. */
+
 import * as z from 'zod';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import { described, isNo, isYes, path } from '../../../config/schema/fields.ts';
@@ -6,6 +7,7 @@ import type { SiteConfig } from '../../../config/site-config.ts';
 import { type Diagnostic, note } from '../../../diagnostic/diagnostic.ts';
 import type { Element } from '../../../plan/element.ts';
 import type { ConfiguredKind, ElementContext } from '../../service-kind.ts';
+import { inUtf8, maintenanceVariable } from '../../visitors/requests.ts';
 
 export const maintenanceSchema = described(
   z.union([
@@ -26,9 +28,6 @@ const usualPage = `<!DOCTYPE html>
 <p>Please try again later. If you sent a form, it was not saved.</p>
 </html>
 `;
-
-/** Browsers believe a byte order mark more than the header, in which Apache may declare Latin-1. */
-export const inUtf8 = (page: string): string => page.replace(/^\ufeff?/, '\ufeff');
 
 const pageFile = (folder: string, { serverName }: SiteConfig): string => `${folder}/relais/${serverName}.html`;
 
@@ -55,9 +54,6 @@ export const nginxMaintenance = (site: SiteConfig): readonly string[] => [
   '}',
   `location = /.maintenance.html { internal; alias ${pageFile('/etc/nginx', site)}; }`,
 ];
-
-/** Requests with this variable do not count as errors of the site. */
-export const maintenanceVariable = 'RELAIS_MAINTENANCE';
 
 /** In place of all that the virtual host answers. An <If> would also win over the answer to ACME. */
 export const apacheMaintenance = (site: SiteConfig): readonly string[] => {

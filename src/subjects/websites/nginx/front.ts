@@ -3,9 +3,9 @@ import type { ServerConfig, TlsConfig } from '../../../config/cluster-config.ts'
 import type { Served } from '../../../config/served.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
 import { type Form, inCluster } from '../../plain-server.ts';
+import { healthUserAgent } from '../../visitors/requests.ts';
 import { healthRequest, healthUsersFile, usersFile } from '../front/basic-auth.ts';
 import { uncheckedHeaders } from '../front/trusted-proxies.ts';
-import { healthUserAgent } from '../sites.ts';
 
 /** The variable with the address of the connection, which no header changes: ngx_http_realip_module. */
 export const peerAddress = ({ trustedProxies }: ServerConfig): string =>

@@ -12,11 +12,12 @@ import { marksOf, nginxBehindLocation, nginxMarksMap } from '../../current/marks
 import { nginxGatesMap } from '../../hand-over/gate-lines.ts';
 import { type Form, type PlainFile, rendered } from '../../plain-server.ts';
 import type { ConfigurationFault, ConfiguredKind, ElementContext, ServerContext } from '../../service-kind.ts';
+import { healthUserAgent } from '../../visitors/requests.ts';
 import { nginxBusyLocation } from '../../visitors/servers.ts';
 import { toBinding } from '../binding.ts';
 import { databaseFiles } from '../database-files.ts';
 import { trustedProxiesSchema } from '../front/trusted-proxies.ts';
-import { configurationOn, headOf, healthUserAgent, pemFile, plainSites, siteElements } from '../sites.ts';
+import { configurationOn, headOf, pemFile, plainSites, siteElements } from '../sites.ts';
 import { packagesSchema, sitesSchema } from '../sites-schema.ts';
 import { plainUnknownNames, type UnknownNames, unknownNamesElements } from '../unknown-names.ts';
 import { blocksNamed, readBlocks } from './blocks.ts';

@@ -1,8 +1,9 @@
 /** Adds relais's lines to the admin's own nginx configuration of a site. */
+
+import { phpQueueOf, phpSocketOf, sharedSockets } from '../../../config/site-accounts.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
 import { type Mark, nginxBehind } from '../../current/marks.ts';
 import type { Form } from '../../plain-server.ts';
-import { phpQueueOf, phpSocketOf, sharedSockets } from '../../site-users/names.ts';
 import { type Limited, nginxCount, nginxLimit } from '../../visitors/servers.ts';
 import { type Block, blocksNamed, isBlock, readBlocks, type Statement } from './blocks.ts';
 

@@ -1,8 +1,9 @@
 /** The lines of nginx's server block for PHP, and for a program from Debian's packages. */
+
+import { phpSocketOf } from '../../../config/site-accounts.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
 import { notSetUpText, openMark, type PackagedProgram, programFolder } from '../../packaged/packaged-program.ts';
 import type { Form } from '../../plain-server.ts';
-import { phpSocketOf } from '../../site-users/names.ts';
 import { slowestAnswerS } from '../sites.ts';
 import { notShared, phpParameters } from './front.ts';
 import { refuseHiddenInServer } from './own-site.ts';

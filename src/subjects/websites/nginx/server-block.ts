@@ -2,16 +2,16 @@
 
 import { addressesOf } from '../../../config/cluster-config.ts';
 import type { Served } from '../../../config/served.ts';
+import { phpQueueOf } from '../../../config/site-accounts.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
-import { documentRoot, servedSiteHeader } from '../../../config/site-names.ts';
+import { documentRoot, servedFolder, servedSiteHeader } from '../../../config/site-names.ts';
 import { marksOf, nginxBehind } from '../../current/marks.ts';
 import { nginxGate } from '../../hand-over/gate-lines.ts';
 import { programNamed } from '../../packaged/program-list.ts';
 import { type Form, inCluster } from '../../plain-server.ts';
-import { phpQueueOf } from '../../site-users/names.ts';
 import { nginxCount, nginxLimit, portOfProxy } from '../../visitors/servers.ts';
 import { nginxMaintenance } from '../front/maintenance.ts';
-import { headOf, servedFolder } from '../sites.ts';
+import { headOf } from '../sites.ts';
 import { frontLines, plainBehindProxy } from './front.ts';
 import { largestBody, refuseHiddenInServer, refuseHiddenPath, serverFile } from './own-site.ts';
 import { phpLines, programLines, refuseForeignLinks } from './php-site.ts';

@@ -1,20 +1,14 @@
 /** A unit with `once: yes` and no address is behind a site. It follows that address, and never decides where it is. */
 
 import { entryPoint } from '../../../command/node-package.ts';
-import { addressId } from '../../../config/address-id.ts';
-import type { BackendConfig, ClusterConfig, ServiceConfig } from '../../../config/cluster-config.ts';
+import { onceBehind, serversOfEach } from '../../../config/backends.ts';
+import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import { localEndpoint } from '../../../config/local-url.ts';
-import { readyAttribute, serverId } from '../../../config/servers.ts';
-import { colocation, order } from '../../../formats/cib/build.ts';
-import type { Constraint } from '../../../formats/cib/model/constraints.ts';
+import { readyAttribute } from '../../../config/servers.ts';
 import type { Element } from '../../../plan/element.ts';
 import type { Part } from '../../hand-over/parts.ts';
-import { serversOfEach } from '../backends.ts';
 
 const onceProgram = '/usr/local/lib/relais/once';
-
-export const onceBehind = ({ server }: ServiceConfig, backends: readonly BackendConfig[]): readonly BackendConfig[] =>
-  backends.filter(({ name }) => server?.sites.some(({ once }) => once === name));
 
 export const onceElements = ({ services, backends }: ClusterConfig, node: string): readonly Element[] =>
   services.flatMap((service) =>
@@ -37,24 +31,3 @@ export const onceParts = ({ services, backends }: ClusterConfig): readonly Part[
       return { service: service.name, name: unit, role: 'program', commands };
     }),
   );
-
-/**
- * The hand-over ends the program, because only it can let the visitors wait first. So Pacemaker's own stop comes after that of the address, and not before
- * it, as a symmetrical order would have it. Pacemaker ignores an optional order after the stop of a live move.
- */
-export const onceConstraints = (service: ServiceConfig, backends: readonly BackendConfig[]): readonly Constraint[] =>
-  serversOfEach(onceBehind(service, backends)).flatMap((server) => {
-    const [id, address] = [serverId(server), addressId(service)];
-    const after = { first: address, thenRsc: id, symmetrical: 'false' } as const;
-    return [
-      colocation({ id: `${id}-with-${address}`, rsc: id, withRsc: address, score: 'INFINITY' }),
-      order({ ...after, id: `${id}-after-${address}` }),
-      order({
-        ...after,
-        id: `${id}-stops-after-${address}`,
-        orderKind: 'Serialize',
-        firstAction: 'stop',
-        thenAction: 'stop',
-      }),
-    ];
-  });

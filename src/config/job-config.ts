@@ -1,5 +1,5 @@
 /** `jobs:` of a service, completed. */
-import type { Place } from '../../diagnostic/diagnostic.ts';
+import type { Place } from '../diagnostic/diagnostic.ts';
 
 /** The command of a job or a worker. */
 export interface CommandLine {

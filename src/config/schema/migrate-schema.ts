@@ -1,8 +1,8 @@
 /** `migrate:` of a site, or of a service with a unit or a stack. */
 import * as z from 'zod';
-import { textOf } from '../../config/grammar/grammar.ts';
-import { described } from '../../config/schema/fields.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
+import { textOf } from '../grammar/grammar.ts';
+import { described } from './fields.ts';
 
 const example = 'php artisan migrate --force';
 

@@ -1,13 +1,13 @@
 /** How far the restore of a site has come. Each node has a copy, so any controller can finish or undo it. */
 import * as z from 'zod';
-import type { Check } from '../../../checks/check.ts';
-import { look } from '../../../command/command.ts';
-import { fileWord, quote } from '../../../command/quote.ts';
-import type { ClusterConfig } from '../../../config/cluster-config.ts';
-import { fault, warning } from '../../../diagnostic/diagnostic.ts';
-import { defineFact } from '../../../facts/fact.ts';
-import { type Host, HostError } from '../../../hosts/host.ts';
-import type { Find } from '../../../work/status/judged.ts';
+import type { Check } from '../../checks/check.ts';
+import { look } from '../../command/command.ts';
+import { fileWord, quote } from '../../command/quote.ts';
+import type { ClusterConfig } from '../../config/cluster-config.ts';
+import { fault, warning } from '../../diagnostic/diagnostic.ts';
+import { defineFact } from '../../facts/fact.ts';
+import { type Host, HostError } from '../../hosts/host.ts';
+import type { Find } from '../../work/status/judged.ts';
 
 export const restoresFolder = '/var/lib/relais-site-restore';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { readConfig } from '../../config/read-config.ts';
 import { programUnit } from './backends.ts';
+import { readConfig } from './read-config.ts';
 
 const unitOf = (sites: string): string | undefined => {
   const { config } = readConfig(

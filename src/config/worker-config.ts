@@ -1,6 +1,6 @@
 /** `workers:` of a service, completed. */
-import type { Place } from '../../diagnostic/diagnostic.ts';
-import type { CommandLine } from '../jobs/job-config.ts';
+import type { Place } from '../diagnostic/diagnostic.ts';
+import type { CommandLine } from './job-config.ts';
 
 export interface WorkerConfig {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** The names that a site with its own account has on the nodes. src/node/relais/site_users/pool_files.py has the same. */
-import type { ClusterConfig } from '../../config/cluster-config.ts';
-import type { SiteConfig } from '../../config/site-config.ts';
-import { gateName } from '../hand-over/gates.ts';
+import type { ClusterConfig } from './cluster-config.ts';
+import type { SiteConfig } from './site-config.ts';
+import { gateName } from './site-names.ts';
 
 type Pooled = Pick<SiteConfig, 'serverName' | 'user'>;
 

@@ -1,20 +1,21 @@
 /** Finds all that belongs to one site, and refuses what it shares with another. */
-import type { BackendConfig, ClusterConfig, ServiceConfig } from '../../../config/cluster-config.ts';
-import { readyAttribute } from '../../../config/servers.ts';
-import type { SiteConfig } from '../../../config/site-config.ts';
-import { siteFolder } from '../../../config/site-names.ts';
-import type { SiteParts } from '../../../contracts/site-restore.ts';
-import { type Diagnostic, fault } from '../../../diagnostic/diagnostic.ts';
-import { visible } from '../../../diagnostic/text-width.ts';
-import { volumesFolder } from '../../compose/compose-schema.ts';
-import type { StackDefinition } from '../../compose/stack.ts';
-import type { CommandLine } from '../../jobs/job-config.ts';
-import { jobUnit } from '../../jobs/job-units.ts';
-import { migrationsOf } from '../../migrations/migration.ts';
-import { programFolder } from '../../packaged/packaged-program.ts';
-import { programNamed } from '../../packaged/program-list.ts';
-import { databaseField, poolName } from '../../site-users/names.ts';
-import { usedBackends } from '../../websites/backends.ts';
+
+import { usedBackends } from '../../config/backends.ts';
+import type { BackendConfig, ClusterConfig, ServiceConfig } from '../../config/cluster-config.ts';
+import type { CommandLine } from '../../config/job-config.ts';
+import { readyAttribute } from '../../config/servers.ts';
+import { databaseField, poolName } from '../../config/site-accounts.ts';
+import type { SiteConfig } from '../../config/site-config.ts';
+import { siteFolder } from '../../config/site-names.ts';
+import { volumesFolder } from '../../config/stack-names.ts';
+import type { SiteParts } from '../../contracts/site-restore.ts';
+import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
+import { visible } from '../../diagnostic/text-width.ts';
+import type { StackDefinition } from '../compose/stack.ts';
+import { jobUnit } from '../jobs/job-units.ts';
+import { programFolder } from '../packaged/packaged-program.ts';
+import { programNamed } from '../packaged/program-list.ts';
+import { migrationsOf } from './migration.ts';
 
 export interface OneSite {
   readonly site: SiteConfig;

@@ -1,7 +1,7 @@
 /** Programs without an address, which the sites of a web server on the same node use. */
-import type { BackendConfig, ServiceConfig } from '../../config/cluster-config.ts';
-import { portOf } from '../../config/local-url.ts';
-import { type Server, serverOf } from '../../config/servers.ts';
+import type { BackendConfig, ServiceConfig } from './cluster-config.ts';
+import { portOf } from './local-url.ts';
+import { type Server, serverOf } from './servers.ts';
 
 /** Returns the programs behind a proxy of its sites. If one does not answer on a node, visitors would get an error there. */
 export const usedBackends = (
@@ -40,3 +40,9 @@ export const programUnit = (
 export const serversOfEach = (backends: readonly BackendConfig[]): readonly Server[] => [
   ...new Map(backends.flatMap((backend) => serverOf(backend) ?? []).map((server) => [server.unit, server])).values(),
 ];
+
+export const onceBehind = ({ server }: ServiceConfig, backends: readonly BackendConfig[]): readonly BackendConfig[] =>
+  backends.filter(({ name }) => server?.sites.some(({ once }) => once === name));
+
+export const stacksWithValkey = (backends: readonly BackendConfig[]): readonly BackendConfig[] =>
+  backends.filter(({ server }) => server.compose?.stack?.valkey !== undefined);
