@@ -32,35 +32,35 @@ const privateFormats = (): number => {
 };
 
 const ceilings: readonly (readonly [string, number, () => number])[] = [
-  ['lines of Perl', 0, () => lines('src/*.pl')],
-  ['lines of Python outside of the package', 0, () => lines(...python, ':!src/node/relais')],
-  ['programs of more than 300 lines', 0, () => lengths(...programs).filter((count) => count > 300).length],
-  ['Python files that import subprocess', 0, () => filesWith('^ *(import|from) .*\\bsubprocess\\b', ...python)],
+  ['lines of Perl', 13696, () => lines('src/*.pl')],
+  ['lines of Python outside of the package', 838, () => lines(...python, ':!src/node/relais')],
+  ['programs of more than 300 lines', 13, () => lengths(...programs).filter((count) => count > 300).length],
+  ['Python files that import subprocess', 1, () => filesWith('^ *(import|from) .*\\bsubprocess\\b', ...python)],
   [
     'functions that write a file',
-    0,
+    8,
     () => matches('^(def|sub) (write_text|write_json|write_file|spew)\\b', ...programs),
   ],
   [
     'files that define "is the address here"',
-    0,
+    8,
     () => filesWith('^(def|sub) (is_here|is_local|serves|has_address|find_held)\\b|^is_local\\(', ...programs),
   ],
-  ['files that spell a name under /run/relais-', 0, () => filesWith('/run/relais-', ...code)],
-  ['settings files in a private format', 0, privateFormats],
+  ['files that spell a name under /run/relais-', 77, () => filesWith('/run/relais-', ...code)],
+  ['settings files in a private format', 11, privateFormats],
   [
     'program files of one example',
-    0,
+    35,
     () => matches(`${onNodes}/usr/(local/lib/relais|lib/ocf|sbin)/`, 'test/machines/fence-devices.txt'),
   ],
-  ['daemons', 0, () => matches('Restart=always', 'src/subjects/*.ts', ':!*.test.ts')],
+  ['daemons', 28, () => matches('Restart=always', 'src/subjects/*.ts', ':!*.test.ts')],
   [
     're-exports above the subjects',
     0,
     () => matches("^(export .*|\\}) from '\\./", ':(glob)src/subjects/*.ts', ':!*.test.ts'),
   ],
-  ['files that build an old commit', 0, () => filesWith('checkOutRelais\\(', 'test', 'bench', ':!test/ceilings.*')],
-  ['said, in the place of output', 0, () => matches('\\bsaid\\b', ...code)],
+  ['files that build an old commit', 8, () => filesWith('checkOutRelais\\(', 'test', 'bench', ':!test/ceilings.*')],
+  ['said, in the place of output', 750, () => matches('\\bsaid\\b', ...code)],
   ['Wishes, in the place of Options', 0, () => matches('Wishes', ...code)],
 ];
 

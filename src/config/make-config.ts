@@ -6,7 +6,6 @@ import { isNodeid } from '../pacemaker/nodes.ts';
 import type { PacemakerPart } from '../pacemaker/read-sections.ts';
 import { fencingDelayMs, isFalse, propertyPair } from '../pacemaker/settings.ts';
 import { fenceDevicesIn, switchOffMs, writtenOut } from '../subjects/fencing/devices-in-file.ts';
-import type { PasswordSource } from '../subjects/fencing/fencing-schema.ts';
 import { notifyKinds } from '../subjects/notify/notify-schema.ts';
 import { defaultStore, makeOffsite } from '../subjects/offsite/make-offsite.ts';
 import { slowestMoveMs } from '../subjects/provider/move-time.ts';
@@ -28,6 +27,7 @@ import { watchdogTimings } from './lost-node-timings.ts';
 import { makeServer, makeService, siteStacksOf } from './make-service.ts';
 import { isYes } from './schema/fields.ts';
 import type { FileContent } from './schema/file-schema.ts';
+import type { PasswordSource } from './schema/password-source.ts';
 import type { YamlText } from './yaml-text.ts';
 
 /** Adds the defaults. Called only if each field is valid by itself. */

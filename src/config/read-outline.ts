@@ -1,11 +1,11 @@
 /** Reads relais.yaml before its addresses are known, to find the machines that a lab must create. */
 import { type Diagnostic, inOrder, isFault } from '../diagnostic/diagnostic.ts';
 import { fenceDevicesIn } from '../subjects/fencing/devices-in-file.ts';
-import type { PasswordSource } from '../subjects/fencing/fencing-schema.ts';
 import { isIpmiAgent } from '../subjects/fencing/ipmi-agent.ts';
 import { asksForDoor } from './door.ts';
 import type { Draft } from './draft.ts';
 import { inspect } from './inspect.ts';
+import type { PasswordSource } from './schema/password-source.ts';
 import type { SchemaFault } from './schema-fault.ts';
 import { valueAt } from './yaml-path.ts';
 import { readYaml } from './yaml-text.ts';

@@ -1,4 +1,4 @@
-/** Brings PostgreSQL to the version of the new release, when all nodes have that release: see postgresql/new-version.py. */
+/** Brings PostgreSQL to the version of the new release, when all nodes have that release: see src/node/relais/postgresql/upgrade/. */
 
 import { backedUpIn } from '../../actions/backed-up.ts';
 import { backUpNow, failed } from '../../actions/backup.ts';

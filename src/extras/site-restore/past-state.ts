@@ -1,13 +1,13 @@
 /** Gets the files and the version of a moment ready next to the live ones, or refuses that moment. */
 import * as z from 'zod';
 import { fileWord, quote } from '../../command/quote.ts';
+import { migrationRecordSchema } from '../../contracts/migration.ts';
 import { comparedSchema as answerOfCompare, aroundSchema, describedSchema } from '../../contracts/site-restore.ts';
-import { recordSchema as migrationsSchema } from '../../subjects/migrations/record.ts';
 import { sitesOf } from '../../subjects/migrations/site-parts.ts';
 import { type RestoreRecord, restoreCommand } from '../../subjects/offsite/site-restores.ts';
 import { call, callAll, keptFolder, refusal, type SiteNodes, type Stopped } from './site-nodes.ts';
 
-const described = describedSchema.extend({ migrations: migrationsSchema.nullable() });
+const described = describedSchema.extend({ migrations: migrationRecordSchema.nullable() });
 const comparedSchema = answerOfCompare.extend({ past: described, present: described });
 
 type Compared = z.output<typeof comparedSchema>;

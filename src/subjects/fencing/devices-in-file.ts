@@ -1,11 +1,13 @@
 /** Expands the devices of `fencing:` to resources, constraints and levels of Pacemaker. */
+
+import type { PasswordSource } from '../../config/schema/password-source.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
 import type { TopologyValue } from '../../pacemaker/fencing-topology.ts';
 import type { ConstraintsValue, SectionsValue } from '../../pacemaker/read-sections.ts';
 import type { ResourceValue } from '../../pacemaker/resources.ts';
 import type { Path } from '../../pacemaker/word.ts';
 import { fenceKinds, kindNames } from './fence-kinds.ts';
-import type { DeviceValue, PasswordSource } from './fencing-schema.ts';
+import type { DeviceValue } from './fencing-schema.ts';
 import { fitsIpmiAgent, ipmiAgentName } from './ipmi-agent.ts';
 
 type DevicesValue = Readonly<Record<string, DeviceValue | readonly DeviceValue[]>>;

@@ -1,13 +1,12 @@
 /** The schema of `fencing:`, which has a device for each node. */
+
 import * as z from 'zod';
 import { textOf, whyNotHostName } from '../../config/grammar/grammar.ts';
 import { described, path as filePath, nodeName } from '../../config/schema/fields.ts';
+import { type PasswordSource, variable } from '../../config/schema/password-source.ts';
 import { parseIp } from '../../net/ip.ts';
 import { word } from '../../pacemaker/word.ts';
 import { type FenceKindName, fenceKinds, kindNames } from './fence-kinds.ts';
-
-/** The source of a password. If relais asks for it, the question shows the name of the variable. */
-export type PasswordSource = string | { readonly env: string } | { readonly file: string };
 
 export type DeviceValue = Partial<Readonly<Record<FenceKindName, string>>> & {
   readonly agent?: string;
@@ -23,14 +22,6 @@ const agentWord = textOf({
   why: (text) => (/^fence_[a-z0-9_]+$/.test(text) ? undefined : 'is not the name of a fence agent'),
   pattern: '^fence_[a-z0-9_]+$',
   remedy: 'Write its name as `ls /usr/sbin/fence_*` shows it: fence_ipmilan.',
-});
-
-export const variable = textOf({
-  code: 'config/bad-variable',
-  why: (text) =>
-    /^[A-Za-z_][A-Za-z0-9_]{0,99}$/.test(text) ? undefined : 'is not a valid name of an environment variable',
-  pattern: '^[A-Za-z_][A-Za-z0-9_]{0,99}$',
-  remedy: 'Use letters, digits and _: env: BMC_PASSWORD.',
 });
 
 /** pacemaker-fenced(7), pcmk_host_map: spaces and ; : = are separators there. */

@@ -12,11 +12,9 @@ export const recordsFolder = '/var/lib/relais-migrations';
 
 const recordFile = (id: string): string => `${recordsFolder}/${id}.json`;
 
-export const recordSchema = migrationRecordSchema;
-
 export const parseRecord = (text: string): MigrationRecord | undefined => {
   try {
-    return recordSchema.parse(JSON.parse(text));
+    return migrationRecordSchema.parse(JSON.parse(text));
   } catch {
     return undefined;
   }

@@ -2,8 +2,8 @@
 
 import type { Risk } from '../../config/accept.ts';
 import type { ArbiterConfig, ClusterConfig, OffsiteConfig, PasswordConfig } from '../../config/cluster-config.ts';
+import type { PasswordSource } from '../../config/schema/password-source.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
-import type { PasswordSource } from '../fencing/fencing-schema.ts';
 import type { OffsiteContent } from './offsite-schema.ts';
 import { arbiterStore, nameOnArbiter, readStore } from './store-address.ts';
 

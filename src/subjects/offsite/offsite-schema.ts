@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described, path } from '../../config/schema/fields.ts';
-import { variable } from '../fencing/fencing-schema.ts';
+import { variable } from '../../config/schema/password-source.ts';
 import { nameOnArbiter, readStore } from './store-address.ts';
 
 const store = (orWord?: 'none') =>

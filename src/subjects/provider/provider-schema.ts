@@ -2,9 +2,9 @@
 import * as z from 'zod';
 import { textOf } from '../../config/grammar/grammar.ts';
 import { described, path } from '../../config/schema/fields.ts';
+import { type PasswordSource, variable } from '../../config/schema/password-source.ts';
 import { parseIp } from '../../net/ip.ts';
 import { word } from '../../pacemaker/word.ts';
-import { type PasswordSource, variable } from '../fencing/fencing-schema.ts';
 import { type ProviderName, providerKind, providerNames } from '../provider-kinds.ts';
 
 /** The fields of one provider in the file. */
