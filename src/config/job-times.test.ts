@@ -65,7 +65,7 @@ it.each([
   ['Europe/Berlin', 6],
   ['UTC', 7],
 ])('is due on a node in the time zone %s', (zone, hourInUtc) => {
-  const program = `use POSIX; ${readFileSync(path.join(import.meta.dirname, 'due-times.pl'), 'utf8')}
+  const program = `use POSIX; ${readFileSync(path.join(import.meta.dirname, '../subjects/jobs/due-times.pl'), 'utf8')}
 print join ' ', next_times('07:00', ${Date.UTC(2026, 11, 22, 12) / 1000}, 2)`;
   const printed = execFileSync('perl', ['-e', program], { encoding: 'utf8', env: { ...process.env, TZ: zone } });
   expect(printed).toBe([23, 24].map((day) => Date.UTC(2026, 11, day, hourInUtc) / 1000).join(' '));
