@@ -6,7 +6,7 @@ import { fromReleased } from './events/released.ts';
 import { shopWithStack } from './sites/site-ci.ts';
 import { tell } from './story.ts';
 
-tell(shopWithStack('story-hand-over'), [
+tell(shopWithStack('story-hand-over', ', user: www-data, default: yes'), [
   fromReleased,
   moveWithTimes,
   standbyByHand,

@@ -1,13 +1,10 @@
 /** A cluster of the last released relais gets this version while visitors write. */
 import { expect } from 'vitest';
 import { checkOutRelais } from '../../real/earlier-relais.ts';
-import { runRelais } from '../../real/run-relais.ts';
 import { makeImage } from '../../support/php-image.ts';
 import type { Scene } from '../scene.ts';
 import type { StoryEvent } from '../story.ts';
-import { storeOf } from './first-apply.ts';
 import { apply, writeVersion } from './planned.ts';
-import { quickenStore } from './quick-store.ts';
 
 const moveAway = async (scene: Scene): Promise<void> => {
   const { spare } = await scene.roles();
@@ -21,9 +18,8 @@ export const fromReleased: StoryEvent = {
     using released = checkOutRelais('23b1ea40');
     writeVersion(scene, '1');
     await scene.admin.on('web1', makeImage);
-    const { exitCode, stderr } = await runRelais(scene.folder, apply, undefined, {}, released.program);
+    const { exitCode, stderr } = await released.run(scene.folder, apply);
     expect(exitCode, stderr).toBe(0);
-    await quickenStore(scene, storeOf(scene));
     await scene.welcomeVisitors();
     await scene.unnoticed(() => scene.admin.relais(...apply));
     await scene.unnoticed(() => scene.admin.relais('rollback', '--yes', '--output', 'plain'));

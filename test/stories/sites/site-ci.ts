@@ -22,7 +22,7 @@ exec php "$@"
 `;
 
 /** `patient` is the manual's profile for overloaded machines, and these three may share one core. The journey has `balanced`. */
-export const shopWithStack = (name: string): Site => ({
+export const shopWithStack = (name: string, ofShopSite = ''): Site => ({
   name,
   debian: '13',
   hosts: 'both-databases-and-stacks',
@@ -45,7 +45,7 @@ services:
     nginx:
       packages: [php-mysql]
       sites:
-        ${siteName}: { root: ./shop, php: yes }
+        ${siteName}: { root: ./shop, php: yes${ofShopSite} }
         ${stackSite}: { compose: { file: ./compose.yaml, volumes: { ${appVolumes} } } }
 `,
     'compose.yaml': `${appService('dash /pages/start.sh')}    user: "1000"
