@@ -4,8 +4,6 @@ import type { lockSchema } from '../../contracts/postgresql.ts';
 import { type Diagnostic, fault, type Place, warning } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 
-
-
 export interface Server {
   /** MariaDB or PostgreSQL. */
   readonly engine: string;

@@ -8,7 +8,7 @@ import { liveOrdinaryDay } from './ordinary-day.ts';
 import { apply, writeVersion } from './planned.ts';
 import { quickenStore } from './quick-store.ts';
 
-export const storeOf = ({ site }: Scene): string => `/var/lib/relais-store/clusters/${site.name}`;
+const storeOf = ({ site }: Scene): string => `/var/lib/relais-store/clusters/${site.name}`;
 
 export const firstApplyOfA: StoryEvent = {
   name: 'apply',

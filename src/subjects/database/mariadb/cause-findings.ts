@@ -1,10 +1,10 @@
 /** Findings that name why visitors wait for a MariaDB that runs: see node/causes.pl. */
 import * as z from 'zod';
 import { quote } from '../../../command/quote.ts';
+import { lockSchema } from '../../../contracts/postgresql.ts';
 import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
 import { duration, holdsLock, wasKilled } from '../causes.ts';
-import { lockSchema } from '../../../contracts/postgresql.ts';
 import type { SeenOnNode } from '../judge-database.ts';
 import { sqlName } from './checks/names.ts';
 import { addKey } from './checks/tables.ts';

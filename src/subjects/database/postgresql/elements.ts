@@ -31,13 +31,7 @@ import {
 } from './configuration.ts';
 
 /** apt would give Patroni python3-consul, with which it does not find etcd: so python3-etcd is named. psycopg2 comes with Patroni. */
-export const packages: readonly string[] = [
-  'postgresql',
-  'patroni',
-  'python3-etcd',
-  'python3',
-  'openssl',
-];
+export const packages: readonly string[] = ['postgresql', 'patroni', 'python3-etcd', 'python3', 'openssl'];
 
 export const storePackages: readonly string[] = ['etcd-server'];
 
