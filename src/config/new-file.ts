@@ -141,10 +141,11 @@ const databaseLines = (file: NewFile): readonly string[] => {
     : [`    database: ${engine} # its data are replicated to every node`];
 };
 
-const syncLines = ({ sync = [] }: NewFile): readonly string[] =>
-  sync.length === 0
-    ? []
-    : [`    sync: [${sync.map(plain).join(', ')}] # what the sites write is replicated to every node`];
+const syncLines = ({ sync = [], sites }: NewFile): readonly string[] => {
+  if (sync.length > 0)
+    return [`    sync: [${sync.map(plain).join(', ')}] # what the sites write is replicated to every node`];
+  return sites.some(runsPhp) ? ['    # sync: [/var/www/uploads] # replicates what a site writes: docs/uploads.md'] : [];
+};
 
 const packageLines = ({ database, packages = [] }: NewFile): readonly string[] => {
   const driver = database?.engine === 'mariadb' ? 'php-mysql' : 'php-pgsql';

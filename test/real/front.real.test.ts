@@ -37,7 +37,8 @@ describe.skipIf(impossible !== undefined)('the front of a site', { timeout: 600_
     const expectFront = async (): Promise<void> => {
       expect(await byProxy(`http://a.${open}/`, ...forwarded('192.0.2.66, 203.0.113.7'))).toBe('203.0.113.7 on [200]');
       expect(await byProxy(`http://${open}/`, ...forwarded('203.0.113.7:4711'))).toBe('203.0.113.7 on [200]');
-      expect(await visit(`https://${open}/orders.sqlite`)).toMatch(/\[40[34]\]$/);
+      for (const name of ['orders.sqlite', 'orders.sqlite.bak'])
+        expect(await visit(`https://${open}/${name}`)).toMatch(/\[40[34]\]$/);
       expect(await visit(`http://${open}/`, ...forwarded('203.0.113.7'))).toContain('[301]');
       expect(await visit('https://a.xn--bcher-kva.test/', ...forwarded('203.0.113.7'))).toMatch(
         /^(?!203)\S+ on \[200\]/,
@@ -53,7 +54,7 @@ describe.skipIf(impossible !== undefined)('the front of a site', { timeout: 600_
       await on(lab().client.name, 'command -v curl || { apt-get -qq update && apt-get -qq install curl; }');
       mkdirSync(path.join(folder, 'site'));
       write('site/index.php', '<?php echo $_SERVER["REMOTE_ADDR"], " ", $_SERVER["HTTPS"] ?? "off";');
-      write('site/orders.sqlite', '');
+      for (const name of ['orders.sqlite', 'orders.sqlite.bak']) write(`site/${name}`, '');
       write('site/.htaccess', '<If "%{REQUEST_URI} !~ /sqlite/">\n<If true>\nRequire all granted\n</If>\n</If>\n');
       setPassword('first');
       const nodes = lab().hosts.map(({ name, address }) => `${name}: ${address}`);

@@ -8,7 +8,7 @@ export const init: Verb = (program, cliContext) => {
     .command('init')
     .summary('create a relais.yaml')
     .description(
-      'Creates a short relais.yaml for what you run. On a terminal it asks for everything that the options do not answer. It logs in to a machine only to take over its web sites.',
+      'Creates a short relais.yaml for what you run. On a terminal it asks for what the file needs and the options do not answer. It logs in to a machine only to take over its web sites.',
     )
     .argument('[compose]', 'a compose.yaml whose containers the cluster runs')
     .option('--cluster <name>', 'name of the cluster')

@@ -362,6 +362,19 @@ print(json.dumps(look_at_files().file_count))`,
   expect(count).toBe(1);
 });
 
+it.skipIf(!hasPython || process.getuid?.() !== 0)('opens no SQLite database in a deployed folder', async () => {
+  const opened = await python(
+    `for place in "versions/a1", "live":
+    os.makedirs(f"{ROOT}/srv/relais/shop.test/{place}")
+    with open(f"{ROOT}/srv/relais/shop.test/{place}/data", "wb") as file:
+        file.write(b"SQLite format 3\\0".ljust(512))
+SETTINGS.update(engine=None, folders=[{"path": f"{ROOT}/srv/relais", "kind": "if there"}])
+print(json.dumps([path.removeprefix(ROOT) for path in look_at_files().databases]))`,
+    null,
+  );
+  expect(opened).toEqual(['/srv/relais/shop.test/live/data']);
+});
+
 it.skipIf(!hasPython).each([
   ['a1', 'other machines sent'],
   ['b2', 'was restored on other machines'],

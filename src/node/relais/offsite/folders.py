@@ -15,6 +15,7 @@ from relais.offsite.programs import FAILURES, Refused, call
 from relais.offsite.state import ETC, PROGRAMS, ROOT, SETTINGS, alone, note, note_trouble, recall
 
 OF_SYNCTHING = (".stfolder", ".stignore", ".syncthing.*.tmp")
+DEPLOYED = re.compile(rf"{re.escape(ROOT)}/srv/relais/[^/]+/(versions|brought)/")
 PROCESS_NAMES = {"mariadb": "mariadbd\n", "postgresql": "postgres\n"}
 # For each path: inode and time when it was read, and whether it is a database.
 was_read: dict[str, tuple[tuple[int, int], bool]] = {}
@@ -53,7 +54,7 @@ def look_at_files() -> FilesState:
             if stat.S_ISREG(found.st_mode):
                 count, size = count + 1, size + found.st_size
                 with_files.add(os.path.dirname(path))
-                if is_database(path, found):
+                if not is_deployed(path, found) and is_database(path, found):
                     databases[path] = found
     for path in (f"{ROOT}/var/lib/relais/applied.json", *glob.glob(f"{ETC}/*")):
         with suppress(FileNotFoundError):
@@ -141,6 +142,11 @@ def walk(top: str, patterns: list[str]) -> Iterator[tuple[str, os.stat_result]]:
             if stat.S_ISDIR(found.st_mode):
                 inside = (f"{path}/{name}" for name in sorted(os.listdir(path)))
                 waiting.extend(each for each in inside if each not in own_turn and not is_excepted(each))
+
+
+def is_deployed(path: str, found: os.stat_result) -> bool:
+    """Nothing writes there, so a plain copy is whole. SQLite would change the folder when it opens a database."""
+    return found.st_uid == 0 and bool(DEPLOYED.match(path))
 
 
 def is_database(path: str, found: os.stat_result) -> bool:
