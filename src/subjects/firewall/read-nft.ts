@@ -1,4 +1,7 @@
-/** Reads the chains in the output of `nft list ruleset`. */
+/**
+ * Reads the chains in the output of `nft list ruleset`. Not from `--json`: nftables 1.0.6 of Debian 12 prints other text in
+ * the place of a table's flags there, so a dormant table would look active.
+ */
 import { type AddressRange, parseRange } from './allow-rule.ts';
 import { type Chain, type Choice, type Conditions, type PortRange, parsePorts, type Rule } from './rule.ts';
 
