@@ -22,7 +22,7 @@ const tiny: ConfiguredKind = {
   configuration: {
     folder: '/etc/tiny',
     test: 'tinyd -t',
-    readFault: (said) => ({ said }),
+    readFault: (output) => ({ output }),
     remedyForUnknown: () => 'Correct its spelling.',
     certificateLines: (pem) => `certificate ${pem}`,
     bindingsIn: () => [],
@@ -137,14 +137,14 @@ it('is told by name where it runs and does not answer', () => {
 
 it('is killed by a drill', async () => {
   const config = configOf('inform.test');
-  const said: string[] = [];
+  const output: string[] = [];
   const host = {
     run: async ({ argv }: Command) => {
-      said.push(argv.join(' '));
+      output.push(argv.join(' '));
       return { exitCode: 0, stdout: '', stderr: '', elapsedMs: 0 };
     },
   };
   const context = { config, service: config.services[0], hosts: new Map([['one', host]]) };
   await relais.killServer.inject(context as unknown as DrillContext, 'one');
-  expect(said).toContain('systemctl kill --kill-whom=all --signal=KILL tiny.service');
+  expect(output).toContain('systemctl kill --kill-whom=all --signal=KILL tiny.service');
 });

@@ -147,19 +147,19 @@ const noTime = (since: string): Diagnostic =>
     remedy: 'Examples: 11:00, "yesterday 11:00", "2026-12-22 11:00", or 2h for two hours ago.',
   });
 
-const notListed = (node: string, folder: string, said: string): Diagnostic =>
+const notListed = (node: string, folder: string, output: string): Diagnostic =>
   fault('files/not-listed', {
-    message: `${node} can't list the deleted files of ${folder}: ${said.trim().replace(/^relais: /, '') || 'no reason given'}.`,
+    message: `${node} can't list the deleted files of ${folder}: ${output.trim().replace(/^relais: /, '') || 'no reason given'}.`,
     remedy: 'Check the state of the copying: relais status.',
     host: node,
   });
 
-const notAllBack = (node: string, folder: string, count: number, said: string): Diagnostic =>
+const notAllBack = (node: string, folder: string, count: number, output: string): Diagnostic =>
   fault('files/not-restored', {
     message: `${count} files could not be restored in ${folder} on ${node}.`,
     remedy: 'Fix the reasons shown here, then run the same command again: it restores the missing files.',
     host: node,
-    detail: said
+    detail: output
       .split('\n')
       .filter((line) => line !== '' && !line.startsWith('back '))
       .slice(0, 10)

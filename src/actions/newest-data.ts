@@ -57,12 +57,12 @@ const askEach = async <T>(
   return answers;
 };
 
-const noPosition = (host: string, said: string): Diagnostic =>
+const noPosition = (host: string, output: string): Diagnostic =>
   fault('recover/position', {
     host,
     message: `The age of the database’s data on ${host} can’t be read, and they may be the newest. The database was not changed.`,
     remedy: `Check ssh and the disk of ${host}, then run the same command again. If the machine is lost for good, switch it off first.`,
-    detail: said.trim().slice(-500),
+    detail: output.trim().slice(-500),
   });
 
 const unrelated = (hosts: readonly Host[]): Diagnostic =>

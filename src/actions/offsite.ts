@@ -87,6 +87,6 @@ export const noStore = ({ title, place }: BackedUp, what: string): Diagnostic =>
 /** The reason that a program has printed last. */
 export const lastSentence = ({ stderr, exitCode }: CommandResult): string => {
   const lines = stderr.split('\n').filter((line) => line.trim() !== '');
-  const said = visible(lines.at(-1)?.trim() ?? `exit code ${exitCode}`);
-  return /[.!?]$/.test(said) ? said : `${said}.`;
+  const output = visible(lines.at(-1)?.trim() ?? `exit code ${exitCode}`);
+  return /[.!?]$/.test(output) ? output : `${output}.`;
 };

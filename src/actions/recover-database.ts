@@ -29,8 +29,8 @@ export const askForLostVote = async (
   ];
   if (ask === undefined || database === undefined || database.writesOn !== undefined) return undefined;
   return await onArbiter(config, context, async (arbiter) => {
-    const said = (await arbiter.run(ask, { signal: context.signal })).stdout.trim();
-    return said === 'lost' || said === 'unprepared' ? said : undefined;
+    const output = (await arbiter.run(ask, { signal: context.signal })).stdout.trim();
+    return output === 'lost' || output === 'unprepared' ? output : undefined;
   });
 };
 
@@ -94,17 +94,17 @@ const beginAlone = async (host: Host, engine: UsedEngine): Promise<readonly Diag
   return exitCode === 0 ? [] : [notStarted(host.name, engine, stderr)];
 };
 
-const notStarted = (host: string, { units }: UsedEngine, said: string): Diagnostic =>
+const notStarted = (host: string, { units }: UsedEngine, output: string): Diagnostic =>
   fault('recover/database', {
     host,
     message: `The database on ${host} did not start alone.`,
     remedy: `See why on ${host}: journalctl -u ${units[0]} -n 30`,
-    detail: said.trim().slice(-500),
+    detail: output.trim().slice(-500),
   });
 
-const notBegun = (said: string): Diagnostic =>
+const notBegun = (output: string): Diagnostic =>
   fault('recover/arbiter', {
     message: 'The arbiter’s vote on the database did not start.',
     remedy: 'Run relais apply, then the same command again.',
-    detail: said.trim().slice(-500),
+    detail: output.trim().slice(-500),
   });

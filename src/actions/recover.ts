@@ -227,10 +227,10 @@ const isOn = (node: string, host: string, sign: string): Diagnostic =>
     remedy: `Unplug the power of ${node}, then run the same command again.`,
   });
 
-const notTaken = (node: string, on: string, said: string): Diagnostic =>
+const notTaken = (node: string, on: string, output: string): Diagnostic =>
   fault('recover/not-taken', {
     host: on,
     message: `${on} did not accept the confirmation that ${node} is off.`,
     remedy: 'To see the state of the cluster: relais status',
-    detail: said.trim().slice(-500),
+    detail: output.trim().slice(-500),
   });

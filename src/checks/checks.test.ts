@@ -267,7 +267,7 @@ describe('each thing that is wrong is said once, on its host and at its line', (
           configurationFaults: new Map([
             [
               'apache',
-              { said: "Invalid command 'Nonsense'", at: { file: '/etc/apache2/conf-enabled/x.conf', line: 3 } },
+              { output: "Invalid command 'Nonsense'", at: { file: '/etc/apache2/conf-enabled/x.conf', line: 3 } },
             ],
           ]),
         },
@@ -280,7 +280,7 @@ describe('each thing that is wrong is said once, on its host and at its line', (
       {
         slave: {
           configurationFaults: new Map([
-            ['apache', { said: 'x', at: { file: '/etc/apache2/sites-enabled/relais-a.conf', line: 3 } }],
+            ['apache', { output: 'x', at: { file: '/etc/apache2/sites-enabled/relais-a.conf', line: 3 } }],
           ]),
         },
       },
@@ -535,12 +535,12 @@ describe('preflight', () => {
         flags: ['UP', 'LOWER_UP'],
         addr_info: [{ family: 'inet', local: ip, prefixlen: 24 }],
       };
-      const said: Partial<Record<keyof HostFacts, string>> = {
+      const output: Partial<Record<keyof HostFacts, string>> = {
         clock: `${Math.round((Date.now() + aheadMs) * 1e6)}\n`,
         links: JSON.stringify([link]),
       };
       return Object.keys(hostFacts).map((fact): CommandResult => {
-        const stdout = said[fact as keyof HostFacts];
+        const stdout = output[fact as keyof HostFacts];
         return { exitCode: stdout === undefined ? 1 : 0, stdout: stdout ?? '', stderr: '', elapsedMs: 0 };
       });
     },

@@ -71,8 +71,8 @@ const notConfirmed = (missing: Missing, plan: Plan, file: string, consent: Conse
 /** Returns the same command with the missing options added. */
 const commandWith = ({ needs, interruptions }: Missing, plan: Plan, file: string, consent: Consent): string => {
   const vain = needless(plan.impact, consent);
-  const said = consent.allowed.filter((word) => !vain.includes(word));
-  const allowed = [...new Set([...said, ...needs.map(({ allow }) => allow)])];
+  const given = consent.allowed.filter((word) => !vain.includes(word));
+  const allowed = [...new Set([...given, ...needs.map(({ allow }) => allow)])];
   return [
     'relais',
     'apply',

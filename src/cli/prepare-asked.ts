@@ -38,8 +38,8 @@ export const prepareAsked = async (
     });
   }
   if (saved === 'unusable') return refuse(unusable(file), cliContext);
-  if (adopt !== undefined) return refuse(alreadySaid(file, 'which objects to adopt', '--adopt'), cliContext);
-  if (allowMissing) return refuse(alreadySaid(file, 'whether nodes may be missing', '--allow-missing'), cliContext);
+  if (adopt !== undefined) return refuse(alreadyDecided(file, 'which objects to adopt', '--adopt'), cliContext);
+  if (allowMissing) return refuse(alreadyDecided(file, 'whether nodes may be missing', '--allow-missing'), cliContext);
   const { planAsSaved } = await import('../actions/save-plan.ts');
   const from = path.relative(cliContext.cwd, saved.basis.file);
   return await preparePlan(from.startsWith('..') ? saved.basis.file : from, mode, cliContext, {
@@ -67,7 +67,7 @@ const unusable = (file: string): Diagnostic =>
     remedy: `Create a new plan: relais plan --out ${file}`,
   });
 
-const alreadySaid = (file: string, what: string, option: '--adopt' | '--allow-missing'): Diagnostic =>
+const alreadyDecided = (file: string, what: string, option: '--adopt' | '--allow-missing'): Diagnostic =>
   fault(`apply/${option.slice(2)}-and-plan`, {
     message: `The plan ${file} already says ${what}.`,
     remedy: `Omit ${option}, or create a new plan with it: relais plan ${option}${option === '--adopt' ? ' ID' : ''} --out FILE.`,

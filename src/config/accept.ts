@@ -31,7 +31,7 @@ export interface Risk {
   /** Default: `risk/` and its word. */
   readonly code?: string;
   readonly message: string;
-  /** How to get rid of it. How to accept it is said after that. */
+  /** How to get rid of it. How to accept it follows. */
   readonly remedy: string;
   readonly place: Place | undefined;
 }

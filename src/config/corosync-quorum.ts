@@ -12,7 +12,7 @@ export interface CorosyncSettings {
   /** The number of links of each node. */
   readonly links: number;
   /** Whether the file itself has that key, also with the value null. */
-  readonly isSaid: (...path: readonly string[]) => boolean;
+  readonly isGiven: (...path: readonly string[]) => boolean;
   readonly placeOf: (...path: readonly string[]) => Place;
   /** Returns the effective value of a key in that section. */
   readonly totem: (key: string) => string | undefined;
@@ -21,9 +21,9 @@ export interface CorosyncSettings {
 }
 
 export const quorumTogether = (input: CorosyncSettings): readonly Diagnostic[] => {
-  const { isSaid, placeOf, quorum } = input;
+  const { isGiven, placeOf, quorum } = input;
   if (quorum('provider') !== 'corosync_votequorum') {
-    const key = isSaid('quorum', 'provider') ? ['quorum', 'provider'] : ['quorum'];
+    const key = isGiven('quorum', 'provider') ? ['quorum', 'provider'] : ['quorum'];
     return [
       fault('corosync/no-quorum', {
         message: 'Pacemaker does not start without corosync_votequorum, which counts the votes.',
@@ -109,10 +109,10 @@ const ofDevice = ({ conf, placeOf, quorum, device }: CorosyncSettings): readonly
 };
 
 /** corosync-qdevice(8). corosync-qnetd counts a silent node as lost after 1.5 heartbeats of 0.8 × timeout each. */
-const ofDeviceTimings = ({ isSaid, placeOf, device }: CorosyncSettings): readonly Diagnostic[] => {
+const ofDeviceTimings = ({ isGiven, placeOf, device }: CorosyncSettings): readonly Diagnostic[] => {
   const timeout = Number(device('timeout') ?? 10_000);
   const sync = Number(device('sync_timeout') ?? 30_000);
-  const key = ['sync_timeout', 'timeout'].find((each) => isSaid('quorum', 'device', each));
+  const key = ['sync_timeout', 'timeout'].find((each) => isGiven('quorum', 'device', each));
   if (key === undefined || sync > 1.2 * timeout) return [];
   const given = Math.round(1.2 * timeout);
   return [
@@ -134,7 +134,7 @@ const sectionOfNet = (conf: CorosyncConf, key: string): string | undefined => {
 };
 
 /** Without a device: which half continues after a split. */
-const ofTies = ({ conf, isSaid, placeOf, quorum }: CorosyncSettings): readonly Diagnostic[] => {
+const ofTies = ({ conf, isGiven, placeOf, quorum }: CorosyncSettings): readonly Diagnostic[] => {
   const votes = sum(votesOfNodes(conf));
   const nodes = corosyncNodes(conf).length;
   const found: Diagnostic[] = [];
@@ -150,7 +150,7 @@ const ofTies = ({ conf, isSaid, placeOf, quorum }: CorosyncSettings): readonly D
       }),
     );
   }
-  const isTwo = isOn(quorum('two_node')) && isSaid('quorum', 'two_node');
+  const isTwo = isOn(quorum('two_node')) && isGiven('quorum', 'two_node');
   if (isTwo && (nodes > 2 || isOn(quorum('auto_tie_breaker')))) {
     found.push(
       warning('corosync/two-node', {

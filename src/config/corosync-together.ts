@@ -21,7 +21,7 @@ export const corosyncTogether = (config: ClusterConfig, placeOf: (path: YamlPath
   const input: CorosyncSettings = {
     conf,
     links: Math.max(...config.nodes.map(({ links }) => links.length)),
-    isSaid: (...path) => isSaidIn(whole, path),
+    isGiven: (...path) => isGivenIn(whole, path),
     placeOf: (...path) => placeOf(['corosync', ...path]),
     totem: (key) => settingNamed(sectionNamed(conf, 'totem').items, key),
     quorum: (key) => settingNamed(quorum, key),
@@ -30,15 +30,15 @@ export const corosyncTogether = (config: ClusterConfig, placeOf: (path: YamlPath
   return [...ofTransport(input), ...ofTimings(input), ...quorumTogether(input)];
 };
 
-const isSaidIn = (value: CorosyncValue | undefined, [key, ...rest]: readonly string[]): boolean =>
+const isGivenIn = (value: CorosyncValue | undefined, [key, ...rest]: readonly string[]): boolean =>
   key === undefined ||
   (typeof value === 'object' &&
     value !== null &&
     !Array.isArray(value) &&
     Object.hasOwn(value, key) &&
-    isSaidIn((value as CorosyncMap)[key], rest));
+    isGivenIn((value as CorosyncMap)[key], rest));
 
-const ofTransport = ({ conf, links, isSaid, placeOf, totem }: CorosyncSettings): readonly Diagnostic[] => {
+const ofTransport = ({ conf, links, isGiven, placeOf, totem }: CorosyncSettings): readonly Diagnostic[] => {
   const transport = totem('transport') ?? 'knet';
   const authenticated =
     totem('secauth') === 'on' ? { cipher: 'aes256', hash: 'sha256' } : { cipher: 'none', hash: 'none' };
@@ -47,7 +47,7 @@ const ofTransport = ({ conf, links, isSaid, placeOf, totem }: CorosyncSettings):
   if (transport === 'knet') {
     const found: Diagnostic[] = [];
     if (cipher !== 'none' && hash === 'none') {
-      const key = isSaid('totem', 'crypto_hash') ? 'crypto_hash' : 'crypto_cipher';
+      const key = isGiven('totem', 'crypto_hash') ? 'crypto_hash' : 'crypto_cipher';
       found.push(
         fault('corosync/cipher-without-hash', {
           message: `With the cipher ${cipher}, Corosync needs a hash, but there is none. It does not start with this.`,
@@ -56,7 +56,7 @@ const ofTransport = ({ conf, links, isSaid, placeOf, totem }: CorosyncSettings):
         }),
       );
     } else if (cipher === 'none') {
-      const key = ['crypto_cipher', 'secauth'].find((each) => isSaid('totem', each)) ?? 'crypto_cipher';
+      const key = ['crypto_cipher', 'secauth'].find((each) => isGiven('totem', each)) ?? 'crypto_cipher';
       found.push(
         warning('corosync/unencrypted', {
           message: `The cluster's traffic is not encrypted${hash === 'none' ? ' and not signed, so anyone who reaches port 5405 of a node can join' : ''}.`,
@@ -99,7 +99,7 @@ const ofTransport = ({ conf, links, isSaid, placeOf, totem }: CorosyncSettings):
 const leastMs = 30;
 
 /** Uses the defaults of the man page. Those that depend on the token are calculated. */
-const ofTimings = ({ conf, isSaid, placeOf, totem }: CorosyncSettings): readonly Diagnostic[] => {
+const ofTimings = ({ conf, isGiven, placeOf, totem }: CorosyncSettings): readonly Diagnostic[] => {
   const figure = (key: string, otherwise: number): number => Number(totem(key) ?? otherwise);
   const more = Math.max(0, corosyncNodes(conf).length - 2) * figure('token_coefficient', 650);
   const token = figure('token', 3000) + more;
@@ -109,7 +109,7 @@ const ofTimings = ({ conf, isSaid, placeOf, totem }: CorosyncSettings): readonly
   const consensus = figure('consensus', Math.trunc(1.2 * token));
   const refuse = (keys: readonly string[], message: string, remedy: string): readonly Diagnostic[] => {
     // Values of `failover` have their own rules.
-    const key = keys.find((each) => isSaid('totem', each));
+    const key = keys.find((each) => isGiven('totem', each));
     if (key === undefined) return [];
     return [
       fault('corosync/timing', {
@@ -129,7 +129,7 @@ const ofTimings = ({ conf, isSaid, placeOf, totem }: CorosyncSettings): readonly
       : refuse(
           ['token_retransmits_before_loss_const', 'token'],
           `With a token of ${token} ms and ${turns} retransmits, the retransmit interval would be ${retransmit} ms, but it must be at least ${leastMs} ms`,
-          isSaid('totem', 'token_retransmits_before_loss_const')
+          isGiven('totem', 'token_retransmits_before_loss_const')
             ? 'Remove token_retransmits_before_loss_const, or increase token.'
             : 'Remove token, so that failover decides.',
         )),
@@ -138,7 +138,7 @@ const ofTimings = ({ conf, isSaid, placeOf, totem }: CorosyncSettings): readonly
       : refuse(
           ['join', 'consensus', 'token'],
           `The consensus of ${consensus} ms must not be shorter than the join timeout of ${join} ms`,
-          isSaid('totem', 'join') ? 'Remove join.' : 'Remove consensus, so that failover decides.',
+          isGiven('totem', 'join') ? 'Remove join.' : 'Remove consensus, so that failover decides.',
         )),
   ];
 };

@@ -52,10 +52,10 @@ export const watchdogTimings = ({ failover, pacemaker }: Timed): WatchdogTimings
 
 /** Returns the value under corosync: in the file. */
 const syncTimeoutOf = (pacemaker: ClusterConfig['pacemaker']): number | undefined => {
-  const said = ['quorum', 'device', 'sync_timeout'].reduce<unknown>(
+  const given = ['quorum', 'device', 'sync_timeout'].reduce<unknown>(
     (value, key) =>
       typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>)[key] : undefined,
     pacemaker?.corosync?.whole,
   );
-  return typeof said === 'string' && /^\d+$/.test(said) ? Number(said) : undefined;
+  return typeof given === 'string' && /^\d+$/.test(given) ? Number(given) : undefined;
 };

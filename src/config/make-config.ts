@@ -107,11 +107,11 @@ const makeFencing = (content: FileContent, pacemaker: PacemakerPart, yaml: YamlT
     }));
     return { kind: 'devices', devices, place };
   }
-  const said = propertyPair(pacemaker.configuration.crmConfig, 'fencing-enabled');
+  const given = propertyPair(pacemaker.configuration.crmConfig, 'fencing-enabled');
   return {
-    kind: isFalse(said?.value) ? 'none' : 'pacemaker',
+    kind: isFalse(given?.value) ? 'none' : 'pacemaker',
     devices: [],
-    place: (said === undefined ? undefined : pacemaker.placeOf(said)) ?? place,
+    place: (given === undefined ? undefined : pacemaker.placeOf(given)) ?? place,
   };
 };
 

@@ -86,13 +86,13 @@ const failoverHidden = ({ file, failover, pacemaker }: ClusterConfig): readonly 
   const { corosync } = pacemaker ?? {};
   const totem = corosync?.whole.totem;
   if (corosync === undefined || typeof totem !== 'object' || totem === null || Array.isArray(totem)) return [];
-  const said = (key: 'token' | 'consensus', silent: number): number | undefined => {
+  const written = (key: 'token' | 'consensus', silent: number): number | undefined => {
     if (!Object.hasOwn(totem, key)) return undefined;
     const value = (totem as Readonly<Record<string, unknown>>)[key];
     return value === null ? silent : Number(value);
   };
-  const token = said('token', corosyncToken);
-  const consensus = said('consensus', Math.ceil((token ?? failover.tokenMs) * 1.2));
+  const token = written('token', corosyncToken);
+  const consensus = written('consensus', Math.ceil((token ?? failover.tokenMs) * 1.2));
   return (
     [
       ['token', token, failover.tokenMs],

@@ -117,11 +117,11 @@ const arbiterOf = (value: unknown, address: string | undefined): Outline['arbite
 /** Returns the first device of each node. The lab has only devices with IPMI. */
 const bmcsIn = (value: unknown): Outline['bmcs'] => {
   const devices = fenceDevicesIn((value as { readonly fencing?: unknown }).fencing);
-  const found = devices.flatMap(({ agent, targets, password, value: said }): OutlineBmc[] => {
+  const found = devices.flatMap(({ agent, targets, password, value: given }): OutlineBmc[] => {
     const [node, ...others] = targets.keys();
-    const ip = said.ipmi ?? said.ip;
+    const ip = given.ipmi ?? given.ip;
     if (!isIpmiAgent(agent) || node === undefined || others.length > 0 || typeof ip !== 'string') return [];
-    const { ipport, username = '' } = said;
+    const { ipport, username = '' } = given;
     const port = ipport === undefined ? undefined : Number(ipport);
     return [{ node, ip, port, username: String(username), password: password ?? '' }];
   });

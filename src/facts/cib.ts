@@ -58,12 +58,12 @@ my ($tag) = $cib =~ /<tag [^>]*id="relais"[^>]*>(.*?)<\\/tag>/s or return;
 my %made = map { $_ => 1 } $tag =~ /<obj_ref [^>]*id="([^"]*)"/g;
 my ($depth, $top) = (0, "");
 while ($cib =~ /<(\\/?)(?:clone|master|group|bundle|primitive)\\b([^>]*?)(\\/?)>/g) {
-  my ($ends, $said, $empty) = ($1, $2, $3);
+  my ($ends, $attributes, $empty) = ($1, $2, $3);
   if ($ends) { $depth--; next }
-  my ($id) = $said =~ / id="([^"]*)"/;
+  my ($id) = $attributes =~ / id="([^"]*)"/;
   $top = $id unless $depth;
   $depth++ unless $empty;
-  print "$id $1\\n" if $made{$top} && $said =~ / type="([^"]*)"/;
+  print "$id $1\\n" if $made{$top} && $attributes =~ / type="([^"]*)"/;
 }`;
 
 /** The primitives in a host's CIB that relais made. The next apply stops those that are no longer in the file. */
@@ -103,8 +103,8 @@ const versionScript = `${packageSub}
 my ($version, $status) = $package->("pacemaker");
 if ($status =~ / installed$/) { print "installed $version\\n"; return }
 if (grep { -x "$_/pacemakerd" } split /:/, $ENV{PATH}) {
-  open my $said, "-|", "pacemakerd", "--version";
-  print "installed ", scalar(<$said>);
+  open my $attributes, "-|", "pacemakerd", "--version";
+  print "installed ", scalar(<$attributes>);
   return;
 }
 open my $release, "<", "/etc/os-release" or return;

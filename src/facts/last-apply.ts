@@ -39,8 +39,8 @@ my ($guard, $due, $work) = ($fired->($id) ? "fired" : "none", "", "no");
 if (-e "$history/$id/armed") {
   $guard = "armed";
   my $unit = "relais-rollback-$id.timer";
-  open my $said, "-|", "systemctl", "show", "--property=ActiveEnterTimestampMonotonic", "--value", $unit;
-  my ($since) = (<$said> // "") =~ /^(\\d+)/;
+  open my $output, "-|", "systemctl", "show", "--property=ActiveEnterTimestampMonotonic", "--value", $unit;
+  my ($since) = (<$output> // "") =~ /^(\\d+)/;
   my ($up) = split / /, $line->("/proc/uptime");
   my $left = int(($since // 0) / 1e6 + $line->("$history/$id/armed") - $up);
   if ($since && $left >= 0) {

@@ -31,9 +31,9 @@ export async function* readOutput(
   });
   const ended = once(ssh, 'close') as Promise<[number | null]>;
   ended.catch(() => {});
-  let said = '';
+  let output = '';
   ssh.stderr.on('data', (chunk) => {
-    said = `${said}${chunk}`.slice(-2000);
+    output = `${output}${chunk}`.slice(-2000);
   });
   // The far end may have gone already; its exit code says so.
   ssh.stdin.on('error', () => {});
@@ -41,7 +41,7 @@ export async function* readOutput(
   try {
     for await (const chunk of ssh.stdout) yield chunk as Uint8Array;
     const [exitCode] = await ended;
-    if (exitCode !== 0) throw new HostError(name, 'lost', printableLine(said) || `exit ${exitCode}`);
+    if (exitCode !== 0) throw new HostError(name, 'lost', printableLine(output) || `exit ${exitCode}`);
   } catch (error) {
     if (signal.aborted) throw new HostError(name, 'cancelled', 'the command was cancelled');
     throw error;

@@ -70,12 +70,12 @@ const explained = async (
   elapsedMs: number,
 ): Promise<HostError> => {
   const reason = sshFailure(error);
-  const said = printable(error.stderr).trim();
+  const output = printable(error.stderr).trim();
   // With LogLevel ERROR, ssh prints nothing when sshd has greeted and then stays silent.
-  const hasStalled = reason === 'unreachable' && said === '' && elapsedMs >= leastSilenceMs;
+  const hasStalled = reason === 'unreachable' && output === '' && elapsedMs >= leastSilenceMs;
   const silent = error.why === 'timeout' || hasStalled ? unfinishedLogin : '';
   const login = reason === 'cancelled' || reason === 'no-ssh-client' ? undefined : await loginAttempt(name, target);
-  return new HostError(name, reason, `${said}\n${silent}`.trim(), login);
+  return new HostError(name, reason, `${output}\n${silent}`.trim(), login);
 };
 
 /** Errors of ssh itself (exit code 255). For other errors, ssh returns the exit code of the remote command. */

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import type { AlertSelect, Selected } from '../formats/cib/model/cib.ts';
 import { sets } from './attribute-sets.ts';
-import { byId, type Form, key, keysOf, list, object, type Said, shapeOf } from './file-object.ts';
+import { byId, type Form, type Given, key, keysOf, list, object, shapeOf } from './file-object.ts';
 import { readUnknown, unknownShape, writeUnknown } from './unknown.ts';
 import { innerId } from './word.ts';
 
@@ -49,11 +49,11 @@ const select: Form<AlertSelect | undefined> = {
       }),
     ]),
   ),
-  read: (said: readonly (string | Said)[] | undefined, owner, path, reading) => {
-    if (said === undefined) return undefined;
+  read: (given: readonly (string | Given)[] | undefined, owner, path, reading) => {
+    if (given === undefined) return undefined;
     let turn = 0;
-    const long = said.map((value) => (typeof value === 'string' ? { [value]: [] } : value));
-    const eventsIn = (value: Said) => events.filter((event) => value[event] !== undefined);
+    const long = given.map((value) => (typeof value === 'string' ? { [value]: [] } : value));
+    const eventsIn = (value: Given) => events.filter((event) => value[event] !== undefined);
     const selected = long.flatMap((value) =>
       eventsIn(value).map((event): Selected => {
         const names = value[event] as readonly never[];

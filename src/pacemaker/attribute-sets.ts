@@ -1,14 +1,14 @@
 /** params, meta, utilization, attributes: a map of names and values, or a list of sets with scores and rules. */
 import * as z from 'zod';
 import type { AttributeSet, NvPair } from '../formats/cib/model/attributes.ts';
-import { type Form, key, keysOf, object, type Said } from './file-object.ts';
+import { type Form, type Given, key, keysOf, object } from './file-object.ts';
 import { rules } from './rule.ts';
 import { innerId, nth, word, xmlText } from './word.ts';
 
 /** Values by name. In settings, null removes a value. */
-type PairMap = Readonly<Record<string, string | Said | null>>;
+type PairMap = Readonly<Record<string, string | Given | null>>;
 
-export type SetsValue = PairMap | readonly Said[];
+export type SetsValue = PairMap | readonly Given[];
 
 const namedPair = object({ kind: 'nvpair' });
 const { name: _name, ...pairShape } = namedPair.shape;
@@ -18,10 +18,10 @@ const pair = z.strictObject(pairShape);
 /** Names and values of one set: a map, or a list if a name is repeated. */
 const pairs = (map: z.ZodType): Form<readonly NvPair[]> => ({
   schema: z.union([map, z.array(namedPair.schema)]),
-  read: (said: PairMap | readonly Said[] = {}, owner, path, reading) => {
-    const listed = Array.isArray(said)
-      ? said.map((each: Said, index) => [each, index] as const)
-      : Object.entries(said as PairMap).flatMap(([name, each]) =>
+  read: (given: PairMap | readonly Given[] = {}, owner, path, reading) => {
+    const listed = Array.isArray(given)
+      ? given.map((each: Given, index) => [each, index] as const)
+      : Object.entries(given as PairMap).flatMap(([name, each]) =>
           each === null ? [] : [[{ name, ...(typeof each === 'string' ? { value: each } : each) }, name] as const],
         );
     return listed.map(([each, at]) =>
@@ -30,7 +30,7 @@ const pairs = (map: z.ZodType): Form<readonly NvPair[]> => ({
   },
   write: (all, owner, writing) => {
     if (all.length === 0) return undefined;
-    const long = all.map((each) => namedPair.write(each, innerId(owner, each.name ?? ''), writing) as Said);
+    const long = all.map((each) => namedPair.write(each, innerId(owner, each.name ?? ''), writing) as Given);
     const names = all.map(({ name }) => name);
     const isMap =
       names.every((name) => name !== undefined && name !== '__proto__') && new Set(names).size === names.length;
@@ -68,26 +68,26 @@ export const attributeSets = (
   schema: z.ZodType = setsSchema,
 ): Form<readonly AttributeSet[]> => ({
   schema,
-  read: (said: SetsValue | undefined, owner, path, reading) => {
+  read: (given: SetsValue | undefined, owner, path, reading) => {
     const usual = usualId(owner);
-    if (said === undefined) return [];
-    if (isList(said))
-      return said
+    if (given === undefined) return [];
+    if (isList(given))
+      return given
         .filter((each) => !saysNothing(each))
         .map((each, index) => set.read(each as never, nth(usual, index), [...path, index], reading));
-    if (saysNothing({ nvpairs: said })) return [];
-    const all = pairs(valueMap).read(said as never, usual, path, reading);
+    if (saysNothing({ nvpairs: given })) return [];
+    const all = pairs(valueMap).read(given as never, usual, path, reading);
     return [reading.note<AttributeSet>({ kind: 'attribute-set', id: usual, rules: [], pairs: all }, path)];
   },
   write: (all, owner, writing) => {
     if (all.length === 0) return undefined;
     const usual = usualId(owner);
     const long = all.map((each, index) => {
-      const said = set.write(each, nth(usual, index), writing) as Said;
+      const given = set.write(each, nth(usual, index), writing) as Given;
       // An empty set is written with its id, or it would be lost.
-      return Object.keys(said).every((name) => name === 'id') ? { id: said.id ?? nth(usual, index) } : said;
+      return Object.keys(given).every((name) => name === 'id') ? { id: given.id ?? nth(usual, index) } : given;
     });
-    const [only] = long as readonly Said[];
+    const [only] = long as readonly Given[];
     const isShort = long.length === 1 && only !== undefined && Object.keys(only).join() === 'nvpairs';
     return isShort && !Array.isArray(only.nvpairs) ? only.nvpairs : long;
   },
@@ -101,10 +101,10 @@ export const sets = (suffix: string, about: string, ...examples: unknown[]) =>
     ...examples,
   );
 
-const isList = (value: SetsValue): value is readonly Said[] => Array.isArray(value);
+const isList = (value: SetsValue): value is readonly Given[] => Array.isArray(value);
 
 /** Tells whether a set contains nothing but names with null. */
-const saysNothing = ({ nvpairs, ...rest }: Said): boolean =>
+const saysNothing = ({ nvpairs, ...rest }: Given): boolean =>
   Object.keys(rest).length === 0 && Object.values(nvpairs ?? {}).every((each) => each === null);
 
 /** Returns the names whose value is null. */

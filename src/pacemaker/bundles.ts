@@ -1,6 +1,6 @@
 /** A bundle's own keys: its container, network and storage. */
 import type { BundleNetwork, BundleStorage, Container } from '../formats/cib/model/resources.ts';
-import { key, keysOf, list, object, one, type Said, shapeOf, text } from './file-object.ts';
+import { type Given, key, keysOf, list, object, one, shapeOf, text } from './file-object.ts';
 import { innerId, nth, type Path, type Reading, type Writing } from './word.ts';
 
 const container = object({ kind: 'container' });
@@ -52,11 +52,11 @@ export const bundleShape = {
 };
 
 export interface BundleValue {
-  readonly podman?: Said | undefined;
-  readonly docker?: Said | undefined;
-  readonly rkt?: Said | undefined;
-  readonly network?: Said | undefined;
-  readonly storage?: Said | readonly Said[] | undefined;
+  readonly podman?: Given | undefined;
+  readonly docker?: Given | undefined;
+  readonly rkt?: Given | undefined;
+  readonly network?: Given | undefined;
+  readonly storage?: Given | readonly Given[] | undefined;
   readonly primitive?: string | undefined;
 }
 

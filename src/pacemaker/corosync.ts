@@ -86,8 +86,8 @@ export const withOwnWords = (conf: CorosyncConf, part: CorosyncPart): CorosyncCo
 
 const ofNode = (item: CorosyncItem, part: CorosyncPart): CorosyncItem => {
   if (item.kind !== 'section') return item;
-  const said = item.items.find((each) => each.kind === 'setting' && each.key === 'name');
-  const named = said?.kind === 'setting' ? said.value : '';
+  const given = item.items.find((each) => each.kind === 'setting' && each.key === 'name');
+  const named = given?.kind === 'setting' ? given.value : '';
   const own = part.nodes.get(named);
   if (own === undefined) return item;
   return { ...item, items: overlay(item.items, own, ['nodes', named, 'corosync'], part.lineOf) };
@@ -95,21 +95,21 @@ const ofNode = (item: CorosyncItem, part: CorosyncPart): CorosyncItem => {
 
 const overlay = (
   items: readonly CorosyncItem[],
-  said: CorosyncMap,
+  given: CorosyncMap,
   path: Path,
   lineOf: CorosyncPart['lineOf'],
 ): readonly CorosyncItem[] => {
-  const isSaid = (item: CorosyncItem): boolean => item.kind !== 'remark' && Object.hasOwn(said, nameOf(item));
+  const isGiven = (item: CorosyncItem): boolean => item.kind !== 'remark' && Object.hasOwn(given, nameOf(item));
   const done = new Set<string>();
   const inPlace = items.flatMap((item): readonly CorosyncItem[] => {
-    if (!isSaid(item)) return [item];
+    if (!isGiven(item)) return [item];
     const key = nameOf(item);
     if (done.has(key)) return [];
     done.add(key);
     const same = items.filter((other) => other.kind === 'section' && other.name === key) as readonly CorosyncSection[];
-    return itemsOf(key, said[key] ?? null, same, [...path, key], lineOf);
+    return itemsOf(key, given[key] ?? null, same, [...path, key], lineOf);
   });
-  const rest = Object.entries(said).filter(([key]) => !done.has(key));
+  const rest = Object.entries(given).filter(([key]) => !done.has(key));
   return [...inPlace, ...rest.flatMap(([key, each]) => itemsOf(key, each, [], [...path, key], lineOf))];
 };
 
@@ -118,28 +118,28 @@ const nameOf = (item: CorosyncItem): string =>
 
 const itemsOf = (
   key: string,
-  said: CorosyncValue,
+  given: CorosyncValue,
   before: readonly CorosyncSection[],
   path: Path,
   lineOf: CorosyncPart['lineOf'],
 ): readonly CorosyncItem[] => {
-  if (said === null) return [];
+  if (given === null) return [];
   const line = lineOf(path);
-  if (typeof said === 'string') return [{ kind: 'setting', key, value: said, line }];
-  if (isList(said)) return said.flatMap((each, index) => itemsOf(key, each, [], [...path, index], lineOf));
+  if (typeof given === 'string') return [{ kind: 'setting', key, value: given, line }];
+  if (isList(given)) return given.flatMap((each, index) => itemsOf(key, each, [], [...path, index], lineOf));
   const [only, ...more] = before;
   const base = only !== undefined && more.length === 0 ? only.items : [];
-  return [{ kind: 'section', name: key, items: overlay(base, said, path, lineOf), line }];
+  return [{ kind: 'section', name: key, items: overlay(base, given, path, lineOf), line }];
 };
 
-const isList = (said: CorosyncValue): said is readonly (string | CorosyncMap)[] => Array.isArray(said);
+const isList = (given: CorosyncValue): given is readonly (string | CorosyncMap)[] => Array.isArray(given);
 
 /** Returns the changes that turn `base`, relais's own items, into `actual`. */
 export const corosyncWords = (base: readonly CorosyncItem[], actual: readonly CorosyncItem[]): CorosyncMap => {
   const names = new Set([...base, ...actual].flatMap((item) => labelOf(item) ?? []));
   const words = [...names].flatMap((name) => {
-    const said = wordsOf(named(base, name), named(actual, name));
-    return said === undefined ? [] : [[name, said] as const];
+    const given = wordsOf(named(base, name), named(actual, name));
+    return given === undefined ? [] : [[name, given] as const];
   });
   return Object.fromEntries(words.toSorted(([, one], [, other]) => Number(one === null) - Number(other === null)));
 };

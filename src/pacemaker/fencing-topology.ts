@@ -1,19 +1,19 @@
 /** `fencing_topology`: the fence devices of each node, and their order. */
 import * as z from 'zod';
 import type { FencingLevel } from '../formats/cib/model/cib.ts';
-import { type Form, key, keysOf, object, type Said } from './file-object.ts';
+import { type Form, type Given, key, keysOf, object } from './file-object.ts';
 import { nth, word, xmlText } from './word.ts';
 
 type Devices = string | readonly string[];
 
-export type TopologyValue = Readonly<Record<string, readonly Devices[]>> | readonly Said[];
+export type TopologyValue = Readonly<Record<string, readonly Devices[]>> | readonly Given[];
 
 const devices: Form<string | undefined> = {
   schema: z.union([word, z.array(word)]),
-  read: (said: Devices | undefined) => (typeof said === 'object' ? said.join(',') : said),
-  write: (said) => {
-    const names = said?.split(',') ?? [];
-    return names.length > 1 && names.every((name) => name !== '') ? names : said;
+  read: (given: Devices | undefined) => (typeof given === 'object' ? given.join(',') : given),
+  write: (given) => {
+    const names = given?.split(',') ?? [];
+    return names.length > 1 && names.every((name) => name !== '') ? names : given;
   },
 };
 
@@ -27,10 +27,10 @@ const level = object({
 /** Node → list of levels, or a list of levels with all their keys. */
 const topology: Form<readonly FencingLevel[]> = {
   schema: z.union([z.record(xmlText, z.array(devices.schema)), z.array(level.schema)]),
-  read: (said: TopologyValue | undefined, _, path, reading) => {
-    const levels = isList(said)
-      ? said.map((each, index) => [each, [index]] as const)
-      : Object.entries(said ?? {}).flatMap(([target, turns]) =>
+  read: (given: TopologyValue | undefined, _, path, reading) => {
+    const levels = isList(given)
+      ? given.map((each, index) => [each, [index]] as const)
+      : Object.entries(given ?? {}).flatMap(([target, turns]) =>
           turns.map((turn, at) => [{ target, index: String(at + 1), devices: turn }, [target, at]] as const),
         );
     return levels.map(([each, at], index) =>
@@ -39,7 +39,7 @@ const topology: Form<readonly FencingLevel[]> = {
   },
   write: (levels, _, writing) => {
     if (levels.length === 0) return undefined;
-    const long = levels.map((each, index) => level.write(each, nth('fencing', index), writing) as Said);
+    const long = levels.map((each, index) => level.write(each, nth('fencing', index), writing) as Given);
     const byTarget = Map.groupBy(levels, ({ target }) => target ?? '');
     const inTurn = [...byTarget.values()].flat().every((each, index) => each === levels[index]);
     const isPlain = long.every((each) => Object.keys(each).join() === 'target,index,devices');
@@ -52,7 +52,7 @@ const topology: Form<readonly FencingLevel[]> = {
   },
 };
 
-const isList = (value: TopologyValue | undefined): value is readonly Said[] => Array.isArray(value);
+const isList = (value: TopologyValue | undefined): value is readonly Given[] => Array.isArray(value);
 
 export const fencingTopology = key(
   topology,

@@ -13,12 +13,12 @@ import { readUnknown, unknownShape, writeUnknown } from './unknown.ts';
 import { asYaml, described, idToWrite, idWord, type Path, type Reading, type Writing, word } from './word.ts';
 
 /** A value as the schema has accepted it. */
-export type Said = Readonly<Record<string, unknown>>;
+export type Given = Readonly<Record<string, unknown>>;
 
 /** Converts one kind of value. `owner` is the id from which inner ids are made. */
 export interface Form<T> {
   readonly schema: z.ZodType;
-  readonly read: (said: never, owner: string, path: Path, reading: Reading) => T;
+  readonly read: (given: never, owner: string, path: Path, reading: Reading) => T;
   /** Returns undefined for a value that the file leaves out. */
   readonly write: (value: T, owner: string, writing: Writing) => unknown;
 }
@@ -37,7 +37,7 @@ export const key = <T>(form: Form<T>, about: string, ...examples: unknown[]): Ke
 /** Plain text. */
 export const text = (about: string, ...examples: unknown[]): Key =>
   key<string | undefined>(
-    { schema: word, read: (said) => said, write: (value) => (value === undefined ? undefined : asYaml(value)) },
+    { schema: word, read: (given) => given, write: (value) => (value === undefined ? undefined : asYaml(value)) },
     about,
     ...examples,
   );
@@ -56,8 +56,8 @@ export const keysOf = <K extends Kind>(kind: K) =>
 /** `idAt` returns the usual id of the object at this position. */
 export const list = <T>(form: Form<T>, idAt: (owner: string, index: number) => string): Form<readonly T[]> => ({
   schema: z.array(form.schema),
-  read: (said: readonly never[] | undefined, owner, path, reading) =>
-    (said ?? []).map((one, index) => form.read(one, idAt(owner, index), [...path, index], reading)),
+  read: (given: readonly never[] | undefined, owner, path, reading) =>
+    (given ?? []).map((one, index) => form.read(one, idAt(owner, index), [...path, index], reading)),
   write: (values, owner, writing) =>
     values.length === 0 ? undefined : values.map((one, index) => form.write(one, idAt(owner, index), writing)),
 });
@@ -65,7 +65,8 @@ export const list = <T>(form: Form<T>, idAt: (owner: string, index: number) => s
 /** A part of an object that the CIB has at most once. */
 export const one = <T>(form: Form<T>): Form<T | undefined> => ({
   schema: form.schema,
-  read: (said: never, owner, path, reading) => (said === undefined ? undefined : form.read(said, owner, path, reading)),
+  read: (given: never, owner, path, reading) =>
+    given === undefined ? undefined : form.read(given, owner, path, reading),
   write: (value, owner, writing) => (value === undefined ? undefined : form.write(value, owner, writing)),
 });
 
@@ -125,9 +126,9 @@ export const object = <
   return {
     shape,
     schema: keys[short] === undefined ? long : z.union([keys[short].schema, long]),
-    read: (said: Said | string | readonly unknown[], usual, path, reading) => {
-      const isShort = typeof said === 'string' || Array.isArray(said);
-      const value = (isShort ? { [short]: said } : said) as Said;
+    read: (given: Given | string | readonly unknown[], usual, path, reading) => {
+      const isShort = typeof given === 'string' || Array.isArray(given);
+      const value = (isShort ? { [short]: given } : given) as Given;
       const owner = hasOwnId ? ((value.id as string | undefined) ?? usual) : usual;
       const isReference = value['id-ref'] !== undefined && value.id === undefined;
       const item = Object.fromEntries(
@@ -146,15 +147,15 @@ export const object = <
       const { id, idRef } = item as { readonly id?: string; readonly idRef?: string };
       const own = hasOwnId ? idToWrite(id, idRef === undefined ? usual : undefined, writing) : {};
       const all = rows.map(({ name, row, field }) => {
-        const value = (item as unknown as Said)[field] as never;
+        const value = (item as unknown as Given)[field] as never;
         return [name, row.isOwnId ? own.id : row.write(value, own.id ?? usual, writing)] as const;
       });
-      const said: Said = {
+      const given: Given = {
         ...Object.fromEntries(all.filter(([, value]) => value !== undefined)),
         ...writeUnknown(item),
       };
-      const alone = said[short] ?? (Array.isArray((item as unknown as Said)[fieldOf(short)]) ? [] : undefined);
-      return alone !== undefined && Object.keys(said).every((name) => name === short) ? alone : said;
+      const alone = given[short] ?? (Array.isArray((item as unknown as Given)[fieldOf(short)]) ? [] : undefined);
+      return alone !== undefined && Object.keys(given).every((name) => name === short) ? alone : given;
     },
   };
 };
@@ -165,8 +166,8 @@ export const byId = <T extends FromXml>(
   idSchema: z.ZodType<string, string> = idWord,
 ): Form<readonly T[]> => ({
   schema: z.record(idSchema, form.schema),
-  read: (said: Said | undefined, _, path, reading) =>
-    Object.entries(said ?? {}).map(([id, value]) => form.read(value as never, id, [...path, id], reading)),
+  read: (given: Given | undefined, _, path, reading) =>
+    Object.entries(given ?? {}).map(([id, value]) => form.read(value as never, id, [...path, id], reading)),
   write: (items, _, writing) =>
     items.length === 0
       ? undefined
@@ -181,7 +182,7 @@ export const byId = <T extends FromXml>(
 /** A part that has the id of its owner with a suffix. */
 export const inside = <T>(form: Form<T>, suffix: string): Form<T> => ({
   ...form,
-  read: (said, owner, path, reading) => form.read(said, `${owner}-${suffix}`, path, reading),
+  read: (given, owner, path, reading) => form.read(given, `${owner}-${suffix}`, path, reading),
   write: (value, owner, writing) => form.write(value, `${owner}-${suffix}`, writing),
 });
 
@@ -190,9 +191,9 @@ export const byKind = <T extends { readonly kind: string }>(
   keys: Readonly<Record<string, Key>>,
 ): Form<readonly T[]> => ({
   schema: z.strictObject(shapeOf(keys)),
-  read: (said: Said = {}, owner, path, reading) =>
+  read: (given: Given = {}, owner, path, reading) =>
     Object.entries(keys).flatMap(([name, each]): readonly T[] =>
-      each.read(said[name] as never, owner, [...path, name], reading),
+      each.read(given[name] as never, owner, [...path, name], reading),
     ),
   write: (items, owner, writing) =>
     Object.fromEntries(

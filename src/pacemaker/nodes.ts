@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { Configuration, Node } from '../formats/cib/model/cib.ts';
 import { attributeSets, type SetsValue } from './attribute-sets.ts';
 import type { CorosyncMap } from './corosync.ts';
-import { key, keysOf, object, type Said } from './file-object.ts';
+import { type Given, key, keysOf, object } from './file-object.ts';
 import type { UnknownValue } from './unknown.ts';
 import { asYaml, described, field, innerId, type Reading, type Writing, xmlText } from './word.ts';
 
@@ -109,13 +109,13 @@ export const writeNodes = (
       .filter((node) => isRemote(node) === (section === 'remote_nodes'))
       .map((node, index, all) => {
         const { id = '', uname = id } = node;
-        const { type, ...said } = form.write(node, id, writing) as Said;
+        const { type, ...given } = form.write(node, id, writing) as Given;
         const usualId = section === 'nodes' ? String(index + 1) : uname;
         const isUsual = id === usualId && !all.some((other) => other !== node && other.id === id);
         const value = {
           ...(!isUsual && { nodeid: asYaml(id) }),
           ...(type !== undefined && section === 'nodes' && { type }),
-          ...said,
+          ...given,
         };
         return [uname, value] as const;
       }),

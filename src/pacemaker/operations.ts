@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import type { Operations } from '../formats/cib/model/resources.ts';
 import { sets } from './attribute-sets.ts';
-import { type Form, key, keysOf, object, type Said, shapeOf } from './file-object.ts';
+import { type Form, type Given, key, keysOf, object, shapeOf } from './file-object.ts';
 import { readUnknown, type UnknownValue, unknownShape, writeUnknown } from './unknown.ts';
 import { asYaml, holdTextKeys, idToWrite, innerId, nth, type Path, word } from './word.ts';
 
@@ -10,14 +10,14 @@ import { asYaml, holdTextKeys, idToWrite, innerId, nth, type Path, word } from '
 export interface OperationsValue extends UnknownValue {
   readonly id?: string | undefined;
   readonly 'id-ref'?: string | undefined;
-  readonly op?: readonly Said[] | undefined;
+  readonly op?: readonly Given[] | undefined;
   readonly [name: string]: unknown;
 }
 
 /** The default is 0s. null is an `op` without the attribute, which no schema allows. */
 const interval: Form<string | undefined> = {
   schema: z.union([word, z.null()]),
-  read: (said: string | null | undefined) => (said === null ? undefined : (said ?? '0s')),
+  read: (given: string | null | undefined) => (given === null ? undefined : (given ?? '0s')),
   write: (value) => (value === undefined ? null : value === '0s' ? undefined : asYaml(value)),
 };
 
@@ -73,11 +73,11 @@ export const operations: Form<Operations | undefined> = {
   read: (value: OperationsValue | null | undefined, owner, path, reading) => {
     if (value === undefined || value === null) return undefined;
     const listed = (value.op ?? []).map((each, index) => [each, [...path, 'op', index]] as const);
-    const named = Object.entries(value).flatMap(([name, each]): (readonly [Said, Path])[] => {
+    const named = Object.entries(value).flatMap(([name, each]): (readonly [Given, Path])[] => {
       if (ownKeys.has(name)) return [];
       return Array.isArray(each)
-        ? each.map((one: Said, index) => [{ name, ...one }, [...path, name, index]])
-        : [[{ name, ...(each as Said) }, [...path, name]]];
+        ? each.map((one: Given, index) => [{ name, ...one }, [...path, name, index]])
+        : [[{ name, ...(each as Given) }, [...path, name]]];
     });
     const usual = usualIds(value.id ?? owner);
     return {
@@ -92,9 +92,9 @@ export const operations: Form<Operations | undefined> = {
   },
   write: (value, owner, writing) => {
     if (value === undefined) return undefined;
-    const said = idToWrite(value.id, undefined, writing);
-    const usual = usualIds(said.id ?? owner);
-    const ops = value.ops.map((each) => namedOp.write(each, usual(each.name, each.interval), writing) as Said);
+    const given = idToWrite(value.id, undefined, writing);
+    const usual = usualIds(given.id ?? owner);
+    const ops = value.ops.map((each) => namedOp.write(each, usual(each.name, each.interval), writing) as Given);
     const names = value.ops.map(({ name }) => name);
     const inOneRun = names.every(
       (name, index) =>
@@ -109,7 +109,7 @@ export const operations: Form<Operations | undefined> = {
       return [name, plain.length === 1 ? plain[0] : plain] as const;
     });
     return {
-      ...said,
+      ...given,
       ...(value.idRef !== undefined && { 'id-ref': value.idRef }),
       ...(inOneRun ? Object.fromEntries(short) : { op: ops }),
       ...writeUnknown(value),

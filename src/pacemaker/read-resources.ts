@@ -44,12 +44,12 @@ export const readResources = (
     const read = <T>(kind: keyof typeof forms): T => forms[kind].read(value as never, id, path, reading) as T;
     const many = <T extends Resource>(
       key: string,
-      said: string | readonly string[],
+      given: string | readonly string[],
       kinds: readonly ResourceKind[],
     ): T[] =>
-      (typeof said === 'string'
-        ? [[said, [...path, key]] as const]
-        : said.map((one, at) => [one, [...path, key, at]] as const)
+      (typeof given === 'string'
+        ? [[given, [...path, key]] as const]
+        : given.map((one, at) => [one, [...path, key, at]] as const)
       ).flatMap(([one, at]) => take(one, id, kinds, at) as readonly T[]);
     switch (resourceKind(value)) {
       case 'group':
@@ -90,7 +90,7 @@ export const readResources = (
 };
 
 const namesIn = (value: ResourceValue): readonly string[] =>
-  [value.group, value.clone, value.master, value.primitive].flatMap((said) => said ?? []);
+  [value.group, value.clone, value.master, value.primitive].flatMap((given) => given ?? []);
 
 const containedBy = new WeakMap<Entries, ReadonlySet<string>>();
 

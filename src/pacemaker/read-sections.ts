@@ -10,7 +10,7 @@ import type { SetsValue } from './attribute-sets.ts';
 import { constraints } from './constraints.ts';
 import { type CorosyncMap, type CorosyncPart, corosyncSchema, withOwnWords } from './corosync.ts';
 import { fencingTopology, type TopologyValue } from './fencing-topology.ts';
-import { type Said, shapeOf } from './file-object.ts';
+import { type Given, shapeOf } from './file-object.ts';
 import { isNodeid, type NodeValue, nodeIds, readNode, remoteNodesSchema } from './nodes.ts';
 import { readResources, readTemplates } from './read-resources.ts';
 import {
@@ -155,7 +155,7 @@ export const sectionShape = {
 };
 
 /** Constraints by their kind and id. */
-export type ConstraintsValue = Readonly<Record<string, Readonly<Record<string, Said>> | undefined>>;
+export type ConstraintsValue = Readonly<Record<string, Readonly<Record<string, Given>> | undefined>>;
 
 /** The values of these sections. */
 export interface SectionsValue {
@@ -166,10 +166,10 @@ export interface SectionsValue {
   readonly resources?: Readonly<Record<string, ResourceValue>> | undefined;
   readonly constraints?: ConstraintsValue | undefined;
   readonly fencing_topology?: TopologyValue | undefined;
-  readonly tags?: Said | undefined;
+  readonly tags?: Given | undefined;
   readonly properties?: SetsValue | undefined;
   readonly rsc_defaults?: SetsValue | undefined;
   readonly op_defaults?: SetsValue | undefined;
-  readonly alerts?: Said | undefined;
-  readonly acls?: Said | undefined;
+  readonly alerts?: Given | undefined;
+  readonly acls?: Given | undefined;
 }

@@ -4,7 +4,7 @@ import { agentFields, agentName } from '../formats/cib/build.ts';
 import type { Primitive, Resource, Template } from '../formats/cib/model/resources.ts';
 import { type SetsValue, sets } from './attribute-sets.ts';
 import { type BundleValue, bundleShape, writeBundleParts } from './bundles.ts';
-import { key, keysOf, object, type Said, shapeOf } from './file-object.ts';
+import { type Given, key, keysOf, object, shapeOf } from './file-object.ts';
 import { type OperationsValue, operations } from './operations.ts';
 import { type UnknownValue, unknownShape } from './unknown.ts';
 import { described, field, idWord, type Writing, word } from './word.ts';
@@ -64,7 +64,7 @@ export const withAgentParts = <T extends TemplateValue>({ agent, ...value }: T) 
   ...value,
 });
 
-const withShortAgent = ({ class: kind, provider, type, ...value }: Said, resource: Primitive | Template): Said => {
+const withShortAgent = ({ class: kind, provider, type, ...value }: Given, resource: Primitive | Template): Given => {
   const agent = agentName(resource);
   const back = agentFields(agent);
   const isSame = back.class === resource.class && back.provider === resource.provider && back.type === resource.type;
@@ -111,8 +111,8 @@ export const resourceKind = (value: ResourceValue): ResourceKind =>
     .find((kind) => kind !== undefined) ?? 'primitive';
 
 const oneKind = (value: Readonly<Record<string, unknown>>): readonly Misfit[] => {
-  const said = Object.keys(value).flatMap((key) => (kindOf[key] === undefined ? [] : [{ key, kind: kindOf[key] }]));
-  const [first] = said;
+  const given = Object.keys(value).flatMap((key) => (kindOf[key] === undefined ? [] : [{ key, kind: kindOf[key] }]));
+  const [first] = given;
   if (first === undefined)
     return [
       {
@@ -120,7 +120,7 @@ const oneKind = (value: Readonly<Record<string, unknown>>): readonly Misfit[] =>
         remedy: 'Add agent: (or template:, group:, clone:, podman:).',
       },
     ];
-  const other = said.find(({ kind }) => kind !== first.kind);
+  const other = given.find(({ kind }) => kind !== first.kind);
   if (other === undefined) return [];
   const message = `${first.key}: is for a ${first.kind}, but ${other.key}: is for a ${other.kind}.`;
   return [{ key: other.key, message, remedy: `Remove ${first.key} or ${other.key}.` }];
@@ -238,8 +238,8 @@ const valueFor = (resource: Resource, members: readonly Resource[], writing: Wri
 };
 
 const writeBody = (resource: Primitive | Template, writing: Writing): object => {
-  const said = forms[resource.kind].write(resource as never, resource.id ?? '', writing) as Said;
+  const given = forms[resource.kind].write(resource as never, resource.id ?? '', writing) as Given;
   // Without null it would get the recommended operations.
   const none = resource.operations === undefined && takesAdvice(resource) && { operations: null };
-  return { ...withShortAgent(said, resource), ...none };
+  return { ...withShortAgent(given, resource), ...none };
 };

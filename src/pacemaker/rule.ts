@@ -1,7 +1,7 @@
 /** Rules: the names of the CIB, or a short text for a comparison. */
 import * as z from 'zod';
 import type { Condition, Expression, Rule } from '../formats/cib/model/attributes.ts';
-import { type Form, inside, key, keysOf, object, one, type Said, shapeOf } from './file-object.ts';
+import { type Form, type Given, inside, key, keysOf, object, one, shapeOf } from './file-object.ts';
 import { unknownShape } from './unknown.ts';
 import { described, nth, xmlText } from './word.ts';
 
@@ -81,13 +81,13 @@ const condition: Form<Condition> = {
       ...unknownShape,
     }),
   ]),
-  read: (said: Said | string, usual, path, reading) => {
-    if (typeof said === 'string')
-      return reading.note<Expression>({ kind: 'expression', id: usual, ...fieldsOf(said) }, path);
-    if (said.rule !== undefined) return rule.read(said.rule as never, usual, [...path, 'rule'], reading);
-    const name = Object.keys(others).find((each) => said[each] !== undefined) as keyof typeof others | undefined;
+  read: (given: Given | string, usual, path, reading) => {
+    if (typeof given === 'string')
+      return reading.note<Expression>({ kind: 'expression', id: usual, ...fieldsOf(given) }, path);
+    if (given.rule !== undefined) return rule.read(given.rule as never, usual, [...path, 'rule'], reading);
+    const name = Object.keys(others).find((each) => given[each] !== undefined) as keyof typeof others | undefined;
     return (name === undefined ? expression : others[name]).read(
-      (name ? said[name] : said) as never,
+      (name ? given[name] : given) as never,
       usual,
       path,
       reading,
@@ -112,9 +112,9 @@ const conditionIds = (owner: string): ((isRule: boolean) => string) => {
 
 const conditions: Form<readonly Condition[]> = {
   schema: z.array(condition.schema),
-  read: (said: readonly (Said | string)[] | undefined, owner, path, reading) => {
+  read: (given: readonly (Given | string)[] | undefined, owner, path, reading) => {
     const next = conditionIds(owner);
-    return (said ?? []).map((each, index) =>
+    return (given ?? []).map((each, index) =>
       condition.read(
         each as never,
         next(typeof each === 'object' && each.rule !== undefined),
@@ -145,14 +145,14 @@ export const rules = (about: string, example: unknown, suffix = 'rule') =>
   key<readonly Rule[]>(
     {
       schema: rulesSchema,
-      read: (said: Said | readonly Said[] | undefined, owner, path, reading) =>
-        said === undefined
+      read: (given: Given | readonly Given[] | undefined, owner, path, reading) =>
+        given === undefined
           ? []
-          : Array.isArray(said)
-            ? said.map((each, index) =>
+          : Array.isArray(given)
+            ? given.map((each, index) =>
                 rule.read(each as never, nth(`${owner}-${suffix}`, index), [...path, index], reading),
               )
-            : [rule.read(said as never, `${owner}-${suffix}`, path, reading)],
+            : [rule.read(given as never, `${owner}-${suffix}`, path, reading)],
       write: (values, owner, writing) => {
         const all = values.map((each, index) => rule.write(each, nth(`${owner}-${suffix}`, index), writing));
         return all.length > 1 ? all : all[0];

@@ -138,16 +138,16 @@ export const ownSettings = (
 };
 
 /** Returns the values of `own` that are not in the settings, not even as null. */
-export const unsaid = ({ sets, unset }: Settings, own: Values): Values => {
-  const said = new Set(
+export const omitted = ({ sets, unset }: Settings, own: Values): Values => {
+  const given = new Set(
     [...unset, ...sets.flatMap((set) => set.pairs.flatMap(({ name }) => name ?? []))].map(canonicalProperty),
   );
-  return Object.fromEntries(Object.entries(own).filter(([name]) => !said.has(canonicalProperty(name))));
+  return Object.fromEntries(Object.entries(own).filter(([name]) => !given.has(canonicalProperty(name))));
 };
 
 /** Adds relais's own values to the settings of the file. */
 export const withOwnSettings = (section: SettingsSection, settings: Settings, own: Values): readonly AttributeSet[] => {
-  const added = unsaid(settings, own);
+  const added = omitted(settings, own);
   if (Object.keys(added).length === 0) return settings.sets;
   const id = usualSetId[section];
   const more = attributeSet(id, added);

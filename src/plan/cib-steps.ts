@@ -153,10 +153,10 @@ const plainEdit = (edit: CibEdit): CibEdit => {
  * operations.
  */
 const trialCib = (config: ClusterConfig, desired: Configuration): string => {
-  const said = new Map(desired.nodes.map((each) => [each.uname, each]));
+  const given = new Map(desired.nodes.map((each) => [each.uname, each]));
   const nodes = [...freshNodeIds(config)].map(([uname, id]) => ({
     ...node({ id: String(id), uname }),
-    ...said.get(uname),
+    ...given.get(uname),
   }));
   const others = desired.nodes.filter(({ uname = '' }) => !config.nodes.some(({ name }) => name === uname));
   const seed = cib(editConfiguration({ ...desired, nodes: [...nodes, ...others] }, watchdogEdits(desired)), seedSchema);

@@ -1,7 +1,7 @@
 /** Compares the settings of a node's Corosync with the desired ones: those in its file, and those that are active. */
 import { corosyncConfFile } from '../facts/corosync.ts';
 import { type CorosyncConf, type CorosyncItem, corosyncConf, section } from '../formats/corosync/conf.ts';
-import { type CorosyncChange, diffCorosyncConf, saidBy } from '../formats/corosync/diff-corosync-conf.ts';
+import { type CorosyncChange, diffCorosyncConf, settingsIn } from '../formats/corosync/diff-corosync-conf.ts';
 import { parseCorosyncConf } from '../formats/corosync/parse-corosync-conf.ts';
 import type { ObservedNode } from './observed.ts';
 import type { UnreadCorosync } from './record/applied.ts';
@@ -57,7 +57,7 @@ const stillNoted = (
   now: CorosyncConf,
   inForce: ReadonlyMap<string, string> | undefined,
 ): readonly CorosyncChange[] => {
-  const wanted = new Map(saidBy(now));
+  const wanted = new Map(settingsIn(now));
   return Object.entries(noted).flatMap(([name, takesEffect]): readonly CorosyncChange[] => {
     const after = wanted.get(name);
     const before = inForce?.get(name.replaceAll(/\[(\d+)\]/g, '.$1'));
@@ -125,8 +125,8 @@ const inForceAs = (inForce: ReadonlyMap<string, string>, wanted: CorosyncConf): 
     );
     return Object.keys(values).length === 0 ? [] : [section('interface', { linknumber: number, ...values })];
   });
-  const said = settingsOf(within(wanted, 'nodelist').flatMap((item) => (item.kind === 'section' ? item.items : [])));
-  const keys = [...new Set([...nodeKeys, ...said])];
+  const given = settingsOf(within(wanted, 'nodelist').flatMap((item) => (item.kind === 'section' ? item.items : [])));
+  const keys = [...new Set([...nodeKeys, ...given])];
   const nodes = numbersUnder(inForce, 'nodelist.node.').map((number) =>
     section('node', pick(inForce, `nodelist.node.${number}.`, keys)),
   );

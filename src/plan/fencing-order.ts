@@ -44,14 +44,14 @@ export const watchdogOff = (live: Configuration, edits: readonly CibEdit[]): Wat
   const [timeout, others] = partition(edits, 'fencing-watchdog-timeout');
   const enabled = propertyPair(live.crmConfig, 'fencing-enabled');
   if (isFalse(enabled?.value)) return { first: timeout, rest: others };
-  const [said, rest] = partition(others, 'fencing-enabled');
+  const [given, rest] = partition(others, 'fencing-enabled');
   const name = enabled?.name ?? 'stonith-enabled';
   const as = enabled?.value ?? 'true';
   return {
     first: [{ kind: 'set', section: 'crmConfig', name, value: 'false' }, ...timeout],
     rest: [
       ...rest,
-      ...(said.length === 0 ? [{ kind: 'set', section: 'crmConfig', name, value: as } as const] : said),
+      ...(given.length === 0 ? [{ kind: 'set', section: 'crmConfig', name, value: as } as const] : given),
     ].filter((edit) => !(isOf('fencing-enabled', edit) && edit.kind === 'set' && isFalse(edit.value))),
   };
 };

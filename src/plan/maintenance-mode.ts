@@ -35,7 +35,7 @@ export const maintenanceModeIn = (cib: string): string | undefined => {
 export const awaitIdle = programText(import.meta.url, './await-idle.sh');
 
 /** Whether Pacemaker has probed all nodes. For an open probe, the scheduler shows no interval. */
-const isAsked = `is_asked() { said=$(crm_simulate --live-check --simulate --output-as=xml 2>/dev/null) && ! echo "$said" | grep -q ' op="monitor" node="[^"]*"/>'; }`;
+const isAsked = `is_asked() { output=$(crm_simulate --live-check --simulate --output-as=xml 2>/dev/null) && ! echo "$output" | grep -q ' op="monitor" node="[^"]*"/>'; }`;
 
 /**
  * Waits for running actions first. If Pacemaker was in the middle of something, maintenance mode is ended and tried again, because a stopped resource would

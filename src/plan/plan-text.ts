@@ -62,11 +62,11 @@ export const sizeOf = ({ differences, steps }: Plan): string =>
 export const nothingToDo = (plan: Plan, paint: Paint): string => {
   const missing = unreachableLines(plan.missing ?? [], paint);
   const all = missing.length === 0 ? 'everything' : 'everything on the reachable nodes';
-  const said =
+  const verdict =
     plan.now === undefined
       ? `${paint('title', plan.cluster)}: ${all} matches ${plan.file}. Nothing to do.`
       : `${paint('title', plan.cluster)}: nothing differs from ${plan.file}, but there is a problem: ${plan.now} Details: relais status`;
-  return [...missing, ...unmanagedLines(plan, paint), said, ''].join('\n');
+  return [...missing, ...unmanagedLines(plan, paint), verdict, ''].join('\n');
 };
 
 /** Returns the present problem of the cluster, if there is one. */

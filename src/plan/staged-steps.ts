@@ -22,8 +22,8 @@ if [ ! -e /etc/corosync/authkey ] && ! grep -q '^[[:space:]]*keyfile' "$conf"; t
   head -c 2048 /dev/urandom >"$dir/authkey"
   printf 'totem {\\n  keyfile: %s\\n}\\n' "$dir/authkey" >>"$conf"
 fi
-corosync -t -c "$conf" >"$dir/said" 2>&1 && exit 0
-sed -e "s#$dir/#/etc/corosync/#g" -e 's/^.*\\] //' -e '/exiting with status/d' "$dir/said" >&2
+corosync -t -c "$conf" >"$dir/output" 2>&1 && exit 0
+sed -e "s#$dir/#/etc/corosync/#g" -e 's/^.*\\] //' -e '/exiting with status/d' "$dir/output" >&2
 exit 1`;
 
 /**

@@ -107,7 +107,7 @@ export interface OwnSiteFault {
 /** Why a server can't read its configuration. */
 export interface ConfigurationFault {
   /** The error message of the program, in one line. */
-  readonly said: string;
+  readonly output: string;
   /** The line with the error, if the program names it. */
   readonly at?: { readonly file: string; readonly line: number };
 }
@@ -147,5 +147,5 @@ export const withoutContent: ControllerContent = {
 };
 
 /** Returns the end of a sentence: `line 3 of /etc/haproxy/…: unknown keyword …`. */
-export const describeConfigurationFault = ({ said, at }: ConfigurationFault): string =>
-  `${at === undefined ? '' : `line ${at.line} of ${at.file}: `}${said.replace(/\.$/, '')}`;
+export const describeConfigurationFault = ({ output, at }: ConfigurationFault): string =>
+  `${at === undefined ? '' : `line ${at.line} of ${at.file}: `}${output.replace(/\.$/, '')}`;

@@ -96,7 +96,7 @@ export interface Kept {
   readonly code: `status/${string}`;
   /** Completes "PATH on lan-slave has …": `entries of its database that no other node has`. */
   readonly what: string;
-  /** The command that brings it back, or shows what is in it, to type on that node. How to delete it is said after it. */
+  /** The command that brings it back, or shows what is in it, to type on that node. How to delete it follows. */
   readonly remedy: (path: string) => string;
   /** Nothing has to be done, for example because all nodes have these data. `status` stays GREEN. */
   readonly isNote?: true;

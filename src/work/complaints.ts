@@ -21,9 +21,9 @@ export interface Complaint {
 
 const maxComplaints = 12;
 
-/** @param said output of crm_verify or crm_simulate. @param cib their input. */
-export const complaintsOf = (said: string, cib: string, config: ClusterConfig): readonly Complaint[] => {
-  const lines = [...new Set(said.split('\n').map(plain))].filter((line) => line !== '' && !saysNothing.test(line));
+/** @param output output of crm_verify or crm_simulate. @param cib their input. */
+export const complaintsOf = (output: string, cib: string, config: ClusterConfig): readonly Complaint[] => {
+  const lines = [...new Set(output.split('\n').map(plain))].filter((line) => line !== '' && !saysNothing.test(line));
   if (lines.length === 0) return [];
   const origins = originsInFile(config);
   return lines.slice(0, maxComplaints).map((text) => {
@@ -167,9 +167,9 @@ const lineOf = ({ text, place }: Complaint): string =>
 /** The last line of Pacemaker 2.1.5 and 3.0.0 if there are only warnings. Such a CIB is accepted. Must not contain single quotes. */
 const warningsAlone = '^crm_verify: Warnings found|^Configuration invalid (with warnings)';
 
-/** Shell code that succeeds if Pacemaker accepts the CIB in `$work/verified.xml`. Its messages are in `$work/said`. */
-export const verifyInShell = `{ crm_verify --verbose --xml-file "$work/verified.xml" 2>"$work/said" ||
-  grep -q '${warningsAlone.replaceAll('|', '\\|')}' "$work/said"; }`;
+/** Shell code that succeeds if Pacemaker accepts the CIB in `$work/verified.xml`. Its messages are in `$work/output`. */
+export const verifyInShell = `{ crm_verify --verbose --xml-file "$work/verified.xml" 2>"$work/output" ||
+  grep -q '${warningsAlone.replaceAll('|', '\\|')}' "$work/output"; }`;
 
 /** Prints the errors to stderr. Takes 60 ms for a CIB of 0.8 MB. */
 export const verifyCommand = (cib: string): Command =>

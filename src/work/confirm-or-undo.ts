@@ -47,7 +47,7 @@ export const confirmOrRollBack = async (
     diagnostics: [
       rolledBack(why, id),
       ...result.diagnostics.filter(({ code }) => code !== filesBack).map(afterRollback),
-      ...failed.map(({ node, said }) => notAllBack(node, said)),
+      ...failed.map(({ node, output }) => notAllBack(node, output)),
       ...(unknown.length === 0 ? [] : [notHeardOf(unknown)]),
       ...(worse === undefined ? [] : [stillWorse(worse)]),
     ],
@@ -146,12 +146,12 @@ const wasTakenOver = (nodes: readonly string[]): Diagnostic =>
     remedy: 'To see what it did: relais history. To see what differs from this file: relais plan.',
   });
 
-const notAllBack = (node: string, said: string): Diagnostic =>
+const notAllBack = (node: string, output: string): Diagnostic =>
   fault('apply/not-all-back', {
     message: `${node} could not undo all changes.`,
     remedy: 'Correct the cause, then run relais rollback, or undo the rest by hand.',
     host: node,
-    detail: said,
+    detail: output,
   });
 
 const notHeardOf = (nodes: readonly string[]): Diagnostic =>

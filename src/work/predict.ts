@@ -113,7 +113,7 @@ const warned = ({ text, place }: Complaint): readonly Diagnostic[] =>
 
 /** Only a warning, because Pacemaker accepts the CIB. A failed prediction must not prevent a repair of the cluster. */
 const notPredicted = (host: string, { exitCode, stderr }: CommandResult, why: readonly Diagnostic[]): Diagnostic => {
-  const said = stderr
+  const output = stderr
     .split('\n')
     .map((line) => visible(line).trim())
     .filter((line) => line !== '' && !line.startsWith('<'))
@@ -124,7 +124,7 @@ const notPredicted = (host: string, { exitCode, stderr }: CommandResult, why: re
     host,
     message: `Pacemaker accepts the configuration, but cannot predict what it will do in the cluster's current state: ${reason}`,
     remedy: `Every service may be interrupted. Check the state first, on ${host}: crm_mon -1rf. To clear old failures, type there: crm_resource --cleanup. To apply anyway, add --yes.`,
-    ...(said === '' ? {} : { detail: said }),
+    ...(output === '' ? {} : { detail: output }),
   });
 };
 
@@ -149,7 +149,7 @@ last=one
 awk "$1" "$work/$last.xml" >"$work/verified.xml"
 sound=yes
 ${verifyInShell} || sound=no
-cat "$work/said" >&2
+cat "$work/output" >&2
 [ "$sound" = yes ] || exit ${invalid}
 simulate() { crm_simulate --simulate --output-as=xml "$@"; }
 load() { read -r waiting _ </proc/loadavg; echo "load $waiting $(nproc)"; }

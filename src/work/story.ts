@@ -167,9 +167,9 @@ const previousNode = (
 
 /** Leaves out repetitions. If there are many lines, keeps the last ones, because they led to the move. */
 const briefly = (events: readonly JournalEvent[]): readonly StoryLine[] => {
-  const said = new Set<string>();
+  const reported = new Set<string>();
   return events
-    .filter(({ says }) => !said.has(says) && said.add(says))
+    .filter(({ says }) => !reported.has(says) && reported.add(says))
     .slice(-mostLines)
     .map(({ atMs, by, says }) => ({ atMs, by, says }));
 };

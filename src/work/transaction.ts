@@ -137,12 +137,12 @@ const saveOn = async (
   return answers.flatMap(({ name, exitCode, stderr }) => (exitCode === 0 ? [] : [notOnDisk(name, stderr.trim())]));
 };
 
-const notOnDisk = (node: string, said: string): Diagnostic =>
+const notOnDisk = (node: string, output: string): Diagnostic =>
   fault('apply/not-on-disk', {
     message: `${node} could not write the changes to its disk. A power cut may lose them.`,
     remedy: `Look for errors of the disk on ${node}: journalctl -k -p err. Then run relais apply again.`,
     host: node,
-    detail: said,
+    detail: output,
   });
 
 const leftToTheNodes = (confirmTimeoutMs: number): string =>

@@ -112,12 +112,12 @@ const answerMs = 20_000;
 const readerOf = (host: Host, sources: LogSources, { nodes }: ClusterConfig, ended: AbortSignal): Reader => {
   let positions: Positions = new Map();
   let sinceMs: number | undefined;
-  const missing = (said: Pick<Diagnostic, 'message' | 'remedy'> & Partial<Diagnostic>) => ({
+  const missing = (wording: Pick<Diagnostic, 'message' | 'remedy'> & Partial<Diagnostic>) => ({
     ...{ entries: [], isLost: true },
     diagnostics: [
       {
-        ...warning('logs/node-missing', { ...said, host: host.name }),
-        message: `${said.message} Its logs are missing.`,
+        ...warning('logs/node-missing', { ...wording, host: host.name }),
+        message: `${wording.message} Its logs are missing.`,
       },
     ],
   });

@@ -67,9 +67,9 @@ const plainProgress = (cliContext: CliContext): ProgressView => {
     for (const step of steps.list()) {
       const runsMs = now - step.since;
       if (signsWithin(runsMs) === signsWithin(looked - step.since)) continue;
-      const said = step.lastLine === '' ? '' : `: ${step.lastLine}`;
+      const tail = step.lastLine === '' ? '' : `: ${step.lastLine}`;
       const head = `${hostLabel(step.host, paint)}${step.title}`;
-      const line = fitParts([head, ` … running for ${elapsed(runsMs)}`, said], plainColumns);
+      const line = fitParts([head, ` … running for ${elapsed(runsMs)}`, tail], plainColumns);
       cliContext.err(`${line}\n`);
     }
     looked = now;
@@ -103,9 +103,9 @@ const terminalProgress = (cliContext: CliContext): ProgressView => {
 
   const runningLine = (step: RunningStep): string => {
     const time = paint('dim', elapsed(performance.now() - step.since));
-    const said = step.lastLine === '' ? '' : paint('dim', ` ${step.lastLine}`);
+    const tail = step.lastLine === '' ? '' : paint('dim', ` ${step.lastLine}`);
     const head = `${paint('cyan', frames[frame % frames.length] ?? '')} ${hostLabel(step.host, paint)}${step.title}`;
-    return fitParts([head, ` ${time}`, said], columns() - 1);
+    return fitParts([head, ` ${time}`, tail], columns() - 1);
   };
 
   /** Counts rows by the current width, because a terminal that was made narrower has wrapped the lines. */
@@ -155,9 +155,9 @@ const terminalProgress = (cliContext: CliContext): ProgressView => {
 };
 
 /** Cuts a long title and the tool's last line, so that the time between them stays visible. */
-const fitParts = ([title, time, said]: readonly [string, string, string], columns: number): string => {
-  const roomForTool = Math.min(textWidth(said), Math.floor(columns / 3));
-  return fitWidth(`${fitWidth(title, columns - textWidth(time) - roomForTool)}${time}${said}`, columns);
+const fitParts = ([title, time, tail]: readonly [string, string, string], columns: number): string => {
+  const roomForTool = Math.min(textWidth(tail), Math.floor(columns / 3));
+  return fitWidth(`${fitWidth(title, columns - textWidth(time) - roomForTool)}${time}${tail}`, columns);
 };
 
 /** Cuts a line to the available columns. Colour codes take no room, and are closed. */

@@ -21,7 +21,7 @@ export const startsUnfenced: ConfigurationRule = ({ configuration, unset, placeO
   const isOff =
     enabled === undefined ? !isUnset && valueAt(yaml.value, ['fencing']) === 'none' : isFalse(enabled.value);
   const templates = templatesIn(configuration);
-  const said = ({ primitive, within }: HeldPrimitive): NvPair | undefined =>
+  const given = ({ primitive, within }: HeldPrimitive): NvPair | undefined =>
     [primitive, templates.get(primitive.template ?? ''), ...within.toReversed()]
       .flatMap((each) => (each === undefined ? [] : (pairIn(each.metaAttributes, 'requires') ?? [])))
       .at(0);
@@ -30,7 +30,7 @@ export const startsUnfenced: ConfigurationRule = ({ configuration, unset, placeO
       pairIn(configuration.rscDefaults, 'requires'),
       ...primitivesIn(configuration)
         .filter(({ primitive }) => holdsAddress(primitive))
-        .map(said),
+        .map(given),
     ].filter((pair) => pair?.value === 'nothing' || (pair?.value === 'quorum' && !isOff)),
   );
   return [...pairs].flatMap((pair) =>
@@ -77,11 +77,11 @@ export const stopIgnored: ConfigurationRule = ({ configuration, placeOf }) => {
 
 /** Pacemaker Explained, `startup-fencing`. */
 export const unseenTakenForDead: ConfigurationRule = ({ configuration, placeOf }) => {
-  const said = propertyPair(configuration.crmConfig, 'startup-fencing');
-  if (said === undefined || !isFalse(said.value)) return [];
+  const given = propertyPair(configuration.crmConfig, 'startup-fencing');
+  if (given === undefined || !isFalse(given.value)) return [];
   return [
     warning('pacemaker/unseen-taken-for-dead', {
-      place: placeOf(said),
+      place: placeOf(given),
       message:
         'A node that has not been seen since the cluster started is treated as off, without fencing. It may still have the address when another node starts it.',
       remedy: 'Remove startup-fencing.',

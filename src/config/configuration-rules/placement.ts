@@ -132,8 +132,8 @@ export const bannedEverywhere: ConfigurationRule = ({ configuration, placeOf }, 
 /** With symmetric-cluster off, a resource runs only on nodes that a location allows. */
 export const optedIn: ConfigurationRule = ({ configuration, placeOf }, { services }) => {
   const { constraints, crmConfig, resources, tags } = configuration;
-  const said = propertyPair(crmConfig, 'symmetric-cluster');
-  if (said === undefined || !isFalse(said.value)) return [];
+  const given = propertyPair(crmConfig, 'symmetric-cluster');
+  if (given === undefined || !isFalse(given.value)) return [];
   const locations = constraints.filter((each) => each.kind === 'location');
   const named = new Set(
     locations.flatMap(({ rsc, sets }) => [rsc, ...sets.flatMap((set) => set.resources.map(({ id }) => id))]),
@@ -150,7 +150,7 @@ export const optedIn: ConfigurationRule = ({ configuration, placeOf }, { service
   if (without.length === 0) return [];
   return [
     fault('pacemaker/runs-nowhere', {
-      place: placeOf(said),
+      place: placeOf(given),
       message: `If symmetric-cluster is off, each resource needs a location constraint, but there is none for ${without.join(', ')}.`,
       remedy: 'Remove this line, or add a location with a score of 0 or more for each of them.',
     }),

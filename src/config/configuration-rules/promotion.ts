@@ -43,8 +43,8 @@ export const promotedAgents: ConfigurationRule = ({ configuration, placeOf }) =>
 /** A bundle hands its meta attributes on to the clone that Pacemaker makes within it. */
 const isPromotable = (resource: Resource): boolean => {
   if (resource.kind !== 'clone' && resource.kind !== 'bundle') return false;
-  const said = pairIn(resource.metaAttributes, 'promotable')?.value;
-  if (said !== undefined && !isFalse(said)) return true;
+  const given = pairIn(resource.metaAttributes, 'promotable')?.value;
+  if (given !== undefined && !isFalse(given)) return true;
   if (resource.kind === 'clone') return resource.element === 'master';
   const { promotedMax, masters } = resource.container ?? {};
   return Number(promotedMax ?? masters ?? 0) > 0;

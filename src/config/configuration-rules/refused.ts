@@ -34,14 +34,14 @@ interface Wrong {
 }
 
 const whyNot = (item: Item, { choices, count }: Form): Wrong | undefined => {
-  const said = choices.filter((parts) => parts.some((part) => isSaid(item, part)));
-  const [one, other] = said;
+  const given = choices.filter((parts) => parts.some((part) => isGiven(item, part)));
+  const [one, other] = given;
   const name = nameOfItem(item);
   if (one !== undefined && other !== undefined) {
-    const [first, second] = [one, other].map((parts) => wordsOf(parts.filter((part) => isSaid(item, part))));
+    const [first, second] = [one, other].map((parts) => wordsOf(parts.filter((part) => isGiven(item, part))));
     return {
       code: 'pacemaker/too-much',
-      key: other.find((part) => isSaid(item, part))?.name ?? '',
+      key: other.find((part) => isGiven(item, part))?.name ?? '',
       message: `${name} has ${first} and ${second}, but Pacemaker only accepts one of them.`,
       remedy: `Remove ${first} or ${second}.`,
     };
@@ -56,9 +56,9 @@ const whyNot = (item: Item, { choices, count }: Form): Wrong | undefined => {
       remedy: `Add ${all}.`,
     };
   }
-  const missing = one.filter((part) => !isSaid(item, part));
+  const missing = one.filter((part) => !isGiven(item, part));
   if (missing.length === 0) return undefined;
-  const there = wordsOf(one.filter((part) => isSaid(item, part)));
+  const there = wordsOf(one.filter((part) => isGiven(item, part)));
   return {
     code: 'pacemaker/incomplete',
     message: `${name} has ${there}, but no ${wordsOf(missing)}, so Pacemaker refuses it.`,
@@ -66,7 +66,7 @@ const whyNot = (item: Item, { choices, count }: Form): Wrong | undefined => {
   };
 };
 
-const isSaid = (item: Item, { field }: Part): boolean => {
+const isGiven = (item: Item, { field }: Part): boolean => {
   const value = (item as unknown as Readonly<Record<string, unknown>>)[field];
   return Array.isArray(value) ? value.length > 0 : value !== undefined;
 };
@@ -159,9 +159,9 @@ const providers = new Set(['heartbeat', 'pacemaker', 'linbit', 'openstack', 'sus
 export const halfAgent: ConfigurationRule = ({ configuration, placeOf }) => {
   const templates = configuration.resources.filter((resource) => resource.kind === 'template');
   return [...primitivesIn(configuration).map(({ primitive }) => primitive), ...templates].flatMap((resource) => {
-    const said = whatIsMissing(resource);
-    if (said === undefined) return [];
-    return [fault('pacemaker/half-agent', { ...said, place: placeOf(resource, 'agent') })];
+    const given = whatIsMissing(resource);
+    if (given === undefined) return [];
+    return [fault('pacemaker/half-agent', { ...given, place: placeOf(resource, 'agent') })];
   });
 };
 

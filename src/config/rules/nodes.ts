@@ -85,10 +85,10 @@ export const numberedNodes: Rule = ({ nodes, isSound }, yaml) => {
   const holders = new Map<string, string>();
   return nodes.flatMap(({ name, path }): readonly Diagnostic[] => {
     const at = [...path, 'nodeid'];
-    const said = valueAt(yaml.value, at);
+    const given = valueAt(yaml.value, at);
     const type = valueAt(yaml.value, [...path, 'type']) ?? 'member';
-    if (said === undefined || !isSound(at) || (type !== 'member' && type !== 'normal')) return [];
-    const nodeid = String(said);
+    if (given === undefined || !isSound(at) || (type !== 'member' && type !== 'normal')) return [];
+    const nodeid = String(given);
     const other = holders.get(nodeid);
     holders.set(nodeid, name);
     const place = yaml.valuePlace(at);

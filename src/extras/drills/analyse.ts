@@ -214,7 +214,7 @@ export const analyseArp = (records: readonly ProbeRecord[], note: string | undef
   const watching = note?.startsWith('watching') === true;
   return {
     state: sightings.length > 0 ? 'watched' : watching ? 'silent' : 'not-watched',
-    note: note ?? 'the client never said whether it watches',
+    note: note ?? 'the client never reported whether it watches',
     turns: findTurns(sightings),
     overlaps: findOverlaps(sightings),
   };

@@ -47,8 +47,8 @@ interface Member {
 /** Pacemaker uses the name; without one, a first address that is a host name; otherwise the host's own name. */
 const memberOf = ({ name, nodeid, links: [first], items }: CorosyncNode, index: number, file: string): Member => {
   const id = String(nodeid ?? index + 1);
-  const said = name ?? (first !== undefined && parseIp(first) === undefined ? first : undefined);
-  if (said !== undefined) return { id, uname: said };
+  const given = name ?? (first !== undefined && parseIp(first) === undefined ? first : undefined);
+  if (given !== undefined) return { id, uname: given };
   const uname = `node${id}`;
   const guessed = warning('convert/no-name', {
     message: `The node ${id} has no name in the corosync.conf; relais calls it ${uname}.`,

@@ -12,12 +12,12 @@ import { type FileComment, printFile } from '../../pacemaker/print-file.ts';
 import { readSections, sectionShape } from '../../pacemaker/read-sections.ts';
 import {
   fencingWords,
+  omitted,
   ownSettings,
   propertyPair,
   type SettingsSection,
   settingsField,
   settingsSections,
-  unsaid,
 } from '../../pacemaker/settings.ts';
 import { asYaml, type Writing, writingFor } from '../../pacemaker/word.ts';
 import { type WrittenSections, writeSections } from '../../pacemaker/write-sections.ts';
@@ -102,7 +102,7 @@ const unsetOf = (
 ): Readonly<Record<SettingsSection, readonly string[]>> => {
   const own = ownSettings(fencingWords(written) ? 'pacemaker' : 'none');
   const of = (section: SettingsSection): readonly string[] =>
-    Object.keys(unsaid({ sets: configuration[settingsField[section]], unset: [] }, own[section]));
+    Object.keys(omitted({ sets: configuration[settingsField[section]], unset: [] }, own[section]));
   return { properties: of('properties'), rsc_defaults: of('rsc_defaults'), op_defaults: of('op_defaults') };
 };
 
@@ -136,12 +136,12 @@ interface Named {
 const possibleName = /^[A-Za-z][A-Za-z0-9_-]{0,31}$/;
 
 const clusterName = ({ cluster, configuration, from, nameless }: FileParts): Named => {
-  const said = cluster ?? propertyPair(configuration.crmConfig, 'cluster-name')?.value;
-  if (said !== undefined && possibleName.test(said)) return { name: said, comments: [] };
+  const given = cluster ?? propertyPair(configuration.crmConfig, 'cluster-name')?.value;
+  if (given !== undefined && possibleName.test(given)) return { name: given, comments: [] };
   const text =
-    said === undefined
+    given === undefined
       ? `The name of the cluster is not in ${from}: ${nameless ?? 'copy it from corosync.conf'}.`
-      : `The cluster’s name is ${said}. relais only accepts names with 1 to 32 letters, digits, “-” and “_”.`;
+      : `The cluster’s name is ${given}. relais only accepts names with 1 to 32 letters, digits, “-” and “_”.`;
   return { name: 'cluster', comments: [{ path: ['cluster'], text }] };
 };
 
@@ -212,14 +212,14 @@ const readBack = (
   if (!parsed.success) {
     return parsed.error.issues.map((issue) => {
       const name = issue.path.slice(0, 3).map(String).join(' ');
-      return notSaid(name, `${issue.path.map(String).join('.')}: ${issue.message}`);
+      return notExpressed(name, `${issue.path.map(String).join('.')}: ${issue.message}`);
     });
   }
   const back = readSections(parsed.data, () => ({ file: '', line: 1, column: 1 }));
   const changes = diffConfiguration(configuration, back.configuration);
-  if (changes.length > 0 || ids === 'plain') return changes.map(({ what, id }) => notSaid(`${what} ${id}`));
+  if (changes.length > 0 || ids === 'plain') return changes.map(({ what, id }) => notExpressed(`${what} ${id}`));
   return [
-    ...back.diagnostics.map(({ message }) => notSaid('something', message)),
+    ...back.diagnostics.map(({ message }) => notExpressed('something', message)),
     ...sectionsUnlike(configuration, back.configuration),
   ];
 };
@@ -231,10 +231,10 @@ const sectionsUnlike = (one: Configuration, other: Configuration): readonly Diag
   const alone = (whole: Configuration, name: keyof Configuration): string =>
     canonicalConfiguration({ ...emptyConfiguration(), [name]: whole[name] });
   const unlike = sections.filter((name) => alone(one, name) !== alone(other, name));
-  return (unlike.length === 0 ? ['text outside of its objects'] : unlike).map((name) => notSaid(`all of ${name}`));
+  return (unlike.length === 0 ? ['text outside of its objects'] : unlike).map((name) => notExpressed(`all of ${name}`));
 };
 
-const notSaid = (what: string, detail?: string): Diagnostic =>
+const notExpressed = (what: string, detail?: string): Diagnostic =>
   warning('import/not-said', {
     message: `relais.yaml cannot express ${what} exactly.`,
     remedy: 'Check it in the new file, and correct it by hand if necessary.',

@@ -84,8 +84,8 @@ const nodesOf = ({ instances, globalDefs }: KeepalivedConf): Nodes => {
   const links = [...peersOf].filter(([, peers]) => peers.size > 0).map(([source, peers]) => [source, ...peers]);
   const [main] = links;
   if (main === undefined) return { known: new Map(), comments: [] };
-  const said = globalDefs.find(({ name }) => name.text === 'router_id')?.values[0]?.text ?? '';
-  const ownName = /^[A-Za-z][A-Za-z0-9-]*$/.test(said) ? said : 'node1';
+  const given = globalDefs.find(({ name }) => name.text === 'router_id')?.values[0]?.text ?? '';
+  const ownName = /^[A-Za-z][A-Za-z0-9-]*$/.test(given) ? given : 'node1';
   // Corosync needs links that all machines have.
   const whole = links.filter(({ length }) => length === main.length);
   const nodes = main.map((address, index) => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
 import { isFault } from '../../diagnostic/diagnostic.ts';
-import { saidBy } from '../../formats/corosync/diff-corosync-conf.ts';
+import { settingsIn } from '../../formats/corosync/diff-corosync-conf.ts';
 import { parseCorosyncConf } from '../../formats/corosync/parse-corosync-conf.ts';
 import { desiredCorosync } from '../../plan/desired-corosync.ts';
 import { importCorosync } from './import-corosync.ts';
@@ -72,7 +72,7 @@ describe('a corosync.conf becomes a relais.yaml', () => {
 const both = (yaml: string, original: string) => {
   const { config } = readConfig(yaml, 'relais.yaml');
   if (config === undefined) throw new Error('The file has faults.');
-  return [desiredCorosync(config), original].map((text) => saidBy(parseCorosyncConf(text).conf ?? never()));
+  return [desiredCorosync(config), original].map((text) => settingsIn(parseCorosyncConf(text).conf ?? never()));
 };
 
 const never = (): never => {
@@ -208,7 +208,7 @@ describe('a quorum device becomes the arbiter of the file', () => {
     else expect(imported).toContain(beside);
     const { config } = readConfig(imported, 'relais.yaml');
     const own = config && parseCorosyncConf(desiredCorosync(config)).conf;
-    const quorumIn = (of: typeof own) => of && saidBy(of).filter(([name]) => name.startsWith('quorum.'));
+    const quorumIn = (of: typeof own) => of && settingsIn(of).filter(([name]) => name.startsWith('quorum.'));
     expect(quorumIn(own)).toEqual(quorumIn(parseCorosyncConf(text).conf));
   });
 

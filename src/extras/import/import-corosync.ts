@@ -105,10 +105,10 @@ export const withCorosync = (known: FileParts, conf: CorosyncConf, names: readon
 };
 
 const wordsOfWhole = (parts: FileParts, conf: CorosyncConf): CorosyncMap => {
-  const [said = {}, ...more] = ownCorosync(parts).map((own) =>
+  const [given = {}, ...more] = ownCorosync(parts).map((own) =>
     corosyncWords(withoutNodes(own.items), withoutNodes(conf.items)),
   );
-  const words = withVotes(more.reduce(both, said));
+  const words = withVotes(more.reduce(both, given));
   // Only multicast works without a list of nodes; for other transports, relais writes it.
   const isMulticast = settingNamed(sectionNamed(conf, 'totem').items, 'transport') === 'udp';
   return isMulticast && corosyncNodes(conf).length === 0 ? { ...words, nodelist: null } : words;

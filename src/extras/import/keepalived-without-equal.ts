@@ -74,15 +74,15 @@ const ofNoAddress = ({ name, addresses, excludedAddresses }: VrrpInstance): read
 
 /** IPaddr2 finds the interface by itself if the prefix length is known. */
 const ofInterfaceAlone = (instance: VrrpInstance): readonly Diagnostic[] => {
-  const { interface: said, addresses, excludedAddresses } = instance;
+  const { interface: given, addresses, excludedAddresses } = instance;
   const without = [...addresses, ...excludedAddresses].filter((address) => nicOf(address, instance) === undefined);
-  if (said === undefined || without.length === 0) return [];
+  if (given === undefined || without.length === 0) return [];
   const all = without.map(({ address }) => address.text).join(', ');
   return [
     note('import/interface', {
-      message: `The interface ${said.text} is left out. IPaddr2 finds the interface by the network of ${all}.`,
-      remedy: `If no interface or several are in this network, add it: address: { ip: …, nic: ${said.text} }, or nic in the params of IPaddr2.`,
-      place: said.place,
+      message: `The interface ${given.text} is left out. IPaddr2 finds the interface by the network of ${all}.`,
+      remedy: `If no interface or several are in this network, add it: address: { ip: …, nic: ${given.text} }, or nic in the params of IPaddr2.`,
+      place: given.place,
     }),
   ];
 };
@@ -113,14 +113,14 @@ const ofMaster = ({ name, state, noPreempt }: VrrpInstance): readonly Diagnostic
 
 /** With nopreempt, an address stays where it is, like the resources of a cluster. */
 const ofPriority = ({ name, priority, state, noPreempt }: VrrpInstance): readonly Diagnostic[] => {
-  const said = priority ?? state;
-  if (said === undefined || (noPreempt !== undefined && state?.text !== 'MASTER')) return [];
+  const given = priority ?? state;
+  if (given === undefined || (noPreempt !== undefined && state?.text !== 'MASTER')) return [];
   return [
     note('import/priority', {
-      message: `The preferred node of ${name.text} is unknown: ${said.text} alone does not tell it without the files of the other machines.`,
+      message: `The preferred node of ${name.text} is unknown: ${given.text} alone does not tell it without the files of the other machines.`,
       remedy:
         'To set a preferred node, add prefer: to the service, or a location constraint for the group of addresses. Without one, it stays where it is.',
-      place: said.place,
+      place: given.place,
     }),
   ];
 };

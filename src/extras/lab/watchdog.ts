@@ -41,13 +41,13 @@ while (-d $host) {
   my $ready = "";
   vec($ready, fileno $device, 1) = 1;
   if (select $ready, undef, undef, defined $last ? 0.1 : 1) {
-    sysread $device, my $said, 4096;
+    sysread $device, my $output, 4096;
     if (!defined $last) {
       $limit = 5;
       if (open my $file, "<", $settings) { while (<$file>) { $limit = $1 if /^SBD_WATCHDOG_TIMEOUT=(\\d+)/ } }
       print STDERR "armed, $limit s\\n";
     }
-    $last = $said =~ /V$/ ? undef : time;
+    $last = $output =~ /V$/ ? undef : time;
     print STDERR "disarmed\\n" unless defined $last;
   }
   exit 0 if defined $last && time - $last > $limit;

@@ -143,7 +143,7 @@ upgrade() {
   # The mirror may have changed since the admin saw the list.
   more=$(changed_packages </run/relais-release.printed | sed -n 's/^removed //p' | sort | comm -23 - "$home/removed" |
     comm -12 - "$home/manual" | grep -v '^lib' | tr '\n' ' ')
-  [ -z "$more" ] || { echo "apt would remove more than it had said. If that is right: apt-get remove $more"; exit 1; }
+  [ -z "$more" ] || { echo "apt would remove more than announced. If that is right: apt-get remove $more"; exit 1; }
   apt --fix-broken full-upgrade $(cat "$home/words")
 }
 

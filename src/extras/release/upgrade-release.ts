@@ -25,7 +25,7 @@ import { backUp, upgradeDatabase } from './upgrade-database.ts';
 import { emptyNode, upgradeArbiter, upgradeNode } from './upgrade-machine.ts';
 
 export interface ReleaseResult extends Omit<WorkOutcome, 'outcome'> {
-  /** `stopped`: the admin has said no before the last node. */
+  /** `stopped`: the admin has declined before the last node. */
   readonly outcome: WorkOutcome['outcome'] | 'stopped';
   /** The machines that this run has finished, and `PostgreSQL`. */
   readonly upgraded: readonly string[];

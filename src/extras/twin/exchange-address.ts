@@ -208,9 +208,9 @@ const noLogin = (host: string, own: string, { message, detail }: Diagnostic): Di
     remedy: `Let sshd and the firewall of ${host} accept ${own} as they accept its present address. If ~/.ssh/config has an entry for ${host}, write the same for ${own}. Then run the same command again: it continues.`,
   });
 
-const notConfirmed = (host: string, said: string): Diagnostic =>
+const notConfirmed = (host: string, output: string): Diagnostic =>
   fault('twin/not-confirmed', {
     host,
-    message: `${host} did not keep its new address: ${said}.`,
+    message: `${host} did not keep its new address: ${output}.`,
     remedy: 'Run the same command again: it continues.',
   });

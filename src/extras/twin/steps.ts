@@ -22,11 +22,11 @@ export const stepsOn = (host: Host, report: Report, signal: AbortSignal): Steps 
     ),
 });
 
-export const stepFailed = (host: string, title: string, said: string): Diagnostic =>
+export const stepFailed = (host: string, title: string, output: string): Diagnostic =>
   fault('twin/step-failed', {
     host,
     message: `“${title}” failed on ${host}.`,
-    detail: said
+    detail: output
       .trim()
       .split('\n')
       .slice(-5)

@@ -116,12 +116,12 @@ const workOn = (config: ClusterConfig, context: ActionContext): WebWork => ({
     const now = answerOf(await predictWork(wish, config, context), config);
     if (now.kind !== 'fit' || now.digest !== digest) return now;
     const end = await carryOutWork(wish, config, {}, context);
-    if (end.kind === 'carried out') return { kind: 'done', says: saidOf(end.result, config) };
+    if (end.kind === 'carried out') return { kind: 'done', says: linesOf(end.result, config) };
     return end.kind === 'locked' ? { kind: 'refused', says: [end.by.message, end.by.remedy] } : answerOf(end, config);
   },
 });
 
-const saidOf = (result: WorkResult, { file }: ClusterConfig): readonly string[] => [
+const linesOf = (result: WorkResult, { file }: ClusterConfig): readonly string[] => [
   ...result.diagnostics.flatMap(({ message, remedy }) => [message, nameFile(remedy, file)]),
   workResultText(result, `${Math.round(result.elapsedMs / 1000)} s`),
 ];

@@ -36,7 +36,7 @@ export const diffCorosyncConf = (before: CorosyncConf, after: CorosyncConf): rea
 };
 
 /** Returns all settings of a file in a fixed order, so that equal files give equal lists. */
-export const saidBy = (conf: CorosyncConf): readonly (readonly [string, string])[] =>
+export const settingsIn = (conf: CorosyncConf): readonly (readonly [string, string])[] =>
   [...flatten(conf)].map(([name, { value }]) => [name, value] as const).toSorted(([a], [b]) => (a < b ? -1 : 1));
 
 interface Value {

@@ -21,22 +21,22 @@ interface Advised {
 }
 
 /**
- * @param unsaid IDs of the primitives without operations.
+ * @param omitted IDs of the primitives without operations.
  * @param seen the agents of each node, in the order of the file.
  * @param live the active configuration. Its operations stay until the agent can be read.
  */
 export const advise = (
   wanted: Configuration,
-  unsaid: ReadonlySet<string>,
+  omitted: ReadonlySet<string>,
   seen: readonly AgentsSeen[],
   live?: Configuration,
 ): Advised => {
-  if (unsaid.size === 0) return { configuration: wanted, unadvised: [] };
+  if (omitted.size === 0) return { configuration: wanted, unadvised: [] };
   const unadvised: Unadvised[] = [];
   const inForce = new Map((live?.resources ?? []).flatMap(primitivesOf).map((one) => [one.id, one] as const));
   const filled = (primitive: Primitive): Primitive => {
     const { id = '' } = primitive;
-    if (!unsaid.has(id) || primitive.operations !== undefined) return primitive;
+    if (!omitted.has(id) || primitive.operations !== undefined) return primitive;
     const agent = agentName(primitive);
     const heard = metadataOf(agent, seen);
     if (heard.length > 0) {

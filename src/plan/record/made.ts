@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { kindNamed } from '../../config/servers.ts';
 import type { Place } from '../../diagnostic/diagnostic.ts';
-import { saidBy } from '../../formats/corosync/diff-corosync-conf.ts';
+import { settingsIn } from '../../formats/corosync/diff-corosync-conf.ts';
 import { parseCorosyncConf } from '../../formats/corosync/parse-corosync-conf.ts';
 import { isAgentFile } from '../../subjects/agent-files.ts';
 import { type Element, type FileElement, sha256Of } from '../element.ts';
@@ -75,10 +75,10 @@ const isIn = (path: unknown, folder: string): path is string =>
 /** Returns a digest of an element. Equal desired and observed elements have the same digest. */
 export const elementDigest = (element: Element): string =>
   createHash('sha256')
-    .update(JSON.stringify(said(element)))
+    .update(JSON.stringify(essentials(element)))
     .digest('hex');
 
-const said = (element: Element): readonly unknown[] => {
+const essentials = (element: Element): readonly unknown[] => {
   switch (element.kind) {
     case 'packages':
       return [element.kind, element.names.toSorted()];
@@ -127,5 +127,5 @@ const said = (element: Element): readonly unknown[] => {
 /** Ignores comments in corosync.conf. */
 const contentOf = ({ of, content }: FileElement): unknown => {
   const { conf } = of === 'corosync' && typeof content === 'string' ? parseCorosyncConf(content) : {};
-  return conf === undefined ? sha256Of(content) : saidBy(conf);
+  return conf === undefined ? sha256Of(content) : settingsIn(conf);
 };

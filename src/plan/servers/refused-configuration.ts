@@ -4,22 +4,22 @@ import type { ConfigurationFault, ConfiguredKind } from '../../subjects/service-
 import { pemFile } from '../../subjects/websites/sites.ts';
 
 export const remedyForRefusal = (
-  { said }: ConfigurationFault,
+  { output }: ConfigurationFault,
   kind: ConfiguredKind,
   { services }: Pick<ClusterConfig, 'services'>,
 ): string => {
   const service = services.find(({ server }) => server?.kind === kind.name);
   const beside = service?.server?.conf === undefined ? 'next to sites' : 'next to conf';
   const pem = pemFile(kind, { name: service?.name ?? 'SERVICE' });
-  const rule = rules.find(({ words }) => words.test(said));
+  const rule = rules.find(({ words }) => words.test(output));
   return (
-    rule?.remedy({ said, kind, beside, pem }) ??
+    rule?.remedy({ output, kind, beside, pem }) ??
     `Compare that line with the manual of ${kind.title}, for Debian’s version. If a package is missing, add it ${beside}: packages: [NAME]`
   );
 };
 
 interface About {
-  readonly said: string;
+  readonly output: string;
   readonly kind: ConfiguredKind;
   readonly beside: string;
   /** The path of relais's certificate on a node. */
@@ -103,11 +103,11 @@ const rules: readonly Rule[] = [
   },
   {
     words: missingFolder,
-    remedy: ({ said }) => createFolder(missingFolder.exec(said)?.slice(1).find(Boolean) ?? ''),
+    remedy: ({ output }) => createFolder(missingFolder.exec(output)?.slice(1).find(Boolean) ?? ''),
   },
   {
     words: unknownWord,
-    remedy: ({ said, kind, beside }) =>
-      kind.configuration.remedyForUnknown(unknownWord.exec(said)?.slice(1).find(Boolean) ?? '', beside),
+    remedy: ({ output, kind, beside }) =>
+      kind.configuration.remedyForUnknown(unknownWord.exec(output)?.slice(1).find(Boolean) ?? '', beside),
   },
 ];

@@ -40,8 +40,8 @@ export const certificateQuery: Read = {
 };
 
 /** IPv4 comes as ::ffff:192.0.2.11:41258. */
-const clientsIn = (said: string): readonly string[] =>
-  [...said.matchAll(/^client\s+(?:::ffff:)?(\S+):\d+$/gm)].map(([, address = '']) => address);
+const clientsIn = (output: string): readonly string[] =>
+  [...output.matchAll(/^client\s+(?:::ffff:)?(\S+):\d+$/gm)].map(([, address = '']) => address);
 
 const parse = (pem: string): X509Certificate | undefined => {
   try {

@@ -45,27 +45,27 @@ export const chooseDevice = (seen: Seen): DeviceChoice => {
   const asItIs = (...diagnostics: readonly Diagnostic[]): DeviceChoice => ({ kind: 'as it is', diagnostics });
   const missing = namesUnreachable(config, observed);
   if (config.arbiter === undefined) {
-    if (host === undefined || deviceHostIn(wanted) !== undefined) return asSaid;
+    if (host === undefined || deviceHostIn(wanted) !== undefined) return unchanged;
     if (!isManaged(observed) && !saysNone(config)) return asItIs(unmanaged(config, host));
-    return missing.length > 0 && hasQuorum ? asItIs(waitsFor(config, missing)) : said(serverStays(config, host));
+    return missing.length > 0 && hasQuorum ? asItIs(waitsFor(config, missing)) : asWritten(serverStays(config, host));
   }
   const isInForce = host === config.arbiter.address;
   const isKnown = !usesTls(wanted) || [...observed.values()].some(({ elements }) => elements.has('certificate'));
-  if (isInForce && isKnown) return asSaid;
+  if (isInForce && isKnown) return unchanged;
   if (config.arbiter.ssh === undefined) {
-    return isKnown ? asSaid : asItIs(noCertificate(config.arbiter, config.cluster));
+    return isKnown ? unchanged : asItIs(noCertificate(config.arbiter, config.cluster));
   }
   if (arbiter?.look === undefined) return asItIs(notSetUp(config.arbiter));
   // This cluster uses no device yet, so connected nodes with its name belong to another cluster.
   const { clients = [] } = certificateOf(arbiter.look) ?? {};
   if (host === undefined && clients.length > 0) return asItIs(nameTaken(config.arbiter, config.cluster, clients));
   if (missing.length > 0 && hasQuorum) return asItIs(waitsFor(config, missing));
-  return host === undefined || isInForce ? asSaid : said(serverStays(config, host));
+  return host === undefined || isInForce ? unchanged : asWritten(serverStays(config, host));
 };
 
-const said = (...diagnostics: readonly Diagnostic[]): DeviceChoice => ({ kind: 'as the file says', diagnostics });
+const asWritten = (...diagnostics: readonly Diagnostic[]): DeviceChoice => ({ kind: 'as the file says', diagnostics });
 
-const asSaid = said();
+const unchanged = asWritten();
 
 const isManaged = (observed: Observed): boolean =>
   [...observed.values()].some(({ applied }) => applied?.quorumDevice === 'managed');

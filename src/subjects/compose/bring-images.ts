@@ -187,7 +187,7 @@ const buildOnOne = async (
   { archive }: Build,
   { signal, onLine, place }: Pick<StepContext, 'signal' | 'onLine'> & { readonly place: Place | undefined },
 ): Promise<Host | Diagnostic> => {
-  const said: string[] = [];
+  const attempts: string[] = [];
   try {
     for (const host of hosts) {
       onLine(`${host.name} builds ${reference}`);
@@ -199,7 +199,7 @@ const buildOnOne = async (
       });
       if (exitCode === 0) return host;
       if (exitCode === noRoom) return lacksRoom(host, { pin, reference }, place);
-      said.push(
+      attempts.push(
         ...[stdout, stderr].flatMap((text) =>
           text
             .trim()
@@ -212,10 +212,10 @@ const buildOnOne = async (
     }
   } catch (error) {
     if (!(error instanceof BadText)) throw error;
-    said.push(`It ${error.message}. ${error.remedy}`);
+    attempts.push(`It ${error.message}. ${error.remedy}`);
   }
   return fault('apply/not-built', {
-    ...{ place, detail: said.join('\n') },
+    ...{ place, detail: attempts.join('\n') },
     message: `The image ${reference} could not be built. The containers were not changed.`,
     remedy: 'Correct its Dockerfile. To try that on this machine: docker compose build',
   });

@@ -120,7 +120,7 @@ export const userOf = (
   environment: Readonly<Record<string, string>>,
 ): string | undefined => {
   const { PUID, USERMAP_UID, USER_UID } = environment;
-  const [said] = [PUID, USERMAP_UID, USER_UID, user.split(':')[0]].filter((each) => /^(\d+|root)$/.test(each ?? ''));
+  const [given] = [PUID, USERMAP_UID, USER_UID, user.split(':')[0]].filter((each) => /^(\d+|root)$/.test(each ?? ''));
   const known = users.find(([name]) => name.test(repositoryOf(reference)))?.[1];
-  return said === '0' ? 'root' : (said ?? (known === '33' && reference.includes('alpine') ? '82' : known));
+  return given === '0' ? 'root' : (given ?? (known === '33' && reference.includes('alpine') ? '82' : known));
 };

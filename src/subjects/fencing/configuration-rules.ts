@@ -24,12 +24,12 @@ import { gradeOf, tieOf } from '../../plan/impact/fencing-grade.ts';
 
 /** Fencing can also be switched off by a property of Pacemaker. */
 export const fencingOff: ConfigurationRule = ({ configuration, placeOf }, draft, yaml) => {
-  const said = propertyPair(configuration.crmConfig, 'fencing-enabled');
-  if (said === undefined || !isFalse(said.value)) return [];
+  const given = propertyPair(configuration.crmConfig, 'fencing-enabled');
+  if (given === undefined || !isFalse(given.value)) return [];
   const { means } = gradeOf({ fenced: 'not all', watchdog: 'off', tie: tieOf(draft, yaml) });
   return [
     warning('pacemaker/fencing-off', {
-      place: placeOf(said),
+      place: placeOf(given),
       message: `Fencing is off: ${means}.`,
       remedy: 'Add a device for each node under `fencing:`, and remove this line.',
     }),
@@ -59,9 +59,9 @@ interface FencingOn {
 
 /** Returns where the file switches fencing on, or leaves it to Pacemaker, whose default is on. `fencing: none` is off unless a property switches it on. */
 const whereOn = ({ configuration, unset, placeOf }: ReadSections, yaml: YamlText): FencingOn | undefined => {
-  const said = propertyPair(configuration.crmConfig, 'fencing-enabled');
-  if (said !== undefined)
-    return isFalse(said.value) ? undefined : { name: said.name ?? '', why: 'on', place: placeOf(said) };
+  const given = propertyPair(configuration.crmConfig, 'fencing-enabled');
+  if (given !== undefined)
+    return isFalse(given.value) ? undefined : { name: given.name ?? '', why: 'on', place: placeOf(given) };
   const name = unset.properties.find((each) => canonicalProperty(each) === 'fencing-enabled');
   if (name === undefined) return undefined;
   const { properties } = yaml.value as { readonly properties?: unknown };
@@ -150,9 +150,9 @@ export const hostsOf = (param: Device['param']): readonly Host[] | undefined => 
 
 /** Warns about settings that Pacemaker replaces if fencing is off: lib/pengine/unpack.c, pe_actions.c and complex.c. */
 export const needsFencing: ConfigurationRule = ({ configuration, unset, placeOf }, _draft, yaml) => {
-  const said = propertyPair(configuration.crmConfig, 'fencing-enabled');
+  const given = propertyPair(configuration.crmConfig, 'fencing-enabled');
   const isUnset = unset.properties.some((name) => canonicalProperty(name) === 'fencing-enabled');
-  const isOff = said === undefined ? !isUnset && valueAt(yaml.value, ['fencing']) === 'none' : isFalse(said.value);
+  const isOff = given === undefined ? !isUnset && valueAt(yaml.value, ['fencing']) === 'none' : isFalse(given.value);
   if (!isOff) return [];
   const found: Diagnostic[] = [];
   const tell = (place: Place | undefined, words: string, instead: string, remedy: string): void => {
@@ -195,16 +195,16 @@ export const needsFencing: ConfigurationRule = ({ configuration, unset, placeOf 
 
 /** A cluster that ignores quorum runs everything on both sides of a split. `freeze` is safe only with fencing. */
 export const quorumIgnored: ConfigurationRule = ({ configuration, placeOf }, draft, yaml) => {
-  const said = propertyPair(configuration.crmConfig, 'no-quorum-policy');
+  const given = propertyPair(configuration.crmConfig, 'no-quorum-policy');
   const isFenced =
     valueAt(yaml.value, ['fencing']) !== 'none' &&
     !isFalse(propertyPair(configuration.crmConfig, 'fencing-enabled')?.value);
-  if (said === undefined || !(said.value === 'ignore' || (said.value === 'freeze' && !isFenced))) return [];
+  if (given === undefined || !(given.value === 'ignore' || (given.value === 'freeze' && !isFenced))) return [];
   return [
     warning('pacemaker/quorum-ignored', {
-      place: placeOf(said),
+      place: placeOf(given),
       message:
-        said.value === 'ignore'
+        given.value === 'ignore'
           ? 'Quorum is ignored. If the nodes lose their connection, both sides start every resource.'
           : 'Without fencing, a side that has lost quorum keeps its resources running, and the other side starts them too.',
       // Without the line, an apply would leave the value of a cluster that was set up by hand.

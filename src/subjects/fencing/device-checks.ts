@@ -61,7 +61,7 @@ const withPassword = (
 const judge = (
   { device, target, from }: Asked,
   { agent, params }: DeviceQuery,
-  { state, said, elapsedMs }: DeviceAnswer,
+  { state, output, elapsedMs }: DeviceAnswer,
   ssh: 'reached' | 'unreachable',
   { config, opened }: CheckInput,
 ): readonly Diagnostic[] => {
@@ -71,7 +71,7 @@ const judge = (
   const at = params.ip ?? params.ipaddr ?? device.id;
   // A broken board should not prevent an apply.
   const say = opened === undefined ? fault : warning;
-  const detail = said === '' ? {} : { detail: `${agent}: ${said}` };
+  const detail = output === '' ? {} : { detail: `${agent}: ${output}` };
   switch (state) {
     case 'no agent':
       // An apply installs the agent, and tests the device before it changes the cluster.

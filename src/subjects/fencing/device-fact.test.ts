@@ -24,9 +24,9 @@ it.each([
   ['refused', 1, 550, 'Failed: Unable to obtain correct plug status or plug is not available'],
   ['silent', 1, 20_000, 'Connection timed out'],
   ['no agent', 127, 3, ''],
-])('%s', (state, exitCode, elapsedMs, said) => {
-  const stderr = said === '' ? '' : `2026-12-18 16:00:00,000 ERROR: ${said}\n\n`;
-  expect(fact.read({ exitCode, elapsedMs, stdout: '', stderr })).toEqual({ state, said, elapsedMs });
+])('%s', (state, exitCode, elapsedMs, output) => {
+  const stderr = output === '' ? '' : `2026-12-18 16:00:00,000 ERROR: ${output}\n\n`;
+  expect(fact.read({ exitCode, elapsedMs, stdout: '', stderr })).toEqual({ state, output, elapsedMs });
 });
 
 it('a device is proven by what it says of its node: one that takes a running node for off is another machine’s', () => {

@@ -19,7 +19,7 @@ export interface DeviceQuery {
 export interface DeviceAnswer {
   readonly state: 'on' | 'off' | 'refused' | 'silent' | 'no agent' | 'no password';
   /** The last output of the agent, if it failed. */
-  readonly said: string;
+  readonly output: string;
   readonly elapsedMs: number;
 }
 
@@ -35,22 +35,22 @@ export const fenceDeviceFact = (query: DeviceQuery): Fact<DeviceAnswer> =>
     name: 'fence-device',
     ask: askAgent('[ -x "/usr/sbin/$1" ] || exit 127; [ -e "$2" ] || exit 126; exec "/usr/sbin/$1"', query),
     read: ({ exitCode, stdout, stderr, elapsedMs }) => {
-      const said = lastWords(`${stdout}\n${stderr}`);
+      const output = lastWords(`${stdout}\n${stderr}`);
       const state = ({ 0: 'on', 2: 'off', 126: 'no password', 127: 'no agent' } as const)[exitCode];
-      if (state !== undefined) return { state, said, elapsedMs };
-      const isSilent = elapsedMs > silentAfterMs || silentWords.test(said);
-      return { state: isSilent ? 'silent' : 'refused', said, elapsedMs };
+      if (state !== undefined) return { state, output, elapsedMs };
+      const isSilent = elapsedMs > silentAfterMs || silentWords.test(output);
+      return { state: isSilent ? 'silent' : 'refused', output, elapsedMs };
     },
   });
 
 const prove = `began=$(date +%s)
-said=$("/usr/sbin/$1" 2>&1)
+output=$("/usr/sbin/$1" 2>&1)
 case $?:$3 in
   0:* | 2:unknown) exit 0 ;;
   2:*) echo "It reports that the node is off, but the node runs. It is the device of another machine, or it is broken." >&2; exit 1 ;;
 esac
-printf '%s\\n' "$said" | grep -v -e DeprecationWarning -e '^ *import ' -e '^$' | tail -n 2 >&2
-if [ $(($(date +%s) - began)) -ge ${silentAfterMs / 1000} ] || printf '%s\\n' "$said" | grep -qiE '${silentWords.source}'
+printf '%s\\n' "$output" | grep -v -e DeprecationWarning -e '^ *import ' -e '^$' | tail -n 2 >&2
+if [ $(($(date +%s) - began)) -ge ${silentAfterMs / 1000} ] || printf '%s\\n' "$output" | grep -qiE '${silentWords.source}'
 then echo "There is no answer from its address. Check the address, the cable and the firewall." >&2
 else echo "It answers, but refuses the command. Check the username, password and plug." >&2
 fi

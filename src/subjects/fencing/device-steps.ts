@@ -14,10 +14,10 @@ import { isAskedOn } from './fencing-elements.ts';
 /** Also tries devices again that have failed, because the old password may have been the reason. $@ are IDs. */
 const awaitDevices = `for id; do crm_resource --cleanup --resource "$id" >/dev/null 2>&1 </dev/null; done
 crm_resource --wait --timeout 90 >/dev/null 2>&1 </dev/null
-said=$(crm_mon --output-as=xml) || { echo "Pacemaker does not answer." >&2; exit 1; }
+output=$(crm_mon --output-as=xml) || { echo "Pacemaker does not answer." >&2; exit 1; }
 code=0
 for id; do
-  failure=$(printf '%s\\n' "$said" | sed -n "s/.*<failure [^>]*op_key=\\"\${id}_[^>]*node=\\"\\([^\\"]*\\)\\".*exitreason=\\"\\([^\\"]*\\)\\".*/\\1: \\2/p" | head -n 1)
+  failure=$(printf '%s\\n' "$output" | sed -n "s/.*<failure [^>]*op_key=\\"\${id}_[^>]*node=\\"\\([^\\"]*\\)\\".*exitreason=\\"\\([^\\"]*\\)\\".*/\\1: \\2/p" | head -n 1)
   [ -z "$failure" ] || { echo "$id could not be started on $failure" >&2; code=1; }
 done
 exit $code`;

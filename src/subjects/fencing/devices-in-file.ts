@@ -55,9 +55,9 @@ export const writtenOut = ({
 /** Returns the devices in the order of the file. Several devices for one node are tried in this order. */
 export const fenceDevicesIn = (fencing: unknown): readonly FenceDevice[] => {
   if (typeof fencing !== 'object' || fencing === null) return [];
-  return Object.entries(fencing as DevicesValue).flatMap(([key, said]) => {
-    const isList = Array.isArray(said);
-    const values = ((isList ? said : [said]) as readonly DeviceValue[]).filter(
+  return Object.entries(fencing as DevicesValue).flatMap(([key, given]) => {
+    const isList = Array.isArray(given);
+    const values = ((isList ? given : [given]) as readonly DeviceValue[]).filter(
       (one) => typeof one === 'object' && one !== null,
     );
     return values.map((value, index): FenceDevice => {
@@ -138,8 +138,8 @@ const ownNode = ({ targets }: FenceDevice): readonly string[] => (targets.size =
 const fileKey = ({ value }: FenceDevice, [part, name]: readonly PropertyKey[]): Path => {
   if (part !== 'params' || name === undefined) return [];
   const key = { ip: kindNames.find((kind) => value[kind] !== undefined), password_script: 'password' }[String(name)];
-  const said = key ?? String(name);
-  return Object.hasOwn(value, said) ? [said] : [];
+  const given = key ?? String(name);
+  return Object.hasOwn(value, given) ? [given] : [];
 };
 
 const resourceOf = (made: FenceDevice): ResourceValue => {

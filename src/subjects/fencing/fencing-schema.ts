@@ -87,19 +87,19 @@ const device = z
     }
   })
   .check((context) => {
-    const said = ['agent', ...kindNames].filter((name) => Object.hasOwn(context.value, name));
-    if (said.length === 1) return;
+    const given = ['agent', ...kindNames].filter((name) => Object.hasOwn(context.value, name));
+    if (given.length === 1) return;
     context.issues.push({
       code: 'custom',
       input: context.value,
       message:
-        said.length === 0
+        given.length === 0
           ? 'the kind of the device is missing.'
-          : `${said.join(' and ')} are different kinds of devices.`,
+          : `${given.join(' and ')} are different kinds of devices.`,
       params: {
         code: 'config/which-fence-device',
         remedy:
-          said.length === 0
+          given.length === 0
             ? `Add its kind and address (${kindNames.join(', ')}), or agent. For example: ipmi: 192.0.2.21.`
             : `Keep one of them.`,
       },

@@ -14,7 +14,7 @@ import {
   watchdogElements,
 } from './fencing-elements.ts';
 import { passwordRisks } from './password-risks.ts';
-import { fenceDevices, fencingSaid, watchdogHasArbiter, withoutFencing } from './rules.ts';
+import { fenceDevices, givenFencing, watchdogHasArbiter, withoutFencing } from './rules.ts';
 import { splitBrain } from './split-brain.ts';
 import { status } from './status.ts';
 import { fencedByItself, fenceRace, fencesAnother, oneBoardForTwo, pretendedFencing } from './useless-devices.ts';
@@ -24,7 +24,7 @@ import { watchdogProofs } from './watchdog-steps.ts';
 export const fencing: Subject = {
   name: 'fencing',
   title: '[`fencing:`](safety.md)',
-  rules: [fencingSaid, withoutFencing, watchdogHasArbiter, fenceDevices],
+  rules: [givenFencing, withoutFencing, watchdogHasArbiter, fenceDevices],
   risks: (config, wanted) => [...splitBrain(config, wanted), ...passwordRisks(config, wanted)],
   configurationRules: [
     ...[fencingOff, fencingWithoutDevice, fencedNodes, needsFencing, quorumIgnored],

@@ -52,11 +52,11 @@ const lastTrial = (
   { nodes }: Configuration,
   node: string,
 ): Pick<FencingStatus['nodes'][number], 'provenAt' | 'failedAt'> => {
-  const said = nodes
+  const recorded = nodes
     .find(({ uname }) => uname === node)
     ?.instanceAttributes.flatMap(({ pairs }) => pairs)
     .find(({ name }) => name === fencedAttribute)?.value;
-  return said?.startsWith(failedTrial) ? { failedAt: said.slice(failedTrial.length) } : { provenAt: said };
+  return recorded?.startsWith(failedTrial) ? { failedAt: recorded.slice(failedTrial.length) } : { provenAt: recorded };
 };
 
 /** A device that is stopped is no error if only its own target could run it, or without quorum. */

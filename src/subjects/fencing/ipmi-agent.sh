@@ -22,7 +22,7 @@ request() {
     ${username:+-U "$username"} ${cipher:+-C "$cipher"} chassis power "$1" 2>&1 </dev/null)
 }
 
-# Sets state to on or off. Succeeds only if the BMC has said which.
+# Sets state to on or off. Succeeds only if the BMC has reported which.
 read_state() {
   request status
   case $?:$answer in
@@ -41,13 +41,13 @@ turn() {
   ask
   [ "$state" != "$1" ] || return 0
   request "$1"
-  said=$answer
+  output=$answer
   [ "$power_wait" = 0 ] || sleep "$power_wait"
   seconds
   until=$((now + power_timeout))
   while ! read_state || [ "$state" != "$1" ]; do
     seconds
-    [ "$now" -lt "$until" ] || fail "it was told to switch $1, and is not $1 after $power_timeout s: $said"
+    [ "$now" -lt "$until" ] || fail "it was told to switch $1, and is not $1 after $power_timeout s: $output"
     sleep 0.2
   done
 }

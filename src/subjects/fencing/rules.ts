@@ -9,7 +9,7 @@ import { gradeOf, tieOf } from '../../plan/impact/fencing-grade.ts';
 import { fenceDevicesIn } from './devices-in-file.ts';
 
 /** The file must define fencing, with `fencing` or with properties and resources of Pacemaker. */
-export const fencingSaid: Rule = (_draft, yaml) => {
+export const givenFencing: Rule = (_draft, yaml) => {
   const value = yaml.value as Readonly<Record<string, unknown>>;
   if (typeof value !== 'object' || value === null || 'fencing' in value || fencingWords(value)) return [];
   // A misspelt key is already reported.
@@ -56,19 +56,19 @@ export const fenceDevices: Rule = ({ nodes, isSound }, yaml) => {
   const value = valueAt(yaml.value, ['fencing']);
   if (!isSound(['fencing']) || typeof value !== 'object' || value === null || nodes.length === 0) return [];
   const names = nodes.map(({ name }) => name);
-  return fenceDevicesIn(value).flatMap(({ id, targets, path, value: said }): readonly Diagnostic[] => [
+  return fenceDevicesIn(value).flatMap(({ id, targets, path, value: given }): readonly Diagnostic[] => [
     ...[...targets.keys()]
       .filter((name) => !names.includes(name))
       .map((name) => {
         const meant = nearest(name, names);
-        const at = said.nodes === undefined ? path.slice(0, 2) : [...path, 'nodes'];
+        const at = given.nodes === undefined ? path.slice(0, 2) : [...path, 'nodes'];
         return fault('config/unknown-node', {
           place: yaml.keyPlace(at),
           message: `${shown(name)} is not a node of this cluster.${meant === undefined ? '' : ` Did you mean “${meant}”?`}`,
           remedy:
             meant !== undefined
               ? `Write ${meant}.`
-              : said.nodes === undefined
+              : given.nodes === undefined
                 ? `Use one of ${names.join(', ')}. Or, for a device of several nodes, add nodes: [${names.join(', ')}].`
                 : `Use one of ${names.join(', ')}.`,
         });

@@ -98,8 +98,8 @@ export const fenceRace: ConfigurationRule = ({ configuration, unset, placeOf }, 
   const hosts = devices.map(({ param }) => hostsOf(param)?.map(({ name }) => name));
   const areAllFenced = draft.nodes.every(({ name }) => hosts.some((of) => of === undefined || of.includes(name)));
   if (device === undefined || !areAllFenced || tieOf(draft, yaml) === 'broken') return [];
-  const said = valueAt(yaml.value, ['fencing']);
-  const kind = typeof said === 'object' || said === 'provider' ? 'devices' : 'pacemaker';
+  const given = valueAt(yaml.value, ['fencing']);
+  const kind = typeof given === 'object' || given === 'provider' ? 'devices' : 'pacemaker';
   const own = ownSettings(kind, 'open');
   const inForce = {
     ...configuration,
@@ -115,10 +115,10 @@ export const fenceRace: ConfigurationRule = ({ configuration, unset, placeOf }, 
     ),
   };
   if (isFalse(propertyPair(inForce.crmConfig, 'fencing-enabled')?.value)) return [];
-  const isSaid = ({ param }: Device): boolean =>
+  const isGiven = ({ param }: Device): boolean =>
     ['pcmk_delay_base', 'pcmk_delay_max', 'delay'].some((name) => isTime(param(name)?.value));
   const delay = propertyPair(inForce.crmConfig, 'priority-fencing-delay');
-  if (devices.some(isSaid) || (isTime(delay?.value) && hasPriorities(inForce))) return [];
+  if (devices.some(isGiven) || (isTime(delay?.value) && hasPriorities(inForce))) return [];
   const written = propertyPair(configuration.crmConfig, 'priority-fencing-delay');
   const isNull = unset.properties.some((name) => canonicalProperty(name) === 'priority-fencing-delay');
   return [

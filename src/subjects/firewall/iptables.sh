@@ -14,7 +14,7 @@ trap 'exit 143' HUP INT TERM
 
 if [ "$rules" != - ]; then
   printf '%s\n' "$rules" >"$work/rules"
-  "$tool-save" -t filter >"$work/live" 2>"$work/said" || { cat "$work/said" >&2; exit 1; }
+  "$tool-save" -t filter >"$work/live" 2>"$work/output" || { cat "$work/output" >&2; exit 1; }
   awk '
     NR == FNR { if (NF) rule[++count] = $0; next }
     /^-A INPUT( |$)/ && / --comment "?relais"? -j ACCEPT$/ { print "-D" substr($0, 3); next }

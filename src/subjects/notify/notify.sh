@@ -6,10 +6,10 @@
 # which prints the certificates that visitors get.
 
 arbiter_state() {
-  said=$(corosync-qdevice-tool -s 2>/dev/null)
-  case $said in *State:*) ;; *) return ;; esac
+  output=$(corosync-qdevice-tool -s 2>/dev/null)
+  case $output in *State:*) ;; *) return ;; esac
   # shellcheck disable=SC2086 # its first word
-  set -- ${said##*State:}
+  set -- ${output##*State:}
   case $1 in Connected) echo here ;; ?*) echo lost ;; esac
 }
 # A timer calls this every 15 seconds. It ends early if the arbiter is still there.

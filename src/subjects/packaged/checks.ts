@@ -40,8 +40,8 @@ export const judgeUse = (
   answers: ReadonlyMap<string, string>,
 ): readonly Diagnostic[] => {
   const { name, title, account } = program;
-  const said = [...answers.values()];
-  if (said.includes('set up')) return [];
+  const states = [...answers.values()];
+  if (states.includes('set up')) return [];
   const [silent] = [...answers].find(([, answer]) => !/^(\/|begun$|unused$)/.test(answer)) ?? [];
   if (silent !== undefined) {
     return [
@@ -53,7 +53,7 @@ export const judgeUse = (
     ];
   }
   const [host, file] = [...answers].find(([, answer]) => answer.startsWith('/')) ?? [];
-  if (file !== undefined && !said.includes('begun')) {
+  if (file !== undefined && !states.includes('begun')) {
     return [
       fault('check/program-in-use', {
         ...{ host, place: site.place },

@@ -7,7 +7,7 @@ import { providerProgram } from './provider-elements.ts';
 const seenSchema = z.array(
   z.object({
     ip: z.string(),
-    /** When the provider said so, in seconds since 1970. */
+    /** When the provider reported it, in seconds since 1970. */
     at: z.number(),
     /** A node, `server ID` for another server, or `nobody`. Absent if there was no answer. */
     holder: z.string().optional(),

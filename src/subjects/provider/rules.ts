@@ -23,12 +23,12 @@ const providersIn = (value: unknown): readonly ProviderName[] =>
 export const addressHasProvider: Rule = ({ services }, yaml) => {
   const known = providersIn(yaml.value);
   return services.flatMap(({ name, addresses }): readonly Diagnostic[] => {
-    const said = addresses.map(({ path }) => {
+    const given = addresses.map(({ path }) => {
       const at = path.at(-1) === 'ip' ? path.slice(0, -1) : path;
       return { at, provider: valueAt(yaml.value, [...at, 'provider']) };
     });
-    const [first] = said;
-    const other = said.find(({ provider }) => provider !== first?.provider);
+    const [first] = given;
+    const other = given.find(({ provider }) => provider !== first?.provider);
     if (first !== undefined && other !== undefined) {
       return [
         fault('config/addresses-move-differently', {

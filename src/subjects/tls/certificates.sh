@@ -20,19 +20,19 @@ put() {
 # What it was made for. A certificate of an ACME authority counts as made once that was asked:
 # an apply that was cut off before asks the next time.
 note_line() { [ "$what:$issuer" = ensure:auto ] || { printf '%s\n' "$line" >"$pem.line" && sync "$pem.line"; }; }
-new_key() { openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$work/key" 2>"$work/said"; }
+new_key() { openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$work/key" 2>"$work/output"; }
 sign_by_authority() {
   printf '%s\n' "subjectAltName=$names" basicConstraints=CA:FALSE \
     keyUsage=digitalSignature extendedKeyUsage=serverAuth \
     subjectKeyIdentifier=hash authorityKeyIdentifier=keyid >"$work/extensions"
-  new_key && openssl req -new -key "$work/key" -subj "/CN=$first" -out "$work/request" 2>"$work/said" &&
+  new_key && openssl req -new -key "$work/key" -subj "/CN=$first" -out "$work/request" 2>"$work/output" &&
     openssl x509 -req -in "$work/request" -CA "$authority/ca.pem" -CAkey "$authority/ca.key" -days 90 \
-      -extfile "$work/extensions" -out "$work/certificate" 2>"$work/said" && put "$work/certificate" "$work/key"
+      -extfile "$work/extensions" -out "$work/certificate" 2>"$work/output" && put "$work/certificate" "$work/key"
 }
 # Until the authority has answered: the server would not start without any.
 sign_itself() {
   new_key && openssl req -x509 -key "$work/key" -subj "/CN=$first" -days 90 \
-    -addext "subjectAltName=$names" -out "$work/certificate" 2>"$work/said" &&
+    -addext "subjectAltName=$names" -out "$work/certificate" 2>"$work/output" &&
     put "$work/certificate" "$work/key"
 }
 
@@ -69,10 +69,10 @@ days_before_end() {
 # The same account on all nodes: another one may have registered it already.
 register() {
   if [ -s "$acme/binding" ]; then
-    SCRATCH=$work perl "$bind" "$acme/private/key.pem" "$acme/binding" "$directory" "$email" >"$work/said" 2>&1
+    SCRATCH=$work perl "$bind" "$acme/private/key.pem" "$acme/binding" "$directory" "$email" >"$work/output" 2>&1
   else
-    uacme -y -t EC -c "$acme" ${directory:+-a "$directory"} new $email >"$work/said" 2>&1 ||
-      grep -q 'Account already exists' "$work/said"
+    uacme -y -t EC -c "$acme" ${directory:+-a "$directory"} new $email >"$work/output" 2>&1 ||
+      grep -q 'Account already exists' "$work/output"
   fi
 }
 has_account() {
@@ -138,8 +138,8 @@ is_limited() {
     now=$(date +%s) && [ "$until" -gt "$now" ] && [ "$until" -lt $((now + 691200)) ]
 }
 note_limit() {
-  grep -q rateLimited "$work/said" || return 0
-  until=$(sed -n 's/.*retry after \([0-9-]* [0-9:]*\) UTC.*/\1/p' "$work/said" | tail -n 1)
+  grep -q rateLimited "$work/output" || return 0
+  until=$(sed -n 's/.*retry after \([0-9-]* [0-9:]*\) UTC.*/\1/p' "$work/output" | tail -n 1)
   mkdir -p "$limit" && date -ud "${until:-1 hour}" +%s >"$limit/$first"
 }
 
@@ -153,38 +153,39 @@ order() {
       : >"$work/asked"
       RELAIS_ASKED=$work/asked uacme -y -t EC -c "$acme" \
         -d "$(days_before_end "$acme/$1/cert.pem")" ${directory:+-a "$directory"} -h "$hook" \
-        issue "$@" >"$work/said" 2>&1
+        issue "$@" >"$work/output" 2>&1
       code=$?
       # uacme 1.7 stops where the first challenge is one without a token, such as dns-persist-01.
       # Their order is another each time.
-      [ $code -gt 1 ] && grep -q 'failed to parse challenge' "$work/said" && [ "$(date +%s)" -lt $give_up ]
+      [ $code -gt 1 ] && grep -q 'failed to parse challenge' "$work/output" && [ "$(date +%s)" -lt $give_up ]
     do :; done
     [ $code -gt 1 ] || { sync -f "$acme"; return; }
     refused "$@" >"$work/refused"
     [ ! -s "$work/refused" ] || return 1
     # One that was set up again knows no account.
-    if grep -q 'no account associated' "$work/said"; then rm -f "$acme/registered"; has_account || return 1; fi
+    if grep -q 'no account associated' "$work/output"; then rm -f "$acme/registered"; has_account || return 1; fi
     # Two nodes that order the same names at the same moment may get the same order, which only one of them can finish.
-    [ $turn = 3 ] || grep -q rateLimited "$work/said" || [ "$(date +%s)" -ge $give_up ] || sleep $turn
+    [ $turn = 3 ] || grep -q rateLimited "$work/output" || [ "$(date +%s)" -ge $give_up ] || sleep $turn
   done
   return 1
 }
 # Of the names in "$@" those that the authority's answer is about.
 refused() {
   # Boulder's limits for one name: its failed validations, and its pause.
-  ! grep -q rateLimited "$work/said" || grep -qE 'failed authorizations|temporarily prevented' "$work/said" || return 0
-  if grep -q 'no challenge completed' "$work/said"; then sed -n '$s/^begin //p' "$work/asked"; return; fi
+  ! grep -q rateLimited "$work/output" ||
+    grep -qE 'failed authorizations|temporarily prevented' "$work/output" || return 0
+  if grep -q 'no challenge completed' "$work/output"; then sed -n '$s/^begin //p' "$work/asked"; return; fi
   sed -n 's/^failed //p' "$work/asked" | grep . && return
-  sed '0,/the server reported the following error/d' "$work/said" >"$work/problem"
+  sed '0,/the server reported the following error/d' "$work/output" >"$work/problem"
   for name; do
     ! grep -qE "(^|[^A-Za-z0-9.-])$(echo "$name" | sed 's/[.]/[.]/g')([^A-Za-z0-9-]|\$)" "$work/problem" || echo "$name"
   done
 }
 in_words() {
-  ! grep -q 'requires external credentials' "$work/said" ||
+  ! grep -q 'requires external credentials' "$work/output" ||
     { echo "it wants to know your account there: write tls: { issuer: auto, eab: … }"; return; }
-  sed -n 's/^.*"detail": *"\(.*\)",\{0,1\}$/\1/p' "$work/said" | tail -n 1 | sed 's/\\"/"/g' | grep . ||
-    tail -n 4 "$work/said" | tr '\n' ' '
+  sed -n 's/^.*"detail": *"\(.*\)",\{0,1\}$/\1/p' "$work/output" | tail -n 1 | sed 's/\\"/"/g' | grep . ||
+    tail -n 4 "$work/output" | tr '\n' ' '
 }
 fetch() {
   ! is_limited || { fail "the ACME authority has limits, and is asked again after $(date -d "@$until")"; return; }
@@ -209,10 +210,10 @@ fetch() {
     fi
     [ -s "$work/refused" ] ||
       { note_limit; fail "the ACME authority gives no certificate for$wanted: $(in_words)"; return; }
-    said=$(in_words) keep=
+    output=$(in_words) keep=
     while read -r name; do
       note_refusal "$name"
-      fail "the ACME authority refuses $name: $said"
+      fail "the ACME authority refuses $name: $output"
       may_go_without "$name" || keep=yes
     done <"$work/refused"
     [ -z "$keep" ] || return
@@ -238,10 +239,10 @@ while read -r line; do
       note_line
     else
       sign_itself
-    fi || fail "no certificate for $first: $(tail -n 3 "$work/said")"
+    fi || fail "no certificate for $first: $(tail -n 3 "$work/output")"
   elif [ "$issuer" = own ] && { ! openssl x509 -in "$pem" -noout -checkend 2592000 >/dev/null ||
     ! openssl verify -CAfile "$authority/ca.pem" "$pem" >/dev/null 2>&1; }; then
-    sign_by_authority || fail "the certificate for $first can't be renewed: $(tail -n 3 "$work/said")"
+    sign_by_authority || fail "the certificate for $first can't be renewed: $(tail -n 3 "$work/output")"
   fi
   [ "$what:$issuer" != renew:auto ] || fetch
   [ "$what:$put" != renew:yes ] || reload

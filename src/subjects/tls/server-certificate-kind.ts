@@ -9,8 +9,8 @@ const body = `my ($pem, $issuer, $authority) = @ARGV;
 return $code = 3 unless -s $pem && open my $made, "<", "$pem.line";
 my $line = <$made> // "";
 if ($issuer eq "own") {
-  open my $said, "-|", "openssl", "verify", "-CAfile", "$authority/ca.pem", $pem or return $code = 4;
-  return $code = 4 unless join("", <$said>) =~ /: OK$/m;
+  open my $output, "-|", "openssl", "verify", "-CAfile", "$authority/ca.pem", $pem or return $code = 4;
+  return $code = 4 unless join("", <$output>) =~ /: OK$/m;
 }
 print $line;`;
 

@@ -13,7 +13,7 @@ it('names the file, the line, and what Apache says of it', () => {
     "AH00526: Syntax error on line 7 of /etc/apache2/conf-enabled/by-hand.conf:\nInvalid command 'Nonsense', perhaps misspelled or defined by a module not included in the server configuration\n",
   );
   expect(fault).toEqual({
-    said: "Invalid command 'Nonsense'",
+    output: "Invalid command 'Nonsense'",
     at: { file: '/etc/apache2/conf-enabled/by-hand.conf', line: 7 },
   });
   expect(fault && describeConfigurationFault(fault)).toBe(
@@ -23,7 +23,7 @@ it('names the file, the line, and what Apache says of it', () => {
 
 it('has a fault that Apache ties to no line', () => {
   expect(apacheSaying('AH00534: apache2: Configuration error: No MPM loaded.\n')).toEqual({
-    said: 'Configuration error: No MPM loaded.',
+    output: 'Configuration error: No MPM loaded.',
   });
 });
 

@@ -13,8 +13,8 @@ const testEach = `${packageSub}
 while (my ($kind, $name, $test) = splice @ARGV, 0, 3) {
   my (undef, $status) = $package->($name);
   next unless ($status // "") =~ / installed$/;
-  my $said = qx{($test) 2>&1 </dev/null};
-  print "== $kind ", $? >> 8, "\\n$said\\n";
+  my $output = qx{($test) 2>&1 </dev/null};
+  print "== $kind ", $? >> 8, "\\n$output\\n";
 }`;
 
 /** Returns the errors by the name of the server's kind. Servers without errors, or not completely installed, are missing. */

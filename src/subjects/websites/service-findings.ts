@@ -84,7 +84,7 @@ export const pages: Find = ({ config, answers }, { services, nodes, viewOf, unap
       const place = (ofFile ?? service)?.place;
       const log = logOf(kind, ofFile);
       if (answer.kind === 'failed') {
-        // That nobody has the address, or one that is lost and not switched off yet, is said already; no page is no news then.
+        // That nobody has the address, or one that is lost and not switched off yet, is reported already; no page is no news then.
         const isLost = (name: string): boolean => nodes.find((node) => node.name === name)?.state === 'unclean';
         if (viewOf === undefined || (carriers.length === 0 && holders.every(isLost))) return [];
         if (moreAddresses.some((each) => each.address === address && each.carriers.length === 0)) return [];

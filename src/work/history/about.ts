@@ -35,21 +35,21 @@ export interface Outcome {
 
 /** Never throws. Returns undefined for an invalid file. */
 export const readAbout = (value: unknown): About | undefined => {
-  const said = fields(value);
-  const steps = Array.isArray(said.steps) ? said.steps.map(fields) : [];
-  if (said.format !== 'relais.history/1' || !isApplyId(word(said, 'id'))) return undefined;
+  const json = fields(value);
+  const steps = Array.isArray(json.steps) ? json.steps.map(fields) : [];
+  if (json.format !== 'relais.history/1' || !isApplyId(word(json, 'id'))) return undefined;
   return {
     format: 'relais.history/1',
-    id: word(said, 'id'),
-    doing: said.doing === 'rollback' ? 'rollback' : 'apply',
-    began: word(said, 'began'),
-    who: word(said, 'who'),
-    from: word(said, 'from'),
-    version: word(said, 'version'),
-    cluster: word(said, 'cluster'),
-    file: word(said, 'file'),
-    missing: words(said.missing),
-    ...(Array.isArray(said.changes) ? { changes: words(said.changes) } : {}),
+    id: word(json, 'id'),
+    doing: json.doing === 'rollback' ? 'rollback' : 'apply',
+    began: word(json, 'began'),
+    who: word(json, 'who'),
+    from: word(json, 'from'),
+    version: word(json, 'version'),
+    cluster: word(json, 'cluster'),
+    file: word(json, 'file'),
+    missing: words(json.missing),
+    ...(Array.isArray(json.changes) ? { changes: words(json.changes) } : {}),
     steps: steps.map((step) => ({
       id: word(step, 'id'),
       node: word(step, 'node'),
@@ -69,15 +69,15 @@ export const parseOutcome = (text: string): Outcome | undefined => {
 };
 
 export const readOutcome = (value: unknown): Outcome | undefined => {
-  const said = fields(value);
-  const outcome = outcomes.find((one) => one === said.outcome);
+  const json = fields(value);
+  const outcome = outcomes.find((one) => one === json.outcome);
   if (outcome === undefined) return undefined;
   return {
     outcome,
-    ended: word(said, 'ended'),
-    ...(said.by === 'timer' || said.by === 'apply' ? { by: said.by } : {}),
-    ...(typeof said.why === 'string' ? { why: printableLine(said.why, 600) } : {}),
-    ...(typeof said.failed === 'string' && said.failed !== '' ? { failed: printableLine(said.failed, 800) } : {}),
+    ended: word(json, 'ended'),
+    ...(json.by === 'timer' || json.by === 'apply' ? { by: json.by } : {}),
+    ...(typeof json.why === 'string' ? { why: printableLine(json.why, 600) } : {}),
+    ...(typeof json.failed === 'string' && json.failed !== '' ? { failed: printableLine(json.failed, 800) } : {}),
   };
 };
 
@@ -86,8 +86,8 @@ const outcomes = ['done', 'failed', 'interrupted', 'rolled back'] as const;
 const fields = (value: unknown): Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
 
-const word = (said: Readonly<Record<string, unknown>>, key: string): string => {
-  const value = said[key];
+const word = (json: Readonly<Record<string, unknown>>, key: string): string => {
+  const value = json[key];
   return typeof value === 'string' ? printableLine(value, 300) : '';
 };
 

@@ -43,15 +43,15 @@ keep() {
 rules() {
   mkdir snapshot/firewall
   command -v nft >/dev/null && nft list tables 2>/dev/null | while read -r _ family table; do
-    nft -s list table "$family" "$table" >"snapshot/firewall/nft.$family.$table" 2>"snapshot/firewall/said" || continue
+    nft -s list table "$family" "$table" >"snapshot/firewall/nft.$family.$table" 2>snapshot/firewall/output || continue
     # Tables of a firewall manager are restored by the manager. nft cannot restore rules of iptables.
     if grep -qsE 'managed by iptables|^[[:space:]]*flags .*owner|[[:space:]]xt (match|target)|# xt_' \
-      "snapshot/firewall/nft.$family.$table" "snapshot/firewall/said" || [ "$table" = firewalld ] ||
+      "snapshot/firewall/nft.$family.$table" "snapshot/firewall/output" || [ "$table" = firewalld ] ||
       [ "$table" = relais_door ] || [ "$table" = relais_rehearsal ]; then
       rm "snapshot/firewall/nft.$family.$table"
     fi
   done
-  rm -f snapshot/firewall/said
+  rm -f snapshot/firewall/output
   for tool in iptables-nft ip6tables-nft iptables-legacy ip6tables-legacy; do
     command -v "$tool-save" >/dev/null || continue
     # A query of the old backend would create its tables.

@@ -72,12 +72,12 @@ const unlessLost = (error: unknown): void => {
   if (!(error instanceof HostError)) throw error;
 };
 
-const noSnapshot = (node: string, said: string): Diagnostic =>
+const noSnapshot = (node: string, output: string): Diagnostic =>
   fault('apply/no-snapshot', {
     message: `${node} could not back up the files that this apply replaces, so nothing was changed.`,
     remedy: `Check the free disk space of /var/lib/relais on ${node}, then run the same command again.`,
     host: node,
-    ...(said === '' ? {} : { detail: said }),
+    ...(output === '' ? {} : { detail: output }),
   });
 
 interface Kept {

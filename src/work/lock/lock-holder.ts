@@ -37,10 +37,10 @@ export interface LockHolder {
 /** Returns undefined if the line is not valid. */
 export const readHolder = (line: string): LockHolder | undefined => {
   try {
-    const said = JSON.parse(line) as Partial<Record<keyof LockHolder, unknown>>;
+    const json = JSON.parse(line) as Partial<Record<keyof LockHolder, unknown>>;
     const word = (key: keyof LockHolder): string =>
-      typeof said[key] === 'string' ? printableLine(said[key], 120) : 'unknown';
-    const doing = works.find((one) => one === said.doing) ?? 'apply';
+      typeof json[key] === 'string' ? printableLine(json[key], 120) : 'unknown';
+    const doing = works.find((one) => one === json.doing) ?? 'apply';
     return { who: word('who'), from: word('from'), doing, file: word('file'), id: word('id') };
   } catch {
     return undefined;
@@ -58,9 +58,9 @@ export interface WorkUnderWay extends Pick<LockHolder, 'doing' | 'who' | 'from'>
 
 /** Checks the process too, because the lock file stays after the process has ended. */
 const body = `open my $lock, "<", $ARGV[0] or return;
-my ($head, $said) = <$lock>;
+my ($head, $json) = <$lock>;
 my ($pid, $since) = split " ", $head // "";
-print time - $since, " $said" if $pid && defined $said && kill 0, $pid;`;
+print time - $since, " $json" if $pid && defined $json && kill 0, $pid;`;
 
 /** Undefined if relais is not running on the host. */
 export const workUnderWay = defineFact<WorkUnderWay | undefined>({

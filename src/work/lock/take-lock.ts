@@ -36,12 +36,12 @@ export const takeLock = async (
 ): Promise<Lock | Diagnostic> => {
   const deadline = performance.now() + waitMs;
   const inOrder = [...hosts.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  for (let said = ''; ; ) {
+  for (let reported = ''; ; ) {
     const taken = await tryAll(inOrder, holder);
     if (!('kind' in taken)) return taken;
     if (performance.now() >= deadline || signal.aborted) return waitMs > 0 ? stillHeld(taken, waitMs) : heldBy(taken);
-    if (taken.holder?.id !== said) onWait?.(`${describe(taken)}. Waiting for it to end.`);
-    said = taken.holder?.id ?? '';
+    if (taken.holder?.id !== reported) onWait?.(`${describe(taken)}. Waiting for it to end.`);
+    reported = taken.holder?.id ?? '';
     await pause(signal);
   }
 };
@@ -170,8 +170,11 @@ const timeoutMs = 14 * 24 * 3_600_000;
  */
 const holdLock = (holder: LockHolder): Command => {
   const { doing, file, who, from, id } = holder;
-  const said = printableLine(`${doing} of ${file} by ${who} at ${from} (${id})`, 300);
-  return withTimeout(command('perl', '-e', program, lockFile, JSON.stringify(holder), historyFolder, said), timeoutMs);
+  const reported = printableLine(`${doing} of ${file} by ${who} at ${from} (${id})`, 300);
+  return withTimeout(
+    command('perl', '-e', program, lockFile, JSON.stringify(holder), historyFolder, reported),
+    timeoutMs,
+  );
 };
 
 /** Reads a host's answer that its lock is held. Never throws: an invalid line gives an unknown holder. */

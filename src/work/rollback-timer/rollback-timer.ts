@@ -58,7 +58,7 @@ interface RolledBack {
   /** Nodes that did not answer any more. */
   readonly unknown: readonly string[];
   /** Errors of nodes that could not undo everything. */
-  readonly failed: readonly { readonly node: string; readonly said: string }[];
+  readonly failed: readonly { readonly node: string; readonly output: string }[];
   /** A remaining problem that the cluster did not have before the apply, without a full stop. */
   readonly worse: string | undefined;
 }
@@ -202,7 +202,7 @@ export const openRollbackTimer = ({
       const failed = [...hosts.keys()].flatMap((node, at) => {
         const answer = answers[at];
         const isBad = answer !== undefined && !(answer instanceof HostError) && answer.exitCode !== 0;
-        return isBad ? [{ node, said: answer.stderr.trim() }] : [];
+        return isBad ? [{ node, output: answer.stderr.trim() }] : [];
       });
       const rest = reachable(hosts, lost);
       const worse =

@@ -77,7 +77,7 @@ echo "relais: undoing the apply $id: $why"
 chain="$(cat "$id/carried" 2>/dev/null) $id"
 for each in $chain; do sed "s/^/$each$tab/" "$each/snapshot/manifest"; done 2>/dev/null |
   awk -F "$tab" '!seen[$2, $5]++' >"$work/entries"
-put_back() { sh "$id/put-back" "$@" <"$work/entries" 2>"$work/said" || fail "$(tr '\n' ' ' <"$work/said")"; }
+put_back() { sh "$id/put-back" "$@" <"$work/entries" 2>"$work/output" || fail "$(tr '\n' ' ' <"$work/output")"; }
 is_active() { systemctl is-active --quiet "$1"; }
 
 # ---- 3. Stopping the cluster, if Corosync needs a restart ----
@@ -184,12 +184,12 @@ is_live() {
 }
 undo() {
   crm_diff --no-version --original "$1" --new "$work/before.xml" >"$work/undo.xml"
-  [ ! -s "$work/undo.xml" ] || timeout 60 cibadmin --patch --sync-call --xml-file "$work/undo.xml" 2>"$work/said"
+  [ ! -s "$work/undo.xml" ] || timeout 60 cibadmin --patch --sync-call --xml-file "$work/undo.xml" 2>"$work/output"
 }
 # Only where nobody has changed anything since: this replaces everything.
 replace_all() {
   sed -n '/<configuration>/,/<\/configuration>/p' "$work/before.xml" >"$work/configuration.xml"
-  timeout 60 cibadmin --replace --sync-call --scope configuration --xml-file "$work/configuration.xml" 2>"$work/said"
+  timeout 60 cibadmin --replace --sync-call --scope configuration --xml-file "$work/configuration.xml" 2>"$work/output"
 }
 undo_cib() {
   gzip -dc "$1/cib-after.xml.gz" >"$work/after.xml"
@@ -219,8 +219,8 @@ for each in $reversed; do
   [ ! -e "$each/cib-undone" ] || continue
   [ -s "$each/cib-after.xml.gz" ] && [ -s "$each/cib-before.xml.gz" ] && is_active pacemaker.service || continue
   gzip -dc "$each/cib-before.xml.gz" >"$work/before.xml"
-  : >"$work/said"
-  undo_cib "$each" || fail "the CIB could not be restored: $(tr '\n' ' ' <"$work/said")"
+  : >"$work/output"
+  undo_cib "$each" || fail "the CIB could not be restored: $(tr '\n' ' ' <"$work/output")"
   # A server of before may have been started while the one of the apply still had its port.
   # Pacemaker tries it again after a cleanup.
   timeout 70 crm_resource --wait --timeout 60 2>/dev/null
@@ -236,11 +236,11 @@ done
 restart_back() {
   turn=0
   while :; do
-    restart_servers "$meanwhile" back restart "$unit" "$ready" "$resource" '' >/dev/null 2>"$work/said"
+    restart_servers "$meanwhile" back restart "$unit" "$ready" "$resource" '' >/dev/null 2>"$work/output"
     case $? in
       0) return ;;
       3) turn=$((turn + 1)) ;;
-      *) fail "$(tail -n 1 "$work/said")"; return ;;
+      *) fail "$(tail -n 1 "$work/output")"; return ;;
     esac
     [ $turn -lt 90 ] && [ "$(attrd_updater --name "$ready" --query --all | grep -c host=)" -gt 1 ] ||
       meanwhile=interrupted

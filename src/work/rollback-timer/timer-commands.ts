@@ -73,8 +73,8 @@ else echo waiting; fi`,
   );
 
 /** Invalid text counts as `waiting`. */
-export const readTimerState = (said: string): TimerState =>
-  timerStates.find((each) => each === said.trim()) ?? 'waiting';
+export const readTimerState = (output: string): TimerState =>
+  timerStates.find((each) => each === output.trim()) ?? 'waiting';
 
 /** @param why a sentence */
 export const rollBackNow = (id: string, why: string): Command =>

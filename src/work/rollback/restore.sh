@@ -189,10 +189,10 @@ has() { printf '%s\n' "$entries" | grep -q "^[^$tab]*$tab$1$tab.*$tab$2"; }
 rereads() {
   has path "$2/" || return 0
   is_active "$3" || return 0
-  if said=$(eval "$4" 2>&1); then
+  if output=$(eval "$4" 2>&1); then
     systemctl reload "$3" || fail "$1 does not read its configuration anew"
   else
-    fail "$1 does not take its configuration: $said"
+    fail "$1 does not take its configuration: $output"
   fi
 }
 

@@ -160,12 +160,12 @@ export const askNode = async (
       const reason = host.roundTrips > tripsBefore ? 'slow' : 'no-answer';
       return { kind: 'not-reached', reason, detail: `No answer within ${waitedMs / 1000} s.` };
     }
-    const said = explain?.(error);
+    const explanation = explain?.(error);
     return {
       kind: 'not-reached',
       reason: error.reason,
       detail: visible(error.detail).slice(0, 300),
-      said,
+      explanation,
     };
   } finally {
     for (const cancel of cancels) cancel();

@@ -23,10 +23,10 @@ my $holder = holder();
 print "news\\n";
 while (1) {
   my $news = select(my $ready = $wanted, undef, undef, 1) > 0;
-  my $said = "";
-  for (grep { $news && vec($ready, fileno $_, 1) } @sources) { sysread($_, $said, 65536, length $said) or exit 1 }
+  my $output = "";
+  for (grep { $news && vec($ready, fileno $_, 1) } @sources) { sysread($_, $output, 65536, length $output) or exit 1 }
   # On a busy machine, Pacemaker prints this every 30 seconds.
-  $news = $said =~ /^(?!.*CPU load detected)./m;
+  $news = $output =~ /^(?!.*CPU load detected)./m;
   my $now = holder();
   print "news\\n" if $news || $now ne $holder;
   $holder = $now;

@@ -60,7 +60,7 @@ export type NodeAnswers =
       readonly reason: string;
       readonly detail: string;
       /** The same as a diagnostic. */
-      readonly said?: Diagnostic;
+      readonly explanation?: Diagnostic;
     };
 
 /** One node's view of the cluster, if it has one. */

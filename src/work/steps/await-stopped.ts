@@ -20,7 +20,7 @@ export const awaitStopped = async (
   const began = performance.now();
   const host = hostOf(step, context);
   const slowness = followSlowness(context.hosts.values());
-  let said = '';
+  let reported = '';
   for (;;) {
     const view = clusterView.read(await host.run(clusterView.ask, { signal: context.signal }));
     const active = (view?.resources ?? []).filter(
@@ -41,9 +41,9 @@ export const awaitStopped = async (
       return view === undefined ? notTold(step, action, after) : notStopped(step, active, `is still active ${after}`);
     }
     const now = view === undefined ? 'Pacemaker does not answer' : `still active: ${active.map(placeOf).join(', ')}`;
-    if (now !== said) {
-      said = now;
-      context.onLine(said);
+    if (now !== reported) {
+      reported = now;
+      context.onLine(reported);
     }
     await pause();
   }

@@ -54,7 +54,7 @@ ${scratchFolder('work', unsent)}
 awk -v mark="$1" -v old="$work/old.xml" -v new="$work/new.xml" \\
   '!second && $0 == mark {second = 1; next} {print > (second ? new : old)}'
 awk "$3" "$work/new.xml" >"$work/verified.xml"
-${verifyInShell} || { cat "$work/said" >&2; exit ${invalid}; }
+${verifyInShell} || { cat "$work/output" >&2; exit ${invalid}; }
 crm_diff --original "$work/old.xml" --new "$work/new.xml" > "$work/patch.xml"
 [ -s "$work/patch.xml" ] || exit 0
 keep() {

@@ -31,8 +31,8 @@ export const errorLines = async (
   const asked = [...new Map(logs.map((each) => [`${each.node} ${each.log}`, each])).values()]
     .filter(({ log }) => log.startsWith('/'))
     .map(async ({ node, log }) => {
-      const said = await lastLines(log, hosts.get(node), signal);
-      return said.length === 0 ? [] : [`${node}, ${log}:`, ...said];
+      const output = await lastLines(log, hosts.get(node), signal);
+      return output.length === 0 ? [] : [`${node}, ${log}:`, ...output];
     });
   // The web server only knows that a container gives no answer.
   const ofContainers = findings.flatMap(({ code, message, detail = '' }) =>

@@ -40,9 +40,9 @@ export const placeTree = async (
 };
 
 /** Reports files that were changed both on the node and in the admin's folder. The newer file is served. */
-const changedByOthers = (step: Step, { link, root }: TreeAction, said: string): readonly Diagnostic[] => {
+const changedByOthers = (step: Step, { link, root }: TreeAction, output: string): readonly Diagnostic[] => {
   const named = (word: string): readonly string[] =>
-    [...said.matchAll(new RegExp(`^${word} (.+)$`, 'gm'))].map(([, path = '']) => path);
+    [...output.matchAll(new RegExp(`^${word} (.+)$`, 'gm'))].map(([, path = '']) => path);
   const [stay, kept] = [named('stays'), named('kept')];
   const about = { host: step.node, place: step.origin };
   const live = link.replace(/current$/, 'live');

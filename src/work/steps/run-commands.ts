@@ -8,14 +8,14 @@ import type { RunAction, Step } from '../../plan/step.ts';
 import { hostOf, refusedBeforehand, type StepContext, stepFailed } from './step-context.ts';
 
 export const remedyFor = (step: Step, { exitCode, stdout, stderr }: CommandResult): string => {
-  const said = `${stdout}\n${stderr}`;
+  const output = `${stdout}\n${stderr}`;
   if (step.wave === 'packages' && exitCode === 124) {
     return `The installation is slow, and continues on ${step.node}. Run relais apply again: it waits for the end. To watch it there: tail -f ${installLog}`;
   }
-  if (/Could not get lock|lock-frontend/i.test(said)) {
+  if (/Could not get lock|lock-frontend/i.test(output)) {
     return 'Another program is installing packages there (see its name above). Wait until it has finished, then run relais apply again.';
   }
-  if (/dpkg --configure -a/.test(said)) {
+  if (/dpkg --configure -a/.test(output)) {
     return `Run "dpkg --configure -a" on ${step.node}, then relais apply again.`;
   }
   if (step.wave === 'packages') {

@@ -44,11 +44,11 @@ const pauseMs = 200;
 const pause = (lookMs: number): Promise<void> =>
   new Promise((resolve) => setTimeout(resolve, Math.max(pauseMs, lookMs)));
 
-/** @param said why the apply waits no longer, without a colon; '' if the finding explains it */
-const unsettled = (step: Step, said: string, open: readonly Diagnostic[], first: Diagnostic): Diagnostic => {
+/** @param output why the apply waits no longer, without a colon; '' if the finding explains it */
+const unsettled = (step: Step, output: string, open: readonly Diagnostic[], first: Diagnostic): Diagnostic => {
   const place = first.place ?? step.origin;
   return fault(notSettled, {
-    message: said === '' ? first.message : `${said}: ${first.message}`,
+    message: output === '' ? first.message : `${output}: ${first.message}`,
     remedy: first.remedy,
     host: first.host,
     place,
@@ -103,7 +103,7 @@ export const settle = async (
   const absent = new Set(asked.filter((name) => !context.hosts.has(name)));
   const readSlowness = followSlowness(context.hosts.values());
   let before: Before = firstLook;
-  let said = '';
+  let output = '';
   let lookMs = firstLookMs;
   let hasForgotten = false;
   for (;;) {
@@ -134,9 +134,9 @@ export const settle = async (
       return await withCause(unsettled(step, why, open, about), about, look.status, context);
     }
     before = verdict.before;
-    if (verdict.message !== said) {
-      said = verdict.message;
-      context.onLine(`not yet: ${said}`);
+    if (verdict.message !== output) {
+      output = verdict.message;
+      context.onLine(`not yet: ${output}`);
       for (const line of await errorLines(look.status, context)) context.onLine(line);
     }
     const tookMs = performance.now() - lookedAt;
@@ -214,11 +214,11 @@ const withLastWords = async (
     const failed = failures.find(({ resource }) => resource === serverId(server));
     const there = context.hosts.get(failed?.node ?? '');
     if (there === undefined) continue;
-    const said = (await there.run(script(lastWords, server.unit), { signal: context.signal })).stdout.trimEnd();
-    if (said !== '')
+    const output = (await there.run(script(lastWords, server.unit), { signal: context.signal })).stdout.trimEnd();
+    if (output !== '')
       return {
         ...diagnostic,
-        detail: `${diagnostic.detail ?? ''}\n${there.name}, journalctl -u ${server.unit}:\n${said}`.trim(),
+        detail: `${diagnostic.detail ?? ''}\n${there.name}, journalctl -u ${server.unit}:\n${output}`.trim(),
       };
   }
   return diagnostic;

@@ -36,20 +36,21 @@ const refusedRemedy = ({ id }: Step, { stdout, stderr }: CommandResult, config: 
 };
 
 const about = (step: Step, { stdout, stderr }: CommandResult): Pick<Diagnostic, 'host' | 'place' | 'detail'> => {
-  const said = lastLines(`${stdout}\n${stderr}`.trim(), 12);
+  const output = lastLines(`${stdout}\n${stderr}`.trim(), 12);
   return {
     host: step.node,
-    place: placeInSource(said, step.sources) ?? step.origin,
-    ...(said === '' ? {} : { detail: said }),
+    place: placeInSource(output, step.sources) ?? step.origin,
+    ...(output === '' ? {} : { detail: output }),
   };
 };
 
 /** Finds `on line 3 of FILE`, `in FILE:3` or `[FILE:3]` in a server's error. */
-const placeInSource = (said: string, sources: Step['sources'] = {}): Place | undefined => {
+const placeInSource = (output: string, sources: Step['sources'] = {}): Place | undefined => {
   for (const [path, file] of Object.entries(sources)) {
-    const at = said.indexOf(path);
+    const at = output.indexOf(path);
     if (at < 0) continue;
-    const line = /on line (\d+) of $/.exec(said.slice(0, at))?.[1] ?? /^:(\d+)/.exec(said.slice(at + path.length))?.[1];
+    const line =
+      /on line (\d+) of $/.exec(output.slice(0, at))?.[1] ?? /^:(\d+)/.exec(output.slice(at + path.length))?.[1];
     return { file, line: Number(line ?? 1), column: 1 };
   }
   return undefined;

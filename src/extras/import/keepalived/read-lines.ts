@@ -198,12 +198,12 @@ const substitute = (text: string, parameters: ReadonlyMap<string, string>): stri
 };
 
 const unknownParameters = (reading: Reading): Diagnostic[] => {
-  const said = new Set<string>();
+  const reported = new Set<string>();
   return reading.lines.flatMap((line) => {
     const found = /\$\{([A-Za-z_][^{}]*)\}/.exec(line.text);
     const name = found?.[1] ?? '';
-    if (found === null || said.has(name)) return [];
-    said.add(name);
+    if (found === null || reported.has(name)) return [];
+    reported.add(name);
     return [
       note('keepalived/unknown-parameter', {
         message: `The parameter \${${name}} is not defined in the text, so it was not replaced.`,

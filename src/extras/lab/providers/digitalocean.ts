@@ -115,8 +115,8 @@ const reservedIps = ({ addresses }: Project): readonly MovingAddress[] =>
 /** Returns undefined for anything but a JSON object. */
 const readBody = ({ body }: ApiRequest): Readonly<Record<string, unknown>> | undefined => {
   try {
-    const said: unknown = JSON.parse(body);
-    return typeof said === 'object' && said !== null ? { ...said } : undefined;
+    const json: unknown = JSON.parse(body);
+    return typeof json === 'object' && json !== null ? { ...json } : undefined;
   } catch {
     return undefined;
   }

@@ -202,10 +202,10 @@ const changePower = (
   );
 
 /** Reads a JSON object. @returns the error, if it is not one */
-const readBody = ({ body }: ApiRequest): { readonly said: Readonly<Record<string, unknown>> } | Answer => {
+const readBody = ({ body }: ApiRequest): { readonly json: Readonly<Record<string, unknown>> } | Answer => {
   try {
-    const said: unknown = JSON.parse(body);
-    if (typeof said === 'object' && said !== null && !Array.isArray(said)) return { said: { ...said } };
+    const json: unknown = JSON.parse(body);
+    if (typeof json === 'object' && json !== null && !Array.isArray(json)) return { json: { ...json } };
   } catch {
     // Reported below, like every body that is not an object.
   }
@@ -214,8 +214,8 @@ const readBody = ({ body }: ApiRequest): { readonly said: Readonly<Record<string
 
 const assign = (one: MovingAddress, request: ApiRequest, project: Project): Answer => {
   const read = readBody(request);
-  if (!('said' in read)) return read;
-  const wanted = read.said.server;
+  if (!('json' in read)) return read;
+  const wanted = read.json.server;
   if (!Number.isInteger(wanted)) return invalid('server', 'must be an integer');
   const server = project.servers.find(({ id }) => id === wanted);
   if (server === undefined) return notFound(`server with ID '${String(wanted)}'`);
@@ -234,8 +234,8 @@ const assign = (one: MovingAddress, request: ApiRequest, project: Project): Answ
 /** Replaces the server's list, as published. An address of another server is not available. */
 const changeAliasIps = (server: RentedServer, request: ApiRequest, project: Project): Answer => {
   const read = readBody(request);
-  if (!('said' in read)) return read;
-  const { network, alias_ips: wanted } = read.said;
+  if (!('json' in read)) return read;
+  const { network, alias_ips: wanted } = read.json;
   if (network !== networkIdOf(server) || server.network !== 'private')
     return invalid('network', 'server is not attached to it');
   if (!Array.isArray(wanted) || !wanted.every((ip) => typeof ip === 'string' && parseIp(ip) !== undefined)) {

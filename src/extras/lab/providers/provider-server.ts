@@ -54,10 +54,10 @@ const answerOne = async (
   const body = Buffer.concat(parts).toString();
   if (mode === 'slow') await pass(slowAnswerMs / speed);
   const answer = await provider.answer({ method, path, query, authorization: headers.authorization, body }, mode);
-  const said = method === 'GET' ? '' : ` ${body}`;
+  const sent = method === 'GET' ? '' : ` ${body}`;
   // The connection stays open: a provider that is down gives no answer.
-  if (answer === undefined) return note(`${method} ${path}${said}: no answer`);
-  note(`${method} ${url.slice(pathOf(provider.api).length)}${said}: ${answer.status}`);
+  if (answer === undefined) return note(`${method} ${path}${sent}: no answer`);
+  note(`${method} ${url.slice(pathOf(provider.api).length)}${sent}: ${answer.status}`);
   const text = answer.body === undefined ? '' : JSON.stringify(answer.body);
   outgoing.writeHead(answer.status, { 'content-type': 'application/json', ...answer.headers }).end(text);
 };

@@ -42,8 +42,8 @@ const describe = (draft: Draft, prefix: string, flat: Flat): void => {
   const hasAgent = (draft.name === 'primitive' || draft.name === 'template') && agent.length > 0;
   if (hasAgent) flat.set(`${prefix}agent`, agent.join(':'));
   for (const [name, value] of attributes) {
-    const isSaidAlready = hasAgent && AGENT.includes(name);
-    if (!isSaidAlready && DEFAULTS[`${draft.name} ${name}`] !== value) flat.set(prefix + name, value);
+    const isGivenAlready = hasAgent && AGENT.includes(name);
+    if (!isGivenAlready && DEFAULTS[`${draft.name} ${name}`] !== value) flat.set(prefix + name, value);
   }
   const children = draft.slots.flat();
   tellReferences(children, prefix, flat);

@@ -71,10 +71,10 @@ export interface SchemaComplaint {
  */
 export const complaintsAbout = (
   { element, section }: CibPart,
-  said: readonly SchemaComplaint[],
+  all: readonly SchemaComplaint[],
 ): readonly SchemaComplaint[] => {
   const around = new RegExp(`\\b[Ee]lement (?:configuration|${section})\\b`);
-  const own = said.filter(({ message }) => !around.test(message));
+  const own = all.filter(({ message }) => !around.test(message));
   const first = own.find((each) => each.line > 0);
   if (first !== undefined) return own.filter((each) => each.line === first.line);
   const id = attributeOf(element, 'id');

@@ -124,12 +124,12 @@ const INSTANCES = {
 } as const;
 
 const instance = (constraint: Colocation | Order): Complaint | undefined => {
-  const said = Object.entries(INSTANCES).flatMap(([field, name]) => (field in constraint ? [name] : []));
-  return said.length === 0
+  const given = Object.entries(INSTANCES).flatMap(([field, name]) => (field in constraint ? [name] : []));
+  return given.length === 0
     ? undefined
     : {
         severity: 'warning',
-        message: `The constraint ${constraint.id ?? ''} has ${said.join(' and ')}, which Pacemaker 3.0 does not support. The constraint applies to all instances.`,
+        message: `The constraint ${constraint.id ?? ''} has ${given.join(' and ')}, which Pacemaker 3.0 does not support. The constraint applies to all instances.`,
         remedy: 'Remove it.',
       };
 };

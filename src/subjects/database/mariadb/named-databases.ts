@@ -44,10 +44,10 @@ export const namedDatabases = (
 const program = `try() { setpriv --reuid=mysql --regid=mysql --clear-groups mariadb --no-defaults --user=mysql -e "$1" || mariadb --no-defaults -e "$1"; }
 sql() {
   for _ in $(seq 30); do
-    said=$(try "$1" 2>&1) && return
-    case $said in *'ERROR 1047 '* | *'ERROR 1205 '* | *'ERROR 1213 '*) sleep 1 ;; *) break ;; esac
+    output=$(try "$1" 2>&1) && return
+    case $output in *'ERROR 1047 '* | *'ERROR 1205 '* | *'ERROR 1213 '*) sleep 1 ;; *) break ;; esac
   done
-  echo "$said" >&2
+  echo "$output" >&2
   return 1
 }
 unit=$1; shift

@@ -3,9 +3,9 @@ import { type Diagnostic, fault, type Place } from '../../../diagnostic/diagnost
 import { visible } from '../../../diagnostic/text-width.ts';
 
 export const unsafeQuery = `SELECT coalesce('user ' || rolname, 'database ' || datname, 'all sessions')
-FROM (SELECT setrole, setdatabase, unnest(setconfig) AS said FROM pg_db_role_setting) AS own
+FROM (SELECT setrole, setdatabase, unnest(setconfig) AS setting FROM pg_db_role_setting) AS own
 LEFT JOIN pg_roles ON pg_roles.oid = setrole LEFT JOIN pg_database ON pg_database.oid = setdatabase
-WHERE said ~* '^synchronous_commit=(off|local|false|no|0)$'
+WHERE setting ~* '^synchronous_commit=(off|local|false|no|0)$'
 UNION SELECT 'all sessions' FROM pg_settings WHERE name = 'synchronous_commit' AND reset_val IN ('off', 'local');`;
 
 export const judgeUnsafe = (found: readonly string[], node: string, place: Place): readonly Diagnostic[] =>

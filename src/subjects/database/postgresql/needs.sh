@@ -23,11 +23,11 @@ in_all="SELECT 'locale ' || datcollate FROM pg_database UNION SELECT 'locale ' |
 in_each="SELECT 'locale ' || collcollate FROM pg_collation
     WHERE collprovider = 'c' AND oid IN (SELECT attcollation FROM pg_attribute WHERE attrelid >= 16384)
   UNION SELECT 'library ' || probin FROM pg_proc WHERE probin IS NOT NULL AND oid >= 16384
-  UNION SELECT 'dictionary ' || said[2] ||
-    CASE said[1] WHEN 'dictfile' THEN CASE tmplname WHEN 'thesaurus' THEN '.ths' ELSE '.dict' END
+  UNION SELECT 'dictionary ' || found[2] ||
+    CASE found[1] WHEN 'dictfile' THEN CASE tmplname WHEN 'thesaurus' THEN '.ths' ELSE '.dict' END
       WHEN 'afffile' THEN '.affix' WHEN 'stopwords' THEN '.stop' WHEN 'synonyms' THEN '.syn' ELSE '.rules' END
     FROM pg_ts_dict JOIN pg_ts_template ON pg_ts_template.oid = dicttemplate,
-      regexp_matches(dictinitoption, '(dictfile|afffile|stopwords|synonyms|rules) *= *''([^'']+)''', 'gi') AS said
+      regexp_matches(dictinitoption, '(dictfile|afffile|stopwords|synonyms|rules) *= *''([^'']+)''', 'gi') AS found
     WHERE pg_ts_dict.oid >= 16384
   UNION SELECT format('unlogged %I %I.%I', current_database(), nspname, relname)
     FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace

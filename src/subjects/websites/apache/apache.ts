@@ -191,7 +191,7 @@ const readFault = (words: string): ConfigurationFault => {
     .map((line) => line.trim())
     .filter((line) => line !== '' && !/^(AH00558|Action '|The Apache error log|Syntax OK)/.test(line));
   const place = lines.map((line) => /on line (?<line>\d+) of (?<file>\/[^:]+):?$/.exec(line)?.groups).find(Boolean);
-  const said = visible(
+  const output = visible(
     lines
       .filter((line) => !/on line \d+ of \/[^:]+:?$/.test(line))
       .join(' ')
@@ -200,7 +200,7 @@ const readFault = (words: string): ConfigurationFault => {
       .slice(0, 300),
   );
   return {
-    said: said === '' ? 'it does not say why' : said,
+    output: output === '' ? 'it does not say why' : output,
     at: place?.file === undefined ? undefined : { file: visible(place.file), line: Number(place.line) },
   };
 };

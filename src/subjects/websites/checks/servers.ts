@@ -173,10 +173,10 @@ export const plannedConfigurations: Check = {
     const refusals = await Promise.all(
       configuredKinds.flatMap((kind) => nodes.map((checked) => askServer(kind, checked, { config, desired, options }))),
     );
-    const bySaid = Map.groupBy(refusals.flat(), ({ kind, fault: { said, at } }) =>
-      JSON.stringify([kind.name, said, at]),
+    const byOutput = Map.groupBy(refusals.flat(), ({ kind, fault: { output, at } }) =>
+      JSON.stringify([kind.name, output, at]),
     );
-    return [...bySaid.values()].flatMap((same) => refusedConfiguration(same, config));
+    return [...byOutput.values()].flatMap((same) => refusedConfiguration(same, config));
   },
 };
 
@@ -205,18 +205,18 @@ const askServer = async (
   if (!(await hasPackages(checked, [...kind.packages, ...ofFile], options))) return [];
   const { exitCode, stdout, stderr } = await host.run(testAsPlanned(kind, elements), options);
   if (exitCode === 0) return [];
-  const said = kind.configuration.readFault(`${stdout}\n${stderr}`);
-  const source = sourcesOf(elements)[said.at?.file ?? ''];
-  const place = source === undefined ? lineNaming(said, elements) : { source, line: said.at?.line };
-  return [{ kind, node: node.name, fault: said, ...place }];
+  const output = kind.configuration.readFault(`${stdout}\n${stderr}`);
+  const source = sourcesOf(elements)[output.at?.file ?? ''];
+  const place = source === undefined ? lineNaming(output, elements) : { source, line: output.at?.line };
+  return [{ kind, node: node.name, fault: output, ...place }];
 };
 
 /** Finds the line for faults in which the server names only a file or a variable. */
 const lineNaming = (
-  { said, at }: ConfigurationFault,
+  { output, at }: ConfigurationFault,
   elements: readonly Element[],
 ): Pick<Refusal, 'source' | 'line'> => {
-  const [, named = ''] = /["'](\/[^"']+|\w+)["']/.exec(said) ?? [];
+  const [, named = ''] = /["'](\/[^"']+|\w+)["']/.exec(output) ?? [];
   if (at !== undefined || named === '') return {};
   for (const element of elements) {
     if (element.kind !== 'file' || element.source === undefined) continue;
@@ -231,12 +231,12 @@ const lineNaming = (
 const refusedConfiguration = (same: readonly Refusal[], config: ClusterConfig): readonly Diagnostic[] => {
   const [first] = same;
   if (first === undefined) return [];
-  const { kind, node, fault: said, source, line } = first;
+  const { kind, node, fault: output, source, line } = first;
   const nodes = same.map((each) => each.node).join(' and ');
   return [
     fault('check/configuration-refused', {
-      message: `${kind.title} on ${nodes} rejects ${source === undefined ? 'the configuration for this file' : 'this line'}: ${describeConfigurationFault(source === undefined ? said : { said: said.said })}.`,
-      remedy: remedyForRefusal(said, kind, config),
+      message: `${kind.title} on ${nodes} rejects ${source === undefined ? 'the configuration for this file' : 'this line'}: ${describeConfigurationFault(source === undefined ? output : { output: output.output })}.`,
+      remedy: remedyForRefusal(output, kind, config),
       host: node,
       place:
         source === undefined

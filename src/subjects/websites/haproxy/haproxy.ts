@@ -54,9 +54,9 @@ const elements = ({ server, node, content }: ElementContext): readonly Element[]
 const readFault = (words: string): ConfigurationFault => {
   const line = words.split('\n').find((each) => each.includes('[ALERT]')) ?? '';
   const place = /\[(?<file>\/[^:\]]+):(?<line>\d+)\]/.exec(line)?.groups;
-  const said = line.replace(/^.*?\] : /, '').replace(/^.*?: config : /, '');
+  const output = line.replace(/^.*?\] : /, '').replace(/^.*?: config : /, '');
   return {
-    said: said === '' ? 'it does not say why' : visible(said.slice(0, 300)),
+    output: output === '' ? 'it does not say why' : visible(output.slice(0, 300)),
     at: place?.file === undefined ? undefined : { file: visible(place.file), line: Number(place.line) },
   };
 };

@@ -162,12 +162,12 @@ ${nginxBehindLocation(headerFile)}
 const readFault = (words: string): ConfigurationFault => {
   const line = words.split('\n').find((each) => /\[emerg\]|\[crit\]/.test(each)) ?? words.split('\n')[0] ?? '';
   const place = / in (?<file>\/[^:]+):(?<line>\d+)$/.exec(line.trim())?.groups;
-  const said = line
+  const output = line
     .trim()
     .replace(/^.*?\[(emerg|crit)\]\s*(\d+#\d+:\s*)?/, '')
     .replace(/ in \/[^:]+:\d+$/, '');
   return {
-    said: said === '' ? 'it does not say why' : visible(said.slice(0, 300)),
+    output: output === '' ? 'it does not say why' : visible(output.slice(0, 300)),
     at: place?.file === undefined ? undefined : { file: visible(place.file), line: Number(place.line) },
   };
 };

@@ -24,8 +24,8 @@ export const fullDisks: Find = ({ config, answers }) =>
       const about = { host: name, place };
       const [problem] = room === undefined ? [] : [...judgeSpace(room, name), ...judgeInodes(room, name)];
       if (problem === undefined) return [];
-      const { code, severity, ...said } = problem;
-      return [(severity === 'red' ? fault : warning)(code, { ...about, ...said })];
+      const { code, severity, ...wording } = problem;
+      return [(severity === 'red' ? fault : warning)(code, { ...about, ...wording })];
     });
   });
 

@@ -31,8 +31,8 @@ export const noCluster: Find = ({ config, answers }, { viewOf, nodes, services }
   if (reached.length === 0) {
     const reasons = config.nodes.flatMap(({ name, place }) => {
       const answer = answers.get(name);
-      if (answer?.kind !== 'not-reached' || answer.said === undefined) return [];
-      return [fault('status/not-reached', { ...answer.said, place, host: name })];
+      if (answer?.kind !== 'not-reached' || answer.explanation === undefined) return [];
+      return [fault('status/not-reached', { ...answer.explanation, place, host: name })];
     });
     return [
       fault('status/no-node-reached', {

@@ -25,8 +25,8 @@ export const unreachedNodes: Find = ({ config, answers }, { nodes, viewOf }) =>
     return [
       warning('status/not-reached', {
         ...about,
-        message: answer.said?.message ?? `${name} (${address}) could not be reached: ${answer.reason}.`,
-        remedy: answer.said?.remedy ?? 'To see the problem with ssh: `relais check`.',
+        message: answer.explanation?.message ?? `${name} (${address}) could not be reached: ${answer.reason}.`,
+        remedy: answer.explanation?.remedy ?? 'To see the problem with ssh: `relais check`.',
         detail: answer.detail,
       }),
     ];
@@ -74,16 +74,16 @@ export const unavailableNodes: Find = ({ config, answers }, { nodes, viewOf, wor
     const pendingStandby = isPending(answer.pendingStandbys, node.name);
     const own = config.nodes.find(({ name }) => name === node.name);
     const mend = from && own && node.linksDown.length > 0 ? mendLinks(from, own, { answers }) : undefined;
-    const said =
+    const explanation =
       pendingStandby === undefined
         ? describe(node, mend, config.file)
         : describePendingNode(node, pendingStandby.since, mend, config.file);
-    if (said === undefined) return [];
-    const remedy = waitFor(workUnderWay) ?? said.remedy;
+    if (explanation === undefined) return [];
+    const remedy = waitFor(workUnderWay) ?? explanation.remedy;
     const place = own?.place;
     const code =
       pendingStandby === undefined ? (codes[node.state] ?? 'status/node-unknown') : 'status/node-missed-apply';
-    return [warning(code, { place, host: node.name, ...said, remedy })];
+    return [warning(code, { place, host: node.name, ...explanation, remedy })];
   });
 };
 
@@ -139,11 +139,11 @@ const describePendingNode = (node: NodeStatus, since: Since | undefined, mend: s
           'Start it, then: relais apply. If it will never come back, remove it from the file, then: relais apply.',
       };
     default: {
-      const said = describe(node, mend, file);
+      const explanation = describe(node, mend, file);
       return (
-        said && {
-          message: `${said.message} ${missed}. It serves nothing until it is updated.`,
-          remedy: `${said.remedy} Then: relais apply.`,
+        explanation && {
+          message: `${explanation.message} ${missed}. It serves nothing until it is updated.`,
+          remedy: `${explanation.remedy} Then: relais apply.`,
         }
       );
     }

@@ -31,8 +31,8 @@ print "$_\\n" for @ids;
 for my $about (reverse sort glob "$history/*/about.json") {
   open my $text, "<", $about or next;
   local $/;
-  my $said = <$text>;
-  if ($said =~ /"missing":\\["/) { print $said; last }
+  my $output = <$text>;
+  if ($output =~ /"missing":\\["/) { print $output; last }
 }`;
 
 export const pendingStandbys = defineFact<PendingStandbys>({

@@ -35,7 +35,7 @@ import type { AttributeList, AttributeListName, Pair, Word } from '../syntax/wor
 import { plainId } from '../to-cib/build.ts';
 import { agentFields } from '../to-cib/primitives.ts';
 import { tellSet } from './rules.ts';
-import { fieldsInOrder, inSourceOrder, isSaid, type Telling } from './telling.ts';
+import { fieldsInOrder, inSourceOrder, isGiven, type Telling } from './telling.ts';
 
 interface Sets {
   readonly instanceAttributes?: readonly AttributeSet[];
@@ -101,7 +101,7 @@ const tellOperations = (telling: Telling, operations: CibOperations, owner: stri
 });
 
 const tellOp = (telling: Telling, op: Operation, owner: string): Op => {
-  const isNamed = isSaid(telling, op.id, plainId(`${owner}-${op.name ?? ''}-${op.interval ?? ''}`));
+  const isNamed = isGiven(telling, op.id, plainId(`${owner}-${op.name ?? ''}-${op.interval ?? ''}`));
   return {
     kind: 'op',
     name: { text: op.name ?? '' },

@@ -17,7 +17,7 @@ import type {
   Rule,
 } from '../syntax/words.ts';
 import { plainId, suffixOf } from '../to-cib/build.ts';
-import { fieldsInOrder, isSaid, type Telling } from './telling.ts';
+import { fieldsInOrder, isGiven, type Telling } from './telling.ts';
 
 /** Leaves out parts that the language does not have. The comparison in compare.ts finds them. */
 export const tellRule = (telling: Telling, rule: CibRule, owner: string): Rule => {
@@ -27,7 +27,7 @@ export const tellRule = (telling: Telling, rule: CibRule, owner: string): Rule =
   const score = rule.scoreAttribute ?? (rule.score === 'INFINITY' ? undefined : tellScore(rule.score));
   return {
     kind: 'rule',
-    ...(isSaid(telling, rule.id, plainId(`${owner}-rule`)) ? { id: { text: rule.id } } : {}),
+    ...(isGiven(telling, rule.id, plainId(`${owner}-rule`)) ? { id: { text: rule.id } } : {}),
     ...role,
     ...(score === undefined ? {} : { score: { text: score } }),
     operator: rule.booleanOp === 'or' && rule.conditions.length > 1 ? 'or' : 'and',
@@ -94,7 +94,7 @@ export const tellSet = (telling: Telling, set: AttributeSet, name: AttributeList
   return {
     kind: 'attributes',
     name,
-    ...(isSaid(telling, set.id, plainId(`${owner}-${suffixOf[name].suffix}`)) ? { id: { text: set.id } } : {}),
+    ...(isGiven(telling, set.id, plainId(`${owner}-${suffixOf[name].suffix}`)) ? { id: { text: set.id } } : {}),
     ...(set.score === undefined ? {} : { score: { text: set.score } }),
     rules: set.rules.map((rule) => tellRule(telling, rule, id)),
     pairs: set.pairs.map((pair) => tellPair(telling, pair, id)),
@@ -106,7 +106,7 @@ export const tellPair = (telling: Telling, pair: NvPair, owner: string): Pair =>
   const name = pair.name === undefined ? {} : { name: pair.name };
   if (pair.idRef !== undefined) return { kind: 'pair', idRef: pair.idRef, ...name };
   const value = pair.value === undefined ? {} : { value: pair.value };
-  const isNamed = isSaid(telling, pair.id, plainId(`${owner}-${pair.name ?? ''}`)) && canBeNamed(pair);
+  const isNamed = isGiven(telling, pair.id, plainId(`${owner}-${pair.name ?? ''}`)) && canBeNamed(pair);
   return { kind: 'pair', ...(isNamed && pair.id !== undefined ? { id: pair.id } : {}), ...name, ...value };
 };
 

@@ -12,7 +12,7 @@ export interface Telling {
 }
 
 /** Tells whether an id must be written. `made` is its default. */
-export const isSaid = (telling: Telling, id: string | undefined, made: string): id is string =>
+export const isGiven = (telling: Telling, id: string | undefined, made: string): id is string =>
   id !== undefined && (telling.referred.has(id) || (telling.purpose === 'keep' && id !== made));
 
 /** Fields with another name than their attribute. */

@@ -182,19 +182,19 @@ export const skipped = (words: readonly Word[], isSystem: 'system' | 'shell'): D
   if (first === undefined) return undefined;
   const text = shown(shortened(words));
   const word = first.text.toLowerCase();
-  const said = { place: first.place };
+  const about = { place: first.place };
   if (isSystem === 'shell' && changing.includes(word)) {
     return warning('crmsh/not-run', {
       message: `${text} changes other definitions. It is ignored.`,
       remedy: 'Make the change directly in the text.',
-      ...said,
+      ...about,
     });
   }
   if (isSystem === 'system' || harmless.includes(word) || programs.includes(word)) {
     return note('crmsh/left-aside', {
       message: `${text} defines nothing. It is ignored.`,
       remedy: 'Nothing to do.',
-      ...said,
+      ...about,
     });
   }
   return undefined;

@@ -68,7 +68,7 @@ export const judgeExistingData = (
   serving: ReadonlySet<string> = new Set(),
 ): readonly Diagnostic[] => {
   const unknown = [...seen].flatMap(([host, data]) => judgeAnswer(host, data, place));
-  // Whose data are kept, nobody knows before each node has said what it has.
+  // Whose data are kept, nobody knows before each node has reported what it has.
   if (unknown.length > 0) return unknown;
   const isSetUp = [...seen.values()].some(({ isOurs, group }) => isOurs && group !== undefined);
   return [
