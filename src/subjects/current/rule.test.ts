@@ -114,11 +114,21 @@ describe.skipIf(!hasPython)('the record of current nodes', () => {
     ['a snapshot waits', 'an arbiter', { 'snapshot b': 'a', 'off a, off b, revert b, on b': 'refused', 'on a': 'b' }],
     ['nothing needs the arbiter alone', 'an arbiter', { 'arbiter off': 'a', 'off a': 'refused', 'on a': 'a' }],
     ['a node does not go on unrecorded', 'an arbiter', { 'etcd off': 'a', 'off b': 'refused', 'etcd on': 'a' }],
+    [
+      'nor before the other one has caught up',
+      'an arbiter',
+      { 'arbiter off, copies hang, off b': 'refused', 'on b': 'refused', 'copies work': 'a' },
+    ],
     ['an empty record makes nobody current', 'an arbiter', { 'off b': 'a', 'off a, arbiter new, on b': 'refused' }],
     ['a new arbiter learns the record', 'an arbiter', { 'arbiter new': 'a', wait: 'a', 'off a, off b, on b': 'b' }],
     ['a survivor needs no record', 'ssh: none', { 'off a': 'b', 'off b, on b': 'b' }],
     ['a node that boots alone waits', 'ssh: none', { 'off a, off b, on b': 'refused', 'recover b': 'b' }],
     ['a majority knows', 'three nodes', { 'off c': 'a', 'off a, off b, on b, on c': 'b' }],
+    [
+      'a node that missed data while it waited for its comparison goes on waiting',
+      'three nodes',
+      { 'off c': 'a', 'copies hang, off b': 'refused', 'on b': 'a', 'off a': 'refused', 'on c': 'refused' },
+    ],
   ])('%s, with %s', async (_, kind, steps) => {
     expect(await play(kind, Object.keys(steps))).toEqual(Object.values(steps));
   });

@@ -1,6 +1,7 @@
 """Decides whether this node may serve, and keeps the record of the current nodes. See docs/decisions/arbiter.md.
 
-- A node with a service address and with quorum takes the nodes out of the record that are no members, or lag.
+- A node with a service address and with quorum takes the nodes out of the record that are no members, lag, or
+  miss new data while they refuse visitors.
 - A node in the record adds those that have caught up.
 - A node that has booted, or has been without quorum, refuses visitors until it knows that it is in the record.
 """
@@ -197,7 +198,9 @@ class Keeper:
 
     def judge_alone(self, sight: Sight, stored: Stored | None) -> Why:
         """A node that is absent, but still in the record, would serve its old data after its return."""
-        is_open = sight.has_quorum and self.needs_arbiter() and not self.others_in_record() <= sight.members
+        # Without the arbiter, one that has booted is not back before it has caught up.
+        waiting = {name for name, peer in sight.peers.items() if peer.why == "boot" and stored is None}
+        is_open = sight.has_quorum and self.needs_arbiter() and not self.others_in_record() <= sight.members - waiting
         is_open &= stored is None or sight.has_address
         return "unrecorded" if self.lasts("unrecorded", sight, holds=is_open) >= UNRECORDED_S else ""
 
@@ -222,6 +225,9 @@ class Keeper:
             current = frozenset([self.name])
         if sight.has_address:
             current = (current & sight.members) - sight.lagging
+            if sight.has_new_data:
+                # One that still waits after its boot would trust its disk as soon as this node is gone.
+                current -= {name for name, peer in sight.peers.items() if peer.why}
         current |= {name for name, peer in sight.peers.items() if peer.is_caught_up}
         if record.number == 0 or current != record.current or (stored is not None and not self.is_valid(stored)):
             self.write(sight, stored, current)
