@@ -12,14 +12,14 @@ from relais.offsite.chain import send_base, send_log
 from relais.offsite.disk import read_record
 from relais.offsite.engine import Engine
 from relais.offsite.engines import ENGINES
-from relais.offsite.files import send_files
+from relais.offsite.files import list_sent, send_files
 from relais.offsite.formats import About, Snapshot
 from relais.offsite.programs import FAILURES, Refused, pipe
 from relais.offsite.recovery import end_second_server, open_stored, recover, second_server
 from relais.offsite.restic import restic_words
-from relais.offsite.snapshots import first_usable, list_snapshots, newest_first, sent_files
+from relais.offsite.snapshots import IDLE_S, first_usable, list_snapshots, newest_first, sent_files
 from relais.offsite.state import HOME, SETTINGS, alone, is_apply_running, note
-from relais.offsite.times import time_text
+from relais.offsite.times import has_passed, time_text
 from relais.offsite.turns import era_by_hand
 
 
@@ -90,6 +90,10 @@ def verify_database(engine: Engine) -> Compared:
 
 def verify_files() -> int:
     """Returns their number. restic compares each piece with its digest. No room is needed for the folders."""
+    # A restore passes over what a waiting node sends. The first files of the other one may still be on their way.
+    began = time.monotonic()
+    while era_by_hand("all") == 0 and not list_sent() and not has_passed(IDLE_S, began):
+        time.sleep(2)
     send_files(era_by_hand("all"))
     old = f"{HOME}/tested"
     passed: list[Passed] = []
