@@ -27,9 +27,14 @@ const programTexts = {
       if (!source.includes('programText(')) return undefined;
       const parts = source.split(/\bprogramText\(import\.meta\.url, '(\.\/[^']+)'\)/);
       const contents = await Promise.all(
-        parts.map(async (part, at) =>
-          at % 2 === 0 ? part : JSON.stringify(await readFile(path.resolve(path.dirname(file), part), 'utf8')),
-        ),
+        parts.map(async (part, at) => {
+          if (at % 2 === 0) return part;
+          const text = JSON.stringify(await readFile(path.resolve(path.dirname(file), part), 'utf8'));
+          return part.endsWith('.sh') ? `_withRunPaths(${text})` : text;
+        }),
+      );
+      contents.push(
+        `\nimport { withRunPaths as _withRunPaths } from ${JSON.stringify(`${root}/src/command/run-paths.ts`)};`,
       );
       if (contents.some((part, at) => at % 2 === 0 && part.includes('programText(')))
         throw new Error(`${file} calls programText with other arguments than (import.meta.url, './name').`);

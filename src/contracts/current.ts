@@ -29,7 +29,7 @@ export const recordJsonSchema = z.object({
   isStored: z.boolean(),
 });
 
-/** /run/relais-current/state */
+/** The file `state` in runPaths.current. */
 export const stateSchema = z.object({
   record: recordJsonSchema,
   /** Why the arbiter did not answer, or ''. */

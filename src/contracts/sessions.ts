@@ -22,5 +22,5 @@ export const linkSchema = z.object({
   waiting: z.number(),
 });
 
-/** /run/relais-sessions/state. The key is the name of the other node. */
+/** The file `state` in runPaths.sessions. The key is the name of the other node. */
 export const stateSchema = z.record(z.string(), linkSchema);

@@ -1,5 +1,7 @@
 /** Facts about packages: which ones a host has (dpkg-query(1)), which are broken, and who has the locks of dpkg. */
+
 import { command, script } from '../command/command.ts';
+import { runPaths } from '../command/run-paths.ts';
 import { serviceKinds } from '../subjects/service-kinds.ts';
 import { defineFact, type Fact } from './fact.ts';
 
@@ -149,7 +151,7 @@ export const brokenPackages = defineFact<readonly BrokenPackage[]>({
 export const installUnit = 'relais-packages.service';
 
 /** The output of apt. */
-export const installLog = '/run/relais-packages.log';
+export const installLog = runPaths.packagesLog;
 
 /** This file exists while an installation runs, and after it was interrupted. */
 export const installMarker = '/var/lib/relais/packages-under-way';

@@ -2,7 +2,9 @@
  * Restarts Corosync on all nodes at once while the services continue to run. Settings that all nodes need for their connection cannot be
  * changed on one node after the other.
  */
+
 import { command, script, withTimeout } from '../command/command.ts';
+import { runPaths } from '../command/run-paths.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../diagnostic/diagnostic.ts';
 import { qdeviceUnit, sbdUnit } from '../facts/cluster-units.ts';
@@ -113,7 +115,7 @@ const agreed = /^quorum\.device\.net\.(algorithm|tie_breaker|keep_active_partiti
 
 // votequorum(8) and corosync-quorumtool(8): A means that the device is alive, V that it votes for this node. The flag Qdevice shows neither.
 const votes = `votes() { corosync-quorumtool -s 2>/dev/null | grep -q ' A,V,.*(local)$'; }
-voted=/run/relais-device-voted`;
+voted=${runPaths.deviceVoted}`;
 
 const stop = `${votes}
 rm -f "$voted"

@@ -1,5 +1,7 @@
 /** Drills: the cluster stops on the node while the machine runs: cleanly, killed, or with an address that can't be released. */
+
 import { command, script } from '../../command/command.ts';
+import { runPaths } from '../../command/run-paths.ts';
 import { qdeviceUnit } from '../../facts/cluster-units.ts';
 import { faultBudgets } from '../../plan/impact/fault-budget.ts';
 import { agentsFolder } from '../../subjects/agent-files.ts';
@@ -9,7 +11,7 @@ import { inItsOwnUnit, onNode, undoneWithin } from './run-on-node.ts';
 const stopUnit = 'relais-drill-stop';
 
 /** Marks that corosync-qdevice was running: it stops with Corosync, but does not start with it. */
-const deviceMark = '/run/relais-drill-device';
+const deviceMark = runPaths.drillDevice;
 
 const stop = `if systemctl is-active --quiet "$1"; then : >"$2"; fi
 exec systemctl stop pacemaker.service corosync.service`;

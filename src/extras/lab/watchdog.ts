@@ -2,9 +2,11 @@
  * Simulates a watchdog for each node of a lab. Containers can't use this machine's own watchdog, so /dev/watchdog is a named pipe, and a
  * program outside reads it. When nothing is written any more, that program switches the host off and on, like a reset.
  */
+
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { quote } from '../../command/quote.ts';
+import { runPaths } from '../../command/run-paths.ts';
 import { sbdSettings, sbdUnit } from '../../facts/cluster-units.ts';
 import type { Lab, LabHost } from './lab.ts';
 import { labFolder } from './lab-folder.ts';
@@ -28,8 +30,8 @@ export const giveWatchdog = async (lab: Lab, host: LabHost, pid: number): Promis
 const plugIn = `set -e
 [ -e "$1/dev/watchdog" ] || mkfifo -m 0600 "$1/dev/watchdog"
 mkdir -p "$1/run/systemd/system/${sbdUnit}.d"
-echo SBD_OPTS=-T >"$1/run/relais-lab-sbd"
-printf '[Service]\\nEnvironmentFile=/run/relais-lab-sbd\\n' >"$1/run/systemd/system/${sbdUnit}.d/relais-lab.conf"
+echo SBD_OPTS=-T >"$1${runPaths.labSbd}"
+printf '[Service]\\nEnvironmentFile=${runPaths.labSbd}\\n' >"$1/run/systemd/system/${sbdUnit}.d/relais-lab.conf"
 setsid "$2" "$3" >/dev/null 2>&1 </dev/null &`;
 
 /** Like watchdog-api.rst: the first byte arms it, a V disarms it. Exits with 0 for a reset, and with 1 when the host is gone. */

@@ -34,5 +34,5 @@ if ! ls /etc/systemd/system/relais-* >/dev/null 2>&1 && [ ! -e /var/lib/relais/a
   [ -e /var/lib/relais-store ] || rm -rf /usr/local/lib/relais
 fi
 rmdir /var/lib/relais-garbd /var/lib/private/relais-garbd /var/lib/relais-etcd 2>/dev/null
-rmdir /var/lib/relais-current /run/relais-current 2>/dev/null
+rmdir /var/lib/relais-current "$run_current" 2>/dev/null
 exit 0

@@ -41,7 +41,7 @@ rmdir --ignore-fail-on-non-empty /var/lib/relais-files 2>/dev/null
 
 rm -rf /etc/relais /usr/local/lib/relais /var/lib/relais-due /usr/lib/ocf/resource.d/relais \
   /run/systemd/network/*.d/relais-*
-for path in /run/relais-*; do
+for path in "$run_prefix"*; do
   name=${path#/run/}
   # The socket of an admin's own unit stays. Containers that run have their settings from relais-stacks.
   [ -e "/etc/systemd/system/${name%%.*}.service" ] || [ "$role:$name" = kept:relais-stacks ] || rm -rf "$path"

@@ -10,7 +10,7 @@
 # $held (units that must not run half upgraded), and the functions of own-settings.sh and carry-over.sh.
 home=/var/lib/relais/release
 next=/var/cache/relais-release
-log=/run/relais-release.log
+log=${run_release}.log
 unit=relais-release.service
 cluster='corosync.service corosync-qdevice.service pacemaker.service'
 export DEBIAN_FRONTEND=noninteractive APT_LISTCHANGES_FRONTEND=none APT_LISTBUGS_FRONTEND=none NEEDRESTART_MODE=l
@@ -138,10 +138,10 @@ switch_sources() {
 
 # shellcheck disable=SC2046 # a list of names
 upgrade() {
-  apt --print-uris --fix-broken full-upgrade $(cat "$home/words") >/run/relais-release.printed ||
-    { tail -n 12 /run/relais-release.printed; apt --fix-broken --no-remove install; return 1; }
+  apt --print-uris --fix-broken full-upgrade $(cat "$home/words") >${run_release}.printed ||
+    { tail -n 12 ${run_release}.printed; apt --fix-broken --no-remove install; return 1; }
   # The mirror may have changed since the admin saw the list.
-  more=$(changed_packages </run/relais-release.printed | sed -n 's/^removed //p' | sort | comm -23 - "$home/removed" |
+  more=$(changed_packages <${run_release}.printed | sed -n 's/^removed //p' | sort | comm -23 - "$home/removed" |
     comm -12 - "$home/manual" | grep -v '^lib' | tr '\n' ' ')
   [ -z "$more" ] || { echo "apt would remove more than announced. If that is right: apt-get remove $more"; exit 1; }
   apt --fix-broken full-upgrade $(cat "$home/words")

@@ -8,6 +8,7 @@ import { hostOf, lookAgain } from '../../actions/planned-work/work-step.ts';
 import { type Command, script, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { quote } from '../../command/quote.ts';
+import { runPaths } from '../../command/run-paths.ts';
 import { arbiterHost } from '../../config/cluster-config.ts';
 import { fault, note } from '../../diagnostic/diagnostic.ts';
 import { visible } from '../../diagnostic/text-width.ts';
@@ -79,7 +80,7 @@ const installAndBoot = async (host: Host, address: string, stage: Stage): Promis
     {
       code: 'release/packages-failed',
       message: `apt could not finish on ${name}. No visitor comes there, and no other machine was changed after it.`,
-      first: `Fix what it reports; all its output is in /run/relais-release.log on ${name}.`,
+      first: `Fix what it reports; all its output is in ${runPaths.release}.log on ${name}.`,
       onlyWatches: true,
     },
   );

@@ -1,8 +1,10 @@
 /** The program that brings a backup back on a new machine: see src/node/relais/offsite/restore/main.py. */
+
 import path from 'node:path';
 import { type Command, command, script, withStdin, withTimeout } from '../../command/command.ts';
 import { writeFile } from '../../command/file.ts';
 import { entryPoint, installPackage } from '../../command/node-package.ts';
+import { runPaths } from '../../command/run-paths.ts';
 import type { OffsiteConfig } from '../../config/cluster-config.ts';
 import type { Found, Orders } from '../../contracts/restore.ts';
 import { installScript, installTimeoutMs } from '../../plan/elements/packages.ts';
@@ -10,7 +12,7 @@ import { accessFiles } from '../../subjects/offsite/node-files.ts';
 import { ownName } from '../../subjects/own-names.ts';
 
 /** Not the places of the nodes' own program: an apply tries the store only when it writes those, and a rehearsal leaves nothing. */
-const folder = '/run/relais-restore';
+const folder = runPaths.restore;
 const program = `${folder}/restore`;
 
 export const restoreHome = '/var/lib/relais-restore';

@@ -51,7 +51,7 @@ failed() {
     last_words "$unit"
   fi
   # Pacemaker must not notice anything before the old version is back. After that, it handles the rest.
-  [ $way = forth ] || rm -f "/run/relais-$ready"
+  [ $way = forth ] || rm -f "${run_prefix}$ready"
   exit 1
 }
 ended() { failed "$(OCF_RESKEY_unit=$unit "$agent" how-ended)"; }
@@ -74,8 +74,8 @@ note_sound() { ! is_front || { [ $way = forth ] && ! is_ready; } || sound="$soun
 tell() { attrd_updater --name "$ready" --update "$1" --delay 0; }
 marked=
 keep_mark() {
-  echo updating >"/run/relais-$ready"
-  marked="$marked /run/relais-$ready"
+  echo updating >"${run_prefix}$ready"
+  marked="$marked ${run_prefix}$ready"
 }
 # A mark lasts two minutes, and one server may wait for the others.
 renew_marks() { [ -z "$marked" ] || touch -c $marked; }
@@ -116,7 +116,7 @@ end_move() { [ "$how" != restart ] || lead_away; }
 overlap() {
   stack=${unit#compose-} stack=${stack%.service}
   [ "$way" != again ] && [ "$unit" = "compose-$stack.service" ] || return
-  [ -e "/run/relais-stacks/.work-$stack/overlap" ] || return
+  [ -e "$run_stacks/.work-$stack/overlap" ] || return
   output=$(/usr/local/lib/relais/stack overlap "$stack")
   code=$?
   last=$(printf '%s\n' "$output" | tail -n 1)
@@ -135,7 +135,7 @@ take_over() {
       case $sound in *" $ready "*) keep_mark ;; esac
       ! is_active || systemctl reload "$unit" || failed 'could not read its configuration'
       # The health check ends, and the next monitor starts one that expects the new pages. Old workers need a moment.
-      [ -z "$expects" ] || { rm -f "/run/relais-$ready.seen"; sleep 1; } ;;
+      [ -z "$expects" ] || { rm -f "${run_prefix}$ready.seen"; sleep 1; } ;;
     start)
       # Pacemaker has stopped trying there. It starts the unit when its failures are cleared.
       crm_resource --cleanup --resource "$resource" --node "$node" >/dev/null 2>&1
@@ -173,7 +173,7 @@ answer() {
     if [ $after -ge $((told + 5)) ]; then
       told=$after
       echo "still waiting after $after s: $unit runs, but $found" >&2
-      [ "$how" = start ] || touch "/run/relais-$ready"
+      [ "$how" = start ] || touch "${run_prefix}$ready"
       renew_marks
     fi
     if ! is_front; then
@@ -184,7 +184,7 @@ answer() {
     else
       # A proxy whose programs do not answer on any node may have another problem.
       [ $way = forth ] && { [ "$how" = reload ] || is_ready_elsewhere; } && failed "$found after this change: $asked"
-      rm -f "/run/relais-$ready"
+      rm -f "${run_prefix}$ready"
       return 0
     fi
     sleep 0.3
@@ -195,8 +195,8 @@ answer() {
 welcome() {
   case $well in *" $ready "*) ;; *) return 0 ;; esac
   # The health check ends, or it would count the errors of the last seconds. The next monitor starts a new one.
-  [ "$how" != restart ] || rm -f "/run/relais-$ready.seen"
-  echo well >"/run/relais-$ready"
+  [ "$how" != restart ] || rm -f "${run_prefix}$ready.seen"
+  echo well >"${run_prefix}$ready"
   tell 1
 }
 

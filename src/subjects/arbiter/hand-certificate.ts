@@ -2,6 +2,7 @@
  * Gives a node the cluster's certificate for the arbiter with corosync-qdevice-net-certutil(8) and corosync-qnetd-certutil(8). The data goes
  * only through this process's memory, so the hosts need no connection to each other.
  */
+
 import {
   type Command,
   type CommandResult,
@@ -10,6 +11,7 @@ import {
   withStdin,
   withTimeout,
 } from '../../command/command.ts';
+import { runPaths } from '../../command/run-paths.ts';
 import { arbiterHost } from '../../config/cluster-config.ts';
 import { type Diagnostic, fault } from '../../diagnostic/diagnostic.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -117,7 +119,7 @@ certutil -L -d "$1" -n "QNet CA" -a`;
 const signOne = `set -e
 ${scratchFolder('dir')}
 cat >"$dir/request"
-exec 9>/run/relais-sign.lock
+exec 9>${runPaths.signLock}
 flock 9
 rm -f -- "$1"
 corosync-qnetd-certutil -s -c "$dir/request" -n "$2"

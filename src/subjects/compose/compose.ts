@@ -3,6 +3,7 @@
 import { command, withTimeout } from '../../command/command.ts';
 import { entryPoint } from '../../command/node-package.ts';
 import { programText } from '../../command/program-text.ts';
+import { runPaths } from '../../command/run-paths.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { stackProgram, stackUnit } from '../../config/stack-names.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
@@ -78,7 +79,7 @@ Type=oneshot
 RemainAfterExit=yes
 ExecStart=-${stackProgram} hold ${service}
 ExecStop=-/usr/sbin/nft delete table ip relais_stack_${service}
-ExecStop=-/bin/sh -c '[ -e /run/relais-stacks/${service} ] || nft delete table ip relais_stack_${service}_ports 2>/dev/null'
+ExecStop=-/bin/sh -c '[ -e ${runPaths.stacks}/${service} ] || nft delete table ip relais_stack_${service}_ports 2>/dev/null'
 
 [Install]
 WantedBy=multi-user.target

@@ -1,4 +1,5 @@
 /** Each stack behind a site is a part of the hand-over. Pacemaker itself stops a stack that has its own address. */
+import { runPaths } from '../../command/run-paths.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { stackProgram } from '../../config/stack-names.ts';
 import type { Part } from '../hand-over/parts.ts';
@@ -16,11 +17,11 @@ export const stackParts = (config: ClusterConfig): readonly Part[] =>
       prepare: [stackProgram, 'stop-workers', name],
       release: step('release'),
       // An earlier move away from this node may have been cut off before its `finish`.
-      take: ['rm', '-f', `/run/relais-stacks/.leaving-${ip}`],
+      take: ['rm', '-f', `${runPaths.stacks}/.leaving-${ip}`],
       start: step('start'),
       finish: step('finish'),
     };
-    const marksFor = (state: string) => [`/run/relais-stacks/.${state}-${name}`];
+    const marksFor = (state: string) => [`${runPaths.stacks}/.${state}-${name}`];
     const hasFolderOfNode = Object.entries(volumes).some(
       ([key, answer]) => /^\/(?!etc\/)/.test(key) && answer === 'no',
     );

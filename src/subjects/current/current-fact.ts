@@ -1,6 +1,8 @@
 /** Reads a node's marks, and what src/node/relais/current/service.py reports there. */
+
 import type * as z from 'zod';
 import { script, withTimeout } from '../../command/command.ts';
+import { runPaths } from '../../command/run-paths.ts';
 import { stateSchema } from '../../contracts/current.ts';
 import { defineFact } from '../../facts/fact.ts';
 import { marksFolder } from './marks.ts';
@@ -13,7 +15,7 @@ export interface Currency {
 }
 
 const ask = `echo $(ls "$1" 2>/dev/null)
-[ ! -e "/etc/systemd/system/$2" ] || cat /run/relais-current/state 2>/dev/null || echo stopped`;
+[ ! -e "/etc/systemd/system/$2" ] || cat ${runPaths.current}/state 2>/dev/null || echo stopped`;
 
 export const currency = defineFact<Currency | undefined>({
   name: 'current',

@@ -1,10 +1,11 @@
 /** A node that may lack acknowledged data has a mark for them. Its web server then refuses the sites that need these data. See docs/decisions/arbiter.md. */
+import { runPaths } from '../../command/run-paths.ts';
 import type { Served } from '../../config/served.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { servesUploads } from '../hand-over/gates.ts';
 import { isVisitor } from '../visitors/servers.ts';
 
-export const marksFolder = '/run/relais-behind';
+export const marksFolder = runPaths.behind;
 
 /** `files` also stands for sessions, Valkey and the record of jobs. The watcher of each database writes the other two. */
 export type Mark = 'files' | 'mariadb' | 'postgresql';

@@ -1,4 +1,5 @@
 /** The parts of fencing on the nodes: agents, and passwords in files that only root can read; or sbd for the watchdog. */
+import { runPaths } from '../../command/run-paths.ts';
 import type { ClusterConfig, FenceDeviceConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { watchdogTimings } from '../../config/lost-node-timings.ts';
 import { sbdSettings, sbdUnit } from '../../facts/cluster-units.ts';
@@ -100,7 +101,7 @@ export const returnElements = ({ fencing, arbiter }: ClusterConfig, node: NodeCo
     ...(arbiter === undefined ? [] : ['corosync-qdevice.service']),
     'pacemaker.service',
   ].join(' ');
-  const again = `mkdir /run/relais-fenced && systemd-run --quiet --on-active=5 systemctl start ${units}`;
+  const again = `mkdir ${runPaths.fenced} && systemd-run --quiet --on-active=5 systemctl start ${units}`;
   const about = { kind: 'file', node: node.name, owner: 'root:root', origin: fencing.place } as const;
   return [
     { ...about, path: powerOnFile, content: powerOn, mode: 0o755, of: 'fencing' },

@@ -7,7 +7,7 @@
 # Nothing is changed before all of it was tested, and the chain changes at once.
 set -eu
 act=$1 tool=$2 rules=$3 file=$4 kept=$5
-work=$(mktemp -d /run/relais-firewall.XXXXXX)
+work=$(mktemp -d ${run_firewall}.XXXXXX)
 new=
 trap 'rm -rf "$work" ${new:+"$new"}' EXIT
 trap 'exit 143' HUP INT TERM

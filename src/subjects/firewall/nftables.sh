@@ -5,7 +5,7 @@
 set -eu
 act=$1 begin=$2 end=$3 block=$4 rules=$5
 shift 5
-work=$(mktemp -d /run/relais-firewall.XXXXXX)
+work=$(mktemp -d ${run_firewall}.XXXXXX)
 new=
 trap 'rm -rf "$work" ${new:+"$new"}' EXIT
 trap 'exit 143' HUP INT TERM

@@ -1,5 +1,6 @@
 /** Decides which sites wait at a gate in a move, and for which parts. src/node/relais/hand_over/pauses.py pauses them. */
 
+import { runPaths } from '../../command/run-paths.ts';
 import type { ServiceConfig } from '../../config/cluster-config.ts';
 import type { Served } from '../../config/served.ts';
 import { hasParts } from '../../config/served.ts';
@@ -8,7 +9,7 @@ import { gateName, siteFolder } from '../../config/site-names.ts';
 import type { PausePlan } from '../../contracts/move.ts';
 import type { Part } from './parts.ts';
 
-export const gatesFolder = '/run/relais-gates';
+export const gatesFolder = runPaths.pausedSites;
 
 /** A provider needs seconds to move an address, and two places must never write at once. The admin's own locations would get around a gate. */
 const hasGates = (service: Served): boolean => {

@@ -1,9 +1,10 @@
 /** The parts of a service that move with its address, and what each needs. src/node/relais/hand_over/order.py has their order. */
+import { runPaths } from '../../command/run-paths.ts';
 import { addressesOf, type ServiceConfig } from '../../config/cluster-config.ts';
 import type { PlannedPart, Step } from '../../contracts/move.ts';
 import { waitProgram } from '../address/hold-visitors.ts';
 
-export const elsewhere = '/run/relais-elsewhere';
+export const elsewhere = runPaths.elsewhere;
 
 /** A subject lists its parts in its inventory. */
 export interface Part {

@@ -1,6 +1,6 @@
 # Waits until this node's copier of PHP's sessions has read the key and reaches all others,
 # and each Valkey either accepts writes or gets all of them.
-sessions=/run/relais-sessions/state valkey=/usr/local/lib/relais/valkey
+sessions=$run_sessions/state valkey=/usr/local/lib/relais/valkey
 is_linked() {
   if systemctl --quiet is-active relais-sessions.service; then
     cmp -s $sessions.pem /etc/relais/node-key/node.pem && ! grep -q '"why": "[^"]' $sessions || return

@@ -13,8 +13,7 @@ arbiter_state() {
   case $1 in Connected) echo here ;; ?*) echo lost ;; esac
 }
 # A timer calls this every 15 seconds. It ends early if the arbiter is still there.
-arbiter_here=/run/relais-arbiter-here
-[ "$1" != arbiter ] || [ ! -e "$arbiter_here" ] || [ "$(arbiter_state)" != here ] || exit 0
+[ "$1" != arbiter ] || [ ! -e "$run_arbiter_here" ] || [ "$(arbiter_state)" != here ] || exit 0
 
 cluster=$(head -n 1 "$targets") || exit 0
 here=$(uname -n)
@@ -81,10 +80,10 @@ watch_arbiter() {
   told=${last#* }
   if [ -z "$now" ] || [ "$now" = "${told:-here}" ]; then
     [ -z "$last" ] || remember relais-arbiter "$last"
-    [ "$now" != here ] || : >"$arbiter_here"
+    [ "$now" != here ] || : >"$run_arbiter_here"
     exit 0
   fi
-  rm -f "$arbiter_here"
+  rm -f "$run_arbiter_here"
   is_ours || exit 0
   # Its daemon may only be restarting.
   sleep 5

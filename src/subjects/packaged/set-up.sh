@@ -25,7 +25,7 @@ as_administrator() {
 }
 
 # An earlier run may still be at work, if its apply was cut off.
-exec 9>"/run/relais-set-up-$name.lock"
+exec 9>"${run_set_up}-$name.lock"
 flock 9
 cd "$folder"
 [ ! -e .relais-set-up ] || exit 0

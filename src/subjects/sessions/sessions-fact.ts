@@ -1,6 +1,8 @@
 /** Reads whether a node's sessions reach the other nodes: src/node/relais/sessions/service.py writes it. */
+
 import type * as z from 'zod';
 import { script, withTimeout } from '../../command/command.ts';
+import { runPaths } from '../../command/run-paths.ts';
 import { stateSchema } from '../../contracts/sessions.ts';
 import { defineFact } from '../../facts/fact.ts';
 
@@ -9,7 +11,7 @@ export type CopiedSessions = z.output<typeof stateSchema>;
 
 export const copiedSessions = defineFact<CopiedSessions | undefined>({
   name: 'sessions',
-  ask: withTimeout(script('[ ! -e "$1" ] || cat "$1"', '/run/relais-sessions/state'), 3000),
+  ask: withTimeout(script('[ ! -e "$1" ] || cat "$1"', `${runPaths.sessions}/state`), 3000),
   read: ({ stdout }) => stateSchema.safeParse(parse(stdout)).data,
 });
 

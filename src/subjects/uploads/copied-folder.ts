@@ -1,5 +1,6 @@
 /** Returns the folders of `sync:`, and the paths that relais and Syncthing use for them on a node. */
 
+import { runPaths } from '../../command/run-paths.ts';
 import { onceBehind } from '../../config/backends.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { serverId } from '../../config/servers.ts';
@@ -91,7 +92,7 @@ export const copyProgramFile = '/usr/local/lib/relais/files';
 /** See as-owner.sh. */
 export const asOwnerProgram = '/usr/local/lib/relais/as-owner';
 
-const runtimeFolder = '/run/relais-files';
+const runtimeFolder = runPaths.files;
 
 /** The HTTP API of Syncthing, for root and the user alone. Each request has the header `X-API-Key: relais`. */
 export const apiSocket = (user: string): string => `${runtimeFolder}/${user}/api.sock`;

@@ -2,6 +2,7 @@
 
 import { entryPoint, programsFolder } from '../../command/node-package.ts';
 import { programText } from '../../command/program-text.ts';
+import { runPaths } from '../../command/run-paths.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import type { Element, Opening } from '../../plan/element.ts';
 import { type ControllerContent, withoutContent } from '../service-kind.ts';
@@ -82,8 +83,8 @@ const allowWatches = `-+/bin/sh -c '[ "$$(cat ${watches})" -ge 1048576 ] || echo
 /** @param asUser in front of each command that reads the folders */
 const copyCommands = (asUser: string): string => `ExecStartPre=${allowWatches}
 ExecStartPre=/usr/bin/mkdir -p /var/lib/relais-files/%i/databases
-ExecStartPre=/usr/bin/install -m 600 /etc/relais/files/%i.xml /run/relais-files/%i/started.xml
-ExecStartPre=/usr/bin/install -m 600 /etc/systemd/system/relais-files@.service /run/relais-files/%i/started.service
+ExecStartPre=/usr/bin/install -m 600 /etc/relais/files/%i.xml ${runPaths.files}/%i/started.xml
+ExecStartPre=/usr/bin/install -m 600 /etc/systemd/system/relais-files@.service ${runPaths.files}/%i/started.service
 ExecStartPre=${asUser}${copyProgramFile} guard
 ExecStartPre=-${asUser}/usr/local/lib/relais/databases ignore
 ExecStart=${asUser}${filesCommand('start')}`;

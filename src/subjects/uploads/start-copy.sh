@@ -1,6 +1,6 @@
 # Starts Syncthing for the user $1 with its new configuration, and waits until it has marked each of the other
 # parameters, folders, as its own.
-user=$1 unit=relais-files@$1.service socket=/run/relais-files/$1/api.sock
+user=$1 unit=relais-files@$1.service socket=$run_files/$1/api.sock
 shift
 is_up() {
   [ -S "$socket" ] || return

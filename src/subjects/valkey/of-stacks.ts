@@ -1,4 +1,5 @@
 /** The Valkey of each stack behind a site. It works like that of the nodes, at an address in 127.0.0.0/8 that only this stack knows. */
+import { runPaths } from '../../command/run-paths.ts';
 import { secret } from '../../command/secret.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import type { StackValkeySettings } from '../../contracts/valkey.ts';
@@ -74,7 +75,7 @@ const clusterServerText = ({ name, host }: StackValkey, announcedPort: number): 
   const options = `--replicaof 127.0.0.1 1 --replica-announce-ip ${host} --replica-announce-port ${announcedPort} ${copyOptions}`;
   return `# Made by relais: the cluster decides which node accepts writes. See docs/containers.md
 ${serverText(name, `${settings}/${name}.conf`, options)}ExecStartPre=-+/bin/sh -c '[ ! -d ${stacksData}/${name} ] || exec ${valkeyProgram} of ${name} repair'
-ExecStartPost=-+/bin/rm -f /run/relais-valkeys/${name}/starting
+ExecStartPost=-+/bin/rm -f ${runPaths.stackValkeys}/${name}/starting
 ${stopLine}
 ${install}`;
 };

@@ -5,6 +5,7 @@
  */
 
 import { entryPoint } from '../../command/node-package.ts';
+import { runPaths } from '../../command/run-paths.ts';
 import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import type { Rule } from '../../config/draft.ts';
@@ -66,7 +67,7 @@ StartLimitIntervalSec=0
 
 [Service]
 ExecStartPre=-+${valkeyProgram} repair
-ExecStartPost=-+/bin/rm -f /run/relais-valkey/starting
+ExecStartPost=-+/bin/rm -f ${runPaths.valkey}/starting
 ExecStart=
 ExecStart=${program} ${file} --supervised systemd --daemonize no --bind 127.0.0.1 127.0.0.2 -::1 --port 6379 --appendonly yes \\
   --replicaof 127.0.0.1 1 --replica-announce-ip 127.0.0.1 --replica-announce-port ${announcedPort} \\

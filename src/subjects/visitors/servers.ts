@@ -1,11 +1,12 @@
 /** The lines by which nginx and Apache log for the counter, and refuse requests while a queue is full. See docs/decisions/visitors.md. */
 
+import { runPaths } from '../../command/run-paths.ts';
 import { phpQueueOf } from '../../config/site-accounts.ts';
 import type { SiteConfig } from '../../config/site-config.ts';
 import { isWildcard } from '../../config/site-names.ts';
 import { healthUserAgent, maintenanceVariable, peerAddress } from './requests.ts';
 
-export const runFolder = '/run/relais-visitors';
+export const runFolder = runPaths.visitors;
 export const pagesFolder = '/usr/local/lib/relais/busy';
 
 export type Limited = Pick<SiteConfig, 'serverName' | 'busyPage' | 'waitsWhenBusy' | 'isBehindProxy'>;

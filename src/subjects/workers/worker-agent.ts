@@ -1,5 +1,7 @@
 /** ocf:relais:worker says where a worker runs. Its unit and an apply call it, too: see worker.sh. */
+
 import { programText } from '../../command/program-text.ts';
+import { runPaths } from '../../command/run-paths.ts';
 import type { ServiceConfig } from '../../config/cluster-config.ts';
 import { readyAttribute, serverOf } from '../../config/servers.ts';
 import type { WorkerConfig } from '../../config/worker-config.ts';
@@ -9,7 +11,7 @@ export const workerAgentFile = '/usr/lib/ocf/resource.d/relais/worker';
 export const workerAgent = programText(import.meta.url, './worker.sh');
 
 /** Files of the agent on a node, named by the units. */
-export const workersFolder = '/run/relais-workers';
+export const workersFolder = runPaths.workers;
 
 export const workerId = (service: ServiceConfig, { name }: WorkerConfig): string => `${service.name}-worker-${name}`;
 

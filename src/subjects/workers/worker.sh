@@ -9,7 +9,7 @@
 #   rest ADDRESS       before PostgreSQL moves first: ends the workers at that address
 unit=${OCF_RESKEY_unit:-$2} title=${OCF_RESKEY_title:-$3}
 address=$OCF_RESKEY_address ready=$OCF_RESKEY_ready
-state=/run/relais-workers
+state=$run_workers
 # Exists while the worker belongs here, and has the version that was started. Without it, the unit does not start.
 here=$state/$unit.here
 # The parameters `address` and `ready`, while the worker belongs here.
@@ -27,9 +27,9 @@ is_ending() { systemctl list-jobs --no-legend "$unit" | grep -Eq ' (stop|restart
 # While systemd itself restarts, it gives no answer. That does not mean that the unit has ended.
 has_ended() { case $(systemctl is-active "$unit") in inactive | failed) ;; *) false ;; esac }
 # Whether PostgreSQL is about to move first: /usr/local/lib/relais/dependent-work
-is_resting() { [ -e "/run/relais-work-rests-$address" ] && ! flock -sn "/run/relais-work-rests-$address" true; }
+is_resting() { [ -e "${run_work_paused}-$address" ] && ! flock -sn "${run_work_paused}-$address" true; }
 # Whether this node may lack data that visitors have stored.
-is_behind() { set -- /run/relais-behind/*; [ -e "$1" ]; }
+is_behind() { set -- "$run_behind"/*; [ -e "$1" ]; }
 
 # As Pacemaker's user, and apart from the worker, which must not wait for it.
 send_notice() {
@@ -142,7 +142,7 @@ rest() {
     [ -e "$follows" ] && read -r address ready <"$follows" && [ "$address" = "$1" ] || continue
     unit=$(basename "$follows" .follows)
     # No monitor runs in maintenance mode. After a move, the unit's condition prevents this start.
-    systemd-run --quiet --no-block --collect flock -s "/run/relais-work-rests-$1" systemctl --no-block start "$unit"
+    systemd-run --quiet --no-block --collect flock -s "${run_work_paused}-$1" systemctl --no-block start "$unit"
     # A monitor may be starting it.
     { flock "$state/$unit.lock" true; end_unit; } &
   done

@@ -143,7 +143,7 @@ enabling() {
   esac
   # It has stopped already. Its mark would keep the jobs from running.
   case $name,${state%,*} in
-    relais-current.service,not-found) rm -f /run/relais-behind/files; nft delete table inet relais_behind 2>/dev/null ;;
+    relais-current.service,not-found) rm -f "$run_behind/files"; nft delete table inet relais_behind 2>/dev/null ;;
   esac
 }
 

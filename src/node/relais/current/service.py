@@ -1,6 +1,6 @@
 """The commands of /usr/local/lib/relais/current.
 
-  current watch    runs all the time, and keeps /run/relais-behind/files and /run/relais-current/state
+  current watch    runs all the time, and keeps `files` in paths.BEHIND and `state` in paths.CURRENT
   current choose   for `relais recover`: this node goes on with the data that it has, unless another member is current
 """
 

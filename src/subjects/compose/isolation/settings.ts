@@ -1,5 +1,7 @@
 /** Decides what stack-isolation.service closes. What the admin's own files use stays open. */
+
 import type * as z from 'zod';
+import { runPaths } from '../../../command/run-paths.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import { phpUnitsIn } from '../../../config/php-units.ts';
 import { volumesFolder } from '../../../config/stack-names.ts';
@@ -14,7 +16,7 @@ export type Settings = Readonly<z.output<typeof isolationSettingsSchema>>;
 export const wwwData = 33;
 
 /** Deleted files, snapshots of SQLite, and Syncthing's API. */
-const ofReplication = ['/var/lib/relais-files', '/var/lib/relais-offsite-sqlite', '/run/relais-files'];
+const ofReplication = ['/var/lib/relais-files', '/var/lib/relais-offsite-sqlite', runPaths.files];
 
 /** Neither a network nor a gateway, which programs name as their proxy. */
 const containerAddress = /(?<![\d.])10\.89\.\d+\.(?!255)[1-9]\d\d?(?!\d|\/\d)/;

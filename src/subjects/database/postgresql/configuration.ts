@@ -1,6 +1,8 @@
 /** Texts that Patroni reads on each node, and etcd on the arbiter: one node accepts writes, and the other one has every write that was acknowledged. */
+
 import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
+import { runPaths } from '../../../command/run-paths.ts';
 import type { ArbiterConfig, ClusterConfig, NodeConfig, ServiceConfig } from '../../../config/cluster-config.ts';
 import type { Settings } from '../../../contracts/postgresql.ts';
 import { firstVotePort, keysFolderOf, type Named, namedIn, usersOf } from '../names.ts';
@@ -197,7 +199,7 @@ StartLimitIntervalSec=0
 [Service]
 EnvironmentFile=${pathsFile}
 ExecStartPre=+${program} keep
-ExecStartPre=+/bin/sh -c 'cat ${patroniFile} ${settingsFile} | sha256sum >/run/relais-patroni.started'
+ExecStartPre=+/bin/sh -c 'cat ${patroniFile} ${settingsFile} | sha256sum >${runPaths.patroniStarted}'
 ExecStart=
 ExecStart=${startProgram} ${patroniFile}
 SyslogIdentifier=patroni

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Made by relais: looks after PostgreSQL on this node. Its verbs: python/current/relais/postgresql/verbs.py beside it.
 # Every status asks for the state: what was written last is enough while somebody watches.
-state=/run/relais-database/state.json
+state=$run_database/state.json
 [ "$1" != state ] || [ -z "$(find "$state" -newermt '-15 seconds' 2>/dev/null)" ] || exec cat "$state"
 # Visitors wait while this is asked, so neither Python nor Debian's wrapper of psql starts for it.
 ask() {
@@ -11,7 +11,7 @@ ask() {
 # Before the address starts, a standby applies all that it has received. If that takes long, the address comes with a
 # mark, which the watcher removes: see behind.py.
 if [ "$1" = take ]; then
-  mark=/run/relais-behind/postgresql until=$(($(date +%s) + 10))
+  mark=$run_behind/postgresql until=$(($(date +%s) + 10))
   data=$(sed -n 's/^PATRONI_POSTGRESQL_DATA_DIR=//p' /etc/relais/database/patroni.env)
   [ -e "$data/standby.signal" ] || [ -e $mark ] || exit 0
   while :; do

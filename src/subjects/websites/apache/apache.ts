@@ -1,6 +1,7 @@
 /** Apache with web sites: a virtual host for each, read from a folder that relais owns. */
 
 import * as z from 'zod';
+import { runPaths } from '../../../command/run-paths.ts';
 import type { NodeConfig, ServerConfig } from '../../../config/cluster-config.ts';
 import { textOf } from '../../../config/grammar/grammar.ts';
 import { described } from '../../../config/schema/fields.ts';
@@ -172,7 +173,7 @@ AddHandler "${phpFpm}" .php .phtml
 const clusterConf = (node: string): string => `${headOf('relais')}Header always set ${servedByHeader} ${node}
 ${serverLines}
 # While the address goes to another node, each open connection ends after its next answer, so that the request after that goes there, too.
-SetEnvIfExpr "-f '/run/relais-closing'" nokeepalive
+SetEnvIfExpr "-f '${runPaths.ingressClosing}'" nokeepalive
 
 # Debian shows the URLs of all visitors to local programs, and so to each site. A .htaccess could open the page again.
 <IfModule status_module>

@@ -1,6 +1,7 @@
 /** nginx with web sites: a server block for each. */
 
 import * as z from 'zod';
+import { runPaths } from '../../../command/run-paths.ts';
 import type { ServerConfig } from '../../../config/cluster-config.ts';
 import { described } from '../../../config/schema/fields.ts';
 import type { SiteConfig } from '../../../config/site-config.ts';
@@ -150,7 +151,7 @@ if ($uri ~ "\\.sync-conflict-") { return 404; }
 const clusterServerConf = (node: string): string => `${headerConf(node)}
 # While the address goes to another node, each answer ends its connection, so that the next request goes there, too.
 set $relais_closing "";
-if (-e /run/relais-closing) { set $relais_closing $relais_close; }
+if (-e ${runPaths.ingressClosing}) { set $relais_closing $relais_close; }
 
 include ${drillConf.replace('.conf', '*.conf')};
 ${serverLines('relais')}
