@@ -1,6 +1,5 @@
 /** Each way to write a time is what systemd understands, and nothing else is accepted. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { calendarOfAt, calendarOfEvery } from './job-times.ts';
@@ -65,9 +64,10 @@ it.each([
   ['Europe/Berlin', 6],
   ['UTC', 7],
 ])('is due on a node in the time zone %s', (zone, hourInUtc) => {
-  const program = `use POSIX; ${readFileSync(path.join(import.meta.dirname, '../subjects/jobs/due-times.pl'), 'utf8')}
-print join ' ', next_times('07:00', ${Date.UTC(2026, 11, 22, 12) / 1000}, 2)`;
-  const printed = execFileSync('perl', ['-e', program], { encoding: 'utf8', env: { ...process.env, TZ: zone } });
+  const program = `from relais.jobs.times import list_times
+print(*list_times('07:00', ${Date.UTC(2026, 11, 22, 12) / 1000}, 2), end='')`;
+  const env = { ...process.env, TZ: zone, PYTHONPATH: path.join(import.meta.dirname, '../node') };
+  const printed = execFileSync('python3', ['-B', '-c', program], { encoding: 'utf8', env });
   expect(printed).toBe([23, 24].map((day) => Date.UTC(2026, 11, day, hourInUtc) / 1000).join(' '));
 });
 

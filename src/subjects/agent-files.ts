@@ -1,6 +1,7 @@
 /** The agents of relais's own, as files on every node that may need them. */
 
 import { posix } from 'node:path';
+import { entryPoint } from '../command/node-package.ts';
 import { programText } from '../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../config/cluster-config.ts';
 import { agentsNamed } from '../formats/agent-metadata/agent-use.ts';
@@ -8,7 +9,7 @@ import type { FileElement } from '../plan/element.ts';
 import { addressAgent } from './address/address-agent.ts';
 import { ipmiAgent } from './fencing/ipmi-agent.ts';
 import { shellyAgent } from './fencing/shelly-agent.ts';
-import { jobsAgent, jobsAgentFile } from './jobs/jobs-agent.ts';
+import { jobsAgent, jobsAgentFile, jobsProgramFile } from './jobs/jobs-agent.ts';
 import { fenceProviderText, providerAddressText } from './provider/agents.ts';
 import { providerAddressAgent } from './provider/provider-resource.ts';
 import { workerAgent, workerAgentFile } from './workers/worker-agent.ts';
@@ -31,7 +32,13 @@ const ownAgents: ReadonlyMap<string, readonly Program[]> = new Map([
       { path: `${agentsFolder}/unit`, text: programText(import.meta.url, './websites/agent/unit.sh') },
     ],
   ],
-  ['ocf:relais:jobs', [{ path: jobsAgentFile, text: jobsAgent }]],
+  [
+    'ocf:relais:jobs',
+    [
+      { path: jobsProgramFile, text: entryPoint('jobs.commands') },
+      { path: jobsAgentFile, text: jobsAgent },
+    ],
+  ],
   ['ocf:relais:worker', [{ path: workerAgentFile, text: workerAgent }]],
   // Pacemaker looks for fence agents nowhere else.
   [providerAddressAgent, [{ path: `${agentsFolder}/provider-address`, text: providerAddressText }]],

@@ -51,7 +51,10 @@ const twin = (crontabs: Readonly<Record<string, string>>) => {
   const ask = (query: Command) => answerIn(unsigned(run(signed(query))));
   const plan = () => cronLinesKind.change(desired, cronLinesKind.read(ask(cronLinesKind.query(desired)), desired));
   const apply = (): void => {
-    for (const { action } of plan()?.steps ?? []) if (action.kind === 'run') action.commands.forEach(run);
+    for (const { argv } of (plan()?.steps ?? []).flatMap(({ action }) =>
+      action.kind === 'run' ? action.commands : [],
+    ))
+      askHere(command(...argv.with(-3, root + argv.at(-3))));
   };
   return { root, text, jobs, plan, apply };
 };

@@ -1,14 +1,12 @@
 /** Turns off the cron lines that have become jobs. Until that apply they keep running, and a rollback turns them on again. */
 
 import { command } from '../../command/command.ts';
-import { programText } from '../../command/program-text.ts';
+import { sentProgram } from '../../command/node-package.ts';
 import { visible } from '../../diagnostic/text-width.ts';
 import type { ElementKind } from '../../plan/element-kind.ts';
 import { ownName } from '../own-names.ts';
 import { type CronJob, cronJobsProgram, isReplacedBy, readCronJobs } from './cron-job.ts';
 import type { CronLinesElement } from './cron-lines-element.ts';
-
-const turnOff = programText(import.meta.url, './turn-off-cron.pl');
 
 const query = {
   ...command('perl', '-e', `if (-e '/usr/local/bin/only-beside') {\n${cronJobsProgram}}`, ownName.source),
@@ -36,7 +34,8 @@ export const cronLinesKind: ElementKind<CronLinesElement> = {
     if (lines.length === 0) return undefined;
     const files = [...new Set(lines.map(({ file }) => file))];
     const detail = lines.map(({ file, job }) => `${visible(file)}: now the job ${job}`);
-    const commands = lines.map(({ file, line, job }) => command('perl', '-e', turnOff, file, line, job));
+    const turnOff = sentProgram('jobs.turn_off_cron');
+    const commands = lines.map(({ file, line, job }) => command(...turnOff, file, line, job));
     return {
       difference: { node, change: 'change', title: 'cron lines that are jobs now become comments', detail, origin },
       steps: [

@@ -1,4 +1,4 @@
-/** A job is a systemd unit with a timer, on every node. jobs.pl decides where it runs. */
+/** A job is a systemd unit with a timer, on every node. The agent ocf:relais:jobs decides where it runs. */
 import type { ServiceConfig } from '../../config/cluster-config.ts';
 import type { JobConfig } from '../../config/job-config.ts';
 import { type Form, inCluster, plainHead } from '../plain-server.ts';
@@ -52,7 +52,7 @@ RestartSec=2
 WantedBy=multi-user.target
 `;
 
-/** Without a cluster, systemd makes up for a run that was due while the machine was off. */
+/** Without a cluster, systemd makes up for a run that it missed while the machine was off. */
 export const timerText = (
   service: string,
   { name, calendar }: JobConfig,

@@ -1,9 +1,9 @@
-/** Asks a node what it knows of the jobs of the file: `show` in jobs.pl. */
+/** Asks a node what it knows of the jobs of the file: `show` in jobs/commands.py. */
 import { script, withTimeout } from '../../command/command.ts';
 import { defineFact } from '../../facts/fact.ts';
 import { jobsAgentFile } from './jobs-agent.ts';
 
-export interface JobSeen {
+export interface JobState {
   readonly service: string;
   readonly name: string;
   /** The record with the higher turn, then the higher number, is the newer one. */
@@ -22,7 +22,7 @@ export interface JobSeen {
 }
 
 /** Undefined on a node without jobs. Empty if it gave no answer. */
-export const jobsSeen = defineFact<readonly JobSeen[] | undefined>({
+export const jobStates = defineFact<readonly JobState[] | undefined>({
   name: 'jobs',
   ask: withTimeout(script('[ ! -x "$1" ] || exec "$1" show', jobsAgentFile), 5000),
   read: ({ exitCode, stdout }) => {
@@ -31,7 +31,7 @@ export const jobsSeen = defineFact<readonly JobSeen[] | undefined>({
   },
 });
 
-const readJobs = (stdout: string): readonly JobSeen[] =>
+const readJobs = (stdout: string): readonly JobState[] =>
   [...stdout.matchAll(/^(\S+) (\S+) (\d+) (\d+) (\d+) (\S+) ([\w-]+) (\d+) ([\w-]+) (\d+)$/gm)].map(
     ([, service = '', name = '', turn, seq, begun, node = '', state = '', ended, before = '', due]) => ({
       ...{ service, name, node, state, before },

@@ -15,6 +15,7 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
+import type { JobsSettings } from '../../contracts/jobs.ts';
 import { jobsAgent } from './jobs-agent.ts';
 
 let folder: string;
@@ -29,9 +30,23 @@ const seconds = (time: string): number => Date.parse(`2026-12-23T${time}Z`) / 10
 
 let now: number;
 
+const jobs = [
+  { name: 'mail', repeats: false, calendar: '07:00' },
+  { name: 'index', repeats: true, calendar: '*:0/5 UTC' },
+];
+const settings: JobsSettings = {
+  nodes: [...nodes],
+  services: [{ name: 'web', address: '192.0.2.1', readyAttribute: '', jobs }],
+};
+
+const sources = path.join(import.meta.dirname, '../../node');
+
 const tools = {
+  program: `PYTHONPATH='${sources}' exec python3 -BS '${sources}/../../test/support/jobs_on_files.py' "$@"`,
+  setsid: `echo "$3 $4" >>${'@'}/apart`,
   // A value for each node, on a folder that both reach: a file with the name of the node.
-  attrd_updater: `[ ! -e ${'@'}/silent-$NODE ] || exit 1
+  attrd_updater: `[ -z "$COUNTS" ] || echo >>${'@'}/questions
+[ ! -e ${'@'}/silent-$NODE ] || exit 1
 for word; do case $last in --name) name=$word ;; --update) value=$word ;; --node) host=$word ;; esac; last=$word; done
 mkdir -p ${'@'}/attrd/$name; cd ${'@'}/attrd/$name
 case $* in
@@ -42,6 +57,7 @@ case $* in
      case $value in *:running:*) [ ! -e ${'@'}/cut ] || touch ${'@'}/alone ;; esac ;;
 esac`,
   crm_node: `case $1 in --partition) ls ${'@'}/members | tr '\\n' ' ' ;; --quorum) echo 1 ;; esac`,
+  'systemd-run': `echo "$7" >>${'@'}/notices`,
   logger: `echo "$4 $5" >>${'@'}/journal`,
   systemctl: `case $1 in is-active) cat ${'@'}/active-$NODE 2>/dev/null || echo inactive ;; start) echo "$3" >>${'@'}/started-$NODE ;; --quiet) touch ${'@'}/stopped ;; esac`,
 };
@@ -56,27 +72,15 @@ beforeEach(() => {
     mkdirSync(at(node));
     writeFileSync(at('members', node), '');
     const text = jobsAgent
-      .replace('/var/lib/relais/jobs /run/relais-jobs', `${at(node, 'disk')} ${at(node, 'run')}`)
-      .replace('/etc/relais/jobs', at('list'))
-      .replace('/etc/systemd/system', folder)
-      .replace('/var/lib/corosync', folder)
-      .replaceAll('/run/relais-work-', at('work-'))
-      .replace('uptime() + 15', 'uptime() + 2')
-      .replace('(POSIX::uname())[1]', '$ENV{NODE}')
-      .replace('{ select undef, undef, undef, $_[0] }', '{}')
-      .replace('exec $0, $command, $service', 'exit 0')
-      .replace('while (stat $0)[9] == $program_at', 'while 0')
-      .replace('#!/usr/bin/perl\n', '#!/usr/bin/perl\nBEGIN { *CORE::GLOBAL::time = sub { $ENV{NOW} } }\n');
+      .replace('program=/usr/local/lib/relais/jobs', `program=${at('program')}`)
+      .replace('/run/relais-jobs', at(node, 'run'));
     writeFileSync(at(`jobs-${node}`), text, { mode: 0o755 });
   }
   for (const [name, text] of Object.entries(tools)) {
     writeFileSync(at(name), `#!/bin/sh\n${text.replaceAll('@/', `${folder}/`)}\n`);
     chmodSync(at(name), 0o755);
   }
-  writeFileSync(
-    at('list'),
-    'node\tone\nnode\ttwo\nservice\tweb\t192.0.2.1\t\njob\tweb\tmail\tonce\t07:00\njob\tweb\tindex\trepeat\t*:0/5 UTC\n',
-  );
+  writeFileSync(at('jobs.json'), JSON.stringify(settings));
   for (const job of ['mail', 'index']) {
     writeFileSync(timer(job), '');
     utimesSync(timer(job), now, now);
@@ -88,6 +92,7 @@ const call = (node: Node, words: readonly string[], env: Readonly<Record<string,
     encoding: 'utf8',
     env: {
       PATH: `${folder}:${process.env.PATH}`,
+      FOLDER: folder,
       NODE: node,
       NOW: `${now}`,
       TZ: 'UTC',
@@ -315,6 +320,26 @@ it('runs nothing on a node that may lack runs, and does not repeat those of the 
   expect([monitor(), startedOn('two')]).toEqual([0, ['index']]);
 });
 
+it('answers the recurring monitor without its program, and lets that catch up apart', () => {
+  const monitor = () => call('one', ['monitor'], { OCF_RESKEY_CRM_meta_interval: '10000' });
+  expect([monitor(), call('one', ['start']), call('one', ['monitor'])]).toEqual([7, 0, 0]);
+  expect(existsSync(at('apart'))).toBe(false);
+  rmSync(at('program'));
+  expect([monitor(), readFileSync(at('apart'), 'utf8')]).toEqual([0, 'catch-up web\n']);
+});
+
+it('sends one notice when a job begins to fail, and one when it works again', () => {
+  writeFileSync(at('notify'), '', { mode: 0o755 });
+  call('one', ['start']);
+  for (const status of ['0', '3', '3', '0', '0']) {
+    call('one', ['begin', 'web', 'mail']);
+    ends('one', 'mail', status);
+  }
+  expect(readFileSync(at('notices'), 'utf8')).toBe(
+    'The job mail of web failed on one (3). To see what to do, run: relais status\nThe job mail of web works again.\n',
+  );
+});
+
 it('has each beginning and end on the disk of the other node, which may return alone', () => {
   call('one', ['start']);
   now = seconds('07:00:00');
@@ -333,13 +358,7 @@ it.each([
 ])('asks for the record %s', (_, counts, marks, questions) => {
   call('one', ['start']);
   for (const mark of marks) writeFileSync(at(mark), '');
-  const text = readFileSync(at('jobs-two'), 'utf8')
-    .replace('sub follow {', `$& my @counts = qw(${counts.replaceAll('-', '0')} 0);`)
-    .replace(/= await_count.*/, '= shift @counts;')
-    .replace('} while 0', '} while @counts')
-    .replace('sub values_of {', `$& system 'echo >>${at('questions')}';`);
-  writeFileSync(at('jobs-two'), text);
-  call('two', ['follow']);
+  call('two', ['follow'], { COUNTS: `${counts.replaceAll('-', '0')} 0` });
   expect(readFileSync(at('questions'), 'utf8')).toHaveLength(questions);
 });
 

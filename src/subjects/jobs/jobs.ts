@@ -1,12 +1,12 @@
 /**
  * `jobs:` of a service: commands that run at their times, on the node with its address, and never twice. Timers wake them on every node; a resource of
- * Pacemaker says on which node they run; and all nodes share a record of what has run: see jobs.pl.
+ * Pacemaker says on which node they run; and all nodes share a record of what has run: see src/node/relais/jobs/.
  */
 
-import { entryPoint } from '../../command/node-package.ts';
 import { addressId } from '../../config/address-id.ts';
 import type { ClusterConfig, NodeConfig, ServiceConfig } from '../../config/cluster-config.ts';
 import { readyAttribute, serverOf } from '../../config/servers.ts';
+import type { JobsSettings } from '../../contracts/jobs.ts';
 import { colocation, order, primitive } from '../../formats/cib/build.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { Resource } from '../../formats/cib/model/resources.ts';
@@ -17,7 +17,7 @@ import type { Subject } from '../subject.ts';
 import { commandUsers } from './check-users.ts';
 import { cronLinesKind } from './cron-lines-kind.ts';
 import { followerText, followerUnit, jobUnit, serviceText, timerText, unitsStartedBy } from './job-units.ts';
-import { jobsList, passOnLastRuns } from './jobs-agent.ts';
+import { jobsSettingsFile, passOnLastRuns } from './jobs-agent.ts';
 import { pauseMeta } from './pause.ts';
 import { commandRules } from './rules.ts';
 import { sameJobs } from './same-jobs.ts';
@@ -26,6 +26,19 @@ import { status } from './status.ts';
 const servicesWithJobs = ({ services }: Pick<ClusterConfig, 'services'>): readonly ServiceConfig[] =>
   services.filter(({ jobs = [] }) => jobs.length > 0);
 
+const settingsOf = (config: ClusterConfig): JobsSettings => ({
+  nodes: config.nodes.map(({ name }) => name),
+  services: servicesWithJobs(config).map((service) => {
+    const server = serverOf(service);
+    return {
+      name: service.name,
+      address: service.address.ip,
+      readyAttribute: server === undefined ? '' : readyAttribute(server),
+      jobs: (service.jobs ?? []).map(({ name, repeat, calendar }) => ({ name, repeats: repeat, calendar })),
+    };
+  }),
+});
+
 const elements = (config: ClusterConfig, { name: node }: NodeConfig): readonly Element[] => {
   const services = servicesWithJobs(config);
   const origin = services[0]?.jobs?.[0]?.place;
@@ -33,20 +46,9 @@ const elements = (config: ClusterConfig, { name: node }: NodeConfig): readonly E
   const file = (path: string, content: string, place = origin): FileElement => {
     return { kind: 'file', node, path, content, mode: 0o644, owner: 'root:root', of: 'systemd', origin: place };
   };
-  const servers = services.flatMap((service) => {
-    const server = serverOf(service);
-    return [
-      ['service', service.name, service.address.ip, server === undefined ? '' : readyAttribute(server)],
-      ...(service.jobs ?? []).map(({ name, repeat, calendar }) => [
-        ...['job', service.name, name, repeat ? 'repeat' : 'once', calendar],
-      ]),
-    ];
-  });
-  const rows = [...config.nodes.map(({ name }) => ['node', name]), ...servers];
   return [
     { kind: 'cron-lines', node, origin, jobs: services.flatMap((service) => service.jobs ?? []), lines: [] },
-    file(jobsList, rows.map((row) => `${row.join('\t')}\n`).join('')),
-    { ...file('/usr/local/lib/relais/count-messages', entryPoint('jobs.count_messages')), mode: 0o755 },
+    file(jobsSettingsFile, `${JSON.stringify(settingsOf(config), undefined, 2)}\n`),
     file(`/etc/systemd/system/${followerUnit}`, followerText),
     { kind: 'unit', node, unit: followerUnit, enabled: true, active: true, origin },
     ...services.flatMap((service) =>
@@ -74,7 +76,7 @@ const resourceOf = (service: ServiceConfig, config: ClusterConfig): Resource =>
     operations: [
       { name: 'monitor', interval: '10s', timeout: '60s' },
       { name: 'start', interval: '0s', timeout: '60s' },
-      // A job has half a minute to end: see before-move.pl. Visitors never depend on it, and its record keeps a node from running what another one runs.
+      // A job has half a minute to end: see before_move.py. Visitors never depend on it, and its record keeps a node from running what another one runs.
       { name: 'stop', interval: '0s', timeout: '90s', onFail: 'ignore' },
     ],
   });
@@ -119,7 +121,9 @@ const standalone: Standalone = {
       : {
           id: 'jobs',
           title: 'tell systemd when each job ran last',
-          commands: [leaveCommand('jobs', passOnLastRuns())],
+          commands: [
+            leaveCommand('jobs', passOnLastRuns(allJobs(config).map(({ service, name }) => `${service}:${name}`))),
+          ],
         },
   files: ({ services }) =>
     services.flatMap((service) =>
@@ -139,7 +143,6 @@ export const jobs: Subject = {
   rules: [commandRules('jobs')],
   kinds: [cronLinesKind],
   checks: [commandUsers, sameJobs],
-  packages: (config) => (servicesWithJobs(config).length === 0 ? [] : ['perl']),
   elements,
   resources: (config) => servicesWithJobs(config).map((service) => resourceOf(service, config)),
   constraints: (config) => servicesWithJobs(config).flatMap(constraintsOf),

@@ -9,7 +9,7 @@ import { ageText } from '../database/backups/backups-status.ts';
 import type { JobStatus } from './job-status.ts';
 import { jobUnit } from './job-units.ts';
 import { jobsAgentFile } from './jobs-agent.ts';
-import type { JobSeen } from './jobs-fact.ts';
+import type { JobState } from './jobs-fact.ts';
 
 /** Undefined if the file has no jobs, or no node knows them yet. */
 export const jobStatusOf = (observed: Observed): readonly JobStatus[] | undefined => {
@@ -21,7 +21,7 @@ interface Known {
   readonly service: string;
   readonly job: JobConfig;
   /** From the newest record. */
-  readonly seen: JobSeen;
+  readonly seen: JobState;
 }
 
 const jobsOf = ({ config, answers }: Observed): readonly Known[] => {
@@ -36,7 +36,7 @@ const jobsOf = ({ config, answers }: Observed): readonly Known[] => {
   );
 };
 
-const statusOf = (service: string, { name, when }: JobConfig, seen: JobSeen): JobStatus => {
+const statusOf = (service: string, { name, when }: JobConfig, seen: JobState): JobStatus => {
   const state = stateOf(seen.state);
   return {
     ...{ service, name, when, state },
@@ -61,13 +61,13 @@ export const reasonOf = (state: string): string => {
   return /^\d+$/.test(state) ? `exit status ${state}` : `ended by ${state}`;
 };
 
-/** A job that a node should have begun so long ago is late: monitor() in jobs.pl has tried it several times. */
+/** A job that a node should have begun so long ago is late: the agent's monitor has tried it several times. */
 const lateSeconds = 90;
 
 /** A run may take longer than the time between two runs. If the next one has waited so long, the run probably hangs. */
 const hangsSeconds = 3600;
 
-const stillRunning = (service: string, { name, place }: JobConfig, { node, begun }: JobSeen): Diagnostic =>
+const stillRunning = (service: string, { name, place }: JobConfig, { node, begun }: JobState): Diagnostic =>
   warning('status/job-late', {
     ...{ host: node, place },
     message: `The job ${name} of ${service} has been running on ${visible(node)} for ${ageText(Date.now() / 1000 - begun)}, and its next run waits for that.`,

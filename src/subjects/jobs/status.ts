@@ -2,11 +2,11 @@
 import type { FactValues } from '../../facts/fact.ts';
 import type { StatusPart } from '../status-part.ts';
 import { jobRows } from './job-status.ts';
-import { jobsSeen } from './jobs-fact.ts';
+import { jobStates } from './jobs-fact.ts';
 import { jobFindings, jobStatusOf } from './judge-jobs.ts';
 import { pausedJobs } from './pause.ts';
 
-const facts = { jobs: jobsSeen };
+const facts = { jobs: jobStates };
 
 declare module '../../work/status/observed.ts' {
   interface SubjectAnswers extends FactValues<typeof facts> {}

@@ -137,7 +137,7 @@ class Copies:
         return {name: "copied" if state.get("copied") else state["role"] for name, state in states.items()}
 
     def read_jobs(self) -> dict[str, list[int]]:
-        """Returns turn and number of the record of each service: see record.pl."""
+        """Returns turn and number of the record of each service: see jobs/record.py."""
         counts = {}
         for service in self.settings["servicesWithJobs"]:
             with suppress(OSError, ValueError):

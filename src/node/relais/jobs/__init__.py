@@ -1,1 +1,1 @@
-"""Helps the agent of `jobs:`, which is src/subjects/jobs/jobs.pl."""
+"""`jobs:` of a service run at their times, on the node with its address, and never twice. See commands.py."""

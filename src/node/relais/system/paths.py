@@ -13,6 +13,7 @@ PAUSED_SITES = "/run/relais-gates"
 ELSEWHERE = "/run/relais-elsewhere"
 # Jobs and workers wait while it exists.
 WORK_PAUSED = "/run/relais-work-rests"
+JOBS = "/run/relais-jobs"
 INGRESS = "/run/relais-door"
 INGRESS_CLOSING = "/run/relais-closing"
 
