@@ -1,4 +1,4 @@
-/** Runs site-content.pl on a folder of this machine, and cuts it off at will. */
+/** Runs site_content/commands.py on a folder of this machine, and cuts it off at will. */
 import { spawnSync } from 'node:child_process';
 import {
   existsSync,
@@ -13,6 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { siteContentProgram } from '../src/plan/elements/site-content.ts';
+import { cuttable } from './support/cut-off.ts';
 
 export type Files = Readonly<Record<string, string>>;
 
@@ -45,7 +46,7 @@ export interface ContentHere {
 interface Ended {
   readonly status: number | null;
   readonly signal: string | null;
-  readonly said: string;
+  readonly stdout: string;
   readonly stderr: string;
 }
 
@@ -101,31 +102,15 @@ export const filesIn = (folder: string): Files => {
   return Object.fromEntries(names.toSorted().map((name) => [name, readFileSync(path.join(folder, name), 'utf8')]));
 };
 
-/** sync(1) only takes time here. */
-const cutting = `BEGIN {
-  my $left = $ENV{CUT};
-  my $count = sub { kill 9, $$ if --$left == 0 };
-  no strict 'refs';
-  *CORE::GLOBAL::rename = sub ($$) { $count->(); CORE::rename($_[0], $_[1]) };
-  *CORE::GLOBAL::link = sub ($$) { $count->(); CORE::link($_[0], $_[1]) };
-  *CORE::GLOBAL::symlink = sub ($$) { $count->(); CORE::symlink($_[0], $_[1]) };
-  *CORE::GLOBAL::unlink = sub (@) { $count->(); CORE::unlink(@_) };
-  *CORE::GLOBAL::mkdir = sub (_;$) { $count->(); @_ > 1 ? CORE::mkdir($_[0], $_[1]) : CORE::mkdir($_[0]) };
-  *CORE::GLOBAL::rmdir = sub (_) { $count->(); CORE::rmdir($_[0]) };
-  *CORE::GLOBAL::syscall = sub (@) { $count->(); -1 } if $ENV{NO_EXCHANGE};
-  *CORE::GLOBAL::system = sub { return 0 if $_[0] eq 'sync'; $count->(); CORE::system(@_) };
-}
-`;
-
 const run = (
   words: readonly string[],
   input: Uint8Array = new Uint8Array(),
   { cut = 0, env = {} }: Run = {},
 ): Ended => {
-  const { status, signal, stdout, stderr } = spawnSync(
-    'perl',
-    ['-e', `${cutting}${siteContentProgram}`, '--', ...words],
-    { input, env: { PATH: process.env.PATH, CUT: String(cut), ...env } },
-  );
-  return { status, signal, said: String(stdout), stderr: String(stderr) };
+  const [python = '', ...program] = cuttable(siteContentProgram());
+  const { status, signal, stdout, stderr } = spawnSync(python, [...program, ...words], {
+    input,
+    env: { PATH: process.env.PATH, CUT: String(cut), ...env },
+  });
+  return { status, signal, stdout: String(stdout), stderr: String(stderr) };
 };

@@ -85,7 +85,7 @@ export const sourcesOf = (file: string): readonly string[] =>
 
 /** A subject's programs for the nodes are in a folder of its name. */
 const modulesOf = (source: string): readonly string[] => {
-  if (!/^src\/(subjects|extras)\//.test(source)) return [];
+  if (!/^src\/(subjects\/|extras\/|plan$)/.test(source)) return [];
   const name = path.basename(source).replaceAll('-', '_');
   return (folders[name] ?? [name]).map((folder) => `src/node/relais/${folder}`);
 };
@@ -97,6 +97,7 @@ const folders: Readonly<Record<string, readonly string[]>> = {
   single_server: ['offsite'],
   level: ['setup'],
   door: ['ingress'],
+  plan: ['site_content'],
 };
 
 /** Compares the working tree with the run's commit: the file, its sources, and its direct imports. An unknown commit counts as a change. */

@@ -154,8 +154,9 @@ const tools: readonly Tool[] = [
     }),
   },
   {
-    words: siteContentProgram,
-    runStep: ({ node, words: [what, link = '', digest = ''], stdin }) => {
+    words: ' relais.site_content.commands ',
+    runStep: ({ node, words, stdin }) => {
+      const [what, link = '', digest = ''] = words.slice(siteContentProgram().length - 1);
       const { files } = node;
       if (what === 'away') {
         const isOfSite = isUnder(posix.dirname(link));

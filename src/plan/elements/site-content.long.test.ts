@@ -53,10 +53,10 @@ it('keeps what others wrote through two applies, a rollback and five more applie
   chmodSync(`${link}/`, 0o777);
   chmodSync(`${link}/wp.php`, 0o666);
   const theirs = { ...uploads, 'wp.php': 'wp updated itself' };
-  // What the file was before it was changed is not known here: that is said.
-  expect(place('bb', second)).toMatchObject({ status: 0, stderr: '', said: 'stays wp.php\n' });
+  // What the file was before it was changed is not known here: that is reported.
+  expect(place('bb', second)).toMatchObject({ status: 0, stderr: '', stdout: 'stays wp.php\n' });
   expect(served()).toEqual({ ...second, ...theirs });
-  expect(place('bb', second)).toMatchObject({ status: 0, stderr: '', said: '' });
+  expect(place('bb', second)).toMatchObject({ status: 0, stderr: '', stdout: '' });
   symlinkSync('versions/aa', at('back'));
   spawnSync('mv', ['-T', at('back'), link]);
   expect(run(['back', link])).toMatchObject({ status: 0, stderr: '' });
@@ -84,11 +84,11 @@ it('serves the newer one of a file that both changed, and keeps the other', () =
   place('aa', first, { program: 'program' });
   writeFiles(link, { 'wp.php': 'wp 2 of the program' }, 1_800_000_000);
   const older = { ...second, 'wp.php': 'wp 2 of the admin' };
-  expect(place('bb', older, { program: 'program' })).toMatchObject({ status: 0, said: 'stays wp.php\n' });
+  expect(place('bb', older, { program: 'program' })).toMatchObject({ status: 0, stdout: 'stays wp.php\n' });
   expect(served()).toMatchObject({ 'wp.php': 'wp 2 of the program' });
   const newer = { ...second, 'wp.php': 'wp 3 of the admin' };
-  const { said } = place('cc', newer, { program: 'program', time: 1_900_000_000 });
-  const [, kept = ''] = /^kept (.+)$/m.exec(said) ?? [];
+  const { stdout } = place('cc', newer, { program: 'program', time: 1_900_000_000 });
+  const [, kept = ''] = /^kept (.+)$/m.exec(stdout) ?? [];
   expect(readFileSync(kept, 'utf8')).toBe('wp 2 of the program');
   expect(served()).toEqual(newer);
 });
@@ -146,4 +146,37 @@ it.skipIf(process.getuid?.() !== 0)('gives a folder to its program, where that i
   expect(treeKind.change(desired, look())).toBeUndefined();
   expect(statSync(`${link}/inc/lib.php`).uid).toBe(statSync(at('live')).uid);
   expect(served()).toEqual(first);
+});
+
+it('treats names that are not UTF-8, or have a line break, as any other', () => {
+  const within = (below: string, name: string): Buffer => Buffer.from(`${below}/${name}`, 'latin1');
+  const [both, gone, theirs] = ['d\xff/b\xe4\nth', 'd\xff/g\xf6ne', 'd\xff/\xfc'];
+  const placeNames = (digest: string, how: string, time: number, ...names: readonly string[]) => {
+    const content = at(`../${digest}`);
+    mkdirSync(within(content, 'd\xff'), { recursive: true });
+    for (const name of names) writeFileSync(within(content, name), digest);
+    const archive = spawnSync('tar', ['-c', `--mtime=@${time}`, '-C', content, '.']).stdout;
+    return run(['place', link, digest, '', how], archive);
+  };
+  placeNames('aa', 'program', 1_700_000_000, both, gone);
+  for (const name of [both, theirs]) writeFileSync(within(link, name), 'theirs');
+  expect(placeNames('bb', 'program', 1_700_000_000, both)).toMatchObject({
+    status: 0,
+    stdout: 'stays d\ufffd/b\ufffd\nth\n',
+  });
+  expect(existsSync(within(link, gone))).toBe(false);
+  const [, kept = ''] = /^kept (.+)\/d/.exec(placeNames('cc', 'program', 4_000_000_000, both).stdout) ?? [];
+  const texts = [within(link, both), within(link, theirs), within(kept, both)].map((file) =>
+    readFileSync(file, 'utf8'),
+  );
+  expect(texts).toEqual(['cc', 'theirs', 'theirs']);
+});
+
+it('leaves a link in place of a file, and what it leads to', () => {
+  place('aa', first, { program: 'program' });
+  writeFiles(folder, { outside2: 'secret' });
+  rmSync(`${link}/index.php`);
+  symlinkSync(path.join(folder, 'outside2'), `${link}/index.php`);
+  expect(place('bb', second)).toMatchObject({ status: 0, stdout: 'stays index.php\n' });
+  expect(readFileSync(`${link}/index.php`, 'utf8')).toBe('secret');
 });

@@ -1,9 +1,9 @@
-/** Replaces the content of a site or program on a node without losing files that others wrote there: site-content.pl. */
+/** Replaces the content of a site or program on a node without losing files that others wrote there: src/node/relais/site_content/. */
 import { type Command, command } from '../../command/command.ts';
-import { programText } from '../../command/program-text.ts';
+import { sentProgram } from '../../command/node-package.ts';
 
-export const siteContentProgram = `${programText(import.meta.url, './site-content.pl')}
-${programText(import.meta.url, './merge-content.pl')}`;
+/** It brings its modules along, because it also runs when a rollback or `relais leave` has removed the package. */
+export const siteContentProgram = (): readonly string[] => sentProgram('site_content.commands');
 
 /** Others that write into the folder. */
 export interface Writers {
@@ -13,7 +13,7 @@ export interface Writers {
   readonly program?: true | undefined;
 }
 
-/** Returns the parameters for site-content.pl. */
+/** Returns the parameters for site_content/commands.py. */
 export const writersWords = ({ owner = '', program }: Writers): readonly [string, string] => [
   owner,
   program === true ? 'program' : '',
@@ -30,6 +30,6 @@ export const removeContent = (link: string): Command => siteContent('away', link
 export const keepContent = (link: string): Command => siteContent('keep', link);
 
 const siteContent = (...words: readonly string[]): Command => ({
-  ...command('perl', '-e', siteContentProgram, '--', ...words),
+  ...command(...siteContentProgram(), ...words),
   name: `site-content ${words[0]}`,
 });

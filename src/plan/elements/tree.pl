@@ -1,6 +1,6 @@
 # Prints the name of the version that a site or program serves here if nothing must be done.
-# See site-content.pl for the folder, and `look` in src/command/command.ts for how this text runs.
-# Parameters: the link, the owner and HOW of site-content.pl.
+# See site_content/site.py for the folder, and `look` in src/command/command.ts for how this text runs.
+# Parameters: the link, the owner and HOW of site_content/commands.py.
 # If others write into the folder, their changes are allowed, but a change that only root can have made
 # counts as manual.
 # Exit code 3: no link, 4: no complete version, 5: changed by hand, 6: the version is correct,

@@ -1,4 +1,4 @@
-/** The content of a site or a program: which version a node serves, and whether it is complete. See site-content.pl. */
+/** The content of a site or a program: which version a node serves, and whether it is complete. See site_content/site.py. */
 import { posix } from 'node:path';
 import { look, withTimeout } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';

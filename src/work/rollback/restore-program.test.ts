@@ -110,3 +110,19 @@ esac`;
   const started = new Set(readFileSync(path.join(folder, 'asked'), 'utf8').match(/\w+\.service/g));
   expect([...started]).toEqual(active.before === 'activating' ? ['other.service'] : []);
 });
+
+it('needs no Python for a site that a first apply did not bring any more', () => {
+  writeFileSync(path.join(folder, 'python3'), '#!/bin/sh\nexit 127\n', { mode: 0o755 });
+  const site: KeptEntry = {
+    id,
+    kind: 'folder',
+    wave: 'files',
+    state: 'absent',
+    name: '/srv/relais/never-brought.test',
+  };
+  const { status, stderr } = spawnSync('sh', ['-c', restoreProgram, 'relais', 'files'], {
+    ...{ cwd: folder, input: entryLines([site]), encoding: 'utf8' },
+    env: { PATH: `${folder}:${process.env.PATH}` },
+  });
+  expect([status, stderr]).toEqual([0, '']);
+});

@@ -16,7 +16,7 @@ export const keptEntries = programText(import.meta.url, './kept-entries.sh');
 
 /** Runs in the folder of the history. Its parameters are phases. */
 export const restoreProgram = `sbd_unit=${sbdUnit} database_conf=${configurationFile}
-content() { perl -e ${quote(siteContentProgram)} -- "$@"; }
+site_content() { ${siteContentProgram().map(quote).join(' ')} "$@"; }
 servers_reread() {
 ${serverLines}
 }

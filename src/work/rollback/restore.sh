@@ -1,8 +1,8 @@
 # Restores on a node what applies saved before they replaced it. $@ are the phases, in order.
 # `relais rollback` and the node's own timer run the same text, so it needs only what every node has.
 # It continues after an error, prints it, and exits with 1 at the end.
-# Above this text stand kept-entries.sh, $sbd_unit, $database_conf, and the functions content (site-content.pl)
-# and servers_reread.
+# Above this text stand kept-entries.sh, $sbd_unit, $database_conf, and the functions site_content
+# (site_content/commands.py) and servers_reread.
 failed=0
 fail() { echo "relais: $*" >&2; failed=1; }
 
@@ -23,6 +23,9 @@ is_active() { systemctl is-active --quiet -- "$1"; }
 gone() {
   [ -L "$1" ] && case $(readlink -- "$1") in /*) false ;; *) [ ! -e "${name%/*}/$(readlink -- "$1")" ] ;; esac
 }
+
+# $2 the link of a site. A first apply may have ended before it installed Python. Then it has brought no site.
+content() { { [ ! -e "${2%/*}" ] && [ ! -L "${2%/*}" ]; } || site_content "$@"; }
 
 path_back() {
   kept=$id/snapshot/root$name

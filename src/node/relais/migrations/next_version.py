@@ -112,7 +112,7 @@ def add_entry(handle: int, old: str, new: str, alias: str) -> None:
 
 
 def is_data(live: str, old: str, new: str) -> bool:
-    """Follows `judge` in merge-content.pl. An empty file may become a database."""
+    """Follows `judge` in site_content/merge.py. An empty file may become a database."""
     if os.path.isfile(old) and filecmp.cmp(live, old):
         with open(old, "rb") as file:
             return is_same(old, new) and file.read(16) in (b"", b"SQLite format 3\0")

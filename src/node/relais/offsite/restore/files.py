@@ -189,7 +189,7 @@ def skip_numbers(path: str) -> None:
 
 # ---- The command pack ----
 def pack(order: PackOrder) -> None:
-    """For each file a line of JSON, and its bytes. No answer follows. See site-content.pl for the folder of a site."""
+    """For each file a line of JSON, and its bytes. No answer follows. site_content/site.py explains the folder."""
     if not os.path.islink(order["link"]):
         sys.exit(0)
     site, name = os.path.dirname(order["link"]), os.path.basename(os.readlink(order["link"]))

@@ -52,7 +52,7 @@ def version_of(site: Site, copy: str) -> str:
 
 
 def version_folders(site: Site, copy: str) -> list[str]:
-    """One of them has the files that the apply brought: see site-content.pl."""
+    """One of them has the files that the apply brought: see site_content/site.py."""
     name = version_of(site, copy) if site.code else ""
     return [f"{site.code}/{each}/{name}" for each in ("brought", "versions") if name]
 
