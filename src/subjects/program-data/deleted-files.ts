@@ -1,10 +1,8 @@
-/** Lists and restores deleted files of a copied folder: deleted-files.pl. */
+/** Lists and restores deleted files of a copied folder: program_data/deleted_files.py. */
 import { type Command, command, script, withStdin, withTimeout } from '../../command/command.ts';
-import { programText } from '../../command/program-text.ts';
+import { sentProgram } from '../../command/node-package.ts';
 import { versionsFolder } from '../uploads/configuration-xml.ts';
 import { asOwnerProgram, configurationFolder } from '../uploads/copied-folder.ts';
-
-const program = programText(import.meta.url, './deleted-files.pl');
 
 /** A deleted or replaced file that a node still has. */
 export interface KeptFile {
@@ -24,14 +22,14 @@ const asOwner = `file=$(grep -lsxF -- "$1" ${configurationFolder}/*.owners); shi
 [ -z "$file" ] || exec ${asOwnerProgram} "$(basename "$file" .owners)" "$@"
 exec "$@"`;
 
-const perlIn = (folder: string, what: string, ...more: readonly string[]): Command => {
-  const words = ['-e', program, '--', what, folder, versionsFolder('USER', folder), ...more];
-  return folder.startsWith('/srv/volumes/') ? script(asOwner, folder, 'perl', ...words) : command('perl', ...words);
+const commandIn = (folder: string, what: string, ...more: readonly string[]): Command => {
+  const words = [...sentProgram('program_data.deleted_files'), what, folder, versionsFolder('USER', folder), ...more];
+  return folder.startsWith('/srv/volumes/') ? script(asOwner, folder, ...words) : command(...words);
 };
 
 /** @param since in s since the epoch @param version which one of a deleted file is wanted */
 export const listDeleted = (folder: string, since: number, version: 'last' | 'of that time' = 'last'): Command =>
-  withTimeout(perlIn(folder, version === 'last' ? 'list' : 'list-at', String(since)), 5 * minutesMs);
+  withTimeout(commandIn(folder, version === 'last' ? 'list' : 'list-at', String(since)), 5 * minutesMs);
 
 export const readDeleted = (stdout: string): readonly KeptFile[] =>
   stdout.split('\n').flatMap((line) => {
@@ -43,7 +41,7 @@ export const readDeleted = (stdout: string): readonly KeptFile[] =>
 
 export const restoreDeleted = (folder: string, files: readonly KeptFile[]): Command =>
   withTimeout(
-    withStdin(perlIn(folder, 'restore'), files.map(({ kind, time, path }) => `${kind} ${time} ${path}\n`).join('')),
+    withStdin(commandIn(folder, 'restore'), files.map(({ kind, time, path }) => `${kind} ${time} ${path}\n`).join('')),
     30 * minutesMs,
   );
 

@@ -95,7 +95,7 @@ def note_writer(notes: FolderNotes, user: str, folder: str, local: list[str], st
 
 
 def read_restore_times(user: str) -> tuple[float, float]:
-    """Returns from when to when `relais files restore` last brought files back here: see deleted-files.pl."""
+    """Returns from when to when `relais files restore` last brought files back here: see deleted_files.py."""
     file = f"{copies.STATES}/{user}/restored"
     try:
         with open(file) as note:

@@ -1,0 +1,1 @@
+"""The folders into which sites and programs write."""
