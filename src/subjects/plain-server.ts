@@ -32,7 +32,7 @@ export type PlainFile =
   /** It moves while no timer uses it. It may be missing. */
   | { readonly kind: 'folder'; readonly path: string; readonly from: string }
   | { readonly kind: 'link'; readonly path: string; readonly target: string }
-  /** Files that no server may read any more. `path` may have `*`. With a `target`, only a link to it. */
+  /** Files that no server may read any more. `path` may have `*` and `{A,B}`. With a `target`, only a link to it. */
   | { readonly kind: 'gone'; readonly path: string; readonly target?: string };
 
 export const plainText = (path: string, content: string, mode = 0o644): PlainFile => ({

@@ -1,4 +1,4 @@
-/** Renders the plain server, and runs hand-on.pl on the files that an apply writes: what visitors need is there under its new name, and nothing names relais's files any more. */
+/** Renders the plain server, and runs leave/hand_on.py on the files that an apply writes: what visitors need is there under its new name, and nothing names relais's files any more. */
 import { spawnSync } from 'node:child_process';
 import {
   chmodSync,
@@ -17,6 +17,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { oneIn } from '../../../test/fuzz/runs.ts';
+import { cuttable } from '../../../test/support/cut-off.ts';
 import type { Command } from '../../command/command.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import { readConfig } from '../../config/read-config.ts';
@@ -49,7 +50,7 @@ let applied: ClusterConfig;
 beforeEach(() => {
   root = mkdtempSync(path.join(tmpdir(), 'relais-hand-on-'));
   mkdirSync(path.join(root, 'bin'));
-  writeFileSync(path.join(root, 'bin/systemctl'), `#!/bin/sh\necho "$*" >>${root}/said\n`);
+  writeFileSync(path.join(root, 'bin/systemctl'), `#!/bin/sh\necho "$*" >>${root}/calls\n`);
   chmodSync(path.join(root, 'bin/systemctl'), 0o755);
 });
 afterEach(() => rmSync(root, { recursive: true }));
@@ -325,7 +326,7 @@ it('goes on renewing the certificates: list, note beside each certificate, progr
     "
   `);
   expect(textOf('/var/lib/site/acme/purpose')).toBe('letsencrypt\n');
-  expect(textOf('/said')).toContain('enable --now site-certificates.timer');
+  expect(textOf('/calls')).toContain('enable --now site-certificates.timer');
 });
 
 it('goes on running the jobs, by systemd alone', async () => {
@@ -366,7 +367,7 @@ it('goes on running the jobs, by systemd alone', async () => {
     WantedBy=timers.target
     "
   `);
-  expect(textOf('/said')).toContain('enable --now site-job-shop:mail.timer');
+  expect(textOf('/calls')).toContain('enable --now site-job-shop:mail.timer');
 });
 
 it.each(['apache', 'nginx'])(
@@ -414,21 +415,9 @@ it('gives a server its former configuration back that refuses the new one, and i
 });
 
 /** The power is lost after so many changes of the names of files. */
-const cutOff = (changes: number, { argv: [perl = '', option = '', program, ...words], ...rest }: Command): Command => ({
+const cutOff = (changes: number, { argv, ...rest }: Command): Command => ({
   ...rest,
-  argv: [
-    perl,
-    option,
-    `BEGIN {
-  my $left = ${changes};
-  my $before = sub { kill 'KILL', $$ if !$left-- };
-  *CORE::GLOBAL::rename = sub ($$) { $before->(); CORE::rename($_[0], $_[1]) };
-  *CORE::GLOBAL::symlink = sub ($$) { $before->(); CORE::symlink($_[0], $_[1]) };
-  *CORE::GLOBAL::unlink = sub (@) { scalar grep { $before->(); CORE::unlink($_) } @_ };
-}
-${program}`,
-    ...words,
-  ],
+  argv: ['env', `CUT=${changes + 1}`, ...cuttable(argv)],
 });
 
 it('ends as in one go where it was cut off, and is done again', async () => {
@@ -467,10 +456,10 @@ it.each([
   expect(await handOn()).toMatchObject({ status: 0 });
   put(
     '/bin/systemctl',
-    `#!/bin/sh\necho "$*" >${root}/said; printf '%s loaded\\n' relais-colis.service relais-due.timer\n`,
+    `#!/bin/sh\necho "$*" >${root}/calls; printf '%s loaded\\n' relais-colis.service relais-due.timer\n`,
   );
   expect(run(removeNamed(applied, root))).toMatchObject({ status: 0, stderr: '' });
-  expect(textOf('/said')).toBe('stop relais-due.timer\n');
+  expect(textOf('/calls')).toBe('stop relais-due.timer\n');
   const named = new RegExp(`^(${server}|systemd)/.*/(000-0-)?relais[-.][^/]*$`);
   expect(filesIn('/etc').filter((name) => named.test(name))).toEqual(own);
 });

@@ -1,8 +1,9 @@
-/** Collects the files of the plain server from the subjects, for hand-on.pl. */
+/** Collects the files of the plain server from the subjects, for leave/hand_on.py. */
 import { type Command, command, withStdin } from '../../command/command.ts';
-import { programText } from '../../command/program-text.ts';
+import { sentProgram } from '../../command/node-package.ts';
 import { secret } from '../../command/secret.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
+import type { LeaveFiles } from '../../contracts/leave.ts';
 import { desiredState } from '../../plan/desired.ts';
 import type { PlainFile } from '../../subjects/plain-server.ts';
 import { standaloneParts } from '../../subjects/subject-list.ts';
@@ -48,12 +49,25 @@ const copyEnding = '.before-leave';
 
 /** @param tests pairs of a server's unit and the command that tests its configuration. @param root only for tests */
 export const handOn = (files: readonly Resolved[], tests: readonly string[], root = ''): Command =>
-  withStdin(
-    command('perl', '-e', programText(import.meta.url, './hand-on.pl'), '--', root, ...tests),
-    secret([...files.flatMap((file) => [file.kind, file.path, ...fieldsOf(file)]), 'end', ''].join('\0')),
-  );
+  withStdin(command(...sentProgram('leave.hand_on'), root, ...tests), secret(JSON.stringify(byKind(files))));
 
-const fieldsOf = (file: Resolved): readonly [string, string] => {
-  if (file.kind === 'text') return [file.content, file.mode.toString(8)];
-  return ['from' in file ? file.from : (file.target ?? ''), '-'];
+const byKind = (files: readonly Resolved[]): LeaveFiles => {
+  const moved = (kind: 'copy' | 'folder') =>
+    files.flatMap((file) => (file.kind === kind ? { path: file.path, source: file.from } : []));
+  return {
+    texts: files.flatMap((file) =>
+      file.kind === 'text' ? { path: file.path, content: file.content, mode: file.mode } : [],
+    ),
+    copies: moved('copy'),
+    folders: moved('folder'),
+    links: files.flatMap((file) => (file.kind === 'link' ? { path: file.path, target: file.target } : [])),
+    gone: files.flatMap((file) =>
+      file.kind === 'gone' ? expandBraces(file.path).map((pattern) => ({ pattern, target: file.target })) : [],
+    ),
+  };
+};
+
+const expandBraces = (pattern: string): readonly string[] => {
+  const [, before, choices, after] = /^(.*?)\{(.*?)\}(.*)$/.exec(pattern) ?? [];
+  return choices?.split(',').flatMap((each) => expandBraces(`${before}${each}${after}`)) ?? [pattern];
 };

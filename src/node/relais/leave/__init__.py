@@ -1,0 +1,1 @@
+"""`relais leave` on the node that stays as a plain server."""
