@@ -69,7 +69,7 @@ days_before_end() {
 # The same account on all nodes: another one may have registered it already.
 register() {
   if [ -s "$acme/binding" ]; then
-    SCRATCH=$work perl "$bind" "$acme/private/key.pem" "$acme/binding" "$directory" "$email" >"$work/output" 2>&1
+    "$bind" "$acme/private/key.pem" "$acme/binding" "$directory" "$email" >"$work/output" 2>&1
   else
     uacme -y -t EC -c "$acme" ${directory:+-a "$directory"} new $email >"$work/output" 2>&1 ||
       grep -q 'Account already exists' "$work/output"
@@ -172,8 +172,7 @@ order() {
 # Of the names in "$@" those that the authority's answer is about.
 refused() {
   # Boulder's limits for one name: its failed validations, and its pause.
-  ! grep -q rateLimited "$work/output" ||
-    grep -qE 'failed authorizations|temporarily prevented' "$work/output" || return 0
+  ! grep -q rateLimited "$work/output" || grep -qE 'failed authorizations|temporarily prevented' "$work/output" || return 0
   if grep -q 'no challenge completed' "$work/output"; then sed -n '$s/^begin //p' "$work/asked"; return; fi
   sed -n 's/^failed //p' "$work/asked" | grep . && return
   sed '0,/the server reported the following error/d' "$work/output" >"$work/problem"
@@ -210,10 +209,10 @@ fetch() {
     fi
     [ -s "$work/refused" ] ||
       { note_limit; fail "the ACME authority gives no certificate for$wanted: $(in_words)"; return; }
-    output=$(in_words) keep=
+    reason=$(in_words) keep=
     while read -r name; do
       note_refusal "$name"
-      fail "the ACME authority refuses $name: $output"
+      fail "the ACME authority refuses $name: $reason"
       may_go_without "$name" || keep=yes
     done <"$work/refused"
     [ -z "$keep" ] || return

@@ -35,8 +35,6 @@ export const acmeHookText = `[ "$1" = done ] || echo "$1 $3" >>"\${RELAIS_ASKED:
 /** `KEYID KEY` of the admin's account at the authority. */
 export const bindingFile = `${acmeFolder}/binding`;
 
-export const bindAccountProgram = programText(import.meta.url, './bind-account.pl');
-
 /** $1 is `ensure` (creates a temporary certificate if there is none) or `renew`. The lines come on stdin. */
 export const certificatesProgram = (kinds: readonly ConfiguredKind[], form: Form = 'relais'): string => {
   const { authority, acme, hook, bind, list } = tlsPaths(form);

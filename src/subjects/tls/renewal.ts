@@ -1,11 +1,12 @@
 /** The files by which a node, or the plain server after `relais leave`, renews its certificates. */
 import { createHash } from 'node:crypto';
+import { entryPoint, modulesFor, packageFolder } from '../../command/node-package.ts';
 import { addressesOf, type ClusterConfig, type ServiceConfig, type TlsConfig } from '../../config/cluster-config.ts';
 import { adapted, type Form, type PlainFile, plainHead, plainText } from '../plain-server.ts';
 import type { ConfiguredKind } from '../service-kind.ts';
 import { pemFile, withPlainPaths } from '../websites/sites.ts';
 import { permittedNames } from './permitted-names.ts';
-import { acmeHookText, bindAccountProgram, certificatesProgram, tlsPaths } from './program.ts';
+import { acmeHookText, certificatesProgram, tlsPaths } from './program.ts';
 
 /** A service with HTTPS, and its server. */
 export interface Secured {
@@ -34,7 +35,16 @@ export const renewalFiles = (config: ClusterConfig, kinds: readonly ConfiguredKi
   ];
 };
 
-export const bindProgram = (form: Form): string => `#!/usr/bin/perl\n${heads[form]}${bindAccountProgram}`;
+const bindModule = 'tls.bind_account';
+
+export const bindProgram = (form: Form): string => entryPoint(bindModule, `/usr/local/lib/${form}`);
+
+const plainBindFiles = (): readonly PlainFile[] => [
+  ...Object.entries(modulesFor('__main__', bindModule)).map(([file, text]) =>
+    plainText(`${packageFolder('/usr/local/lib/site')}/current/${file}`, text),
+  ),
+  plainText(tlsPaths('site').bind, bindProgram('site'), 0o755),
+];
 
 export const plainCertificates = (config: ClusterConfig, kinds: readonly ConfiguredKind[]): readonly PlainFile[] => {
   const secured = securedIn(config, kinds);
@@ -54,7 +64,7 @@ export const plainCertificates = (config: ClusterConfig, kinds: readonly Configu
   return [
     ...certificates,
     ...renewalFiles(config, kinds, 'site').map(({ path, text, mode }) => plainText(path, text, mode)),
-    ...(secured.some(({ tls }) => tls.eab !== undefined) ? [plainText(then.bind, bindProgram('site'), 0o755)] : []),
+    ...(secured.some(({ tls }) => tls.eab !== undefined) ? plainBindFiles() : []),
     { kind: 'copy', path: then.acmeAuthority, from: now.acmeAuthority },
     { kind: 'folder', path: then.acme, from: now.acme },
     { kind: 'folder', path: then.authority, from: now.authority },

@@ -1,0 +1,1 @@
+"""Helps src/subjects/tls/certificates.sh, which gets and renews certificates."""
