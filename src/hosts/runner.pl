@@ -99,17 +99,8 @@ sub take {
         if ($t eq 'R') {
             my ($ms, $max, $after, $flags, $argc, @w) = unpack('NNNCN(N/a)*', $d);
             $J{$id} = {
-                ms => $ms,
-                max => $max,
-                after => $after,
-                login => $flags & 1,
-                keep => $flags & 2,
-                stdin => $flags & 4,
-                eof => !($flags & 4),
-                in => '',
-                sent => 0,
-                argv => [splice(@w, 0, $argc)],
-                env => [@w]
+                ms => $ms, max => $max, after => $after, login => $flags & 1, keep => $flags & 2, stdin => $flags & 4,
+                eof => !($flags & 4), in => '', sent => 0, argv => [splice(@w, 0, $argc)], env => [@w]
             };
         }
         my $j = $J{$id} or next;
@@ -191,13 +182,8 @@ sub start {
             if $who->{uid} != $>;
         %ENV = (
             PATH => '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
-            LANG => 'C.UTF-8',
-            LC_ALL => 'C.UTF-8',
-            HOME => $who->{home},
-            USER => $who->{name},
-            LOGNAME => $who->{name},
-            RELAIS_SLOWNESS => $SLOWNESS,
-            SHELL => '/bin/sh'
+            LANG => 'C.UTF-8', LC_ALL => 'C.UTF-8', HOME => $who->{home}, USER => $who->{name},
+            LOGNAME => $who->{name}, RELAIS_SLOWNESS => $SLOWNESS, SHELL => '/bin/sh'
         );
         for (@{ $j->{env} }) { my ($k, $v) = split /=/, $_, 2; $ENV{$k} = $v }
         if ($argv[0] eq 'perl' && $argv[1] eq '-e') {
@@ -213,12 +199,8 @@ sub start {
         syswrite(STDERR, "relais: $argv[0]: $!\n");
         exit($no == 2 ? 127 : 126);
     }
-    close $ow;
-    close $ew;
-    close $ir;
-    nonblock($or);
-    nonblock($er);
-    nonblock($iw) if $j->{stdin};
+    close $_ for $ow, $ew, $ir;
+    nonblock($_) for $or, $er, $j->{stdin} ? $iw : ();
     @$j{qw(pid out err inw start)} = ($pid, $or, $er, $j->{stdin} ? $iw : undef, now());
     stretch($j);
 }
@@ -244,18 +226,14 @@ sub reap {
     kill('KILL', -$j->{pid}) if $j->{kill};
     for my $which (qw(out err)) { my $n = 0; 1 while $n++ < 1024 && $j->{$which} && pull($id, $j, $which) }
     my $code = $j->{timeout} ? 124 : $status & 127 ? 128 + ($status & 127) : $status >> 8;
-    finish(
-        $id, $code,
-        ($j->{timeout} ? 1 : 0) | ($j->{large} ? 2 : 0) | ($j->{cancelled} ? 4 : 0),
-        (now() - $j->{start}) * 1000
-    );
+    my $flags = ($j->{timeout} ? 1 : 0) | ($j->{large} ? 2 : 0) | ($j->{cancelled} ? 4 : 0);
+    finish($id, $code, $flags, (now() - $j->{start}) * 1000);
 }
 
 # ---- The loop ----
 $SIG{PIPE} = 'IGNORE';
 $SIG{CHLD} = sub { };
-$SIG{$_} = sub { lost() }
-    for qw(HUP INT TERM);
+$SIG{$_} = sub { lost() } for qw(HUP INT TERM);
 nonblock(*STDIN);
 nonblock(*STDOUT);
 $HEARD = now();
@@ -286,10 +264,7 @@ while (1) {
         my $gone = !$j->{out} && !$j->{err};
         $j->{quiet} ||= $now if $gone;
         my $cap = $gone && $now - $j->{quiet} < 0.05 ? 0.001 : 0.1;
-        $wait = $cap if $cap < $wait;
-        for (grep { defined } $j->{deadline}, $j->{kill}) {
-            my $left = $_ - $now;
-            $left = 0 if $left < 0;
+        for my $left ($cap, map { $_ > $now ? $_ - $now : 0 } grep { defined } $j->{deadline}, $j->{kill}) {
             $wait = $left if $left < $wait;
         }
     }
