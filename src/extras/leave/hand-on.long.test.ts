@@ -298,7 +298,7 @@ it('does the same for nginx', async () => {
     if ($uri ~ "/\\.(?!well-known(/|$))") { set $site_hidden $uri; }
 
     # SQLite databases and their logs.
-    if ($uri ~* "\\.(db3?|sqlite3?)(-wal|-shm|-journal)?$") { set $site_hidden $uri; }
+    if ($uri ~* "\\.(db3?|sqlite3?)(-wal|-shm|-journal|~|[._-](bak|backup|copy|old|orig|save|tmp|[0-9][0-9_-]*))?$") { set $site_hidden $uri; }
 
     # Copies that Syncthing writes when a file was changed on two nodes. They could be run as programs.
     if ($uri ~ "\\.sync-conflict-") { return 404; }
