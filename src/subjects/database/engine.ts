@@ -70,7 +70,7 @@ export interface LostVote {
 /** How a server is copied while it runs, and how a copy is read again: see backups/. */
 export interface EngineBackups {
   readonly packages: readonly string[];
-  /** Program on each node, which backups.pl starts with `sql TEXT`, `size` and `copy FOLDER LOG`. */
+  /** Program on each node, which the program `backups` starts with `sql TEXT`, `size` and `copy FOLDER LOG`. */
   readonly copyProgram: string;
   /** SQL that prints the name of each database. */
   readonly listDatabases: string;

@@ -4,7 +4,7 @@ import { patiently } from '../admin.ts';
 import { holdWhen, limitMs, type Moment, sql, untilSentBy } from './scene.ts';
 
 const folder = '/var/backups/relais';
-const settings = '/etc/relais/backups /etc/systemd/system/relais-backup.timer';
+const settings = '/etc/relais/backups.json /etc/systemd/system/relais-backup.timer';
 
 /** The night comes at the next full minute, on this node alone. */
 const bringNightForward = `tar -cPf /var/tmp/night.tar ${settings}

@@ -67,6 +67,8 @@ GENERATION_LOCK = "/run/relais-generation.lock"
 PATRONI_STARTED = "/run/relais-patroni.started"
 # For the second database server, in which a backup is tried.
 TRIAL_LOCK = "/run/relais-trial.lock"
+# Why the nightly backup failed, if its own disk is full or gone.
+BACKUP_FAILURE = "/run/relais-backup-failure"
 
 
 def syncthing_socket(user: str) -> str:

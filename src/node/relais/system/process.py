@@ -33,6 +33,8 @@ class Options(NamedTuple):
     # It outlives a signal to this process and its children.
     is_own_session: bool = False
     pass_fds: Collection[int] = ()
+    # os.killpg reaches it and its children. It stays in the session of this process.
+    is_own_group: bool = False
 
 
 USUAL = Options()
@@ -103,6 +105,7 @@ def start(
             env=options.env,
             cwd=options.cwd,
             start_new_session=options.is_own_session,
+            process_group=0 if options.is_own_group else None,
             pass_fds=tuple(options.pass_fds),
         )
     except FileNotFoundError as error:

@@ -15,9 +15,8 @@ import {
 import { hostname, tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeEach, expect, it } from 'vitest';
-import type { BackupsSeen } from './backups-fact.ts';
+import type { BackupsState } from './backups-fact.ts';
 
-const { PATH: search } = process.env;
 const root = mkdtempSync(path.join(tmpdir(), 'relais-backups-program-'));
 afterAll(() => rmSync(root, { recursive: true }));
 const at = (...names: readonly string[]): string => path.join(root, ...names);
@@ -30,28 +29,31 @@ const write = (name: string, text: string): void => {
 };
 
 /** Its clock is `$AHEAD` seconds ahead of this machine's. */
-const program = readFileSync(path.join(import.meta.dirname, 'backups.pl'), 'utf8')
-  .replace('use strict;', 'BEGIN { *CORE::GLOBAL::time = sub () { CORE::time() + $ENV{AHEAD} } } use strict;')
-  .replaceAll('/usr/local/lib/relais/database$suffix state', at('database'))
-  .replaceAll('/etc/relais/backups', at('settings'))
-  .replaceAll('/var/lib/systemd/timers/stamp-relais-backup$suffix.timer', at('stamp'))
-  .replaceAll('/run/relais-backup-failure', at('failure'))
-  .replaceAll('/usr/local/lib/relais/due', at('due'));
+const program = `import os, subprocess, time, types
+from relais.system import paths
+clock, time.time = time.time, lambda: clock() + int(os.environ["AHEAD"])
+paths.PROGRAMS, paths.BACKUP_FAILURE = "${root}", "${at('failure')}"
+from relais.nightly import settings
+settings.SETTINGS, settings.TIMER_STAMP = "${at('settings')}", "${at('stamp')}"
+os.statvfs = lambda _: types.SimpleNamespace(f_frsize=1, f_bavail=int(subprocess.check_output("${at('free')}")))
+from relais.nightly.verbs import main
+main()`;
 
 beforeEach(() => {
   rmSync(root, { recursive: true });
   mkdirSync(folder, { recursive: true });
-  write('settings', `engine mariadb\nkeep 3\nat 04:30\nfolder ${folder}\n`);
+  write('settings', JSON.stringify({ engine: 'mariadb', keep: 3, at: '04:30', folder, isSingle: false }));
   write('database', `#!/bin/sh\necho '{"state":"ready","serving":false}'\n`);
-  write('df', `#!/bin/sh\necho Avail; echo $(($(cat ${at('size')}) - $(du -sb ${folder} | cut -f 1)))\n`);
+  write('free', `#!/bin/sh\necho $(($(cat ${at('size')}) - $(du -sb ${folder} | cut -f 1)))\n`);
   write('due', `#!/bin/sh\necho "$1 $2 $3" >>${at('noted')}\n`);
   write('size', '900000000000');
   // Answers as the server does to the few statements of the program; a copy has 1 MB.
   write(
-    'engine',
+    'backup-database',
     `#!/usr/bin/perl
 my ($what, $text) = @ARGV;
 if ($what eq 'size') { print "1000000\\n" }
+elsif ($what eq 'copy' && -e '${at('interrupts')}') { kill 'TERM', getppid; sleep 600 }
 elsif ($what eq 'copy') { exit 1 if -e '${at('broken')}'; open my $out, '>', "$text/data.xb.zst"; print {$out} 'x' x 1e6 }
 elsif ($text =~ /information_schema/) { print "1\\n" }
 elsif ($text =~ /^UPDATE .*SET node = '([^']+)', seen_at = (\\d+)/) { print "$1\\t$2\\n" }
@@ -61,19 +63,13 @@ elsif ($text =~ /^SELECT node/) { print $ENV{TURN} || "\\t\\t0\\t0", "\\n" }
 });
 
 const run = (command: 'now' | 'nightly' | 'state' | `passed ${string}`, { aheadS = 0, turn = '' } = {}) => {
-  const { status, stdout, stderr } = spawnSync('perl', ['-e', program, '--', ...command.split(' ')], {
+  const { status, stdout, stderr } = spawnSync('python3', ['-Bc', program, ...command.split(' ')], {
     encoding: 'utf8',
-    env: {
-      ...process.env,
-      PATH: `${root}:${search}`,
-      RELAIS_BACKUP_DATABASE: at('engine'),
-      AHEAD: `${aheadS}`,
-      TURN: turn,
-    },
+    env: { ...process.env, AHEAD: `${aheadS}`, TURN: turn },
   });
   return { status, stdout, stderr };
 };
-const state = (): BackupsSeen => JSON.parse(run('state').stdout) as BackupsSeen;
+const state = (): BackupsState => JSON.parse(run('state').stdout) as BackupsState;
 const names = (): readonly string[] => readdirSync(folder).filter((name) => /^\d/.test(name));
 
 const noted = (): readonly string[] => readFileSync(at('noted'), 'utf8').trim().split('\n');
@@ -204,4 +200,25 @@ it('closes a folder that is its own, and shuts nobody out of one that it shares'
   chmodSync(folder, 0o775);
   expect(run('now')).toMatchObject({ status: 1, stderr: expect.stringContaining(`folder: ${folder}/relais`) });
   expect(modeOf('.')).toBe(0o775);
+});
+
+it('writes about.json as one line with sorted keys', () => {
+  const { name, at: atS, seconds } = JSON.parse(run('now').stdout);
+  expect(readdirSync(path.join(folder, name))).toEqual(['about.json', 'data.xb.zst']);
+  expect(readFileSync(path.join(folder, name, 'about.json'), 'utf8')).toBe(
+    `{"at":${atS},"bytes":1000000,"dataBytes":1000000,"engine":"mariadb","name":"${name}","seconds":${seconds},"version":""}\n`,
+  );
+});
+
+it('ends the copy when it is interrupted, and leaves nothing of it', () => {
+  write('interrupts', '');
+  expect(run('now')).toMatchObject({ status: 1, stderr: 'The backup was interrupted.\n' });
+  expect(readdirSync(folder)).toEqual(['.failure', '.lock']);
+});
+
+it('deletes nothing without its settings, which say how long backups stay', () => {
+  const all = [40, 30, 20].map(backUpOf);
+  rmSync(at('settings'));
+  expect(run('nightly')).toMatchObject({ status: 1, stderr: expect.stringContaining('relais apply') });
+  expect(names()).toEqual(all);
 });

@@ -1,7 +1,9 @@
 /** Nightly backups of a database: every node makes one, one after the other. */
 import { command } from '../../../command/command.ts';
+import { entryPoint } from '../../../command/node-package.ts';
 import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
+import type { NightlySettings } from '../../../contracts/nightly.ts';
 import type { Element, FileElement } from '../../../plan/element.ts';
 import { enginesOf } from '../../database-engines.ts';
 import { assistants, emptyInventory, leaveCommand, type Standalone } from '../../lifecycle.ts';
@@ -80,14 +82,18 @@ export const backupFiles = (
   machine: 'a node' | 'a single server',
 ): readonly Pick<FileElement, 'path' | 'content' | 'mode'>[] => {
   const [{ suffix = '' }, program] = [engine, backupsProgram(engine)];
+  const nightly: NightlySettings = {
+    engine: engine.name,
+    keep: settings.keep,
+    at: settings.at,
+    folder: folderOf(settings.folder, engine),
+    isSingle: machine === 'a single server',
+  };
   return [
-    { path: program, content: programText(import.meta.url, './backups.pl'), mode: 0o755 },
+    // Before the program, which refuses to work without it.
+    { path: `/etc/relais/backups${suffix}.json`, content: `${JSON.stringify(nightly, undefined, 2)}\n`, mode: 0o644 },
+    { path: program, content: entryPoint('nightly.verbs'), mode: 0o755 },
     { path: `/usr/local/lib/relais/backup-database${suffix}`, content: engine.backups.copyProgram, mode: 0o755 },
-    {
-      path: `/etc/relais/backups${suffix}`,
-      content: `${settingsText(engine, settings)}${machine === 'a node' ? '' : 'single yes\n'}`,
-      mode: 0o644,
-    },
     {
       path: `/etc/systemd/system/relais-backup${suffix}.service`,
       content: serviceText(program, ', when no other node makes one'),
@@ -101,6 +107,7 @@ export const backupFiles = (
   ];
 };
 
+/** For dump-databases.sh, on a server that relais has left. */
 const settingsText = (engine: UsedEngine, { keep, at, folder }: BackupSettings): string =>
   `engine ${engine.name}\nkeep ${keep}\nat ${at}\nfolder ${folderOf(folder, engine)}\n`;
 

@@ -1,9 +1,9 @@
 /** From what the nodes answered to what `relais status` shows of backups. */
 import type { Observed } from '../../../work/status/observed.ts';
-import type { Backup, BackupsSeen } from './backups-fact.ts';
+import type { Backup, BackupsState } from './backups-fact.ts';
 import type { BackupsStatus } from './backups-status.ts';
 
-export interface OnNode extends BackupsSeen {
+export interface OnNode extends BackupsState {
   readonly host: string;
 }
 

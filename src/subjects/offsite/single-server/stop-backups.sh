@@ -9,7 +9,7 @@ done
 systemctl daemon-reload
 cd /usr/local/lib/relais &&
   rm -rf offsite offsite-sqlite backups backups-* backup-database backup-database-* save-docker python
-rm -rf "$1" /etc/relais/backups /etc/relais/backups-* /etc/relais/database/pg_service.conf \
+rm -rf "$1" /etc/relais/backups /etc/relais/backups.json /etc/relais/backups-* /etc/relais/database/pg_service.conf \
   /etc/mysql/mariadb.conf.d/69-relais-log.cnf \
   /var/lib/relais-offsite /var/lib/relais-offsite-sqlite /var/lib/relais-wal /var/cache/relais-offsite \
   /var/lib/relais-docker /var/lib/relais-docker-work /var/lib/relais/docker.json /var/lib/relais/origin
