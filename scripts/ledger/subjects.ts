@@ -91,7 +91,7 @@ const modulesOf = (source: string): readonly string[] => {
 };
 
 const folders: Readonly<Record<string, readonly string[]>> = {
-  database: ['nightly', 'postgresql'],
+  database: ['mariadb_tools', 'nightly', 'postgresql'],
   restore: ['offsite'],
   site_restore: ['offsite'],
   single_server: ['offsite'],

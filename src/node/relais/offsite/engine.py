@@ -9,7 +9,7 @@ from relais.offsite.formats import Chain, Position
 from relais.offsite.programs import Refused, call, succeeds_soon
 from relais.offsite.state import HOME, PROGRAMS, ROOT, SETTINGS
 
-# The second server, in which a backup is recovered. restore-backup, which relais sends, finds it there, and ends it.
+# The second server, in which a backup is recovered. The restore that relais sends finds it there, and ends it.
 TRIAL = f"{ROOT}/var/lib/relais-trial"
 TRIAL_UNIT = "relais-backup-trial"
 FETCHED = f"{HOME}/fetched"
@@ -146,7 +146,7 @@ class Engine(ABC):
 
     @abstractmethod
     def open_for_restore(self, at: float) -> None:
-        """Lets restore-backup read all of it."""
+        """Lets the restore read all of it."""
 
     @abstractmethod
     def mark(self) -> Mark:

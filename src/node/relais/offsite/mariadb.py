@@ -152,7 +152,7 @@ class MariaDB(Engine):
         return next((line for line in messages.splitlines() if "[ERROR]" in line), "")
 
     def open_for_restore(self, at: float) -> None:
-        """restore-backup.pl logs in as root, who may have had a password."""
+        """The restore logs in as root, who may have had a password."""
         self.rows(
             "CREATE OR REPLACE USER root@localhost IDENTIFIED VIA unix_socket;"
             "GRANT ALL ON *.* TO root@localhost WITH GRANT OPTION",
