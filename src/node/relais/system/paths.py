@@ -63,6 +63,8 @@ SESSIONS = "/run/relais-sessions"
 VALKEY = "/run/relais-valkey"
 STACK_VALKEYS = "/run/relais-valkeys"
 DATABASE = "/run/relais-database"
+# The conversion to InnoDB: `.converts` has the ID of its process, and `.left` the tables that it had to leave.
+TABLE_CONVERSION = "/run/relais-tables"
 GENERATION_LOCK = "/run/relais-generation.lock"
 PATRONI_STARTED = "/run/relais-patroni.started"
 # For the second database server, in which a backup is tried.

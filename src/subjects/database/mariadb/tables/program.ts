@@ -1,27 +1,15 @@
 /** The program `tables` on each node, its timer, and what it prints. */
 import * as z from 'zod';
-import { type Command, command, withStdin, withTimeout } from '../../../../command/command.ts';
-import { programText } from '../../../../command/program-text.ts';
+import { type Command, command, withTimeout } from '../../../../command/command.ts';
+import { entryPoint, sentProgram } from '../../../../command/node-package.ts';
+import { comparisonSchema, conversionSchema, unsafeTableSchema } from '../../../../contracts/mariadb-tables.ts';
 import { configurationFile } from '../configuration.ts';
-import { dataFolder, logIn, unsafeTables } from '../node/program.ts';
 
 export const tablesProgram = '/usr/local/lib/relais/tables';
 
-export const tablesText = [
-  programText(import.meta.url, './tables.pl'),
-  dataFolder,
-  logIn,
-  unsafeTables,
-  programText(import.meta.url, './connection.pl'),
-  // Each declares the variables that it shares with the others.
-  ...[
-    programText(import.meta.url, './exchange.pl'),
-    programText(import.meta.url, './compare.pl'),
-    programText(import.meta.url, './convert.pl'),
-    programText(import.meta.url, './copy-rows.pl'),
-  ].map((part) => `{\n${part}}\n`),
-  'exit main(@ARGV);\n',
-].join('\n');
+const mainModule = 'mariadb_tools.tables.verbs';
+
+export const tablesText = entryPoint(mainModule);
 
 export const compareUnit = 'relais-database-compare';
 
@@ -48,34 +36,13 @@ AccuracySec=1s
 WantedBy=timers.target
 `;
 
-const counts = z.record(z.string(), z.number());
-
-const answers = {
-  list: z.array(z.object({ file: z.string(), name: z.string(), engine: z.string() })),
-  convert: z.object({
-    /** A folder on each node. */
-    backup: z.string(),
-    tables: z.array(
-      z.object({
-        name: z.string(),
-        /** Why it was not converted. `undecided`: the admin has to name the node whose rows count. */
-        why: z.string().optional(),
-        source: z.string().default(''),
-        /** By node, before the conversion. */
-        rows: counts.default({}),
-        /** By node: its rows that the source does not have. */
-        ownRows: counts.default({}),
-      }),
-    ),
-  }),
-  compare: z.object({ tables: z.number(), differing: z.array(z.string()), undecided: z.array(z.string()) }),
-};
+const answers = { list: z.array(unsafeTableSchema), convert: conversionSchema, compare: comparisonSchema };
 
 export type TablesAnswers = { readonly [Verb in keyof typeof answers]: z.output<(typeof answers)[Verb]> };
 
 /** Sends the program along: a node of an earlier release lacks it, and its apply may need converted tables. */
 export const tablesCommand = (verb: keyof TablesAnswers, ...words: readonly string[]): Command => ({
-  ...withTimeout(withStdin(command('perl', '-', verb, ...words), tablesText), verb === 'list' ? 60_000 : 43_200_000),
+  ...withTimeout(command(...sentProgram(mainModule), verb, ...words), verb === 'list' ? 60_000 : 43_200_000),
   name: `tables ${verb}`,
 });
 

@@ -1,0 +1,1 @@
+"""Sees to it that no row of MariaDB is on one node only: the program `tables`. verbs.py begins it."""
