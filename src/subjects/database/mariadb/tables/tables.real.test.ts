@@ -1,8 +1,9 @@
 /** The program `tables` between two real servers: it names, converts and compares tables, while a visitor writes. */
 import { readFileSync } from 'node:fs';
-import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { releases } from '../../../../../test/real/releases.ts';
 import { galeraServers, type Server } from '../../../../../test/support/galera-servers.ts';
+import { installPackage } from '../../../../command/node-package.ts';
 import { realHostsImpossible } from '../../../../extras/lab/choose-engine.ts';
 import { askMachine, readMachine } from '../machine-seen.ts';
 import { readTablesAnswer, tablesProgram } from './program.ts';
@@ -50,6 +51,11 @@ echo $longest;`;
 
 describe.skipIf(impossible !== undefined).each(releases)('the tables of MariaDB on Debian %s', (debian) => {
   const { on, tryOn, sql, watchWhile } = galeraServers(debian);
+  beforeAll(async () => {
+    const { argv, stdin } = installPackage();
+    const install = argv.map((word) => `'${String(word).replaceAll("'", `'\\''`)}'`).join(' ');
+    for (const server of ['plain', 'one', 'two'] as const) await on(server, install, String(stdin));
+  });
   const shop = (server: Server, statements: string) => sql(server, `USE shop;\n${statements}`);
   const onBoth = <T>(work: (server: Server) => Promise<T>) => Promise.all([work('one'), work('two')]);
   const together = async (words: string): Promise<string> => {
