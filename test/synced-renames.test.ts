@@ -17,7 +17,6 @@ const withoutComments = (text: string): string => text.replace(/^\s*(?:#|\/\/|\/
 
 const isUnsynced = (text: string): boolean => renames.test(withoutComments(text)) && !syncs.test(withoutComments(text));
 
-const inMemory = 'the file is in /run';
 const onlyMoves = 'it moves what is on the disk already';
 
 /** Programs that need no sync of their own, and why. */
@@ -47,7 +46,6 @@ const exceptions: Readonly<Record<string, string>> = {
   'plan/removed-nodes.ts': onlyMoves,
   'subjects/jobs/same-jobs.ts': 'a remedy for the admin',
   'subjects/metrics/metrics.pl': 'written again every few seconds',
-  'subjects/provider/provider.pl': inMemory,
   'subjects/sqlite/databases-versions.pl': 'copy-database has synced the file',
   'subjects/sqlite/first-databases.ts': 'a remedy for the admin',
   'subjects/uploads/prepare-copy.sh': onlyMoves,

@@ -1,5 +1,4 @@
-/** Providers of rented servers whose interface relais uses. A new one is a driver in `provider/drivers/`, an entry here, and its recorded interface in test/providers/. */
-import { programText } from '../command/program-text.ts';
+/** Providers of rented servers whose interface relais uses. A new one is a driver in src/node/relais/provider/, an entry here, and its recorded interface in test/providers/. */
 
 interface ProviderKind {
   readonly title: string;
@@ -22,8 +21,6 @@ interface ProviderKind {
   readonly switchOffMs: number;
   /** How long a node tries to get an address before the attempt counts as failed, in s. Default: 120. */
   readonly limitS?: number;
-  /** The program for the nodes. */
-  readonly driver: string;
 }
 
 export const providerKinds = {
@@ -39,7 +36,6 @@ export const providerKinds = {
     privateMoveMs: 20_000,
     locksServers: true,
     switchOffMs: 5000,
-    driver: programText(import.meta.url, './provider/drivers/hetzner.pl'),
   },
   digitalocean: {
     title: 'DigitalOcean',
@@ -54,7 +50,6 @@ export const providerKinds = {
     opens: 'all droplets and reserved IPs of its team, which it can change, but not delete',
     moveMs: 3000,
     switchOffMs: 5000,
-    driver: programText(import.meta.url, './provider/drivers/digitalocean.pl'),
   },
   'hetzner-robot': {
     title: 'Hetzner Robot',
@@ -67,7 +62,6 @@ export const providerKinds = {
     moveMs: 60_000,
     limitS: 240,
     switchOffMs: 10_000,
-    driver: programText(import.meta.url, './provider/drivers/hetzner-robot.pl'),
   },
   aws: {
     title: 'AWS',
@@ -82,7 +76,6 @@ export const providerKinds = {
     opens: 'nothing else, if its policy has only these rights, best for these two instances alone',
     moveMs: 5000,
     switchOffMs: 60_000,
-    driver: programText(import.meta.url, './provider/drivers/aws.pl'),
   },
   ovh: {
     title: 'OVHcloud',
@@ -98,7 +91,6 @@ export const providerKinds = {
     moveMs: 60_000,
     limitS: 240,
     switchOffMs: 30_000,
-    driver: programText(import.meta.url, './provider/drivers/ovh.pl'),
   },
 } as const satisfies Readonly<Record<string, ProviderKind>>;
 

@@ -1,12 +1,16 @@
 /** Runs the nodes' program for providers as a node would, in a folder of its own. */
 import { spawn } from 'node:child_process';
-import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { ProviderKind } from '../../src/extras/lab/providers/provider-api.ts';
 import { providerSchemas } from './provider-schemas.ts';
 
-const source = path.join(import.meta.dirname, '../../src/subjects/provider');
+const inFolder = `import sys
+from relais.provider import files, main
+files.SETTINGS = sys.argv.pop(1)
+files.MEMORY = f"{files.SETTINGS}/memory"
+main.main()`;
 
 interface ProgramParts {
   /** The name of its driver. */
@@ -45,11 +49,6 @@ export const providerProgram = ({ kind, login, nodes, addresses }: ProgramParts)
   for (const here of Object.keys(nodes)) {
     const own = path.join(folder, here);
     mkdirSync(own);
-    cpSync(path.join(source, 'drivers'), path.join(own, 'drivers'), { recursive: true });
-    const text = readFileSync(path.join(source, 'provider.pl'), 'utf8')
-      .replace("'/etc/relais'", `'${own}'`)
-      .replace("'/run/relais-provider'", `'${own}/memory'`);
-    writeFileSync(path.join(own, 'provider'), text, { mode: 0o755 });
     const known = {
       ...{ here, fencing: kind, addresses: addresses.map((ip) => ({ ip, provider: kind })) },
       nodes: Object.fromEntries(Object.entries(nodes).map(([name, address]) => [name, [address]])),
@@ -60,11 +59,11 @@ export const providerProgram = ({ kind, login, nodes, addresses }: ProgramParts)
   return {
     run: async (here, limitS, ...words) => {
       const env = { ...process.env, PATH: `${folder}/bin:${process.env.PATH}`, LIMIT: String(limitS) };
-      const child = spawn(path.join(folder, here, 'provider'), words, { env, timeout: 25_000 });
-      let said = '';
-      for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (said += chunk));
+      const child = spawn('python3', ['-Sc', inFolder, path.join(folder, here), ...words], { env, timeout: 25_000 });
+      let output = '';
+      for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (output += chunk));
       const code = await new Promise((resolve) => child.on('close', resolve));
-      return `${code} ${said}`.trim();
+      return `${code} ${output}`.trim();
     },
     seenArguments: () => readFileSync(seen, 'utf8'),
     remove: () => rmSync(folder, { recursive: true }),

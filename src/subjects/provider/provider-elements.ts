@@ -1,13 +1,12 @@
 /** Elements of the nodes for the interfaces of providers: programs, the secrets in files that only root can read, and addresses that every node accepts. */
-import { programText } from '../../command/program-text.ts';
+import { entryPoint, programsFolder } from '../../command/node-package.ts';
 import { secret } from '../../command/secret.ts';
 import type { ClusterConfig, NodeConfig, ProviderConfig, ServiceAddress } from '../../config/cluster-config.ts';
 import { addressesOf } from '../../config/cluster-config.ts';
+import type { ProviderLogin, ProviderSettings } from '../../contracts/provider.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
-import { providerKind } from '../provider-kinds.ts';
 
-const folder = '/usr/local/lib/relais';
-export const providerProgram = `${folder}/provider`;
+export const providerProgram = `${programsFolder}/provider`;
 
 /** The file on the nodes with the secrets of a provider. */
 export const secretsFile = ({ kind }: Pick<ProviderConfig, 'kind'>): string => `/etc/relais/provider-${kind}`;
@@ -23,7 +22,7 @@ export const hasFencing = ({ fencing, providers = [] }: ClusterConfig): boolean 
   providers.length > 0 && fencing.devices.some(({ agent }) => agent === 'fence_provider');
 
 export const providerPackages = (config: ClusterConfig): readonly string[] =>
-  usesProvider(config) ? ['ca-certificates', 'curl', 'perl'] : [];
+  usesProvider(config) ? ['ca-certificates', 'curl'] : [];
 
 export const providerElements = (config: ClusterConfig, node: NodeConfig): readonly Element[] => {
   const { providers = [] } = config;
@@ -31,11 +30,7 @@ export const providerElements = (config: ClusterConfig, node: NodeConfig): reado
   if (first === undefined || !usesProvider(config)) return [];
   const about = { kind: 'file', node: node.name, owner: 'root:root', of: 'agent', origin: first.place } as const;
   return [
-    { ...about, path: providerProgram, content: programText(import.meta.url, './provider.pl'), mode: 0o755 },
-    ...providers.map((provider) => ({
-      ...{ ...about, path: `${folder}/drivers/${provider.kind}.pl`, mode: 0o644 },
-      content: providerKind(provider.kind).driver,
-    })),
+    { ...about, path: providerProgram, content: entryPoint('provider.main'), mode: 0o755 },
     { ...about, of: 'fencing', path: '/etc/relais/provider.json', content: whatIsWhere(config, node), mode: 0o644 },
     ...providers.map((provider) => ({ ...about, of: 'fencing', ...secretsOf(provider), origin: provider.place })),
     ...routedAddresses(config).flatMap((address) => acceptElements(address, { ...about, origin: address.place })),
@@ -45,10 +40,10 @@ export const providerElements = (config: ClusterConfig, node: NodeConfig): reado
 /** Without secrets: servers are found by the addresses of their nodes. */
 const whatIsWhere = (config: ClusterConfig, { name }: NodeConfig): string => {
   const [provider] = config.providers ?? [];
-  const known = {
+  const known: ProviderSettings = {
     here: name,
     nodes: Object.fromEntries(config.nodes.map((one) => [one.name, [...new Set([one.address, ...one.links])]])),
-    addresses: routedAddresses(config).map(({ ip, provider }) => ({ ip, provider })),
+    addresses: routedAddresses(config).map(({ ip, provider = '' }) => ({ ip, provider })),
     ...(hasFencing(config) && { fencing: provider?.kind }),
   };
   return `${JSON.stringify(known, undefined, 2)}\n`;
@@ -61,10 +56,10 @@ const secretsOf = (provider: ProviderConfig): Pick<FileElement, 'path' | 'conten
     value.kind === 'secret' ? [[key, value.reveal()] as const] : [],
   );
   const isKnown = secrets.length === Object.keys(provider.secrets).length;
-  const content = JSON.stringify({ ...settings, ...Object.fromEntries(secrets), ...(url !== undefined && { url }) });
+  const login: ProviderLogin = { ...settings, ...Object.fromEntries(secrets), ...(url !== undefined && { url }) };
   return {
     path: secretsFile(provider),
-    content: isKnown ? secret(`${content}\n`) : { kind: 'digest', sha256: '' },
+    content: isKnown ? secret(`${JSON.stringify(login)}\n`) : { kind: 'digest', sha256: '' },
     mode: 0o400,
   };
 };

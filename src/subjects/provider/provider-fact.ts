@@ -1,29 +1,15 @@
 /** Asks a node which servers have the addresses that a provider moves, and whose machine the node is. */
 import * as z from 'zod';
 import { look, script, withTimeout } from '../../command/command.ts';
+import { answerSchema, type ProviderAnswer } from '../../contracts/provider.ts';
 import { defineFact } from '../../facts/fact.ts';
 import { providerProgram } from './provider-elements.ts';
 
-const seenSchema = z.array(
-  z.object({
-    ip: z.string(),
-    /** When the provider reported it, in seconds since 1970. */
-    at: z.number(),
-    /** A node, `server ID` for another server, or `nobody`. Absent if there was no answer. */
-    holder: z.string().optional(),
-    error: z.string().optional(),
-    /** Why the provider refused the last change, within two minutes. */
-    refused: z.string().optional(),
-  }),
-);
-
-type ProviderAnswers = z.output<typeof seenSchema>;
-
 /** Undefined on a node without such addresses. The node asks the provider once a minute at most. */
-export const providerAddresses = defineFact<ProviderAnswers | undefined>({
+export const providerAddresses = defineFact<readonly ProviderAnswer[] | undefined>({
   name: 'provider-addresses',
   ask: withTimeout(script('[ ! -x "$1" ] || exec "$1" status', providerProgram), 5000),
-  read: ({ stdout }) => seenSchema.safeParse(parse(stdout)).data,
+  read: ({ stdout }) => z.array(answerSchema).safeParse(parse(stdout)).data,
 });
 
 const parse = (text: string): unknown => {

@@ -16,6 +16,8 @@ WORK_PAUSED = "/run/relais-work-rests"
 JOBS = "/run/relais-jobs"
 INGRESS = "/run/relais-door"
 INGRESS_CLOSING = "/run/relais-closing"
+# The ids and last answers of the providers of rented servers.
+PROVIDER = "/run/relais-provider"
 
 
 def address_started(name: str) -> str:
