@@ -20,7 +20,7 @@ export interface Fared {
   readonly repeated: number;
   readonly longestMs: number;
   readonly downloadedBytes: number;
-  readonly said: string;
+  readonly output: string;
 }
 
 const downloadBytes = 60_000_000;
@@ -55,21 +55,21 @@ const serve = async (pid: string, ip: string, visited: string, seconds: string):
   const restart = command('sh', '-c', 'echo down; sleep "$1"; echo up', 'sh', seconds);
   const [program = '', ...words] = whileVisitorsWait(visited.split(','), restart).argv;
   const held = spawn(program, words, { stdio: ['ignore', 'pipe', 'inherit'] });
-  let said = '';
+  let output = '';
   held.stdout.on('data', (part: Buffer) => {
-    said += part.toString();
-    isDown = !said.includes('up\n');
+    output += part.toString();
+    isDown = !output.includes('up\n');
   });
   await once(held, 'close');
   await pause(1000);
   visitors.stdin.end();
   const seen = JSON.parse(await fared);
   server.close();
-  return { ...seen, repeated: carriedOut.length - new Set(carriedOut).size, said };
+  return { ...seen, repeated: carriedOut.length - new Set(carriedOut).size, output };
 };
 
 /** Until stdin ends. They do as browsers do: where a connection is closed that was used before, they ask once more. */
-const visit = async (host: string): Promise<Omit<Fared, 'repeated' | 'said'>> => {
+const visit = async (host: string): Promise<Omit<Fared, 'repeated' | 'output'>> => {
   const errors: Record<string, number> = {};
   let [requests, longestMs, isOver] = [0, 0, false];
   process.stdin.resume().on('end', () => {

@@ -248,7 +248,7 @@ quiet_announcer() {
 # Has the web servers end their connections between two requests.
 # Otherwise a visitor's next request on an open connection would be cut off.
 end_connections() {
-  # An empty one is that of hold-visitors.pl.
+  # An empty one is that of /usr/local/lib/relais/while-visitors-wait.
   [ ! -s "$closing" ] || return 0
   echo leaves >"$closing"
   ! systemctl is-active --quiet haproxy.service || systemctl reload --no-block haproxy.service

@@ -8,7 +8,7 @@ import type { Plan } from '../../contracts/move.ts';
 import { order } from '../../formats/cib/build.ts';
 import type { Constraint } from '../../formats/cib/model/constraints.ts';
 import type { FileElement } from '../../plan/element.ts';
-import { visitorsWaitProgram } from '../address/hold-visitors.ts';
+import { waitModule } from '../address/hold-visitors.ts';
 import { emptyInventory, type Inventory } from '../lifecycle.ts';
 import { programFiles } from '../programs.ts';
 import type { Subject } from '../subject.ts';
@@ -18,13 +18,13 @@ import { type Part, planParts } from './parts.ts';
 export const handOver: Subject = {
   name: 'hand-over',
   title: '[the hand-over](daily-work.md#what-happens-in-a-move)',
-  packages: ({ services }) => (services.some(hasParts) ? ['nftables', 'perl', 'python3'] : []),
+  packages: ({ services }) => (services.some(hasParts) ? ['nftables', 'python3'] : []),
   elements: (config, node, _, { parts }) => {
     const plans = config.services.filter(hasParts).map((service) => planFile(service, node, parts));
     if (plans.length === 0) return [];
     // The address agent calls `move` as soon as that and the plan exist. An earlier `move` can follow a newer plan, but not the other way round.
     return [
-      ...programFiles(config, node, { 'while-visitors-wait': visitorsWaitProgram }),
+      ...programFiles(config, node, { 'while-visitors-wait': entryPoint(waitModule) }),
       ...plans,
       ...programFiles(config, node, { move: entryPoint('hand_over.action') }),
     ];

@@ -1,1 +1,1 @@
-"""Without fencing, the kernel silences the service addresses unless this program renews their lease."""
+"""The service addresses: their lease (service.py), and their visitors while something is interrupted (wait.py)."""

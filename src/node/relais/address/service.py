@@ -1,4 +1,7 @@
-"""The main thread keeps the tables in the kernel, and removes addresses that have stayed without a lease."""
+"""Without fencing, the kernel silences the service addresses unless this program renews their lease.
+
+The main thread keeps the tables in the kernel, and removes addresses that have stayed without a lease.
+"""
 
 import ctypes
 import os

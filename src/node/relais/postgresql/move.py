@@ -26,7 +26,7 @@ def work_ended(addresses: Sequence[str]) -> Iterator[None]:
 
 @contextmanager
 def visitors_waiting(addresses: Sequence[str], uses: str) -> Iterator[None]:
-    """New visitors wait during the block, and those who came before are served. It needs no start of Python.
+    """New visitors wait during the block, and those who came before are served.
 
     `uses` is a shell command that prints something as long as requests use the database.
     """
