@@ -6,7 +6,7 @@ import { programText } from '../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../config/cluster-config.ts';
 import { agentsNamed } from '../formats/agent-metadata/agent-use.ts';
 import type { FileElement } from '../plan/element.ts';
-import { addressAgent } from './address/address-agent.ts';
+import { addressActions, addressAgent, addressFunctions } from './address/address-agent.ts';
 import { ipmiAgent } from './fencing/ipmi-agent.ts';
 import { shellyAgent } from './fencing/shelly-agent.ts';
 import { jobsAgent, jobsAgentFile, jobsProgramFile } from './jobs/jobs-agent.ts';
@@ -22,9 +22,19 @@ interface Program {
   readonly text: string;
 }
 
-/** Each agent, and what it starts. */
-const ownAgents: ReadonlyMap<string, readonly Program[]> = new Map([
-  ['ocf:relais:address', [{ path: `${agentsFolder}/address`, text: addressAgent }]],
+/** Pacemaker lists no file as an agent whose name begins with a dot. */
+const ofAddresses: Program = { path: `${agentsFolder}/.address-functions`, text: addressFunctions };
+
+/** Each agent, after what it reads or starts. */
+export const ownAgents: ReadonlyMap<string, readonly Program[]> = new Map([
+  [
+    'ocf:relais:address',
+    [
+      ofAddresses,
+      { path: `${agentsFolder}/.address-actions`, text: addressActions },
+      { path: `${agentsFolder}/address`, text: addressAgent },
+    ],
+  ],
   [
     'ocf:relais:unit',
     [
@@ -41,7 +51,7 @@ const ownAgents: ReadonlyMap<string, readonly Program[]> = new Map([
   ],
   ['ocf:relais:worker', [{ path: workerAgentFile, text: workerAgent }]],
   // Pacemaker looks for fence agents nowhere else.
-  [providerAddressAgent, [{ path: `${agentsFolder}/provider-address`, text: providerAddressText }]],
+  [providerAddressAgent, [ofAddresses, { path: `${agentsFolder}/provider-address`, text: providerAddressText }]],
   ['stonith:fence_ipmi', [{ path: '/usr/sbin/fence_ipmi', text: ipmiAgent }]],
   ['stonith:fence_provider', [{ path: '/usr/sbin/fence_provider', text: fenceProviderText }]],
   ['stonith:fence_shelly', [{ path: '/usr/sbin/fence_shelly', text: shellyAgent }]],
@@ -65,9 +75,8 @@ export const agentFiles = (config: ClusterConfig, node: NodeConfig): readonly Fi
     ]),
     ...(config.pacemaker === undefined ? [] : agentsNamed(config.pacemaker.configuration)),
   ]);
-  return [...ownAgents].flatMap(([name, programs]) =>
-    named.has(name) ? programs.map((program) => programFile(config, node, program)) : [],
-  );
+  const needed = new Set([...ownAgents].flatMap(([name, programs]) => (named.has(name) ? programs : [])));
+  return [...needed].map((program) => programFile(config, node, program));
 };
 
 const programFile = (config: ClusterConfig, node: NodeConfig, { path, text }: Program): FileElement => ({
@@ -75,7 +84,7 @@ const programFile = (config: ClusterConfig, node: NodeConfig, { path, text }: Pr
   node: node.name,
   path,
   content: text,
-  mode: 0o755,
+  mode: text.startsWith('#!') ? 0o755 : 0o644,
   owner: 'root:root',
   of: 'agent',
   origin: config.place,

@@ -162,7 +162,7 @@ const watchNetwork = async (
   };
 };
 
-/** Whether a host has released the address and only finishes open requests: see give_up in address.sh. */
+/** Whether a host has released the address and only finishes open requests: see give_up in address-actions.sh. */
 const isLetGo = (line: string): boolean => /Deleted|valid_lft \d+sec preferred_lft 0sec/.test(line);
 
 /** @param endMs end of the watch */

@@ -3,9 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { putAgent } from '../../../test/support/put-agent.ts';
 import { putProgram } from '../../../test/support/put-program.ts';
-
-const text = readFileSync(new URL('./address.sh', import.meta.url), 'utf8');
 
 let folder = '';
 const put = (name: string, content: string): void => putProgram(path.join(folder, name), content);
@@ -29,15 +28,14 @@ esac
 
 /** @returns its exit code, and the addresses that are held then */
 const runAddress = (action: string, more: string, interval = '2000'): readonly [number | null, readonly string[]] => {
-  put(
-    'agent',
+  const agent = putAgent(folder, 'address', (text) =>
     text
       .replaceAll(/\/sys\/class\/net|\/proc\/sys\/net/g, `${folder}/net`)
       .replaceAll(/\/usr\/local\/lib\/relais|\/etc\/relais\/moves/g, folder),
   );
   put('ip', ip());
   put('systemctl', '#!/bin/sh\nexit 1\n');
-  const { status } = spawnSync(path.join(folder, 'agent'), [action], {
+  const { status } = spawnSync(agent, [action], {
     env: {
       PATH: `${folder}:${process.env.PATH ?? ''}`,
       HA_RSCTMP: folder,

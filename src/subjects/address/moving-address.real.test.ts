@@ -1,9 +1,10 @@
 /** An address moves live while visitors are half-way through a request: those that began with the former holder end there. */
 import { execFileSync, spawn } from 'node:child_process';
-import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { putAgent } from '../../../test/support/put-agent.ts';
 import { realHostsImpossible } from '../../extras/lab/choose-engine.ts';
 
 const impossible = await realHostsImpossible();
@@ -72,11 +73,8 @@ describe.skipIf(impossible !== undefined)('an address that moves live', () => {
       ip('-n', space(name), 'address', 'add', `2001:db8::${index + 1}/64`, 'dev', 'eth0', 'nodad');
       mkdirSync(path.join(folder, name));
     }
-    const agent = readFileSync(new URL('./address.sh', import.meta.url), 'utf8');
     // These nodes have one /run.
-    writeFileSync(path.join(folder, 'agent'), agent.replaceAll(/(closing|arriving)=\/run\//g, '$1=$state/'), {
-      mode: 0o755,
-    });
+    putAgent(folder, 'address', (text) => text.replaceAll(/(closing|arriving)=\/run\//g, '$1=$state/'));
     writeFileSync(path.join(folder, 'systemctl'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
     // As with Pacemaker, a move has arrived after migrate_from. Before that, the former node must still answer ARP.
     const arrivals = `#!/bin/sh\ncat '${folder}/arrivals' '${folder}/unfinished'\n`;
@@ -88,7 +86,7 @@ describe.skipIf(impossible !== undefined)('an address that moves live', () => {
   });
 
   const run = (name: string, action: string, [address, prefix]: readonly [string, string]): void => {
-    execFileSync('ip', ['netns', 'exec', space(name), path.join(folder, 'agent'), action], {
+    execFileSync('ip', ['netns', 'exec', space(name), path.join(folder, 'address'), action], {
       env: {
         PATH: `${folder}:${process.env.PATH ?? ''}`,
         HA_RSCTMP: path.join(folder, name),

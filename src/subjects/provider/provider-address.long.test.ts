@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync } 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { putAgent } from '../../../test/support/put-agent.ts';
 import { putProgram } from '../../../test/support/put-program.ts';
-import { providerAddressText } from './agents.ts';
 
 let folder = '';
 const put = (name: string, content: string): void => putProgram(path.join(folder, name), content);
@@ -63,8 +63,9 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 /** @returns its exit code and the reason that Pacemaker gets */
 const run = (node: string, action: string, interval = '5000'): string => {
-  put(`${node}/agent`, providerAddressText.replaceAll('/usr/local/lib/relais', path.join(folder, node)));
-  const { status, stderr } = spawnSync(path.join(folder, node, 'agent'), [action], {
+  const own = path.join(folder, node);
+  const agent = putAgent(own, 'provider-address', (text) => text.replaceAll('/usr/local/lib/relais', own));
+  const { status, stderr } = spawnSync(agent, [action], {
     env: {
       PATH: `${folder}/${node}:${process.env.PATH ?? ''}`,
       HA_RSCTMP: path.join(folder, node),
@@ -101,18 +102,18 @@ it('moves live: the next node has the address before the former one lets go, and
 it.each([
   ['no answer', '1 no answer'],
   ['readonly', '1 403 token_readonly'],
-])('a move fails where the provider says %s, and the former node goes on', (why, said) => {
+])('a move fails where the provider says %s, and the former node goes on', (why, reason) => {
   run('one', 'start');
   put('down', why);
   run('one', 'migrate_to');
-  expect(run('two', 'migrate_from')).toBe(said);
+  expect(run('two', 'migrate_from')).toBe(reason);
   expect(read('two/held')).toBe('');
   run('one', 'stop');
   if (why === 'readonly') return;
   expect(run('one', 'start')).toBe('0');
   expect([read('route'), read('one/held')]).toEqual(['one', '203.0.113.10/32']);
   // The other one was not the last to have it.
-  expect(run('two', 'start')).toBe(said);
+  expect(run('two', 'start')).toBe(reason);
 });
 
 it('takes silence of the provider for no news, and takes back what went elsewhere at the second look', () => {

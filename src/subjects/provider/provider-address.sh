@@ -5,14 +5,10 @@
 # Every node accepts visitors of these addresses at any time (relais-accept-IP.service), so a move has no gap:
 # only the provider's route changes.
 # The node that has them also has them on an interface, for all who look there.
-addresses="$OCF_RESKEY_ip $OCF_RESKEY_more"
-state=${HA_RSCTMP:-/run}
+# shellcheck source=/dev/null
+. "${0%/*}/.address-functions"
+addresses="$OCF_RESKEY_ip $more"
 provider=/usr/local/lib/relais/provider
-# Names the interface of the visitors. /usr/local/lib/relais/health sends them to another one while it has no link.
-interface_file=$state/relais-interface-$OCF_RESOURCE_INSTANCE
-held_list=$state/relais-address-$OCF_RESOURCE_INSTANCE
-# $sends exists from the first moment of a live move to its end, $leaving once the next node may begin.
-sends=$state/relais-sends-$OCF_RESOURCE_INSTANCE leaving=$state/relais-leaving-$OCF_RESOURCE_INSTANCE
 # The provider sent the address to another server when it was asked last.
 elsewhere=$state/relais-elsewhere-$OCF_RESOURCE_INSTANCE
 asked=$state/relais-asked-$OCF_RESOURCE_INSTANCE
@@ -20,9 +16,6 @@ asked=$state/relais-asked-$OCF_RESOURCE_INSTANCE
 last_holder=relais-route-$OCF_RESOURCE_INSTANCE
 
 # ---- The address on this machine ----
-choose() { ip=$1; case $ip in *:*) family=-6 all=128 ;; *) family=-4 all=32 ;; esac; }
-held() { [ -n "$(ip -o "$family" address show to "$ip/$all")" ]; }
-
 # Sets nic to the interface of the best route to the address.
 find_nic() {
   nic=$OCF_RESKEY_nic
@@ -68,20 +61,20 @@ remember() {
 } >/dev/null 2>&1 </dev/null
 
 # ---- The address at the provider ----
-# Sets code and said where it fails. $1 seconds at most.
-route_here() { said=$(LIMIT=$(limit "$1") "$provider" take "$ip" 2>&1); code=$?; return "$code"; }
+# Sets code and output where it fails. $1 seconds at most.
+route_here() { output=$(LIMIT=$(limit "$1") "$provider" take "$ip" 2>&1); code=$?; return "$code"; }
 
 take() {
   began=${began:-$(date +%s)}
-  echo "$OCF_RESKEY_more" >"$held_list"
+  echo "$more" >"$held_list"
   # The node that got it last still gets its visitors. So no silence of the provider may keep it from serving.
   if was_last; then most=10; else most=600; fi
   for address in $addresses; do
-    choose "$address"
+    choose_ip "$address"
     if ! route_here "$most"; then
-      if [ "$code" = 75 ] && [ "$most" = 10 ]; then echo "$ip: $said; this node got it last" >&2
+      if [ "$code" = 75 ] && [ "$most" = 10 ]; then echo "$ip: $output; this node got it last" >&2
       else
-        echo "ocf-exit-reason:$said" >&2
+        echo "ocf-exit-reason:$output" >&2
         # One beside the first: its visitors alone go without, and the next monitor tries again.
         [ "$ip" = "$OCF_RESKEY_ip" ] || continue
         return 1
@@ -98,7 +91,7 @@ take() {
 check_route() {
   [ -e "$elsewhere" ] || [ -z "$(find "$asked" -mmin -3 2>/dev/null)" ] || return 0
   : >"$asked"
-  for address in $addresses; do choose "$address"; check_holder; done
+  for address in $addresses; do choose_ip "$address"; check_holder; done
 }
 check_holder() {
   holder=$(LIMIT=5 "$provider" holder "$ip" 2>/dev/null) || return 0
@@ -107,59 +100,35 @@ check_holder() {
   # So the next monitor decides.
   if [ ! -e "$elsewhere" ]; then : >"$elsewhere"; return 0; fi
   echo "$ip: the provider sends it to $holder, so this node takes it back" >&2
-  # If this fails, the next attempt is due in three minutes: the provider limits the number of requests.
+  # If this fails, the next attempt comes in three minutes: the provider limits the number of requests.
   rm -f "$elsewhere"
   take
   return 0
-}
-
-# ---- The parts that move with the address: /usr/local/lib/relais/python/current/relais/hand_over/order.py ----
-move=/usr/local/lib/relais/move
-has_parts() { [ -e "/etc/relais/moves/$OCF_RESKEY_ip.json" ] && [ -x $move ]; }
-
-# Only the actions of a live move may fail. The others get a second attempt.
-hand_over() {
-  has_parts || return 0
-  case $1 in *-live) $move "$1" ;; *) $move "$1" || $move "$1" || true ;; esac
-}
-
-# Reads of MariaDB wait for the rows that another node has acknowledged.
-await_rows() {
-  [ ! -x /usr/local/lib/relais/await-rows ] || /usr/local/lib/relais/await-rows "$1" "$OCF_RESKEY_ip" >&2 || true
-}
-
-# `relais move` has left its constraint if all nodes lost their power meanwhile.
-end_old_move() {
-  grep -qs "id=\"relais-moves-$OCF_RESOURCE_INSTANCE\"" /var/lib/pacemaker/cib/cib.xml || return 0
-  timeout 5 cibadmin --delete --scope constraints --xml-text "<rsc_location id='relais-moves-$OCF_RESOURCE_INSTANCE'/>"
 }
 
 # ---- The action that Pacemaker asks for ----
 case $1 in
   start | migrate_from)
     began=$(date +%s)
-    await_rows arrive
-    if [ "$1" = start ]; then hand_over arrive; else hand_over arrive-live || exit 1; fi
+    begin_arrival "$1"
     rm -f "$leaving" "$sends"
     take || exit
     hand_over arrived ;;
   # The address stays on this node until the next one has it.
   migrate_to)
-    choose "$OCF_RESKEY_ip"
-    held || exit 1
-    : >"$sends"
-    await_rows leave
+    choose_ip "$OCF_RESKEY_ip"
+    begin_departure
     hand_over leave-live || exit 1
     : >"$leaving"
-    for address in $addresses; do choose "$address"; set_lifetime 900; done ;;
+    for address in $addresses; do choose_ip "$address"; set_lifetime 900; done ;;
   # The provider is not asked: a stop must work without it.
   stop)
     hand_over leave
-    for address in $addresses $(cat "$held_list" 2>/dev/null); do choose "$address"; hide; done
+    for address in $addresses $(cat "$held_list" 2>/dev/null); do choose_ip "$address"; hide; done
     rm -f "$leaving" "$sends" "$held_list" "$elsewhere"
     hand_over left ;;
   monitor)
-    choose "$OCF_RESKEY_ip"
+    choose_ip "$OCF_RESKEY_ip"
     if [ "${OCF_RESKEY_CRM_meta_interval:-0}" = 0 ]; then
       end_old_move
       # The ids of servers and addresses are remembered from here on, which makes a takeover faster.
@@ -169,20 +138,17 @@ case $1 in
     fi
     held || exit 7
     if [ -e "$leaving" ]; then
-      for address in $addresses; do choose "$address"; set_lifetime forever; done
+      for address in $addresses; do choose_ip "$address"; set_lifetime forever; done
       rm -f "$leaving" "$sends"
     fi
     [ -e "$interface_file" ] || { find_nic && echo "$nic" >"$interface_file"; }
     check_route ;;
   # Others beside the first: those that stay are left as they are.
   reload-agent)
-    # shellcheck disable=SC2013 # Words are meant.
-    for address in $(cat "$held_list" 2>/dev/null); do
-      case " $OCF_RESKEY_more " in *" $address "*) ;; *) choose "$address"; hide ;; esac
-    done
+    for address in $(list_dropped); do choose_ip "$address"; hide; done
     take ;;
   # For relais-lease.service. The next monitor reports it to Pacemaker, and does not take the route back.
-  give-way) for address in $addresses; do choose "$address"; hide; done ;;
+  give-way) for address in $addresses; do choose_ip "$address"; hide; done ;;
   validate-all) ;;
   meta-data) cat <<END
 <?xml version="1.0"?>
@@ -194,16 +160,8 @@ case $1 in
 </longdesc>
 <shortdesc lang="en">addresses for visitors of rented servers</shortdesc>
 <parameters>
-<parameter name="ip" unique="1" required="1">
-  <longdesc lang="en">The address.</longdesc>
-  <shortdesc lang="en">address</shortdesc>
-  <content type="string"/>
-</parameter>
-<parameter name="nic">
-  <longdesc lang="en">The interface; found from the routes where it is left out.</longdesc>
-  <shortdesc lang="en">interface</shortdesc>
-  <content type="string"/>
-</parameter>
+$(describe_ip)
+$(describe_nic)
 <parameter name="more" reloadable="1">
   <longdesc lang="en">Further addresses, between blanks.</longdesc>
   <shortdesc lang="en">further addresses</shortdesc>
