@@ -2,6 +2,7 @@
 import { entryPoint } from '../../command/node-package.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { valueAt } from '../../config/yaml-path.ts';
+import type { LeaseSettings } from '../../contracts/lease.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { programFiles } from '../programs.ts';
 
@@ -52,9 +53,11 @@ export const leaseElements = (config: ClusterConfig, node: NodeConfig): readonly
   const file = (path: string, content: string): FileElement => {
     return { ...about, kind: 'file', path, content, mode: 0o644, owner: 'root:root', of: 'systemd' };
   };
+  const settings: LeaseSettings = { leaseMs: leaseMs(config) };
   return [
+    // First, because a running program starts again as soon as its own file changes.
+    file('/etc/relais/lease.json', `${JSON.stringify(settings)}\n`),
     ...programFiles(config, node, { lease: entryPoint('address.service') }),
-    file('/etc/relais/lease', `${leaseMs(config)}\n`),
     file(`/etc/systemd/system/${leaseUnit}`, unitText),
     { ...about, kind: 'unit', unit: leaseUnit, enabled: true, active: true },
   ];

@@ -4,6 +4,7 @@ The main thread keeps the tables in the kernel, and removes addresses that have 
 """
 
 import ctypes
+import json
 import os
 import select
 import socket
@@ -14,12 +15,12 @@ from contextlib import suppress
 from relais.address import tables
 from relais.address.machine import Node
 from relais.address.renewer import Renewer, now
+from relais.contracts.lease import Settings
 from relais.system import nftables
 from relais.system.output import report
 from relais.system.package import Inputs, is_replaced
 
-# It has the length of a lease, in milliseconds.
-SETTINGS = "/etc/relais/lease"
+SETTINGS = "/etc/relais/lease.json"
 # A short stall only drops packets, which visitors send again. After this time, Pacemaker has to start the address anew.
 GRACE_S = 3
 # RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR
@@ -30,7 +31,8 @@ MCL_CURRENT, MCL_ONFAULT = 1, 4
 def main() -> None:
     inputs = Inputs(SETTINGS)
     with open(SETTINGS, encoding="ascii") as file:
-        keeper = Keeper(int(file.read()))
+        settings: Settings = json.load(file)
+    keeper = Keeper(settings["leaseMs"])
     thread = threading.Thread(target=keeper.renewer.run, daemon=True)
     thread.start()
     # As Corosync does. It must not wait for a disk when memory is scarce.
