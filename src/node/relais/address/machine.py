@@ -10,6 +10,7 @@ from pathlib import Path
 
 from relais.address import cib
 from relais.system import paths
+from relais.system.addresses import find_present
 from relais.system.output import report
 from relais.system.package import read_stamp
 from relais.system.process import Options, run, start, succeeds
@@ -46,12 +47,12 @@ class Node:
             for each in link.get("addr_info", [])
             if "local" in each
         ]
-        wanted = [(each.id, ip_address(ip)) for each in self.resources for ip in each.list_ips()]
-        self.present = frozenset(resource for resource, ip in wanted if any(ip == each.ip for _, each in own))
+        wanted = [ip_address(ip) for each in self.resources for ip in each.list_ips()]
+        self.present = frozenset(each.id for each in self.resources if find_present(each.list_ips()))
         self.interfaces = {
             link["ifname"]: link["ifindex"]
             for link, each in own
-            if link.get("link_type") == "ether" and each.version == 4 and any(ip in each.network for _, ip in wanted)
+            if link.get("link_type") == "ether" and each.version == 4 and any(ip in each.network for ip in wanted)
         }
 
     def may_get_visitors(self) -> bool:
