@@ -38,7 +38,7 @@ export const ownAgents: ReadonlyMap<string, readonly Program[]> = new Map([
   [
     'ocf:relais:unit',
     [
-      { path: '/usr/local/lib/relais/health', text: programText(import.meta.url, './websites/agent/health.pl') },
+      { path: '/usr/local/lib/relais/health', text: entryPoint('websites.health.main') },
       { path: `${agentsFolder}/unit`, text: programText(import.meta.url, './websites/agent/unit.sh') },
     ],
   ],

@@ -1,6 +1,6 @@
 /**
  * A page that is late on all nodes is no reason to refuse a move. But the node with the visitors reports it last: see
- * health.pl, part 8. Until then it looks better than the others, and Pacemaker would bring the address back to it.
+ * relais/websites/health/other_nodes.py. Until then it looks better than the others, and Pacemaker would bring the address back to it.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterStatus } from '../../work/status/cluster-status.ts';

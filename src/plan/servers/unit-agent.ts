@@ -18,7 +18,7 @@ export const expectationFile = (ready: string): string => `/var/lib/relais/expec
 export const expectationText = (until: UnitExpectation, now: UnitExpectation): string =>
   `${[linesOf(until).join('|'), ...linesOf(now)].join('\n')}\n`;
 
-/** Parameters of the agent. health.pl reads them, too. */
+/** Parameters of the agent. The health check reads them, too. */
 export interface UnitExpectation {
   readonly pages?: string;
   readonly expected?: string;

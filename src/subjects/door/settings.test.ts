@@ -31,5 +31,7 @@ it('passes on the https of an own configuration from the start, but no port that
 it('lets the health check through to the other node, or a node with errors would ask itself and keep its visitors', () => {
   const read = (file: string): string => readFileSync(new URL(file, import.meta.url), 'utf8');
   const ports = /^HEALTH_PORTS = "(.*)"$/m.exec(read('../../node/relais/ingress/machine.py'))?.[1];
-  expect(read('../websites/agent/health.pl').match(/(?<='--local-port' => ')[\d-]+/g)).toEqual([ports]);
+  expect(read('../../node/relais/websites/health/other_nodes.py').match(/(?<=^HEALTH_PORTS = ")[\d-]+/gm)).toEqual([
+    ports,
+  ]);
 });

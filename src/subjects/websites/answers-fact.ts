@@ -12,7 +12,7 @@ export interface AnswerOnNode {
 /** The keys are the pages of the parameter `pages` of ocf:relais:unit. */
 export type PageAnswers = ReadonlyMap<string, AnswerOnNode>;
 
-// src/subjects/websites/agent/health.pl writes them, and its last round into the file next to it. Answers of a check that has ended say nothing.
+// src/node/relais/websites/health/watch.py writes them, and its last round into the file next to it. Answers of a check that has ended say nothing.
 const body = `open my $uptime, "<", "/proc/uptime" or die "/proc/uptime: $!\\n";
 my ($now) = split " ", <$uptime>;
 for my $file (map { glob "$_/relais-*-ready.answers" } "/run/resource-agents", "/run") {

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { createServer as createSecured } from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -9,8 +9,7 @@ import { tmpdir, uptime } from 'node:os';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-
-const text = readFileSync(new URL('./health.pl', import.meta.url), 'utf8');
+import { copyProgram } from '../../../../test/support/copied-program.ts';
 
 let folder = '';
 let program = '';
@@ -26,20 +25,20 @@ let unanswered = 0;
 let lateMs = 0;
 const url = (page: string): string => `http://inform.test:${(server.address() as AddressInfo).port}${page}`;
 
+let changes: (readonly [string, string])[] = [];
+const install = (): void =>
+  copyProgram(program, 'websites.health.main', [
+    ['/proc/pressure/cpu', path.join(folder, 'pressure')],
+    ['PROC = "/proc"', `PROC = "${folder}/proc"`],
+    ...['/var/lib/corosync', '/run/php', '/run/apache2', '/etc/corosync'].map((each) => [each, folder] as const),
+    ...changes,
+  ]);
+
 beforeEach(async () => {
   folder = mkdtempSync(path.join(tmpdir(), 'relais-health-'));
   program = path.join(folder, 'health');
-  writeFileSync(
-    program,
-    text
-      .replace('/proc/pressure/cpu', path.join(folder, 'pressure'))
-      .replaceAll('/proc/[0-9]', `${folder}/proc/[0-9]`)
-      .replace('/proc/$pid', `${folder}/proc/$pid`)
-      .replace('/var/lib/corosync', folder)
-      .replace('/run/php', folder)
-      .replace('/run/apache2', folder)
-      .replace('/etc/corosync', folder),
-  );
+  changes = [];
+  install();
   putPressure(0);
   writeFileSync(path.join(folder, 'attrd_updater'), `#!/bin/sh\necho "$4" >>${folder}/ready\n`, { mode: 0o755 });
   writeFileSync(path.join(folder, 'crm_attribute'), `#!/bin/sh\ntail -n 1 ${folder}/ready\n`, { mode: 0o755 });
@@ -88,9 +87,9 @@ const environment = (asks: Readonly<Record<string, string>>): NodeJS.ProcessEnv 
 });
 
 const look = async (asks: Readonly<Record<string, string>>): Promise<string> => {
-  const child = spawn('perl', [program, 'look'], { env: environment(asks), stdio: ['ignore', 'pipe', 'inherit'] });
-  const [said] = (await once(child.stdout, 'data')) as [Buffer];
-  return said.toString().trim();
+  const child = spawn(program, ['look'], { env: environment(asks), stdio: ['ignore', 'pipe', 'inherit'] });
+  const [output] = (await once(child.stdout, 'data')) as [Buffer];
+  return output.toString().trim();
 };
 
 it.each([
@@ -133,7 +132,7 @@ it('holds a page against what is expected of it', async () => {
 });
 
 it('finds a port on which nobody listens silent', () => {
-  const { stdout } = spawnSync('perl', [program, 'look'], {
+  const { stdout } = spawnSync(program, ['look'], {
     env: environment({ OCF_RESKEY_pages: 'http://inform.test:1/' }),
     encoding: 'utf8',
   });
@@ -162,7 +161,7 @@ it('leads visitors away from a server that hangs, back when it answers again, an
   children.push(hanging);
   const [port] = (await once(hanging.stdout, 'data')) as [Buffer];
   const asks = { OCF_RESKEY_pages: `http://inform.test:${port.toString().trim()}/` };
-  const watch = spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' });
+  const watch = spawn(program, ['watch'], { env: environment(asks), stdio: 'inherit' });
   children.push(watch);
   const ended = once(watch, 'exit');
   await vi.waitFor(() => expect([ready(), state()]).toEqual([['1'], 'well']), within);
@@ -175,12 +174,28 @@ it('leads visitors away from a server that hangs, back when it answers again, an
   await ended;
 });
 
+it('continues with a new version of itself in the same file, and still ends with that', async () => {
+  const watch = spawn(program, ['watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' });
+  children.push(watch);
+  const ended = once(watch, 'exit');
+  await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
+  const resultFile = path.join(folder, 'relais-apache2-ready.seen');
+  const { ino } = statSync(resultFile);
+  utimesSync(program, 0, 0);
+  await vi.waitFor(() => expect(readFileSync(`/proc/${watch.pid}/cmdline`, 'utf8')).toContain(`watch\0${ino}`), within);
+  answers = { '/': 500 };
+  await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
+  expect(statSync(resultFile).ino).toBe(ino);
+  rmSync(resultFile);
+  await ended;
+});
+
 it.each([
   ['asks for no visitors for a while', [], ['1', '0']],
   ['keeps the visitors that it has', ['relais-address-web-ip'], ['1']],
 ])('after a pause of the machine, a node %s', async (_, marks, reported) => {
   for (const name of marks) writeFileSync(path.join(folder, name), '');
-  const watch = spawn('perl', [program, 'watch'], {
+  const watch = spawn(program, ['watch'], {
     env: environment({ OCF_RESKEY_pages: url('/') }),
     stdio: 'inherit',
   });
@@ -204,7 +219,7 @@ it.each(['away', 'starting'])(
     writeFileSync(sends, '');
     const before = Date.now() / 1000 - 20;
     utimesSync(state, before, before);
-    const watch = spawn('perl', [program, 'watch'], {
+    const watch = spawn(program, ['watch'], {
       env: environment({ OCF_RESKEY_pages: url('/') }),
       stdio: 'inherit',
     });
@@ -229,7 +244,7 @@ it.each([
   writeFileSync(path.join(folder, 'proc/7/cgroup'), '0::/system.slice/apache2.service\n');
   writeFileSync(path.join(thread, 'stat'), `7 (apache2) ${letter} 1 7\n`);
   const asks = { OCF_RESKEY_pages: `http://inform.test:${port.toString().trim()}/` };
-  const watch = spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' });
+  const watch = spawn(program, ['watch'], { env: environment(asks), stdio: 'inherit' });
   children.push(watch);
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
   hanging.kill('SIGSTOP');
@@ -255,7 +270,7 @@ it('leaves visitors with a server that is overrun, for as long as it accepts som
   children.push(slow);
   const [port] = (await once(slow.stdout, 'data')) as [Buffer];
   const asks = { OCF_RESKEY_pages: `http://inform.test:${port.toString().trim()}/` };
-  children.push(spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' }));
+  children.push(spawn(program, ['watch'], { env: environment(asks), stdio: 'inherit' }));
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
   slow.kill('SIGUSR2');
   await untilRounds(5);
@@ -278,9 +293,8 @@ require('http').createServer((_, response) => {
 
 /** Takes one of the program's ways to notice a fault out of the test's time, so that only another one can. */
 const delay = (was: string, now: string): void => {
-  const before = readFileSync(program, 'utf8');
-  expect(before).toContain(was);
-  writeFileSync(program, before.replace(was, now));
+  changes.push([was, now]);
+  install();
 };
 
 /** Resolves when the server hangs. Its page may take ten minutes. */
@@ -290,7 +304,7 @@ const watchHanging = async (): Promise<void> => {
   const [port] = (await once(hanging.stdout, 'data')) as [Buffer];
   const hung = once(hanging.stdout, 'data');
   const asks = { OCF_RESKEY_pages: `http://inform.test:${port.toString().trim()}/`, OCF_RESKEY_timeout: '600' };
-  children.push(spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' }));
+  children.push(spawn(program, ['watch'], { env: environment(asks), stdio: 'inherit' }));
   await hung;
 };
 
@@ -300,7 +314,7 @@ it('notices that a server hangs without waiting for its page, though it has just
 });
 
 it('keeps its visitors while Apache starts new processes after a reload, but no longer', async () => {
-  delay('$age_s < 3', '$age_s < 600');
+  delay('(APACHE_PID_FILE)) < 3', '(APACHE_PID_FILE)) < 600');
   const pidFile = path.join(folder, 'apache2.pid');
   writeFileSync(pidFile, '7\n');
   await watchHanging();
@@ -311,7 +325,7 @@ it('keeps its visitors while Apache starts new processes after a reload, but no 
 });
 
 it('gives a silent server time while its threads sleep, and none when they are all stopped', async () => {
-  delay('$sign_at + 1.9', '$sign_at + 600');
+  delay('alive_at + 1.9', 'alive_at + 600');
   mkdirSync(path.join(folder, 'proc/7/task/7'), { recursive: true });
   writeFileSync(path.join(folder, 'proc/7/cgroup'), '0::/system.slice/apache2.service\n');
   writeFileSync(path.join(folder, 'proc/7/task/7/stat'), '7 (apache2) S 1 7\n');
@@ -323,10 +337,8 @@ it('gives a silent server time while its threads sleep, and none when they are a
 });
 
 it('acts on the first bad answer, and not at the end of its round', async () => {
-  delay('$began + 1 - now()', '$began + 600 - now()');
-  children.push(
-    spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
-  );
+  delay('began + 1 - now()', 'began + 600 - now()');
+  children.push(spawn(program, ['watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }));
   await once(server, 'request');
   answers = { '/': 500 };
   await vi.waitFor(() => expect(ready()).toEqual(['0']), within);
@@ -338,7 +350,7 @@ it('leaves visitors where they are while their own crowd delays the page, but no
     writeFileSync(path.join(folder, 'crowded'), `${later} ${sites} :php\n`);
   };
   const asks = { OCF_RESKEY_pages: url('/'), OCF_RESKEY_unit: 'nginx.service' };
-  children.push(spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' }));
+  children.push(spawn(program, ['watch'], { env: environment(asks), stdio: 'inherit' }));
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
   crowd('inform.test');
   answers = { '/': 0 };
@@ -364,9 +376,7 @@ it('keeps its visitors while the pages of the other node have the same error, an
   const attributes = `#!/bin/sh\n[ "$3" = --query ] || { echo "$4" >>${folder}/ready; exit; }\necho '${values}'\n`;
   writeFileSync(path.join(folder, 'attrd_updater'), attributes, { mode: 0o755 });
   writeFileSync(path.join(folder, 'relais-address-web-ip'), '\n');
-  children.push(
-    spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
-  );
+  children.push(spawn(program, ['watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }));
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
   answers = { '/': 500 };
   const seen = path.join(folder, 'relais-apache2-ready.seen');
@@ -398,7 +408,7 @@ it('takes 404 for an error only while the other node has the page', async () => 
   expect(await look({ ...pages, OCF_RESKEY_expected: `404 ${url('/')}` })).toBe('well');
   answers = {};
   writeFileSync(path.join(folder, 'relais-address-web-ip'), '\n');
-  children.push(spawn('perl', [program, 'watch'], { env: environment(pages), stdio: 'inherit' }));
+  children.push(spawn(program, ['watch'], { env: environment(pages), stdio: 'inherit' }));
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
   answers = { '/': 403 };
   await vi.waitFor(() => expect(ready()).toEqual(['1', '0']), within);
@@ -410,9 +420,7 @@ it('asks for no visitors while curl brings no answer, and sends them away when i
   const real = readFileSync(curl, 'utf8');
   writeFileSync(curl, '#!/bin/sh\nexec sleep 10\n');
   writeFileSync(path.join(folder, 'relais-apache2-ready'), 'starting\n');
-  children.push(
-    spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
-  );
+  children.push(spawn(program, ['watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }));
   const seen = path.join(folder, 'relais-apache2-ready.seen');
   await vi.waitFor(() => expect(readFileSync(seen, 'utf8')).toContain(' unknown '), within);
   expect(ready()).toEqual([]);
@@ -433,9 +441,7 @@ esac
 `;
   writeFileSync(path.join(folder, 'attrd_updater'), attributes);
   writeFileSync(path.join(folder, 'relais-address-web-ip'), '\n');
-  children.push(
-    spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
-  );
+  children.push(spawn(program, ['watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }));
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
 };
 
@@ -481,7 +487,7 @@ it('takes a page that hangs for trouble behind the server, and one that is late 
   answers = { '/sick': 0 };
   const asks = { OCF_RESKEY_pages: `${url('/')} ${url('/sick')}` };
   writeFileSync(path.join(folder, 'relais-apache2-ready'), 'well\n');
-  const watch = spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' });
+  const watch = spawn(program, ['watch'], { env: environment(asks), stdio: 'inherit' });
   children.push(watch);
   const ended = once(watch, 'exit');
   const seen = path.join(folder, 'relais-apache2-ready.seen');
@@ -501,12 +507,10 @@ it('takes a page that hangs for trouble behind the server, and one that is late 
 });
 
 it('leaves visitors on a busy machine for as long as its late page comes, and names a page that does not', async () => {
-  delay('// $began_at) < 30', '// $began_at) < 9');
-  delay('max($limit, 20)', '5');
+  delay('began_at) < 30', 'began_at) < 9');
+  delay('max(self.limit_s, 20)', '5');
   putPressure(95);
-  children.push(
-    spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
-  );
+  children.push(spawn(program, ['watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }));
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
   lateMs = 1500;
   await untilRounds(6);
@@ -524,7 +528,7 @@ it('leads visitors away from a server that has ended, on a busy machine, too', a
   const [port] = (await once(ending.stdout, 'data')) as [Buffer];
   putPressure(95);
   const asks = { OCF_RESKEY_pages: `http://inform.test:${port.toString().trim()}/` };
-  children.push(spawn('perl', [program, 'watch'], { env: environment(asks), stdio: 'inherit' }));
+  children.push(spawn(program, ['watch'], { env: environment(asks), stdio: 'inherit' }));
   const seen = path.join(folder, 'relais-apache2-ready.seen');
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
   const secondOf = (): number => Number(readFileSync(seen, 'utf8').trim().split(/\s+/)[0]);
@@ -540,18 +544,14 @@ it.each([
 ])('puts its node attribute back soon after nodes have lost each other, if the CIB %s', async (_, answer) => {
   writeFileSync(path.join(folder, 'crm_attribute'), `#!/bin/sh\n${answer}\n`, { mode: 0o755 });
   writeFileSync(path.join(folder, 'attrd_updater'), `#!/bin/sh\necho "$1 $4" >>${folder}/ready\n`, { mode: 0o755 });
-  children.push(
-    spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
-  );
+  children.push(spawn(program, ['watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }));
   await vi.waitFor(() => expect(ready()).toEqual(['--name 1']), within);
   writeFileSync(path.join(folder, 'ringid_1'), '');
   await vi.waitFor(() => expect(ready()).toEqual(['--name 1', '--name 1', '--refresh']), within);
 });
 
 it('has the journal written to the disk when nodes have lost each other, before this one is switched off', async () => {
-  children.push(
-    spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
-  );
+  children.push(spawn(program, ['watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }));
   await vi.waitFor(() => expect(ready()).toEqual(['1']), within);
   expect(existsSync(path.join(folder, 'journal'))).toBe(false);
   writeFileSync(path.join(folder, 'ringid_1'), '');
@@ -567,23 +567,21 @@ it('has systemd start pacemakerd again where one of its daemons is missing while
   };
   process(4, 'pacemaker-fence');
   process(pacemakerd.pid ?? 0, 'pacemakerd');
-  children.push(
-    spawn('perl', [program, 'watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }),
-  );
+  children.push(spawn(program, ['watch'], { env: environment({ OCF_RESKEY_pages: url('/') }), stdio: 'inherit' }));
   await setTimeout(6000);
   expect(pacemakerd.signalCode).toBe(null);
   process(3, 'pacemaker-contr');
   await vi.waitFor(() => expect(pacemakerd.signalCode).toBe('SIGKILL'), { timeout: 15_000, interval: 100 });
 });
 
-it('takes a DNS server for well that answers, and not one that hangs or is not there', async () => {
+it('takes a DNS server for healthy that answers, and not one that hangs or is not there', async () => {
   const dns = createSocket('udp4');
   await new Promise<void>((resolve) => dns.bind(0, '127.0.0.1', resolve));
   const { port } = dns.address();
-  // The program with its port for 53, and that function alone.
-  const [ask = ''] = /^sub answers_names \{$.*?^\}$/ms.exec(readFileSync(program, 'utf8')) ?? [];
+  // That function alone, with this port for 53.
+  const ask = `from relais.websites.health.server import answers_names; exit(not answers_names(${port}, 1))`;
   const answersNames = async (): Promise<number> => {
-    const child = spawn('perl', ['-e', `use Socket; my $limit = 1; ${ask} exit !answers_names(${port})`]);
+    const child = spawn('python3', ['-c', ask]);
     return ((await once(child, 'exit')) as [number])[0];
   };
   expect(await answersNames()).toBe(1);

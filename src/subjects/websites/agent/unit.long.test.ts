@@ -7,6 +7,17 @@ import { putProgram } from '../../../../test/support/put-program.ts';
 
 const text = readFileSync(new URL('./unit.sh', import.meta.url), 'utf8');
 
+/** The real actions, with the test's clock and health check. */
+const actions = (folder: string): string => `import sys
+sys.path.append("${process.env.PYTHONPATH}")
+from relais.websites.health import agent, main
+agent.HEALTH = "${folder}/health"
+agent.look = lambda _: agent.read_output(agent.HEALTH, "look").strip()
+agent.read_uptime = lambda: float(agent.first_line("${folder}/uptime").split()[0])
+agent.time = type("Clock", (), {"sleep": lambda _: agent.call("sleep")})
+main.main()
+`;
+
 let folder = '';
 const put = (name: string, content: string): void => putProgram(path.join(folder, name), content);
 const read = (name: string): string =>
@@ -17,10 +28,11 @@ beforeEach(() => {
   put(
     'agent',
     text
-      .replaceAll('/usr/local/lib/relais/health', `${folder}/health`)
+      .replaceAll('/usr/local/lib/relais/health', `${folder}/entry`)
       .replaceAll('/proc/uptime', `${folder}/uptime`)
       .replaceAll('/run/systemd/units', folder),
   );
+  put('entry', `#!/usr/bin/python3 -B\n${actions(folder)}`);
   // Stand-ins for what the agent calls: the unit's state, what its pages answer, the node attribute here and there, a clock that only sleep moves.
   put(
     'systemctl',
@@ -218,6 +230,22 @@ it('is killed where it does not end in time, and waited for while systemd starts
   put('timeout', `#!/bin/sh\necho inactive >${folder}/active; exit 1\n`);
   expect(run('stop')).toEqual([0, '0']);
   expect(read('called')).not.toContain('kill');
+});
+
+it.each(['unavailable', 'errors', 'cut'])('needs no Python for a web server that runs and is %s', (found) => {
+  put('entry', `#!/bin/sh\necho python >>${folder}/called\n`);
+  seen(found, 600);
+  expect(run('monitor')).toEqual([0, '']);
+  expect(read('called')).not.toContain('python');
+});
+
+it.each([0, 1, 127])('asks systemd alone where health can not run, and ends with %i', (code) => {
+  put('entry', `#!/bin/sh\nexit ${code}\n`);
+  put('systemctl', `#!/bin/sh\necho "$*" >>${folder}/called\n[ "$1" != is-active ] || cat ${folder}/active\n`);
+  expect([run('start'), run('monitor', '0'), run('monitor'), run('stop')].join(' ')).toBe('0, 0, 0, 0,0');
+  expect(read('called')).toMatch(/^start apache2.service$.*^stop \S+ apache2.service$/ms);
+  put('active', 'failed');
+  expect(run('monitor')[0]).toBe(7);
 });
 
 it('describes itself as XML', () => {

@@ -1,0 +1,1 @@
+"""The health check of a server, and the actions of its agent ocf:relais:unit."""
