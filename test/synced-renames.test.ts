@@ -45,7 +45,6 @@ const exceptions: Readonly<Record<string, string>> = {
   'plan/leave-database.sh': onlyMoves,
   'plan/removed-nodes.ts': onlyMoves,
   'subjects/jobs/same-jobs.ts': 'a remedy for the admin',
-  'subjects/metrics/metrics.pl': 'written again every few seconds',
   'subjects/sqlite/databases-versions.pl': 'copy-database has synced the file',
   'subjects/sqlite/first-databases.ts': 'a remedy for the admin',
   'subjects/uploads/prepare-copy.sh': onlyMoves,

@@ -1,7 +1,7 @@
 /** Prints a status for monitoring: as a Nagios plugin, and in Prometheus's text format. */
 
 import { isServedStatus } from '../config/pages.ts';
-import { metricHelp } from '../subjects/metrics/program.ts';
+import { metricHelp } from '../subjects/metrics/descriptions.ts';
 import type {
   ClusterStatus,
   NodeState,

@@ -1,13 +1,16 @@
 /** `metrics: textfile`: each node writes its metrics to the folder of Debian's node_exporter, and removes them when it stops. */
 import type { Check } from '../../checks/check.ts';
 import { command } from '../../command/command.ts';
+import { entryPoint } from '../../command/node-package.ts';
+import { showServedCertificates } from '../../command/served-certificates.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
 import { pagesOf } from '../../config/pages.ts';
+import type { MetricsSettings } from '../../contracts/metrics.ts';
 import { warning } from '../../diagnostic/diagnostic.ts';
 import type { Element } from '../../plan/element.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
-import { metricsProgram } from './program.ts';
+import { metricHelp } from './descriptions.ts';
 
 /** The folder of its textfile collector (package prometheus-node-exporter). */
 const metricsFolder = '/var/lib/prometheus/node-exporter';
@@ -16,8 +19,7 @@ const metricsFile = `${metricsFolder}/relais.prom`;
 
 const programFile = '/usr/local/lib/relais/metrics';
 
-/** `service NAME ADDRESS`, and `page SERVICE ADDRESS SITE PORT URL`. */
-const listFile = '/etc/relais/metrics';
+const settingsFile = '/etc/relais/metrics.json';
 
 const writeService = `[Unit]
 Description=Writes what this node sees of its cluster for Prometheus
@@ -26,7 +28,7 @@ PartOf=relais-metrics.timer
 
 [Service]
 Type=oneshot
-ExecStart=${programFile} ${listFile} ${metricsFile}
+ExecStart=${programFile}
 TimeoutStartSec=60
 Nice=10
 CPUWeight=30
@@ -61,20 +63,25 @@ WantedBy=timers.target
 const metricsElements = (config: ClusterConfig, { name: node }: NodeConfig): readonly Element[] => {
   if (config.metrics === undefined) return [];
   const origin = config.place;
-  const lines = config.services.flatMap((service) => [
-    `service ${service.name} ${service.address.ip}`,
-    ...pagesOf(service).map(
-      ({ ip, site, port, path, scheme = 'http' }) =>
-        `page ${service.name} ${ip} ${site} ${port} ${scheme}://${site}${path}`,
+  const settings: MetricsSettings = {
+    file: metricsFile,
+    services: config.services.map(({ name, address }) => ({ name, address: address.ip })),
+    pages: config.services.flatMap((service) =>
+      pagesOf(service).map(({ ip, site, port, path, scheme = 'http' }) => ({
+        ...{ service: service.name, address: ip, site, port },
+        url: `${scheme}://${site}${path}`,
+      })),
     ),
-  ]);
+    descriptions: metricHelp,
+    showCertificates: showServedCertificates,
+  };
   const file = (path: string, content: string, mode = 0o644): Element => {
     return { kind: 'file', node, path, content, mode, owner: 'root:root', of: 'systemd', origin };
   };
   const units = '/etc/systemd/system/relais-metrics';
   return [
-    file(programFile, metricsProgram, 0o755),
-    file(listFile, lines.map((line) => `${line}\n`).join('')),
+    file(settingsFile, `${JSON.stringify(settings, undefined, 2)}\n`),
+    file(programFile, entryPoint('metrics.main'), 0o755),
     file(`${units}.service`, writeService),
     file(`${units}-file.service`, fileService),
     file(`${units}.timer`, timer),
@@ -88,13 +95,13 @@ export const metricsReader: Check = {
   title: 'metrics are read',
   run: async ({ config, nodes, options }) => {
     if (config.metrics === undefined) return [];
-    const seen = await Promise.all(
+    const answers = await Promise.all(
       nodes.map(async ({ node, host }) => ({
         node,
         hasFolder: (await host.run(command('test', '-d', metricsFolder), options)).exitCode === 0,
       })),
     );
-    const lacking = seen.flatMap(({ node, hasFolder }) => (hasFolder ? [] : [node]));
+    const lacking = answers.flatMap(({ node, hasFolder }) => (hasFolder ? [] : [node]));
     const [first] = lacking;
     if (first === undefined) return [];
     const names = lacking.map(({ name }) => name).join(' and ');

@@ -5,39 +5,56 @@ import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { faultsOfMetrics, noPromtool } from '../../../test/promtool.ts';
 import { recordingOf, statusOf } from '../../../test/status-of-recording.ts';
+import { copyProgram } from '../../../test/support/copied-program.ts';
 import { prometheusText } from '../../cli/status-for-monitoring.ts';
-import { metricsProgram } from './program.ts';
+import type { MetricsSettings } from '../../contracts/metrics.ts';
+import { metricHelp } from './descriptions.ts';
+
+const silentTools = { crm_mon: '', 'corosync-quorumtool': '', 'corosync-cfgtool': '', curl: '', openssl: '' };
 
 /** What the program writes where the tools of a node answer so. */
 const writtenWhere = (answers: Readonly<Record<string, string>>): readonly string[] => {
   const folder = mkdtempSync(path.join(tmpdir(), 'relais-metrics-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const at = (name: string): string => path.join(folder, name);
-  for (const [name, answer] of Object.entries({ openssl: '', ...answers })) {
+  for (const [name, answer] of Object.entries({ ...silentTools, ...answers })) {
     writeFileSync(at(`${name}.txt`), answer);
     writeFileSync(at(name), `#!/bin/sh\nexec cat '${at(name)}.txt'\n`);
     chmodSync(at(name), 0o755);
   }
-  writeFileSync(at('program'), metricsProgram);
-  writeFileSync(at('list'), 'service web 10.213.2.100\npage web 10.213.2.100 inform.test 80 http://inform.test/\n');
-  execFileSync('perl', [at('program'), at('list'), at('relais.prom')], {
-    env: { PATH: `${folder}:${process.env.PATH}`, RELAIS_FIGURES: at('figures.txt') },
-  });
-  expect(readdirSync(folder)).not.toContain('relais.prom.new');
+  const settings: MetricsSettings = {
+    file: at('relais.prom'),
+    services: [{ name: 'web', address: '10.213.2.100' }],
+    pages: [{ service: 'web', address: '10.213.2.100', site: 'inform.test', port: 80, url: 'http://inform.test/' }],
+    descriptions: metricHelp,
+    showCertificates: 'openssl',
+  };
+  writeFileSync(at('metrics.json'), JSON.stringify(settings));
+  copyProgram(at('program'), 'metrics.main', [
+    ['/etc/relais/metrics.json', at('metrics.json')],
+    ['{VISITORS}/figures', at('figures.txt')],
+    ['os.uname().nodename', 'read_output("uname").strip()'],
+    ['_ in list_addresses()', '_ in [(ip_address("10.213.2.100").packed, 0)]'],
+  ]);
+  execFileSync(at('program'), { env: { PATH: `${folder}:${process.env.PATH}` } });
+  expect(readdirSync(folder).filter((name) => name.includes('relais.prom'))).toEqual(['relais.prom']);
   return readFileSync(at('relais.prom'), 'utf8').trimEnd().split('\n');
 };
 
-const said = (recording: string, node: string, query: string): string =>
+const outputOf = (recording: string, node: string, query: string): string =>
   (recordingOf(recording)[node] ?? []).find(({ asked }) => asked === query)?.stdout ?? '';
 
+/** The query prints the CIB first. */
+const crmMonOf = (recording: string): string =>
+  outputOf(recording, 'lan-master', 'cluster-xml').replace(/^.*\bview 0\n/s, '');
+
 test.each(['healthy', 'standby', 'node-off'])('a node alone says what relais status says of it: %s', async (name) => {
-  const of = (query: string): string => said(name, 'lan-master', query);
+  const of = (query: string): string => outputOf(name, 'lan-master', query);
   const lines = writtenWhere({
-    crm_mon: of('cluster-xml'),
+    crm_mon: crmMonOf(name),
     'corosync-quorumtool': of('quorum'),
     'corosync-cfgtool': of('corosync-links'),
     uname: 'lan-master\n',
-    ip: '2: eth0    inet 10.213.2.100/24 brd 10.213.2.255 scope global secondary eth0\n',
     curl: '200 0.004000',
   });
   const all = prometheusText(await statusOf(recordingOf(name)))
@@ -61,7 +78,7 @@ test('a node and relais status give the same figures of its visitors', async () 
 test('Prometheus finds nothing wrong in what a node writes', (context) => {
   if (noPromtool !== undefined) return context.skip(noPromtool);
   const lines = writtenWhere({
-    crm_mon: said('healthy', 'lan-master', 'cluster-xml'),
+    crm_mon: crmMonOf('healthy'),
     uname: 'lan-master\n',
     curl: '200 0.004',
   });
@@ -73,6 +90,13 @@ test('names are written as Prometheus reads them, whatever the CIB holds', () =>
   expect(writtenWhere({ crm_mon: mon })).toContain(
     'ha_cluster_pacemaker_resources{agent="ocf:a:b\\"\\\\",managed="true",node="",resource="x",role="stopped",status="blocked",within="a&b",group="a&b",clone=""} 1',
   );
+});
+
+test('a certificate has the time at which it ends', () => {
+  const openssl = '== a.test\nnotBefore=Jan  1 00:00:00 2027 GMT\nnotAfter=Apr  1 00:00:00 2027 GMT\n== b.test\n';
+  expect(writtenWhere({ uname: 'one\n', openssl }).filter((line) => line.startsWith('relais_cert'))).toEqual([
+    `relais_certificate_not_after_timestamp_seconds{site="a.test",node="one"} ${Date.UTC(2027, 3, 1) / 1000}`,
+  ]);
 });
 
 test('a node whose cluster is stopped is in no state', () => {

@@ -1,7 +1,3 @@
-/** Writes metrics for node_exporter: the part of `relais status --output prometheus` that one node knows. */
-import { programText } from '../../command/program-text.ts';
-import { showServedCertificates } from '../../command/served-certificates.ts';
-
 /**
  * Metrics with their descriptions. Where ClusterLabs/ha_cluster_exporter has the same metric, its name and labels are used, so that its dashboards work.
  * The others are `relais_…`.
@@ -23,17 +19,3 @@ export const metricHelp = {
   relais_certificate_not_after_timestamp_seconds:
     'When the certificate ends that a node shows to visitors of a site; days left: (x - time()) / 86400',
 } as const;
-
-const help = Object.entries(metricHelp)
-  .map(([name, text]) => `  ${name} => '${text}',\n`)
-  .join('');
-
-export const metricsProgram = `#!/usr/bin/perl
-# Made by relais: writes what this node sees of its cluster for Prometheus, as relais status --output prometheus does.
-use strict;
-my %help = (
-${help});
-my $served = <<'END';
-${showServedCertificates}
-END
-${programText(import.meta.url, './metrics.pl')}`;
