@@ -23,7 +23,18 @@ const subjects = 'subjects';
 const subjectOrder = [
   ...['visitors', 'provider', 'address', 'hand-over', 'uploads', 'arbiter', 'database', 'packaged', 'updates', 'sizes'],
   ...['sessions', 'fencing', 'program-data', 'compose', 'valkey', 'node-key', 'sqlite', 'offsite', 'setup', 'firewall'],
-  ...['current', 'set-aside', 'priority', 'metrics', 'power-outage', 'due', 'site-users', 'notify', 'websites', 'jobs'],
+  ...[
+    'current',
+    'set-aside',
+    'priority',
+    'metrics',
+    'power-outage',
+    'freshness',
+    'site-users',
+    'notify',
+    'websites',
+    'jobs',
+  ],
   ...['workers', 'tls', 'migrations', 'door'],
 ];
 

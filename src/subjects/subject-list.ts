@@ -11,10 +11,10 @@ import { current } from './current/current.ts';
 import { backups } from './database/backups/backups.ts';
 import { database } from './database/database.ts';
 import { door } from './door/door.ts';
-import { due } from './due/due.ts';
 import { fencing } from './fencing/fencing.ts';
 import * as clusterPorts from './firewall/cluster-ports.ts';
 import { firewall } from './firewall/firewall.ts';
+import { freshness } from './freshness/freshness.ts';
 import { handOver } from './hand-over/hand-over.ts';
 import { jobs } from './jobs/jobs.ts';
 import type { Inventory, Standalone, Unit } from './lifecycle.ts';
@@ -72,7 +72,7 @@ const byName = {
   packaged,
   tls,
   setAside,
-  due,
+  freshness,
   jobs,
   // After the copies that it looks at.
   current,

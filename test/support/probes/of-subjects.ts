@@ -54,7 +54,7 @@ export const probesOf: Readonly<Record<SubjectName, Probes | 'no data'>> = {
   tls: [certificate],
   setAside: 'no data',
   current: 'no data',
-  due: 'no data',
+  freshness: 'no data',
   jobs: [jobs],
   workers: [worker],
   stacks: [

@@ -15,7 +15,7 @@ export interface DiskRoom {
   readonly inodes?: { readonly all: number; readonly free: number };
 }
 
-export const diskRoomsProgram = programText(import.meta.url, './disk-rooms.pl');
+const diskRoomsProgram = programText(import.meta.url, './disk-rooms.pl');
 
 export const diskRooms = defineFact<readonly DiskRoom[]>({
   name: 'disk-room',

@@ -14,12 +14,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { askHere } from '../../../test/ask-here.ts';
-import { codes, recordedConfig, recordingOf, statusOf } from '../../../test/status-of-recording.ts';
+import { codes, recordingOf, statusOf } from '../../../test/status-of-recording.ts';
+import { copyProgram } from '../../../test/support/copied-program.ts';
 import type { CommandResult } from '../../command/command.ts';
-import { emptyInventory } from '../lifecycle.ts';
-import { withoutContent } from '../service-kind.ts';
-import { due } from './due.ts';
-import { lateWork, noteFolders } from './late-fact.ts';
+import { lateWork } from './late-fact.ts';
 
 let folder: string;
 const at = (name: string): string => path.join(folder, name);
@@ -39,7 +37,13 @@ const boot = (id: string, uptimeSeconds: number): void => {
   writeFileSync(at('proc/1/stat'), `1 (a ) b) S 0 1 1 ${'0 '.repeat(15)}50000 0\n`);
 };
 
-const here = (text: string): string => text.replaceAll('/proc/', `${at('proc')}/`);
+const changes = (): readonly (readonly [string, string])[] => [
+  ['"/proc/', `"${at('proc')}/`],
+  ['"/var/lib/relais"', `"${at('own')}"`],
+  ['"/var/lib/relais-due"', `"${others()}"`],
+];
+
+const here = (text: string): string => changes().reduce((changed, [was, now]) => changed.replaceAll(was, now), text);
 
 const tool = (name: string, text: string): void => {
   writeFileSync(at(name), `#!/bin/sh\n${text}\n`);
@@ -53,13 +57,7 @@ beforeEach(() => {
   onTestFinished(() => rmSync(made, { recursive: true }));
   mkdirSync(at('own'));
   boot('a', 10 * hour);
-  const [node] = recordedConfig().nodes;
-  if (node === undefined) throw new Error('The recording has no node.');
-  const file = due
-    .elements?.(recordedConfig(), node, withoutContent, emptyInventory)
-    .find((one) => one.kind === 'file');
-  const text = file?.kind === 'file' && typeof file.content === 'string' ? file.content : '';
-  writeFileSync(at('due'), here(text).replace(noteFolders.join(' '), `${own()} ${others()}`), { mode: 0o755 });
+  copyProgram(at('due'), 'freshness.main', changes());
   tool('systemctl', `echo "LoadState=loaded\nActiveState=active\nUnitFileState=$(cat ${at('enabled')} 2>/dev/null)"`);
   tool('runuser', 'shift 3; exec "$@"');
   tool('nft', ':');
@@ -85,7 +83,7 @@ const backup = ['relais-backup.timer', `${27 * hour}`, 'The backup of the databa
 
 const askLate = (): CommandResult => {
   const { ask } = lateWork;
-  const words = [ask.argv[0] ?? '', ask.argv[1] ?? '', here(ask.argv[2] ?? ''), '--', own(), others()];
+  const words = ask.argv.map(here);
   const { PATH } = process.env;
   process.env.PATH = env().PATH;
   try {
@@ -97,9 +95,9 @@ const askLate = (): CommandResult => {
 
 /** @returns NAME and for how many hours it was not done */
 const lateNow = (): readonly (readonly [string, number])[] => {
-  const seen = lateWork.read(askLate());
-  if (seen === undefined) throw new Error('No answer.');
-  return seen.map(({ name, since }) => [name, Math.round((now() - since) / hour)]);
+  const late = lateWork.read(askLate());
+  if (late === undefined) throw new Error('No answer.');
+  return late.map(({ name, since }) => [name, Math.round((now() - since) / hour)]);
 };
 
 /** Changes a note as if it had been written so long ago, by the clock alone. */
@@ -117,6 +115,15 @@ it('is late once more time has passed than allowed, and no longer after the next
   expect(lateNow()).toEqual([['relais-backup.timer', 28]]);
   call(...backup);
   expect(lateNow()).toEqual([]);
+});
+
+it('reads and writes notes as they are stored', () => {
+  call(backup[0], '60', 'The  backup\n', 'Try: é');
+  expect(readFileSync(path.join(own(), backup[0]), 'utf8')).toMatch(
+    /^\d{10}\na\/500\n36000\n60\nThe backup \nTry: é\n$/,
+  );
+  writeFileSync(path.join(own(), backup[0]), `${now()}\na/500\n${8 * hour}\n60\nThe backup\nTry it\n`);
+  expect(lateNow()).toEqual([['relais-backup.timer', 2]]);
 });
 
 it('believes no clock that jumps, whether forwards or backwards', () => {
@@ -214,7 +221,7 @@ it.each([
   ['{"runs": false, "error": "", "nameAnswers": null}', 'it does not pass them on'],
   ['{"runs": true, "error": "nft: no such table", "nameAnswers": true}', 'it does not pass them on'],
   ['{"runs": true, "error": "", "nameAnswers": false}', 'the name server of the serving node does not answer there'],
-])('sends a message when the door reports %s, and one when it works again', (report, reason) => {
+])('sends a message when the ingress reports %s, and one when it works again', (report, reason) => {
   const reports = (text: string): void => tool('door', `echo '${text}'`);
   reports(report);
   expect(messages()).toEqual([expect.stringContaining(`Visitors who come to one may get no answer: ${reason}.`)]);
@@ -272,8 +279,7 @@ it.runIf(process.getuid?.() === 0)(
     );
     nobody(`cd ${others()} && ln -s /etc/passwd 65534.d.service && mkfifo 65534.e.service`);
     boot('a', 12 * hour);
-    const { ask } = lateWork;
-    const { stdout } = askHere({ ...ask, argv: ['perl', '-e', here(ask.argv[2] ?? ''), '--', own(), others()] });
+    const { stdout } = askLate();
     expect(stdout).toMatch(
       /^a\.service:x\.db\t\d+\t60\tSnapshots of x\.db \(reboot\)\tSee why: journalctl -u a\.service -n 20\n$/,
     );

@@ -1,12 +1,7 @@
 /** Asks a node for work that is late. */
-import { look, withTimeout } from '../../command/command.ts';
-import { programText } from '../../command/program-text.ts';
+import { command, withTimeout } from '../../command/command.ts';
+import { sentProgram } from '../../command/node-package.ts';
 import { defineFact } from '../../facts/fact.ts';
-
-/** Notes of root, and those of other users. */
-export const noteFolders = ['/var/lib/relais/due', '/var/lib/relais-due'] as const;
-
-export const lateJobs = programText(import.meta.url, './late-jobs.pl');
 
 export interface LateJob {
   /** The unit that does it, with a word behind it if that does several things. */
@@ -22,7 +17,7 @@ export interface LateJob {
 /** Undefined where the node has not answered this. */
 export const lateWork = defineFact<readonly LateJob[] | undefined>({
   name: 'late-work',
-  ask: withTimeout(look(`${lateJobs}\nprint map { "$_\\n" } late_jobs(@ARGV);`, ...noteFolders), 5000),
+  ask: withTimeout(command(...sentProgram('freshness.overdue')), 5000),
   read: ({ exitCode, stdout }) => (exitCode === 0 ? readLate(stdout) : undefined),
 });
 

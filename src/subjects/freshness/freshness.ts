@@ -1,27 +1,14 @@
 /**
- * Work that nobody would miss at once has an age: workers on the nodes note each success with `due` (see due.pl), `relais status` names what is late,
- * and a timer sends a message.
+ * Work that nobody would miss at once has an age: workers on the nodes note each success with `due` (relais/freshness/main.py),
+ * `relais status` names what is late, and a timer sends a message.
  */
-import { programText } from '../../command/program-text.ts';
+import { entryPoint } from '../../command/node-package.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
-import { diskRoomsProgram } from '../../work/status/queries/disk.ts';
 import { assistants, emptyInventory } from '../lifecycle.ts';
 import type { Subject } from '../subject.ts';
-import { lateJobs, noteFolders } from './late-fact.ts';
 import { status } from './status.ts';
 
-const dueProgram = '/usr/local/lib/relais/due';
-
-const troubles = programText(import.meta.url, './troubles.pl');
-
-const main = programText(import.meta.url, './due.pl');
-
-const [own, others] = noteFolders;
-
-const programHead = `#!/usr/bin/perl
-# Made by relais: notes when work was last done that nobody would miss at once. How to call it: below, after late_jobs.
-($own, $others) = qw(${own} ${others});
-`;
+const program = '/usr/local/lib/relais/due';
 
 const watchService = `[Unit]
 Description=Looks whether work is late that nobody would miss at once, and sends a message
@@ -30,7 +17,7 @@ StartLimitIntervalSec=0
 
 [Service]
 Type=oneshot
-ExecStart=${dueProgram} watch
+ExecStart=${program} watch
 TimeoutStartSec=120
 LogLevelMax=notice
 `;
@@ -47,15 +34,15 @@ AccuracySec=5s
 WantedBy=timers.target
 `;
 
-export const due: Subject = {
-  name: 'due',
+export const freshness: Subject = {
+  name: 'freshness',
   title: 'late work',
   elements: ({ place: origin }, { name: node }): readonly Element[] => {
     const file = (path: string, content: string, mode = 0o644): FileElement => {
       return { kind: 'file', node, path, content, mode, owner: 'root:root', of: 'systemd', origin };
     };
     return [
-      file(dueProgram, [programHead, lateJobs, diskRoomsProgram, troubles, main].join('\n'), 0o755),
+      file(program, entryPoint('freshness.main'), 0o755),
       file('/etc/systemd/system/relais-due.service', watchService),
       file('/etc/systemd/system/relais-due.timer', watchTimer),
       { kind: 'unit', node, unit: 'relais-due.timer', enabled: true, active: true, origin },
