@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../config/read-config.ts';
 import { sizesChanges } from './changes.ts';
-import type { SizesElement, SizesSeen } from './sizes-element.ts';
+import type { SizesElement, SizesState } from './sizes-element.ts';
 
 const text = `cluster: c
 nodes: { one: 10.0.0.1, two: 10.0.0.2 }
@@ -16,9 +16,9 @@ services:
 const { config } = readConfig(text, 'relais.yaml');
 if (config === undefined) throw new Error('the file has faults');
 
-const bare: SizesSeen = { memoryMb: 3830, processors: 4, stored: [], isUnfinished: false, pool: 'unknown', own: {} };
+const bare: SizesState = { memoryMb: 3830, processors: 4, stored: [], isUnfinished: false, pool: 'unknown', own: {} };
 
-const changesFor = (nodes: Readonly<Record<string, Partial<SizesSeen>>>) =>
+const changesFor = (nodes: Readonly<Record<string, Partial<SizesState>>>) =>
   sizesChanges({
     config,
     actual: new Map(

@@ -8,7 +8,7 @@ import { engineNamesOf } from '../database/names.ts';
 import { sizesProgram } from '../programs.ts';
 import { fitSizes, type Machine, smallestOf } from './fit.ts';
 import { writtenFiles } from './program.ts';
-import type { SizesSeen } from './sizes-element.ts';
+import type { SizesState } from './sizes-element.ts';
 import { usesPhp } from './users.ts';
 
 const measure = ({ config, actual }: Pick<Compared, 'config' | 'actual'>) => {
@@ -52,7 +52,7 @@ export const sizesChanges = ({ config, actual }: Pick<Compared, 'config' | 'actu
 };
 
 /** The stored machine stays while a node is missing, and while its memory is within a tenth of today's. */
-const chooseMachine = (nodes: readonly SizesSeen[], nodesInFile: number): Machine | undefined => {
+const chooseMachine = (nodes: readonly SizesState[], nodesInFile: number): Machine | undefined => {
   const stored = nodes.flatMap(({ stored }) => {
     const numberOf = (name: string): number =>
       Number(stored.find((line) => line.startsWith(`${name} `))?.split(' ')[1]);
@@ -90,7 +90,7 @@ const linesFor = (config: ClusterConfig, machine: Machine): readonly string[] =>
 const machineText = ({ memoryMb, processors }: Machine): string =>
   `${(memoryMb / 1024).toFixed(1)} GB and ${processors} ${processors === 1 ? 'processor' : 'processors'}`;
 
-const describe = (config: ClusterConfig, machine: Machine, { pool, own }: SizesSeen): string => {
+const describe = (config: ClusterConfig, machine: Machine, { pool, own }: SizesState): string => {
   const { phpWorkers, databaseMb, connections } = sizesOf(config, machine);
   const part = (name: string, text: string): string =>
     own[name] === undefined ? text : `your ${name} = ${visible(own[name])} stays`;

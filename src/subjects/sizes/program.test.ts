@@ -3,7 +3,6 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { sizesText } from './program.ts';
 
 const www = `[www]
 listen = /run/php/php8.4-fpm.sock
@@ -35,13 +34,14 @@ const debian = {
 const written = (files: Readonly<Record<string, string>>) => {
   const root = mkdtempSync(join(tmpdir(), 'relais-sizes-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const [path, text] of Object.entries({ ...debian, ...files, sizes: sizesText })) {
+  for (const [path, text] of Object.entries({ ...debian, ...files })) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     if (text.startsWith('-> ')) symlinkSync(text.slice(3), join(root, path));
     else writeFileSync(join(root, path), text, { mode: 0o755 });
   }
-  const env = { RELAIS_ROOT: root, PATH: `${root}/bin:/usr/bin:/bin` };
-  for (const _ of [1, 2]) execFileSync('perl', [join(root, 'sizes'), 'write'], { env, stdio: 'pipe' });
+  const env = { RELAIS_ROOT: root, PATH: `${root}/bin:/usr/bin:/bin`, PYTHONPATH: process.env.PYTHONPATH };
+  for (const _ of [1, 2])
+    execFileSync('python3', ['-BS', '-m', 'relais', 'sizes.main', 'write'], { env, stdio: 'pipe' });
   return (path: string) =>
     existsSync(join(root, path)) ? (readFileSync(join(root, path), 'utf8').match(/^[a-z].*/gm) ?? []) : undefined;
 };

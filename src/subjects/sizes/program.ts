@@ -1,21 +1,11 @@
-/** The program `sizes` on each node, and the query of a plan. */
+/** The files of the program `sizes` on each node, and the query of a plan. */
 import { look } from '../../command/command.ts';
 import { programText } from '../../command/program-text.ts';
 import { Unclear } from '../../facts/answer.ts';
 import type { ElementKind } from '../../plan/element-kind.ts';
-import { logIn } from '../database/mariadb/node/program.ts';
 import type { SizesElement } from './sizes-element.ts';
 
-const present = programText(import.meta.url, './present.pl');
-
-export const sizesText = [
-  programText(import.meta.url, './head.pl'),
-  present,
-  logIn,
-  programText(import.meta.url, './sizes.pl'),
-].join('\n');
-
-/** Those of Debian 12 and 13. sizes.pl copies the drop-in of 8.4 for any other. */
+/** Those of Debian 12 and 13. The program copies the drop-in of 8.4 for any other. */
 export const phpVersions = ['8.2', '8.4'] as const;
 
 /** All files that the program writes. @param php the node's version */
@@ -29,7 +19,7 @@ export const writtenFiles = (php: string | undefined): readonly string[] => [
     : [`/etc/php/${php}/fpm/pool.d/zz-relais.conf`, `/etc/systemd/system/php${php}-fpm.service.d/relais-sizes.conf`]),
 ];
 
-const query = { ...look(`${present}\n${programText(import.meta.url, './look.pl')}`), name: 'sizes' };
+const query = { ...look(programText(import.meta.url, './look.pl')), name: 'sizes' };
 
 export const sizesKind: ElementKind<SizesElement> = {
   kind: 'sizes',

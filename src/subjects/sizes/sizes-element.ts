@@ -6,10 +6,10 @@ export interface SizesElement {
   readonly node: string;
   readonly origin: Place;
   /** Observed only. */
-  readonly seen?: SizesSeen;
+  readonly seen?: SizesState;
 }
 
-export interface SizesSeen {
+export interface SizesState {
   readonly memoryMb: number;
   readonly processors: number;
   /** The lines of /var/lib/relais/sizes, each a name and a value. Empty before the first apply. */

@@ -1,11 +1,12 @@
 /** PHP's workers, and the database's memory and connections, fit the smaller node. The admin's own values win. */
+import { entryPoint } from '../../command/node-package.ts';
 import type { ClusterConfig } from '../../config/cluster-config.ts';
 import type { Element, FileElement } from '../../plan/element.ts';
 import { engineNamesOf } from '../database/names.ts';
 import { sizesProgram } from '../programs.ts';
 import type { Subject } from '../subject.ts';
 import { sizesChanges } from './changes.ts';
-import { phpVersions, sizesKind, sizesText } from './program.ts';
+import { phpVersions, sizesKind } from './program.ts';
 import { usesPhp } from './users.ts';
 
 const heading = '# Made by relais: the server gets sizes that fit the smaller node. See docs/databases.md\n[Service]';
@@ -40,7 +41,7 @@ export const sizes: Subject = {
     const dropIn = (unit: string, text: string) =>
       file(`/etc/systemd/system/${unit}.service.d/relais-sizes.conf`, text);
     return [
-      file(sizesProgram, sizesText, 0o755),
+      file(sizesProgram, entryPoint('sizes.main'), 0o755),
       ...phpVersions.map((version) => dropIn(`php${version}-fpm`, phpDropIn(version))),
       ...databasesOf(config).map(({ unit }) => dropIn(unit, `${heading}\nExecStartPre=-+${sizesProgram} write\n`)),
       { kind: 'sizes', node, origin },

@@ -43,6 +43,8 @@ STACKS = "/run/relais-stacks"
 STACK_ISOLATION = "/run/stack-isolation"
 VISITORS = "/run/relais-visitors"
 SITE_USERS_LOCK = "/run/relais-site-users.lock"
+# It exists while the servers may not have the stored sizes yet.
+SIZES_UNFINISHED = "/run/relais-sizes.unfinished"
 SETUP_CACHE = "/run/relais-setup.json"
 
 
