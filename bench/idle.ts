@@ -1,19 +1,20 @@
 /**
- * The processor time of each program on idle nodes, for a static site, PHP on MariaDB, and a stack on PostgreSQL. `more` adds Valkey, a copied folder
- * and a job. An earlier version sets the cluster up and is measured; then this version is applied, and measured in the same way.
+ * The processor time and memory of each program on idle nodes, for a static site, PHP on MariaDB, and a stack on PostgreSQL. With a commit, that version
+ * sets the cluster up and is measured first; then this version is applied. `more` adds Valkey, a copied folder, a job and the backups on the arbiter.
  *
- *     npm run bench idle [COMMIT [more]]
+ *     npm run bench idle [COMMIT] [more]
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { findLab } from '../src/extras/lab/find-lab.ts';
 import { checkOutRelais } from '../test/real/earlier-relais.ts';
-import { runRelais } from '../test/real/run-relais.ts';
+import { type Ended, runRelais } from '../test/real/run-relais.ts';
 import { writeFiles } from '../test/stories/scene.ts';
 import { fileText, folder, ip, name, withLab } from './hand-over/site.ts';
-import { measurePrograms } from './idle/processor-time.ts';
+import { type Cost, measurePrograms } from './idle/processor-time.ts';
 import { on, untilGreen } from './two-places/site.ts';
 
-const [commit = 'adfa4f22', size] = process.argv.slice(2);
+const words = process.argv.slice(2);
+const commit = words.find((word) => word !== 'more');
 /** The period of relais-setup.timer. */
 const seconds = 180;
 
@@ -22,35 +23,47 @@ const more = `    valkey: yes
     jobs: { report: { at: "03:00", run: /bin/true, site: php.test } }
 `;
 
-const measure = async (version: string, program?: string): Promise<void> => {
-  const { exitCode, stderr } = await runRelais(folder, ['apply', '--yes'], undefined, {}, program);
+const measure = async (version: string, apply: Promise<Ended>): Promise<void> => {
+  const { exitCode, stderr } = await apply;
   if (exitCode !== 0) throw new Error(stderr);
   const lab = await findLab(name);
   const isOnFirst = (await on({ lab }, 'web1', 'ip address')).includes(` ${ip}/`);
   const nodes = isOnFirst ? ['web1', 'web2'] : ['web2', 'web1'];
+  // An apply leaves Patroni running, with the earlier version's changes to it. systemd starts it again, and PostgreSQL runs on.
+  if (commit !== undefined)
+    for (const node of nodes) await on({ lab }, node, 'systemctl kill --signal=KILL --kill-whom=main patroni');
   // The timer reads all changes once, and watchers ask more often in their first minute.
   await Promise.all([pause(60_000), ...nodes.map((node) => on({ lab }, node, 'systemctl start relais-setup'))]);
   printTable(version, await Promise.all(nodes.map((node) => measurePrograms(lab, node, seconds))));
 };
 
-const printTable = (version: string, nodes: readonly ReadonlyMap<string, number>[]): void => {
+const printTable = (version: string, nodes: readonly ReadonlyMap<string, Cost>[]): void => {
   const programs = [...new Set(nodes.flatMap((node) => [...node.keys()]))].toSorted();
   const printRow = (title: string, names: readonly string[]): void => {
-    const sums = nodes.map((node) => names.reduce((sum, each) => sum + (node.get(each) ?? 0), 0));
-    if (Math.max(...sums) >= 0.01) console.log(`| ${title} | ${sums.map((sum) => sum.toFixed(2)).join(' | ')} |`);
+    const sum = (of: keyof Cost) =>
+      nodes.map((node) => names.reduce((all, each) => all + (node.get(each)?.[of] ?? 0), 0));
+    const cells = [
+      ...sum('percentOfCore').map((each) => each.toFixed(2)),
+      ...sum('memoryMib').map((each) => each.toFixed(1)),
+    ];
+    if (cells.some((cell) => Number(cell) > 0)) console.log(`| ${title} | ${cells.join(' | ')} |`);
   };
   const own = programs.filter((each) => !each.startsWith('('));
-  console.log(`\n| ${version}: % of a core | serving | spare |\n|---|---|---|`);
+  console.log(`\n| ${version} | serving, % of a core | spare | serving, MiB | spare |\n|---|---|---|---|---|`);
   for (const each of programs) printRow(each, [each]);
   printRow("relais's own programs", own);
   printRow('all', programs);
 };
 
 await withLab(async () => {
-  using earlier = checkOutRelais(commit);
-  if (size === 'more') writeFiles(folder, { 'relais.yaml': fileText('') + more });
-  await measure(commit, earlier.program);
-  await measure('this one');
+  // These keep the cluster as an earlier version has set it up.
+  const text = fileText('').replace('root: ./static', '$&, default: yes');
+  writeFiles(folder, { 'relais.yaml': words.includes('more') ? text + more : `${text}backups: none\n` });
+  if (commit !== undefined) {
+    using earlier = checkOutRelais(commit);
+    await measure(commit, earlier.run(folder, ['apply', '--yes']));
+  }
+  await measure('this one', runRelais(folder, ['apply', '--yes']));
   // A watcher that does not run would look cheap.
   await untilGreen({ folder });
 });

@@ -62,7 +62,10 @@ const measure = async (count: number): Promise<readonly number[]> => {
   await Promise.all([active, spare].map((node) => on({ lab }, node, 'systemctl start relais-setup')));
   const seconds = async (verb: string) => (await timed([program, verb, `${folder}/relais.yaml`])) / 1000;
   const times = [await seconds('plan'), await seconds('status')];
-  const percent = [...(await measurePrograms(lab, active, 30)).values()].reduce((sum, each) => sum + each);
+  const percent = [...(await measurePrograms(lab, active, 30)).values()].reduce(
+    (sum, each) => sum + each.percentOfCore,
+    0,
+  );
   return [Number(await on({ lab }, active, usedMib)), percent, ...times];
 };
 
