@@ -83,7 +83,7 @@ it('counts the waiting requests as the kernel has them', () => {
     answered = program.accept()[0]
     answered.send(b"ok")
     asked[0].recv(2)
-    result = [sockets.unix_queue(f"{folder}/sock"), sockets.unix_queue("/none"), sockets.accept_queue((port,))]
+    result = [sockets.unix_queue(f"{folder}/sock", 0), sockets.unix_queue("/none", 0), sockets.accept_queue((port,))]
     result += [len(sockets.unanswered(port)), sockets.active_connections((port,), 60), sockets.active_connections((port,), 0)]`;
   expect(python(trial)).toEqual([3, 0, 4, 4, [5], []]);
 });
@@ -155,7 +155,7 @@ it.each([
   ['answers', 1, true],
   ['hangs', 0, false],
 ])('blames the visitors or not for the queue of a PHP without a status socket that %s', (_, answers, isCrowded) => {
-  const trial = `sockets.unix_queue = lambda _: 5
+  const trial = `sockets.unix_queue = lambda *_: 5
 watch = watches.PhpWatch({"name": "php", "sites": ["a.test"], "page": ""}, ())
 watch.status.ask, result = lambda: None, False
 for tick in range(12):

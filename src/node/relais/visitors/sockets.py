@@ -4,6 +4,7 @@ import socket
 import struct
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from functools import lru_cache
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
 from typing import NamedTuple
 
@@ -18,11 +19,10 @@ LAST_SENT, LAST_RECEIVED, BYTES_RECEIVED = 44, 52, 128
 Networks = Sequence[IPv4Network | IPv6Network]
 
 
-def unix_queue(path: str) -> int:
+def unix_queue(path: str, now: float) -> int:
     """Returns the connections that the listener at this path has not accepted yet."""
-    request = struct.pack("=BBxxIIIII", socket.AF_UNIX, 0, 1 << LISTEN, 0, UDIAG_SHOW_NAME | UDIAG_SHOW_RQLEN, 0, 0)
     name = path.encode()
-    for message in dump(request):
+    for message in list_unix_listeners(now):
         if name not in message:
             continue
         found = attributes(message, 16)
@@ -30,6 +30,13 @@ def unix_queue(path: str) -> int:
         if found.get(UNIX_DIAG_NAME, b"").rstrip(b"\0").removeprefix(b"/var") == name:
             return int(struct.unpack_from("=I", found[UNIX_DIAG_RQLEN])[0])
     return 0
+
+
+@lru_cache(maxsize=1)
+def list_unix_listeners(_now: float) -> list[bytes]:
+    """The kernel lists them all anyway. So it is asked once in a turn, and not for each of fifty sites."""
+    request = struct.pack("=BBxxIIIII", socket.AF_UNIX, 0, 1 << LISTEN, 0, UDIAG_SHOW_NAME | UDIAG_SHOW_RQLEN, 0, 0)
+    return list(dump(request))
 
 
 def accept_queue(ports: tuple[int, ...]) -> int:

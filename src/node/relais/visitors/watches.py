@@ -72,7 +72,8 @@ class PhpWatch(Watch):
         return request.is_php and not request.has_own_pool
 
     def look(self, now: float) -> None:
-        waiting = sockets.unix_queue(f"/run/site-php/{self.pool}.sock" if self.pool else os.path.realpath(PHP_SOCKET))
+        path = f"/run/site-php/{self.pool}.sock" if self.pool else os.path.realpath(PHP_SOCKET)
+        waiting = sockets.unix_queue(path, now)
         if self.pool:
             self.call_worker(now, waiting)
         self.queue.look(now, waiting and waiting + self.in_front(), now if waiting else None)
