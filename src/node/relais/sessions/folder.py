@@ -7,6 +7,7 @@ import pwd
 import re
 import stat
 import time
+from collections.abc import Callable
 from contextlib import suppress
 from functools import lru_cache
 from typing import NamedTuple
@@ -64,6 +65,7 @@ class Folder:
         self.damaged = {name for name, about in found.items() if about.st_size == 0 or self.ends_in_zeros(name)}
         self.unsent: set[str] = set()
         self.unsynced = set(self.uncertain)
+        self.on_change: Callable[[], None] = lambda: None
         # Deleted by this program, until the kernel has reported that.
         self.deleted: set[str] = set()
 
@@ -162,6 +164,7 @@ class Folder:
         for names in (self.uncertain, self.damaged, self.unsent):
             names.discard(name)
         self.unsynced.add(name)
+        self.on_change()
 
     # ---- Changes by other nodes ----
 

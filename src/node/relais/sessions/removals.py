@@ -6,6 +6,7 @@ The file has a line `logout|clean-up NAME TIME` for each, and a line `forgotten 
 import os
 import re
 import time
+from collections.abc import Callable
 from typing import NamedTuple
 
 from relais.system.files import write_file
@@ -31,6 +32,7 @@ class Removals:
         self.by_name: dict[str, Removal] = {}
         self.forgotten = 0
         self.unsaved: list[str] = []
+        self.on_change: Callable[[], None] = lambda: None
         # A power cut may have left half a line, so the first write replaces the file.
         self.must_rewrite = True
         self.lines = 0
@@ -51,6 +53,7 @@ class Removals:
         if known is None or removal > known:
             self.by_name[name] = removal
             self.unsaved.append(line_of(name, removal))
+            self.on_change()
 
     def logout_time(self, name: str) -> int:
         known = self.by_name.get(name)

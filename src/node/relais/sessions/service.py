@@ -104,7 +104,11 @@ async def pass_on(changes: Changes, folder: Folder, senders: list[Sender]) -> No
 async def keep_on_disk(folder: Folder, stopping: asyncio.Event) -> None:
     """The files first: a node that knows of a logout must not have the session from before it."""
     removals, forget_at = folder.removals, 0.0
+    has_work = asyncio.Event()
+    folder.on_change = removals.on_change = has_work.set
+    asyncio.ensure_future(stopping.wait()).add_done_callback(lambda _: has_work.set())
     while True:
+        has_work.clear()
         is_last = stopping.is_set()
         if time.monotonic() >= forget_at:
             removals.forget_old()
@@ -119,6 +123,9 @@ async def keep_on_disk(folder: Folder, stopping: asyncio.Event) -> None:
         if is_last:
             return
         await asyncio.sleep(SYNC_PAUSE_S)
+        if not removals.must_rewrite:
+            with suppress(TimeoutError):
+                await asyncio.wait_for(has_work.wait(), forget_at - time.monotonic())
 
 
 def report(senders: list[Sender]) -> None:
