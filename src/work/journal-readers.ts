@@ -60,7 +60,7 @@ export const readers: readonly Reader[] = [
     },
   },
   {
-    // The program beside a database logs this: see src/subjects/database/mariadb/node/watch.pl.
+    // The program beside a database logs this: see src/node/relais/mariadb/watch/daemon.py.
     pattern: /^\S+: (\w+); writes go to another node/,
     read: ([state = ''], by) => ({
       says: `the database on ${by} does not accept writes (${state})`,

@@ -5,6 +5,7 @@
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll } from 'vitest';
+import { installPackage } from '../../src/command/node-package.ts';
 import type { ClusterConfig } from '../../src/config/cluster-config.ts';
 import { chooseEngine } from '../../src/extras/lab/choose-engine.ts';
 import { machineRights } from '../../src/extras/lab/engines/machine-rights.ts';
@@ -52,7 +53,7 @@ for turn in $(seq 300); do mariadb -e 'CREATE DATABASE IF NOT EXISTS relais' 2>/
 tail -n 30 /var/log/mariadbd.log; exit 1`;
 
 const startWatcher = `mkdir -p /tmp/bin /var/lib/relais; echo none >/run/relais-database.started
-echo 'echo host=\\"other\\" value=\\"1\\"' >/tmp/bin/attrd_updater; chmod +x /tmp/bin/*; rm -f /run/relais-database.json
+printf '%s\\n' '#!/bin/sh' 'echo host=\\"other\\" value=\\"1\\"' >/tmp/bin/attrd_updater; chmod +x /tmp/bin/*; rm -f /run/relais-database.json
 PATH=/tmp/bin:$PATH setsid /usr/local/lib/relais/database watch >/var/log/watch.log 2>&1 & echo $!
 until grep -qs ready /run/relais-database.json; do sleep 0.2; done`;
 
@@ -82,6 +83,8 @@ export const galeraServers = (debian: DebianRelease): Servers => {
     const config = configOf(server);
     const node = config.nodes[server === 'two' ? 1 : 0];
     const wanted = server === 'plain' ? /^\/usr\// : /^(?!\/etc\/systemd)/;
+    const { argv, stdin } = installPackage();
+    outputOf(await run(['exec', '-i', `${prefix}-${server}`, ...argv], String(stdin)));
     for (const each of node === undefined ? [] : nodeElements(config, node, config.place)) {
       if (each.kind !== 'file' || !wanted.test(each.path)) continue;
       const text = String(each.content).replace('ssl://0.0.0.0', `ssl://${node?.address}`);

@@ -19,7 +19,7 @@ export const keptDatabases: readonly Kept[] = [
       ...['/*/*', '/var/lib/*'].map((folder) => `${folder}.relais-before.kept-*`),
       ...['/*/*', '/var/lib/*'].map((folder) => `${folder}/relais-kept.sst/*.kept-*`),
     ],
-    // It starts a second server on that folder, beside the one that runs: mariadb/node/missing.pl, postgresql/kept_rows.py.
+    // It starts a second server on that folder, beside the one that runs: mariadb/kept_rows.py, postgresql/kept_rows.py.
     remedy: (path) => `/usr/local/lib/relais/database kept ${path}`,
   },
   {

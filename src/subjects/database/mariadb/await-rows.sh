@@ -12,7 +12,7 @@ note=/run/relais-database.awaits
 statements=7
 catch_up='SET wsrep_sync_wait = 1, wsrep_dirty_reads = OFF; BEGIN'
 
-# $1 is the limit in seconds. It logs in as node/log-in.pl does first.
+# $1 is the limit in seconds. It logs in as clients/mariadb.py does first.
 sql() {
   timeout --foreground -s KILL "$1" setpriv --reuid=mysql --regid=mysql --clear-groups \
     mariadb --no-defaults --user=mysql --skip-ssl -NBe "$2"
@@ -62,7 +62,7 @@ end() {
   sql 3 "SET GLOBAL wsrep_sync_wait = ${own:-0}" && rm "$note"
 }
 
-[ "$1" = end ] || grep -qsxF "address $2" /etc/relais/database/members || exit 0
+[ "$1" = end ] || grep -qsF "\"$2\"" /etc/relais/database/mariadb.json || exit 0
 # shellcheck disable=SC2046
 case $1 in
   arrive) await_for $(begin) ;;

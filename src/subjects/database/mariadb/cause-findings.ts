@@ -1,4 +1,4 @@
-/** Findings that name why visitors wait for a MariaDB that runs: see node/causes.pl. */
+/** Findings that name why visitors wait for a MariaDB that runs: see src/node/relais/mariadb/causes.py. */
 import * as z from 'zod';
 import { quote } from '../../../command/quote.ts';
 import { lockSchema } from '../../../contracts/postgresql.ts';

@@ -15,7 +15,7 @@ export const keysFolder = (config: Cluster): string => keysFolderOf({ cluster: c
 /** For remedies. If PostgreSQL has this name, its program passes the verb on. */
 export const askSql = `${programOf({})} sql`;
 
-export const listFile = '/etc/relais/database/members';
+export const settingsFile = '/etc/relais/database/mariadb.json';
 
 /** 4567 between all; by 4568 a node gets what it missed, by 4444 a full copy. */
 export const groupPort = 4567;
@@ -103,7 +103,7 @@ export const configurationText = (
     listens(address, groupPort),
     `gcache.size=${gcache}`,
     'gcache.recover=yes',
-    // No flow control, and "Synced" at the usual length of the queue. node/join-group.pl ends that.
+    // No flow control, and "Synced" at the usual length of the queue. The watcher ends that: flow_control.py.
     'gcs.fc_limit=1000000',
     'gcs.fc_factor=0.000016',
     ...timings(failover.profile),

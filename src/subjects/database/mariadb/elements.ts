@@ -1,8 +1,10 @@
 /** Packages, files and firewall openings for MariaDB on the nodes and the arbiter. */
 import { createHash } from 'node:crypto';
+import { entryPoint } from '../../../command/node-package.ts';
 import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../../../config/cluster-config.ts';
 import { arbiterHost } from '../../../config/cluster-config.ts';
+import type { Settings } from '../../../contracts/mariadb.ts';
 import type { Place } from '../../../diagnostic/diagnostic.ts';
 import type { Element, FileElement, Opening } from '../../../plan/element.ts';
 import type { DatabaseElement } from '../database-element.ts';
@@ -13,15 +15,14 @@ import {
   copyPorts,
   dropInText,
   groupPort,
-  listFile,
   named,
+  settingsFile,
   votePort,
   voteProgram,
   voteUnit,
   voteUnitText,
   watchUnitText,
 } from './configuration.ts';
-import { nodeProgram } from './node/program.ts';
 import { compareServiceText, compareTimerText, compareUnit, tablesProgram, tablesText } from './tables/program.ts';
 
 /** mariadb-server only recommends galera-4, and relais installs no recommendations. */
@@ -45,9 +46,11 @@ export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Pl
   const text = configurationText(config, node);
   const [program, watchUnit] = [programOf(named(config)), watchUnitOf(named(config))];
   return [
-    file(program, nodeProgram, 0o755),
+    // Before the programs that read it.
+    file(settingsFile, `${JSON.stringify(settingsOf(config, node), undefined, 2)}\n`),
+    file(program, entryPoint('mariadb.verbs'), 0o755),
     file('/usr/local/lib/relais/await-rows', programText(import.meta.url, './await-rows.sh'), 0o755),
-    file(listFile, listText(config, node)),
+    file('/etc/relais/database/members', listText(settingsOf(config, node))),
     file(configurationFile, text),
     file('/etc/systemd/system/mariadb.service.d/relais.conf', dropInText(program)),
     file(`/etc/systemd/system/${watchUnit}`, watchUnitText(program)),
@@ -60,19 +63,28 @@ export const nodeElements = (config: ClusterConfig, node: NodeConfig, origin: Pl
   ];
 };
 
-/** The cluster as its program has to know it. */
-const listText = (config: ClusterConfig, { name }: NodeConfig): string => {
-  const [users, { suffix }] = [usersOf(config, 'mariadb'), named(config)];
+const settingsOf = (config: ClusterConfig, { name }: NodeConfig): Settings => {
+  const users = usersOf(config, 'mariadb');
   const hasBoth = users.some((service) => databaseOf(service, 'postgresql') !== undefined);
-  return [
-    `own ${name}`,
-    ...config.nodes.map((each) => `node ${each.name}`),
-    ...users.map(({ address }) => `address ${address.ip}`),
+  return {
+    node: name,
+    nodes: config.nodes.map((each) => each.name),
+    addresses: users.map(({ address }) => address.ip),
+    ...named(config),
+    ...(hasBoth ? { movesAlong: programOf(namedIn(config, 'postgresql')) } : {}),
+  };
+};
+
+/** Only tables/tables.pl reads it. */
+const listText = ({ node, nodes, addresses, suffix, movesAlong }: Settings): string =>
+  [
+    `own ${node}`,
+    ...nodes.map((each) => `node ${each}`),
+    ...addresses.map((ip) => `address ${ip}`),
     ...(suffix === undefined ? [] : [`suffix ${suffix}`]),
-    ...(hasBoth ? [`moves-along ${programOf(namedIn(config, 'postgresql'))}`] : []),
+    ...(movesAlong === undefined ? [] : [`moves-along ${movesAlong}`]),
     '',
   ].join('\n');
-};
 
 const elementOf = (
   config: ClusterConfig,

@@ -145,7 +145,7 @@ const voteMissing = (ready: readonly SeenOnNode[], { arbiter, place, voteUnit }:
   ];
 };
 
-/** As node/server.pl has it: a node that was full is used again only then. */
+/** As src/node/relais/mariadb/server.py has it: a node that was full is used again only then. */
 const neededRoom = '150 MB';
 
 /** The other side may have newer data, so no node continues alone. */

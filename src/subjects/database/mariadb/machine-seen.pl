@@ -23,7 +23,9 @@ my $invocation = readlink("/run/systemd/units/invocation:$unit") // "";
 print "started $started\n" if $runs_here && defined $started && ($part eq "vote" || $started =~ / \Q$invocation\E$/);
 return if $part eq "vote";
 my %held = map { $_ => 1 } qx(ip -oneline address) =~ / inet6? ([^\/ ]+)/g;
-print "serves\n" if grep { $held{$_} } $text->("/etc/relais/database/members") =~ /^address (\S+)/mg;
+# A node of an earlier release has its addresses in another file. The apply that upgrades it restarts this node last.
+my $settings = $text->("/etc/relais/database/mariadb.json") || $text->("/etc/relais/database/members");
+print "serves\n" if grep { $held{$_} } $settings =~ /[^\s"]+/g;
 
 my $group = getgrnam "mysql";
 my @stat = stat "$keys/node.key";

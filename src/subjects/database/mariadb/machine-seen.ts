@@ -18,7 +18,7 @@ export interface MachineSeen {
   readonly isServing: boolean;
   /** Digests of the configuration and of the keys with which it was started as a member; '' for one that runs by itself. */
   readonly started: { readonly configuration: string; readonly keys: string };
-  /** As node/database.pl has it: `ready`, `copying`, …; '' where nobody looks after it. */
+  /** As src/node/relais/mariadb/server.py has it: `ready`, `copying`, …; '' where nobody looks after it. */
   readonly state: string;
   /** The history (uuid) that its data belong to; '' for data that never were in a group. */
   readonly history: string;

@@ -1,5 +1,6 @@
 /** `database: mariadb`: Galera on every node, and garbd on the arbiter. */
-import { command, script, withStdin } from '../../../command/command.ts';
+import { command, script } from '../../../command/command.ts';
+import { sentProgram } from '../../../command/node-package.ts';
 import { programText } from '../../../command/program-text.ts';
 import type { ClusterConfig } from '../../../config/cluster-config.ts';
 import type { Place } from '../../../diagnostic/diagnostic.ts';
@@ -21,7 +22,6 @@ import {
 import { askMachine, type MachineSeen, nothingSeen, readMachine } from './machine-seen.ts';
 import { namedDatabases } from './named-databases.ts';
 import { newKeys } from './new-keys.ts';
-import { nodeProgram } from './node/program.ts';
 import { compareUnit } from './tables/program.ts';
 
 const placeOf = ({ services, place }: ClusterConfig): Place =>
@@ -41,7 +41,7 @@ export const mariadb: Engine = {
   newKeys: (config) => newKeys(config, placeOf(config)),
   arbiter: { packages: () => votePackages, openings: voteOpenings, elements: voteElements },
   // The program on the node may be older than this verb, and no apply succeeds while the database waits.
-  position: () => withStdin(command('perl', '-', 'position'), nodeProgram),
+  position: () => command(...sentProgram('mariadb.position')),
   forgetGroup: (config) =>
     script(
       'systemctl stop "$1"; rm -f "/var/lib/relais-garbd/$2/gvwstate.dat"; systemctl start "$1"',

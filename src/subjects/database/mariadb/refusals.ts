@@ -44,7 +44,7 @@ interface Reason {
   readonly remedy: (node: string) => string;
 }
 
-/** The keys are reported by node/server.pl and node/entries.pl. */
+/** The keys are reported by server.py and watch/entries.py in src/node/relais/mariadb/. */
 const reasons: Readonly<Record<string, Reason>> = {
   read_only: {
     reason: 'read_only is on',

@@ -1,6 +1,6 @@
 # ==== data-folder ====
 # Where MariaDB keeps its data on a machine, and whose data they are.
-# The program "database", plans and checks all have it from here.
+# For plans and checks. It has to agree with src/node/relais/mariadb/data_folder.py.
 use strict;
 use warnings;
 use Cwd ();

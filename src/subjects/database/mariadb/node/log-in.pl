@@ -1,5 +1,5 @@
 # ==== log-in ====
-# How relais logs in to MariaDB on its own machine. The program "database" and checks have it from here.
+# How relais logs in to MariaDB on its own machine. It has to agree with src/node/relais/clients/mariadb.py.
 use strict;
 use warnings;
 use IPC::Open3;

@@ -14,11 +14,17 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { nodeProgram } from './program.ts';
+import { entryPoint } from '../../../../command/node-package.ts';
+import { packageTexts } from '../../../../command/package-texts.ts';
+import type { Settings } from '../../../../contracts/mariadb.ts';
 
 const [own, other] = ['7e08d1ee-fe1f-11f1-b0d3-0fa0c8e3d0eb', '86197937-fe29-11f1-a17e-7fd85c5f93db'];
 
-const setAside = path.join(import.meta.dirname, '../../../set-aside/set-aside.pl');
+const setAside = `perl ${path.join(import.meta.dirname, '../../../set-aside/set-aside.pl')}`;
+
+const modules = Object.entries(packageTexts()).filter(([file]) =>
+  /^relais\/(__|(mariadb|system)\/|(clients|contracts)\/(__|mariadb))/.test(file),
+);
 
 let folder: string;
 let running: ChildProcess[];
@@ -49,7 +55,6 @@ if [ -e "$NODE/pacemaker-works" ]; then echo S_TRANSITION_ENGINE; else echo S_ID
     'corosync-quorumtool':
       'echo "Nodes:            2"; echo "Quorate:          $(cat "$NODE/quorate" 2>/dev/null || echo Yes)"',
     sync: 'echo "sync $*" >>"$NODE/log"; [ ! -e "$NODE/disk-fails" ]',
-    ip: '[ ! -e "$NODE/address" ] || echo "2: eth0 inet 192.0.2.99/24"',
     journalctl: 'cat "$NODE/journal" 2>/dev/null',
   };
   mkdirSync(path.join(folder, 'bin'));
@@ -94,55 +99,70 @@ const makeNode = (name: string, plan: NodePlan): string => {
   put('active', 'activating\n');
   put('log', '');
   put('ready', status('ready'));
-  put('members', `own ${name}\nnode one\nnode two\naddress 192.0.2.99\n`);
+  put('settings', JSON.stringify({ node: name, nodes: ['one', 'two'], addresses: ['192.0.2.99'] } satisfies Settings));
   put('cmdline', `mariadbd --wsrep_start_position=${own}:${plan.position ?? 1}`);
   put('data/ibdata1', 'rows');
   put('data/grastate.dat', `uuid:    ${own}\nseqno:   -1\nsafe_to_bootstrap: 0\n`);
   if (plan.status !== undefined) put('status', plan.status);
   symlinkSync('start-1', path.join(node, 'invocation'));
   if (plan.member !== 'no') put('run.started', 'digest digest start-1\n');
-  const replaced: readonly (readonly [string, string])[] = [
-    ['/usr/local/lib/relais/set-aside', `RELAIS_SET_ASIDE=${node}/list perl ${setAside}`],
-    ['/run/relais-database', `${node}/run`],
-    ['/run/relais-behind', `${node}/behind`],
-    ['/run/relais-tables', `${node}/tables`],
-    ['now() + 15;', 'now();'],
-    ['/run/relais-sends-', `${node}/sends-`],
-    ['/var/lib/relais/database', `${node}/memory`],
-    ['/etc/relais/database/members', `${node}/members`],
-    ['/etc/mysql/mariadb.conf.d/70-relais.cnf', `${node}/conf`],
-    ['/run/systemd/units/invocation:mariadb.service', `${node}/invocation`],
-    ['/run/mysqld/mysqld.pid', `${node}/pid`],
-    ['/proc/[0-9]*/cmdline', `${node}/none`],
-    ['/proc/$pid/cmdline', `${node}/cmdline`],
-    ['time - $since > 20', 'time - $since >= 0'],
-    ['$seconds > (is_busy() ? 30 : 20)', '1'],
-    ['(is_busy() ? 30 : 8)', '1'],
-    ['$positions_at < 3', '$positions_at < 0.5'],
-    ['$others_held_at < 4', '$others_held_at < 0.5'],
-    ['sleep until_noticed();', ''],
-    ['until_noticed() + 2', '2'],
-    ['sleep 10;', ''],
-    ['now() - $began < 60)', '0)'],
-    ['$seconds > 10;', '1;'],
-    ['now()) > 60) { $state', 'now()) > 1) { $state'],
-    ['(is_unsettled() ? 3 : 60)', '0.5'],
-    ['$elsewhere_at > 15', '$elsewhere_at > 3'],
-    ['now() - $began < 10;', 'now() - $began < 0.5;'],
+  mkdirSync(path.join(node, 'programs'));
+  const setAsideHere = `#!/bin/sh\nRELAIS_SET_ASIDE=${node}/list exec ${setAside} "$@"\n`;
+  writeFileSync(path.join(node, 'programs/set-aside'), setAsideHere, { mode: 0o755 });
+  writeFileSync(path.join(node, 'database'), entryPoint('mariadb.verbs', path.join(node, 'programs')), { mode: 0o755 });
+  for (const [file, text] of modules) {
+    mkdirSync(path.dirname(moduleOf(node, file)), { recursive: true });
+    writeFileSync(moduleOf(node, file), text);
+  }
+  const replaced: readonly (readonly [file: string, from: string, to: string])[] = [
+    ['system/paths', '/usr/local/lib/relais', `${node}/programs`],
+    ['system/paths', '/run/relais-database', `${node}/run`],
+    ['system/paths', '/run/relais-behind', `${node}/behind`],
+    ['system/paths', '/run/relais-tables', `${node}/tables`],
+    ['system/paths', '/run/relais-sends-', `${node}/sends-`],
+    ['mariadb/places', '/var/lib/relais/database', `${node}/memory`],
+    ['mariadb/places', '/etc/mysql/mariadb.conf.d/70-relais.cnf', `${node}/conf`],
+    ['mariadb/cluster', '/etc/relais/database/mariadb.json', `${node}/settings`],
+    ['mariadb/cluster', 'find_present(read_settings()["addresses"])', `modified_at("${node}/address")`],
+    ['mariadb/unit', '/run/systemd/units/invocation:mariadb.service', `${node}/invocation`],
+    ['mariadb/connection', '/run/mysqld/mysqld.pid', `${node}/pid`],
+    ['mariadb/machine', 'os.listdir("/proc")', '()'],
+    ['mariadb/position', '/proc/{pid}/cmdline', `${node}/cmdline`],
+    ['mariadb/stop', 'until = now() + 15', 'until = now()'],
+    ['mariadb/before_start', 'until_noticed_s() + 2', '2'],
+    ['mariadb/upgrade', 'now() - began < 60', 'False'],
+    ['mariadb/watch/daemon', 'clock() - self.since > 20', 'clock() - self.since >= 0'],
+    ['mariadb/watch/daemon', 'copies_alone_since > 60', 'copies_alone_since > 1'],
+    ['mariadb/watch/repair', 'seconds > (30 if is_busy() else 20)', 'True'],
+    ['mariadb/watch/repair', '(30 if is_busy() else 8)', '1'],
+    ['mariadb/watch/repair', 'seconds > 10', 'True'],
+    ['mariadb/watch/repair', 'elsewhere_since > 15', 'elsewhere_since > 3'],
+    ['mariadb/watch/behind', 'seconds > 10', 'True'],
+    ['mariadb/watch/resume', 'compared_at >= 3', 'compared_at >= 0.5'],
+    ['mariadb/watch/resume', 'others_held_since >= 4', 'others_held_since >= 0.5'],
+    ['mariadb/watch/resume', 'time.sleep(until_noticed_s())', ''],
+    ['mariadb/watch/resume', 'time.sleep(10)', ''],
+    ['mariadb/watch/readiness', '(3 if is_unsettled() else 60)', '0.5'],
+    ['mariadb/watch/entries', 'self.began >= 10', 'self.began >= 0.5'],
   ];
-  const program = replaced.reduce((all, [from, to]) => {
-    expect(all, from).toContain(from);
-    return all.replaceAll(from, to);
-  }, nodeProgram);
-  put('database', program);
+  for (const each of replaced) edit(node, ...each);
   return node;
+};
+
+const moduleOf = (node: string, file: string): string => path.join(node, 'programs/python/current', file);
+
+const edit = (node: string, module: string, from: string, to: string): void => {
+  const file = moduleOf(node, `relais/${module}.py`);
+  const text = readFileSync(file, 'utf8');
+  expect(text, from).toContain(from);
+  writeFileSync(file, text.replaceAll(from, to));
 };
 
 const environment = (node: string) => ({
   env: { ...process.env, NODE: node, PATH: `${folder}/bin:${process.env.PATH}` },
 });
 const watch = (node: string): void => {
-  running.push(spawn('perl', [path.join(node, 'database'), 'watch'], { ...environment(node), stdio: 'ignore' }));
+  running.push(spawn(path.join(node, 'database'), ['watch'], { ...environment(node), stdio: 'ignore' }));
 };
 const read = (node: string, file: string): string => {
   const at = path.join(node, file);
@@ -167,7 +187,7 @@ it.each([
 ])('reports a kill for memory after the result %s of systemd: %s', (result, isReported) => {
   const node = makeNode('one', {});
   const run = (verb: string): string =>
-    spawnSync('perl', [path.join(node, 'database'), verb], {
+    spawnSync(path.join(node, 'database'), [verb], {
       env: { ...environment(node).env, SERVICE_RESULT: result },
       encoding: 'utf8',
     }).stdout;
@@ -215,7 +235,7 @@ it.each([
 
 it('repeats an upgrade that fails, and reports its error until then', async () => {
   const node = makeNode('one', { status: status('ready') });
-  const state = () => String(spawnSync('perl', [path.join(node, 'database'), 'state'], environment(node)).stdout);
+  const state = () => String(spawnSync(path.join(node, 'database'), ['state'], environment(node)).stdout);
   writeFileSync(path.join(node, 'active'), 'active\n');
   writeFileSync(path.join(node, 'upgrade-fails'), 'ERROR 1317 (70100): Query execution was interrupted\n');
   watch(node);
@@ -235,7 +255,7 @@ it.each([
     writeFileSync(path.join(makeNode('two', {}), 'database-ready'), `${otherIsReady}\n`);
     mkdirSync(path.join(node, 'data/.sst'));
     writeFileSync(path.join(node, 'data/grastate.dat'), `uuid:    ${history}\n`);
-    spawnSync('perl', [path.join(node, 'database'), 'keep'], environment(node));
+    spawnSync(path.join(node, 'database'), ['keep'], environment(node));
     expect(existsSync(path.join(node, 'data/ibdata1'))).toBe(isKept);
     expect(read(node, 'data.relais-before/ibdata1')).toBe('rows');
   },
@@ -253,7 +273,7 @@ it.each([
     writeFileSync(path.join(node, 'memory'), String(Math.round(Date.now() / 1000)));
     writeFileSync(path.join(node, 'data/shop/notes.frm'), Buffer.from([0xfe, 1, 10, 9, ...Array(80).fill(0)]));
     writeFileSync(path.join(node, 'data/grastate.dat'), `uuid:    ${own}\nseqno:   ${position}\n`);
-    spawnSync('perl', [path.join(node, 'database'), 'keep'], environment(node));
+    spawnSync(path.join(node, 'database'), ['keep'], environment(node));
     expect(existsSync(path.join(node, 'data/ibdata1'))).toBe(isTrusted);
     expect(read(node, 'data.relais-before/relais-history')).toBe(isTrusted ? `${own}\n` : 'none\n');
   },
@@ -430,7 +450,7 @@ it('restarts with other settings only after another node that is here has all da
   const one = makeNode('one', { status: status('ready') });
   const two = makeNode('two', {});
   writeFileSync(path.join(two, 'database-ready'), '0\n');
-  running.push(spawn('perl', [path.join(one, 'database'), 'restart'], { ...environment(one), stdio: 'ignore' }));
+  running.push(spawn(path.join(one, 'database'), ['restart'], { ...environment(one), stdio: 'ignore' }));
   await new Promise((resolve) => setTimeout(resolve, 1500));
   expect(read(one, 'log')).not.toContain('restart mariadb');
   writeFileSync(path.join(two, 'database-ready'), '1\n');
@@ -443,7 +463,7 @@ it('restarts with other settings only after its visitors have left', async () =>
   writeFileSync(path.join(one, 'address'), '');
   watch(one);
   await soon(() => expect(read(one, 'database-ready')).toBe('1\n'));
-  running.push(spawn('perl', [path.join(one, 'database'), 'restart'], { ...environment(one), stdio: 'ignore' }));
+  running.push(spawn(path.join(one, 'database'), ['restart'], { ...environment(one), stdio: 'ignore' }));
   await soon(() => expect(read(one, 'database-ready')).toBe('leaving\n'));
   expect(read(one, 'log')).not.toContain('restart mariadb');
   rmSync(path.join(one, 'address'));
@@ -452,7 +472,7 @@ it('restarts with other settings only after its visitors have left', async () =>
 
 it('does not wait for a restart where no node accepts writes: that may last until relais recover', () => {
   const one = makeNode('one', { status: status('alone') });
-  const { status: exitCode } = spawnSync('perl', [path.join(one, 'database'), 'restart'], {
+  const { status: exitCode } = spawnSync(path.join(one, 'database'), ['restart'], {
     ...environment(one),
     timeout: 20_000,
   });
@@ -467,7 +487,7 @@ it.each([
   '%s, when a full copy has taken their place',
   async (_, history, kept) => {
     const node = makeNode('one', {});
-    spawnSync('perl', [path.join(node, 'database'), 'keep'], environment(node));
+    spawnSync(path.join(node, 'database'), ['keep'], environment(node));
     writeFileSync(path.join(node, 'run.started'), 'digest digest start-1\n');
     expect(read(node, 'data.relais-before/ibdata1')).toBe('rows');
     // As the copy does it: the old files are deleted, and new ones are put there.
@@ -487,14 +507,14 @@ it('deletes what the group has, too, where Galera has forgotten to which group t
   const node = makeNode('one', {});
   writeFileSync(path.join(node, 'data', 'grastate.dat'), 'uuid:    00000000-0000-0000-0000-000000000000\n');
   writeFileSync(path.join(node, 'data', 'galera.cache'), `Version: 2\nGID: ${own}\nsynced: 0\n\0`);
-  spawnSync('perl', [path.join(node, 'database'), 'keep'], environment(node));
+  spawnSync(path.join(node, 'database'), ['keep'], environment(node));
   expect(read(node, 'data.relais-before/relais-history')).toBe(`${own}\n`);
 });
 
 it('keeps them from the first moment of the copy, while the old files are still in place', async () => {
   const node = makeNode('one', {});
   writeFileSync(path.join(makeNode('two', {}), 'database-ready'), '1\n');
-  spawnSync('perl', [path.join(node, 'database'), 'keep'], environment(node));
+  spawnSync(path.join(node, 'database'), ['keep'], environment(node));
   writeFileSync(path.join(node, 'run.started'), 'digest digest start-1\n');
   writeFileSync(path.join(node, 'journal'), `Group state: ${other}:3\n`);
   mkdirSync(path.join(node, 'data', '.sst'));
@@ -510,7 +530,7 @@ it('starts MariaDB once the node is among the majority, and at once where it beg
   const node = makeNode('one', {});
   writeFileSync(path.join(node, 'quorate'), 'No');
   const keep = (env = {}) => {
-    const one = spawn('perl', [path.join(node, 'database'), 'keep'], {
+    const one = spawn(path.join(node, 'database'), ['keep'], {
       env: { ...environment(node).env, ...env },
       stdio: 'ignore',
     });
@@ -544,7 +564,7 @@ it.each([
     const asked = path.join(folder, 'bin', 'attrd_updater');
     const change = `echo >>"$NODE/asked"; [ "$(wc -l <"$NODE/asked")" -lt 3 ] || echo ${later} >${word}\n`;
     writeFileSync(asked, readFileSync(asked, 'utf8').replace('\n', `\n${change}`));
-    expect(spawnSync('perl', [path.join(node, 'database'), 'keep'], environment(node)).status).toBe(0);
+    expect(spawnSync(path.join(node, 'database'), ['keep'], environment(node)).status).toBe(0);
     expect(existsSync(path.join(node, 'data', 'gvwstate.dat'))).toBe(isRemembered);
     expect(read(node, 'data/galera.cache')).toBe(isRemembered ? 'write sets' : '');
   },
@@ -555,13 +575,13 @@ it('leaves nothing behind where the data cannot be kept, which would look like d
   const node = makeNode('one', {});
   writeFileSync(path.join(folder, 'bin', 'cp'), '#!/bin/sh\nmkdir "$3"; exit 1\n');
   chmodSync(path.join(folder, 'bin', 'cp'), 0o755);
-  spawnSync('perl', [path.join(node, 'database'), 'keep'], environment(node));
+  spawnSync(path.join(node, 'database'), ['keep'], environment(node));
   expect(existsSync(path.join(node, 'data.relais-before'))).toBe(false);
 });
 
 it('does not take a half-made copy for the data to keep', () => {
   const node = makeNode('one', {});
-  const keep = () => spawnSync('perl', [path.join(node, 'database'), 'keep'], environment(node));
+  const keep = () => spawnSync(path.join(node, 'database'), ['keep'], environment(node));
   keep();
   rmSync(path.join(node, 'data', 'ibdata1'));
   writeFileSync(path.join(node, 'data', 'grastate.dat'), 'uuid:    00000000-0000-0000-0000-000000000000\n');
@@ -607,10 +627,8 @@ it('leaves the address where it is while the rows of all nodes wait, as during a
   const nodes = [makeNode('one', { status: status('ready') }), makeNode('two', { status: status('ready') })];
   for (const node of nodes) {
     writeFileSync(path.join(node, 'rows-wait'), '');
-    const program = read(node, 'database')
-      .replaceAll(/is_busy\(\) \? 60 : 20/g, '2')
-      .replace('$seconds > 5', '$seconds > 0.5');
-    writeFileSync(path.join(node, 'database'), program);
+    edit(node, 'mariadb/watch/entries', '(60 if is_busy() else 20)', '2');
+    edit(node, 'mariadb/watch/entries', 'seconds > 5', 'seconds > 0.5');
     watch(node);
   }
   for (const node of nodes) await soon(() => expect(read(node, 'database-slow')).toBe('1\n'));
@@ -632,7 +650,7 @@ it('leaves a server alone that stops in order, however long it writes its pages'
 }, 60_000);
 
 const join = (node: string, ...known: readonly string[]) =>
-  spawnSync('perl', [path.join(node, 'database'), 'join', ...known], {
+  spawnSync(path.join(node, 'database'), ['join', ...known], {
     ...environment(node),
     timeout: 20_000,
     encoding: 'utf8',
@@ -668,13 +686,8 @@ it.each([
   ['on the disk that the data have of their own', /^mysql\.relais-before\.kept-/, 'data/relais-kept.sst'],
 ])('keeps rows that only this node had when MariaDB starts twice, %s', (_, name, inside) => {
   const node = makeNode('one', {});
-  if (inside !== '') {
-    const program = read(node, 'database');
-    const question = 'return ((stat $data)[0] // 0) != ((stat "$data/..")[0] // 0)';
-    expect(program).toContain(question);
-    writeFileSync(path.join(node, 'database'), program.replace(question, 'return 1'));
-  }
-  const keep = () => spawnSync('perl', [path.join(node, 'database'), 'keep'], environment(node));
+  if (inside !== '') edit(node, 'mariadb/own_data', 'return own != above', 'return True');
+  const keep = () => spawnSync(path.join(node, 'database'), ['keep'], environment(node));
   keep();
   // The full copy is done, and nobody has looked since.
   rmSync(path.join(node, 'data', 'ibdata1'));
@@ -688,7 +701,7 @@ it.each([
 
 it('keeps tables that were made after a copy that never began', () => {
   const node = makeNode('one', {});
-  const keep = () => spawnSync('perl', [path.join(node, 'database'), 'keep'], environment(node));
+  const keep = () => spawnSync(path.join(node, 'database'), ['keep'], environment(node));
   rmSync(path.join(node, 'data', 'grastate.dat'));
   keep();
   mkdirSync(path.join(node, 'data', 'forum'));
@@ -702,12 +715,12 @@ it.each([
   "Got error 'Size of control file is smaller than expected' when trying to use aria control file",
 ])(
   'has a server get everything from the other node, and keeps what it had, where it says: %s',
-  async (said) => {
+  async (complaint) => {
     const one = makeNode('one', {});
     const two = makeNode('two', {});
     writeFileSync(path.join(two, 'database-ready'), '1\n');
     writeFileSync(path.join(one, 'restarts'), '5\n');
-    writeFileSync(path.join(one, 'journal'), `2026-12-23 10:15:01 0 [ERROR] mariadbd: ${said}\n`);
+    writeFileSync(path.join(one, 'journal'), `2026-12-23 10:15:01 0 [ERROR] mariadbd: ${complaint}\n`);
     watch(one);
     await soon(() => expect(read(one, 'log')).toContain('start --no-block mariadb.service'));
     expect(readdirSync(path.join(one, 'data'))).toEqual([]);
@@ -722,7 +735,7 @@ describe('a stop on the node with the address', () => {
     writeFileSync(path.join(one, 'database-ready'), value);
     writeFileSync(path.join(makeNode('two', {}), 'database-ready'), '1');
     for (const name of ['address', ...files]) writeFileSync(path.join(one, name), '');
-    const child = spawn('env', ['MAINPID=1', 'perl', path.join(one, 'database'), 'leave'], environment(one));
+    const child = spawn('env', ['MAINPID=1', path.join(one, 'database'), 'leave'], environment(one));
     running.push(child);
     return { one, child };
   };

@@ -1,0 +1,1 @@
+"""Looks after MariaDB on a node. verbs.py has the overview."""

@@ -1,0 +1,1 @@
+"""The daemon `database watch`, and its parts."""
