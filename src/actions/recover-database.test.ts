@@ -31,7 +31,7 @@ const recover = async (engine: string, { hasPing, vote, ...nodes }: Case) => {
   const machines: Record<string, Machine> = { three: 'silent', ...nodes };
   const changes: string[] = [];
   const answer = (name: string, { argv }: Command) => {
-    const [machine = {}, verb] = [machines[name], argv.at(-1)];
+    const [machine = {}, verb] = [machines[name], argv.includes('relais.mariadb.position') ? 'position' : argv.at(-1)];
     if (machine === 'silent') throw new HostError(name, 'unreachable', 'no answer');
     if (argv[0] === 'ping') return { exitCode: hasPing ? 0 : 1 };
     if (verb === 'state') return { stdout: JSON.stringify({ state: machine.state ?? 'waiting' }) };

@@ -51,8 +51,8 @@ sub receive {
         last unless select($r, undef, undef, 0) > 0;
         for my $link (keys %in) {
             next unless vec($r, fileno $in{$link}, 1) && defined recv($in{$link}, my $got, 2000, 0);
-            my ($mark, $said, $of, $who) = split / /, payload($link, $got);
-            next unless ($mark // '') eq 'relais' && $said eq $token && $of eq $link && !$heard{"$link $who"}++;
+            my ($mark, $sent_token, $of, $who) = split / /, payload($link, $got);
+            next unless ($mark // '') eq 'relais' && $sent_token eq $token && $of eq $link && !$heard{"$link $who"}++;
             print "$link $who\n";
         }
     }

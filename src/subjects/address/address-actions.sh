@@ -2,9 +2,9 @@
 # The agent reads this file when it needs one of them, after its own functions and those of .address-functions.
 dropins=/run/systemd/network
 # Exists while the address is here before its parts.
-arriving=/run/relais-arriving-$OCF_RESKEY_ip
+arriving=${run_prefix}arriving-$OCF_RESKEY_ip
 # While it exists, Apache and nginx end each connection with its next answer: see src/subjects/websites/.
-closing=/run/relais-closing
+closing=$run_ingress_closing
 
 # Names in nftables have no dots and no colons.
 name_table() { table=relais_$(printf %s "$ip" | tr -c '[:alnum:]' _); }

@@ -11,7 +11,7 @@ tools=/usr/libexec/heartbeat; [ -d "$tools" ] || tools=/usr/lib/heartbeat
 # Exists while the address moves here live.
 moving=$state/relais-moving-$OCF_RESOURCE_INSTANCE
 # Lists the pauses and marks of a move in which the address comes before its parts, on both nodes.
-marks=/run/relais-moves/$OCF_RESKEY_ip.marks
+marks=$run_moves/$OCF_RESKEY_ip.marks
 
 # ---- The addresses of the resource ----
 # $1 is address/prefix/interface, or address/prefix. The functions below use this address.
@@ -85,7 +85,7 @@ monitor() {
   [ ! -e "$moving" ] || is_finishing || { load_actions; end_moving; }
   each renew
   # A move was cancelled.
-  ! in_tunnel || [ ! -e /run/relais-door/closed ] || is_leaving || ingress open
+  ! in_tunnel || [ ! -e "$run_ingress/closed" ] || is_leaving || ingress open
 }
 # Pacemaker may have forgotten a move that was half done.
 is_whole() { [ ! -e "$marks" ] || { echo "ocf-exit-reason:a move was not finished" >&2; return 1; }; }

@@ -4,7 +4,7 @@
 #   is-lost ADDRESS   succeeds if a database accepts no writes here. Then visitors must not wait for them
 #   end ADDRESS...    before PostgreSQL moves first: they end while visitors are still served
 #
-# The caller of `end` locks /run/relais-work-rests-ADDRESS. They start again after that, if the address has stayed.
+# The caller of `end` locks `runPaths.workPaused`-ADDRESS. They start again after that, if the address has stayed.
 agents=/usr/lib/ocf/resource.d/relais stack=/usr/local/lib/relais/stack
 
 is_lost() {
@@ -22,7 +22,7 @@ end_at() {
   done
   wait
   # After the jobs, which may run in these containers.
-  for mark in "/run/relais-stacks/.at/$1"/*; do
+  for mark in "$run_stacks/.at/$1"/*; do
     [ -e "$mark" ] && ! is_lost "$1" || break
     # --foreground: podman itself must finish its stop.
     timeout --foreground 10 "$stack" stop-workers "${mark##*/}" &

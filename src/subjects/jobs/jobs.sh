@@ -1,7 +1,7 @@
 #!/bin/sh
 # Made by relais: runs the jobs of a service on the node with its address, OCF resource agent (ocf:relais:jobs).
 # The units of the jobs call it, too. Its commands: /usr/local/lib/relais/python/current/relais/jobs/commands.py
-program=/usr/local/lib/relais/jobs marks=/run/relais-jobs
+program=/usr/local/lib/relais/jobs marks=$run_jobs
 
 meta_data() {
   cat <<'END'

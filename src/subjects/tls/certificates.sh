@@ -172,7 +172,8 @@ order() {
 # Of the names in "$@" those that the authority's answer is about.
 refused() {
   # Boulder's limits for one name: its failed validations, and its pause.
-  ! grep -q rateLimited "$work/output" || grep -qE 'failed authorizations|temporarily prevented' "$work/output" || return 0
+  ! grep -q rateLimited "$work/output" ||
+    grep -qE 'failed authorizations|temporarily prevented' "$work/output" || return 0
   if grep -q 'no challenge completed' "$work/output"; then sed -n '$s/^begin //p' "$work/asked"; return; fi
   sed -n 's/^failed //p' "$work/asked" | grep . && return
   sed '0,/the server reported the following error/d' "$work/output" >"$work/problem"

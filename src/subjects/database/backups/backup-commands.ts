@@ -1,6 +1,8 @@
 /** Commands for backups on a node: try one in a second database server, and restore tables from there. */
+
 import * as z from 'zod';
 import { type Command, command, withTimeout } from '../../../command/command.ts';
+import { runPaths } from '../../../command/run-paths.ts';
 import { type lostNumbersSchema, restoredSchema, triedTableSchema } from '../../../contracts/database-restore.ts';
 import type { EngineBackups } from '../engine.ts';
 import type { Backup } from './backups-fact.ts';
@@ -20,7 +22,7 @@ export interface RestoreCommands {
 }
 
 /** Held while the database of a site is being replaced. */
-export const restoreLock = '/run/relais-site-restore.lock';
+export const restoreLock = runPaths.siteRestoreLock;
 
 export const restoreCommands = (
   { restoreProgram }: Pick<EngineBackups, 'restoreProgram'>,

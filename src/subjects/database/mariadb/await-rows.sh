@@ -7,7 +7,7 @@
 #   await-rows end              relais-database.service: when the move is over, and this node has applied everything
 #
 # While $note exists, wsrep_sync_wait is on. It has the agent's process, and is dated to the earliest end.
-note=/run/relais-database.awaits
+note=${run_database}.awaits
 # 1: SELECT and BEGIN, 2: UPDATE and DELETE, 4: INSERT and REPLACE.
 statements=7
 catch_up='SET wsrep_sync_wait = 1, wsrep_dirty_reads = OFF; BEGIN'

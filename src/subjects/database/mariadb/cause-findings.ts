@@ -1,6 +1,8 @@
 /** Findings that name why visitors wait for a MariaDB that runs: see src/node/relais/mariadb/causes.py. */
+
 import * as z from 'zod';
 import { quote } from '../../../command/quote.ts';
+import { runPaths } from '../../../command/run-paths.ts';
 import { lockSchema } from '../../../contracts/postgresql.ts';
 import { type Diagnostic, fault, type Place, warning } from '../../../diagnostic/diagnostic.ts';
 import { visible } from '../../../diagnostic/text-width.ts';
@@ -53,7 +55,7 @@ const notUpgraded = (why: string, { node }: SeenOnNode, place: Place): Diagnosti
   warning('status/database-upgrade', {
     ...{ host: node, place },
     message: `mariadb-upgrade fails on ${node}, so its tables may be only half upgraded: ${visible(why)}.`,
-    remedy: `It is repeated automatically. If this stays, read its whole output on ${node}: cat /run/relais-database.upgrade`,
+    remedy: `It is repeated automatically. If this stays, read its whole output on ${node}: cat ${runPaths.database}.upgrade`,
   });
 
 const stillApplies = (

@@ -1,6 +1,8 @@
 /** The steps that make MariaDB one group over all nodes, whatever is there already: each apply goes on from where the last one ended. */
+
 import { type Command, command, script, withTimeout } from '../../../command/command.ts';
 import { programText } from '../../../command/program-text.ts';
+import { runPaths } from '../../../command/run-paths.ts';
 import { arbiterHost, type ClusterConfig } from '../../../config/cluster-config.ts';
 import type { Change } from '../../../plan/element-kind.ts';
 import type { ServiceImpact, Step } from '../../../plan/step.ts';
@@ -268,7 +270,7 @@ until [ -e "$2" ] || [ $turn = "$3" ]; do turn=$((turn + 1)); sleep 0.5; done`;
 
 /** @param turns how many half seconds it waits until the vote counts */
 export const restartVote = (of: Pick<ClusterConfig, 'cluster'>, turns: number): Command =>
-  withTimeout(script(startVote, voteUnit(of), `/run/relais-garbd-${of.cluster}/member`, String(turns)), 60_000);
+  withTimeout(script(startVote, voteUnit(of), `${runPaths.garbd}-${of.cluster}/member`, String(turns)), 60_000);
 
 const voteChange = (arbiter: Machine, nodes: readonly Machine[]): Change => {
   const turns = nodes.some(({ seen }) => seen.state === 'waiting') ? 0 : 60;

@@ -1,5 +1,7 @@
 /** Configuration of MariaDB on each node and of garbd on the arbiter. The three are one group: Galera keeps the data, and decides who may write. */
+
 import { createHash } from 'node:crypto';
+import { runPaths } from '../../../command/run-paths.ts';
 import type { ArbiterConfig, ClusterConfig, NodeConfig } from '../../../config/cluster-config.ts';
 import { databaseOf, firstVotePort, keysFolderOf, type Named, namedIn, programOf, usersOf } from '../names.ts';
 
@@ -169,7 +171,7 @@ StartLimitIntervalSec=0
 
 [Service]
 ExecStart=${program} watch
-ExecStopPost=-/bin/rm -f /run/relais-behind/mariadb
+ExecStopPost=-/bin/rm -f ${runPaths.behind}/mariadb
 Restart=always
 RestartSec=1
 
@@ -191,7 +193,7 @@ export const voteUnitText = (
   { address }: Pick<ArbiterConfig, 'address'>,
 ): string => {
   const { cluster, nodes, failover } = config;
-  const run = `/run/relais-garbd-${cluster}`;
+  const run = `${runPaths.garbd}-${cluster}`;
   const state = `/var/lib/relais-garbd/${cluster}`;
   const options = [...encryption(run), listens(address, votePort(config)), ...timings(failover.profile)];
   const keys = keysFolder(config);

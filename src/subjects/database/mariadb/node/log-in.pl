@@ -19,22 +19,22 @@ sub accounts {
 sub refusal_in { my ($text) = @_; return $text =~ /^ERROR ((?!2\d{3} )\d{4,} \(\w+\).*)/m ? $1 : undef }
 
 # Runs statements by the first account that gets in.
-# Returns whether all of them were carried out, and the rows, or what the server said.
+# Returns whether all of them were carried out, and the rows, or the error of the server.
 sub run_sql {
     my ($text, $seconds) = @_;
-    my ($is_done, $said) = (0, '');
+    my ($is_done, $output) = (0, '');
     for my $account (accounts()) {
         my $pid = open3(my $in, my $out, undef, 'timeout', '-s', 'KILL', $seconds // 10,
             @$account, qw(--batch --skip-column-names --default-character-set=utf8mb4));
         { local $SIG{PIPE} = 'IGNORE'; print $in $text; close $in }
-        $said = join '', <$out>;
+        $output = join '', <$out>;
         waitpid $pid, 0;
         $is_done = $? == 0;
-        last if !is_locked_out($said);
+        last if !is_locked_out($output);
     }
-    return ($is_done, $said);
+    return ($is_done, $output);
 }
 
 # 1045 and 1698: a wrong account; 1524: its way to log in is switched off; 4151: it is locked; 1862 and 1820:
 # its password has expired.
-sub is_locked_out { my ($said) = @_; return (refusal_in($said // '') // '') =~ /^(?:1045|1698|1524|4151|1862|1820) / }
+sub is_locked_out { my ($text) = @_; return (refusal_in($text // '') // '') =~ /^(?:1045|1698|1524|4151|1862|1820) / }
