@@ -152,6 +152,20 @@ services:
       expect(await sql('two', `SELECT COUNT(*) FROM ${kept}.numbers WHERE id < 0`)).toBe('1000');
     });
 
+    it('leave no foreign key of a kept table on one that is in use', async () => {
+      await sql(
+        'one',
+        `USE empty_one; CREATE TABLE carts (id INT PRIMARY KEY); INSERT INTO carts VALUES (1);
+CREATE TABLE items (cart INT PRIMARY KEY, FOREIGN KEY (cart) REFERENCES carts (id)); INSERT INTO items VALUES (1)`,
+      );
+      await relais('backup', 'now');
+      await relais('backup', 'restore', 'empty_one.items', '--yes');
+      await expect(sql('one', 'DELETE FROM empty_one.carts')).rejects.toThrow('foreign key constraint fails');
+      await sql('one', 'DELETE FROM empty_one.items; DELETE FROM empty_one.carts');
+      await relais('backup', 'restore', 'empty_one', '--yes');
+      expect(await sql('two', 'SELECT COUNT(*) FROM empty_one.items')).toBe('1');
+    });
+
     it('are refused where one is damaged', async () => {
       const before = await listBackups();
       for (const node of nodes) await on(node, 'truncate -s -1 /var/backups/relais/*/data.xb.zst');

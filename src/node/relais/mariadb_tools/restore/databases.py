@@ -61,6 +61,7 @@ def replace_databases(databases: Sequence[Database], folder: str, *, with_accoun
         counters.check_counters(each)
     for each in databases:
         objects.make_triggers(each.name, each.name, each.tables)
+    detach_kept([each.kept for each in databases if each.kept])
     reasons = replace_objects([each.name for each in databases if each.table is None])
     for account in new_accounts:
         accounts.give_rights(account, accounts.list_grants(THERE, account))
@@ -172,8 +173,10 @@ def exchange_tables(databases: Sequence[Database], folder: str) -> None:
             make_database(each.name, each.kept)
         renames += [f"{quoted(each.name, table)} TO {quoted(each.kept, table)}" for table in each.replaced]
         renames += [f"{quoted(each.stage, table)} TO {quoted(each.name, table)}" for table in each.tables]
-    programs = {each.name: set_programs_aside(each, folder, each.kept or each.name + ending) for each in databases}
+    programs: dict[str, str] = {}
     try:
+        for each in databases:
+            programs[each.name] = set_programs_aside(each, folder, each.kept or each.name + ending)
         if renames:
             HERE.execute(f"SET foreign_key_checks = 0; RENAME TABLE {', '.join(renames)}")
     except (Refused, OSError) as error:
@@ -183,6 +186,17 @@ def exchange_tables(databases: Sequence[Database], folder: str) -> None:
         drop_stage()
         raise nothing_replaced(error) from error
     RESULT["databases"] += [each.kept for each in databases if each.kept]
+
+
+def detach_kept(kept: Sequence[str]) -> None:
+    """A foreign key to a table in use would stop visitors' deletes there, or pass them on to the kept rows."""
+    if not kept:
+        return
+    for database, table, key in HERE.rows(
+        "SELECT constraint_schema, table_name, constraint_name FROM information_schema.referential_constraints "
+        f"WHERE constraint_schema IN ({literal(*kept)}) AND unique_constraint_schema NOT IN ({literal(*kept)})"
+    ):
+        HERE.attempt(f"ALTER TABLE {quoted(database, table)} DROP FOREIGN KEY {quoted(key)}")
 
 
 def set_programs_aside(database: Database, folder: str, title: str) -> str:
@@ -205,12 +219,15 @@ def set_programs_aside(database: Database, folder: str, title: str) -> str:
     if not triggers and not (is_whole and others):
         return ""
     if is_whole:
-        lines, _ = run_client(objects.dump_programs(HERE, name, ["--triggers", "--routines", "--events"]))
+        lines, why = run_client(objects.dump_programs(HERE, name, ["--triggers", "--routines", "--events"]))
         for view in list_views(HERE, name):
             definition = HERE.using(name).rows(f"SHOW CREATE VIEW {quoted(view)}")[0][1]
             lines.append(f"CREATE OR REPLACE {definition.removeprefix('CREATE ')};")
     else:
-        lines, _ = run_client(objects.dump_programs(HERE, name, ["--triggers"], database.replaced))
+        lines, why = run_client(objects.dump_programs(HERE, name, ["--triggers"], database.replaced))
+    if why is not None and (unsaved := [each for each in triggers if not any(each in line for line in lines)]):
+        drop = f"DROP TRIGGER {quoted(name, unsaved[0])}"
+        raise Refused(f"The trigger {unsaved[0]} can't be saved: {why}. To go on without it, run in MariaDB: {drop}")
     file = re.sub(rb"[^\w.-]", b"_", os.fsencode(title)).decode()
     path, text = f"{folder}/{file}.programs.sql", "\n".join([*lines, ""])
     write_file(path, os.fsencode(text))

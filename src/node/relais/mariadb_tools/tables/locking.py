@@ -55,4 +55,5 @@ def try_lock(group: Group, table: Table, first: str) -> bool:
 
 
 def is_blocking(group: Group) -> bool:
-    return group.connection.value(COUNT_BLOCKING) not in ("", "0")
+    """While it reads the rows that it sends, the connection can't ask. Then `max_wait_s` ends a wait."""
+    return not group.connection.is_busy and group.connection.value(COUNT_BLOCKING) not in ("", "0")
