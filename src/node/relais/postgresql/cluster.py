@@ -1,32 +1,23 @@
 """Patroni on each node, and etcd on the arbiter, which keeps the note of who may accept writes."""
 
 import base64
+import http.client
 import json
 import os
 import ssl
-import time
-from contextlib import closing
-from http.client import HTTPException, HTTPSConnection
 
 from relais.postgresql.settings import Json, read_settings
 
 # The keys of the cluster by name, as etcd's gateway has them.
 Keys = dict[str, dict[str, str]]
-# For Patroni: patroni/keep_alive.py. etcd keeps connections by itself.
-KEEP_ALIVE = {"Relais-Keep-Alive": "yes"}
-REUSE_S = 30
 
 
 class Cluster:
-    def __init__(self, *, keeps_connections: bool = False) -> None:
-        """One that keeps its connections is for a thread that asks all the time, and for no other one."""
+    def __init__(self) -> None:
         self.settings = settings = read_settings()
         self.name, self.own, self.nodes = settings["cluster"], settings["node"], settings["nodes"]
         self.context: ssl.SSLContext | None = None
         self.keys_changed: int | None = None
-        self.keeps_connections = keeps_connections
-        # By host and port, each with the time at which it was opened.
-        self.connections: dict[tuple[str, int], tuple[HTTPSConnection, float]] = {}
 
     def request(self, host: str, port: int, method: str, path: str, body: object, limit_s: float) -> tuple[int, str]:
         """Returns status and text. Raises OSError where no answer comes in time."""
@@ -37,30 +28,17 @@ class Cluster:
             context = ssl.create_default_context(cafile=f"{keys}/ca.pem")
             context.load_cert_chain(f"{keys}/{self.nodes[self.own]}.pem")
             self.context, self.keys_changed = context, changed
-            while self.connections:
-                self.connections.popitem()[1][0].close()
-        if self.keeps_connections and (method == "GET" or path == "/v3/kv/range"):
-            return self.read((host, port), method, path, body, limit_s)
-        with closing(HTTPSConnection(host, port, timeout=limit_s, context=self.context)) as connection:
-            return exchange(connection, method, path, body, {})
-
-    def read(self, server: tuple[str, int], method: str, path: str, body: object, limit_s: float) -> tuple[int, str]:
-        """By a connection that stays open. If the server has closed it, a new one shows what is wrong."""
-        connection, opened_at = self.connections.pop(server, (None, 0.0))
-        if connection and (time.monotonic() > opened_at + REUSE_S or connection.timeout != limit_s):
-            connection.close()
-        is_reused = connection is not None and connection.sock is not None
-        if not (connection and is_reused):
-            connection, opened_at = HTTPSConnection(*server, timeout=limit_s, context=self.context), time.monotonic()
+        connection = http.client.HTTPSConnection(host, port, timeout=limit_s, context=self.context)
         try:
-            answer = exchange(connection, method, path, body, KEEP_ALIVE)
-        except OSError as error:
+            connection.request(
+                method, path, None if body is None else json.dumps(body), {"Content-Type": "application/json"}
+            )
+            answer = connection.getresponse()
+            return answer.status, answer.read().decode(errors="replace")
+        except http.client.HTTPException as error:
+            raise OSError(f"{host}: {error!r}") from error
+        finally:
             connection.close()
-            if isinstance(error, TimeoutError) or not is_reused:
-                raise
-            return self.read(server, method, path, body, limit_s)
-        self.connections[server] = (connection, opened_at)
-        return answer
 
     # ---- Patroni ----
     def patroni(
@@ -125,16 +103,6 @@ class Cluster:
     def others_complete(self) -> list[str]:
         """Names of the other nodes that have every acknowledged write."""
         return [name for name in complete(json.loads(self.stored("sync") or "{}")) if name != self.own]
-
-
-def exchange(connection: HTTPSConnection, method: str, path: str, body: object, more: Json) -> tuple[int, str]:
-    try:
-        headers = {"Content-Type": "application/json", **more}
-        connection.request(method, path, None if body is None else json.dumps(body), headers)
-        answer = connection.getresponse()
-        return answer.status, answer.read().decode(errors="replace")
-    except HTTPException as error:
-        raise OSError(f"{connection.host}: {error!r}") from error
 
 
 def wake_patroni(cluster: Cluster, node: str) -> None:

@@ -3,7 +3,7 @@
 import os
 from importlib import import_module
 
-from relais.postgresql.patroni import debian_12, keep_alive, rewind, standbys, switchover
+from relais.postgresql.patroni import debian_12, rewind, standbys, switchover
 
 
 def main() -> None:
@@ -21,6 +21,4 @@ def main() -> None:
     switchover.hurry_switchovers(ha_class, server_class)
     switchover.start_without_python(import_module("patroni.postgresql.postmaster"))
     rewind.guard_rewinds(ha_class, import_module("patroni.postgresql.rewind").Rewind)
-    api = import_module("patroni.api")
-    keep_alive.keep_connections(api.RestApiHandler, api.RestApiServer)
     import_module("patroni.__main__").main()

@@ -22,13 +22,12 @@ from relais.system.paths import DATABASE
 
 
 def watch() -> None:
-    cluster = Cluster(keeps_connections=True)
+    cluster = Cluster()
     os.makedirs(DATABASE, exist_ok=True)
     role = pipe("role", "postgres")
     inputs = Inputs(SETTINGS)
     watcher = Watcher(cluster)
-    threading.Thread(target=keep_report, args=(Cluster(keeps_connections=True), watcher), daemon=True).start()
-    for work in (keep_looking, keep_taking_over, keep_knocking):
+    for work in (keep_report, keep_looking, keep_taking_over, keep_knocking):
         threading.Thread(target=work, args=(Cluster(), watcher), daemon=True).start()
     threading.Thread(target=keep_counting, args=(Cluster(), data_folder, write_position), daemon=True).start()
     threading.Thread(target=watcher.causes.keep_looking, args=(watcher.changed.set,), daemon=True).start()
