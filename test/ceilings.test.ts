@@ -32,7 +32,7 @@ const privateFormats = (): number => {
 };
 
 const ceilings: readonly (readonly [string, number, () => number])[] = [
-  ['lines of Perl', 13697, () => lines('src/*.pl')],
+  ['lines of Perl', 5060, () => lines('src/*.pl')],
   ['lines of Python outside of the package', 838, () => lines(...python, ':!src/node/relais')],
   ['programs of more than 300 lines', 13, () => lengths(...programs).filter((count) => count > 300).length],
   ['Python files that import subprocess', 1, () => filesWith('^ *(import|from) .*\\bsubprocess\\b', ...python)],

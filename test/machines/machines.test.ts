@@ -24,7 +24,8 @@ const linesOf = (text: string): readonly string[] =>
 const textOfElement = (id: string, { kind: _kind, node: _node, origin: _origin, ...element }: Element): string => {
   const isProgram =
     'content' in element &&
-    ((element.mode & 0o111) !== 0 || ('path' in element && element.path.startsWith('/usr/local/lib/relais/')));
+    ((element.mode & 0o111) !== 0 ||
+      ('path' in element && /^\/usr\/(local\/lib\/relais|lib\/ocf)\//.test(element.path)));
   const fields = Object.entries(element).flatMap(([name, value]) => {
     if (value === undefined || id.endsWith(` ${value}`) || name === 'make' || id === 'node-package') return [];
     if (name === 'content' && isProgram) return [];
