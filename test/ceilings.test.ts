@@ -34,19 +34,19 @@ const privateFormats = (): number => {
 const ceilings: readonly (readonly [string, number, () => number])[] = [
   ['lines of Perl', 5060, () => lines('src/*.pl')],
   ['lines of Python outside of the package', 838, () => lines(...python, ':!src/node/relais')],
-  ['programs of more than 300 lines', 13, () => lengths(...programs).filter((count) => count > 300).length],
+  ['programs of more than 300 lines', 5, () => lengths(...programs).filter((count) => count > 300).length],
   ['Python files that import subprocess', 1, () => filesWith('^ *(import|from) .*\\bsubprocess\\b', ...python)],
   [
     'functions that write a file',
-    8,
+    2,
     () => matches('^(def|sub) (write_text|write_json|write_file|spew)\\b', ...programs),
   ],
   [
     'files that define "is the address here"',
-    8,
+    6,
     () => filesWith('^(def|sub) (is_here|is_local|serves|has_address|find_held)\\b|^is_local\\(', ...programs),
   ],
-  ['files that spell a name under /run/relais-', 77, () => filesWith('/run/relais-', ...code)],
+  ['files that spell a name under /run/relais-', 11, () => filesWith('/run/relais-', ...code)],
   ['settings files in a private format', 11, privateFormats],
   [
     'program files of one example',
@@ -60,7 +60,7 @@ const ceilings: readonly (readonly [string, number, () => number])[] = [
     () => matches("^(export .*|\\}) from '\\./", ':(glob)src/subjects/*.ts', ':!*.test.ts'),
   ],
   ['files that build an old commit', 8, () => filesWith('checkOutRelais\\(', 'test', 'bench', ':!test/ceilings.*')],
-  ['said, in the place of output', 750, () => matches('\\bsaid\\b', ...code)],
+  ['said, in the place of output', 71, () => matches('\\bsaid\\b', ...code)],
   ['Wishes, in the place of Options', 0, () => matches('Wishes', ...code)],
 ];
 

@@ -4,8 +4,10 @@ import os
 import tempfile
 import unittest
 
-from relais.mariadb_tools.tables.connection import is_locked_out, literal, take_lines, unescape
-from relais.mariadb_tools.tables.unsafe import list_merged, list_unsafe
+from relais.clients.mariadb import find_refusal, is_locked_out
+from relais.clients.mariadb_tables import list_unsafe
+from relais.mariadb_tools.tables.connection import literal, take_lines, unescape
+from relais.mariadb_tools.tables.disk import list_merged
 
 
 class Client(unittest.TestCase):
@@ -21,7 +23,7 @@ class Client(unittest.TestCase):
 
     def test_only_a_refused_account_is_a_reason_for_the_next_one(self):
         errors = ["ERROR 1698 (28000): Access denied", "ERROR 2002 (HY000): Can't connect", "ERROR 1047 (08S01): x", ""]
-        self.assertEqual([is_locked_out(each) for each in errors], [True, False, False, False])
+        self.assertEqual([is_locked_out(find_refusal(each)) for each in errors], [True, False, False, False])
 
 
 def definition(engine, of_partitions=0, comment=b""):

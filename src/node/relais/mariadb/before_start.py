@@ -10,6 +10,7 @@ import time
 from contextlib import suppress
 from hashlib import sha256
 
+from relais.clients.mariadb_tables import list_unconverted
 from relais.mariadb.cluster import read_others, ready_attribute, ready_elsewhere
 from relais.mariadb.data_folder import GROUP, find_data_folder, find_saved, history_of, is_half_copied, list_databases
 from relais.mariadb.machine import call, delete, find, is_set, note, now, output_of, read, save, sync_folder_of
@@ -24,7 +25,6 @@ from relais.mariadb.own_data import (
 )
 from relais.mariadb.places import CONFIGURATION, COPYING, REFUSED, STARTED, read_member_at
 from relais.mariadb.unit import until_noticed_s
-from relais.mariadb.unsafe_tables import list_unconverted
 
 
 def keep() -> None:

@@ -7,6 +7,7 @@ import os
 import re
 from typing import NamedTuple
 
+from relais.clients.mariadb_tables import SYSTEM_DATABASES, Table, list_names, list_unsafe
 from relais.mariadb.machine import find, find_all, modified_at, output_of, read, read_link, stat
 from relais.mariadb.unit import PRINT_OPTIONS, UNIT, is_started_as_member, read_property, this_start
 from relais.system.process import Failed, attempt
@@ -16,7 +17,6 @@ USUAL_FOLDER = "/var/lib/mysql"
 GROUP = r"(?!0{8})[\da-f-]{36}"
 # For the data that are kept on a disk that the data folder has of its own: see own_data.py.
 KEPT_INSIDE = "relais-kept.sst"
-SYSTEM_DATABASES = ("mysql", "sys", "performance_schema", "relais")
 
 
 class Database(NamedTuple):
@@ -110,17 +110,9 @@ def history_of(folder: str) -> str:
     )
 
 
-def list_names(folder: str) -> list[str]:
-    """Returns none for a folder that is not there.
-
-    One that can't be read may be full, so this raises: the caller would have these data replaced.
-    """
-    try:
-        return sorted(os.listdir(folder), key=os.fsencode)
-    except FileNotFoundError:
-        return []
-    except OSError as error:
-        raise OSError(f"{folder} can't be read: {error.strerror}") from error
+def list_unsafe_here() -> list[Table]:
+    folder = find_data_folder()
+    return list_unsafe(folder) if folder else []
 
 
 def list_databases(folder: str) -> list[Database]:

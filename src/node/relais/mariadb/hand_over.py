@@ -5,11 +5,11 @@ import sys
 import time
 
 from relais.clients.mariadb import run_sql
+from relais.clients.mariadb_tables import describe_tables, list_unconverted
 from relais.mariadb.cluster import has_visitors, own_name, read_settings, ready_elsewhere
-from relais.mariadb.data_folder import find_data_folder
+from relais.mariadb.data_folder import find_data_folder, list_unsafe_here
 from relais.mariadb.machine import first_line, now, to_number
 from relais.mariadb.server import IN_GROUP, Server
-from relais.mariadb.unsafe_tables import describe_tables, list_unconverted, list_unsafe_here
 from relais.system.output import log, report
 from relais.system.paths import TABLE_CONVERSION
 

@@ -6,12 +6,13 @@ subjects/database/mariadb/ read it.
 
 import os
 
+from relais.clients.mariadb_tables import describe_tables
 from relais.mariadb.causes import find_causes
 from relais.mariadb.cluster import has_visitors
+from relais.mariadb.data_folder import list_unsafe_here
 from relais.mariadb.machine import clock, find_all, first_line, read, to_number
 from relais.mariadb.places import KILLED_FOR_MEMORY, UPGRADE_FAILURE
 from relais.mariadb.server import Json, Server, format_json
-from relais.mariadb.unsafe_tables import describe_tables, list_unsafe_here
 from relais.mariadb.upgrade import read_upgrade_failure
 from relais.system.output import report
 

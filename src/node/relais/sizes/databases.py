@@ -4,20 +4,12 @@ import glob
 import os
 import re
 
+from relais.clients.mariadb import run_sql
 from relais.sizes.machine import NOTICE, ROOT, put, read, read_output
 from relais.system.output import report
-from relais.system.process import Failed, attempt, succeeds
+from relais.system.process import succeeds
 
 MARIADB_FILE = f"{ROOT}/etc/mysql/conf.d/relais-sizes.cnf"
-# Debian's own account mysql@localhost first: no password for root@localhost ends it. Then root, on a server that lacks
-# that account. Newer clients would use TLS even on the Unix socket, which costs more than the question.
-CLIENTS = (
-    "setpriv --reuid=mysql --regid=mysql --clear-groups mariadb --no-defaults --user=mysql --skip-ssl",
-    "mariadb --no-defaults --user=root",
-)
-# 1045 and 1698: a wrong account; 1524: its way to log in is switched off; 4151: it is locked; 1862 and 1820:
-# its password has expired.
-LOCKED_OUT = r"^ERROR (1045|1698|1524|4151|1862|1820) \("
 
 
 # ---- PostgreSQL ----
@@ -75,20 +67,8 @@ def grow_mariadb() -> None:
     for name, size in sorted(dict(re.findall(r"^(\w+)=(\w+)$", read(MARIADB_FILE), re.M | re.A)).items()):
         value = int(size[:-1]) << 20 if re.fullmatch("[0-9]+M", size) else size
         is_smaller = f"SELECT @@GLOBAL.{name} < {value}"
-        if run_sql(is_smaller) == "1\n":
+        if "1" in run_sql(is_smaller).output.split("\n"):
             run_sql(f"SET GLOBAL {name} = {value}", limit_s=60)
         # Some releases can't grow beyond the size of their start: innodb_buffer_pool_size_max.
-        if run_sql(is_smaller) == "1\n":
+        if "1" in run_sql(is_smaller).output.split("\n"):
             report(f"MariaDB gets {name}={size} at its next start.")
-
-
-def run_sql(statement: str, limit_s: int = 10) -> str:
-    """Returns the rows, by the first account that gets in; nothing after an error."""
-    for client in CLIENTS:
-        try:
-            done = attempt(*client.split(), "--batch", "--skip-column-names", stdin=statement, limit_s=limit_s)
-        except Failed:
-            break
-        if not re.search(LOCKED_OUT, done.error, re.M):
-            return done.text
-    return ""

@@ -5,11 +5,11 @@ That program waits for the other nodes.
 
 import os
 
+from relais.clients.mariadb_tables import list_unconverted
 from relais.mariadb.cluster import ready_elsewhere
 from relais.mariadb.data_folder import folder_of_this_start
 from relais.mariadb.job import Job
 from relais.mariadb.machine import clock, modified_at, now
-from relais.mariadb.unsafe_tables import list_unconverted
 from relais.system.paths import PROGRAMS
 
 

@@ -5,6 +5,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from relais.clients.mariadb import AS_MYSQL
 from relais.mariadb_tools.program import Refused, split_lines
 from relais.system.process import Result, attempt
 
@@ -59,7 +60,7 @@ class Server:
 
 
 # Root may have a password there; the account of the server's own user has none.
-HERE = Server(("setpriv", "--reuid=mysql", "--regid=mysql", "--clear-groups"), (*OPTIONS, "--user=mysql"))
+HERE = Server(AS_MYSQL, (*OPTIONS, "--user=mysql"))
 THERE = Server((), (*OPTIONS, f"--socket={TRIAL}/socket"))
 
 

@@ -11,18 +11,11 @@ import time
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 
+from relais.clients.mariadb import CLIENTS, PLAIN_ROWS, find_refusal, is_locked_out
 from relais.mariadb_tools.program import Refused
-from relais.system.process import PIPE, attempt, start
+from relais.system.process import PIPE, start
 
-# Debian's own account mysql@localhost first, which full copies need as well: no password for root@localhost ends it.
-# Then root, on a server that lacks that account.
-# Newer clients would use TLS even on the Unix socket, which costs more than the question.
-AS_MYSQL = ("setpriv", "--reuid=mysql", "--regid=mysql", "--clear-groups")
-ACCOUNTS = (
-    (*AS_MYSQL, "mariadb", "--no-defaults", "--user=mysql", "--skip-ssl"),
-    ("mariadb", "--no-defaults", "--user=root"),
-)
-OUTPUT = ("--batch", "--skip-column-names", "--default-character-set=utf8mb4")
+OUTPUT = (*PLAIN_ROWS, "--default-character-set=utf8mb4")
 SESSION = ("--unbuffered", "--quick", "--force", "--skip-reconnect", "--binary-mode", "--max-allowed-packet=1G")
 
 # Rows are copied as they are, also those that a strict mode would refuse today.
@@ -105,41 +98,20 @@ class Connection:
 
 def connect() -> Connection:
     """By the first account that gets in."""
-    for account in ACCOUNTS:
+    for account in CLIENTS:
         connection = Connection(account)
         try:
             connection.query(SESSION_SETTINGS)
             break
         except Refused as why:
-            if account is ACCOUNTS[-1] or not is_locked_out(str(why)):
+            if account is CLIENTS[-1] or not is_locked_out(find_refusal(str(why))):
                 raise
     return connection
-
-
-def ask_briefly(query: str) -> str:
-    """Returns its output, or nothing if that does not come within a second."""
-    for account in ACCOUNTS:
-        done = attempt("timeout", "-s", "KILL", "1", *account, *OUTPUT, stdin=query)
-        if not is_locked_out(done.error):
-            break
-    return os.fsdecode(done.stdout) if done.code == 0 else ""
 
 
 def find_error(errors: bytes) -> str | None:
     found = re.search(rb"^(ERROR \d+ \(\w+\))(?: at line \d+)?(.*)", errors, re.MULTILINE)
     return os.fsdecode(found[1] + found[2]) if found else None
-
-
-def find_refusal(error: str) -> str | None:
-    """Returns the server's own words with their number. None for an error of the client, such as 2002."""
-    found = re.search(r"^ERROR ((?!2\d{3} )\d{4,} \(\w+\).*)", error, re.MULTILINE)
-    return found[1] if found else None
-
-
-def is_locked_out(error: str) -> bool:
-    # 1045 and 1698: a wrong account; 1524: its way to log in is switched off; 4151: it is locked;
-    # 1862 and 1820: its password has expired.
-    return (find_refusal(error) or "").partition(" ")[0] in ("1045", "1698", "1524", "4151", "1862", "1820")
 
 
 def take_lines(rest: bytearray, piece: bytes) -> list[bytes]:

@@ -11,16 +11,23 @@ from collections import Counter
 from collections.abc import Collection, Sequence
 from functools import cached_property
 
+from relais.clients.mariadb import find_refusal
+from relais.clients.mariadb_tables import LEFT, list_unconverted, list_unsafe, names_in_sql
 from relais.contracts.mariadb_tables import Conversion, ConvertedTable
 from relais.mariadb_tools.program import Refused
 from relais.mariadb_tools.sql import TO_INNODB, quoted
-from relais.mariadb_tools.tables.connection import find_refusal
 from relais.mariadb_tools.tables.copy_rows import fetch_rows, replace_rows, save_own_rows
-from relais.mariadb_tools.tables.disk import find_data_folder, measure_free_mb, read_lines, save_lines, saving
+from relais.mariadb_tools.tables.disk import (
+    find_data_folder,
+    list_merged,
+    measure_free_mb,
+    read_lines,
+    save_lines,
+    saving,
+)
 from relais.mariadb_tools.tables.group import Group, read_members
 from relais.mariadb_tools.tables.locking import lock_everywhere
 from relais.mariadb_tools.tables.table import Table, open_table
-from relais.mariadb_tools.tables.unsafe import LEFT, decode_names, list_merged, list_unconverted, list_unsafe
 from relais.system.addresses import find_present
 from relais.system.output import log, report
 from relais.system.paths import TABLE_CONVERSION
@@ -74,7 +81,7 @@ class Converter:
 
     def convert_table(self, file: str) -> ConvertedTable:
         group, connection = self.group, self.group.connection
-        database, name = connection.query(f"SELECT {decode_names(file)}")[0]
+        database, name = connection.query(f"SELECT {names_in_sql(file)}")[0]
         result: ConvertedTable = {"file": file, "name": f"{database}.{name}", "source": "", "rows": {}, "ownRows": {}}
         log(f"converts {result['name']}")
         try:

@@ -81,3 +81,15 @@ def saving(path: str) -> Iterator[BinaryIO]:
 def save_lines(path: str, lines: list[str]) -> None:
     with saving(path) as file:
         file.writelines(os.fsencode(f"{line}\n") for line in lines)
+
+
+def list_merged(folder: str) -> set[str]:
+    """The file of a MERGE table has a line for each part: its name, or its path if it is in another database."""
+    return {
+        "/".join(f"{database}/{part}".split("/")[-2:])
+        for database in list_names(folder)
+        if "." not in database and os.path.isdir(f"{folder}/{database}")
+        for name in list_names(f"{folder}/{database}")
+        if name.endswith(".MRG")
+        for part in read_lines(f"{folder}/{database}/{name}")
+    }

@@ -20,10 +20,10 @@ import time
 from collections.abc import Callable
 from contextlib import suppress
 
+from relais.clients.mariadb_tables import describe_tables, list_unconverted, list_unsafe, read_names
 from relais.contracts.mariadb_tables import UnsafeTable
 from relais.mariadb_tools.program import Refused, describe, print_json, run_verb
 from relais.mariadb_tools.tables.disk import COMPARISON, find_data_folder, read_lines
-from relais.mariadb_tools.tables.unsafe import list_unconverted, list_unsafe, name_tables
 from relais.system.output import log, report
 from relais.system.paths import DATABASE
 
@@ -54,8 +54,9 @@ def interrupt(*_: object) -> None:
 
 
 def print_unsafe() -> None:
-    names = name_tables(list_unsafe(find_data_folder()))
-    print_json([UnsafeTable(file=each.file, name=name, engine=each.engine) for each, name in names.items()])
+    tables = list_unsafe(find_data_folder())
+    names = read_names([each.file for each in tables])
+    print_json([UnsafeTable(file=each.file, name=names[each.file], engine=each.engine) for each in tables])
 
 
 def print_troubles() -> None:
@@ -64,8 +65,7 @@ def print_troubles() -> None:
     pending = list_unconverted(folder) if os.path.exists(f"{DATABASE}.json") else []
     recent = {each.file for each in pending if abs(time.time() - each.defined_at) < 300}
     if unsafe := [each for each in list_unsafe(folder) if each.file not in recent]:
-        names = ", ".join(f"{name} ({each.engine})" for each, name in name_tables(unsafe[:MOST_NAMES]).items())
-        report(f"unsafe\t{names}" + (f" and {len(unsafe) - MOST_NAMES} more" if len(unsafe) > MOST_NAMES else ""))
+        report(f"unsafe\t{describe_tables(unsafe)}")
     if differing := read_lines(COMPARISON):
         report(f"differ\t{', '.join(differing[:MOST_NAMES])}")
 

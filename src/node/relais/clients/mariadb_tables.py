@@ -6,12 +6,15 @@ Plans ask the same of bare machines: subjects/database/mariadb/node/unsafe-table
 
 import os
 import re
+from contextlib import suppress
 from typing import NamedTuple
 
 from relais.clients.mariadb import run_sql
-from relais.mariadb.data_folder import SYSTEM_DATABASES, find_data_folder, list_names
-from relais.mariadb.machine import modified_at, read
 from relais.system.paths import TABLE_CONVERSION
+
+SYSTEM_DATABASES = ("mysql", "sys", "performance_schema", "relais")
+# The automatic conversion has left a line there for each table that it had to leave.
+LEFT = f"{TABLE_CONVERSION}.left"
 
 ENGINES = {6: "MEMORY", 9: "MyISAM", 17: "CSV", 42: "Aria"}
 # InnoDB; and MERGE, FEDERATED and BLACKHOLE, which have no rows of their own.
@@ -47,13 +50,24 @@ def list_unsafe(folder: str) -> list[Table]:
         for table in (match[1] for file in files if (match := DEFINITION.match(file))):
             path = f"{folder}/{database}/{table}.frm"
             if table not in in_innodb and (engine := find_unsafe_engine(path)):
-                found.append(Table(f"{database}/{table}", engine, modified_at(path)))
+                defined_at = 0
+                with suppress(OSError):
+                    defined_at = int(os.path.getmtime(path))
+                found.append(Table(f"{database}/{table}", engine, defined_at))
     return found
 
 
-def list_unsafe_here() -> list[Table]:
-    folder = find_data_folder()
-    return list_unsafe(folder) if folder else []
+def list_names(folder: str) -> list[str]:
+    """Returns none for a folder that is not there.
+
+    One that can't be read may be full, so this raises: the caller would have these data replaced.
+    """
+    try:
+        return sorted(os.listdir(folder), key=os.fsencode)
+    except FileNotFoundError:
+        return []
+    except OSError as error:
+        raise OSError(f"{folder} can't be read: {error.strerror}") from error
 
 
 def find_unsafe_engine(path: str) -> str | None:
@@ -74,7 +88,9 @@ def find_unsafe_engine(path: str) -> str | None:
 
 def list_unconverted(folder: str) -> list[Table]:
     """Returns those that the automatic conversion has not tried yet. It tries a changed one again."""
-    left = set(read(f"{TABLE_CONVERSION}.left").split("\n"))
+    left: set[str] = set()
+    with suppress(OSError), open(LEFT, "rb") as file:
+        left = set(os.fsdecode(file.read()).split("\n"))
     return [table for table in list_unsafe(folder) if table.version not in left]
 
 
@@ -88,12 +104,12 @@ def read_names(files: list[str]) -> dict[str, str]:
     """Returns the name of each: shop.old-stats. Only the server knows how it writes other letters than ASCII."""
     names = {file: file.replace("/", ".") for file in files}
     if encoded := [file for file in files if "@" in file]:
-        is_done, output = run_sql(f"SELECT {','.join(map(name_in_sql, encoded))}", 1)
+        is_done, output = run_sql("SELECT " + ",".join(f"CONCAT_WS('.', {names_in_sql(each)})" for each in encoded), 1)
         if is_done and output:
             names.update(zip(encoded, re.split("[\t\n]", output.rstrip("\t\n")), strict=False))
     return names
 
 
-def name_in_sql(file: str) -> str:
-    parts = (f"CONVERT(_filename X'{os.fsencode(part).hex()}' USING utf8mb4)" for part in file.split("/"))
-    return f"CONCAT_WS('.', {', '.join(parts)})"
+def names_in_sql(file: str) -> str:
+    """Returns expressions for the name of the database, and for that of the table."""
+    return ", ".join(f"CONVERT(_filename X'{os.fsencode(part).hex()}' USING utf8mb4)" for part in file.split("/"))
