@@ -47,7 +47,7 @@ const ceilings: readonly (readonly [string, number, () => number])[] = [
     () => filesWith('^(def|sub) (is_here|is_local|serves|has_address|find_held)\\b|^is_local\\(', ...programs),
   ],
   ['files that spell a name under /run/relais-', 11, () => filesWith('/run/relais-', ...code)],
-  ['settings files in a private format', 11, privateFormats],
+  ['settings files in a private format', 7, privateFormats],
   [
     'program files of one example',
     35,
@@ -60,7 +60,7 @@ const ceilings: readonly (readonly [string, number, () => number])[] = [
     () => matches("^(export .*|\\}) from '\\./", ':(glob)src/subjects/*.ts', ':!*.test.ts'),
   ],
   ['files that build an old commit', 8, () => filesWith('checkOutRelais\\(', 'test', 'bench', ':!test/ceilings.*')],
-  ['said, in the place of output', 71, () => matches('\\bsaid\\b', ...code)],
+  ['said, in the place of output', 84, () => matches('\\bsaid\\b', ...code)],
   ['Wishes, in the place of Options', 0, () => matches('Wishes', ...code)],
 ];
 

@@ -19,7 +19,7 @@ it.skipIf(!hasPython)('deletes by the days that the machine has run, whatever th
     `<configuration><folder><versioning type="simple"><param key="keepDays" val="2"/><fsPath>${versions}</fsPath></versioning></folder></configuration>`,
   );
   const days = Array.from({ length: 4 }, () => {
-    const words = ['-Bm', 'relais', 'uploads.clean_versions', path.join(root, 'user.xml'), root];
+    const words = ['-Bm', 'relais', 'uploads.program', 'clean-versions', path.join(root, 'user.xml'), root];
     expect(spawnSync('python3', words, { encoding: 'utf8' })).toMatchObject({ status: 0, stderr: '' });
     return existsSync(old);
   });

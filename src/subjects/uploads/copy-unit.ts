@@ -1,6 +1,6 @@
 /** Returns what every node with copied folders needs: the unit that runs Syncthing for a user, timers, and firewall openings. */
 
-import { entryPoint, programsFolder } from '../../command/node-package.ts';
+import { entryPoint } from '../../command/node-package.ts';
 import { programText } from '../../command/program-text.ts';
 import { runPaths } from '../../command/run-paths.ts';
 import type { ClusterConfig, NodeConfig } from '../../config/cluster-config.ts';
@@ -38,8 +38,6 @@ export const copyElements = (
   };
   return [
     file(copyProgramFile, entryPoint('uploads.program'), 0o755),
-    file(replicationProgram, entryPoint('uploads.replication'), 0o755),
-    file(`${programsFolder}/clean-versions`, entryPoint('uploads.clean_versions'), 0o755),
     file(`${configurationFolder}/addresses`, addressLines(config)),
     ...(folders.some(({ except }) => except !== undefined)
       ? [file(`${configurationFolder}/except`, exceptLines(folders))]
@@ -65,11 +63,8 @@ export const copyOpenings = (config: ClusterConfig, node: NodeConfig): readonly 
   return folders.length === 0 || from.length === 0 ? [] : [{ protocol: 'tcp', ports: copyPorts(folders), from }];
 };
 
-/** It keeps copied folders whole through power cuts: see docs/decisions/copied-files.md. */
-const replicationProgram = `${programsFolder}/replicate-files`;
-
-/** For `ExecStart=` of a unit whose instance is the user. */
-const filesCommand = (verb: 'start' | 'flush'): string => `${replicationProgram} ${verb} ${configurationFile('%i')}`;
+/** For `ExecStart=` of a unit whose instance is the user. docs/decisions/copied-files.md says how these survive power cuts. */
+const filesCommand = (verb: 'start' | 'flush'): string => `${copyProgramFile} ${verb} ${configurationFile('%i')}`;
 
 /**
  * The program `start` examines the folders after a boot, and then becomes Syncthing. The copies in /run show what is running.

@@ -26,7 +26,7 @@ beforeEach(async () => {
   writeFileSync(at('list'), `web 127.0.0.1 ${at('data')}\n`);
   const tools = {
     databases: `echo "databases $1" >>${at('log')}`,
-    'replicate-files': `echo "stores $1" >>${at('log')}`,
+    files: `echo "stores $1" >>${at('log')}`,
     setpriv: 'shift 6; exec "$@"',
     systemctl: `cat ${at('system')} 2>/dev/null`,
     crm_node: `cat ${at('members')} 2>/dev/null`,
@@ -36,7 +36,7 @@ beforeEach(async () => {
     readFileSync(path.join(import.meta.dirname, name), 'utf8')
       .replaceAll('/etc/relais/hand-over', at('list'))
       .replaceAll('/usr/local/lib/relais/databases', at('bin/databases'))
-      .replaceAll('/usr/local/lib/relais/replicate-files', at('bin/replicate-files'))
+      .replaceAll('/usr/local/lib/relais/files', at('bin/files'))
       .replaceAll('/etc/relais/moves', folder)
       .replaceAll('/var/lib/', `${folder}/`)
       .replaceAll('/run/', `${folder}/`)

@@ -143,7 +143,7 @@ sub run_stores {
     my $state = "/var/lib/relais-files/$user";
     return if !grep { -e } "$state/stores.json", glob "$state/databases/*/stores";
     local $ENV{STATE_DIRECTORY} = $state;
-    my @command = (qw(timeout 50 /usr/local/lib/relais/replicate-files), $what,
+    my @command = (qw(timeout 50 /usr/local/lib/relais/files), $what,
         "/etc/relais/files/$user.xml", @folders);
     open my $lines, '-|', as($user, @command) or return note("the stores of $user were not checked: $!");
     while (my $line = <$lines>) { note($line) }

@@ -1,6 +1,6 @@
 """Deletes the deleted and replaced files that this node has kept for long enough.
 
-    clean-versions CONFIGURATION STATE   of Syncthing. STATE has the note on which day each file was first seen
+    files clean-versions CONFIGURATION STATE   of Syncthing. STATE has the note on which day each file was first seen
 
 It runs as the owner of the copied folders, once for each day that the machine has run: watch.py counts them.
 Syncthing would go by the date: a clock that is a year ahead for a minute would delete all.
@@ -8,16 +8,9 @@ Syncthing would go by the date: a clock that is a year ahead for a minute would 
 
 import json
 import os
-import sys
 from xml.etree import ElementTree
 
 from relais.system.files import write_file
-
-
-def main() -> None:
-    if len(sys.argv) != 3:
-        sys.exit("usage: clean-versions CONFIGURATION STATE")
-    clean(*sys.argv[1:])
 
 
 def clean(configuration: str, state: str) -> None:

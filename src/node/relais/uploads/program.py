@@ -4,21 +4,16 @@ state       prints how the copies of folders stand on this node, as JSON, for re
 watch       notes what Syncthing forgets, wakes a folder whose disk is back, and sends alerts. A timer calls it
 caught-up   fails, with the reason, until this node has learned from another one since its boot
 guard       before Syncthing starts, as its user: checks that the folders are those that it knows
+
+clean_versions.py and replication.py have further ones.
 """
 
 import json
-import os
-import pwd
-import shutil
 import sys
-
-from relais.system import paths
-from relais.system.files import write_file
-from relais.system.output import log
-from relais.uploads import copies
 
 
 def main() -> None:
+    """Each command imports its own modules: visitors wait for some."""
     task = sys.argv[1] if len(sys.argv) > 1 else ""
     if task == "state":
         from relais.uploads.watch import read_record, read_state
@@ -28,39 +23,23 @@ def main() -> None:
         from relais.uploads.watch import watch
 
         watch()
+    elif task in ("start", "flush", "leave", "arrive"):
+        from relais.uploads import replication
+
+        replication.main()
+    elif task == "clean-versions":
+        from relais.uploads.clean_versions import clean
+
+        clean(*sys.argv[2:])
     elif task == "guard":
+        from relais.uploads.guard import guard
+
         guard()
     elif task == "caught-up":
+        from relais.uploads.guard import why_behind
+
         if reason := why_behind():
             print(reason)
             sys.exit(1)
     else:
         sys.exit("relais: state, watch, caught-up, or guard")
-
-
-def guard() -> None:
-    """What a folder from a backup lacks would count as deleted, on all nodes.
-
-    Without its marker Syncthing leaves it alone, and relais apply has it filled.
-    """
-    # The user of containers may have the number of another account. systemd sets the name that the unit has.
-    name = os.environ.get("USER", "")
-    user = name if name.startswith("compose-") else pwd.getpwuid(os.getuid()).pw_name
-    file = f"{copies.STATES}/{user}/markers.json"
-    known = copies.read_note(file)
-    for folder in [folder for owner, folders, _ in copies.list_copies() if owner == user for folder in folders]:
-        marker = copies.identify_marker(folder)
-        if marker and known.setdefault(folder, marker) != marker:
-            log(f"{folder} is not the folder that was copied before: it came from a backup, or is on another disk.")
-            shutil.rmtree(f"{folder}/.stfolder")
-    write_file(file, json.dumps(known))
-
-
-def why_behind() -> str:
-    """Returns '' once each user's Syncthing has learned from another node since the boot."""
-    for user, folders, _ in copies.list_copies():
-        if not os.path.exists(paths.syncthing_socket(user)):
-            return f"{', '.join(folders)} is not copied: relais-files@{user}.service does not run"
-        if os.path.exists(f"{copies.STATES}/{user}/behind"):
-            return f"{', '.join(folders)} was not compared with another node's since the boot"
-    return ""

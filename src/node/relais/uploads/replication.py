@@ -1,4 +1,4 @@
-"""The commands of /usr/local/lib/relais/replicate-files. All run as the owner of the folders, with $STATE_DIRECTORY.
+"""The commands of /usr/local/lib/relais/files that run as the owner of the folders, with $STATE_DIRECTORY.
 
 start CONFIGURATION   examines the folders once after each boot, then becomes Syncthing
 flush CONFIGURATION   writes each changed file to the disk at once
@@ -33,7 +33,7 @@ def main() -> None:
                     takeover = Takeover(settings, folder, os.uname().nodename)
                     (takeover.leave if command == "leave" else takeover.arrive)()
         case _:
-            sys.exit("Type: replicate-files start|flush|leave|arrive CONFIGURATION [FOLDER...]")
+            sys.exit("Type: files start|flush|leave|arrive CONFIGURATION [FOLDER...]")
 
 
 def _read_settings(configuration: str) -> Settings:

@@ -36,8 +36,8 @@ def clean_versions(record: WatchRecord) -> None:
     record["looks"] = record.get("looks", 0) + 1
     if record["looks"] % (DAY_S // PERIOD_S) == 0:
         for user, _, _ in list_copies():
-            words = (f"{paths.PROGRAMS}/clean-versions", f"{CONFIGURATIONS}/{user}.xml", f"{STATES}/{user}")
-            start("runuser", "-u", user, "--", *words).wait()
+            words = ("clean-versions", f"{CONFIGURATIONS}/{user}.xml", f"{STATES}/{user}")
+            start("runuser", "-u", user, "--", f"{paths.PROGRAMS}/files", *words).wait()
 
 
 def read_state(record: WatchRecord) -> State:
