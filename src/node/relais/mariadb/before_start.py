@@ -133,8 +133,9 @@ def link_data() -> None:
         return
     links, saved = links_of(data), find_saved(data, r"^uuid:\s*(\S+)")
     if os.path.exists(links):
+        has_no_group = saved is None or saved.startswith("00000000-")
         # A full copy of another node's data was cut off: what is here now is half of each.
-        if is_half_copied(data) or (not is_in_use(data, links) and (saved or "0").startswith("0")):
+        if is_half_copied(data) or (has_no_group and not is_in_use(data, links)):
             return
         # The copy was finished, and the watcher has not seen it; or it never began, and there may be new tables since.
         if not settle(data, links, saved or ""):

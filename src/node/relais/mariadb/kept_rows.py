@@ -11,10 +11,10 @@ from pathlib import Path
 
 from relais.clients.mariadb import AS_MYSQL, OWN_OPTIONS, run_sql
 from relais.mariadb.data_folder import find_data_folder
-from relais.mariadb.machine import call, delete, find_all, now, output_of, read
+from relais.mariadb.machine import call, delete, find_all, now, read
 from relais.system.output import log
 from relais.system.paths import PROGRAMS
-from relais.system.process import DEVNULL, PIPE, Failed, start
+from relais.system.process import DEVNULL, PIPE, Failed, attempt, start
 
 UNIT = "relais-kept-data"
 POSTGRESQL = f"{PROGRAMS}/database-postgresql"
@@ -32,7 +32,7 @@ rows() {{
 there() {{ rows mariadb-dump --no-defaults --socket="$socket" "$@"; }}
 here() {{ rows {" ".join((*AS_MYSQL, "mariadb-dump", *OWN_OPTIONS))} "$@"; }}
 [ "$way" = compare ] || {{ there; exit; }}
-comm -23 <(there --no-create-info | sort) <(here --no-create-info | sort)
+there --no-create-info | sort | comm -23 - <(here --no-create-info | sort)
 """
 
 HEADING = b"""\
@@ -51,6 +51,9 @@ def print_missing(folder: str = "", *words: str) -> None:
     if os.path.exists(f"{folder}/aria_log_control") and folder == find_data_folder():
         log(f"{folder} has the data in use.")
         sys.exit(64)
+    if is_active():
+        log(f"Another comparison is under way here. If it was cut off: systemctl stop {UNIT}")
+        sys.exit(1)
     try:
         try:
             with open(sys.stdout.fileno(), "wb", closefd=False) as output:
@@ -64,8 +67,6 @@ def print_missing(folder: str = "", *words: str) -> None:
 
 def start_kept(folder: str) -> str:
     """Returns its socket. Nobody but root and mysql gets at that, so it asks for no passwords."""
-    if is_active():
-        raise Failed(f"Another comparison is under way here. If it was cut off: systemctl stop {UNIT}")
     socket, errors = f"{folder}/relais.sock", f"{folder}/relais.log"
     delete(errors)
     call("chown", "mysql:", folder)
@@ -99,7 +100,10 @@ def list_missing(socket: str) -> Iterator[bytes]:
     if not is_read:
         raise Failed(f"The database does not answer: {output.rstrip()}")
     present = set(output.split("\n"))
-    kept = output_of(*client_of(socket), "--default-character-set=utf8mb4", "-NBe", TABLES, stderr=None)
+    listing = attempt(*client_of(socket), "--default-character-set=utf8mb4", "-NBe", TABLES)
+    if listing.code != 0:
+        raise Failed(f"The kept tables can't be listed: {listing.error.rstrip()}")
+    kept = os.fsdecode(listing.stdout)
     used = None
     for line in filter(None, kept.split("\n")):
         database, _, table = line.partition("\t")
