@@ -132,6 +132,7 @@ echo '<?php echo $_SERVER["PATH_INFO"];' >/srv/relais/php.test/current/file.php`
     return moves.filter(({ cause }) => cause?.includes(words)).length;
   };
   const restartPhp = "systemctl restart 'php*-fpm.service'";
+  const restartSite = 'systemctl restart site-php-php.test.socket';
 
   it('a quiet shop whose orders fail is named until one is accepted', async () => {
     for (const waitMs of [0, 15_000, 15_000]) {
@@ -167,14 +168,16 @@ done`;
     const crowd = startCrowd({ ip, site: 'php.test', path: '/mail.php', perS: 4 });
     try {
       await vi.waitFor(async () => expect(await admin.serving()).toBe(second), patiently(180_000));
-      await admin.on(first, restartPhp);
+      await admin.on(first, restartSite);
       const blocked = () => admin.on(second, 'attrd_updater --name relais-blocked --query');
       await vi.waitFor(async () => expect(await blocked()).toMatch(/value="\d+"/), patiently(180_000));
-      expect((await admin.run('status')).stdout).toMatch(/RED.*mail\.php/s);
+      const { stdout } = await admin.run('status');
+      expect(stdout).toMatch(/RED.*mail\.php/s);
+      expect(stdout).toContain(restartSite);
     } finally {
       await crowd.end();
     }
-    await admin.on(second, restartPhp);
+    await admin.on(second, restartSite);
     await untilGreen();
     expect([await admin.serving(), await movesFor('php.test/: no answer')]).toEqual([second, 1]);
   });
@@ -201,7 +204,8 @@ done`;
     write('own.conf', own('/srv/nowhere'));
     const { exitCode, said } = await apply();
     expect(exitCode).toBe(1);
-    expect(said).toMatch(/own\.test\/ answers 404 with this change, and answered 200 before/);
+    // The health check may notice it first: the other node still has the page.
+    expect(said).toMatch(/own\.test\/ answers 404 with this change|not answer as expected after this .*own\.test/);
     expect(await page('own.test')).toContain('[200]');
     write('own.conf', own('/usr/share/nginx/html'));
     expect((await apply()).exitCode).toBe(0);

@@ -79,8 +79,9 @@ const notCounted = (host: string): Diagnostic =>
 /** A script that has run for so long waits for something, or is too slow for any number of workers. */
 const blocksAfterS = 5;
 
+/** A site's socket outlasts a restart of its PHP, and the requests in its queue would block the new workers. */
 const restartPhp = (queue: string): string =>
-  `systemctl restart ${/^php-[\w.-]+$/.test(queue) ? `site-${queue}.service` : "'php*-fpm.service'"}`;
+  `systemctl restart ${/^php-[\w.-]+$/.test(queue) ? `site-${queue}.socket` : "'php*-fpm.service'"}`;
 
 const heldText = ({ inScript, all, script, longestS }: NonNullable<FullQueue['workers']>): string =>
   `${inScript} of PHP's ${all} workers are held by ${scriptText(script)}, for up to ${longestS} s`;

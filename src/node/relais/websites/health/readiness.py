@@ -92,7 +92,7 @@ class Readiness:
 
     def was_restart_of_php(self) -> bool:
         """Whether php-fpm restarts, or did at the last bad answer. It is back sooner than a move would be over."""
-        jobs = read_output("systemctl", "list-jobs", "--no-legend", "php*-fpm.service", limit_s=1)
+        jobs = read_output("systemctl", "list-jobs", "--no-legend", "php*-fpm.service", "site-php-*", limit_s=1)
         if re.search(r"\b(?:re)?start\b", jobs):
             return True
         since_bad_s = now() - max(page.bad_at for page in self.check.pages)
