@@ -46,6 +46,7 @@ let stopped: Set<string>;
 let faults: string[];
 let asked: string[];
 let tasks: number;
+let lastState: 'done' | 'ovhError';
 /** Of the login; null for one without an end. */
 let expiration: string | null;
 
@@ -70,7 +71,7 @@ const answer = (method: string, url: string, body: string): unknown => {
   // A task is done when it is asked for the second time.
   if (/\/tasks?\//.test(url)) {
     tasks += 1;
-    const state = tasks % 2 === 0 ? 'done' : 'doing';
+    const state = tasks % 2 === 0 ? lastState : 'doing';
     return { taskId: 5, id: 5, status: state, state };
   }
   if (method === 'POST') {
@@ -102,6 +103,7 @@ let program: ReturnType<typeof providerProgram>;
 
 beforeEach(async () => {
   [routes, stopped, faults, asked, tasks] = [{ '192.0.2.11': vps, '192.0.2.12': dedicated }, new Set(), [], [], 0];
+  lastState = 'done';
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   program = providerProgram({
@@ -145,5 +147,11 @@ it('stops a VPS, and resets a dedicated server', async () => {
   expect(await program.run('two', 10, 'on', 'one')).toBe('0');
   expect([...stopped]).toEqual([]);
   expect(await program.run('one', 10, 'off', 'two')).toBe('0');
+  expect(asked).toContain(`POST /dedicated/server/${dedicated}/reboot`);
+});
+
+it('does not count a dedicated server as fenced whose reset has failed', async () => {
+  lastState = 'ovhError';
+  expect(await program.run('one', 6, 'off', 'two')).toMatch(/^75 /);
   expect(asked).toContain(`POST /dedicated/server/${dedicated}/reboot`);
 });

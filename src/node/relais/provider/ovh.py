@@ -62,13 +62,15 @@ class Ovh(Driver):
         """
         return failure.status == 409 and not request.path.endswith("/stop")
 
-    def finish(self, task: Any, tasks_path: str, field: str) -> None:
+    def finish(self, task: Any, tasks_path: str, field: str) -> bool:
+        """Returns whether it is done."""
         while (state := to_text(dig(task, field))) in ("init", "todo", "doing", "waitingAck"):
             self.deadline.pause(0.5, "the task takes too long")
             task = self.get(f"{tasks_path}/{to_text(task.get('taskId')) or task['id']}")
         # The caller looks whether it is done, and tries again.
         if state != "done":
             self.deadline.pause(1, f"the task failed: {state}")
+        return state == "done"
 
     # ---- The address ----
     def list_interfaces(self, addresses: Sequence[str]) -> list[Interface]:
@@ -108,7 +110,9 @@ class Ovh(Driver):
             self.await_power(server, to)
         elif to == "off":
             path = f"/dedicated/server/{server}"
-            self.finish(self.post(f"{path}/reboot"), f"{path}/task", "status")
+            # Its task is the only proof.
+            while not self.finish(self.post(f"{path}/reboot"), f"{path}/task", "status"):
+                pass
 
 
 def is_vps(server: str) -> bool:
