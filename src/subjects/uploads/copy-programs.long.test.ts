@@ -16,6 +16,7 @@ import { tmpdir, userInfo } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { putProgram } from '../../../test/support/put-program.ts';
+import { programText } from '../../command/program-text.ts';
 
 const user = userInfo().username;
 
@@ -41,7 +42,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 const run = (program: string, ...words: readonly string[]) => {
-  const text = readFileSync(path.join(import.meta.dirname, program), 'utf8')
+  const text = programText(import.meta.url, `./${program}`)
     .replaceAll('/usr/local/lib/relais/files', at('files'))
     .replaceAll('/var/lib/relais-files', at('state'))
     .replaceAll('/run/relais-files', at('run'));

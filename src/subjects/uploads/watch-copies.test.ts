@@ -13,7 +13,7 @@ import os, pwd, sys, time
 sys.dont_write_bytecode = True
 from relais.clients.syncthing import Syncthing
 from relais.system import process
-from relais.uploads import alerts, changes, copies, program, troubles as report
+from relais.uploads import alerts, changes, copies, guard, troubles as report
 folder = sys.argv[1]
 def copy_only(path, user="www-data"): copies.list_copies = lambda: [copies.Copy(user, [path], {})]
 `,
@@ -125,12 +125,12 @@ it.skipIf(!hasPython)(
     const look = `
 known = {}
 copy_only(folder, pwd.getpwuid(os.getuid()).pw_name)
-copies.read_note, program.write_file = lambda path: dict(known), lambda path, text: known.update(json.loads(text))
+copies.read_note, guard.write_file = lambda path: dict(known), lambda path, text: known.update(json.loads(text))
 found = []
 for marker in given:
     os.makedirs(f"{folder}/.stfolder", exist_ok=True)
     copies.identify_marker = lambda _: marker
-    program.guard()
+    guard.guard()
     found.append(os.path.exists(f"{folder}/.stfolder"))
 print(json.dumps(found))`;
     expect(await python(look, ['inode 1', 'inode 1', 'inode 2'])).toEqual([true, true, false]);
