@@ -60,7 +60,7 @@ const { outputFiles } = await build({
   splitting: true,
   format: 'esm',
   platform: 'node',
-  target: 'node24',
+  target: 'node26',
   minifySyntax: true,
   minifyWhitespace: true,
   keepNames: true,

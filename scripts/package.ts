@@ -49,7 +49,7 @@ Version: ${version}
 Architecture: ${architecture}
 Maintainer: relais <relais@localhost>
 Installed-Size: ${size}
-Depends: libc6, openssh-client
+Depends: libatomic1, libc6, libstdc++6, openssh-client
 Section: admin
 Priority: optional
 Description: high availability for two Debian machines, from one file

@@ -1,5 +1,5 @@
-# Sourced by the other scripts: puts the packages of package-lock.json in place, and Node 24 with them, first in PATH.
-# Needs git, Node 20 or later and npm; installs nothing outside this folder.
+# Sourced by the other scripts: puts the packages of package-lock.json in place, and Node 26 with them, first in PATH.
+# Needs git, Node and npm; installs nothing outside this folder.
 set -eu
 cd "$(dirname "$0")/.."
 
@@ -13,7 +13,7 @@ PATH="$PWD/node_modules/.bin:$PATH"
 export PATH
 
 major=$(node -p 'process.versions.node.split(".")[0]')
-if [ "$major" -lt 24 ]; then
-  echo "relais needs Node 24; this machine has $(node --version), and no package brings one for $(uname -m)." >&2
+if [ "$major" -lt 26 ]; then
+  echo "relais needs Node 26; this machine has $(node --version), and no package brings one for $(uname -m)." >&2
   exit 1
 fi

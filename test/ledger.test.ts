@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { fitsInto, sortByDue, summarizeLedger } from '../scripts/ledger/due.ts';
 import {
@@ -28,7 +28,7 @@ const ran = (file: string, result: Run['result'], day: number): Line => ({
 });
 
 describe('the file', () => {
-  it('is read as it was written, also with a BOM and the line ends of Windows', () => {
+  it('is read as it was written, also with a BOM and the line ends of Windows', async () => {
     const run = fc.record({
       result: fc.constantFrom('passed', 'failed'),
       commit: fc.stringMatching(/^[0-9a-f]{8}\+?$/),
@@ -36,7 +36,7 @@ describe('the file', () => {
       seconds: fc.nat(),
     });
     const line = fc.record({ file: fc.stringMatching(/^[a-z/.-]+$/), run }, { requiredKeys: ['file'] });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uniqueArray(line, { selector: ({ file }) => file }),
         fc.constantFrom('\n', '\r\n'),

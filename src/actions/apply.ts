@@ -202,7 +202,7 @@ const lookAfterUndo = async (
       for (const [name, host] of nodes) if (host !== hosts.get(name)) await host.close();
     }
   };
-  for (const isOver = startDeadline(afterUndoMs, hosts.values()); ; ) {
+  for (const isOver = startDeadline(afterUndoMs, hosts.values()); ;) {
     const left = await look();
     if (left.length === 0 || isOver()) return left;
     await new Promise((resolve) => setTimeout(resolve, 1000));

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { runs } from '../../test/fuzz/runs.ts';
 import { recordedHost } from '../../test/support/recorded-host.ts';
@@ -74,7 +74,7 @@ it('shows no secret, wherever it stands, and what is none', async () => {
   }
 });
 
-it('leaves no word of a secret that is known by its name alone, whatever its characters', () => {
+it('leaves no word of a secret that is known by its name alone, whatever its characters', async () => {
   const words = fc
     .array(fc.string({ unit: fc.constantFrom(...'abcXYZ019!$%&()*+-./:;<=>?@^_|~'), minLength: 4, maxLength: 12 }), {
       minLength: 1,
@@ -88,7 +88,7 @@ it('leaves no word of a secret that is known by its name alone, whatever its cha
     (secret) => `fence_ipmilan --password "${secret}" --ip 192.0.2.1`,
     (secret) => `{"community":"${secret}","ip":"192.0.2.1"}`,
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(words, fc.constantFrom(...places), (parts, place) => {
       const shown = hideSecretsIn(place(parts.join(' ')), []);
       expect(parts.filter((part) => shown.includes(part))).toEqual([]);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readSince } from './read-since.ts';
 
@@ -21,9 +21,9 @@ it.each(['', '10', '3 months', '25:00', '2026-02-31', '2026-13-01', '-5m'])('ref
   expect(() => readSince(text, now)).toThrow(/10m/);
 });
 
-it('reads every time that relais logs prints', () => {
+it('reads every time that relais logs prints', async () => {
   const times = fc.integer({ min: 0, max: now });
-  fc.assert(
+  await fc.assert(
     fc.property(times, (ms) => readSince(new Date(ms).toISOString().replace('T', ' ').slice(0, 23), now) === ms),
     { seed: 1 },
   );

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { anyText } from '../../test/fuzz/arbitrary-values.ts';
 import { runs } from '../../test/fuzz/runs.ts';
@@ -12,10 +12,10 @@ const words = (line: string): string[] =>
     .slice(0, -1);
 
 describe('quote', () => {
-  it('is read back by sh exactly, whatever the words hold', () => {
+  it('is read back by sh exactly, whatever the words hold', async () => {
     const word = anyText().filter((text) => !text.includes('\0') && text.isWellFormed());
     // Long lists, so that few shells read many words.
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word, { minLength: 100, maxLength: 300 }), (list) => {
         expect(words(list.map(quote).join(' '))).toEqual(list);
       }),

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runs } from '../../test/fuzz/runs.ts';
 import { isFault } from '../diagnostic/diagnostic.ts';
@@ -98,8 +98,8 @@ describe('printNewFile', () => {
     expect(printNewFile(answers).split('\n')[0]).toBe('# yaml-language-server: $schema=./relais.schema.json');
   });
 
-  it('keeps any folder name as it is, or has it refused', () => {
-    fc.assert(
+  it('keeps any folder name as it is, or has it refused', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme', maxLength: 30 }), (root) => {
         const text = printNewFile({ ...answers, sites: [{ name: 'inform.test', root: `/srv/x${root}x` }] });
         const { config, diagnostics } = readConfig(text, 'relais.yaml');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { execLines } from '../subjects/jobs/command-line.ts';
@@ -31,11 +31,11 @@ it('repeats the fields of a site with <<', () => {
   expect(read('a.test: &a { <<: *a }').faults).toEqual(['config/too-many-aliases']);
 });
 
-it('merges as YAML 1.1 does, and finds a field where it is written', () => {
+it('merges as YAML 1.1 does, and finds a field where it is written', async () => {
   const fields = fc
     .dictionary(fc.constantFrom(...'pqrs'), fc.nat(9), { minKeys: 1 })
     .map((each) => JSON.stringify(each).slice(1, -1));
-  fc.assert(
+  await fc.assert(
     fc.property(fields, fields, fields, (a, b, c) => {
       const text = `a: &a {${a}}\nb: { <<: &b {${b}}, ${c} }\nc: { ${c}, <<: [*b, *a] }\nd: *b\ne: { "<<": *a }`;
       expect(readYaml(text, 'f').value).toEqual({ ...parse(text, { merge: true }), e: { '<<': JSON.parse(`{${a}}`) } });

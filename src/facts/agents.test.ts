@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { anyText } from '../../test/fuzz/arbitrary-values.ts';
 import type { CommandResult } from '../command/command.ts';
@@ -35,13 +35,13 @@ describe('what agents say', () => {
     ]);
   });
 
-  it('never throws', () => {
+  it('never throws', async () => {
     const words = ['0', '1', '9999', 'told', 'known', 'absent', 'silent', digest, 'zz', ',', ' ', '\n', '__proto__'];
     const text = fc.oneof(
       anyText(),
       fc.array(fc.constantFrom(...words)).map((all) => all.join(' ')),
     );
-    fc.assert(fc.property(text, (stdout) => agentsFact(asked).read(saying(stdout)).size <= asked.length));
+    await fc.assert(fc.property(text, (stdout) => agentsFact(asked).read(saying(stdout)).size <= asked.length));
   });
 });
 

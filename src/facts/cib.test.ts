@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { anyText } from '../../test/fuzz/arbitrary-values.ts';
 import { putProgram } from '../../test/support/put-program.ts';
@@ -77,8 +77,8 @@ test('schemas are read by their names, and nothing else is', () => {
   expect(files.get('b.rng')?.trim()).toBe('<b>\n</b>');
 });
 
-test('no answer is too strange', () => {
-  fc.assert(
+test('no answer is too strange', async () => {
+  await fc.assert(
     fc.property(anyText(80), (text) => {
       pacemakerVersion.read(saying(text));
       schemaFiles.read(saying(`=== relais: ${text}`));

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { anyText } from '../../test/fuzz/arbitrary-values.ts';
 import { isLongRun, runs } from '../../test/fuzz/runs.ts';
@@ -31,7 +31,7 @@ describe('facts', () => {
     expect(timeService(facts.units)).toBeUndefined();
   });
 
-  it('never throw, whatever a host answers', () => {
+  it('never throw, whatever a host answers', async () => {
     const scraps = [
       '\n',
       '\t',
@@ -67,7 +67,7 @@ describe('facts', () => {
       fc.array(fc.constantFrom(...scraps, ...words, 'a', 'é'), { maxLength: 60 }).map((parts) => parts.join('')),
     );
     const facts = Object.values(hostFacts);
-    fc.assert(
+    await fc.assert(
       fc.property(hostile, fc.constantFrom(0, 1, 124, 127), (text, exitCode) => {
         for (const fact of facts) {
           fact.read(saying(text, exitCode));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { hasPython, startPython } from '../../test/support/python.ts';
 import { bytesOf, escapeBytes } from './bytes-as-text.ts';
@@ -6,7 +6,7 @@ import { bytesOf, escapeBytes } from './bytes-as-text.ts';
 const python = startPython('import json');
 
 it.skipIf(!hasPython)('gives the same bytes back after JSON, here and in Python', async () => {
-  const files = fc.sample(fc.uint8Array({ maxLength: 300, size: 'max' }), { seed: 52, numRuns: 200 });
+  const files = await fc.sample(fc.uint8Array({ maxLength: 300, size: 'max' }), { seed: 52, numRuns: 200 });
   const wanted = files.map((bytes) => Buffer.from(bytes).toString('hex'));
   const texts = JSON.parse(JSON.stringify(files.map(escapeBytes))) as readonly string[];
   expect(texts.map((text) => bytesOf(text).toString('hex'))).toEqual(wanted);

@@ -74,7 +74,7 @@ async function* contentOf({ real, sizeBytes }: ControllerFile, piece: Buffer): A
   await using file = await open(real, constants.O_RDONLY | constants.O_NOFOLLOW).catch((error: Error) => {
     throw new FolderChanged(error.message);
   });
-  for (let at = 0; at < sizeBytes; ) {
+  for (let at = 0; at < sizeBytes;) {
     const { bytesRead } = await file.read(piece, 0, Math.min(piece.length, sizeBytes - at), at);
     if (bytesRead === 0) throw new FolderChanged(`${real} has become shorter`);
     yield piece.subarray(0, bytesRead);

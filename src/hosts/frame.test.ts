@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { encodeFrame, frameReader } from './frame.ts';
 
@@ -11,8 +11,8 @@ const frames = fc.array(
   { maxLength: 20 },
 );
 
-it('reads back every frame, however the bytes are cut into chunks', () => {
-  fc.assert(
+it('reads back every frame, however the bytes are cut into chunks', async () => {
+  await fc.assert(
     fc.property(frames, fc.array(fc.integer({ min: 1, max: 50 }), { minLength: 1 }), (sent, cuts) => {
       const bytes = Buffer.concat(sent.map((frame) => encodeFrame(frame.type, frame.id, frame.payload)));
       const read = frameReader();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { anyText } from '../../test/fuzz/arbitrary-values.ts';
 import { printable, printableLine } from './printable.ts';
@@ -21,8 +21,8 @@ it('keeps letters of any language, tabs and lines', () => {
   expect(printable('é 漢字 🐧\tx\r\ny\n')).toBe('é 漢字 🐧\tx\ny\n');
 });
 
-it('leaves no control character, whatever comes in', () => {
-  fc.assert(
+it('leaves no control character, whatever comes in', async () => {
+  await fc.assert(
     fc.property(anyText(), (text) => {
       expect(printable(text)).not.toMatch(/[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]/);
     }),

@@ -14,7 +14,7 @@ const loggingIn = () => {
   const login = Promise.withResolvers<void>();
   login.promise.catch((error: HostError) => runner.fail(error));
   const host = new RunnerHost('one', { runner, ready: login.promise, pid: 0, close: async () => {} });
-  return { host, login, sent: () => String(to.read() ?? ''), lose: () => runner.fail(refused) };
+  return { host, login, sent: () => String(to.read(to.readableLength) ?? ''), lose: () => runner.fail(refused) };
 };
 
 const turn = (): Promise<void> => new Promise((resolve) => setTimeout(resolve));
@@ -70,7 +70,7 @@ it('takes no more output than it asked for, whatever the host sends', async () =
   const ran = runner.run([job], { whenLost: 'end', maxOutputBytes: 100_000, atOnce: 1 });
   for (let sent = 0; sent < 3; sent += 1) from.write(encodeFrame('O', 1, new Uint8Array(50_000)));
   await expect(ran).rejects.toMatchObject({ reason: 'output-too-large' });
-  expect(String(to.read())).toContain('K');
+  expect(String(to.read(to.readableLength))).toContain('K');
   expect(runner.isIdle()).toBe(true);
   runner.end();
 });
@@ -100,7 +100,7 @@ it('ends a command whose input can not be read to its end, and throws why', asyn
   })();
   const job = { argv: ['cat'], env: {}, stdin, timeoutMs: 1000, as: 'root' } as const;
   await expect(runner.run([job], { whenLost: 'end', maxOutputBytes: 1, atOnce: 1 })).rejects.toBe(why);
-  const types = frameReader()(to.read() as Buffer).map(({ type }) => type);
+  const types = frameReader()(to.read(to.readableLength) as Buffer).map(({ type }) => type);
   expect(types).toEqual(['R', 'I', 'K']);
   runner.end();
 });

@@ -221,7 +221,9 @@ const brokenConnections = (lab: () => Lab): void => {
     const controller = spawn(process.execPath, ['--input-type=module', '--eval', program]);
     await new Promise((resolve, reject) => {
       controller.stdout.once('data', resolve);
-      controller.once('exit', () => reject(new Error(String(controller.stderr.read()))));
+      controller.once('exit', () =>
+        reject(new Error(String(controller.stderr.read(controller.stderr.readableLength)))),
+      );
     });
     controller.kill('SIGKILL');
     await gone('/tmp/controller');

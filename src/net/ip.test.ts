@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   familyOf,
@@ -37,12 +37,12 @@ describe('an address', () => {
     expect(parseIp(text)).toBeUndefined();
   });
 
-  it('is written in one way, whichever way it came', () => {
+  it('is written in one way, whichever way it came', async () => {
     const texts = ['192.0.2.1', 'FD99:0:0:0:0:0:0:12', '2001:db8:0:1:0:0:0:1', '::', '1::', '2001:db8::1:0:0:1'];
     expect(texts.map((text) => printIp(parseIp(text)!))).toEqual([
       ...['192.0.2.1', 'fd99::12', '2001:db8:0:1::1', '::', '1::', '2001:db8::1:0:0:1'],
     ]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.ipV4(), fc.ipV6()), (text) => {
         const ip = parseIp(text);
         fc.pre(ip !== undefined);

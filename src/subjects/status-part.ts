@@ -38,15 +38,7 @@ type Facts = Readonly<Record<string, Fact<unknown>>>;
 
 /** Findings of one severity are shown in this order, and the first one makes the headline: see finding-list.ts. */
 export type Rank =
-  | 'two holders'
-  | 'membership'
-  | 'address'
-  | 'database'
-  | 'writes'
-  | 'pages'
-  | 'takeover'
-  | 'copies'
-  | 'work';
+  'two holders' | 'membership' | 'address' | 'database' | 'writes' | 'pages' | 'takeover' | 'copies' | 'work';
 
 export const headings = [
   'Nodes',

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { partTimeLines, partTimeWords, readPartTimes, readWritePausesMs, timesOfMove } from './hand-over-times.ts';
 
@@ -30,12 +30,12 @@ it('does not count the end of one move for the next one', () => {
   expect(timesOfMove(times, [100_000, 120_000, undefined])).toMatchObject([{ step: 'take', node: 'one', ms: 500 }]);
 });
 
-it('reads any name of a part, and takes no output of a command for a step', () => {
+it('reads any name of a part, and takes no output of a command for a step', async () => {
   const check = (part: string, ms: number): void => {
     const text = `take ${part} took ${ms} ms`;
     expect(text).toMatch(new RegExp(partTimeWords));
     const journal = line(1, text) + line(2, `files says: ${text}`);
     expect(readPartTimes(new Map([['one', journal]]))).toMatchObject([{ part, ms, outcome: 'done' }]);
   };
-  fc.assert(fc.property(fc.string({ minLength: 1 }), fc.nat(), check), { seed: 79 });
+  await fc.assert(fc.property(fc.string({ minLength: 1 }), fc.nat(), check), { seed: 79 });
 });

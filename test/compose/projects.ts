@@ -1,6 +1,6 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: this is the syntax of Compose.
 /** Projects of Compose from a seed: each takes some of the ways in which people write them, in a base file, an override file and others. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Texts by their paths in the folder of the project. */
 export type Project = Readonly<Record<string, string>>;
@@ -60,7 +60,10 @@ const forms = {
 /** @param tags are put before some values */
 const lines = (tags: readonly string[]) =>
   fc
-    .tuple(fc.record(forms, { requiredKeys: [] }), fc.infiniteStream(fc.constantFrom('', '', '', ...tags)))
+    .tuple(
+      fc.record(forms, { requiredKeys: [] }),
+      fc.iterator(fc.constantFrom('', '', '', ...tags), { minLength: Infinity }),
+    )
     .map(([fields, tag]) =>
       Object.entries(fields)
         .map(([key, text]) => `    ${key}: ${tag.next().value}${text}\n`)
@@ -110,5 +113,5 @@ volumes: { data: {}, other: {} }
     };
   });
 
-export const projectsOf = (seed: number, count: number): readonly Project[] =>
+export const projectsOf = (seed: number, count: number): Promise<readonly Project[]> =>
   fc.sample(project, { seed, numRuns: count });

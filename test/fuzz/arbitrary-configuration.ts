@@ -1,5 +1,5 @@
 /** Any configuration that the model can hold, for properties that must hold of all of them. */
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import type { Acl, Alert, Configuration } from '../../src/formats/cib/model/cib.ts';
 import { constraint } from './arbitrary-constraints.ts';
 import { resource } from './arbitrary-resources.ts';
@@ -7,7 +7,7 @@ import { set, sets } from './arbitrary-sets.ts';
 import { both, id, some, texts } from './arbitrary-values.ts';
 
 const roleRefs = some(fc.record({ kind: fc.constant('acl-role-ref' as const), id }));
-const acl: Arbitrary<Acl> = fc.oneof(
+const acl: fc.Arbitrary<Acl> = fc.oneof(
   both(
     texts('description'),
     fc.record({
@@ -41,7 +41,7 @@ const select = fc.record({
   ),
 });
 
-const alert: Arbitrary<Alert> = both(
+const alert: fc.Arbitrary<Alert> = both(
   texts('description', 'path'),
   fc.record(
     {
@@ -78,12 +78,12 @@ const tag = fc.record({
 });
 
 /** Every section has its objects under different ids, as XML asks. */
-const section = <T extends { readonly id?: string }>(one: Arbitrary<T>): Arbitrary<readonly T[]> =>
+const section = <T extends { readonly id?: string }>(one: fc.Arbitrary<T>): fc.Arbitrary<readonly T[]> =>
   fc.uniqueArray(one, { selector: (object) => object.id, maxLength: 4 });
 
 const pairSection = fc.uniqueArray(both(set, fc.record({ id })), { selector: (object) => object.id, maxLength: 2 });
 
-export const arbitraryConfiguration: Arbitrary<Configuration> = fc.record({
+export const arbitraryConfiguration: fc.Arbitrary<Configuration> = fc.record({
   kind: fc.constant('configuration' as const),
   crmConfig: pairSection,
   nodes: section(node),

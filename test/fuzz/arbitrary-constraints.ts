@@ -1,10 +1,10 @@
 /** Any constraint. */
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import type { Constraint, ResourceSet } from '../../src/formats/cib/model/constraints.ts';
 import { rule } from './arbitrary-sets.ts';
 import { both, id, some, texts } from './arbitrary-values.ts';
 
-const resourceSet: Arbitrary<ResourceSet> = both(
+const resourceSet: fc.Arbitrary<ResourceSet> = both(
   texts('id', 'idRef', 'sequential', 'requireAll', 'ordering', 'action', 'role', 'score', 'orderKind'),
   fc.record({
     kind: fc.constant('resource-set' as const),
@@ -15,7 +15,7 @@ const resourceSet: Arbitrary<ResourceSet> = both(
 const lifetime = fc.record({ kind: fc.constant('lifetime' as const), rules: some(rule, 1) });
 const needed = { requiredKeys: ['kind' as const, 'id' as const, 'sets' as const] };
 
-export const constraint: Arbitrary<Constraint> = fc.oneof(
+export const constraint: fc.Arbitrary<Constraint> = fc.oneof(
   both(
     texts('rsc', 'rscPattern', 'role', 'node', 'score', 'resourceDiscovery'),
     fc.record(

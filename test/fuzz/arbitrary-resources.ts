@@ -1,5 +1,5 @@
 /** Any resource. */
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import type { Primitive, Resource } from '../../src/formats/cib/model/resources.ts';
 import { operations, sets } from './arbitrary-sets.ts';
 import { both, id, some, texts } from './arbitrary-values.ts';
@@ -7,7 +7,7 @@ import { both, id, some, texts } from './arbitrary-values.ts';
 const body = { instanceAttributes: sets, metaAttributes: sets, utilization: sets, operations };
 const bodyKeys = ['kind', 'id', 'instanceAttributes', 'metaAttributes', 'utilization'] as const;
 
-const primitive: Arbitrary<Primitive> = both(
+const primitive: fc.Arbitrary<Primitive> = both(
   texts('class', 'provider', 'type', 'template', 'description'),
   fc.record({ kind: fc.constant('primitive' as const), id, ...body }, { requiredKeys: [...bodyKeys] }),
 );
@@ -82,4 +82,4 @@ const bundle = both(
   ),
 );
 
-export const resource: Arbitrary<Resource> = fc.oneof(primitive, template, group, clone, bundle);
+export const resource: fc.Arbitrary<Resource> = fc.oneof(primitive, template, group, clone, bundle);

@@ -1,5 +1,5 @@
 /** Any rules, sets of pairs and operations. */
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import type { AttributeSet, Rule } from '../../src/formats/cib/model/attributes.ts';
 import type { Operations } from '../../src/formats/cib/model/resources.ts';
 import { both, some, texts } from './arbitrary-values.ts';
@@ -38,7 +38,7 @@ export const { rule } = fc.letrec<{ rule: Rule }>((tie) => ({
   ),
 }));
 
-export const set: Arbitrary<AttributeSet> = both(
+export const set: fc.Arbitrary<AttributeSet> = both(
   texts('id', 'idRef', 'score'),
   fc.record({
     kind: fc.constant('attribute-set' as const),
@@ -48,7 +48,7 @@ export const set: Arbitrary<AttributeSet> = both(
 );
 export const sets = some(set, 2);
 
-export const operations: Arbitrary<Operations> = both(
+export const operations: fc.Arbitrary<Operations> = both(
   texts('id', 'idRef'),
   fc.record({
     kind: fc.constant('operations' as const),

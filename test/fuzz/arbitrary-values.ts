@@ -1,5 +1,5 @@
 /** What configurations are made of: texts, ids, and some of each. */
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Text that XML can hold, awkward characters included. */
 const word = fc.oneof(
@@ -27,16 +27,19 @@ const word = fc.oneof(
 /** Drawn from few, so that two configurations have objects in common. */
 export const id = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f', 'g-1', 'h.2');
 
-export const texts = <K extends string>(...names: readonly K[]): Arbitrary<{ readonly [N in K]?: string }> =>
-  fc.record(Object.fromEntries(names.map((name) => [name, word])) as Record<K, Arbitrary<string>>, {
+export const texts = <K extends string>(...names: readonly K[]): fc.Arbitrary<{ readonly [N in K]?: string }> =>
+  fc.record(Object.fromEntries(names.map((name) => [name, word])) as Record<K, fc.Arbitrary<string>>, {
     requiredKeys: [],
   });
 
-export const some = <T>(one: Arbitrary<T>, maxLength = 2): Arbitrary<readonly T[]> => fc.array(one, { maxLength });
+export const some = <T>(one: fc.Arbitrary<T>, maxLength = 2): fc.Arbitrary<readonly T[]> =>
+  fc.array(one, { maxLength });
 
 /** The two parts as one object. */
-export const both = <A extends object, B extends object>(one: Arbitrary<A>, other: Arbitrary<B>): Arbitrary<A & B> =>
-  fc.tuple(one, other).map(([a, b]) => ({ ...a, ...b }));
+export const both = <A extends object, B extends object>(
+  one: fc.Arbitrary<A>,
+  other: fc.Arbitrary<B>,
+): fc.Arbitrary<A & B> => fc.tuple(one, other).map(([a, b]) => ({ ...a, ...b }));
 
 /** Any character of Unicode. fast-check's own `binary` builds a table of all of them for each text that is described, in half a second. */
 const character = fc.integer({ min: 0, max: 0x10_f7_ff }).map(
@@ -49,5 +52,5 @@ const character = fc.integer({ min: 0, max: 0x10_f7_ff }).map(
   },
 );
 
-export const anyText = (maxLength?: number): Arbitrary<string> =>
+export const anyText = (maxLength?: number): fc.Arbitrary<string> =>
   fc.string({ unit: character, ...(maxLength !== undefined && { maxLength }) });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { cib } from '../../src/formats/cib/build.ts';
 import { parseCib, printCib, withoutSource } from '../../src/formats/cib/cib-xml.ts';
@@ -28,8 +28,8 @@ const numRuns = runs(20);
 describe('of every configuration', () => {
   test(
     'parse(print(x)) = x',
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(arbitraryConfiguration, (configuration) => {
           const text = printCib(cib(configuration, 'pacemaker-3.9'));
           expect(bare(read(text))).toEqual(configuration);
@@ -43,8 +43,8 @@ describe('of every configuration', () => {
 
   test(
     'it is the same as itself, and differs from itself in nothing',
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(arbitraryConfiguration, (configuration) => {
           const again = read(printCib(cib(configuration, 'pacemaker-3.9'))).configuration;
           expect(sameConfiguration(configuration, again)).toBe(true);
@@ -58,8 +58,8 @@ describe('of every configuration', () => {
 
   test(
     'of two, the edits of the difference bring the one to the other, in the value and in the text',
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(arbitraryConfiguration, arbitraryConfiguration, (before, after) => {
           const edits = diffConfiguration(before, after).map(({ edit }) => edit);
           expect(diffConfiguration(editConfiguration(before, edits), after)).toEqual([]);
@@ -77,8 +77,8 @@ describe('of every configuration', () => {
 
   test(
     'what is written for a version once is written so for good',
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(
           arbitraryConfiguration,
           fc.constantFrom([2, 1, 5], [3, 0, 0], [3, 0, 2]),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { fileOf } from '../../src/extras/import/file-of.ts';
 import { sameConfiguration } from '../../src/formats/cib/diff/canonical.ts';
@@ -37,8 +37,8 @@ const withIds = (configuration: Configuration): Configuration => {
 describe('of every configuration', () => {
   test(
     'the file says all of it: with its inner ids, and without them too',
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(arbitraryConfiguration, (some) => {
           const configuration = withIds(some);
           const made = fileOf({ from: 'here', configuration, ids: 'exact' });

@@ -200,4 +200,4 @@ describe.skipIf(impossible !== undefined).each(releases)('a cluster made by hand
   });
 });
 
-const escaped = (text: string): string => text.replaceAll(/[.+]/g, '\\$&');
+const escaped = (text: string): string => RegExp.escape(text);

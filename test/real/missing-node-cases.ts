@@ -21,7 +21,7 @@ export const missingNodeCases = (lab: () => Lab): void => {
     '<!doctype html><title>new</title><p>This is the page of the second apply, and longer than the first.\n';
   /** Fails when the condition is not so within a minute. */
   const until = async (what: string, isSo: () => Promise<boolean>): Promise<void> => {
-    for (const began = performance.now(); !(await isSo()); ) {
+    for (const began = performance.now(); !(await isSo());) {
       if (performance.now() - began > 60_000) throw new Error(`after a minute: not yet ${what}`);
       await new Promise((resolve) => setTimeout(resolve, 1000));
     }
@@ -74,7 +74,7 @@ export const missingNodeCases = (lab: () => Lab): void => {
     const served = new Set<string>();
     await powerOn(lab(), 'one');
     await until('joined', async () => (await tryOn('two', 'crm_mon -1')).includes('Node one: standby'));
-    for (const began = performance.now(); performance.now() - began < watchedMs; ) {
+    for (const began = performance.now(); performance.now() - began < watchedMs;) {
       const answer = await visit(project.ip);
       served.add(answer.kind === 'answered' ? `${answer.node} ${answer.bytes}` : answer.kind);
       expect(await runsOn('one')).not.toContain(project.ip);

@@ -1,5 +1,5 @@
 /** Reads the keys of printed-json.ts, with what each may be, from the compiler's types: a line for each key and each fixed word. */
-import { API, type Checker, type Type } from 'typescript/unstable/sync';
+import { API, type Checker, type Type } from 'typescript/sync';
 import type { PrintedJson } from './printed-json.ts';
 
 /** `relais.status/1.nodes[].name: string`; `?` marks keys that may be absent. @param root a checkout of relais. */
@@ -8,7 +8,7 @@ export const jsonKeys = (root: string): readonly string[] => {
   try {
     const file = `${root}/test/release/printed-json.ts`;
     const [project] = api
-      .updateSnapshot({ openProjects: [`${root}/test/release/printed-json.tsconfig.json`] })
+      .createSnapshot({ openProjects: [`${root}/test/release/printed-json.tsconfig.json`] })
       .getProjects();
     const source = project?.program.getSourceFile(file);
     const types = source && project?.checker.getSymbolAtLocation(source);

@@ -1,5 +1,5 @@
 /** Makes an arbitrary configuration one that holds together: every id once, every name that of something. For tests. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Command, CrmConfiguration } from '../../src/extras/import/crmsh/syntax/command.ts';
 import type { AttributeList, AttributeListName, Pair, Rule, Word } from '../../src/extras/import/crmsh/syntax/words.ts';
 

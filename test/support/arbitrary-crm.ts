@@ -1,5 +1,5 @@
 /** Configurations of every kind of command, for tests. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Command, CrmConfiguration } from '../../src/extras/import/crmsh/syntax/command.ts';
 import type { ResourceSet } from '../../src/extras/import/crmsh/syntax/constraints.ts';
 import {

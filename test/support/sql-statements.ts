@@ -1,5 +1,5 @@
 /** Random statements of an application, for tests that compare servers. The same seed gives the same statements. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export interface Statement {
   readonly text: string;
@@ -68,8 +68,8 @@ const statement = fc.record({
   isPrepared: fc.boolean(),
 });
 
-export const randomStatements = (seed: number, count: number): readonly Statement[] => [
-  ...fc.sample(statement, { seed, numRuns: count, unbiased: true }),
+export const randomStatements = async (seed: number, count: number): Promise<readonly Statement[]> => [
+  ...(await fc.sample(fc.noBias(statement), { seed, numRuns: count })),
   { text: 'COMMIT' },
 ];
 

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { appendFileSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { inOrder, type LogLimits, logQuery, type NodeLog, type Positions, readNodeLog } from './node-log.ts';
 
@@ -87,7 +87,7 @@ it('follows no link, and says which logs it could not read', () => {
   });
 });
 
-it('lets no message become another entry, or reach the terminal with control characters', () => {
+it('lets no message become another entry, or reach the terminal with control characters', async () => {
   const piece = fc.constantFrom(
     '\n',
     '\n\n',
@@ -100,7 +100,7 @@ it('lets no message become another entry, or reach the terminal with control cha
     'entry\t1\ta\tb',
     '__CURSOR=1',
   );
-  const messages = fc.sample(
+  const messages = await fc.sample(
     fc.array(piece).map((pieces) => pieces.join('')),
     { seed: 1, numRuns: 100 },
   );

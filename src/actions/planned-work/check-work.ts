@@ -17,8 +17,7 @@ export type WorkWish =
 
 /** The work as typed. A move may omit the service when the file has only one. */
 export type AskedWork =
-  | WorkWish
-  | { readonly kind: 'move'; readonly service?: string | undefined; readonly node?: string | undefined };
+  WorkWish | { readonly kind: 'move'; readonly service?: string | undefined; readonly node?: string | undefined };
 
 type CheckedWork =
   | { readonly kind: 'fit'; readonly work: PlannedWork }

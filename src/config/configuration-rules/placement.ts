@@ -113,7 +113,7 @@ export const bannedEverywhere: ConfigurationRule = ({ configuration, placeOf }, 
   for (const constraint of configuration.constraints) {
     if (constraint.kind !== 'location' || constraint.role !== undefined || !isNever(constraint.score)) continue;
     if (constraint.rsc !== undefined && constraint.node !== undefined)
-      bans.set(constraint.rsc, [...(bans.get(constraint.rsc) ?? []), constraint]);
+      bans.getOrInsert(constraint.rsc, []).push(constraint);
   }
   return [...bans].flatMap(([rsc, locations]) => {
     const banned = new Set(locations.map(({ node = '' }) => node.toLowerCase()));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { FailureReason } from '../../work/drill-result.ts';
 import { analyse, analyseArp } from './analyse.ts';
@@ -112,9 +112,9 @@ test('a span takes the requests sent in it and the successes completed in it', (
   expect(late).toMatchObject({ servedBefore: 'two', moves: [] });
 });
 
-test('the longest gap is never shorter than any distance between neighbouring successes, and the counts add up', () => {
+test('the longest gap is never shorter than any distance between neighbouring successes, and the counts add up', async () => {
   const kinds = fc.constantFrom<'ok' | 'bad' | FailureReason>('ok', 'ok', 'bad', 'refused', 'connect', 'open');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(kinds, fc.nat(3000)), { maxLength: 200 }), (made) => {
       const records = made.map(([kind, tookMs], i): ProbeRecord => {
         if (kind === 'ok' || kind === 'bad') {
@@ -179,8 +179,8 @@ test('watching without an answer is silence, and no watching is said to be none'
   expect(analyseArp([], 'not-on-its-network')).toMatchObject({ state: 'not-watched', note: 'not-on-its-network' });
 });
 
-test('one holder alone never overlaps, whatever the times', () => {
-  fc.assert(
+test('one holder alone never overlaps, whatever the times', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(10_000)), (times) => {
       expect(
         analyseArp(
@@ -192,8 +192,8 @@ test('one holder alone never overlaps, whatever the times', () => {
   );
 });
 
-test('handing over along a line of holders never overlaps', () => {
-  fc.assert(
+test('handing over along a line of holders never overlaps', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(5000), { maxLength: 40 }), fc.nat(5000), (times, moveMs) => {
       const found = analyseArp(
         times.map((ms) => heard(ms, ms < moveMs ? a : b)),

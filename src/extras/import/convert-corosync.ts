@@ -117,14 +117,7 @@ const nodeSection = (name: string, nodeid: number | undefined) =>
   section('node', { name, nodeid: String(nodeid), ring0_addr: name });
 
 type Counted =
-  | 'resources'
-  | 'constraints'
-  | 'fencingTopology'
-  | 'tags'
-  | 'acls'
-  | 'alerts'
-  | 'rscDefaults'
-  | 'opDefaults';
+  'resources' | 'constraints' | 'fencingTopology' | 'tags' | 'acls' | 'alerts' | 'rscDefaults' | 'opDefaults';
 
 const sections: Readonly<Record<Counted, string>> = {
   resources: 'resources',

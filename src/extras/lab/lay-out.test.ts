@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runs } from '../../../test/fuzz/runs.ts';
 import { parseSubnet, type Subnet } from '../../net/ip.ts';
@@ -92,9 +92,9 @@ describe('laying out a lab', () => {
     expect(faultOf({}, [taken('10.213.0.0/16')])).toBe('lab/subnet-taken');
   });
 
-  it('never gives an address twice', () => {
+  it('never gives an address twice', async () => {
     const last = fc.integer({ min: 1, max: 254 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uniqueArray(last, { minLength: 1, maxLength: 20 }),
         fc.integer({ min: 0, max: 10 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { nextSources } from './apt-sources.ts';
 
@@ -49,7 +49,7 @@ it('knows when only the updates are left', () => {
   expect(next('a.list', 'deb http://mirror.example.org/debian bookworm-updates main\n').hasRelease).toBe(false);
 });
 
-it('leaves no line of the old release in force, and a second run changes nothing', () => {
+it('leaves no line of the old release in force, and a second run changes nothing', async () => {
   const line = fc
     .tuple(
       fc.constantFrom('deb', ' deb-src', '#deb', 'deb [a=b c=d]'),
@@ -58,7 +58,7 @@ it('leaves no line of the old release in force, and a second run changes nothing
       fc.constantFrom('main', 'main\r', '# x', ''),
     )
     .map((words) => words.join(' '));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line), (lines) => {
       const { text } = next('a.list', lines.join('\n'));
       expect(text).not.toMatch(/^\s*deb.*(bookworm|stable|sid|other)/m);

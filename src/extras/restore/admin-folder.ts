@@ -118,7 +118,7 @@ export const writeContent = async (root: string, packed: AsyncIterable<Uint8Arra
     return !next.done;
   };
   async function* take(bytes: number): AsyncGenerator<Buffer> {
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       if (rest.length === 0 && !(await readMore())) throw new Error('The files are cut off.');
       const part = rest.subarray(0, left);
       [left, rest] = [left - part.length, rest.subarray(part.length)];

@@ -55,8 +55,7 @@ export const knownPackages = (names: readonly string[]) =>
 const python = ['python3', '-BIS', program] as const;
 
 type Order =
-  | { [Verb in keyof Orders]: [Verb, Orders[Verb]] }[keyof Orders]
-  | ['sources' | 'newest' | 'database' | 'unlock'];
+  { [Verb in keyof Orders]: [Verb, Orders[Verb]] }[keyof Orders] | ['sources' | 'newest' | 'database' | 'unlock'];
 
 export const order = (...[verb, values]: Order): Command =>
   withTimeout(withStdin(command(...python, verb), JSON.stringify(values ?? {})), 48 * 3_600_000);

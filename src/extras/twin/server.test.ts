@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { askHere } from '../../../test/ask-here.ts';
 import { anyText } from '../../../test/fuzz/arbitrary-values.ts';
@@ -65,8 +65,8 @@ const answer = fc.oneof(
     .map((all) => rows(...all.map(([kind, fields]) => [kind, ...fields]))),
 );
 
-it('reads any answer, and shows nothing of it that a terminal would obey', () => {
-  fc.assert(
+it('reads any answer, and shows nothing of it that a terminal would obey', async () => {
+  await fc.assert(
     fc.property(answer, (stdout) => {
       const server = answers(() => stdout);
       const shown = [describeServer(server), ...findOnlyOnce(server).map(({ message, remedy }) => message + remedy)];
@@ -76,8 +76,8 @@ it('reads any answer, and shows nothing of it that a terminal would obey', () =>
   );
 });
 
-it('gets each field back as it was, whatever bytes it has', () => {
-  fc.assert(
+it('gets each field back as it was, whatever bytes it has', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string({ unit: 'grapheme' }), { minLength: 1, maxLength: 5 }), (fields) => {
       const written = fields.map((text) =>
         // As rows.pl does it.

@@ -40,7 +40,7 @@ export async function* followStatus(
   const askPage = context.askPage ?? impatientAsker(bell.ring);
   let shown: ClusterStatus | undefined;
   let inVain = 0;
-  for (let givenUp = 0; !signal.aborted; ) {
+  for (let givenUp = 0; !signal.aborted;) {
     const rung = bell.rung();
     const look = askAll(nodes).then((asked) => observeStatus(config, open.hosts, { asked, askPage, signal }));
     const overtaken = pass(patienceMs).then(async () => {

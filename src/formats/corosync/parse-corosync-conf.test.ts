@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { anyText } from '../../../test/fuzz/arbitrary-values.ts';
 import { runs } from '../../../test/fuzz/runs.ts';
@@ -125,8 +125,8 @@ describe('properties', () => {
     return one.kind === 'setting' ? { kind: 'setting', key: one.key, value: one.value } : one;
   };
 
-  test('parse(print(x)) = x, and print(parse(t)) = t', () => {
-    fc.assert(
+  test('parse(print(x)) = x, and print(parse(t)) = t', async () => {
+    await fc.assert(
       fc.property(fc.array(item, { maxLength: 6 }), (items) => {
         const text = printCorosyncConf(corosyncConf(...items));
         const again = read(text);
@@ -137,12 +137,12 @@ describe('properties', () => {
     );
   });
 
-  test('whatever is read prints back byte for byte', () => {
+  test('whatever is read prints back byte for byte', async () => {
     const line = fc.oneof(
       fc.constantFrom('a {', '}', ' } ', 'k: v', 'k:', '# c', '', '\t', 'x{', 'k : v\r', 'nonsense'),
       anyText(12),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 12 }), (lines) => {
         const text = lines.join('\n');
         const { conf, diagnostics } = parseCorosyncConf(text);

@@ -29,16 +29,7 @@ export interface ForgottenFailure {
 
 /** `other` is an unknown action. Its name is in `word`. */
 export type ActionKind =
-  | 'start'
-  | 'stop'
-  | 'move'
-  | 'restart'
-  | 'recover'
-  | 'reload'
-  | 'promote'
-  | 'demote'
-  | 'fence'
-  | 'other';
+  'start' | 'stop' | 'move' | 'restart' | 'recover' | 'reload' | 'promote' | 'demote' | 'fence' | 'other';
 
 export interface TransitionAction {
   readonly kind: ActionKind;

@@ -176,7 +176,7 @@ const tiedTo = (ids: readonly string[], { constraints }: Configuration): Readonl
     ];
   });
   const tied = new Set(ids);
-  for (let size = 0; size !== tied.size; ) {
+  for (let size = 0; size !== tied.size;) {
     size = tied.size;
     for (const pair of pairs) if (pair.some((id) => tied.has(id))) for (const id of pair) tied.add(id);
   }

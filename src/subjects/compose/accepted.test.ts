@@ -1,5 +1,5 @@
 /** Each difference from Docker is reported at its line, and no longer once it is accepted. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { app, stackOf } from '../../../test/compose/stack-of.ts';
 import { portsOf, rangesText } from './container-options.ts';
@@ -210,11 +210,11 @@ it('accepts a long range of ports behind a site, and names the limit elsewhere',
   expect(() => portsOf({ ports: [range] })).toThrow('349 ports, and relais at most 200');
 });
 
-it('prints ranges that have exactly their ports', () => {
+it('prints ranges that have exactly their ports', async () => {
   const port = fc
     .tuple(fc.integer({ min: 1, max: 6 }), fc.constantFrom('tcp', 'udp'))
     .map(([at, kind]) => `${at}:${at}/${kind}`);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(port, { minLength: 1 }), (written) => {
       const ports = portsOf({ ports: written });
       expect(

@@ -7,7 +7,7 @@ import { realHostsImpossible } from '../../extras/lab/choose-engine.ts';
 import { runOn } from '../../extras/lab/log-in.ts';
 
 const impossible = await realHostsImpossible();
-const projects = projectsOf(52, 200);
+const projects = await projectsOf(52, 200);
 
 const install =
   'apt-get -qq update; DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends docker-compose';

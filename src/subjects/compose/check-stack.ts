@@ -174,7 +174,7 @@ export const checkWhole = (
         : `To open it, write next to compose: ports: [${portText(ports[0])}]`,
     );
   let waiting = containers;
-  for (let count = -1; count !== waiting.length; ) {
+  for (let count = -1; count !== waiting.length;) {
     count = waiting.length;
     waiting = waiting.filter(({ after }, _, all) => all.some(({ name }) => Object.hasOwn(after, name)));
   }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { app, stackOf } from '../../../test/compose/stack-of.ts';
 import { escapeBytes } from '../../formats/bytes-as-text.ts';
@@ -23,8 +23,8 @@ it.each(['.env', 'app.env'])('accepts Latin-1 in a comment of %s, and names the 
   expect(withFile(Buffer.from('\uFEFFA=1\n', 'utf16le'), name).text).toContain('UTF-16');
 });
 
-it('reads the same values, whatever bytes a comment has', () => {
-  fc.assert(
+it('reads the same values, whatever bytes a comment has', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ min: 32 }), fc.string({ unit: fc.constantFrom(...'aé€#😀') }), (comment, value) => {
       const bytes = Buffer.concat([Buffer.from(`\uFEFFA='${value}' # `), comment, Buffer.from('\nB=ü')]);
       expect(Object.fromEntries(readVariables(escapeBytes(bytes)))).toEqual({ A: value, B: 'ü' });

@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: this is the syntax of Compose.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { BadText, interpolate, readVariables, splitWords } from './variables.ts';
 
@@ -31,8 +31,8 @@ it('reads a .env as people save it', () => {
   expect(() => readVariables('A=1\nB="open\n')).toThrow('line 2');
 });
 
-it('gets back any text that was escaped', () => {
-  fc.assert(
+it('gets back any text that was escaped', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string({ unit: fc.constantFrom(...'a $\'"\\{}#=\n') })), (words) => {
       const text = words.join('');
       expect(interpolate(text.replaceAll('$', '$$$$'), lookUp)).toBe(text);
@@ -43,8 +43,8 @@ it('gets back any text that was escaped', () => {
   );
 });
 
-it('refuses any other text with a sentence, or reads it', () => {
-  fc.assert(
+it('refuses any other text with a sentence, or reads it', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom(...'A $\'"\\{}#=:-?\n'), maxLength: 40 }), (text) => {
       for (const read of [splitWords, readVariables, (each: string) => interpolate(each, lookUp)])
         try {

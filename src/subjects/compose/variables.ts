@@ -133,7 +133,7 @@ export const readRawVariables = (text: string, outer: Lookup): ReadonlyMap<strin
 export const splitWords = (text: string): readonly string[] => {
   const words: string[] = [];
   const part = /(\s+)|'([^']*)'|"((?:[^"\\]|\\[\s\S])*)"|\\([\s\S])|([^\s'"\\]+)/y;
-  for (let isOpen = false; part.lastIndex < text.length; ) {
+  for (let isOpen = false; part.lastIndex < text.length;) {
     const [whole, space, single, double, escaped, bare] = part.exec(text) ?? [];
     if (whole === undefined)
       throw new BadText(

@@ -24,7 +24,7 @@ const untilCurrent = async ({ config, from, targets, hostOf, signal }: Move): Pr
       typeof seen?.state === 'object' && seen.state.error !== '' && !seen.marks.includes('files');
     return seen !== undefined && (isCurrent(node, seen) || isOnlyUnrecorded);
   };
-  for (const untilMs = performance.now() + patienceMs; performance.now() < untilMs; ) {
+  for (const untilMs = performance.now() + patienceMs; performance.now() < untilMs;) {
     if ((await Promise.all(targets.map(isReady))).includes(true)) return undefined;
     await pause(500, undefined, { signal });
   }

@@ -1,6 +1,6 @@
 /** The real rule on simulated nodes. Visitors write after each event, and a node that serves has to have all of it. */
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hasPython, startPython } from '../../../test/support/python.ts';
 
@@ -142,7 +142,7 @@ describe.skipIf(!hasPython)('the record of current nodes', () => {
       const step = fc.array(fc.constantFrom(...ofNodes, ...others), { minLength: 1, maxLength: 3 });
       const repair = [...nodes.map((node) => `on ${node}, heal ${node}`), 'arbiter on, copies work'].join(', ');
       await fc.assert(
-        fc.asyncProperty(fc.array(step, { minLength: 3, maxLength: 12 }), async (steps) => {
+        fc.property(fc.array(step, { minLength: 3, maxLength: 12 }), async (steps) => {
           const served = await play(kind, [...steps.map((events) => events.join(', ')), repair]);
           expect(served).not.toContain('old');
           expect(nodes).toContain(served.at(-1));

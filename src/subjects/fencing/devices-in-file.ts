@@ -185,7 +185,7 @@ const withLocations = (
 const levelsOf = (devices: readonly FenceDevice[]): ReadonlyMap<string, readonly string[]> => {
   const turns = new Map<string, string[]>();
   for (const { id, targets } of devices) {
-    for (const node of targets.keys()) turns.set(node, [...(turns.get(node) ?? []), id]);
+    for (const node of targets.keys()) turns.getOrInsert(node, []).push(id);
   }
   return new Map([...turns].filter(([, ids]) => ids.length > 1));
 };

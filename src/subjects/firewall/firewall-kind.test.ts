@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { anyText } from '../../../test/fuzz/arbitrary-values.ts';
 import { runs } from '../../../test/fuzz/runs.ts';
@@ -97,7 +97,7 @@ describe('an answer that is not what it should be', () => {
     expect(change?.steps[0]?.action).toEqual({ kind: 'run', commands: [firewallKind.query(desired)] });
   });
 
-  it('never throws, and never brings a word of its own into a command of nft', () => {
+  it('never throws, and never brings a word of its own into a command of nft', async () => {
     const lines = names.flatMap((name) => recorded(name).split('\n'));
     const hostile = fc.oneof(
       fc.constantFrom(...lines),
@@ -109,7 +109,7 @@ describe('an answer that is not what it should be', () => {
       }),
       anyText(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(hostile, { maxLength: 60 }), fc.constantFrom(...names), (extra, name) => {
         const text = `${extra.join('\n')}\n${recorded(name)}`;
         for (const wanted of [desired, nothing]) {

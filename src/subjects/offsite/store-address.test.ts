@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readStore } from './store-address.ts';
 
@@ -24,10 +24,10 @@ it.each([
   ['arbiter://192.0.2.50/a/b', 'name of a cluster'],
 ])('says why %s is no store', (text, why) => expect(readStore(text)).toContain(why));
 
-it('accepts nothing that ssh or restic would read as an option or as two words', () => {
+it('accepts nothing that ssh or restic would read as an option or as two words', async () => {
   const part = fc.string({ unit: fc.constantFrom(...'ab1-._/ ,"\'@:=$\n'), minLength: 1, maxLength: 4 });
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(2), part, (at, odd) => {
       const [user, host, path] = ['u', 'h', 'p'].with(at, odd);
       const store = readStore(`sftp://${user}@${host}/${path}`);

@@ -1,5 +1,5 @@
 /** What a site gets without `user:`, and where that needs a word of the admin. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { assert, describe, expect, it } from 'vitest';
 import { riskFaults } from '../../actions/unaccepted-risks.ts';
 import { readConfig } from '../../config/read-config.ts';
@@ -35,9 +35,9 @@ ${lines.join('')}`,
 const data = 'database: { engine: mariadb, names: [shop, log] }; sync: [/var/www/uploads]';
 
 describe('a site without user:', () => {
-  it('has a valid account that no other name has', () => {
+  it('has a valid account that no other name has', async () => {
     const name = fc.domain({ size: 'medium' });
-    fc.assert(
+    await fc.assert(
       fc.property(name, name, (one, other) => {
         expect(siteUserSchema.safeParse(defaultAccount(one)).success).toBe(true);
         expect(defaultAccount(`${one}.${other}`)).not.toBe(defaultAccount(`${one}-${other}`));

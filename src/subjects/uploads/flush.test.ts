@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { hasPython, startPython } from '../../../test/support/python.ts';
 
@@ -132,7 +132,7 @@ it.skipIf(!hasPython)('a checkpoint is read as it was written, or as unknown if 
     fc.array(fc.maxSafeNat(), { maxLength: 150, size: 'max' }),
     fc.boolean(),
   );
-  const cases = fc.sample(fc.tuple(checkpoint, checkpoint, fc.nat(200)), { seed: 1, numRuns: 100 });
+  const cases = await fc.sample(fc.tuple(checkpoint, checkpoint, fc.nat(200)), { seed: 1, numRuns: 100 });
   const wrong = await python(
     `
 state, wrong = pathlib.Path(tempfile.mkdtemp(dir=sys.argv[2])), []

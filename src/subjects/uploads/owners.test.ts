@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { hasPython, startPython } from '../../../test/support/python.ts';
 
@@ -124,7 +124,7 @@ describe.skipIf(!hasPython || process.getuid?.() !== 0)('the owners of files', (
     ];
     const step = fc.tuple(fc.constantFrom(...acts), name, name, fc.constantFrom(0, 33, 1000));
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 40, size: 'max' }), async (steps) => {
+      fc.property(fc.array(step, { minLength: 10, maxLength: 40, size: 'max' }), async (steps) => {
         const [one, other] = await afterSteps(randomSteps, steps);
         expect(other).toEqual(one);
       }),

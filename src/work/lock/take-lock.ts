@@ -36,7 +36,7 @@ export const takeLock = async (
 ): Promise<Lock | Diagnostic> => {
   const deadline = performance.now() + waitMs;
   const inOrder = [...hosts.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  for (let reported = ''; ; ) {
+  for (let reported = ''; ;) {
     const taken = await tryAll(inOrder, holder);
     if (!('kind' in taken)) return taken;
     if (performance.now() >= deadline || signal.aborted) return waitMs > 0 ? stillHeld(taken, waitMs) : heldBy(taken);

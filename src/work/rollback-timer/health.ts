@@ -63,7 +63,7 @@ export const askHealth = async (hosts: Iterable<Host>): Promise<Health> =>
  * because relais would then change it without a rollback timer.
  */
 export const askHealthPatiently = async (hosts: readonly Host[], limitMs: number): Promise<Health> => {
-  for (const began = performance.now(); ; ) {
+  for (const began = performance.now(); ;) {
     const answers = await askAll(hosts);
     const health = readHealth(answers.map((answer) => answer && clusterView.read(answer)));
     const isLate = answers.some((answer) => answer?.exitCode === timedOut);

@@ -82,14 +82,7 @@ export interface CertificateStatus {
 
 /** Pacemaker's terms; `unknown` when no node could report the state. */
 export type NodeState =
-  | 'online'
-  | 'standby'
-  | 'maintenance'
-  | 'pending'
-  | 'stopping'
-  | 'offline'
-  | 'unclean'
-  | 'unknown';
+  'online' | 'standby' | 'maintenance' | 'pending' | 'stopping' | 'offline' | 'unclean' | 'unknown';
 
 /** systemd's ActiveState, or `unknown`. */
 export type UnitState = 'active' | 'activating' | 'deactivating' | 'inactive' | 'failed' | 'unknown';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { runs } from '../../../test/fuzz/runs.ts';
 import { codes, type Recordings, recordingOf, servedBy, statusOf } from '../../../test/status-of-recording.ts';
@@ -648,7 +648,7 @@ describe('hostile answers', () => {
       fc.nat(2000).map((length) => (base['lan-master']?.[0]?.stdout ?? '').slice(0, length)),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(nasty, { minLength: 5, maxLength: 5 }), fc.nat(255), async (outputs, exitCode) => {
+      fc.property(fc.array(nasty, { minLength: 5, maxLength: 5 }), fc.nat(255), async (outputs, exitCode) => {
         const entries = (base['lan-master'] ?? []).map((entry, at) => ({
           ...entry,
           exitCode,

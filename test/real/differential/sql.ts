@@ -28,7 +28,7 @@ export const playRandomStatements = async (scene: Scene, serving: string): Promi
   await scene.admin.on(plainHost, startMariadb);
   const schema = `CREATE DATABASE shop; USE shop; ${schemaWith('InnoDB', 'InnoDB')}`;
   await runOnBoth(scene, serving, 'mariadb -e "$1"', schema);
-  await runOnBoth(scene, serving, runPhp, playStatements(randomStatements(1, 300)));
+  await runOnBoth(scene, serving, runPhp, playStatements(await randomStatements(1, 300)));
   await expectSameRows(scene);
 };
 

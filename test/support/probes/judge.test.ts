@@ -1,5 +1,5 @@
 /** The judge of the probes is itself proven: a case for each thing that it must find, and for each that it must allow. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { runs } from '../../fuzz/runs.ts';
 import { cutBetween, describeDamages, type Evidence, judge, type Value, type Write } from './judge.ts';
@@ -84,9 +84,9 @@ it('finds a logout that is undone, however old', () => {
   expect(found(evidence, { ...files, keptMs: 50_000 })).toEqual(['back from the dead on two']);
 });
 
-it('accepts only the last value of any history that was acknowledged long before the cut', () => {
+it('accepts only the last value of any history that was acknowledged long before the cut', async () => {
   const value = fc.constantFrom(first, second, undefined);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(value, { minLength: 1, maxLength: 6 }), value, value, (values, one, two) => {
       const writes = values.map((each, at) => stored(each, 100 * (at + 1)));
       expect(found(evidenceOf(writes, one, two)).length === 0).toBe(one === values.at(-1) && two === one);

@@ -218,7 +218,7 @@ const check = async (
   const untilMs = Date.now();
   const isJudged = ({ key }: { readonly key: string }): boolean =>
     !(Number.parseInt(key, 10) < firstKey) && !reported.has(key);
-  for (let lastLookMs = 0; ; ) {
+  for (let lastLookMs = 0; ;) {
     // Reading all values takes the processor from their replication.
     await pass(Math.max(2000, lastLookMs));
     const beganMs = Date.now();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readProbeLine } from './start-probe.ts';
 
@@ -50,8 +50,8 @@ test('half a line, an unknown reason, a shell that complains: none of them is a 
   }
 });
 
-test('no line whatever makes it throw', () => {
-  fc.assert(
+test('no line whatever makes it throw', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom('S', 'R', 'F', 'B', 'A', 'N', 'E', ''), fc.string(), (first, rest) => {
       readProbeLine(`${first} ${rest}`);
     }),

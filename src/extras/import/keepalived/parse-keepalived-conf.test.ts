@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { repeated, runs, runsTimeoutMs } from '../../../../test/fuzz/runs.ts';
 import { processorMs } from '../../../../test/processor-time.ts';
@@ -282,7 +282,7 @@ describe('hostile texts', () => {
 
   it(
     'of any kind are read without a throw',
-    () => {
+    async () => {
       const edit = fc.record({
         at: fc.double({ min: 0, max: 1, noNaN: true }),
         cut: fc.integer({ min: 0, max: 20 }),
@@ -292,7 +292,7 @@ describe('hostile texts', () => {
         ),
       });
       let slowestMs = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(edit, { minLength: 1, maxLength: 8 }), (edits) => {
           const text = edits.reduce((before, { at, cut, put }) => {
             const offset = Math.floor(at * before.length);

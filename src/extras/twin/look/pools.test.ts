@@ -1,17 +1,17 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { poolsProgram } from './rows.ts';
 
 const program = `use strict; use JSON::PP; sub text_of { $_[0] }\n${poolsProgram}print encode_json({ pools_in(@ARGV) })`;
 
-it('reads all pools of a file, however their values are written', () => {
+it('reads all pools of a file, however their values are written', async () => {
   const style = fc.tuple(
     fc.constantFrom('', '"', "'"),
     fc.constantFrom('', ' ', '\t'),
     fc.constantFrom('\n', '\r\n', ' ; user = other\n'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(style, ([quote, gap, end]) => {
       const set = (key: string, value: string): string => `${gap}${key}${gap}=${gap}${quote}${value}${quote}${end}`;
       const files = [

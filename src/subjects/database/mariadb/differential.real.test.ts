@@ -93,17 +93,17 @@ describe.skipIf(impossible !== undefined).each(releases)('SQL on Debian %s', (de
 
   it.each(seeds)('is the same with InnoDB, seed %i', async (seed) => {
     await create(schemaWith('InnoDB', 'InnoDB'));
-    await expectSame(randomStatements(seed, 600));
+    await expectSame(await randomStatements(seed, 600));
   });
 
   it('is the same for a dump with MyISAM and Aria tables, and after their conversion', async () => {
     await sql('plain', `USE shop; ${schemaWith('MyISAM', 'Aria')}`);
-    await on('plain', 'php', playStatements(randomStatements(101, 300)));
+    await on('plain', 'php', playStatements(await randomStatements(101, 300)));
     await create(await on('plain', 'mariadb-dump shop'));
     await expectSameRows();
     await onNodes("convert '' shop/notes shop/visits");
     await sql('plain', 'ALTER TABLE shop.notes ENGINE=InnoDB; ALTER TABLE shop.visits ENGINE=InnoDB');
-    await expectSame(randomStatements(102, 300));
+    await expectSame(await randomStatements(102, 300));
   });
 
   describe('on a node that gets the address while it still applies rows', () => {
@@ -189,7 +189,7 @@ describe.skipIf(impossible !== undefined).each(releases)('SQL on Debian %s', (de
     'differs between the nodes only in tables that status names, until their conversion, seed %i',
     async (seed) => {
       await sql('one', `USE shop; ${schemaWith('MyISAM', 'Aria')}`);
-      await on('one', 'php', playStatements(randomStatements(seed, 300)));
+      await on('one', 'php', playStatements(await randomStatements(seed, 300)));
       const [one, two] = await Promise.all([rowsOn('one'), rowsOn('two')]);
       expect(two).not.toEqual(one);
       const named = readTablesAnswer('list', await on('one', `${tablesProgram} list`));

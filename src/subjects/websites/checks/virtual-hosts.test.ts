@@ -1,5 +1,5 @@
 /** test/real/differential asks the real servers. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readConfig } from '../../../config/read-config.ts';
 import { dump as apache } from '../apache/dump.ts';
@@ -42,7 +42,7 @@ it("names what Apache's macros add to a site, and nothing of other sites", () =>
   expect(remedies('apache', 'Use Site a.test', printed)).toEqual(['ports: [8448]', 'aliases: [b.test]']);
 });
 
-it('finds the name of each file that is included, once, whatever includes what', () => {
+it('finds the name of each file that is included, once, whatever includes what', async () => {
   const includes = fc.array(fc.array(fc.nat(5), { maxLength: 4 }), { minLength: 6, maxLength: 6 });
   const property = fc.property(includes, (lists) => {
     const files = lists.map((list, at) => [at, `server_name ${at}; ${list.map((to) => `include ${to};`).join('')}`]);
@@ -53,5 +53,5 @@ it('finds the name of each file that is included, once, whatever includes what',
     );
     expect(lines.map(([, name]) => Number(name)).toSorted()).toEqual([...reached].toSorted());
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

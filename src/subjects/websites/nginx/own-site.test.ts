@@ -64,7 +64,7 @@ it('knows on which line a statement begins, and what stands in it', () => {
   expect(readBlocks("a 'b c' \\;d\n;")).toEqual([{ words: ['a', 'b c', '\\;d'], line: 1 }]);
 });
 
-it('takes any text, and only adds to it', () => {
+it('takes any text, and only adds to it', async () => {
   const part = fc.constantFrom(
     'server',
     '{',
@@ -81,7 +81,7 @@ it('takes any text, and only adds to it', () => {
     'location',
     '/',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { maxLength: 60 }), (parts) => {
       const text = parts.join('');
       expect(asBrought(ownSiteConf(text))).toBe(text);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runs, runsTimeoutMs } from '../../../../../test/fuzz/runs.ts';
 import { processorMs } from '../../../../../test/processor-time.ts';
@@ -405,8 +405,8 @@ alert mail "/usr/local/bin/mail it" \\
 describe('any text of the language', () => {
   it(
     'means the same after the way through the CIB and back',
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(arbitraryConfiguration.map(mend), (configuration) => {
           const first = crmToCib(configuration);
           expect(first.diagnostics.filter((each) => each.severity === 'error')).toEqual([]);

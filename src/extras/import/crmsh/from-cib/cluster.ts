@@ -55,7 +55,7 @@ export const tellFencingTopology = (levels: readonly FencingLevel[], nodes: read
   const byTarget = new Map<string, FencingLevel[]>();
   for (const level of levels) {
     const key = JSON.stringify([level.target, level.targetPattern, level.targetAttribute, level.targetValue]);
-    byTarget.set(key, [...(byTarget.get(key) ?? []), level]);
+    byTarget.getOrInsert(key, []).push(level);
   }
   const entries = [...byTarget.values()].map((each) =>
     tellEntry(each.toSorted((one, other) => indexOf(one) - indexOf(other))),

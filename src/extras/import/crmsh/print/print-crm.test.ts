@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runs, runsTimeoutMs } from '../../../../../test/fuzz/runs.ts';
 import { arbitraryConfiguration } from '../../../../../test/support/arbitrary-crm.ts';
@@ -25,8 +25,8 @@ const read = (text: string): unknown => {
 describe('what is printed', () => {
   it(
     'is read back as it was, over several lines',
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(arbitraryConfiguration, (configuration) => {
           expect(read(printCrm(configuration))).toEqual(configuration);
         }),
@@ -38,8 +38,8 @@ describe('what is printed', () => {
 
   it(
     'is read back as it was, one line a command',
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(arbitraryConfiguration, (configuration) => {
           expect(read(printCrm(configuration, { layout: 'one-line' }))).toEqual(configuration);
         }),

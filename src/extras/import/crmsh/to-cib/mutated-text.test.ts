@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runs, runsTimeoutMs } from '../../../../../test/fuzz/runs.ts';
 import { processorMs } from '../../../../../test/processor-time.ts';
@@ -54,9 +54,9 @@ const mutated = fc
 describe('any mangled text', () => {
   it(
     'is read and converted without a throw, within a second',
-    () => {
+    async () => {
       let slowestMs = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(mutated, (text) => {
           let diagnostics: readonly Diagnostic[] = [];
           const ms = processorMs(() => {
@@ -82,8 +82,8 @@ describe('any mangled text', () => {
 
   it(
     'that is read without faults is printed and read back the same',
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(mutated, (text) => {
           const first = parseCrm(text, 'mangled.crm');
           if (first.diagnostics.length > 0) return;

@@ -114,7 +114,7 @@ const monitorsOf = (build: Build, commands: readonly Command[]): ReadonlyMap<str
       );
       continue;
     }
-    monitors.set(owner, [...(monitors.get(owner) ?? []), command]);
+    monitors.getOrInsert(owner, []).push(command);
   }
   return monitors;
 };
