@@ -1,7 +1,7 @@
 /** The answer of `stack state`. */
 import * as z from 'zod';
 
-export const failingSchema = z.object({ count: z.int(), said: z.string() });
+export const failingSchema = z.object({ count: z.int(), error: z.string() });
 
 /** The status is 0 without an answer. */
 export const troubleSchema = z.object({ status: z.int(), cause: z.string(), detail: z.string() });

@@ -47,9 +47,9 @@ export const stackFindings: Find = ({ config, answers }) =>
             remedy: 'To copy it there: relais apply',
           }),
         ),
-        ...Object.entries(failing).map(([container, { count, said }]) =>
+        ...Object.entries(failing).map(([container, { count, error }]) =>
           warning('status/container-fails', {
-            ...{ host, place, detail: visible(said) },
+            ...{ host, place, detail: visible(error) },
             message: `The container ${visible(container)} of ${name} has ended ${count} times on ${host}.`,
             remedy: `It is started again automatically. To see why it ends: relais logs ${name}`,
           }),

@@ -39,7 +39,7 @@ class Failures(TypedDict, total=False):
     """The times of its last ends, and its last error. For failures.json."""
 
     at: list[float]
-    said: str
+    error: str
     isOfPodman: bool
 
 
@@ -92,7 +92,7 @@ class Container:
         # A missing program or user is a fault of the image.
         is_of_podman = bool(why) and not re.search("exec: |executable file|unable to find (user|group)", why)
         times = [*self.failures.get("at", [])[-99:], time.monotonic()]
-        self.failures = {"at": times, "said": error[-300:], "isOfPodman": is_of_podman}
+        self.failures = {"at": times, "error": error[-300:], "isOfPodman": is_of_podman}
         self.stack.note_failures()
         if not self.stack.is_trial:
             log(f"{self.name} has ended with {code}{f' ({why})' if why else ''}, and is started again")

@@ -5,7 +5,7 @@ from typing import NotRequired, TypedDict
 
 class Failing(TypedDict):
     count: int
-    said: str
+    error: str
 
 
 class Trouble(TypedDict):

@@ -7,7 +7,7 @@ const ends = `
 module.run = lambda *words: given
 container = module.Container(mock.Mock(), {"name": "app"})
 container.note_failure(1, "")
-print(json.dumps(container.failures["said"]))`;
+print(json.dumps(container.failures["error"]))`;
 
 it.each([
   ['[I] Start\n\u001b[1;41m[F]\u001b[0m No index\n[E] Closed\nReceived signal 15; terminating.', '[F] No index'],

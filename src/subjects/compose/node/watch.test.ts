@@ -17,7 +17,7 @@ def ask(page, ip, port, timeout_s):
 def restart(names):
     restarts.append(clock[0])
     app.pid += 1
-app = mock.Mock(pid=1, facts={"ports": [80]}, failures={"at": given.get("ends", []), "said": ""})
+app = mock.Mock(pid=1, facts={"ports": [80]}, failures={"at": given.get("ends", []), "error": ""})
 app.name = "app"
 stack = mock.Mock(service="shop", containers={"app": app}, restart=restart, status_of_page=lambda: 0,
     facts={"page": "http://127.0.0.1:61000/", "site": "shop.test", "account": {"engine": "mariadb"}})

@@ -25,7 +25,7 @@ def list_pins() -> list[str]:
 
 def read_state(stack: Stack, pins: list[str]) -> StackState:
     failing = {
-        name: Failing(count=count, said=each["said"])
+        name: Failing(count=count, error=each.get("error", ""))
         for name, each in read_json(f"{stack.folder}/failures.json", {}).items()
         if (count := sum(time.monotonic() - at < 120 for at in each["at"])) > 1
     }

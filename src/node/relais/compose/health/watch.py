@@ -118,7 +118,7 @@ class Watch:
         if not self.healthy or self.healthy.items() - {(name, each.pid) for name, each in containers.items()}:
             for name in self.find_ending():
                 last = containers[name].failures
-                return Cause("podman" if last.get("isOfPodman") else "ends", f"{name}: {last['said']}")
+                return Cause("podman" if last.get("isOfPodman") else "ends", f"{name}: {last['error']}")
             # It may run its migrations. And a restart that has not helped is not repeated.
             return Cause("starting")
         watched, account = [containers[name] for name in self.healthy], self.stack.facts.get("account")

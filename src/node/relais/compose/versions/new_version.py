@@ -55,8 +55,8 @@ def await_health(stack: Stack, tried: Collection[Container], check: Callable[[],
         check()
         if ended := next((each for each in tried if len(each.failures.get("at", [])) > 1), None):
             output = ended.last_lines(8)
-            if ended.failures["said"] not in output:
-                output = f"{ended.failures['said']}\n{output}".strip()
+            if ended.failures["error"] not in output:
+                output = f"{ended.failures['error']}\n{output}".strip()
             raise Failed(f"{output}\nThe new version of {ended.name} ends at once.")
         status = stack.status_of_page()
         are_running = all(each.pid or (each.completed.is_set() and not each.failures) for each in tried)
