@@ -11,6 +11,7 @@ from relais.site_content.folders import (
     is_folder,
     make,
     move,
+    remove,
     run_tool,
     try_rmdir,
     try_unlink,
@@ -31,6 +32,7 @@ class Change(NamedTuple):
 def carry_out(site: Site, wanted: str, changes: list[Change]) -> None:
     if not changes:
         return
+    remove(site.stage)
     make(site.stage)
     with suppress(OSError):
         os.chmod(site.stage, 0o700)
@@ -56,7 +58,7 @@ def carry_out(site: Site, wanted: str, changes: list[Change]) -> None:
 
 
 def stamp_of(found: os.stat_result | None) -> tuple[int, ...]:
-    return () if found is None else (found.st_ino, found.st_size, written_at(found), found.st_ctime_ns // 10**9)
+    return () if found is None else (found.st_ino, found.st_size, found.st_mtime_ns, found.st_ctime_ns)
 
 
 def bring(site: Site, change: Change, draft: str, present: os.stat_result | None) -> None:

@@ -97,6 +97,8 @@ def find_gone(live: Live, wanted: str, known: list[str]) -> list[Change]:
             if path in changes or path in unknown or os.path.lexists(f"{wanted}/{path}"):
                 continue
             folder, name = os.path.split(path)
-            if live.enter(folder) and has_same_bytes(name, f"{version}/{path}", live.here):
-                changes[path] = Change("delete", path, inspect(name, live.here))
+            # Before the comparison, so that a write during it is noticed.
+            found = inspect(name, live.here) if live.enter(folder) else None
+            if found is not None and has_same_bytes(name, f"{version}/{path}", live.here):
+                changes[path] = Change("delete", path, found)
     return [changes[path] for path in sorted(changes, key=by_folder)]
