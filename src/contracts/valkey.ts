@@ -39,6 +39,9 @@ export const stateSchema = z.object({
   log: z.string().optional(),
   /** The nodes whose servers refuse the password of this copy. */
   otherPassword: z.array(z.string()).optional(),
+  hasPassword: z.boolean().optional(),
+  /** `usedBytes` is what counts against maxmemory. `maxBytes` is 0 without a limit. */
+  memory: z.object({ usedBytes: z.int(), maxBytes: z.number(), policy: z.string() }).optional(),
 });
 
 /** The answer of `valkey stacks state`. The keys are the names of the stacks. */

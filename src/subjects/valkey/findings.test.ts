@@ -28,6 +28,10 @@ const codesFor = (...said: readonly object[]): readonly string[] => findingsFor(
 
 const writes = { role: 'writes', copied: false, keys: 1, disk: true };
 const copy = { role: 'copy', copied: true, keys: 1, disk: true };
+const scarce = 'status/valkey-memory-scarce';
+const using = (usedMb: number, maxMb = 100, policy = 'noeviction') => ({
+  memory: { usedBytes: usedMb * 2 ** 20, maxBytes: maxMb * 2 ** 20, policy },
+});
 
 it.each<[string, readonly object[], readonly string[]]>([
   ['nothing while one node writes and the other copies it', [writes, copy], []],
@@ -37,6 +41,10 @@ it.each<[string, readonly object[], readonly string[]]>([
   ['a disk that takes no writes', [{ ...writes, disk: false }, copy], ['status/valkey-not-on-disk']],
   ['nothing where only the copy has answered', [{}, copy], []],
   ['that no node accepts writes', [copy, copy], ['status/valkey-read-only']],
+  ['nothing at 90 % of maxmemory', [{ ...writes, ...using(90) }, copy], []],
+  ['more than 90 % of maxmemory', [{ ...writes, ...using(91) }, copy], [scarce]],
+  ['nothing without maxmemory', [{ ...writes, ...using(91, 0) }, copy], []],
+  ['nothing where keys are evicted', [{ ...writes, ...using(99, 100, 'allkeys-lru') }, copy], []],
 ])('finds %s', (_, said, codes) => {
   expect(codesFor(...said)).toEqual(codes);
 });
@@ -60,6 +68,34 @@ it('names the log of a server that does not start, and the password of one that 
   expect(findingsFor(writes, stopped)[0]?.remedy).toContain('tail -n 20 /var/log/redis/redis-server.log');
   expect(findingsFor(writes, { ...copy, copied: false, server: 'redis', otherPassword: [one] })).toMatchObject([
     { host: two, remedy: expect.stringContaining('same requirepass into /etc/redis/redis.conf') },
+  ]);
+});
+
+it('names only the fullest node, and a limit with room for its data', () => {
+  const small = { ...copy, ...using(95, 50), server: 'redis', hasPassword: true };
+  expect(findingsFor({ ...writes, ...using(95) }, small)).toMatchObject([
+    {
+      ...{ code: scarce, severity: 'warning', host: two },
+      message: expect.stringContaining('uses 190 % of its maxmemory'),
+      remedy: expect.stringMatching(/redis\.conf .*: redis-cli --askpass -h 127\.0\.0\.2 config set maxmemory 190mb$/),
+    },
+  ]);
+});
+
+it('raises the maxmemory of a stack in its compose.yaml, and removes that of a site', () => {
+  const [service] = config.services;
+  const compose = { front: { service: service?.name }, stack: { valkey: {} } };
+  const remediesFor = (name: string, more: object) => {
+    const answers = new Map([[one, { kind: 'reached', stackValkeys: { [name]: { ...writes, ...using(95) } } }]]);
+    const observed = { config: { ...config, ...more }, answers } as unknown as Observed;
+    return valkeyFindings(observed, aStatus as unknown as Judged).map(({ remedy }) => remedy);
+  };
+  expect(remediesFor('shop', { backends: [{ name: 'shop', place, server: { compose } }] })).toEqual([
+    expect.stringMatching(/maxmemory 200mb .* compose\.yaml of shop\. Then type: relais apply$/),
+  ]);
+  const server = { sites: [{ user: 'blog', php: true, valkey: 'own', place }] };
+  expect(remediesFor('user.blog', { services: [{ ...service, server }] })).toEqual([
+    expect.stringMatching(/: valkey-cli -h 127\.4\.\d+\.\d+ -p 6378 config set maxmemory 0$/),
   ]);
 });
 

@@ -5,6 +5,7 @@ import { type Diagnostic, fault, type Place, warning } from '../../diagnostic/di
 import { visible } from '../../diagnostic/text-width.ts';
 import type { Find } from '../../work/status/judged.ts';
 import { stackValkeysOf, unitsOfStack } from './of-stacks.ts';
+import type { StackValkey } from './own-valkey.ts';
 import type { ValkeySeen } from './valkey-fact.ts';
 
 interface Seen extends ValkeySeen {
@@ -17,6 +18,7 @@ interface Judged {
   readonly title: string;
   /** Absent for that of the nodes. */
   readonly stack?: string;
+  readonly own?: StackValkey;
 }
 
 export const valkeyFindings: Find = ({ config, answers }, { nodes }) => {
@@ -25,7 +27,12 @@ export const valkeyFindings: Find = ({ config, answers }, { nodes }) => {
   );
   const all: readonly Judged[] = [
     ...config.services.flatMap(({ valkey: place }) => (place === undefined ? [] : { place, title: 'Valkey' })),
-    ...stackValkeysOf(config).map(({ name, place }) => ({ place, title: `Valkey of ${name}`, stack: name })),
+    ...stackValkeysOf(config).map((own) => ({
+      place: own.place,
+      title: `Valkey of ${own.name}`,
+      stack: own.name,
+      own,
+    })),
   ];
   return all.flatMap((judged) => {
     const seen = [...answers].flatMap(([host, answer]): readonly Seen[] => {
@@ -33,7 +40,11 @@ export const valkeyFindings: Find = ({ config, answers }, { nodes }) => {
       const state = judged.stack === undefined ? answer.valkey : answer.stackValkeys?.[judged.stack];
       return state === undefined ? [] : [{ ...state, host }];
     });
-    return [...judgeWriters(seen, judged), ...seen.flatMap((each) => judgeServer(each, judged) ?? [])];
+    return [
+      ...judgeWriters(seen, judged),
+      ...seen.flatMap((each) => judgeServer(each, judged) ?? []),
+      ...judgeMemory(seen, judged),
+    ];
   });
 };
 
@@ -107,4 +118,36 @@ const remedyForStopped = ({ host, why = '', server, log = '' }: Seen, { stack }:
   const reason = `journalctl ${units} -n 20${log === '' ? '' : `; tail -n 20 ${visible(quote(log))}`}`;
   const start = server === undefined ? '' : `\nTo start it again there: systemctl restart ${server}-server`;
   return `To see the reason, type on ${host}: ${reason}${start}`;
+};
+
+const scarceShare = 0.9;
+
+/** The nodes have the same data, so only the fullest is named. That may be a copy, whose limit counts after a takeover. */
+const judgeMemory = (seen: readonly Seen[], judged: Judged): readonly Diagnostic[] => {
+  const [fullest] = seen
+    .flatMap(({ memory, ...each }) =>
+      memory?.policy === 'noeviction' && memory.maxBytes > 0
+        ? { ...each, ...memory, share: memory.usedBytes / memory.maxBytes }
+        : [],
+    )
+    .toSorted((a, b) => b.share - a.share);
+  if (fullest === undefined || fullest.share <= scarceShare) return [];
+  const { host, share, usedBytes, maxBytes } = fullest;
+  return [
+    warning('status/valkey-memory-scarce', {
+      ...{ host, place: judged.place },
+      message: `${judged.title} on ${host} uses ${Math.floor(share * 100)} % of its maxmemory. Its policy is noeviction, so it refuses writes from 100 %.`,
+      remedy: remedyForMemory(fullest, judged, `${Math.ceil((2 * Math.max(usedBytes, maxBytes)) / 2 ** 20)}mb`),
+    }),
+  ];
+};
+
+/** CONFIG SET is not replicated, and 127.0.0.1 may be the server of another node. */
+const remedyForMemory = ({ server = 'valkey', hasPassword }: Seen, { own }: Judged, size: string): string => {
+  const client = `${server}-cli${hasPassword ? ' --askpass' : ''}`;
+  if (own === undefined)
+    return `If the nodes have the memory, write maxmemory ${size} into /etc/${server}/${server}.conf on each. Then type on each: ${client} -h 127.0.0.2 config set maxmemory ${size}`;
+  if (own.account !== undefined)
+    return `relais sets no limit for a site, so a program or an admin has. To remove it, type on each node: ${client} -h ${own.host} -p ${own.port} config set maxmemory 0`;
+  return `If the nodes have the memory, set maxmemory ${size} for the Redis or Valkey in the compose.yaml of ${own.name}. Then type: relais apply`;
 };

@@ -155,6 +155,28 @@ a.start(); b.start(); b.get_address(); settle()
 report()`,
     both({ old: 10, new: 3 }),
   ],
+  [
+    'reports the memory that counts against maxmemory, and a limit that is raised while it runs',
+    `a, b = cluster(settings="maxmemory 8mb\\nrequirepass word")
+def look():
+    memory = a.state()["memory"]
+    return memory["usedBytes"] > 0.9 * memory["maxBytes"], memory["maxBytes"] >> 20, memory["policy"]
+empty = look()
+with suppress(OSError):
+    while True: a.ask("RPUSH", "big-0", "x" * 50_000)
+full = look()
+a.ask("CONFIG", "SET", "maxmemory", "16mb"); a.write("new", 3)
+report(looks=[empty, full, look()], password=a.state()["hasPassword"])`,
+    {
+      ...both({ old: 10, big: 1, new: 3 }),
+      looks: [
+        [false, 8, 'noeviction'],
+        [true, 8, 'noeviction'],
+        [false, 16, 'noeviction'],
+      ],
+      password: true,
+    },
+  ],
 ];
 
 describe.skipIf(!canRunValkey)('Valkey on several nodes', { timeout: 180_000 }, () => {

@@ -14,11 +14,13 @@ export const status: StatusPart = {
   facts,
   required: { valkey: 'whether Valkey runs', stackValkeys: 'whether the Valkeys of its stacks run' },
   findings: { writes: [valkeyFindings] },
+  afterApply: { lasts: ['status/valkey-memory-scarce'] },
   meanings: {
     'Files that programs write': [
       ['status/two-valkeys', 'Valkey accepts writes on two nodes'],
       ['status/valkey-read-only status/valkey-stopped', 'Valkey refuses writes, or does not answer'],
       ['status/valkey-not-on-disk', 'Valkey can’t write to its disk'],
+      ['status/valkey-memory-scarce', 'Valkey uses over 90 % of its `maxmemory`, and `noeviction` will refuse writes'],
       ['status/valkey-not-copied', 'a node does not get what programs write to Valkey'],
       ['status/valkey-kept', 'data of Valkey that only one node had'],
     ],

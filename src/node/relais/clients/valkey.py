@@ -80,8 +80,8 @@ class Server:
             raise reply
         return reply
 
-    def info(self) -> dict[str, str]:
-        text = self.ask("INFO", "server", "replication", "persistence", "keyspace")
+    def info(self, sections: Iterable[str] = ("server", "replication", "persistence", "keyspace")) -> dict[str, str]:
+        text = self.ask("INFO", *sections)
         return dict(line.split(":", 1) for line in text.split("\r\n") if ":" in line)
 
     def setting(self, name: str) -> str:

@@ -18,6 +18,12 @@ class StackSettings(TypedDict):
     account: NotRequired[str]
 
 
+class StateMemory(TypedDict):
+    usedBytes: int
+    maxBytes: float
+    policy: str
+
+
 class State(TypedDict):
     role: Literal["writes", "copy", "stopped"]
     copied: NotRequired[bool]
@@ -27,6 +33,8 @@ class State(TypedDict):
     server: NotRequired[Literal["valkey", "redis"]]
     log: NotRequired[str]
     otherPassword: NotRequired[list[str]]
+    hasPassword: NotRequired[bool]
+    memory: NotRequired[StateMemory]
 
 
 StackStates = dict[str, State]

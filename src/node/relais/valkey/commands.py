@@ -97,6 +97,7 @@ def read_state(machine: Machine) -> State:
     try:
         with machine.connect(machine.name) as own:
             here = look_at(machine.name, own)
+            memory = own.info(["memory"])
     except OSError as error:
         log = read_settings(machine.server_file).get("logfile", "")
         return {"role": "stopped", "why": str(error), "server": installed_name(), "log": log}
@@ -108,4 +109,11 @@ def read_state(machine: Machine) -> State:
         "disk": here.info["aof_last_write_status"] == "ok" and here.info["aof_last_bgrewrite_status"] == "ok",
         "server": installed_name(),
         "otherPassword": [] if is_complete else look_at_others(machine).with_other_password(),
+        "hasPassword": here.password != "",
+        "memory": {
+            # The server leaves out the buffers for its AOF and its copies: getMaxmemoryState in its evict.c.
+            "usedBytes": int(memory["used_memory"]) - int(memory["mem_not_counted_for_evict"]),
+            "maxBytes": int(memory["maxmemory"]),
+            "policy": memory["maxmemory_policy"],
+        },
     }
