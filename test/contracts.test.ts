@@ -1,4 +1,4 @@
-/** The Python types of settings and answers are printed from their schemas. `vitest run test/contracts -u` writes them again. */
+/** The Python types of settings and answers are printed from their schemas. `vitest run --project pure test/contracts -u` writes them again. */
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';

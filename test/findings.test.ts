@@ -44,7 +44,7 @@ const printFindings = (): string =>
     })
     .join('\n');
 
-it('docs/findings.md has them as printed (printed again by: vitest run test/findings.test.ts -u)', async () => {
+it('docs/findings.md has them as printed (printed again by: vitest run --project pure test/findings.test.ts -u)', async () => {
   const page = read('docs/findings.md');
   const from = page.indexOf('\n## ') + 1;
   expect(from).not.toBe(0);

@@ -129,7 +129,7 @@ const cellsOf = ({ inventory, beforeMove, newKeys, standalone }: Subject): reado
   ];
 };
 
-it('docs/daily-work.md has the table of features as printed (printed again by: vitest run test/lifecycle -u)', async () => {
+it('docs/daily-work.md has the table of features as printed (printed again by: vitest run --project pure test/lifecycle -u)', async () => {
   const rows = [
     [
       'feature',

@@ -4,7 +4,7 @@ import { printReference } from './print-reference.ts';
 
 const reference = printReference(JSON.parse(printJsonSchema()));
 
-test('docs/reference.md has every field as the schema explains it (printed again by: vitest run test/reference.test.ts -u)', async () => {
+test('docs/reference.md has every field as the schema explains it (printed again by: vitest run --project pure test/reference.test.ts -u)', async () => {
   await expect(reference).toMatchFileSnapshot('../docs/reference.md');
 });
 

@@ -1,4 +1,7 @@
-/** A subject's part of `relais status`. It is the file status.ts in the subject's folder. */
+/**
+ * A subject's part of `relais status`. It is the file status.ts in the subject's folder. A new finding needs its row in
+ * `meanings`, `afterApply` if waiting does not end it, and a test next to it, such as valkey/findings.test.ts.
+ */
 import type { Diagnostic } from '../diagnostic/diagnostic.ts';
 import type { Fact } from '../facts/fact.ts';
 import type { ClusterStatus } from '../work/status/cluster-status.ts';
@@ -13,7 +16,7 @@ export interface StatusPart {
   /** Facts that every node has to answer, by their names. The text completes "web1 did not say …". */
   readonly required?: Readonly<Record<string, string>>;
   readonly findings: Readonly<Partial<Record<Rank, readonly Find[]>>>;
-  /** Every code of its findings, for docs/findings.md: `vitest run test/findings.test.ts -u`. */
+  /** Every code of its findings, for docs/findings.md: `vitest run --project pure test/findings.test.ts -u`. */
   readonly meanings: Meanings;
   /** A node with a finding of one of these codes can't take over. */
   readonly preventsTakeover?: readonly string[];

@@ -1,6 +1,6 @@
 /**
  * All subjects. A new one is a folder with a `Subject` (subject.ts) and a line here. The compiler then asks for its whole life (lifecycle.ts), and for its
- * probes (test/support/probes/of-subjects.ts). `vitest run test/machines test/lifecycle -u` records what it adds to the machines and to the manual.
+ * probes (test/support/probes/of-subjects.ts). `vitest run --project pure test/machines test/lifecycle -u` records what it adds to the machines and to the manual.
  */
 
 import type { ClusterConfig } from '../config/cluster-config.ts';

@@ -1,7 +1,7 @@
 /**
  * Each relais.yaml here → all that it asks for on each machine, the arbiter included. Every element of every subject is in it, and every object of
  * Pacemaker as crm shows it, so that none can be lost unnoticed. Programs have tests of their own, so the text has only their names, modes and owners.
- * `vitest run test/machines -u` writes it again.
+ * `vitest run --project pure test/machines -u` writes it again.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -14,6 +14,7 @@ A stack behind a site has its own server:
   valkey stacks state      for all of them
 
 Nobody is elected: the node with the address accepts writes. relais-valkey-link.service connects the nodes.
+Tests, with real servers: src/subjects/valkey/roles.long.test.ts.
 """
 
 import json
