@@ -4,6 +4,7 @@ import base64
 import http.client
 import json
 import os
+import socket
 import ssl
 
 from relais.postgresql.settings import Json, read_settings
@@ -12,11 +13,27 @@ from relais.postgresql.settings import Json, read_settings
 Keys = dict[str, dict[str, str]]
 
 
+class Tls:
+    """Each question has a new connection, so a server that accepts none is noticed. A resumed session costs less."""
+
+    def __init__(self, keys: str, own_address: str) -> None:
+        self.context = ssl.create_default_context(cafile=f"{keys}/ca.pem")
+        self.context.load_cert_chain(f"{keys}/{own_address}.pem")
+        self.sessions: dict[tuple[str, int], ssl.SSLSession | None] = {}
+
+    def connect(self, host: str, port: int, limit_s: float) -> ssl.SSLSocket:
+        """After a failure, the next handshake is a full one."""
+        session = self.sessions.pop((host, port), None)
+        with socket.create_connection((host, port), limit_s) as plain:
+            plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            return self.context.wrap_socket(plain, server_hostname=host, session=session)
+
+
 class Cluster:
     def __init__(self) -> None:
         self.settings = settings = read_settings()
         self.name, self.own, self.nodes = settings["cluster"], settings["node"], settings["nodes"]
-        self.context: ssl.SSLContext | None = None
+        self.tls: Tls | None = None
         self.keys_changed: int | None = None
 
     def request(self, host: str, port: int, method: str, path: str, body: object, limit_s: float) -> tuple[int, str]:
@@ -24,16 +41,17 @@ class Cluster:
         keys = self.settings["keys"]
         # `relais rotate-key` replaces this file last.
         changed = os.stat(f"{keys}/ca.pem").st_mtime_ns
-        if changed != self.keys_changed:
-            context = ssl.create_default_context(cafile=f"{keys}/ca.pem")
-            context.load_cert_chain(f"{keys}/{self.nodes[self.own]}.pem")
-            self.context, self.keys_changed = context, changed
-        connection = http.client.HTTPSConnection(host, port, timeout=limit_s, context=self.context)
+        if self.tls is None or changed != self.keys_changed:
+            self.tls, self.keys_changed = Tls(keys, self.nodes[self.own]), changed
+        tls, connection = self.tls, http.client.HTTPConnection(host, port)
+        secure = connection.sock = tls.connect(host, port, limit_s)
         try:
             connection.request(
                 method, path, None if body is None else json.dumps(body), {"Content-Type": "application/json"}
             )
             answer = connection.getresponse()
+            # The server sends its ticket after the handshake.
+            tls.sessions[host, port] = secure.session
             return answer.status, answer.read().decode(errors="replace")
         except http.client.HTTPException as error:
             raise OSError(f"{host}: {error!r}") from error

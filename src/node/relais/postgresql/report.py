@@ -2,7 +2,7 @@
 
 import json
 
-from relais.postgresql.cluster import Cluster, complete, read_sync, read_value
+from relais.postgresql.cluster import Cluster, Keys, complete, read_sync, read_value
 from relais.postgresql.settings import Json, read_object
 from relais.postgresql.state import Look, free_mb, look, serves
 from relais.system.paths import DATABASE
@@ -11,13 +11,29 @@ from relais.system.paths import DATABASE
 CLOSER = f"{DATABASE}/closer.json"
 
 
+class Overview:
+    """Patroni makes its answer to /cluster from the keys in etcd. So it is asked only after a change."""
+
+    def __init__(self) -> None:
+        self.last: tuple[Keys | None, str | None, Json] = (None, None, {})
+        self.is_confirmed = False
+
+    def read(self, cluster: Cluster, keys: Keys | None, state: str | None) -> Json:
+        """Patroni may hear of a change later than this program, so only an answer that came twice is kept."""
+        if not self.is_confirmed or (keys, state) != self.last[:2]:
+            before, self.last = self.last, (keys, state, cluster.ask("/cluster"))
+            self.is_confirmed = before == self.last and all(self.last)
+        return self.last[2]
+
+
 def print_report() -> None:
     cluster = Cluster()
-    print(json.dumps(report(cluster, look(cluster))))
+    print(json.dumps(report(cluster, look(cluster), Overview())))
 
 
-def report(cluster: Cluster, current: Look) -> Json:
-    reply = cluster.ask("/cluster")
+def report(cluster: Cluster, current: Look, overview: Overview) -> Json:
+    keys, of_arbiter = ask_arbiter(cluster)
+    reply = overview.read(cluster, keys, current.get("state"))
     members = [
         {
             "name": each["name"],
@@ -27,7 +43,7 @@ def report(cluster: Cluster, current: Look) -> Json:
         }
         for each in reply.get("members", [])
     ]
-    found: Json = {
+    return {
         "engine": "postgresql",
         **read_closer_look(current.get("since")),
         **dict(current),
@@ -35,15 +51,19 @@ def report(cluster: Cluster, current: Look) -> Json:
         "paused": bool(reply.get("pause")),
         "group": members,
         "free": free_mb(),
+        **of_arbiter,
     }
+
+
+def ask_arbiter(cluster: Cluster) -> tuple[Keys | None, Json]:
     try:
         keys = cluster.all_stored()
         arbiter = "reached" if read_value(keys, "initialize") else "empty"
-        return {**found, "complete": complete(read_sync(keys)), "arbiter": arbiter}
+        return keys, {"complete": complete(read_sync(keys)), "arbiter": arbiter}
     except ConnectionRefusedError:
-        return {**found, "arbiter": "stopped"}
+        return None, {"arbiter": "stopped"}
     except (OSError, ValueError):
-        return {**found, "arbiter": "away"}
+        return None, {"arbiter": "away"}
 
 
 def read_closer_look(since: int | None) -> Json:

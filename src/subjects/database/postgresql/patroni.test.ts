@@ -123,7 +123,7 @@ it.skipIf(!hasPython)('reports a new state at once', async () => {
     `import threading, time
 written = []
 database.set_attribute = lambda name, value: True
-database.report = lambda cluster, seen: seen
+database.report = lambda cluster, seen, overview: seen
 database.write_file = lambda path, text, **options: written.append(json.loads(text)["state"])
 watcher = database.Watcher(cluster)
 threading.Thread(target=database.keep_report, args=(cluster, watcher), daemon=True).start()
@@ -170,7 +170,7 @@ cluster.ask = lambda path: {}
 database.serves = lambda cluster: False
 def store(*words): raise ConnectionRefusedError()
 cluster.store = store
-print(json.dumps(database.report(cluster, given)))`,
+print(json.dumps(database.report(cluster, given, database.Overview())))`,
     { state: 'stopped' },
   );
   expect(seen).toMatchObject({ state: 'stopped', arbiter: 'stopped' });

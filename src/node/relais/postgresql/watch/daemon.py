@@ -11,7 +11,7 @@ from contextlib import suppress
 from relais.postgresql.cluster import Cluster
 from relais.postgresql.generation import keep_counting
 from relais.postgresql.position import write_position
-from relais.postgresql.report import report
+from relais.postgresql.report import Overview, report
 from relais.postgresql.settings import SETTINGS, data_folder
 from relais.postgresql.watch.closer_look import keep_looking
 from relais.postgresql.watch.takeover import keep_knocking, keep_taking_over
@@ -52,9 +52,10 @@ def pipe(name: str, group: str) -> int:
 
 def keep_report(cluster: Cluster, watcher: Watcher) -> None:
     """A status reads what was written last: it asks often, and this program takes a moment to start."""
+    overview = Overview()
     while True:
         if watcher.current:
-            found = report(cluster, watcher.current)
+            found = report(cluster, watcher.current, overview)
             # The arbiter may have taken seconds to answer.
             text = json.dumps({**found, **watcher.causes.found, **dict(watcher.current)})
             write_file(f"{DATABASE}/state.json", text, is_durable=False)
