@@ -2,17 +2,14 @@
 
 import contextlib
 import glob
-import http.client
 import json
 import re
 import socket
-import ssl
 import struct
 import threading
 import time
 from collections.abc import Callable
 from typing import Generic, TypeVar
-from urllib.parse import urlsplit
 
 from relais.contracts.visitors import Workers
 
@@ -45,7 +42,7 @@ class Question(Generic[Answer]):
 
     def run(self) -> None:
         began, answer = time.monotonic(), None
-        with contextlib.suppress(OSError, ValueError, KeyError, http.client.HTTPException):
+        with contextlib.suppress(OSError, ValueError, KeyError):
             answer = self.ask()
             self.passed_at = self.asked_at
         self.answer, self.took_s = answer, time.monotonic() - began
@@ -57,6 +54,11 @@ class Question(Generic[Answer]):
 
 def ask_page(url: str, site: str) -> int:
     """Waits in the program's queue as a visitor does."""
+    # They take 3 MiB, and only a long queue leads here.
+    import http.client
+    import ssl
+    from urllib.parse import urlsplit
+
     parts = urlsplit(url)
     connection = http.client.HTTPConnection(parts.netloc, timeout=10)
     if parts.scheme == "https":
@@ -66,8 +68,11 @@ def ask_page(url: str, site: str) -> int:
         connection = http.client.HTTPSConnection(parts.netloc, timeout=10, context=context)
     with contextlib.closing(connection):
         target = f"{parts.path}?{parts.query}" if parts.query else parts.path
-        connection.request("GET", target, headers={"Host": site, "User-Agent": "relais"})
-        return connection.getresponse().status
+        try:
+            connection.request("GET", target, headers={"Host": site, "User-Agent": "relais"})
+            return connection.getresponse().status
+        except http.client.HTTPException as error:
+            raise OSError(repr(error)) from error
 
 
 def ask_workers() -> Workers:

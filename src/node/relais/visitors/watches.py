@@ -5,8 +5,10 @@ import os
 import socket
 import time
 from contextlib import suppress
+from functools import lru_cache
 
 from relais.contracts.visitors import QueueSettings, Workers
+from relais.system.package import read_stamp
 from relais.system.paths import PAUSED_SITES, held_port
 from relais.visitors import sockets
 from relais.visitors.logs import Request
@@ -72,7 +74,7 @@ class PhpWatch(Watch):
         return request.is_php and not request.has_own_pool
 
     def look(self, now: float) -> None:
-        path = f"/run/site-php/{self.pool}.sock" if self.pool else os.path.realpath(PHP_SOCKET)
+        path = f"/run/site-php/{self.pool}.sock" if self.pool else find_php_socket(read_stamp(PHP_SOCKET))
         waiting = sockets.unix_queue(path, now)
         if self.pool:
             self.call_worker(now, waiting)
@@ -104,6 +106,12 @@ class PhpWatch(Watch):
 
     def workers(self) -> Workers | None:
         return self.status.answer
+
+
+@lru_cache(maxsize=1)
+def find_php_socket(_stamp: object) -> str:
+    """Its links are followed again only if they lead to another file."""
+    return os.path.realpath(PHP_SOCKET)
 
 
 class ProgramWatch(Watch):
