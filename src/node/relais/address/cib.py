@@ -1,6 +1,6 @@
 """Reads the addresses that Pacemaker would start on another node, from its file: Pacemaker itself may hang."""
 
-from dataclasses import dataclass
+from typing import NamedTuple
 from xml.etree import ElementTree
 
 PATH = "/var/lib/pacemaker/cib/cib.xml"
@@ -9,8 +9,7 @@ AGENTS = ("address", "provider-address")
 TRUE, FALSE = {"true", "on", "yes", "y", "1"}, {"false", "off", "no", "n", "0"}
 
 
-@dataclass(frozen=True)
-class Resource:
+class Resource(NamedTuple):
     id: str
     agent: str
     # The agent's parameters, by name.

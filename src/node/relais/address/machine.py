@@ -6,11 +6,11 @@ import os
 import time
 from contextlib import suppress
 from ipaddress import ip_address, ip_interface
-from pathlib import Path
 
 from relais.address import cib
 from relais.system import paths
 from relais.system.addresses import find_present
+from relais.system.files import read_text
 from relais.system.output import report
 from relais.system.package import read_stamp
 from relais.system.process import Options, run, start, succeeds
@@ -88,9 +88,10 @@ def stand_back() -> None:
     /usr/local/lib/relais/health asks for visitors again 10 s after this mark.
     """
     for seen in glob.glob(paths.server_state("*.seen")):
-        state = Path(seen).with_suffix("")
+        state = seen.removesuffix(".seen")
         with suppress(OSError):
-            if state.read_text() == "well\n":
-                state.write_text("away\n")
-                name = state.name.removeprefix("relais-")
+            if read_text(state) == "well\n":
+                with open(state, "w") as file:
+                    file.write("away\n")
+                name = os.path.basename(state).removeprefix("relais-")
                 succeeds("attrd_updater", "--name", name, "--update", "0", limit_s=0.5)

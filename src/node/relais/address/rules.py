@@ -7,7 +7,6 @@ The messages between the nodes:
 """
 
 from collections.abc import Callable
-from dataclasses import dataclass, field
 from typing import Protocol
 
 from relais.address.corosync import News
@@ -29,26 +28,24 @@ class Machine(Protocol):
         """Removes its addresses, if they are here."""
 
 
-@dataclass
 class Question:
-    id: str
-    # The nodes that have not answered yet, including this one.
-    awaited: set[int]
-    echoed_at: float | None = None
+    def __init__(self, new_id: str, members: frozenset[int]) -> None:
+        self.id = new_id
+        # The nodes that have not answered yet, including this one.
+        self.awaited = set(members)
+        self.echoed_at: float | None = None
 
 
-@dataclass
 class Rules:
-    own: int
-    machine: Machine
-    make_id: Callable[[], str]
-    # Whether this process has had a lease. If not, it has only just started, perhaps during a live move.
-    has_served: bool
-    members: frozenset[int] = frozenset()
-    outbox: list[str] = field(default_factory=list)
-    question: Question | None = None
-    rounds: int = 0
-    announced: frozenset[str] | None = None
+    def __init__(self, own: int, machine: Machine, make_id: Callable[[], str], has_served: bool) -> None:
+        self.own, self.machine, self.make_id = own, machine, make_id
+        # Whether this process has had a lease. If not, it has only just started, perhaps during a live move.
+        self.has_served = has_served
+        self.members: frozenset[int] = frozenset()
+        self.outbox: list[str] = []
+        self.question: Question | None = None
+        self.rounds = 0
+        self.announced: frozenset[str] | None = None
 
     def is_confirmed(self) -> bool:
         return self.rounds >= ROUNDS
@@ -86,7 +83,7 @@ class Rules:
                 return
             self.question, self.rounds = None, self.rounds + 1
         if self.question is None and not self.is_confirmed() and self.own in self.members:
-            self.question = Question(self.make_id(), set(self.members))
+            self.question = Question(self.make_id(), self.members)
             self.outbox.append(f"ask {self.question.id}")
 
     def announce(self) -> None:

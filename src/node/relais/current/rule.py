@@ -8,8 +8,7 @@
 
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
-from typing import Literal, Protocol
+from typing import Literal, NamedTuple, Protocol
 
 from relais.current.store import Record, Stored
 
@@ -32,8 +31,7 @@ class Arbiter(Protocol):
     def note_generation(self, node: str, generation: int) -> None: ...
 
 
-@dataclass(frozen=True)
-class Peer:
+class Peer(NamedTuple):
     """What another member has reported since the members last changed."""
 
     record: Record
@@ -44,8 +42,7 @@ class Peer:
     confirms: bool
 
 
-@dataclass(frozen=True)
-class Sight:
+class Sight(NamedTuple):
     # Seconds of a steady clock, and since 1970.
     now: float
     epoch_s: int
@@ -61,30 +58,32 @@ class Sight:
     is_chosen: bool = False
 
 
-@dataclass(frozen=True)
-class Disk:
+class Disk(NamedTuple):
     record: Record
     generation: int
 
 
-@dataclass
 class Keeper:
-    name: str
-    nodes: frozenset[str]
-    arbiter: Arbiter | None
-    disk: Disk
-    # Raises OSError.
-    save: Callable[[Disk], None]
-    # Empty while this node may serve.
-    why: Why
-    is_caught_up: bool = False
-    # The arbiter's last failure.
-    error: str = ""
-    has_uncounted_data: bool = False
-    asked: tuple[object, float] = (None, 0)
-    # The moment since which each condition holds.
-    since: dict[str, float] = field(default_factory=dict)
-    excused_until: float | None = None
+    def __init__(
+        self,
+        name: str,
+        nodes: frozenset[str],
+        arbiter: Arbiter | None,
+        disk: Disk,
+        save: Callable[[Disk], None],
+        why: Why,
+    ) -> None:
+        """`save` raises OSError. `why` is empty while this node may serve."""
+        self.name, self.nodes, self.arbiter, self.disk, self.save = name, nodes, arbiter, disk, save
+        self.why: Why = why
+        self.is_caught_up = False
+        # The arbiter's last failure.
+        self.error = ""
+        self.has_uncounted_data = False
+        self.asked: tuple[object, float] = (None, 0)
+        # The moment since which each condition holds.
+        self.since: dict[str, float] = {}
+        self.excused_until: float | None = None
 
     def look(self, sight: Sight) -> None:
         for peer in sight.peers.values():
@@ -109,7 +108,7 @@ class Keeper:
         """Without an arbiter, both halves of a split may have made one in the same second."""
         own = self.disk.record
         if (record.number, sorted(record.current)) > (own.number, sorted(own.current)):
-            self.disk = replace(self.disk, record=record)
+            self.disk = self.disk._replace(record=record)
             # A full disk must not stop a takeover.
             with suppress(OSError):
                 self.save(self.disk)
@@ -163,7 +162,7 @@ class Keeper:
     def count(self, arbiter: Arbiter) -> None:
         """The number on the disk is never the lower one, unless the disk has lost what it had."""
         self.has_uncounted_data = False
-        self.disk = replace(self.disk, generation=self.disk.generation + 1)
+        self.disk = self.disk._replace(generation=self.disk.generation + 1)
         with suppress(OSError):
             self.save(self.disk)
             arbiter.note_generation(self.name, self.disk.generation)
@@ -172,7 +171,7 @@ class Keeper:
         """This disk is new, or went back in time. Safe to repeat: the number is raised last."""
         self.why = "outdated"
         if self.name not in self.disk.record.current or self.write(sight, stored, self.others_in_record()):
-            self.disk = replace(self.disk, generation=stored.generation)
+            self.disk = self.disk._replace(generation=stored.generation)
             self.save(self.disk)
         return None
 

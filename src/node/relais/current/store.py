@@ -11,8 +11,7 @@ import http.client
 import json
 import ssl
 import time
-from dataclasses import dataclass
-from typing import Any
+from typing import Any, NamedTuple
 
 from relais.contracts.current import RecordJson
 
@@ -21,8 +20,7 @@ TIMEOUT_S = 2
 REUSE_S = 10
 
 
-@dataclass(frozen=True)
-class Record:
+class Record(NamedTuple):
     # The time of the change in seconds since 1970, and always higher than that of the record before.
     number: int
     current: frozenset[str]
@@ -37,8 +35,7 @@ class Record:
         return Record(int(found["number"]), frozenset(found["current"]), bool(found["isStored"]))
 
 
-@dataclass(frozen=True)
-class Stored:
+class Stored(NamedTuple):
     # None on a new arbiter.
     record: Record | None
     revision: int

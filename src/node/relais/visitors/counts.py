@@ -2,7 +2,6 @@
 
 from collections import Counter, deque
 from collections.abc import Iterable
-from dataclasses import dataclass, field
 from typing import Literal
 
 from relais.contracts.visitors import Figures, Trouble
@@ -19,13 +18,13 @@ IN_A_ROW: dict[Kind, int] = {"forms": 3, "pages": 5}
 APART_S, ROW_S = 5, 3600
 
 
-@dataclass
 class Tally:
-    outcomes: Counter[str] = field(default_factory=Counter)
-    # How often programs needed so many milliseconds.
-    times: Counter[int] = field(default_factory=Counter)
-    # How often a status and path failed.
-    failures: Counter[tuple[int, str]] = field(default_factory=Counter)
+    def __init__(self) -> None:
+        self.outcomes: Counter[str] = Counter()
+        # How often programs needed so many milliseconds.
+        self.times: Counter[int] = Counter()
+        # How often a status and path failed.
+        self.failures: Counter[tuple[int, str]] = Counter()
 
     def add(self, request: Request, count: int) -> None:
         self.outcomes[request.outcome] += count

@@ -2,9 +2,8 @@
 
 import os
 import pwd
-import tempfile
 import time
-from dataclasses import dataclass
+from typing import NamedTuple
 
 from relais.compose.servers.accounts import psql_as_postgres
 from relais.contracts.stack_definition import DatabaseSetUp
@@ -23,8 +22,7 @@ class Wrong(Exception):
     """Something in compose.yaml or a script. Another try helps only after a change."""
 
 
-@dataclass
-class Database:
+class Database(NamedTuple):
     name: str
     user: str
     password: str
@@ -95,6 +93,8 @@ class Database:
         """As in the image, the account is a superuser for them. They run as nobody, and log in with its password."""
         if not self.set_up["scripts"]:
             return
+        import tempfile
+
         ask(f"ALTER ROLE {name(self.user)} SUPERUSER")
         login = {"PGHOST": "127.0.0.1", "PGPORT": "5432", "PGPASSWORD": self.password}
         login |= {"PGUSER": self.user, "PGDATABASE": self.name}

@@ -4,7 +4,6 @@ import os
 import re
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, field
 
 from relais.system.paths import APPLY_LOCK, server_state
 
@@ -16,12 +15,12 @@ SERVERS = ("apache2-ready", "nginx-ready")
 DATABASES = ("database-ready", "database-mariadb-ready")
 
 
-@dataclass
 class DeadEnd:
     """All times are those of time.monotonic()."""
 
-    since: float | None = field(default=None, init=False)
-    next_attempt: float = field(default=0, init=False)
+    def __init__(self) -> None:
+        self.since: float | None = None
+        self.next_attempt = 0.0
 
     def should_leave(self, now: float, *, is_failing: bool) -> bool:
         if not is_failing:

@@ -1,7 +1,6 @@
 """Decides when a standby takes over the writes, because visitors come to it: see docs/decisions/postgresql.md."""
 
 import re
-from dataclasses import dataclass, field
 
 from relais.postgresql.steps import read_output
 
@@ -10,16 +9,16 @@ PATIENCE_S = 3
 RETRY_S = 30
 
 
-@dataclass
 class Follower:
     """All times are those of time.monotonic()."""
 
-    # The addresses of all services that use the database.
-    addresses: frozenset[str]
-    # They were here while this node accepted writes, and have not followed the database.
-    left_behind: frozenset[str] = field(default=frozenset(), init=False)
-    wanted_since: float | None = field(default=None, init=False)
-    next_attempt: float = field(default=0, init=False)
+    def __init__(self, addresses: frozenset[str]) -> None:
+        # The addresses of all services that use the database.
+        self.addresses = addresses
+        # They were here while this node accepted writes, and have not followed the database.
+        self.left_behind: frozenset[str] = frozenset()
+        self.wanted_since: float | None = None
+        self.next_attempt = 0.0
 
     def should_take_over(self, state: str, held: frozenset[str], now: float) -> bool:
         """Called at each turn of the watcher, with this node's state and the addresses that it has."""

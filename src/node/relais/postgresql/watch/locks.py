@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 from contextlib import closing, suppress
-from dataclasses import dataclass
+from typing import NamedTuple
 
 from relais.clients.postgresql import Session
 from relais.contracts.postgresql import Lock
@@ -32,8 +32,7 @@ FROM pg_stat_activity AS activity LEFT JOIN (SELECT * FROM locks WHERE NOT grant
 OWN_PROGRAMS = ("relais", "pg_dump", "pg_dumpall")
 
 
-@dataclass(frozen=True)
-class Connection:
+class Connection(NamedTuple):
     pid: int
     account: str
     database: str
