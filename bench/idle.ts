@@ -1,20 +1,21 @@
 /**
- * The processor time and memory of each program on idle nodes, for a static site, PHP on MariaDB, and a stack on PostgreSQL. With a commit, that version
- * sets the cluster up and is measured first; then this version is applied. `more` adds Valkey, a copied folder, a job and the backups on the arbiter.
+ * The processor time and memory of each program on idle nodes, for a static site, PHP on MariaDB, and a stack on PostgreSQL. With the bin/relais of
+ * another checkout, that version sets the cluster up and is measured first; then this version is applied. `more` adds Valkey, a copied folder, a job
+ * and the backups on the arbiter.
  *
- *     npm run bench idle [COMMIT] [more]
+ *     npm run bench idle [PROGRAM] [more]
  */
+import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { findLab } from '../src/extras/lab/find-lab.ts';
-import { checkOutRelais } from '../test/real/earlier-relais.ts';
-import { type Ended, runRelais } from '../test/real/run-relais.ts';
+import { runRelais } from '../test/real/run-relais.ts';
 import { writeFiles } from '../test/stories/scene.ts';
 import { fileText, folder, ip, name, withLab } from './hand-over/site.ts';
 import { type Cost, measurePrograms } from './idle/processor-time.ts';
 import { on, untilGreen } from './two-places/site.ts';
 
 const words = process.argv.slice(2);
-const commit = words.find((word) => word !== 'more');
+const other = words.find((word) => word !== 'more');
 /** The period of relais-setup.timer. */
 const seconds = 180;
 
@@ -23,18 +24,20 @@ const more = `    valkey: yes
     jobs: { report: { at: "03:00", run: /bin/true, site: php.test } }
 `;
 
-const measure = async (version: string, apply: Promise<Ended>): Promise<void> => {
-  const { exitCode, stderr } = await apply;
+/** @param program default: this version */
+const measure = async (text: string, program?: string): Promise<void> => {
+  writeFiles(folder, { 'relais.yaml': text });
+  const { exitCode, stderr } = await runRelais(folder, ['apply', '--yes'], undefined, {}, program);
   if (exitCode !== 0) throw new Error(stderr);
   const lab = await findLab(name);
   const isOnFirst = (await on({ lab }, 'web1', 'ip address')).includes(` ${ip}/`);
   const nodes = isOnFirst ? ['web1', 'web2'] : ['web2', 'web1'];
   // An apply leaves Patroni running, with the earlier version's changes to it. systemd starts it again, and PostgreSQL runs on.
-  if (commit !== undefined)
+  if (other !== undefined)
     for (const node of nodes) await on({ lab }, node, 'systemctl kill --signal=KILL --kill-whom=main patroni');
   // The timer reads all changes once, and watchers ask more often in their first minute.
   await Promise.all([pause(60_000), ...nodes.map((node) => on({ lab }, node, 'systemctl start relais-setup'))]);
-  printTable(version, await Promise.all(nodes.map((node) => measurePrograms(lab, node, seconds))));
+  printTable(program ?? 'this one', await Promise.all(nodes.map((node) => measurePrograms(lab, node, seconds))));
 };
 
 const printTable = (version: string, nodes: readonly ReadonlyMap<string, Cost>[]): void => {
@@ -56,14 +59,11 @@ const printTable = (version: string, nodes: readonly ReadonlyMap<string, Cost>[]
 };
 
 await withLab(async () => {
-  // These keep the cluster as an earlier version has set it up.
-  const text = fileText('').replace('root: ./static', '$&, default: yes');
-  writeFiles(folder, { 'relais.yaml': words.includes('more') ? text + more : `${text}backups: none\n` });
-  if (commit !== undefined) {
-    using earlier = checkOutRelais(commit);
-    await measure(commit, earlier.run(folder, ['apply', '--yes']));
-  }
-  await measure('this one', runRelais(folder, ['apply', '--yes']));
+  const hasMore = words.includes('more');
+  const text = fileText('') + (hasMore ? more : '');
+  // Earlier versions do not know the fields by which this one keeps their defaults.
+  if (other !== undefined) await measure(text.replace(', user: www-data', ''), path.resolve(other));
+  await measure(text.replace('root: ./static', '$&, default: yes') + (hasMore ? '' : 'backups: none\n'));
   // A watcher that does not run would look cheap.
   await untilGreen({ folder });
 });
