@@ -6,7 +6,7 @@ import { programText } from '../command/program-text.ts';
 import type { ClusterConfig, NodeConfig } from '../config/cluster-config.ts';
 import { agentsNamed } from '../formats/agent-metadata/agent-use.ts';
 import type { FileElement } from '../plan/element.ts';
-import { addressActions, addressAgent, addressFunctions } from './address/address-agent.ts';
+import { addressAgent, withAddressFunctions } from './address/address-agent.ts';
 import { ipmiAgent } from './fencing/ipmi-agent.ts';
 import { shellyAgent } from './fencing/shelly-agent.ts';
 import { jobsAgent, jobsAgentFile, jobsProgramFile } from './jobs/jobs-agent.ts';
@@ -22,19 +22,9 @@ interface Program {
   readonly text: string;
 }
 
-/** Pacemaker lists no file as an agent whose name begins with a dot. */
-const ofAddresses: Program = { path: `${agentsFolder}/.address-functions`, text: addressFunctions };
-
-/** Each agent, after what it reads or starts. */
+/** Each agent, after the program that it starts. */
 export const ownAgents: ReadonlyMap<string, readonly Program[]> = new Map([
-  [
-    'ocf:relais:address',
-    [
-      ofAddresses,
-      { path: `${agentsFolder}/.address-actions`, text: addressActions },
-      { path: `${agentsFolder}/address`, text: addressAgent },
-    ],
-  ],
+  ['ocf:relais:address', [{ path: `${agentsFolder}/address`, text: addressAgent }]],
   [
     'ocf:relais:unit',
     [
@@ -51,7 +41,10 @@ export const ownAgents: ReadonlyMap<string, readonly Program[]> = new Map([
   ],
   ['ocf:relais:worker', [{ path: workerAgentFile, text: workerAgent }]],
   // Pacemaker looks for fence agents nowhere else.
-  [providerAddressAgent, [ofAddresses, { path: `${agentsFolder}/provider-address`, text: providerAddressText }]],
+  [
+    providerAddressAgent,
+    [{ path: `${agentsFolder}/provider-address`, text: withAddressFunctions(providerAddressText) }],
+  ],
   ['stonith:fence_ipmi', [{ path: '/usr/sbin/fence_ipmi', text: ipmiAgent }]],
   ['stonith:fence_provider', [{ path: '/usr/sbin/fence_provider', text: fenceProviderText }]],
   ['stonith:fence_shelly', [{ path: '/usr/sbin/fence_shelly', text: shellyAgent }]],
@@ -62,7 +55,7 @@ export const isOwnAgent = (agent: string): boolean => ownAgents.has(agent);
 
 /** Whether a file is an agent that some relais has brought. */
 export const isAgentFile = (path: string): boolean =>
-  posix.dirname(path) === agentsFolder || [...ownAgents.values()].flat().some((program) => program.path === path);
+  posix.dirname(path) === agentsFolder || [...ownAgents.values()].some((programs) => programs.at(-1)?.path === path);
 
 /** Those that the services need, and those that the file names itself. */
 export const agentFiles = (config: ClusterConfig, node: NodeConfig): readonly FileElement[] => {
@@ -84,7 +77,7 @@ const programFile = (config: ClusterConfig, node: NodeConfig, { path, text }: Pr
   node: node.name,
   path,
   content: text,
-  mode: text.startsWith('#!') ? 0o755 : 0o644,
+  mode: 0o755,
   owner: 'root:root',
   of: 'agent',
   origin: config.place,

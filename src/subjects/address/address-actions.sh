@@ -1,5 +1,5 @@
-# Made by relais: the actions of the agent ocf:relais:address that add, move and remove its addresses.
-# The agent reads this file when it needs one of them, after its own functions and those of .address-functions.
+# The actions of the agent ocf:relais:address that add, move and remove its addresses.
+# They use the functions of address-functions.sh and of address.sh.
 dropins=/run/systemd/network
 # Exists while the address is here before its parts.
 arriving=${run_prefix}arriving-$OCF_RESKEY_ip

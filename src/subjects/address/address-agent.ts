@@ -1,10 +1,13 @@
 /** ocf:relais:address sets an address on one node: see address.sh. */
 import { programText } from '../../command/program-text.ts';
 
-export const addressAgent = programText(import.meta.url, './address.sh');
+const functions = programText(import.meta.url, './address-functions.sh');
 
-/** The agent reads them for all actions but its monitor. */
-export const addressActions = programText(import.meta.url, './address-actions.sh');
+/** An agent is one file, so that no action meets the parts of two versions. They follow its first comment. */
+export const withAddressFunctions = (agent: string, ...parts: readonly string[]): string =>
+  agent.replace(/^(#.*\n)*/, (comment) => [comment, functions, ...parts, ''].join('\n'));
 
-/** Shared with ocf:relais:provider-address. */
-export const addressFunctions = programText(import.meta.url, './address-functions.sh');
+export const addressAgent = withAddressFunctions(
+  programText(import.meta.url, './address.sh'),
+  programText(import.meta.url, './address-actions.sh'),
+);

@@ -1,10 +1,6 @@
 #!/bin/sh
 # Made by relais: addresses for visitors that move together, OCF resource agent (ocf:relais:address).
-# This file has the monitor, which runs every two seconds. All other actions are in .address-actions beside it.
-# shellcheck source=/dev/null
-. "${0%/*}/.address-functions"
-# shellcheck source=/dev/null
-load_actions() { . "${0%/*}/.address-actions"; }
+# It has three parts: address-functions.sh, address-actions.sh, and last the monitor and the metadata.
 
 first=$OCF_RESKEY_ip/$OCF_RESKEY_cidr_netmask/$OCF_RESKEY_nic
 tools=/usr/libexec/heartbeat; [ -d "$tools" ] || tools=/usr/lib/heartbeat
@@ -82,7 +78,7 @@ monitor() {
     exit 7
   fi
   [ ! -e "$marks" ] || is_leaving || is_whole || exit
-  [ ! -e "$moving" ] || is_finishing || { load_actions; end_moving; }
+  [ ! -e "$moving" ] || is_finishing || end_moving
   each renew
   # A move was cancelled.
   ! in_tunnel || [ ! -e "$run_ingress/closed" ] || is_leaving || ingress open
@@ -99,7 +95,6 @@ renew() {
     return 0
   fi
   [ "$address" != "$first" ] || exit 7
-  load_actions
   add && settle
 }
 
@@ -189,5 +184,5 @@ case $1 in
   monitor) monitor ;;
   meta-data) metadata ;;
   validate-all) ;;
-  *) load_actions; act "$1" ;;
+  *) act "$1" ;;
 esac

@@ -5,8 +5,7 @@
 # Every node accepts visitors of these addresses at any time (relais-accept-IP.service), so a move has no gap:
 # only the provider's route changes.
 # The node that has them also has them on an interface, for all who look there.
-# shellcheck source=/dev/null
-. "${0%/*}/.address-functions"
+# It begins with address-functions.sh.
 addresses="$OCF_RESKEY_ip $more"
 provider=/usr/local/lib/relais/provider
 # The provider sent the address to another server when it was asked last.
