@@ -68,6 +68,8 @@ export const fileKind: ElementKind<FileElement> = {
             owner,
             keepAs: desired.keepAs,
           },
+          // An agent goes back with the programs that it starts. Only a new one stays: see backupTargetsOf.
+          ...(desired.of === 'agent' && actual !== undefined && { backupTargets: [{ kind: 'path', path }] }),
           origin,
         },
       ],

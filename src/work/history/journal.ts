@@ -124,7 +124,7 @@ export const backupTargetsOf = ({ action, backupTargets = [] }: Step): readonly 
 const ofAction = (action: Step['action']): readonly BackupTarget[] => {
   switch (action.kind) {
     case 'write':
-      // A rollback keeps the new agent. The CIB uses it until Pacemaker has undone the change, and new versions only add parameters.
+      // A rollback keeps an agent that the node did not have. The CIB uses it until Pacemaker has undone the change.
       if (isAgentFile(action.path)) return [];
       // Pacemaker keeps signatures and older versions in the same folder.
       if (action.path === cibFile) return [{ kind: 'folder', path: posix.dirname(cibFile), keep: 'content' }];
